@@ -37,7 +37,11 @@ pub(super) struct Slot<P, H> {
 struct State<H> {
     /// With the number of the hook that waits for its end.
     current: Option<(u64, H)>,
+    /// Who waits for a process that is not started yet.
     waiting: Waiters<Promise<H>>,
+    /// Who waited when the latest one was put there. Whoever has come to wait since has seen that end, and is not to be
+    /// told of it.
+    next_to_hear: Waiters<Promise<H>>,
     /// Whether no supervisor is to start it, as far as is known.
     closed: bool,
 }
@@ -54,7 +58,12 @@ impl<H> State<H> {
 
 impl<P: Process, H: Handle<P>> Slot<P, H> {
     pub(super) fn new(name: String) -> Self {
-        let state = State { current: None, waiting: Waiters::default(), closed: false };
+        let state = State {
+            current: None,
+            waiting: Waiters::default(),
+            next_to_hear: Waiters::default(),
+            closed: false,
+        };
         Self { name, state: Mutex::new(state), process: PhantomData }
     }
 
@@ -68,8 +77,13 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
 
     /// Puts a process there that is about to start.
     pub(super) fn fill(&self, number: u64, pid: H) {
-        let before = self.state.lock().current.replace((number, pid));
+        let mut state = self.state.lock();
+        let State { current, waiting, next_to_hear, .. } = &mut *state;
+        let before = current.replace((number, pid));
+        let gone: Vec<_> = waiting.take_all().flat_map(|waiter| next_to_hear.push(waiter)).collect();
+        drop(state);
         drop(before); // After the lock.
+        gone.into_iter().for_each(Promise::discard);
     }
 
     /// Tells those who wait for a process that there is one.
@@ -77,7 +91,7 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         let mut waiting = {
             let mut state = self.state.lock();
             state.closed = false;
-            std::mem::take(&mut state.waiting)
+            std::mem::take(&mut state.next_to_hear)
         };
         waiting.take_all().for_each(|promise| promise.set(pid.clone()));
     }
@@ -93,7 +107,7 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         let waiting = {
             let mut state = self.state.lock();
             state.closed = true;
-            std::mem::take(&mut state.waiting)
+            (std::mem::take(&mut state.next_to_hear), std::mem::take(&mut state.waiting))
         };
         drop(waiting); // After the lock: others hear of it.
     }
@@ -158,5 +172,30 @@ impl<P, H> Clone for Child<P, H> {
 impl<P: Process, H: Handle<P> + fmt::Debug> fmt::Debug for Child<P, H> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Child").field("name", &self.name()).field("pid", &self.pid()).finish()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::Node;
+
+    struct Idle;
+    impl Process for Idle {}
+
+    #[tokio::test]
+    async fn who_has_seen_a_process_end_is_not_told_of_it_by_a_slow_supervisor() {
+        let node = Node::builder().start().await.unwrap();
+        let child: Child<Idle> = Child { slot: Arc::new(Slot::new("a".to_owned())) };
+        let (first, second) = (node.spawn(Idle), node.spawn(Idle));
+        let early = child.up();
+        child.slot.fill(1, first.clone());
+        first.terminate();
+        first.wait().await.unwrap();
+        let late = child.up();
+        child.slot.announce(&first);
+        child.slot.fill(2, second.clone());
+        child.slot.announce(&second);
+        assert_eq!((early.await, late.await), (Ok(first), Ok(second)));
     }
 }
