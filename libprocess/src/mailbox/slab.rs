@@ -6,8 +6,9 @@
 //! of a long mailbox is a miss. The price is that a message which waits for long keeps its page.
 //!
 //! Each thread has a page that it takes nodes from, and a few free ones. Behind them is a depot, so that nodes which one
-//! thread takes and another one frees find their way back at the price of one lock for many messages. The depot keeps a
-//! bounded number; beyond that pages go home to their block, which is freed once all its pages are back.
+//! thread takes and another one frees find their way back at the price of one lock for many messages. The depot keeps the
+//! pages of the blocks that came first, and few others: the rest go home to their block, which is freed once all its pages
+//! are back. (To keep any pages up to a number would keep a block for each.)
 
 #[cfg(not(libprocess_loom))]
 pub(super) use cached::{give_back, take};
@@ -38,8 +39,10 @@ mod cached {
     };
     /// So many free pages stay with a thread.
     const KEPT_PAGES: usize = 8;
-    /// 64 MiB.
-    const DEPOT_PAGES_MAX: usize = 16 << 10;
+    /// So many blocks are never freed: 64 MiB.
+    const LASTING_BLOCKS: usize = 1 << 10;
+    /// A depot that has fewer pages keeps those of other blocks, too: 16 MiB, if each is of another one.
+    const DEPOT_PAGES_MIN: usize = 256;
     /// Of so many pages a thread counts what it frees before it tells the page: several threads send to one actor.
     const TALLIES: usize = 8;
     /// A mailbox keeps a count where addresses have no bits.
@@ -50,6 +53,8 @@ mod cached {
         free: AtomicU32,
         /// In the first page of a block: how many of its pages have come home. One that has is not used again.
         home: AtomicU32,
+        /// Whether its block is never freed. Written once, before anybody has the page.
+        lasts: bool,
     }
 
     /// A page whose nodes are all free, or one that is not known to be used.
@@ -117,6 +122,8 @@ mod cached {
     /// Free pages that no thread has.
     struct Depot {
         pages: Vec<Page>,
+        /// How many more blocks are to last.
+        lasting: usize,
         /// For threads whose cache is gone.
         rest: Rest,
     }
@@ -124,7 +131,8 @@ mod cached {
     // SAFETY: all of it is free memory that belongs to the depot.
     unsafe impl Send for Depot {}
 
-    static DEPOT: Mutex<Depot> = Mutex::new(Depot { pages: Vec::new(), rest: Rest::NONE });
+    static DEPOT: Mutex<Depot> =
+        Mutex::new(Depot { pages: Vec::new(), lasting: LASTING_BLOCKS, rest: Rest::NONE });
 
     impl Depot {
         fn page(&mut self) -> Page {
@@ -139,11 +147,13 @@ mod cached {
                 (block.addr().get() + BLOCK_BYTES - 1) >> ADDRESS_BITS == 0,
                 "memory above 2^{ADDRESS_BITS}"
             );
+            let lasts = self.lasting > 0;
+            self.lasting -= usize::from(lasts);
             for page in (0..BLOCK_PAGES as usize).rev() {
                 // SAFETY: the page lies in the block, which is new, and is aligned and larger than the header.
                 let page = unsafe { block.add(page * PAGE_BYTES).cast::<Header>() };
                 // SAFETY: as above.
-                unsafe { page.write(Header { free: AtomicU32::new(0), home: AtomicU32::new(0) }) };
+                unsafe { page.write(Header { free: AtomicU32::new(0), home: AtomicU32::new(0), lasts }) };
                 self.pages.push(page);
             }
             self.pages.pop().expect("a block has pages")
@@ -160,7 +170,9 @@ mod cached {
         }
 
         fn keep(&mut self, page: Page) {
-            if self.pages.len() < DEPOT_PAGES_MAX { self.pages.push(page) } else { go_home(page) }
+            // SAFETY: a page lives until it has gone home.
+            let lasts = unsafe { page.as_ref() }.lasts;
+            if lasts || self.pages.len() < DEPOT_PAGES_MIN { self.pages.push(page) } else { go_home(page) }
         }
     }
 
@@ -308,8 +320,19 @@ mod cached {
         }
 
         #[test]
+        fn few_blocks_stay_after_a_burst_in_whatever_order_its_pages_are_freed() {
+            let mut depot = Depot { pages: Vec::new(), lasting: 10, rest: Rest::NONE };
+            let mut pages: Vec<_> = (0..1000 * BLOCK_PAGES).map(|_| depot.page()).collect();
+            pages.sort_by_key(|page| page.addr().get() % BLOCK_BYTES);
+            pages.into_iter().for_each(|page| depot.keep(page));
+            let blocks: HashSet<_> = depot.pages.iter().map(|page| page.addr().get() / BLOCK_BYTES).collect();
+            assert!(blocks.len() <= 10 + DEPOT_PAGES_MIN, "{}", blocks.len());
+            depot.pages.into_iter().for_each(go_home);
+        }
+
+        #[test]
         fn block_whose_pages_are_all_home_is_freed() {
-            let mut depot = Depot { pages: Vec::new(), rest: Rest::NONE };
+            let mut depot = Depot { pages: Vec::new(), lasting: 0, rest: Rest::NONE };
             let pages: Vec<_> = (0..BLOCK_PAGES).map(|_| depot.page()).collect();
             assert!(depot.pages.is_empty());
             // A leak checker sees it otherwise.
