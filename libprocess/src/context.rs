@@ -253,7 +253,11 @@ impl<P> Drop for Context<P> {
     /// Takes back the links and monitors that are still set, and tells that the process has ended.
     fn drop(&mut self) {
         let shared: &Shared = &self.own;
-        let mut exit = Exit::Normal;
+        // The process is dropped just before this.
+        let mut exit = match std::thread::panicking() {
+            true => Exit::Panicked("in its destructor".into()),
+            false => Exit::Normal,
+        };
         if let Some(more) = self.more.take() {
             let More { messages, links, monitors, exit: known } = *more;
             let unlink = |linked: Upid, _| shared.node.unlink(&linked, shared.upid());

@@ -35,7 +35,6 @@ impl Process for Holder {}
 async fn end_is_told_whatever_panics_in_what_the_process_held() {
     type Hold = fn(&mut Holder, &mut Context<Holder>);
     let cases: &[Hold] = &[
-        |holder, _cx| holder.0.push(Bomb),
         |_holder, cx| {
             let bomb = Bomb;
             cx.install_raw("m", move |_holder, _cx, _from, _body| _ = &bomb);
@@ -69,6 +68,16 @@ async fn end_is_told_whatever_panics_in_what_the_process_held() {
         assert!(["terminated", "an error that panics"].iter().any(|told| exit.contains(told)), "{exit}");
     }
     node.shutdown().await;
+}
+
+#[tokio::test]
+async fn process_that_panics_in_its_destructor_has_not_ended_well() {
+    let node = Node::builder().start().await.unwrap();
+    let holder = node.spawn_as("holder", Holder::default()).unwrap();
+    holder.tell(|holder, _cx| holder.0.push(Bomb));
+    holder.terminate_after_queued();
+    assert_eq!(holder.exit().await.unwrap().to_string(), "it panicked: in its destructor");
+    node.spawn_as("holder", Holder::default()).expect("the id is free again");
 }
 
 #[tokio::test]
