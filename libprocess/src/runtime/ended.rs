@@ -45,7 +45,7 @@ pub(super) fn has_kept() -> bool {
     KEPT.with_borrow(|kept| !kept.is_empty())
 }
 
-/// Frees what this thread has kept: before it sleeps, too.
+/// Frees what this thread has kept: before it sleeps, too, and at each tick.
 pub(super) fn free_all() {
     let mut kept = KEPT.take();
     if kept.is_empty() {

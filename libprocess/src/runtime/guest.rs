@@ -38,8 +38,9 @@ pub(super) fn run(pool: &Pool, runtime: &Runtime, work: Work) -> Result<(), Work
         if guest.running.load(Ordering::Relaxed) != 0 {
             return Err(work);
         }
-        guest.running.store(work.identity(), Ordering::Relaxed);
-        guest.runs.fetch_add(1, Ordering::Relaxed);
+        guest.runs.store(guest.runs.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
+        // A monitor that goes to sleep sees this, or is seen to sleep.
+        guest.running.store(work.identity(), Ordering::SeqCst);
         pool.monitor.wake();
         let _entered = runtime.tokio.enter();
         let more = work.run(runtime);

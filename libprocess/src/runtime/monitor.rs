@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
 use std::thread::Thread;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use tracing::warn;
@@ -18,8 +18,9 @@ use crate::node::WeakNode;
 
 /// How long a tick is. Handling times are counted in them: a run that a tick falls into gets one.
 pub(crate) const TICK: Duration = Duration::from_millis(10);
-/// The monitor sleeps when all workers have slept for so many ticks.
-const IDLE_TICKS: u32 = 100;
+/// The monitor sleeps when all workers have slept at so many ticks in a row: to wake a thread takes longer than most
+/// programs need for what they do between two ticks.
+const IDLE_TICKS: u32 = 3;
 /// A handler that has run for so many ticks holds its worker up.
 const HELD_UP_TICKS: u32 = 20;
 /// A handler that has run for so many ticks is reported.
@@ -57,20 +58,29 @@ impl Monitor {
         guest
     }
 
-    /// Looks at the threads that are no workers; says whether one of them runs something, and adds what it
-    /// is if that is to be reported.
+    /// Looks at the threads that are no workers; says whether one of them has run something since the last look, and
+    /// adds what it is if that is to be reported.
     fn look_at_guests(&self, slow: &mut Vec<usize>) -> bool {
         let mut runs_something = false;
         self.guests.lock().retain_mut(|(guest, seen)| {
             let Some(guest) = guest.upgrade() else { return false };
             let running = guest.running.load(Ordering::Relaxed);
-            runs_something |= running != 0;
-            if seen.look(guest.runs.load(Ordering::Relaxed), running) == SLOW_TICKS {
+            let runs = guest.runs.load(Ordering::Relaxed);
+            runs_something |= running != 0 || runs != seen.runs;
+            if seen.look(runs, running) == SLOW_TICKS {
                 slow.push(running);
             }
             true
         });
         runs_something
+    }
+
+    fn has_busy_guest(&self) -> bool {
+        let guests = self.guests.lock();
+        guests
+            .iter()
+            .filter_map(|(guest, _)| guest.upgrade())
+            .any(|guest| guest.running.load(Ordering::SeqCst) != 0)
     }
 
     /// The process that has this identity.
@@ -102,8 +112,9 @@ pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
     let mut seen: Vec<Seen> = pool.workers.iter().map(|_| Seen::default()).collect();
     let mut idle = 0;
     let mut slow = Vec::new();
+    let began = Instant::now();
     loop {
-        std::thread::park_timeout(TICK);
+        std::thread::sleep(until_tick(began.elapsed()));
         TICKS.fetch_add(1, Ordering::Relaxed);
         let mut held_up = 0;
         for (worker, seen) in pool.workers.iter().zip(&mut seen) {
@@ -128,11 +139,16 @@ pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
         let guests_run = pool.monitor.look_at_guests(&mut slow);
         slow.drain(..).for_each(|running| report(pool, running));
         idle = if guests_run || pool.idle.any_awake() { 0 } else { idle + 1 };
-        if idle > IDLE_TICKS {
+        if idle >= IDLE_TICKS {
             sleep(pool);
             idle = 0;
         }
     }
+}
+
+/// Ticks are at times that have nothing to do with what woke the monitor: else none would fall into a short run.
+fn until_tick(since_first: Duration) -> Duration {
+    TICK - Duration::from_nanos((since_first.as_nanos() % TICK.as_nanos()) as u64)
 }
 
 fn report(pool: &Pool, running: usize) {
@@ -146,7 +162,10 @@ fn report(pool: &Pool, running: usize) {
 
 fn sleep(pool: &Pool) {
     pool.monitor.sleeps.store(true, Ordering::SeqCst);
-    while pool.monitor.sleeps.load(Ordering::SeqCst) && !pool.idle.any_awake() {
+    while pool.monitor.sleeps.load(Ordering::SeqCst)
+        && !pool.idle.any_awake()
+        && !pool.monitor.has_busy_guest()
+    {
         std::thread::park();
     }
     pool.monitor.sleeps.store(false, Ordering::SeqCst);

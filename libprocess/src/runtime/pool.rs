@@ -198,26 +198,26 @@ impl Pool {
     }
 
     /// Takes half of what another worker has, if that is so much at least, beginning behind the one that asks; or what was
-    /// added from outside.
+    /// added from outside. Says which worker it was.
     pub(super) fn steal(
         &self,
         thief: usize,
         queue: &crossbeam_deque::Worker<Work>,
         at_least: usize,
-    ) -> Option<Work> {
+    ) -> Option<(Work, Option<usize>)> {
         let workers = self.started();
         loop {
             let mut again = false;
             let others = (1..workers.len()).map(|step| (thief + step) % workers.len());
             for other in others.filter(|other| workers[*other].stealer.len() >= at_least) {
                 match workers[other].stealer.steal_batch_and_pop(queue) {
-                    Steal::Success(work) => return Some(work),
+                    Steal::Success(work) => return Some((work, Some(other))),
                     Steal::Retry => again = true,
                     Steal::Empty => {}
                 }
             }
             match self.injector.steal_batch_and_pop(queue) {
-                Steal::Success(work) => return Some(work),
+                Steal::Success(work) => return Some((work, None)),
                 Steal::Retry => again = true,
                 Steal::Empty => {}
             }

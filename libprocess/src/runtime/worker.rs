@@ -23,6 +23,10 @@ const ADDED_PER_WAKE_MAX: u32 = 1024;
 /// would be held up by who follows on its heels.
 const SEARCHES: u32 = 6;
 const SPINS_PER_SEARCH: u32 = 16;
+/// Who is done with what it took of a run that still goes on, and has less than so much waiting, lets that get ahead
+/// for some microseconds: each look at a queue takes it out of the cache of the core that fills it.
+const LEAD_MIN: usize = 64;
+const SPINS_PER_LEAD: u32 = 512;
 
 pub(super) struct Worker {
     index: usize,
@@ -34,6 +38,8 @@ pub(super) struct Worker {
     wakes_at: Cell<u32>,
     /// The tick at which it last took what other threads added.
     looked_at: Cell<u64>,
+    /// From whom it took last, and in which run of that worker.
+    follows: Cell<Option<(usize, u64)>>,
 }
 
 thread_local! {
@@ -67,7 +73,7 @@ pub(super) fn schedule_last(pool: &'static Pool, work: Work) {
 impl Worker {
     pub(super) fn new(index: usize, queue: crossbeam_deque::Worker<Work>, next: slot::Owner<Work>) -> Self {
         let (added, wakes_at, looked_at) = (Cell::new(0), Cell::new(0), Cell::new(0));
-        Self { index, queue, next, added, wakes_at, looked_at }
+        Self { index, queue, next, added, wakes_at, looked_at, follows: Cell::new(None) }
     }
 
     /// Runs what there is, for ever.
@@ -133,7 +139,7 @@ impl Worker {
             if let Some(more) = more {
                 self.enqueue_last(pool, more);
             }
-            match self.next_ready(pool, runs) {
+            match self.next_ready(pool, remote, runs) {
                 Some(next) if Arc::ptr_eq(next.runtime(), &runtime) => work = next,
                 other => return other,
             }
@@ -150,10 +156,15 @@ impl Worker {
     }
 
     #[inline]
-    fn next_ready(&self, pool: &Pool, runs: u64) -> Option<Work> {
-        // Runs may be long: what comes from outside, such as a timer, is not to wait for so many of them.
+    fn next_ready(&self, pool: &Pool, remote: &Remote, runs: u64) -> Option<Work> {
         let now = ticks();
-        if (runs.is_multiple_of(RUNS_PER_LOOK_OUTSIDE) || self.looked_at.replace(now) != now)
+        let ticked = self.looked_at.replace(now) != now;
+        if ticked {
+            // It may never have nothing to do.
+            self.free_ended(remote);
+        }
+        // Runs may be long: what comes from outside, such as a timer, is not to wait for so many of them.
+        if (ticked || runs.is_multiple_of(RUNS_PER_LOOK_OUTSIDE))
             && let Some(work) = pool.injector.steal_batch_and_pop(&self.queue).success()
         {
             return Some(work);
@@ -162,11 +173,22 @@ impl Worker {
     }
 
     /// Frees what is left of processes: other people's code, which may take as long as a handler.
+    #[cold]
     fn free_ended(&self, remote: &Remote) {
         remote.running.store(FUTURE, Ordering::Relaxed);
         remote.runs.store(remote.runs.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
         ended::free_all();
         remote.running.store(0, Ordering::Relaxed);
+    }
+
+    /// Keeps off the heels of a run that wakes or starts one process after the other.
+    fn give_a_lead(&self, pool: &Pool) {
+        let Some((other, run)) = self.follows.take() else { return };
+        let other = &pool.workers[other];
+        let goes_on = other.runs.load(Ordering::Relaxed) == run && other.running.load(Ordering::Relaxed) != 0;
+        if goes_on && other.stealer.len() < LEAD_MIN {
+            spin(SPINS_PER_LEAD);
+        }
     }
 
     /// Waits for something to do. The worker has nothing itself.
@@ -175,16 +197,17 @@ impl Worker {
         let mut searches = pool.idle.start_search();
         loop {
             if searches {
+                self.give_a_lead(pool);
                 for search in (0..SEARCHES).rev() {
-                    if let Some(work) = pool.steal(self.index, &self.queue, 1 << search) {
+                    if let Some((work, from)) = pool.steal(self.index, &self.queue, 1 << search) {
+                        let run = |other: usize| (other, pool.workers[other].runs.load(Ordering::Relaxed));
+                        self.follows.set(from.map(run));
                         if pool.idle.end_search() {
                             pool.wake_one();
                         }
                         return work;
                     }
-                    for _ in 0..SPINS_PER_SEARCH {
-                        std::hint::spin_loop();
-                    }
+                    spin(SPINS_PER_SEARCH);
                 }
             }
             if ended::has_kept() {
@@ -212,4 +235,8 @@ impl Worker {
             searches = true;
         }
     }
+}
+
+fn spin(times: u32) {
+    (0..times).for_each(|_| std::hint::spin_loop());
 }
