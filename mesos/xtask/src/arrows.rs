@@ -49,6 +49,7 @@ pub const LAYERS: [&[&str]; 11] = [
         "actors-examples",
         "mesos-benches",
         "actors-benches",
+        "cluster-benches",
         "mesos-testing",
         "mesos-xtask",
     ],
