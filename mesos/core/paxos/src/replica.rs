@@ -231,7 +231,9 @@ impl Replica {
         changes: &mut Vec<Change>,
     ) -> Result<Option<Response>, A::Error> {
         if position < self.begin {
-            return Ok(None);
+            // A coordinator that was deposed long ago has no other way to hear of it.
+            let promised = self.metadata.promised;
+            return Ok((proposal < promised).then_some(Response::WriteRefused { promised, position }));
         }
         let promised = match self.open.get(&position) {
             Some(open) if open.promised == proposal && open.performed == Some(proposal) => {

@@ -145,6 +145,15 @@ fn truncation_counts_once_it_is_learned() {
     assert_eq!(behind.restarted(), behind.replica);
 }
 
+#[test]
+fn deposed_coordinator_is_refused_where_the_log_was_truncated() {
+    let mut node = Node::voting();
+    node.ask(promise(3, None));
+    node.ask(learned(10, Value::Truncate { to: 5 }));
+    assert_eq!(node.ask(write(2, 4, "late")), Some(Response::WriteRefused { promised: 3, position: 4 }));
+    assert_eq!(node.ask(write(3, 4, "twice")), None);
+}
+
 fn requests() -> impl Strategy<Value = Vec<Request>> {
     let value = prop_oneof![
         4 => Just(Value::Append("x".into())),
