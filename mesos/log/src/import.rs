@@ -1,7 +1,12 @@
 //! Taking over the directory of a replica of Mesos, which keeps it in a LevelDB.
 
+mod check;
+#[cfg(test)]
+mod tests;
+
 use std::fs::{self, File};
 use std::io;
+use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -13,6 +18,7 @@ use mesos_paxos::{Action, Change, Metadata, Status};
 use nix::fcntl::{FcntlArg, fcntl};
 use nix::libc;
 use rusty_leveldb::{DB, LdbIterator};
+use tempfile::TempDir;
 use tracing::info;
 
 use crate::storage::{Storage, StorageError};
@@ -21,24 +27,78 @@ use crate::storage::{Storage, StorageError};
 const KEPT: &str = "leveldb";
 /// Where they are read, and the new store is made.
 const WORK: &str = "import";
+/// The new store, until the old files are out of the way. It counts from when [`CURRENT`] is gone. So no crash leaves a
+/// LevelDB beside segments: where there are both, Mesos has run again.
+const IMPORTED: &str = "imported";
+/// Without this file the others are no LevelDB.
+const CURRENT: &str = "CURRENT";
 /// So many records are written at a time.
 const CHUNK: usize = 256;
 
 /// Makes a store of the LevelDB in a directory, if there is one. A crash at any time leaves one of the two whole.
 pub(crate) fn take_over(directory: &Path) -> Result<(), StorageError> {
-    if !directory.join("CURRENT").is_file() {
-        return Ok(());
-    }
-    let failed = |reason: String| StorageError::Import { directory: directory.display().to_string(), reason };
-    if is_in_use(directory).map_err(|error| failed(error.to_string()))? {
-        return Err(StorageError::InUse { directory: directory.display().to_string() });
-    }
-    let done = Storage::exists(&Directory::new(directory))?;
-    if !done {
-        let records = convert(directory).map_err(failed)?;
+    if has_leveldb(directory)? {
+        must_be_unused(directory)?;
+        let work = directory.join(WORK);
+        if work.exists() {
+            fs::remove_dir_all(&work).map_err(|error| failed(directory, error))?;
+        }
+        let records = convert(directory, &work).map_err(|reason| failed(directory, reason))?;
+        commit(directory).map_err(|error| failed(directory, error))?;
         info!(directory = %directory.display(), records, "made a store of the LevelDB of Mesos");
     }
-    put_away(directory).map_err(|error| failed(error.to_string()))
+    if directory.join(IMPORTED).is_file() {
+        put_away(directory).map_err(|error| failed(directory, error))?;
+    }
+    Ok(())
+}
+
+/// The store that [`take_over`] would make, in a directory of its own.
+pub(crate) fn preview(directory: &Path) -> Result<Option<TempDir>, StorageError> {
+    let (leveldb, imported) = (has_leveldb(directory)?, directory.join(IMPORTED));
+    if !leveldb && !imported.is_file() {
+        return Ok(None);
+    }
+    // Others have no business with the registry.
+    let work = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o700)).tempdir();
+    let work = work.map_err(|error| failed(directory, error))?;
+    if leveldb {
+        convert(directory, work.path()).map_err(|reason| failed(directory, reason))?;
+    } else {
+        fs::copy(imported, work.path().join(Storage::first_name()))
+            .map_err(|error| failed(directory, error))?;
+    }
+    Ok(Some(work))
+}
+
+fn failed(directory: &Path, reason: impl ToString) -> StorageError {
+    StorageError::Import { directory: directory.display().to_string(), reason: reason.to_string() }
+}
+
+/// Whether the replica of a directory is in a LevelDB.
+fn has_leveldb(directory: &Path) -> Result<bool, StorageError> {
+    let disk = Directory::new(directory);
+    let names = disk.list("").map_err(StorageError::disk("list", "."))?;
+    let has = |prefix| names.iter().any(|name| name.starts_with(prefix));
+    match (directory.join(CURRENT).is_file(), Storage::exists(&disk)?) {
+        (true, true) => Err(failed(
+            directory,
+            "there are segments, too: Mesos has run here since its log was taken over. Move the files '*.segment' \
+             away to go on with what Mesos has written, or 'CURRENT' to go on without it",
+        )),
+        (false, false) if has("MANIFEST-") && !has(IMPORTED) => {
+            Err(failed(directory, check::damaged(CURRENT, "it is missing")))
+        }
+        (leveldb, _) => Ok(leveldb),
+    }
+}
+
+/// Refuses a directory in which Mesos runs.
+pub(crate) fn must_be_unused(directory: &Path) -> Result<(), StorageError> {
+    if is_in_use(directory).map_err(|error| failed(directory, error))? {
+        return Err(StorageError::InUse { directory: directory.display().to_string() });
+    }
+    Ok(())
 }
 
 /// Whether a process of Mesos has the LevelDB open.
@@ -68,30 +128,23 @@ fn files(directory: &Path) -> io::Result<Vec<PathBuf>> {
 fn belongs(path: &Path) -> bool {
     let name = path.file_name().and_then(|name| name.to_str()).unwrap_or_default();
     let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
-    matches!(name, "CURRENT" | "LOCK" | "LOG" | "LOG.old")
+    matches!(name, CURRENT | "LOCK" | "LOG" | "LOG.old")
         || name.starts_with("MANIFEST-")
         || matches!(extension, "ldb" | "sst" | "log")
 }
 
-fn convert(directory: &Path) -> Result<usize, String> {
-    let text = |error: io::Error| error.to_string();
-    let work = directory.join(WORK);
-    if work.exists() {
-        fs::remove_dir_all(&work).map_err(text)?;
-    }
+/// Makes a store in `work`; says of how many records.
+fn convert(directory: &Path, work: &Path) -> Result<usize, String> {
     // To open a LevelDB changes it.
-    let copy = work.join("copy");
-    fs::create_dir_all(&copy).map_err(text)?;
-    for file in files(directory).map_err(text)? {
-        fs::copy(&file, copy.join(file.file_name().unwrap_or_default())).map_err(text)?;
+    let copy = Directory::new(work.join("copy"));
+    for file in files(directory).map_err(|error| error.to_string())? {
+        // Old versions have another name for their tables.
+        let name = file.file_name().unwrap_or_default().to_string_lossy().replace(".sst", ".ldb");
+        let copied = fs::read(&file).and_then(|contents| copy.write(&name, &contents));
+        copied.map_err(|error| format!("failed to copy '{}': {error}", file.display()))?;
     }
-    let disk = Arc::new(Directory::new(&work));
-    let records = write(&copy, Arc::clone(&disk) as Arc<dyn Disk>)?;
-    let name = Storage::first_name();
-    fs::rename(work.join(&name), directory.join(&name)).map_err(text)?;
-    Directory::new(directory).sync_dir("").map_err(text)?;
-    fs::remove_dir_all(&work).map_err(text)?;
-    Ok(records)
+    check::database(&copy)?;
+    write(&work.join("copy"), Arc::new(Directory::new(work)))
 }
 
 /// Writes all that a LevelDB has into a store of one segment.
@@ -142,86 +195,30 @@ fn push(value: &[u8], changes: &mut Vec<Change>) -> Result<(), String> {
     Ok(())
 }
 
-/// Moves the old files aside.
-fn put_away(directory: &Path) -> io::Result<()> {
-    let kept = directory.join(KEPT);
-    fs::create_dir_all(&kept)?;
-    let mut files = files(directory)?;
-    // Without this one the others count for nothing, so it goes last.
-    files.sort_by_key(|file| file.ends_with("CURRENT"));
-    for file in files {
-        fs::rename(&file, kept.join(file.file_name().unwrap_or_default()))?;
+/// Has the new store count instead of the LevelDB.
+fn commit(directory: &Path) -> io::Result<()> {
+    let disk = Directory::new(directory);
+    disk.rename(&format!("{WORK}/{}", Storage::first_name()), IMPORTED)?;
+    fs::remove_dir_all(directory.join(WORK))?;
+    // What is kept of an earlier time must not be mixed with this.
+    let mut names = (1..u32::MAX).map(|number| directory.join(format!("{KEPT}.{number}")));
+    if directory.join(KEPT).exists()
+        && let Some(free) = names.find(|name| !name.exists())
+    {
+        fs::rename(directory.join(KEPT), free)?;
     }
-    Ok(())
+    disk.sync_dir("")?;
+    disk.rename(CURRENT, &format!("{KEPT}/{CURRENT}"))?;
+    disk.sync_dir("")
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::offline;
-    use mesos_paxos::Value;
-
-    fn put(database: &mut DB, key: u64, record: &proto::Record) {
-        database.put(format!("{key:010}").as_bytes(), &protobuf::encode(record)).unwrap();
+/// Moves the old files aside, and the new store into their place.
+fn put_away(directory: &Path) -> io::Result<()> {
+    let disk = Directory::new(directory);
+    for file in files(directory)? {
+        fs::rename(&file, directory.join(KEPT).join(file.file_name().unwrap_or_default()))?;
     }
-
-    fn action(position: u64, value: Value) -> proto::Record {
-        proto::Record {
-            r#type: record::Type::Action as i32,
-            action: Some(Action::learned(position, 3, value).into()),
-            ..Default::default()
-        }
-    }
-
-    /// A directory as Mesos has it, with entries from 5 to 29.
-    fn mesos(directory: &Path) {
-        let mut database = DB::open(directory, rusty_leveldb::Options::default()).unwrap();
-        let metadata = Metadata { status: Status::Voting, promised: 7 };
-        let metadata = proto::Record {
-            r#type: record::Type::Metadata as i32,
-            metadata: Some(metadata.into()),
-            ..Default::default()
-        };
-        put(&mut database, 0, &metadata);
-        for position in 5..30 {
-            let value = Value::Append(format!("entry {position}").into());
-            put(&mut database, position + 1, &action(position, value));
-        }
-        put(&mut database, 31, &action(30, Value::Truncate { to: 5 }));
-        database.close().unwrap();
-    }
-
-    #[test]
-    fn log_of_mesos_goes_on_with_all_that_it_has() {
-        let directory = tempfile::tempdir().unwrap();
-        mesos(directory.path());
-        let mut entries = Vec::new();
-        offline::visit(directory.path(), None, None, |action| {
-            entries.push(action);
-            true
-        })
-        .unwrap();
-        assert_eq!(entries.len(), 26);
-        assert_eq!(entries[0], Action::learned(5, 3, Value::Append("entry 5".into())));
-        let summary = offline::summarize(directory.path()).unwrap();
-        assert_eq!((summary.status, summary.promised), (Status::Voting, 7));
-        assert_eq!((summary.begin, summary.end, summary.missing), (5, 30, 0));
-        assert!(!directory.path().join("CURRENT").exists());
-        assert!(directory.path().join("leveldb/CURRENT").exists());
-    }
-
-    #[test]
-    fn log_that_cannot_be_taken_over_stays_as_it_is() {
-        let directory = tempfile::tempdir().unwrap();
-        mesos(directory.path());
-        let mut database = DB::open(directory.path(), rusty_leveldb::Options::default()).unwrap();
-        database.put(b"0000000040", b"something else").unwrap();
-        database.close().unwrap();
-        drop(database);
-        let before = files(directory.path()).unwrap().len();
-        let error = offline::visit(directory.path(), None, None, |_| true).unwrap_err().to_string();
-        assert!(error.contains("0000000040"), "{error}");
-        assert_eq!(files(directory.path()).unwrap().len(), before);
-        assert!(directory.path().join("CURRENT").exists());
-    }
+    disk.sync_dir(KEPT)?;
+    disk.rename(IMPORTED, &Storage::first_name())?;
+    disk.sync_dir("")
 }

@@ -31,11 +31,13 @@
 
 #![forbid(unsafe_code)]
 
+mod identity;
 mod import;
 mod location;
 mod log;
 mod network;
 pub mod offline;
+mod patience;
 mod proposer;
 mod replica;
 mod roles;
@@ -61,10 +63,13 @@ pub struct Options {
     pub auto_initialize: bool,
     /// What the names of its metrics begin with: `registrar/` gives `registrar/log/recovered`.
     pub metrics_prefix: String,
+    /// Which log this is, such as the path in ZooKeeper where its replicas meet. It is kept with the store, and a store
+    /// that has another one is refused. Without it any store is taken.
+    pub identity: Option<String>,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { quorum: 1, auto_initialize: true, metrics_prefix: String::new() }
+        Self { quorum: 1, auto_initialize: true, metrics_prefix: String::new(), identity: None }
     }
 }

@@ -1,14 +1,18 @@
 //! Where a replica keeps what it has.
 
-use std::fs::File;
+use std::fs::{File, TryLockError};
+use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use libprocess::disk::{Directory, Disk};
 use mesos_paxos::Replica;
+use tracing::error;
 
-use crate::import;
-use crate::storage::{Storage, StorageError};
+use crate::storage::{Storage, StorageError, renewal};
+use crate::{Options, identity, import};
+
+const LOCK: &str = "lock";
 
 /// Where a replica keeps what it has.
 #[derive(Clone)]
@@ -44,7 +48,7 @@ pub(crate) struct Engine {
 
 impl Engine {
     /// Reads back what there is, and makes sure that it stays.
-    pub(crate) fn open(location: &Location) -> Result<Self, StorageError> {
+    pub(crate) fn open(location: &Location, options: &Options) -> Result<Self, StorageError> {
         let (disk, lock): (Arc<dyn Disk>, _) = match location {
             Location::Directory(path) => {
                 let lock = lock(path)?;
@@ -53,7 +57,20 @@ impl Engine {
             }
             Location::Disk(disk) => (Arc::clone(disk), None),
         };
-        let (mut storage, replica) = Storage::open(disk)?;
+        renewal::finish(&*disk)?;
+        if let Some(identity) = &options.identity {
+            identity::claim(&*disk, identity)?;
+        }
+        let (mut storage, replica) = match Storage::open(Arc::clone(&disk)) {
+            Err(error @ (StorageError::Damaged { .. } | StorageError::Missing { .. }))
+                if options.quorum > 1 =>
+            {
+                error!(%error, kept_in = renewal::ASIDE, "the replica is damaged, and recovers from the others");
+                renewal::renew(&*disk)?;
+                Storage::open(disk)?
+            }
+            opened => opened?,
+        };
         storage.claim()?;
         Ok(Self { replica, storage, _lock: lock })
     }
@@ -61,15 +78,31 @@ impl Engine {
 
 /// Claims a directory for this process.
 fn lock(directory: &Path) -> Result<File, StorageError> {
-    let path = directory.join("lock");
+    let open = |()| File::options().create(true).truncate(false).write(true).open(directory.join(LOCK));
+    hold(directory, std::fs::create_dir_all(directory).and_then(open), File::try_lock)
+}
+
+/// Keeps a replica from starting in a directory where one has run, and changes nothing there.
+pub(crate) fn lock_to_read(directory: &Path) -> Result<Option<File>, StorageError> {
+    match File::open(directory.join(LOCK)) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        file => hold(directory, file, File::try_lock_shared).map(Some),
+    }
+}
+
+fn hold(
+    directory: &Path,
+    file: io::Result<File>,
+    how: fn(&File) -> Result<(), TryLockError>,
+) -> Result<File, StorageError> {
+    let path = directory.join(LOCK);
     let failed = |source| StorageError::Disk { action: "lock", file: path.display().to_string(), source };
-    std::fs::create_dir_all(directory).map_err(failed)?;
-    let file = File::options().create(true).truncate(false).write(true).open(&path).map_err(failed)?;
-    match file.try_lock() {
+    let file = file.map_err(failed)?;
+    match how(&file) {
         Ok(()) => Ok(file),
-        Err(std::fs::TryLockError::WouldBlock) => {
+        Err(TryLockError::WouldBlock) => {
             Err(StorageError::InUse { directory: directory.display().to_string() })
         }
-        Err(std::fs::TryLockError::Error(source)) => Err(failed(source)),
+        Err(TryLockError::Error(source)) => Err(failed(source)),
     }
 }

@@ -30,14 +30,15 @@ pub struct Log {
 impl Log {
     /// Starts a replica, as the process `log-replica(N)` of the node.
     ///
-    /// It reads back what it has, and catches up with the others if it has lost that, before it votes. Everything
-    /// that is asked of the log waits for this; when the disk cannot be used, it fails and says why.
+    /// It reads back what it has, and catches up with the others if that is lost or damaged, before it votes. Reading
+    /// and writing wait for this; when the disk cannot be used, they fail and say why.
     pub fn start(node: &Node, location: impl Into<Location>, network: Network, options: Options) -> Self {
-        let Options { quorum, auto_initialize, metrics_prefix } = options;
-        let replica = ReplicaProcess::new(location.into(), network.clone(), metrics_prefix);
+        let Options { quorum, auto_initialize, .. } = options;
+        let replica = ReplicaProcess::new(location.into(), network.clone(), options);
         let group = Group { own: Own(node.spawn(replica)), network, quorum: quorum.max(1) };
+        group.network.serve(group.own.upid().clone(), group.quorum);
         let (node, recovering) = (node.clone(), group.clone());
-        group.own.status().on_any(move |status| match status {
+        group.own.standing().on_any(move |standing| match standing.map(|standing| standing.status) {
             Ok(Status::Voting) | Err(_) => {}
             Ok(status) => {
                 let mut begin = Vec::new();
@@ -53,6 +54,12 @@ impl Log {
     #[must_use = "it says whether the log can be used"]
     pub fn recovered(&self) -> Future<()> {
         self.group.own.voting()
+    }
+
+    /// Ready, with the reason, when the replica cannot use its disk and so takes part no more. Only a new start helps.
+    #[must_use]
+    pub fn failed(&self) -> Future<String> {
+        self.group.own.failed()
     }
 
     /// The address of the replica: what the others must have in their [`Network`].
@@ -77,7 +84,7 @@ impl Log {
     /// Ends the replica; the future is ready when its directory is free again.
     #[must_use = "the directory is in use until the future is ready"]
     pub fn stop(&self) -> Future<()> {
-        self.group.own.0.shutdown();
+        self.group.own.stop();
         self.group.own.0.wait()
     }
 }
@@ -117,11 +124,15 @@ impl Reader {
     /// Has this replica learn what the others know, and says up to which position it may be read now.
     ///
     /// The writer, wherever it is, goes on undisturbed. For that the last position of the log is left out: it can be
-    /// had once there is a later one. Fails for a log that has no other.
+    /// had once there is a later one. Fails for a log that has no other, and on a replica that does not
+    /// [vote](Log::recovered) yet.
     #[must_use]
     pub fn catchup(&self) -> Future<u64> {
         let group = self.group.clone();
-        self.standing().and_then(move |standing| {
+        self.group.own.standing().and_then(move |standing| {
+            if standing.status != Status::Voting {
+                return Future::failed("the replica does not vote yet: it has to recover first");
+            }
             let (done, caught_up) = Promise::pair();
             let mut begin = Vec::new();
             let follower = Follower::new(group.quorum, standing.promised, &mut begin);

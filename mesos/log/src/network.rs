@@ -2,15 +2,16 @@
 
 use std::collections::BTreeSet;
 use std::net::SocketAddr;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use libprocess::Upid;
+use tracing::error;
 
 /// The replicas of a log, as far as they are known. Clones are the same set.
 ///
 /// The own replica belongs to it in any case. Whoever finds the others - a list in a flag, a group in ZooKeeper -
 /// [sets](Self::set) them, as often as they change. There must never be more than `2 * quorum - 1`, and each under one
-/// address.
+/// address; more are logged as an error.
 ///
 /// ```
 /// use mesos_log::Network;
@@ -23,6 +24,8 @@ use libprocess::Upid;
 #[derive(Clone, Debug, Default)]
 pub struct Network {
     members: Arc<Mutex<BTreeSet<Upid>>>,
+    /// The own replica and its quorum, once it has started.
+    served: Arc<OnceLock<(Upid, usize)>>,
 }
 
 impl Network {
@@ -30,6 +33,28 @@ impl Network {
     pub fn set(&self, members: impl IntoIterator<Item = Upid>) {
         let members = members.into_iter().collect();
         *self.members.lock().unwrap_or_else(PoisonError::into_inner) = members;
+        self.check();
+    }
+
+    pub(crate) fn serve(&self, own: Upid, quorum: usize) {
+        self.served.get_or_init(|| (own, quorum));
+        self.check();
+    }
+
+    /// It is no reason to stop: a replica that has moved is known under two addresses for a while.
+    fn check(&self) {
+        let Some((own, quorum)) = self.served.get() else { return };
+        let mut members = self.members();
+        members.insert(own.clone());
+        if members.len() / 2 >= *quorum {
+            let replicas: Vec<String> = members.iter().map(Upid::to_string).collect();
+            error!(
+                replicas = replicas.join(","),
+                "{} replicas are too many for a quorum of {quorum}: two writers may not notice each other, and entries \
+                 get lost. Stop those that do not belong to this log, or raise the quorum on all",
+                replicas.len()
+            );
+        }
     }
 
     /// The replicas that are known.

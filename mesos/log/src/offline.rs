@@ -1,11 +1,16 @@
 //! Looking at a replica that no process runs, and having it begin.
 
+use std::path::Path;
+use std::sync::Arc;
+
 use libprocess::disk::Directory;
 pub use mesos_paxos::{Action, Performed, Value};
-use mesos_paxos::{Actions, Status};
+use mesos_paxos::{Actions, Replica, Status};
+use tempfile::TempDir;
 
-use crate::location::{Engine, Location};
+use crate::location::{Engine, Location, lock_to_read};
 use crate::storage::{Storage, StorageError};
+use crate::{Options, import};
 
 /// What a replica on disk has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +37,7 @@ pub struct Summary {
 ///
 /// When the directory cannot be used, or is in use.
 pub fn initialize(location: impl Into<Location>) -> Result<bool, StorageError> {
-    let mut engine = Engine::open(&location.into())?;
+    let mut engine = Engine::open(&location.into(), &Options::default())?;
     if engine.replica.status() == Status::Voting {
         return Ok(false);
     }
@@ -47,8 +52,8 @@ pub fn initialize(location: impl Into<Location>) -> Result<bool, StorageError> {
 /// # Errors
 ///
 /// When it is damaged or cannot be read. A replica that is written to at the moment may look damaged.
-pub fn summarize(directory: impl AsRef<std::path::Path>) -> Result<Summary, StorageError> {
-    let (storage, replica) = Storage::open(std::sync::Arc::new(Directory::new(directory.as_ref())))?;
+pub fn summarize(directory: impl AsRef<Path>) -> Result<Summary, StorageError> {
+    let (storage, replica, _copy) = look(directory.as_ref())?;
     let (begin, end) = (replica.begin(), replica.end());
     Ok(Summary {
         status: replica.status(),
@@ -61,22 +66,33 @@ pub fn summarize(directory: impl AsRef<std::path::Path>) -> Result<Summary, Stor
 }
 
 /// Reads the actions of a replica that no process runs, from one position to another, and gives each to `visit`
-/// until that returns false. Positions of which the replica has nothing are left out.
+/// until that returns false. Positions of which the replica has nothing are left out. Nothing is changed.
 ///
 /// # Errors
 ///
 /// When the store is damaged, in use, or cannot be read.
 pub fn visit(
-    location: impl Into<Location>,
+    directory: impl AsRef<Path>,
     from: Option<u64>,
     to: Option<u64>,
     mut visit: impl FnMut(Action) -> bool,
 ) -> Result<(), StorageError> {
-    let engine = Engine::open(&location.into())?;
-    for position in engine.storage.positions(from.unwrap_or(0), to.unwrap_or(u64::MAX)) {
-        if !visit(engine.storage.read(position)?) {
+    let directory = directory.as_ref();
+    let _lock = lock_to_read(directory)?;
+    import::must_be_unused(directory)?;
+    let (storage, _, _copy) = look(directory)?;
+    for position in storage.positions(from.unwrap_or(0), to.unwrap_or(u64::MAX)) {
+        if !visit(storage.read(position)?) {
             break;
         }
     }
     Ok(())
+}
+
+/// The store of a directory; of a LevelDB it is a copy, which lasts as long as the third of these.
+fn look(directory: &Path) -> Result<(Storage, Replica, Option<TempDir>), StorageError> {
+    let copy = import::preview(directory)?;
+    let disk = Directory::new(copy.as_ref().map_or(directory, TempDir::path));
+    let (storage, replica) = Storage::open(Arc::new(disk))?;
+    Ok((storage, replica, copy))
 }

@@ -3,7 +3,7 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::time::Duration;
 
-use libprocess::{Context, Future, Node, Process, Upid};
+use libprocess::{Context, Node, Process, Time, Timer, Upid};
 use mesos_api::internal::log as proto;
 use mesos_paxos::wire;
 use mesos_paxos::{Effect, Request, Response};
@@ -11,12 +11,11 @@ use stout::interval::IntervalSet;
 use tracing::warn;
 
 use crate::Network;
+use crate::patience::{Patience, RETRY};
 use crate::replica::{Own, encode};
 
 /// Who gets into another's way waits so long, and up to twice as long, before it tries again.
 const PAUSE: Duration = Duration::from_millis(100);
-/// What has no answer after this time is asked again.
-const RETRY: Duration = Duration::from_secs(1);
 
 /// How long somebody who got into another's way waits. It differs from one to the next, and from time to time, and is
 /// the same when a simulation runs again.
@@ -45,9 +44,8 @@ pub(crate) trait Proposer: Send + Sized + 'static {
     /// Goes on after a pause, or without an answer.
     fn retry(&mut self, out: &mut Vec<Effect>);
 
-    /// What it wanted is done; `learned` is ready once the own replica knows of it. Says whether there is more to do,
-    /// which it begins by effects of its own.
-    fn settle(&mut self, learned: &mut Option<Future<()>>, out: &mut Vec<Effect>) -> Next;
+    /// Tells who waits of what is done. Says whether there is more to do, which it begins by effects of its own.
+    fn settle(&mut self, out: &mut Vec<Effect>) -> Next;
 }
 
 /// What is next for a proposer.
@@ -61,12 +59,22 @@ pub(crate) enum Next {
     End,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Retry {
+    /// Answers should have come.
+    Late,
+    /// Others may be out of the way, or have another status.
+    Anew,
+}
+
 pub(crate) struct ProposerProcess<P> {
     pub(crate) proposer: P,
     pub(crate) group: Group,
-    /// Ready once the own replica has learned what it was last told.
-    learned: Option<Future<()>>,
-    timer: Option<libprocess::Timer>,
+    patience: Patience,
+    /// When it tries again, and why.
+    due: Option<(Time, Retry)>,
+    /// Fires at this time, which is not after what is due. It outlives requests: setting one wakes the clock's thread.
+    timer: Option<(Time, Timer)>,
     begin: Vec<Effect>,
 }
 
@@ -93,7 +101,7 @@ impl<P: Proposer> Process for ProposerProcess<P> {
 
 impl<P: Proposer> ProposerProcess<P> {
     pub(crate) fn new(proposer: P, group: Group, begin: Vec<Effect>) -> Self {
-        Self { proposer, group, learned: None, timer: None, begin }
+        Self { proposer, patience: Patience::new(group.quorum), group, due: None, timer: None, begin }
     }
 
     /// An answer from another node. Only those count that belong to the group.
@@ -105,6 +113,7 @@ impl<P: Proposer> ProposerProcess<P> {
 
     fn receive(&mut self, cx: &mut Context<Self>, from: Upid, response: Response) {
         let mut out = Vec::new();
+        self.patience.heard(from.clone());
         self.proposer.receive(from, response, &mut out);
         self.perform(cx, out);
     }
@@ -115,13 +124,9 @@ impl<P: Proposer> ProposerProcess<P> {
                 self.perform_one(cx, effect);
             }
             let mut more = Vec::new();
-            match self.proposer.settle(&mut self.learned, &mut more) {
+            match self.proposer.settle(&mut more) {
                 Next::Wait => {}
-                Next::Rest => {
-                    if let Some(timer) = self.timer.take() {
-                        timer.cancel();
-                    }
-                }
+                Next::Rest => (self.due, self.patience) = (None, Patience::new(self.group.quorum)),
                 Next::End => return cx.terminate(),
             }
             if more.is_empty() {
@@ -143,17 +148,22 @@ impl<P: Proposer> ProposerProcess<P> {
                     Err(_) => cx.terminate(),
                 });
                 answer.on_any(receive);
+                match request {
+                    // A status counts however late it comes.
+                    Request::Recover => self.retry_after(cx, RETRY, Retry::Anew),
+                    _ => self.retry_after(cx, self.patience.wait(), Retry::Late),
+                }
                 self.send_others(cx, request);
-                self.retry_after(cx, RETRY);
             }
             Effect::Learn { action, everywhere } => {
-                let learned = self.group.own.ask(Request::Learned(action.clone()));
-                self.learned = Some(learned.then(drop));
+                self.patience.progressed();
+                self.group.own.learn(action.clone());
                 if everywhere {
                     self.send_others(cx, Request::Learned(action));
                 }
             }
             Effect::FindMissing { to } => {
+                self.patience.progressed();
                 let found = cx.pid().defer(|process: &mut Self, cx, missing| {
                     if let Ok(missing) = missing {
                         let mut out = Vec::new();
@@ -163,20 +173,37 @@ impl<P: Proposer> ProposerProcess<P> {
                 });
                 self.group.own.missing(to).on_any(found);
             }
-            Effect::Update(metadata) => self.learned = Some(self.group.own.update(metadata)),
-            Effect::Pause => self.retry_after(cx, pause(cx.node(), cx.upid())),
+            Effect::Update(metadata) => self.group.own.update(metadata),
+            Effect::Pause => self.retry_after(cx, pause(cx.node(), cx.upid()), Retry::Anew),
         }
     }
 
-    fn retry_after(&mut self, cx: &mut Context<Self>, wait: Duration) {
-        let timer = cx.delay(wait, |process, cx| {
-            let mut out = Vec::new();
-            process.proposer.retry(&mut out);
-            process.perform(cx, out);
-        });
-        if let Some(earlier) = self.timer.replace(timer) {
-            earlier.cancel();
+    fn retry_after(&mut self, cx: &mut Context<Self>, wait: Duration, why: Retry) {
+        let due = cx.now() + wait;
+        self.due = Some((due, why));
+        if self.timer.as_ref().is_none_or(|(at, _)| *at > due) {
+            let timer = cx.delay(wait, move |process, cx| process.fired(cx, due));
+            if let Some((_, later)) = self.timer.replace((due, timer)) {
+                later.cancel();
+            }
         }
+    }
+
+    fn fired(&mut self, cx: &mut Context<Self>, at: Time) {
+        // One that was replaced may have been on its way already.
+        if self.timer.take_if(|(current, _)| *current == at).is_none() {
+            return;
+        }
+        let Some((due, why)) = self.due.take() else { return };
+        if due > at {
+            return self.retry_after(cx, due.checked_duration_since(cx.now()).unwrap_or_default(), why);
+        }
+        if why == Retry::Late {
+            self.patience.ran_out();
+        }
+        let mut out = Vec::new();
+        self.proposer.retry(&mut out);
+        self.perform(cx, out);
     }
 
     fn send_others(&self, cx: &Context<Self>, request: Request) {

@@ -13,7 +13,7 @@ use tracing::{error, info, warn};
 
 use crate::location::{Engine, Location};
 use crate::storage::StorageError;
-use crate::{Entry, Network};
+use crate::{Entry, Network, Options};
 
 /// So long it can take until a new member of the group is known here.
 const MEMBER_WAIT: Duration = Duration::from_secs(1);
@@ -21,9 +21,15 @@ const MEMBER_WAIT: Duration = Duration::from_secs(1);
 /// So many requests of those who are not known wait for that.
 const HELD_MAX: usize = 64;
 
+const ENDED: &str = "the replica has ended";
+
+/// So long what was learned waits for something else to go to the disk with.
+const LINGER: Duration = Duration::from_millis(20);
+
 /// What a replica has, in numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Standing {
+    pub(crate) status: Status,
     pub(crate) promised: u64,
     pub(crate) begin: u64,
     pub(crate) end: u64,
@@ -32,7 +38,7 @@ pub(crate) struct Standing {
 /// Something to do with the replica and its disk. Answers leave when all that came together is durable.
 enum Job {
     Ask { request: Request, reply: Asker },
-    Update { metadata: Metadata, done: Promise<()> },
+    Update(Metadata),
     Missing { to: u64, found: Promise<IntervalSet> },
     Look { told: Promise<Standing> },
     Read { range: RangeInclusive<u64>, entries: Promise<Vec<Entry>> },
@@ -60,6 +66,12 @@ pub(crate) struct ReplicaProcess {
     location: Location,
     stage: Stage,
     queued: Vec<Job>,
+    /// Whether something of what is queued cannot wait.
+    urgent: bool,
+    /// Whether a timer is set for what can.
+    lingering: bool,
+    /// Who wants to hear when it fails.
+    watching: Vec<Promise<String>>,
     /// It ends as soon as its disk is at rest.
     ending: bool,
     /// Who waits until it votes; `None` once it does.
@@ -67,7 +79,7 @@ pub(crate) struct ReplicaProcess {
     network: Network,
     /// How many requests wait for their senders to become members.
     held: usize,
-    metrics_prefix: String,
+    options: Options,
     metrics: Option<Metrics>,
 }
 
@@ -110,35 +122,38 @@ impl Process for ReplicaProcess {
         cx.install(|replica, cx, from, _message: proto::RecoverRequest| {
             replica.add(cx, Job::from_node(from, 0, Request::Recover));
         });
-        let location = self.location.clone();
-        cx.run_blocking(move || Engine::open(&location), Self::opened);
+        let (location, options) = (self.location.clone(), self.options.clone());
+        cx.run_blocking(move || Engine::open(&location, &options), Self::opened);
     }
 
     /// Waits for what is on its way to the disk, so that the directory is free afterwards.
     fn shutdown(&mut self, cx: &mut Context<Self>) {
-        if matches!(self.stage, Stage::Busy) {
-            self.ending = true;
-        } else {
+        self.ending = true;
+        self.work(cx);
+        if !matches!(self.stage, Stage::Busy) {
             cx.terminate();
         }
     }
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
-        self.refuse("the replica has ended");
+        self.refuse(ENDED);
     }
 }
 
 impl ReplicaProcess {
-    pub(crate) fn new(location: Location, network: Network, metrics_prefix: String) -> Self {
+    pub(crate) fn new(location: Location, network: Network, options: Options) -> Self {
         Self {
             location,
             stage: Stage::Busy,
             queued: Vec::new(),
+            urgent: false,
+            lingering: false,
+            watching: Vec::new(),
             ending: false,
             waiting: Some(Vec::new()),
             network,
             held: 0,
-            metrics_prefix,
+            options,
             metrics: None,
         }
     }
@@ -151,7 +166,7 @@ impl ReplicaProcess {
             members.len() as f64
         };
         let metrics = cx.node().metrics();
-        let name = |name: &str| format!("{}log/{name}", self.metrics_prefix);
+        let name = |name: &str| format!("{}log/{name}", self.options.metrics_prefix);
         // Of several logs with one prefix, the first one's are shown.
         self.metrics = Some(Metrics {
             recovered: metrics.gauge(name("recovered")).ok(),
@@ -202,6 +217,10 @@ impl ReplicaProcess {
         if let Stage::Failed(reason) = &self.stage {
             return job.fail(reason);
         }
+        if self.ending {
+            return job.fail(ENDED);
+        }
+        self.urgent |= !matches!(job, Job::Ask { reply: Asker::Nobody, .. });
         self.queued.push(job);
         self.work(cx);
     }
@@ -210,6 +229,9 @@ impl ReplicaProcess {
     fn work(&mut self, cx: &mut Context<Self>) {
         if self.queued.is_empty() || !matches!(self.stage, Stage::Idle(_)) {
             return;
+        }
+        if !std::mem::take(&mut self.urgent) && !self.ending {
+            return self.linger(cx);
         }
         let Stage::Idle(mut engine) = std::mem::replace(&mut self.stage, Stage::Busy) else { return };
         let jobs = std::mem::take(&mut self.queued);
@@ -233,16 +255,31 @@ impl ReplicaProcess {
         });
     }
 
+    /// A trip to the disk for what nobody waits for would hold up the next write, which can take it along.
+    fn linger(&mut self, cx: &Context<Self>) {
+        if !std::mem::replace(&mut self.lingering, true) {
+            cx.delay(LINGER, |replica, cx| {
+                replica.lingering = false;
+                replica.urgent = !replica.queued.is_empty();
+                replica.work(cx);
+            });
+        }
+    }
+
+    fn show_recovered(&self, recovered: bool) {
+        if let Some(Metrics { recovered: Some(gauge), .. }) = &self.metrics {
+            gauge.set(f64::from(recovered));
+        }
+    }
+
     fn idle(&mut self, cx: &mut Context<Self>, engine: Box<Engine>) {
         if engine.replica.status() == Status::Voting
             && let Some(waiting) = self.waiting.take()
         {
+            self.show_recovered(true);
             waiting.into_iter().for_each(|promise| promise.set(()));
-            if let Some(Metrics { recovered: Some(gauge), .. }) = &self.metrics {
-                gauge.set(1.0);
-            }
         }
-        if self.ending {
+        if self.ending && self.queued.is_empty() {
             drop(engine);
             return cx.terminate();
         }
@@ -252,7 +289,9 @@ impl ReplicaProcess {
 
     fn fail(&mut self, cx: &mut Context<Self>, reason: String) {
         error!(%reason, "the replica takes part no more");
+        self.show_recovered(false);
         self.refuse(&reason);
+        self.watching.drain(..).for_each(|promise| promise.set(reason.clone()));
         self.stage = Stage::Failed(reason);
         if self.ending {
             cx.terminate();
@@ -264,6 +303,15 @@ impl ReplicaProcess {
         self.queued.drain(..).for_each(|job| job.fail(reason));
         let waiting = self.waiting.iter_mut().flat_map(|waiting| waiting.drain(..));
         waiting.for_each(|promise| promise.fail(reason.to_owned()));
+    }
+
+    fn failed(&mut self) -> Future<String> {
+        if let Stage::Failed(reason) = &self.stage {
+            return Future::ready(reason.clone());
+        }
+        let (promise, future) = Promise::pair();
+        self.watching.push(promise);
+        future
     }
 
     fn voting(&mut self) -> Future<()> {
@@ -294,8 +342,7 @@ impl Job {
         let reason = reason.to_owned();
         match self {
             Self::Ask { reply: Asker::Here(promise), .. } => promise.fail(reason),
-            Self::Ask { .. } => {}
-            Self::Update { done, .. } => done.fail(reason),
+            Self::Ask { .. } | Self::Update(_) => {}
             Self::Missing { found, .. } => found.fail(reason),
             Self::Look { told } => told.fail(reason),
             Self::Read { entries, .. } => entries.fail(reason),
@@ -316,9 +363,8 @@ impl Engine {
                     answers.push(answer(reply, response));
                     failed.map_or(Ok(()), Err)?;
                 }
-                Job::Update { metadata, done } => {
+                Job::Update(metadata) => {
                     changes.push(self.replica.update(metadata.status, metadata.promised));
-                    answers.push(Box::new(|_, _| done.set(())));
                 }
                 Job::Missing { to, found } => {
                     let missing = self.replica.missing(0..=to);
@@ -326,7 +372,12 @@ impl Engine {
                 }
                 Job::Look { told } => {
                     let (begin, end) = (self.replica.begin(), self.replica.end());
-                    let standing = Standing { promised: self.replica.promised(), begin, end };
+                    let standing = Standing {
+                        status: self.replica.status(),
+                        promised: self.replica.promised(),
+                        begin,
+                        end,
+                    };
                     answers.push(Box::new(move |_, _| told.set(standing)));
                 }
                 Job::Read { range, entries } => {
@@ -343,13 +394,10 @@ impl Engine {
             }
             // What comes next must find it.
             promised |= changes.iter().any(mesos_paxos::Change::is_promise);
-            self.storage.store(&changes)?;
+            self.storage.stage(&changes)?;
             changes.clear();
         }
-        if promised {
-            self.storage.sync()?;
-        }
-        Ok(())
+        if promised { self.storage.sync() } else { self.storage.flush() }
     }
 
     /// The entries of a range, or why there are none.
@@ -423,8 +471,14 @@ impl Own {
         self.job(|promise| Job::Ask { request, reply: Asker::Here(promise) })
     }
 
-    pub(crate) fn update(&self, metadata: Metadata) -> Future<()> {
-        self.job(move |done| Job::Update { metadata, done })
+    /// Nobody has to wait for this: whatever is asked afterwards finds it done.
+    pub(crate) fn learn(&self, action: Action) {
+        let job = Job::Ask { request: Request::Learned(action), reply: Asker::Nobody };
+        self.0.tell(move |replica, cx| replica.add(cx, job));
+    }
+
+    pub(crate) fn update(&self, metadata: Metadata) {
+        self.0.tell(move |replica, cx| replica.add(cx, Job::Update(metadata)));
     }
 
     pub(crate) fn missing(&self, to: u64) -> Future<IntervalSet> {
@@ -444,12 +498,13 @@ impl Own {
         self.0.ask_future(|replica, _cx| replica.voting())
     }
 
-    /// Its status, once its disk was read.
-    pub(crate) fn status(&self) -> Future<Status> {
-        self.ask(Request::Recover).then(|response| match response {
-            Some(Response::Status { status, .. }) => status,
-            _ => Status::Empty,
-        })
+    pub(crate) fn failed(&self) -> Future<String> {
+        self.0.ask_future(|replica, _cx| replica.failed())
+    }
+
+    /// Ends it, after what it was told before.
+    pub(crate) fn stop(&self) {
+        self.0.tell(ReplicaProcess::shutdown);
     }
 }
 

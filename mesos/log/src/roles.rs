@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use libprocess::{Future, Promise, Upid};
+use libprocess::{Promise, Upid};
 use mesos_paxos::{Coordinator, Effect, Followed, Follower, Outcome, Recovery, Refused, Response, Value};
 use stout::interval::IntervalSet;
 use tracing::{info, warn};
@@ -32,7 +32,7 @@ impl Proposer for Recovering {
         self.recovery.retry(out);
     }
 
-    fn settle(&mut self, _learned: &mut Option<Future<()>>, _out: &mut Vec<Effect>) -> Next {
+    fn settle(&mut self, _out: &mut Vec<Effect>) -> Next {
         if self.recovery.is_done() { Next::End } else { Next::Wait }
     }
 }
@@ -56,28 +56,20 @@ impl Proposer for Following {
         self.follower.retry(out);
     }
 
-    fn settle(&mut self, learned: &mut Option<Future<()>>, _out: &mut Vec<Effect>) -> Next {
+    fn settle(&mut self, _out: &mut Vec<Effect>) -> Next {
         let Some(followed) = self.follower.outcome() else {
             let wanted = self.done.as_ref().is_some_and(Promise::is_wanted);
             return if wanted { Next::Wait } else { Next::End };
         };
         if let Some(done) = self.done.take() {
             match followed {
-                Followed::Through(end) => after(learned, done, end),
+                Followed::Through(end) => done.set(end),
                 Followed::Nothing => {
                     done.fail("the log has one position at most: there is nothing to catch up with yet");
                 }
             }
         }
         Next::End
-    }
-}
-
-/// Fulfils a promise once the own replica has learned what belongs to it.
-fn after<T: Send + 'static>(learned: &mut Option<Future<()>>, promise: Promise<T>, value: T) {
-    match learned.take() {
-        Some(learned) => promise.associate(learned.then(|()| value)),
-        None => promise.set(value),
     }
 }
 
@@ -119,6 +111,8 @@ impl Writing {
             Order::Write(value) => self.coordinator.write(value, out).map(|()| None),
         };
         match begun {
+            // It is elected already, so no answer is to come.
+            Ok(Some(Outcome::Elected { last })) => promise.set(Some(last)),
             Ok(outcome) => (self.outcome, self.current) = (outcome, Some(promise)),
             Err(Refused::NotElected) => promise.set(None),
             Err(refused) => promise.fail(refused.to_string()),
@@ -139,13 +133,13 @@ impl Proposer for Writing {
         self.coordinator.retry(out);
     }
 
-    fn settle(&mut self, learned: &mut Option<Future<()>>, out: &mut Vec<Effect>) -> Next {
+    fn settle(&mut self, out: &mut Vec<Effect>) -> Next {
         if let Some(outcome) = self.outcome.take()
             && let Some(promise) = self.current.take()
         {
             match outcome {
                 Outcome::Elected { last: position } | Outcome::Written { position } => {
-                    after(learned, promise, Some(position));
+                    promise.set(Some(position));
                 }
                 Outcome::NotElected => promise.set(None),
                 Outcome::Demoted => {

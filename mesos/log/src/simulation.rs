@@ -1,5 +1,7 @@
 //! Replicas and writers on machines that crash, with disks that forget what was not synced.
 
+mod scenes;
+
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

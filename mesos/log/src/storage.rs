@@ -7,6 +7,7 @@
 
 mod error;
 mod frame;
+pub(crate) mod renewal;
 #[cfg(test)]
 mod tests;
 
@@ -22,6 +23,8 @@ use frame::Entry;
 
 /// A segment grows to this before the next one begins.
 const SEGMENT_BYTES: u64 = 16 << 20;
+/// So much room for what is staged is kept from one write to the next.
+const STAGED_BYTES: usize = 4 << 20;
 
 /// Where the record of an action is.
 #[derive(Clone, Copy, Debug)]
@@ -46,6 +49,8 @@ pub(crate) struct Storage {
     length: u64,
     synced: u64,
     open: bool,
+    /// The records behind `length`, which are still to be written.
+    staged: Vec<u8>,
 }
 
 fn name(segment: u64) -> String {
@@ -63,6 +68,20 @@ fn segments(disk: &dyn Disk) -> Result<Vec<u64>, StorageError> {
         listed.map_err(|source| StorageError::Disk { action: "list", file: ".".to_owned(), source })?;
     let number = |name: &String| name.strip_suffix(".segment")?.parse().ok();
     Ok(names.iter().filter_map(number).collect())
+}
+
+/// What a segment begins with.
+fn beginning(segment: u64, first: u64, previous_length: u64, metadata: Metadata, begin: u64) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    for entry in [
+        Entry::Head { first, previous_length },
+        Entry::Change(Change::Metadata(metadata)),
+        Entry::Change(Change::Truncated { to: begin }),
+    ] {
+        let offset = bytes.len() as u64;
+        frame::put(&mut bytes, segment, offset, 0, &entry);
+    }
+    bytes
 }
 
 impl Storage {
@@ -97,6 +116,7 @@ impl Storage {
             length: 0,
             synced: 0,
             open: false,
+            staged: Vec::new(),
         };
         let mut replica = Replica::default();
         let mut numbers = segments(&*storage.disk)?;
@@ -199,6 +219,12 @@ impl Storage {
 
     /// Writes changes. They are durable after the next [`Storage::sync`].
     pub(crate) fn store(&mut self, changes: &[Change]) -> Result<(), StorageError> {
+        self.stage(changes)?;
+        self.flush()
+    }
+
+    /// Takes changes, which can be read at once, and are written together by the next [`Storage::flush`].
+    pub(crate) fn stage(&mut self, changes: &[Change]) -> Result<(), StorageError> {
         if changes.is_empty() {
             return Ok(());
         }
@@ -206,19 +232,29 @@ impl Storage {
             self.begin_segment()?;
         }
         let segment = self.last();
-        let mut bytes = Vec::new();
         for change in changes {
-            let offset = self.length + bytes.len() as u64;
-            let length = frame::put(&mut bytes, segment, offset, self.synced, &Entry::Change(change.clone()));
+            let (offset, entry) = (self.length + self.staged.len() as u64, Entry::Change(change.clone()));
+            let length = frame::put(&mut self.staged, segment, offset, self.synced, &entry);
             self.note(change, segment, offset, length);
         }
-        self.disk.append(&name(segment), &bytes).map_err(failed("append to", segment))?;
-        self.length += bytes.len() as u64;
         Ok(())
     }
 
-    /// Makes all that was written durable.
+    /// Writes what is staged.
+    pub(crate) fn flush(&mut self) -> Result<(), StorageError> {
+        if !self.staged.is_empty() {
+            let segment = self.last();
+            self.disk.append(&name(segment), &self.staged).map_err(failed("append to", segment))?;
+            self.length += self.staged.len() as u64;
+            self.staged.clear();
+            self.staged.shrink_to(STAGED_BYTES);
+        }
+        Ok(())
+    }
+
+    /// Makes all that was staged or written durable.
     pub(crate) fn sync(&mut self) -> Result<(), StorageError> {
+        self.flush()?;
         if self.synced == self.length { Ok(()) } else { self.sync_segment(self.last()) }
     }
 
@@ -239,15 +275,7 @@ impl Storage {
             self.sync()?;
         }
         let first = self.live.iter().find(|(_, live)| **live > 0).map_or(segment, |(first, _)| *first);
-        let mut bytes = Vec::new();
-        for entry in [
-            Entry::Head { first, previous_length: self.length },
-            Entry::Change(Change::Metadata(self.metadata)),
-            Entry::Change(Change::Truncated { to: self.begin }),
-        ] {
-            let offset = bytes.len() as u64;
-            frame::put(&mut bytes, segment, offset, 0, &entry);
-        }
+        let bytes = beginning(segment, first, self.length, self.metadata, self.begin);
         self.disk.write(&name(segment), &bytes).map_err(failed("write", segment))?;
         self.disk.sync(&name(segment)).map_err(failed("sync", segment))?;
         self.disk.sync_dir("").map_err(failed("sync the directory of", segment))?;
@@ -301,8 +329,10 @@ impl Actions for Storage {
     fn read(&self, position: u64) -> Result<Action, StorageError> {
         let place = self.places.get(&position).ok_or(StorageError::NoPosition { position })?;
         let Place { segment, offset, length, learned } = *place;
-        let bytes =
-            self.disk.read_at(&name(segment), offset, length).map_err(failed("read from", segment))?;
+        let bytes = match offset.checked_sub(self.length) {
+            Some(at) if segment == self.last() => self.staged[at as usize..][..length].to_vec(),
+            _ => self.disk.read_at(&name(segment), offset, length).map_err(failed("read from", segment))?,
+        };
         let entry = frame::get(&bytes, segment, offset).and_then(|frame| frame::parse(frame.body));
         let Some(Entry::Change(Change::Action(mut action))) = entry else {
             return Err(StorageError::Damaged { file: name(segment), offset });

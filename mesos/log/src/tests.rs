@@ -74,6 +74,26 @@ async fn directory_belongs_to_one_replica() {
 }
 
 #[tokio::test]
+async fn store_of_another_log_is_refused_until_its_identity_is_removed() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = node().await;
+    let run = async |identity: &str| {
+        let options = Options { identity: Some(identity.to_owned()), ..Options::default() };
+        let log = Log::start(&node, directory.path(), Network::default(), options);
+        let recovered = log.recovered().await;
+        log.stop().await.unwrap();
+        recovered
+    };
+    run("/one").await.unwrap();
+    let refused = run("/other").await.unwrap_err().to_string();
+    assert!(refused.contains("'/one', not to '/other'") && refused.contains("'identity'"), "{refused}");
+    run("/one").await.unwrap();
+    std::fs::remove_file(directory.path().join("identity")).unwrap();
+    run("/other").await.unwrap();
+    node.shutdown().await;
+}
+
+#[tokio::test]
 async fn second_writer_takes_over_from_the_first() {
     let root = tempfile::tempdir().unwrap();
     let group = group(root.path(), 3, true).await;
@@ -93,6 +113,9 @@ async fn two_of_three_go_on_and_the_third_catches_up_without_its_disk() {
     let root = tempfile::tempdir().unwrap();
     let mut group = group(root.path(), 3, true).await;
     let writer = group[0].1.writer();
+    for (_, log) in &group {
+        log.recovered().await.unwrap();
+    }
     elect(&writer).await;
     writer.append("one").await.unwrap().unwrap();
     let (lost, log) = group.remove(2);
@@ -118,6 +141,9 @@ async fn follower_catches_up_and_leaves_the_writer_alone() {
     let root = tempfile::tempdir().unwrap();
     let group = group(root.path(), 3, true).await;
     let writer = group[0].1.writer();
+    for (_, log) in &group {
+        log.recovered().await.unwrap();
+    }
     elect(&writer).await;
     let follower = group[1].1.reader();
     let nothing = follower.catchup().await.unwrap_err().to_string();
@@ -147,6 +173,8 @@ async fn replicas_that_may_not_begin_by_themselves_wait_until_they_are_told() {
         assert!(log.recovered().is_pending());
     }
     assert!(recovered.is_pending());
+    let refused = waiting[0].1.reader().catchup().await.unwrap_err().to_string();
+    assert!(refused.contains("does not vote"), "{refused}");
     for (node, log) in waiting {
         log.stop().await.unwrap();
         node.shutdown().await;

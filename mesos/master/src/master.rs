@@ -91,6 +91,7 @@ impl Master {
             allocator,
             election,
             registrar,
+            replica,
             files,
             logging,
             id,
@@ -156,6 +157,9 @@ impl Master {
             scribe.terminate();
             StartError::Spawn { address: node.address(), source }
         })?;
+        if let Some(log) = replica {
+            crate::registry::watch(&log, &pid);
+        }
         Ok(Self { pid, info, contender, ended })
     }
 

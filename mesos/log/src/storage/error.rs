@@ -18,8 +18,8 @@ pub enum StorageError {
     },
     /// What was safely written is not there any more.
     #[error(
-        "'{file}' is damaged at byte {offset}: what was safely written there is not what is read now. Move the \
-         directory away; a replica that has others catches up from them when it starts anew"
+        "'{file}' is damaged at byte {offset}: what was safely written there is not what is read now. A replica that \
+         has others catches up from them when it starts anew; one that is alone needs its backup"
     )]
     Damaged {
         /// The file.
@@ -34,7 +34,9 @@ pub enum StorageError {
         file: String,
     },
     /// A record that is whole, and says nothing that this version understands.
-    #[error("'{file}' has a record at byte {offset} that this version does not know")]
+    #[error(
+        "'{file}' has a record at byte {offset} that this version does not know: run the newer one that wrote it"
+    )]
     Unknown {
         /// The file.
         file: String,
@@ -47,6 +49,17 @@ pub enum StorageError {
         /// The directory.
         directory: String,
     },
+    /// The store has another [identity](crate::Options::identity).
+    #[error(
+        "the store belongs to the log '{found}', not to '{wanted}'. If it is another cluster's, move its directory \
+         away; if this log has only got a new name, remove the file 'identity' there"
+    )]
+    Foreign {
+        /// What the store says.
+        found: String,
+        /// What it should say.
+        wanted: String,
+    },
     /// A position that the store does not have was asked for.
     #[error("position {position} is not in the store")]
     NoPosition {
@@ -54,11 +67,17 @@ pub enum StorageError {
         position: u64,
     },
     /// An old log directory of Mesos cannot be taken over.
-    #[error("failed to take over the LevelDB store in '{directory}': {reason}")]
+    #[error("cannot use the LevelDB store in '{directory}': {reason}")]
     Import {
         /// The directory.
         directory: String,
         /// What is in the way.
         reason: String,
     },
+}
+
+impl StorageError {
+    pub(crate) fn disk(action: &'static str, file: &str) -> impl FnOnce(io::Error) -> Self {
+        move |source| Self::Disk { action, file: file.to_owned(), source }
+    }
 }

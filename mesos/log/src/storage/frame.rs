@@ -2,7 +2,8 @@
 
 use mesos_api::internal::log as proto;
 use mesos_api::protobuf;
-use mesos_paxos::{Action, Change, Metadata};
+use mesos_paxos::{Action, Change, Metadata, Performed, Value};
+use prost::encoding::{self, WireType};
 
 /// Where a record may begin.
 const MAGIC: [u8; 4] = [0xab, b'M', b'L', 1];
@@ -94,7 +95,7 @@ fn put_body(out: &mut Vec<u8>, entry: &Entry) {
         }
         Entry::Change(Change::Action(action)) => {
             out.push(2);
-            out.extend_from_slice(&protobuf::encode(&proto::Action::from(action.clone())));
+            put_action(out, action.clone());
         }
         Entry::Change(Change::Learned { position }) => {
             out.push(3);
@@ -104,6 +105,23 @@ fn put_body(out: &mut Vec<u8>, entry: &Entry) {
             out.push(4);
             out.extend_from_slice(&to.to_le_bytes());
         }
+    }
+}
+
+/// The data of an entry goes straight to its place: by way of the message it would be copied three times.
+fn put_action(out: &mut Vec<u8>, mut action: Action) {
+    // The numbers of `Action.append` and of `Append.bytes`.
+    const APPEND: u32 = 7;
+    const BYTES: u32 = 1;
+    let data = match &mut action.performed {
+        Some(Performed { value: Value::Append(data), .. }) => Some(std::mem::take(data)),
+        _ => None,
+    };
+    out.extend_from_slice(&protobuf::encode(&proto::Action { append: None, ..action.into() }));
+    if let Some(data) = data {
+        encoding::encode_key(APPEND, WireType::LengthDelimited, out);
+        encoding::encode_varint(encoding::bytes::encoded_len(BYTES, &data) as u64, out);
+        encoding::bytes::encode(BYTES, &data, out);
     }
 }
 
@@ -130,10 +148,20 @@ pub(super) fn parse(body: &[u8]) -> Option<Entry> {
     })
 }
 
+/// Appends to a segment a whole record of a kind that a later version may have.
+#[cfg(test)]
+pub(super) fn put_unknown(contents: &mut Vec<u8>, segment: u64) {
+    let at = contents.len();
+    put(contents, segment, at as u64, 0, &Entry::Change(Change::Learned { position: 0 }));
+    contents[at + HEAD] = u8::MAX;
+    let sum = checksum(segment, at as u64, &contents[at + 8..]);
+    contents[at + 4..at + 8].copy_from_slice(&sum.to_le_bytes());
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use mesos_paxos::{Status, Value};
+    use mesos_paxos::Status;
 
     fn entries() -> Vec<Entry> {
         let action = Action::learned(7, 3, Value::Append(b"entry".as_slice().into()));

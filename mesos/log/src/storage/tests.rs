@@ -3,7 +3,9 @@ use std::sync::Arc;
 use libprocess::disk::{Directory, Disk};
 use mesos_paxos::{Action, Actions, Change, Performed, Status, Value};
 
-use super::{Storage, StorageError, name};
+use super::{Storage, StorageError, frame, name};
+use crate::Options;
+use crate::location::{Engine, Location};
 
 fn entry(position: u64, learned: bool) -> Change {
     let value = Value::Append(format!("entry {position}").into());
@@ -131,4 +133,34 @@ fn segment_that_was_removed_is_missed() {
     scratch.disk().remove(&name(2)).unwrap();
     let Err(error) = scratch.open() else { panic!() };
     assert_eq!(error.to_string(), format!("'{}' is missing: the store is not complete without it", name(2)));
+}
+
+#[test]
+fn store_of_a_newer_version_is_refused_and_not_taken_for_damaged() {
+    let scratch = Scratch::new();
+    store(&mut scratch.open().unwrap().0, &[entry(0, true)]);
+    let mut contents = scratch.disk().read(&name(1)).unwrap();
+    frame::put_unknown(&mut contents, 1);
+    scratch.disk().write(&name(1), &contents).unwrap();
+    let options = Options { quorum: 2, ..Options::default() };
+    let Err(error) = Engine::open(&Location::from(scratch.directory.path()), &options) else { panic!() };
+    assert!(matches!(error, StorageError::Unknown { .. }), "{error}");
+    assert_eq!(scratch.disk().read(&name(1)).unwrap(), contents);
+}
+
+#[test]
+fn what_is_staged_is_read_before_it_is_written() {
+    let scratch = Scratch::new();
+    let (mut storage, _) = scratch.open().unwrap();
+    for position in 0..40 {
+        storage.stage(&[entry(position, true)]).unwrap();
+        assert!(scratch.open().unwrap().0.read(position).is_err());
+        for position in 0..=position {
+            assert_eq!(Change::Action(storage.read(position).unwrap()), entry(position, true));
+        }
+        if position % 4 == 3 {
+            storage.flush().unwrap();
+        }
+    }
+    assert!(scratch.open().unwrap().1.missing(0..=39).is_empty());
 }

@@ -1,0 +1,189 @@
+//! One thing at a time that befalls a log.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use libprocess::disk::Disk;
+use libprocess::{Future, Upid};
+use libprocess_test::{NodeId, Simulation};
+
+use super::Shared;
+use crate::storage::Storage;
+use crate::{Location, Log, Network, Options, Status, Writer};
+
+const LONG: Duration = Duration::from_secs(300);
+
+/// Replicas that vote, and a writer on the first one's machine.
+struct Scene {
+    writer: Writer,
+    shared: Shared,
+    machines: Vec<NodeId>,
+    sim: Simulation,
+}
+
+impl Scene {
+    fn new(size: usize) -> Self {
+        let (mut sim, shared, network) = (Simulation::new(1), Shared::default(), Network::default());
+        let add = |number| {
+            let (shared, network) = (shared.clone(), network.clone());
+            sim.add(&format!("machine-{number}"), move |boot| {
+                let disk = Location::Disk(Arc::new(boot.disk.clone()));
+                let options = Options { quorum: size / 2 + 1, ..Options::default() };
+                let log = Log::start(&boot.node, disk, network.clone(), options);
+                shared.0.lock().unwrap().logs.insert(number, log);
+            })
+        };
+        let machines: Vec<NodeId> = (0..size).map(add).collect();
+        network.set(machines.iter().map(|id| Upid::new("log-replica(1)", sim.address(*id))));
+        machines.iter().for_each(|id| sim.start(*id));
+        sim.run_for(Duration::from_secs(10));
+        let writer = shared.0.lock().unwrap().logs[&0].writer();
+        Self { writer, shared, machines, sim }
+    }
+
+    /// The same once the writer has appended three entries.
+    fn written(size: usize) -> Self {
+        let mut scene = Self::new(size);
+        assert_eq!(scene.wait(scene.writer.start()), Some(0));
+        scene.append(3);
+        scene.sim.run_for(Duration::from_secs(1));
+        scene
+    }
+
+    fn log(&self, number: usize) -> Log {
+        self.shared.0.lock().unwrap().logs[&number].clone()
+    }
+
+    #[track_caller]
+    fn wait<T: Send + 'static>(&mut self, future: Future<T>) -> T {
+        self.sim.wait(LONG, future).expect("it ends").unwrap()
+    }
+
+    fn append(&mut self, count: usize) {
+        for _ in 0..count {
+            self.wait(self.writer.append("entry")).expect("the writer is left alone");
+        }
+    }
+
+    fn disk(&self, number: usize) -> Arc<dyn Disk> {
+        Arc::new(self.sim.disk(self.machines[number]).unwrap())
+    }
+
+    /// Restarts a replica with a bit of its store changed; gives the damaged segment.
+    fn damage(&mut self, number: usize) -> Vec<u8> {
+        let disk = self.disk(number);
+        let mut contents = disk.read(&Storage::first_name()).unwrap();
+        contents[100] ^= 1;
+        disk.replace(&Storage::first_name(), &contents).unwrap();
+        self.sim.restart(self.machines[number]);
+        contents
+    }
+}
+
+#[test]
+fn writer_is_elected_and_writes_on_slow_disks() {
+    for (size, millis) in [(1, 1500), (3, 1500), (3, 5000)] {
+        let mut scene = Scene::new(size);
+        let latency = Duration::from_millis(millis);
+        scene.machines.iter().for_each(|id| scene.sim.set_disk_latency(*id, latency..latency));
+        assert_eq!(scene.wait(scene.writer.start()), Some(0));
+        scene.append(3);
+        assert!(scene.sim.elapsed() > 5 * latency);
+    }
+}
+
+#[test]
+fn write_goes_on_soon_however_long_the_others_were_away() {
+    let mut scene = Scene::written(3);
+    scene.machines[1..].iter().for_each(|id| scene.sim.crash(*id));
+    let appended = scene.writer.append("entry");
+    scene.sim.run_for(Duration::from_secs(33));
+    scene.sim.start(scene.machines[1]);
+    assert_eq!(scene.sim.wait(Duration::from_secs(3), appended), Some(Ok(Some(4))));
+}
+
+#[test]
+fn writer_that_starts_again_is_told_the_last_position() {
+    let mut scene = Scene::written(1);
+    assert_eq!(scene.wait(scene.writer.start()), Some(3));
+    scene.append(1);
+}
+
+#[test]
+fn append_takes_one_trip_to_the_disk_and_is_learned_there_soon() {
+    let mut scene = Scene::written(1);
+    let trip = Duration::from_millis(3);
+    scene.sim.set_disk_latency(scene.machines[0], trip..trip);
+    let before = scene.sim.elapsed();
+    scene.append(10);
+    assert_eq!(scene.sim.elapsed() - before, 10 * trip);
+    scene.sim.run_for(Duration::from_secs(1));
+    assert!(Storage::open(scene.disk(0)).unwrap().1.missing(0..=13).is_empty());
+}
+
+#[test]
+fn replica_whose_disk_fails_says_so() {
+    let mut scene = Scene::written(1);
+    let node = scene.sim.get(scene.machines[0]).unwrap().clone();
+    let recovered = async || node.metrics().snapshot(None).await["log/recovered"];
+    let failed = scene.log(0).failed();
+    assert_eq!(scene.sim.wait(LONG, recovered()), Some(1.0));
+    scene.sim.set_disk_failing(scene.machines[0], true);
+    scene.sim.wait(LONG, scene.writer.append("entry")).unwrap().unwrap_err();
+    assert!(scene.wait(failed).contains("failed to append to"));
+    assert_eq!(scene.sim.wait(LONG, recovered()), Some(0.0));
+}
+
+#[test]
+fn damaged_replica_recovers_from_the_others_wherever_it_crashes() {
+    for changes in 0..=10 {
+        let mut scene = Scene::written(3);
+        let machine = scene.machines[2];
+        scene.sim.isolate(machine);
+        let damaged = scene.damage(2);
+        scene.sim.crash_at_change(machine, changes);
+        scene.sim.run_for(Duration::from_secs(1));
+        assert_eq!(scene.sim.is_up(machine), changes == 10, "each step is tried");
+        scene.sim.restart(machine);
+        scene.sim.run_for(Duration::from_secs(1));
+        assert_eq!(Storage::open(scene.disk(2)).unwrap().1.status(), Status::Recovering);
+        assert_eq!(scene.disk(2).read(&format!("damaged/{}", Storage::first_name())).unwrap(), damaged);
+        scene.sim.heal();
+        assert_eq!(scene.wait(scene.log(2).reader().read(1, 3)).len(), 3);
+    }
+}
+
+#[test]
+fn replicas_that_are_all_damaged_begin_no_new_log() {
+    let mut scene = Scene::written(3);
+    for number in 0..3 {
+        scene.damage(number);
+    }
+    assert_eq!(scene.sim.wait(LONG, scene.log(0).recovered()), None);
+}
+
+#[test]
+fn damaged_replica_that_is_alone_stays_as_it_is() {
+    let mut scene = Scene::written(1);
+    let damaged = scene.damage(0);
+    assert!(scene.wait(scene.log(0).failed()).contains("is damaged at byte"));
+    assert_eq!(scene.disk(0).read(&Storage::first_name()).unwrap(), damaged);
+}
+
+#[test]
+fn follower_that_was_cut_off_catches_up_on_a_thousand_entries() {
+    let mut scene = Scene::written(3);
+    let reader = scene.log(2).reader();
+    scene.sim.isolate(scene.machines[2]);
+    scene.append(1000);
+    // Until nothing is on its way any more.
+    scene.sim.run_for(LONG);
+    scene.sim.heal();
+    scene.sim.run_for(LONG);
+    assert_eq!(scene.wait(reader.ending()), 3);
+    let caught_up = reader.catchup();
+    scene.append(100);
+    assert!(scene.wait(caught_up) >= 1002);
+    assert_eq!(scene.wait(reader.read(3, 1002)).len(), 1000);
+    scene.append(1);
+}
