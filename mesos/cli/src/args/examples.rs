@@ -348,13 +348,14 @@ pub(super) const LOG_VERIFY: &str = "Examples:
   mesos log verify --path /var/lib/mesos/replicated_log && echo whole
 
 Every record is read and compared with its checksum; the replica must not run. Exit status: 1 when
-something is damaged. Move the directory of such a replica away: if more than half of the others are
-there, it catches up from them when it starts.";
+something is damaged. If more than half of all replicas are whole, such a one catches up from them
+when it starts. Nothing is changed, also in a directory of Mesos.";
 
 pub(super) const LOG_REPLICA: &str = "Examples:
   mesos log replica --path /tmp/log --quorum 1
   mesos log replica --path /tmp/a --quorum 2 --port 5061 --replicas 'log-replica(1)@127.0.0.1:5062,log-replica(1)@127.0.0.1:5063'
-  mesos log replica --path /var/lib/mesos/spare --quorum 2 --servers zk1:2181,zk2:2181 --znode /mesos/log_replicas";
+  mesos log replica --path /var/lib/mesos/spare --quorum 2 --servers zk1:2181,zk2:2181 --znode /mesos/log_replicas
+  mesos log replica --path /tmp/b --quorum 2 --servers zk1:2181 --znode /mine --follow";
 
 pub(super) const LOG_BENCHMARK: &str = "Examples:
   seq -f '%.0fB' 100 100 10000 > sizes

@@ -15,7 +15,7 @@ use super::examples;
 pub(crate) enum Log {
     /// Let a new replica take part, as one of the first of its log
     #[command(after_help = examples::LOG_INITIALIZE)]
-    Initialize(Stored),
+    Initialize(Initialize),
     /// Print what a replica has, position by position
     #[command(after_help = examples::LOG_READ)]
     Read(Read),
@@ -27,7 +27,7 @@ pub(crate) enum Log {
     Verify(Stored),
     /// Run a replica until Ctrl-C
     #[command(after_help = examples::LOG_REPLICA)]
-    Replica(Group),
+    Replica(Replica),
     /// Append entries of given sizes, and say how long each took
     #[command(after_help = examples::LOG_BENCHMARK)]
     Benchmark(Benchmark),
@@ -45,6 +45,15 @@ pub(crate) struct Stored {
 }
 
 #[derive(Debug, Args)]
+pub(crate) struct Initialize {
+    #[command(flatten)]
+    pub(crate) stored: Stored,
+    /// How long it may take; without it, for ever
+    #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
+    pub(crate) timeout: Option<Duration>,
+}
+
+#[derive(Debug, Args)]
 pub(crate) struct Read {
     #[command(flatten)]
     pub(crate) stored: Stored,
@@ -54,6 +63,9 @@ pub(crate) struct Read {
     /// Last position; without it, the last there is
     #[arg(long, value_name = "POSITION")]
     pub(crate) to: Option<u64>,
+    /// How long it may take; without it, for ever
+    #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
+    pub(crate) timeout: Option<Duration>,
 }
 
 /// A replica among others.
@@ -94,6 +106,15 @@ pub(crate) struct Group {
         action = clap::ArgAction::Set
     )]
     pub(crate) initialize: bool,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct Replica {
+    #[command(flatten)]
+    pub(crate) group: Group,
+    /// Print the entries, also those that others append from now on: each once there is a later one
+    #[arg(long)]
+    pub(crate) follow: bool,
 }
 
 #[derive(Debug, Args)]

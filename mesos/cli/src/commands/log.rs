@@ -9,19 +9,20 @@ use anyhow::Context as _;
 use base64::Engine as _;
 use libprocess::Node;
 use mesos_coordination::ZooKeeperUrl;
+use mesos_daemon::flags::LoggingFlags;
 use mesos_log::offline::{self, Action, Summary, Value};
-use mesos_log::{Log, Network, Options, Status};
+use mesos_log::{Log, Network, Options, Reader, Status};
 use serde_json::json;
 use stout::{Bytes, duration};
 
-use crate::args::log::{self, Benchmark, Contents, Group, Read, Stored};
+use crate::args::log::{self, Benchmark, Contents, Group, Read, Replica, Stored};
 use crate::interrupt::Interrupts;
 use crate::output::{line, note, table};
 
 pub(super) async fn log(command: log::Log) -> anyhow::Result<()> {
     match command {
-        log::Log::Initialize(args) => initialize(&args),
-        log::Log::Read(args) => read(&args),
+        log::Log::Initialize(args) => within(args.timeout, move || initialize(&args.stored)).await,
+        log::Log::Read(args) => within(args.timeout, move || read(&args)).await,
         log::Log::Status(args) => {
             must_exist(&args.path)?;
             show(&args, offline::summarize(&args.path)?)
@@ -30,6 +31,18 @@ pub(super) async fn log(command: log::Log) -> anyhow::Result<()> {
         log::Log::Replica(args) => replica(args).await,
         log::Log::Benchmark(args) => benchmark(args).await,
     }
+}
+
+/// Gives up on work that takes too long. It has a thread that nobody waits for, since a disk may never answer.
+async fn within(
+    timeout: Option<Duration>,
+    work: impl FnOnce() -> anyhow::Result<()> + Send + 'static,
+) -> anyhow::Result<()> {
+    let Some(timeout) = timeout else { return work() };
+    let (done, outcome) = tokio::sync::oneshot::channel();
+    std::thread::Builder::new().spawn(move || done.send(work())).context("cannot start a thread")?;
+    let late = || format!("not done with the replica after {}: see --timeout", duration::format(timeout));
+    tokio::time::timeout(timeout, outcome).await.with_context(late)??
 }
 
 /// A typing error must not make a new log.
@@ -139,6 +152,9 @@ async fn until_recovered(group: &Group, log: &Log) -> anyhow::Result<()> {
 
 /// Starts a replica that has others.
 async fn start(group: &Group) -> anyhow::Result<(Node, Log)> {
+    // What goes wrong without ending the replica, such as damage that it recovers from, is only logged.
+    let logging = LoggingFlags { logging_level: "WARNING".to_owned(), ..LoggingFlags::default() };
+    mesos_daemon::logging::init(&logging, "mesos-log")?;
     let address = SocketAddr::new(group.ip, group.port);
     let node = Node::builder().bind(address).start().await;
     let node = node.with_context(|| format!("cannot listen at {address}"))?;
@@ -148,8 +164,12 @@ async fn start(group: &Group) -> anyhow::Result<(Node, Log)> {
         (Some(servers), Some(znode)) => Some(format!("zk://{servers}{znode}").parse::<ZooKeeperUrl>()?),
         _ => None,
     };
-    let options =
-        Options { quorum: group.quorum as usize, auto_initialize: group.initialize, ..Options::default() };
+    let options = Options {
+        quorum: group.quorum as usize,
+        auto_initialize: group.initialize,
+        identity: meeting.as_ref().map(|url| url.path().to_owned()),
+        ..Options::default()
+    };
     let log = Log::start(&node, &group.path, network.clone(), options);
     if let Some(url) = meeting {
         let others = mesos_coordination::Group::start(&node, url, SESSION_TIMEOUT);
@@ -159,19 +179,55 @@ async fn start(group: &Group) -> anyhow::Result<(Node, Log)> {
     Ok((node, log))
 }
 
-async fn replica(group: Group) -> anyhow::Result<()> {
+/// Ends a replica with all that it has learned on its disk.
+async fn stop(node: Node, log: &Log) {
+    // Whatever has ended it, it is gone.
+    let _ = log.stop().await;
+    node.shutdown().await;
+}
+
+async fn replica(args: Replica) -> anyhow::Result<()> {
     let mut interrupts = Interrupts::listen()?;
-    let (node, log) = start(&group).await?;
+    let (node, log) = start(&args.group).await?;
     tokio::select! {
         () = interrupts.next() => {}
-        recovered = until_recovered(&group, &log) => {
-            recovered?;
-            line("ready")?;
-            interrupts.next().await;
-        }
+        ended = take_part(&args, &log) => ended?,
     }
-    node.shutdown().await;
+    stop(node, &log).await;
     Ok(())
+}
+
+async fn take_part(args: &Replica, log: &Log) -> anyhow::Result<()> {
+    until_recovered(&args.group, log).await?;
+    line("ready")?;
+    tokio::select! {
+        reason = log.failed() => Err(anyhow::Error::msg(reason?)),
+        ended = follow(log.reader()), if args.follow => ended,
+    }
+}
+
+/// So often a follower asks the others what is new.
+const FOLLOW_INTERVAL: Duration = Duration::from_millis(100);
+
+async fn follow(reader: Reader) -> anyhow::Result<()> {
+    // Position 0 never has an entry.
+    let mut next = 1;
+    loop {
+        // These fail while there is nothing new, and for what is truncated in this very moment.
+        if let Ok(end) = reader.catchup().await
+            && let Ok(begin) = reader.beginning().await
+            && let Ok(entries) = reader.read(begin.max(next), end).await
+        {
+            if begin > next {
+                line(&format!("{next} to {} truncated", begin - 1))?;
+            }
+            for entry in entries {
+                line(&format!("{} append {}", entry.position, size(entry.data.len() as u64)))?;
+            }
+            next = end + 1;
+        }
+        tokio::time::sleep(FOLLOW_INTERVAL).await;
+    }
 }
 
 async fn benchmark(args: Benchmark) -> anyhow::Result<()> {
@@ -204,7 +260,7 @@ async fn benchmark(args: Benchmark) -> anyhow::Result<()> {
         writeln!(output, "{size} {}", duration::format(took)).context("cannot write the output")?;
     }
     note(&format!("{} appends in {}", sizes.len(), duration::format(total)));
-    node.shutdown().await;
+    stop(node, &log).await;
     Ok(())
 }
 

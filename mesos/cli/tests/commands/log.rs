@@ -2,6 +2,8 @@
 
 use serde_json::Value;
 
+use libprocess::Node;
+use mesos_log::{Log, Network, Options, offline};
 use mesos_testing::ZooKeeper;
 use nix::sys::signal::Signal;
 
@@ -104,4 +106,89 @@ fn replica_waits_for_others_as_long_as_it_is_told_to() {
     let late = call(&scratch, &["log", "replica", &path, "--quorum=2", "--timeout=50ms"]);
     assert_eq!((late.code, late.stdout.as_str()), (Some(1), ""));
     assert!(late.stderr.contains("the replica does not take part after 50ms"), "{}", late.stderr);
+}
+
+#[test]
+fn disk_that_does_not_answer_is_given_up_on() {
+    let scratch = Scratch::new();
+    let path = scratch.join("log");
+    std::fs::create_dir(&path).unwrap();
+    nix::unistd::mkfifo(format!("{path}/{:020}.segment", 1).as_str(), nix::sys::stat::Mode::S_IRWXU).unwrap();
+    for command in ["initialize", "read"] {
+        let late = call(&scratch, &["log", command, "--path", &path, "--timeout=50ms"]);
+        assert_eq!(late.code, Some(1));
+        assert!(late.stderr.contains("after 50ms"), "{}", late.stderr);
+    }
+}
+
+#[test]
+fn more_replicas_than_the_quorum_allows_are_reported() {
+    let scratch = Scratch::new();
+    let path = format!("--path={}", scratch.join("log"));
+    for others in [2, 3] {
+        let replicas: Vec<_> = (1..=others).map(|port| format!("log-replica(1)@127.0.0.1:{port}")).collect();
+        let replicas = format!("--replicas={}", replicas.join(","));
+        let told =
+            call(&scratch, &["log", "replica", &path, "--quorum=2", "--timeout=50ms", &replicas]).stderr;
+        assert_eq!(told.contains("too many for a quorum of 2"), others == 3, "{told}");
+    }
+}
+
+#[test]
+fn master_that_does_not_lead_ends_when_its_replica_fails() {
+    let scratch = Scratch::new();
+    offline::initialize(scratch.join("master/replicated_log")).unwrap();
+    scratch.file("master/replicated_log/identity", "/other/log_replicas");
+    let directory = format!("--work_dir={}", scratch.join("master"));
+    let arguments =
+        ["master", "--ip=127.0.0.1", "--port=0", "--zk=zk://127.0.0.1:1/mesos", "--quorum=2", &directory];
+    let mut master = Daemon::start(&scratch, "candidate", &arguments.map(str::to_owned));
+    assert_eq!(master.wait().code(), Some(1));
+    let told = master.log();
+    assert!(
+        told.contains("cannot keep the registry") && told.contains("not to '/mesos/log_replicas'"),
+        "{told}"
+    );
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn follower_prints_what_it_has_missed_and_what_comes_across_truncations() {
+    let scratch = Scratch::new();
+    let (network, mut replicas) = (Network::default(), Vec::new());
+    for name in ["one", "two"] {
+        offline::initialize(scratch.join(name)).unwrap();
+        let node = Node::builder().start().await.unwrap();
+        let options = Options { quorum: 2, ..Options::default() };
+        replicas.push((Log::start(&node, scratch.join(name), network.clone(), options), node));
+    }
+    network.set(replicas.iter().map(|(log, _)| log.upid().clone()));
+    let writer = replicas[0].0.writer();
+    while writer.start().await.unwrap().is_none() {}
+    // Each entry is as long as its position says.
+    let append = async |positions: &[u64]| {
+        for &position in positions {
+            assert_eq!(writer.append(vec![0; position as usize]).await, Ok(Some(position)));
+        }
+    };
+    append(&[1, 2, 3, 4]).await;
+    assert_eq!(writer.truncate(3).await, Ok(Some(5)));
+    append(&[6, 7]).await;
+
+    let path = scratch.join("three");
+    assert_eq!(call(&scratch, &["log", "initialize", "--path", &path, "--timeout=10mins"]).code, Some(0));
+    let others = format!("--replicas={},{}", replicas[0].0.upid(), replicas[1].0.upid());
+    let arguments = ["log", "replica", "--follow", "--quorum=2", "--path", &path, &others];
+    let mut follower = Daemon::start(&scratch, "follower", &arguments.map(str::to_owned));
+    follower.until_printed("a replica that takes part", |output| output.contains("ready").then_some(()));
+    let pid = follower.log().lines().find_map(|line| line.split_once("replica ")?.1.parse().ok()).unwrap();
+    network.set(network.members().into_iter().chain([pid]));
+    follower.until_printed("what it has missed", |output| output.contains("6B\n").then_some(()));
+    assert_eq!(writer.truncate(7).await, Ok(Some(8)));
+    append(&[9, 10]).await;
+    follower.until_printed("what came since", |output| output.contains("9B\n").then_some(()));
+    let entries = [3, 4, 6, 7, 9].map(|position| format!("{position} append {position}B\n")).concat();
+    assert_eq!(follower.output(), format!("ready\n1 to 2 truncated\n{entries}"));
+    for (_, node) in replicas {
+        node.shutdown().await;
+    }
 }
