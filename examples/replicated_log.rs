@@ -2,8 +2,8 @@
 //! without getting in its way.
 //!
 //! Each machine is a node of its own here, with its own directory. A follower sees every entry, the last one at the
-//! latest once there is a later one; entries that were removed before it came to them are the only ones that it
-//! misses.
+//! latest once there is a later one. It would miss what is removed before it comes to it, so the writer removes only
+//! what was read.
 //!
 //! ```text
 //! cargo run --release --example replicated_log
@@ -11,13 +11,13 @@
 
 use std::error::Error;
 use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use libprocess::Node;
 use mesos_log::{Log, Network, Options, Reader, Writer};
 
-/// So many entries are written, and of each hundred only so many stay.
-const ENTRIES: u64 = 2000;
-const KEPT: u64 = 60;
+/// So many entries are written.
+const ENTRIES: u64 = 500;
 
 #[tokio::main]
 async fn main() -> Result<(), Box<dyn Error>> {
@@ -25,10 +25,13 @@ async fn main() -> Result<(), Box<dyn Error>> {
     let machines = start(directory.path()).await?;
     let writer = machines[0].1.writer();
     while writer.start().await?.is_none() {}
-    let (written, followed) = tokio::join!(write(&writer), follow(machines[1].1.reader()));
-    let (written, Followed { read, removed, rounds }) = (written?, followed?);
-    println!("{written} entries written by one machine, undisturbed");
-    println!("{read} of them read by another in {rounds} rounds; {removed} positions were removed before");
+    // The first position that the follower has not read.
+    let unread = AtomicU64::new(1);
+    let reader = machines[1].1.reader();
+    let ((), rounds) = tokio::try_join!(write(&writer, &unread), follow(&reader, &unread))?;
+    println!("{ENTRIES} entries written by one machine, undisturbed");
+    let begin = reader.beginning().await?;
+    println!("all of them read by another in {rounds} rounds; its log begins at {begin} now");
     for (node, _) in machines {
         node.shutdown().await;
     }
@@ -46,49 +49,40 @@ async fn start(directory: &Path) -> Result<Vec<(Node, Log)>, Box<dyn Error>> {
         machines.push((node, log));
     }
     network.set(machines.iter().map(|(_, log)| log.upid().clone()));
+    for (_, log) in &machines {
+        log.recovered().await?;
+    }
     Ok(machines)
 }
 
-async fn write(writer: &Writer) -> Result<u64, Box<dyn Error>> {
+async fn write(writer: &Writer, unread: &AtomicU64) -> Result<(), Box<dyn Error>> {
     for number in 1..=ENTRIES {
-        let position = writer.append(number.to_string()).await?.ok_or("another writer has started")?;
+        writer.append(number.to_string()).await?.ok_or("another writer has started")?;
         if number % 100 == 0 {
-            writer.truncate(position - KEPT).await?.ok_or("another writer has started")?;
+            writer.truncate(unread.load(Ordering::Relaxed)).await?.ok_or("another writer has started")?;
         }
     }
     // The follower sees the last entry once there is something behind it.
     writer.append("end").await?.ok_or("another writer has started")?;
-    Ok(ENTRIES)
+    Ok(())
 }
 
-#[derive(Default)]
-struct Followed {
-    read: u64,
-    removed: u64,
-    rounds: u64,
-}
-
-async fn follow(reader: Reader) -> Result<Followed, Box<dyn Error>> {
-    let mut followed = Followed::default();
-    let (mut next, mut last) = (1, 0);
-    while last < ENTRIES {
+/// Reads all entries; says in how many rounds.
+async fn follow(reader: &Reader, unread: &AtomicU64) -> Result<u64, Box<dyn Error>> {
+    let (mut seen, mut rounds) = (0, 0);
+    while seen < ENTRIES {
         // It fails as long as there is nothing to read.
         let Ok(end) = reader.catchup().await else { continue };
-        let begin = reader.beginning().await?.max(next);
-        if begin > end {
+        let next = unread.load(Ordering::Relaxed);
+        if next > end {
             continue;
         }
-        // What is removed in this very moment cannot be read any more.
-        let Ok(entries) = reader.read(begin, end).await else { continue };
-        for entry in &entries {
-            let number: u64 = std::str::from_utf8(&entry.data)?.parse()?;
-            assert!(number > last, "entry {number} came after {last}");
-            last = number;
+        for entry in reader.read(next, end).await? {
+            seen += 1;
+            assert_eq!(entry.data, seen.to_string(), "each entry comes once, and in its turn");
         }
-        followed.read += entries.len() as u64;
-        followed.removed += begin - next;
-        followed.rounds += 1;
-        next = end + 1;
+        unread.store(end + 1, Ordering::Relaxed);
+        rounds += 1;
     }
-    Ok(followed)
+    Ok(rounds)
 }
