@@ -6,7 +6,7 @@ use std::os::unix::fs::{OpenOptionsExt, symlink};
 use std::path::{Path, PathBuf};
 
 use mesos_workload::recovery::Disk;
-use mesos_workload::{File, VolumeRemoval};
+use mesos_workload::{File, VolumeRemoval, records};
 
 /// Replaces files, in order, creating the directories above them. A crash leaves each of them as it was
 /// or as it shall be.
@@ -94,7 +94,10 @@ pub(crate) struct ResourceSync {
 pub(crate) fn sync_resources(sync: &ResourceSync) -> Result<(), String> {
     write_files(sync.operations.as_slice())?;
     let Some(content) = &sync.content else { return Ok(()) };
-    write_files(&[File { path: sync.target.clone(), content: content.clone() }])?;
+    // That of an attempt that failed would not fit the new copy.
+    stout::fs::remove_file(&sync.target).map_err(|error| error.to_string())?;
+    let target = File { path: sync.target.clone(), content: content.clone() };
+    write_files(&[records::copy(&target), target])?;
     sync_volumes(&sync.create, &sync.remove)?;
     commit_resources(&sync.target, &sync.info)
 }
@@ -122,11 +125,18 @@ pub(crate) fn sync_volumes(create: &[PathBuf], remove: &[VolumeRemoval]) -> Resu
 ///
 /// When the file cannot be renamed.
 pub(crate) fn commit_resources(target: &Path, info: &Path) -> Result<(), String> {
-    fs::rename(target, info).map_err(|error| format!("failed to rename '{}': {error}", target.display()))?;
-    match info.parent() {
-        Some(directory) => stout::fs::sync_dir(directory).map_err(|error| error.to_string()),
-        None => Ok(()),
-    }
+    let rename = |from: &Path, to: &Path| {
+        fs::rename(from, to).map_err(|error| format!("failed to rename '{}': {error}", from.display()))
+    };
+    let settle = || info.parent().map_or(Ok(()), stout::fs::sync_dir).map_err(|error| error.to_string());
+    let (target_copy, info_copy) = (records::copy_path(target), records::copy_path(info));
+    // A crash may leave the file without a copy, but never beside that of another.
+    stout::fs::remove_file(&info_copy).map_err(|error| error.to_string())?;
+    settle()?;
+    rename(target, info)?;
+    settle()?;
+    // The target of an agent of Mesos has none.
+    if target_copy.exists() { rename(&target_copy, &info_copy) } else { Ok(()) }
 }
 
 /// Cuts files off where their last whole record ends.

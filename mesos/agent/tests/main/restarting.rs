@@ -21,6 +21,7 @@ tests![
     clean_up_ends_executors_and_then_the_agent,
     damaged_agent_info_ends_a_strict_start,
     reservations_and_volumes_are_kept,
+    volume_outlives_a_target_that_has_lost_it,
 ];
 
 /// An agent that crashed while a task ran.
@@ -188,13 +189,14 @@ fn damaged_agent_info_ends_a_strict_start() {
     });
 }
 
+const VOLUME: &str = r#"{"name":"disk","type":"SCALAR","scalar":{"value":10},
+    "reservations":[{"type":"DYNAMIC","role":"web"}],
+    "disk":{"persistence":{"id":"v"},"volume":{"container_path":"d","mode":"RW"}}}"#;
+
 fn reservations_and_volumes_are_kept() {
     run(|mut fixture| async move {
         let agent = fixture.registered().await;
-        let volume = r#"{"name":"disk","type":"SCALAR","scalar":{"value":10},
-            "reservations":[{"type":"DYNAMIC","role":"web"}],
-            "disk":{"persistence":{"id":"v"},"volume":{"container_path":"d","mode":"RW"}}}"#;
-        let resources = vec![mesos_api::json::from_slice(volume.as_bytes()).unwrap()];
+        let resources = vec![mesos_api::json::from_slice(VOLUME.as_bytes()).unwrap()];
         let message = mesos_api::internal::CheckpointResourcesMessage { resources: resources.clone() };
         fixture.master.say(&agent_pid(&agent), message);
         let meta = fixture.work_dir().join("meta/resources");
@@ -206,6 +208,26 @@ fn reservations_and_volumes_are_kept() {
         let agent = fixture.agent(fixture.flags()).await;
         let message = reregistered(&mut fixture).await;
         assert_eq!(message.checkpointed_resources, resources);
+        agent.stop().await;
+    });
+}
+
+fn volume_outlives_a_target_that_has_lost_it() {
+    run(|mut fixture| async move {
+        let agent = fixture.registered().await;
+        let resources = vec![mesos_api::json::from_slice(VOLUME.as_bytes()).unwrap()];
+        let message = mesos_api::internal::CheckpointResourcesMessage { resources: resources.clone() };
+        fixture.master.say(&agent_pid(&agent), message);
+        let meta = fixture.work_dir().join("meta/resources");
+        until(|| meta.join("resources.info.copy").exists()).await;
+        fixture.crash().await;
+        std::fs::write(meta.join("resources.target"), b"").unwrap();
+        let error = fixture.try_agent(fixture.flags()).await.unwrap_err().to_string();
+        assert!(error.contains("resources.target"), "{error}");
+        fixture.crash().await;
+        let agent = fixture.agent(AgentFlags { strict: false, ..fixture.flags() }).await;
+        assert_eq!(reregistered(&mut fixture).await.checkpointed_resources, resources);
+        assert!(fixture.work_dir().join("volumes/roles/web/v").is_dir());
         agent.stop().await;
     });
 }

@@ -1,6 +1,6 @@
 //! What is written down, and where.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use mesos_api::ext::v1::EndedOperations;
 use mesos_api::v1::{AgentInfo, Resource, Task};
@@ -78,4 +78,16 @@ pub(crate) fn ended_operations(layout: &Layout, agent: &str, ended: &EndedOperat
 /// The reservations and volumes in force, one record each.
 pub fn resources(resources: &Resources) -> Vec<u8> {
     resources.to_protos().iter().flat_map(record::encode::<Resource>).collect()
+}
+
+/// Where the copy of a file of reservations and volumes lies.
+pub fn copy_path(path: &Path) -> PathBuf {
+    let mut copy = path.as_os_str().to_owned();
+    copy.push(".copy");
+    copy.into()
+}
+
+/// The copy by which damage to such a file is found. It is one record, so that it shows when it is cut itself.
+pub fn copy(file: &File) -> File {
+    File::new(copy_path(&file.path), record::frame(&file.content))
 }

@@ -1,5 +1,6 @@
 //! The rules about launching, killing, ending and recovering, as lists of inputs and effects.
 
+mod damaged_resources;
 mod ending;
 mod killing;
 mod launching;

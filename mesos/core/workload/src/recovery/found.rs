@@ -18,7 +18,7 @@ pub struct Found {
     pub errors: u64,
     /// What to tell the operator.
     pub notes: Vec<String>,
-    /// Files that end in the middle of a record, and how much of them is whole.
+    /// Files that end in the middle of a record or in damage, and how much of them is whole.
     pub truncate: Vec<(std::path::PathBuf, u64)>,
 }
 

@@ -1,12 +1,11 @@
+mod resources;
+
 use std::path::Path;
 
 use mesos_api::Message;
-use mesos_api::v1::{AgentInfo, ExecutorInfo, FrameworkInfo, Resource, Task};
-use mesos_resources::{
-    Resources,
-    format::{HasResources, upgrade_all},
-};
-use mesos_updates::record;
+use mesos_api::v1::{AgentInfo, ExecutorInfo, FrameworkInfo, Task};
+use mesos_resources::format::{HasResources, upgrade_all};
+use mesos_updates::record::{self, RecordError};
 
 use super::{Disk, Found, FoundAgent, FoundExecutor, FoundFramework, FoundRun, FoundTask};
 use crate::paths::{LATEST, Layout, RunId};
@@ -47,7 +46,7 @@ pub enum RecoveryError {
 ///
 /// `boot_id` is that of the running system. With `strict` the first thing that cannot be read is an
 /// error; otherwise it is counted, and what depends on it left out. What is missing or empty was being
-/// written when the agent died, and is never an error.
+/// written when the agent died, and is no error, unless reservations or volumes would be lost by it.
 ///
 /// # Errors
 ///
@@ -59,8 +58,7 @@ pub fn read(
     strict: bool,
 ) -> Result<Found, RecoveryError> {
     let mut reader = Reader { disk, layout, strict, found: Found::default() };
-    reader.found.resources.info = reader.resources(&layout.resources_info())?.unwrap_or_default();
-    reader.found.resources.target = reader.resources(&layout.resources_target())?;
+    reader.found.resources = reader.resources()?;
     let written = reader.text("the boot id", &layout.boot_id())?;
     reader.found.rebooted = match (written.as_deref().map(str::trim), boot_id) {
         (Some(written), Some(running)) => written != running.trim(),
@@ -124,7 +122,7 @@ impl Reader<'_> {
             Ok(Some(message)) => Ok(Some(message)),
             // These files are replaced whole: a part of one is damage.
             Ok(None) => self.tolerate(what, path, "it ends inside the message".to_owned()),
-            Err(error) => self.tolerate(what, path, error.to_string()),
+            Err(error) => self.tolerate(what, path, not_understood(&error)),
         }
     }
 
@@ -147,24 +145,6 @@ impl Reader<'_> {
     fn link(&mut self, what: &'static str, path: &Path) -> Result<Option<String>, RecoveryError> {
         let failed = |reason| RecoveryError::Read { what, path: path.display().to_string(), reason };
         self.disk.link(path).map_err(failed)
-    }
-
-    fn resources(&mut self, path: &Path) -> Result<Option<Resources>, RecoveryError> {
-        let what = "checkpointed resources";
-        match self.disk.read(path) {
-            Ok(None) => Ok(None),
-            // No reservation at all is an empty file.
-            Ok(Some(bytes)) => {
-                let decoded = record::decode_all::<Resource>(&bytes).map_err(|error| error.to_string());
-                let summed = decoded
-                    .and_then(|(list, _)| Resources::from_protos(list).map_err(|error| error.to_string()));
-                match summed {
-                    Ok(resources) => Ok(Some(resources)),
-                    Err(reason) => self.tolerate(what, path, reason),
-                }
-            }
-            Err(reason) => self.tolerate(what, path, reason),
-        }
     }
 
     fn agent(&mut self, id: String) -> Result<FoundAgent, RecoveryError> {
@@ -258,19 +238,42 @@ impl Reader<'_> {
         }
         let path = self.layout.task_updates(run, &task.id);
         let Some(bytes) = self.bytes("status updates", &path)? else { return Ok(task) };
-        match record::decode_updates(&bytes) {
-            Ok((records, complete)) => {
-                task.records = records;
-                if complete < bytes.len() {
-                    self.found.truncate.push((path, complete as u64));
-                }
-            }
-            Err(error) => {
-                self.tolerate::<()>("status updates", &path, error.to_string())?;
-            }
+        let (records, complete, damage) = readable(&bytes);
+        if let Some(error) = damage {
+            self.tolerate::<()>("status updates", &path, not_understood(&error))?;
+        }
+        task.records = records;
+        // What is appended behind the rest could never be read.
+        if complete < bytes.len() {
+            self.found.truncate.push((path, complete as u64));
         }
         Ok(task)
     }
+}
+
+/// The records of a file before the first that is damaged or not all there, their length in bytes, and the damage.
+fn readable<M: Message>(mut bytes: &[u8]) -> (Vec<M>, usize, Option<RecordError>) {
+    let mut damage = None;
+    loop {
+        match record::decode_all(bytes) {
+            Ok((records, complete)) => return (records, complete, damage),
+            Err(error) => {
+                let end = match error {
+                    RecordError::TooLong { offset, .. } | RecordError::Malformed { offset, .. } => offset,
+                    _ => 0,
+                };
+                bytes = bytes.get(..end).unwrap_or_default();
+                damage = Some(error);
+            }
+        }
+    }
+}
+
+/// Files do not say who wrote them: a value that only a newer version knows looks like damage.
+fn not_understood(error: &RecordError) -> String {
+    format!(
+        "{error}; it is damaged, or of a newer version: start that one, or go on without it by --no-strict"
+    )
 }
 
 /// Agents of before 1.5.1 did not write whether they had made up an executor.

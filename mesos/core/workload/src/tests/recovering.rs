@@ -318,6 +318,52 @@ fn a_torn_update_is_cut_off() {
 }
 
 #[test]
+fn updates_before_a_damaged_one_are_kept_and_the_file_is_cut_there() {
+    let (malformed, too_long) = (record::frame(b"\xff\xff\xff"), vec![0xff; 4]);
+    for damage in [malformed.clone(), too_long.clone(), [malformed, too_long].concat()] {
+        let mut kept = Kept::running();
+        kept.update(TaskRunning, 1, true);
+        let path = kept.updates_path();
+        let whole = kept.disk.files[&path].len();
+        kept.disk.files.get_mut(&path).unwrap().extend(damage);
+        kept.update(TaskFinished, 2, false);
+        let error = kept.read(true).unwrap_err().to_string();
+        assert!(error.contains(&format!("the record at byte {whole} ")), "{error}");
+        let found = kept.read(false).unwrap();
+        assert_eq!((found.errors, found.truncate), (1, vec![(path, whole as u64)]));
+        assert_eq!(found.agent.unwrap().frameworks[0].executors[0].runs[0].tasks[0].records.len(), 2);
+    }
+}
+
+#[test]
+fn fields_and_files_of_a_newer_version_are_passed_over() {
+    let mut kept = Kept::running();
+    kept.update(TaskRunning, 1, false);
+    let before = kept.read(true).unwrap();
+    let field_1000 = b"\xc2\x3e\x03new";
+    for end in ["slave.info", "framework.info", "executor.info", "task.info", "task.updates"] {
+        let path = kept.path(end);
+        let newer = record::frame(&[&kept.disk.files[&path][4..], &field_1000[..]].concat());
+        kept.disk.files.insert(path.with_extension("newer"), b"x".to_vec());
+        kept.disk.files.insert(path, newer);
+    }
+    assert_eq!(kept.read(true).unwrap(), before);
+}
+
+#[test]
+fn state_of_a_newer_version_is_not_taken_for_another() {
+    let mut kept = Kept::running();
+    let path = kept.path("task.info");
+    let task: mesos_api::v1::Task = record::decode_one(&kept.disk.files[&path]).unwrap().unwrap();
+    kept.disk.files.insert(path, record::encode(&mesos_api::v1::Task { state: 99, ..task }));
+    let error = kept.read(true).unwrap_err().to_string();
+    for part in ["task.info", "state", "newer version", "--no-strict"] {
+        assert!(error.contains(part), "{error}");
+    }
+    assert_eq!(kept.read(false).unwrap().errors, 1);
+}
+
+#[test]
 fn an_interrupted_change_of_reservations_is_made_good() {
     let reserved = |amount: &str| -> Resources { format!("cpus(web):{amount}").parse().unwrap() };
     let mut kept = Kept::running();

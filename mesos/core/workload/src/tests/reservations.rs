@@ -9,7 +9,7 @@ use crate::{Effect, Input, VolumeRemoval};
 const VOLUME: &str = r#"[{"name":"disk","type":"SCALAR","scalar":{"value":100},
     "reservations":[{"type":"DYNAMIC","role":"web/a"}],"disk":{"persistence":{"id":"v"},"volume":{"container_path":"d","mode":"RW"}}}]"#;
 
-fn volume() -> Vec<Resource> {
+pub(super) fn volume() -> Vec<Resource> {
     let list: Vec<serde_json::Value> = serde_json::from_str(VOLUME).unwrap();
     list.iter().map(|one| mesos_api::json::from_slice(one.to_string().as_bytes()).unwrap()).collect()
 }

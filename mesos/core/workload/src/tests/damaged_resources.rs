@@ -1,0 +1,98 @@
+//! Files of reservations and volumes that are not as they were written.
+
+use std::path::{Path, PathBuf};
+
+use mesos_resources::Resources;
+
+use super::reservations::volume;
+use crate::recovery::{Found, MemoryDisk, RecoveryError, read};
+use crate::{File, Layout, records};
+
+const INFO: &str = "/w/meta/resources/resources.info";
+const TARGET: &str = "/w/meta/resources/resources.target";
+
+fn volumes(ids: &[&str]) -> Resources {
+    let named = |id: &&str| {
+        let mut volume = volume().remove(0);
+        volume.disk.as_mut().unwrap().persistence.as_mut().unwrap().id = (*id).to_owned();
+        volume
+    };
+    Resources::from_protos(ids.iter().map(named)).unwrap()
+}
+
+/// Files with these volumes, as this agent writes them or, without copies, one of Mesos.
+fn disk(files: &[(&str, &[&str])], copies: bool) -> MemoryDisk {
+    let mut disk = MemoryDisk::default();
+    for (path, ids) in files {
+        let file = File { path: PathBuf::from(path), content: records::resources(&volumes(ids)) };
+        let all = copies.then(|| records::copy(&file)).into_iter().chain([file]);
+        disk.files.extend(all.map(|file| (file.path, file.content)));
+    }
+    disk
+}
+
+fn bytes<'a>(disk: &'a mut MemoryDisk, path: &str) -> &'a mut Vec<u8> {
+    disk.files.get_mut(Path::new(path)).unwrap()
+}
+
+fn find(disk: &MemoryDisk, strict: bool) -> Result<Found, RecoveryError> {
+    read(disk, &Layout::new("/w"), None, strict)
+}
+
+/// What is found without `strict` where a strict start ends at this file.
+fn despite(disk: &MemoryDisk, path: &str) -> Found {
+    let error = find(disk, true).unwrap_err().to_string();
+    assert!(error.contains(path), "{error}");
+    let found = find(disk, false).unwrap();
+    assert_eq!(found.errors, 1);
+    found
+}
+
+#[test]
+fn target_that_is_cut_anywhere_is_not_put_in_force() {
+    for copies in [true, false] {
+        let mut disk = disk(&[(INFO, &["a", "c"]), (TARGET, &["a", "b", "c"])], copies);
+        assert_eq!(find(&disk, true).unwrap().resources.target, Some(volumes(&["a", "b", "c"])));
+        while bytes(&mut disk, TARGET).pop().is_some() {
+            let found = despite(&disk, TARGET).resources;
+            assert_eq!((found.info, found.target), (volumes(&["a", "c"]), None));
+        }
+    }
+}
+
+#[test]
+fn changed_bit_anywhere_is_noticed() {
+    for path in [INFO, TARGET] {
+        let mut disk = disk(&[(path, &["a", "b"])], true);
+        for place in 0..bytes(&mut disk, path).len() {
+            bytes(&mut disk, path)[place] ^= 1;
+            let found = despite(&disk, path).resources;
+            assert!(found.target.is_none() && volumes(&["a", "b"]).contains(&found.info));
+            bytes(&mut disk, path)[place] ^= 1;
+        }
+    }
+}
+
+#[test]
+fn volume_is_deleted_only_by_a_target_with_a_whole_copy() {
+    let mut disk = disk(&[(INFO, &["a"]), (TARGET, &[])], true);
+    assert_eq!(find(&disk, true).unwrap().resources.target, Some(Resources::new()));
+    while bytes(&mut disk, &format!("{TARGET}.copy")).pop().is_some() {
+        assert_eq!(despite(&disk, TARGET).resources.target, None);
+    }
+}
+
+#[test]
+fn resources_in_force_that_are_cut_are_told_and_taken_from_their_copy() {
+    let mut disk = disk(&[(INFO, &["a", "b"])], true);
+    while bytes(&mut disk, INFO).pop().is_some() {
+        assert_eq!(despite(&disk, INFO).resources.info, volumes(&["a", "b"]));
+    }
+}
+
+#[test]
+fn without_a_copy_what_is_before_the_cut_is_kept() {
+    let mut disk = disk(&[(INFO, &["a", "b"])], false);
+    bytes(&mut disk, INFO).pop();
+    assert_eq!(despite(&disk, INFO).resources.info, volumes(&["a"]));
+}
