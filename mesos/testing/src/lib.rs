@@ -26,6 +26,7 @@
 mod certificate;
 mod disk;
 mod registry;
+pub mod wire;
 mod zookeeper;
 
 use std::ffi::OsString;

@@ -2,6 +2,7 @@
 
 mod access;
 mod agents;
+mod agents_of_mesos;
 mod calls;
 mod endpoints;
 mod events;
@@ -12,5 +13,6 @@ mod peer;
 mod quotas;
 mod reads;
 mod rig;
+mod storm;
 mod v0;
 mod webui;

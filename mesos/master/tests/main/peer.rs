@@ -7,6 +7,7 @@ use mesos_api::internal::{
 };
 use mesos_api::v1::{AgentInfo, TaskState, TaskStatus, agent_info, task_status};
 use mesos_resources::Resources;
+use mesos_testing::wire;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
@@ -97,6 +98,29 @@ impl Peer {
             cx.link(&master);
             cx.send(&master, &message);
         });
+    }
+
+    /// Sends the master a message in the bytes that the tables of the wire give.
+    pub(crate) fn say(&self, name: &str, message: &Value) {
+        let (master, name) = (self.master.clone(), format!("mesos.internal.{name}Message"));
+        let body = wire::encode(&name, message);
+        self.pid.tell(move |_, cx| {
+            cx.link(&master);
+            cx.send_raw(&master, &name, body);
+        });
+    }
+
+    /// The next message of this name, read by the tables. Those before it must be readable, and no order to end.
+    pub(crate) async fn hear(&mut self, wanted: &str) -> Value {
+        loop {
+            let message = tokio::time::timeout(PATIENCE, self.messages.recv()).await;
+            let (name, body) = message.unwrap_or_else(|_| panic!("no {wanted} in time")).unwrap();
+            let message = wire::decode(name, &body);
+            if name == format!("mesos.internal.{wanted}Message") {
+                return message;
+            }
+            assert!(!name.contains("Shutdown") && !name.contains("Kill"), "{name}: {message}");
+        }
     }
 
     pub(crate) fn ignore_pings(&self) {

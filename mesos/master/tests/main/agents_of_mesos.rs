@@ -1,0 +1,162 @@
+//! Agents of Mesos 1.4 and 1.5, played in bytes that are made from the tables of the wire.
+
+use serde_json::{Value, json};
+
+use crate::peer::{Peer, task};
+use crate::rig::{Rig, Scheduler};
+
+pub(crate) const VERSIONS: [&str; 2] = ["1.4.1", "1.5.0"];
+
+/// A resource in the form of before refinement, which agents use where they can.
+fn scalar(name: &str, value: f64) -> Value {
+    json!({"name": name, "type": "SCALAR", "scalar": {"value": value}, "role": "*"})
+}
+
+fn reserved() -> Value {
+    json!({"name": "cpus", "type": "SCALAR", "scalar": {"value": 1.0}, "role": "web",
+        "reservation": {"principal": "ops"}})
+}
+
+fn registration(version: &str) -> Value {
+    json!({
+        "slave": {"hostname": "old", "port": 5051, "checkpoint": true,
+            "resources": [scalar("cpus", 4.0), scalar("mem", 1024.0)]},
+        "checkpointed_resources": [reserved()],
+        "version": version,
+        "agent_capabilities":
+            [{"type": "MULTI_ROLE"}, {"type": "HIERARCHICAL_ROLE"}, {"type": "RESERVATION_REFINEMENT"}],
+        "resource_version_uuid": version.starts_with("1.5").then(|| json!({"value": "resource-version"})),
+    })
+}
+
+/// What an agent says that comes back with a task of framework `F` on one CPU.
+pub(crate) fn report(version: &str, agent: &str, task: &str) -> Value {
+    let mut cpus = scalar("cpus", 1.0);
+    cpus["allocation_info"] = json!({"role": "*"});
+    let mut report = registration(version);
+    report["slave"]["id"] = json!({"value": agent});
+    report["frameworks"] = json!([framework()]);
+    report["tasks"] = json!([{"name": task, "task_id": {"value": task}, "framework_id": {"value": "F"},
+        "agent_id": {"value": agent}, "state": "TASK_RUNNING", "resources": [cpus]}]);
+    report
+}
+
+pub(crate) fn framework() -> Value {
+    json!({"user": "u", "name": "old", "id": {"value": "F"}, "checkpoint": true})
+}
+
+/// An update of task `t` goes to its scheduler, and the acknowledgement back.
+async fn update(rig: &Rig, scheduler: &mut Scheduler, agent: &mut Peer, id: &Value, state: &str) {
+    let (uuid, task, framework) =
+        (format!("{state:16}"), json!({"value": "t"}), scheduler.framework_id.clone());
+    let status =
+        json!({"task_id": task, "state": state, "source": "SOURCE_EXECUTOR", "agent_id": id, "uuid": uuid});
+    let update = json!({"framework_id": framework, "slave_id": id, "status": status, "timestamp": 1,
+        "uuid": uuid, "latest_state": state});
+    agent.say("StatusUpdate", &json!({"update": update, "pid": agent.upid().to_string()}));
+    let status = loop {
+        let event = scheduler.events.next().await;
+        if event["type"] == "UPDATE" {
+            break event["update"]["status"].clone();
+        }
+    };
+    assert_eq!(status["state"], state);
+    let acknowledge = json!({"agent_id": id, "task_id": task, "uuid": status["uuid"]});
+    rig.call(scheduler, json!({"type": "ACKNOWLEDGE", "acknowledge": acknowledge})).await;
+    let expected = json!({"slave_id": id, "framework_id": framework, "task_id": task, "uuid": uuid});
+    assert_eq!(agent.hear("StatusUpdateAcknowledgement").await, expected);
+}
+
+async fn shown(rig: &Rig) -> Value {
+    rig.get("/slaves").await.json()["slaves"][0].clone()
+}
+
+#[tokio::test]
+async fn agent_of_mesos_registers_and_runs_a_task() {
+    for version in VERSIONS {
+        let rig = Rig::start().await;
+        let mut agent = Peer::start(&rig, "slave(1)").await;
+        agent.say("RegisterSlave", &registration(version));
+        let registered = agent.hear("SlaveRegistered").await;
+        assert_eq!(registered["connection"]["total_ping_timeout_seconds"], 75.0);
+        let id = &registered["slave_id"];
+        let mut scheduler = rig.framework().await;
+        let offer = scheduler.offer().await;
+        rig.launch(&scheduler, &offer, json!([task("t", &offer, 1.0)])).await;
+        let run = agent.hear("RunTask").await;
+        assert_eq!((&run["framework"]["id"], &run["task"]["agent_id"]), (&scheduler.framework_id, id));
+        assert_eq!(run["task"]["command"]["value"], "sleep 1");
+        assert_eq!(run["task"]["resources"][0]["allocation_info"]["role"], "*");
+        // With any other version than its own, an agent of 1.5 drops the task.
+        for told in run["resource_version_uuids"].as_array().into_iter().flatten() {
+            assert_eq!(told["uuid"], registration(version)["resource_version_uuid"]);
+        }
+        for state in ["TASK_RUNNING", "TASK_FINISHED"] {
+            update(&rig, &mut scheduler, &mut agent, id, state).await;
+        }
+        assert_eq!(shown(&rig).await["version"], version);
+        rig.node.shutdown().await;
+    }
+}
+
+#[tokio::test]
+async fn agent_of_mesos_comes_back_with_its_task_and_its_reservation() {
+    for version in VERSIONS {
+        let rig = Rig::start().await;
+        let mut agent = Peer::start(&rig, "slave(1)").await;
+        agent.say("ReregisterSlave", &report(version, "S7", "t"));
+        let id = agent.hear("SlaveReregistered").await["slave_id"].clone();
+        assert_eq!(id["value"], "S7");
+        let before = shown(&rig).await;
+        assert_eq!(before["used_resources"]["cpus"], 1.0);
+        assert_eq!(before["reserved_resources"]["web"]["cpus"], 1.0);
+        let mut scheduler = rig.subscribe(framework()).await;
+        scheduler.welcomed().await;
+        assert_eq!(agent.hear("UpdateFramework").await["framework_id"]["value"], "F");
+        update(&rig, &mut scheduler, &mut agent, &id, "TASK_FINISHED").await;
+        assert_eq!(shown(&rig).await["used_resources"]["cpus"], 0.0);
+        rig.node.shutdown().await;
+    }
+}
+
+#[tokio::test]
+async fn agent_of_1_4_lends_resources_without_the_flag_of_1_5() {
+    let rig = Rig::start().await;
+    let mut agent = Peer::start(&rig, "slave(1)").await;
+    agent.say("RegisterSlave", &registration("1.4.1"));
+    let id = agent.hear("SlaveRegistered").await["slave_id"].clone();
+    let mut lent = scalar("cpus", 2.0);
+    lent["revocable"] = json!({});
+    agent.say("UpdateSlave", &json!({"slave_id": id, "oversubscribed_resources": [lent]}));
+    agent.round_trip(&rig).await;
+    assert_eq!(rig.metric("master/cpus_revocable_total").await, Some(2.0));
+    rig.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn reservations_are_told_in_the_form_that_the_capabilities_ask_for() {
+    let rig = Rig::start().await;
+    let mut agent = Peer::start(&rig, "slave(1)").await;
+    let mut report = report("1.4.1", "S7", "t");
+    agent.say("ReregisterSlave", &report);
+    agent.hear("SlaveReregistered").await;
+    agent.say("ReregisterSlave", &report);
+    let list = json!([{"type": "DYNAMIC", "role": "web", "principal": "ops"}]);
+    assert_eq!(agent.hear("CheckpointResources").await["resources"][0]["reservations"], list);
+    report["agent_capabilities"] = json!([{"type": "MULTI_ROLE"}]);
+    agent.say("ReregisterSlave", &report);
+    assert_eq!(agent.hear("CheckpointResources").await["resources"], json!([reserved()]));
+    rig.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn agent_of_before_1_0_or_of_no_version_is_ignored() {
+    let rig = Rig::start().await;
+    let mut agent = Peer::start(&rig, "slave(1)").await;
+    for (number, version) in ["0.28.2", "", "new", "1.4.1"].into_iter().enumerate() {
+        agent.say("ReregisterSlave", &report(version, &format!("S{number}"), "t"));
+    }
+    assert_eq!(agent.hear("SlaveReregistered").await["slave_id"]["value"], "S3");
+    assert_eq!(rig.get("/state").await.json()["activated_slaves"], 1.0);
+    rig.node.shutdown().await;
+}

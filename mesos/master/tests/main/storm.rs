@@ -1,0 +1,52 @@
+//! All agents come back at once, and none waits for an answer before it asks again.
+
+use std::collections::BTreeSet;
+
+use crate::agents_of_mesos::{VERSIONS, framework, report};
+use crate::peer::Peer;
+use crate::rig::{PATIENCE, Rig};
+
+const AGENTS: usize = 40;
+const REPEATS: usize = 10;
+
+#[tokio::test]
+async fn agents_that_repeat_themselves_in_a_storm_count_once() {
+    let rig = Rig::start().await;
+    let mut agents = Vec::new();
+    for number in 0..AGENTS {
+        let report = report(VERSIONS[number % 2], &format!("S{number}"), &format!("t{number}"));
+        agents.push((Peer::start(&rig, "slave(1)").await, report));
+    }
+    // First while they are being taken in, then when they are known.
+    for _ in 0..2 {
+        for (agent, report) in agents.iter().cycle().take(AGENTS * REPEATS) {
+            agent.say("ReregisterSlave", report);
+        }
+        for (agent, report) in &mut agents {
+            let answer = agent.hear("SlaveReregistered").await;
+            assert_eq!((&answer["slave_id"], answer.get("reconciliations")), (&report["slave"]["id"], None));
+        }
+    }
+    let all_heard = async {
+        while rig.metric("master/messages_reregister_slave").await != Some((2 * AGENTS * REPEATS) as f64) {
+            tokio::task::yield_now().await;
+        }
+    };
+    tokio::time::timeout(PATIENCE, all_heard).await.expect("all messages in time");
+    for name in ["slaves_active", "slave_reregistrations", "tasks_running", "cpus_used"] {
+        assert_eq!(rig.metric(&format!("master/{name}")).await, Some(AGENTS as f64), "{name}");
+    }
+    // The allocator has counted as the master has: of four CPUs one is reserved, and one is used.
+    let mut scheduler = rig.subscribe(framework()).await;
+    scheduler.welcomed().await;
+    let mut offered = BTreeSet::new();
+    while offered.len() < AGENTS {
+        let event = scheduler.events.expect("OFFERS").await;
+        for offer in event["offers"]["offers"].as_array().unwrap() {
+            let cpus = offer["resources"].as_array().unwrap().iter().find(|one| one["name"] == "cpus");
+            assert_eq!(cpus.unwrap()["scalar"]["value"], 2.0);
+            assert!(offered.insert(offer["agent_id"].to_string()), "{offer}");
+        }
+    }
+    rig.node.shutdown().await;
+}
