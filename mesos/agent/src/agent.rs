@@ -235,7 +235,7 @@ impl Agent {
             profiles,
             extensions,
         };
-        let has_id = workload.info().id.is_some();
+        let written = workload.info().id.clone().filter(|_| !changed);
         let process = AgentProcess {
             setup: Arc::new(setup),
             workload,
@@ -245,7 +245,7 @@ impl Agent {
             gc: GarbageCollector::start(node, gc),
             metrics: None,
             leader: None,
-            registration: Registration { written: has_id && !changed, ..Registration::default() },
+            registration: Registration { written, ..Registration::default() },
             connections: HashMap::new(),
             next_connection: 0,
             runs: Default::default(),

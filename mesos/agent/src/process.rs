@@ -24,6 +24,7 @@ use crate::access::Identity;
 use crate::flags::AgentFlags;
 use crate::gc::GarbageCollector;
 use crate::metrics::Metrics;
+use crate::register::Confirmed;
 use crate::runs::RunJob;
 use crate::serial::Serial;
 use crate::updates::{UpdateEvent, Updates};
@@ -111,10 +112,12 @@ pub(crate) struct Registration {
     pub(crate) ping: Option<Timer>,
     /// How long it may be.
     pub(crate) ping_timeout: Duration,
-    /// The master knows the agent, and that is being written down.
+    /// That the leader knows the agent, until it is written down.
+    pub(crate) confirmed: Option<Confirmed>,
+    /// An id is being written down, or that has failed and waits for the next try.
     pub(crate) writing: bool,
-    /// Who the agent is, is on disk.
-    pub(crate) written: bool,
+    /// Who the agent is on disk, if that is up to date.
+    pub(crate) written: Option<AgentId>,
     /// What the master says while it is being written.
     pub(crate) waiting: Vec<Input>,
 }

@@ -35,6 +35,7 @@ impl AgentProcess {
         self.step(cx, Input::Disconnected);
         self.updates.pause();
         self.cancel_timers();
+        self.registration.confirmed = None;
         self.registration.waiting.clear();
         self.registration.answer = Answer::NotAsked;
         self.registration.authenticated = self.setup.identity.credential.is_none();
@@ -51,7 +52,8 @@ impl AgentProcess {
         if self.setup.changed && !takes_changes(leader) {
             self.exit(
                 cx,
-                "the agent has changed with this start, and the detected master lacks the AGENT_UPDATE capability"
+                "the agent has changed with this start, and the detected master lacks the AGENT_UPDATE capability: \
+                 upgrade the masters to 1.5, or start the agent with the flags that it had"
                     .to_owned(),
             );
             return;
@@ -165,42 +167,53 @@ impl AgentProcess {
             self.unregister(cx);
             return;
         }
-        if std::mem::replace(&mut self.registration.writing, true) {
-            return;
+        // A master that repeats itself may have said more since the first time.
+        if self.registration.confirmed.as_ref().is_none_or(|earlier| earlier.id != confirmed.id) {
+            self.registration.waiting.clear();
+            self.registration.confirmed = Some(confirmed);
         }
-        if self.registration.written {
-            self.confirmed(cx, confirmed, self.leader.clone());
-        } else {
-            self.write_info(cx, confirmed, self.leader.clone());
+        if !self.registration.writing {
+            self.settle_id(cx);
         }
     }
 
-    fn write_info(&mut self, cx: &mut Context<Self>, confirmed: Confirmed, leader: Option<Leader>) {
+    /// Goes on, now that nothing is being written, with what the leader of now has said: the one before may have given
+    /// another id.
+    fn settle_id(&mut self, cx: &mut Context<Self>) {
+        self.registration.writing = false;
+        let Some(confirmed) = &self.registration.confirmed else { return };
+        let id = self.workload.info().id.as_ref().unwrap_or(&confirmed.id).clone();
+        if self.registration.written.as_ref() == Some(&id) {
+            self.confirmed(cx);
+        } else {
+            self.write_info(cx, id);
+        }
+    }
+
+    fn write_info(&mut self, cx: &mut Context<Self>, id: AgentId) {
+        self.registration.writing = true;
+        self.registration.written = None;
         let layout = self.workload.layout().clone();
         let mut info = self.workload.info().clone();
-        let id = info.id.get_or_insert_with(|| confirmed.id.clone()).value.clone();
+        info.id = Some(id.clone());
         let files: Vec<File> = records::agent(&layout, &info).into_iter().collect();
-        let links = [(layout.latest_agent(), layout.agent_meta(&id))];
+        let links = [(layout.latest_agent(), layout.agent_meta(&id.value))];
         let work = move || disk::write_files(&files).and_then(|()| disk::make_links(&links));
         cx.run_blocking(work, move |agent, cx, written| match written {
             Ok(()) => {
-                agent.registration.written = true;
-                agent.confirmed(cx, confirmed, leader);
+                agent.registration.written = Some(id);
+                agent.settle_id(cx);
             }
             Err(reason) => {
                 error!(%reason, "failed to checkpoint the agent, trying again before it takes any task");
-                cx.delay(WRITE_RETRY_WAIT, move |agent, cx| agent.write_info(cx, confirmed, leader));
+                cx.delay(WRITE_RETRY_WAIT, Self::settle_id);
             }
         });
     }
 
-    fn confirmed(&mut self, cx: &mut Context<Self>, confirmed: Confirmed, leader: Option<Leader>) {
-        self.registration.writing = false;
+    fn confirmed(&mut self, cx: &mut Context<Self>) {
+        let Some(confirmed) = self.registration.confirmed.take() else { return };
         let waiting = std::mem::take(&mut self.registration.waiting);
-        // Another master may have been detected meanwhile: it does not know the agent yet.
-        if self.leader != leader {
-            return;
-        }
         let before = self.workload.phase();
         self.registration.ping_timeout = confirmed.ping_timeout;
         self.step(cx, Input::Registered(confirmed.id.clone()));
@@ -253,7 +266,7 @@ impl AgentProcess {
 
 /// That a master knows this agent.
 #[derive(Debug)]
-struct Confirmed {
+pub(crate) struct Confirmed {
     id: AgentId,
     ping_timeout: Duration,
     reconciliations: Vec<ReconcileTasksMessage>,

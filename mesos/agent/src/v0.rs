@@ -141,7 +141,7 @@ impl AgentProcess {
             return;
         }
         // The master knows the agent from the moment that it says so.
-        if self.registration.writing && self.registration.waiting.len() < WAITING_MAX {
+        if self.registration.confirmed.is_some() && self.registration.waiting.len() < WAITING_MAX {
             self.registration.waiting.push(input());
         } else {
             self.step(cx, input());

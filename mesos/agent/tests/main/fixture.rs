@@ -1,6 +1,7 @@
 //! An agent in a directory that is gone after the test.
 
 use std::future::Future;
+use std::sync::Arc;
 use std::time::Duration;
 
 use libprocess::http::{Client, ClientResponse, HeaderMap, Method, header};
@@ -8,6 +9,7 @@ use libprocess::{Clock, Node, Time, Upid};
 use mesos_agent::{Agent, AgentFlags, Helper, Parts, StartError};
 use mesos_api::recordio;
 use mesos_api::v1::{self, FrameworkInfo, TaskInfo, executor};
+use mesos_coordination::StandaloneDetector;
 use mesos_resources::Resources;
 use mesos_testing::Leftovers;
 pub(crate) use mesos_testing::{LAUNCH, processes_with, tests};
@@ -97,6 +99,16 @@ impl Fixture {
     pub(crate) async fn agent_with(&self, flags: AgentFlags, helper: Helper) -> Result<Agent, StartError> {
         let parts = Parts { container_helper: Some(helper), ..Parts::default() };
         Agent::start(&self.node, flags, parts).await
+    }
+
+    /// An agent that calls at once whom the test appoints.
+    pub(crate) async fn follower(&self, flags: AgentFlags) -> (Agent, Arc<StandaloneDetector>) {
+        let detector = Arc::new(StandaloneDetector::default());
+        let helper = Helper { arguments: vec![LAUNCH.to_owned()], ..Helper::default() };
+        let parts =
+            Parts { container_helper: Some(helper), detector: Some(detector.clone()), ..Parts::default() };
+        let flags = AgentFlags { registration_backoff_factor: Duration::ZERO, ..flags };
+        (Agent::start(&self.node, flags, parts).await.unwrap(), detector)
     }
 
     /// An agent that its master knows.

@@ -8,7 +8,9 @@ mod attaching;
 mod disk;
 mod fixture;
 mod interrupted;
+mod leaders;
 mod master;
+mod masters_of_mesos;
 mod old_executors;
 mod registering;
 mod restarting;
@@ -20,6 +22,8 @@ fn main() -> ExitCode {
     mesos_testing::main(mesos_containerizer::launch_main, || {
         [
             registering::tests(),
+            leaders::tests(),
+            masters_of_mesos::tests(),
             running::tests(),
             restarting::tests(),
             interrupted::tests(),

@@ -1,0 +1,200 @@
+//! Masters of Mesos 1.4 and 1.5, played in bytes that are made from the tables of the wire.
+
+use libprocess::{Context, Node, Process, Upid};
+use mesos_agent::{Agent, AgentFlags};
+use mesos_api::v1::{MasterInfo, executor::event::Type};
+use mesos_testing::wire;
+use serde_json::{Value, json};
+use tokio::sync::mpsc;
+
+use crate::fixture::{Executor, Fixture, run, tell, tests, until};
+
+tests![
+    task_runs_through_a_failover_of_masters_of_mesos,
+    changed_agent_ends_at_a_master_without_agent_update_and_joins_one_with_it,
+    agent_of_mesos_would_find_itself_in_the_checkpoint,
+];
+
+const V1_4: &str = "1.4.1";
+const V1_5: &str = "1.5.0";
+
+struct Listener(mpsc::UnboundedSender<(&'static str, Vec<u8>)>);
+
+impl Process for Listener {
+    fn initialize(&mut self, cx: &mut Context<Self>) {
+        for name in ["RegisterSlave", "ReregisterSlave", "UpdateSlave", "StatusUpdate", "PongSlave"] {
+            cx.install_raw(&full(name), move |listener, _cx, _from, body| {
+                let _ = listener.0.send((name, body.to_vec()));
+            });
+        }
+    }
+}
+
+fn full(name: &str) -> String {
+    format!("mesos.internal.{name}Message")
+}
+
+struct Master {
+    node: Node,
+    pid: Upid,
+    /// What it says of itself in ZooKeeper.
+    info: MasterInfo,
+    heard: mpsc::UnboundedReceiver<(&'static str, Vec<u8>)>,
+}
+
+impl Master {
+    async fn start(version: &str) -> Self {
+        let node = Node::builder().start().await.unwrap();
+        let (tell, heard) = mpsc::unbounded_channel();
+        let pid = node.spawn_as("master", Listener(tell)).unwrap().upid().clone();
+        let info = json!({"id": version, "ip": 16_777_343, "port": node.address().port(), "pid": pid.to_string(),
+            "version": version, "capabilities": (version == V1_5).then(|| json!([{"type": "AGENT_UPDATE"}]))});
+        let info = mesos_api::json::from_str(&info.to_string()).unwrap();
+        Self { node, pid, info, heard }
+    }
+
+    fn say(&self, agent: &Agent, name: &str, message: &Value) {
+        self.node.send_raw(&self.pid, agent.upid(), &full(name), wire::encode(&full(name), message));
+    }
+
+    /// The next message of this name. Those before it must be readable, too.
+    async fn hear(&mut self, wanted: &str) -> Value {
+        loop {
+            let (name, body) = self.heard.recv().await.unwrap();
+            let message = wire::decode(&full(name), &body);
+            if name == wanted {
+                return message;
+            }
+        }
+    }
+
+    /// Answers `Register` or `Reregister`, which is given.
+    async fn admit(&mut self, agent: &Agent, word: &str) -> Value {
+        let message = self.hear(&format!("{word}Slave")).await;
+        assert_eq!(message["version"], "1.5.3");
+        for capability in ["MULTI_ROLE", "HIERARCHICAL_ROLE", "RESERVATION_REFINEMENT"] {
+            assert!(message["agent_capabilities"].as_array().unwrap().contains(&json!({"type": capability})));
+        }
+        let answer = json!({"slave_id": {"value": "S0"}, "connection": {"total_ping_timeout_seconds": 75}});
+        self.say(agent, &format!("Slave{word}ed"), &answer);
+        self.say(agent, "PingSlave", &json!({"connected": true}));
+        message
+    }
+
+    /// Waits for an update of this state; gives what acknowledges it.
+    async fn update(&mut self, agent: &Agent, state: &str) -> Value {
+        loop {
+            let message = self.hear("StatusUpdate").await;
+            // Mesos aborts without it.
+            assert_eq!(message["pid"], agent.upid().to_string());
+            let update = &message["update"];
+            assert_eq!(update["uuid"], update["status"]["uuid"]);
+            if update["status"]["state"] == state {
+                return json!({"slave_id": update["slave_id"], "framework_id": update["framework_id"],
+                    "task_id": update["status"]["task_id"], "uuid": update["uuid"]});
+            }
+        }
+    }
+}
+
+fn reserved() -> Value {
+    json!({"name": "cpus", "type": "SCALAR", "scalar": {"value": 1.0},
+        "reservations": [{"type": "DYNAMIC", "role": "web", "principal": "ops"}]})
+}
+
+fn run_task(version: &str, registration: &Value) -> Value {
+    let mut cpus = reserved();
+    cpus["allocation_info"] = json!({"role": "web"});
+    let versions = (version == V1_5).then(|| json!([{"uuid": registration["resource_version_uuid"]}]));
+    json!({
+        "framework": {"user": "nobody", "name": "old", "id": {"value": "F"}, "role": "web", "checkpoint": true},
+        "pid": "@0.0.0.0:0",
+        "resource_version_uuids": versions,
+        "task": {"name": "t", "task_id": {"value": "t"}, "agent_id": {"value": "S0"}, "resources": [cpus],
+            "executor": {"executor_id": {"value": "e"}, "framework_id": {"value": "F"},
+                "command": {"value": "sleep 1000"}}},
+    })
+}
+
+fn task_runs_through_a_failover_of_masters_of_mesos() {
+    for (before, after) in [(V1_4, V1_5), (V1_5, V1_4)] {
+        run(|fixture| async move {
+            let (mut first, mut second) = (Master::start(before).await, Master::start(after).await);
+            let (agent, detector) = fixture.follower(fixture.flags()).await;
+            detector.appoint(Some(first.info.clone()));
+            let registration = first.admit(&agent, "Register").await;
+            first.hear("PongSlave").await;
+            first.say(&agent, "CheckpointResources", &json!({"resources": [reserved()]}));
+            let launch = run_task(before, &registration);
+            first.say(&agent, "RunTask", &launch);
+            let mut executor = Executor::subscribe(&fixture, "e").await;
+            assert_eq!(executor.kind().await, Some(Type::Subscribed));
+            assert_eq!(executor.kind().await, Some(Type::Launch));
+            tell(&fixture, "e", "t", "TASK_RUNNING", 0x41).await;
+            let running = first.update(&agent, "TASK_RUNNING").await;
+
+            detector.appoint(Some(second.info.clone()));
+            let report = second.admit(&agent, "Reregister").await;
+            assert_eq!(report["slave"]["id"]["value"], "S0");
+            assert_eq!(report["checkpointed_resources"], json!([reserved()]));
+            assert_eq!(report["frameworks"], json!([launch["framework"]]));
+            assert_eq!(report["executor_infos"], json!([launch["task"]["executor"]]));
+            let task = &report["tasks"][0];
+            assert_eq!(task["resources"], launch["task"]["resources"]);
+            assert_eq!(task["status_update_state"], "TASK_RUNNING");
+            assert_eq!(task["status_update_uuid"], running["uuid"]);
+            assert_eq!(second.update(&agent, "TASK_RUNNING").await, running);
+            // The next update comes only if this is understood.
+            second.say(&agent, "StatusUpdateAcknowledgement", &running);
+            tell(&fixture, "e", "t", "TASK_FINISHED", 0x42).await;
+            second.update(&agent, "TASK_FINISHED").await;
+            agent.stop().await;
+        });
+    }
+}
+
+/// Leaves the files of an agent that was registered.
+async fn was_registered(fixture: &mut Fixture) {
+    fixture.registered().await;
+    until(|| fixture.work_dir().join("meta/slaves/latest").exists()).await;
+    fixture.crash().await;
+}
+
+fn changed_agent_ends_at_a_master_without_agent_update_and_joins_one_with_it() {
+    run(|mut fixture| async move {
+        was_registered(&mut fixture).await;
+        let grown = |fixture: &Fixture| AgentFlags {
+            resources: Some("cpus:3;mem:1024;disk:1024;ports:[31000-32000]".into()),
+            reconfiguration_policy: "additive".into(),
+            ..fixture.flags()
+        };
+        let old = Master::start(V1_4).await;
+        let (agent, detector) = fixture.follower(grown(&fixture)).await;
+        detector.appoint(Some(old.info.clone()));
+        let reason = agent.finished().await.unwrap_err();
+        assert!(format!("{reason:?}").contains("lacks the AGENT_UPDATE capability"), "{reason}");
+        assert!(old.heard.is_empty());
+        // Nothing of the change is remembered, so both ways out are open.
+        for (version, flags, cpus) in [(V1_4, fixture.flags(), 2.0), (V1_5, grown(&fixture), 3.0)] {
+            fixture.crash().await;
+            let mut master = Master::start(version).await;
+            let (_agent, detector) = fixture.follower(flags).await;
+            detector.appoint(Some(master.info.clone()));
+            assert_eq!(
+                master.hear("ReregisterSlave").await["slave"]["resources"][0]["scalar"]["value"],
+                cpus
+            );
+        }
+    });
+}
+
+fn agent_of_mesos_would_find_itself_in_the_checkpoint() {
+    run(|mut fixture| async move {
+        was_registered(&mut fixture).await;
+        let file = std::fs::read(fixture.work_dir().join("meta/slaves/latest/slave.info")).unwrap();
+        let info = wire::decode("mesos.SlaveInfo", &file[4..]);
+        assert_eq!(info["id"]["value"], "S0");
+        // It compares this, too.
+        assert_eq!(info["checkpoint"], true);
+    });
+}
