@@ -79,6 +79,22 @@ impl ZooKeeper {
         format!("zk://{}{path}", servers.join(","))
     }
 
+    /// Kills the server that leads the others, so that every client loses its connection, and waits until they serve again.
+    ///
+    /// # Panics
+    ///
+    /// Panics when none leads, or the others do not serve in time.
+    pub fn kill_leader(&mut self) {
+        let leader = |servers: &[Server]| servers.iter().position(|server| server.says("Mode: leader"));
+        drop(self.servers.remove(leader(&self.servers).expect("a server that leads")));
+        let deadline = Instant::now() + START_MAX;
+        while leader(&self.servers).is_none() {
+            assert!(Instant::now() < deadline, "the other servers of ZooKeeper elect no leader");
+            std::thread::sleep(Duration::from_millis(20));
+        }
+        self.servers.iter().for_each(Server::until_serving);
+    }
+
     /// Sends a signal to all servers, such as the one that stops them.
     ///
     /// # Panics
@@ -126,13 +142,13 @@ impl Server {
 
     fn until_serving(&self) {
         let deadline = Instant::now() + START_MAX;
-        while !self.is_serving() {
+        while !self.says("Mode: ") {
             assert!(Instant::now() < deadline, "the ZooKeeper at port {} does not serve", self.port);
             std::thread::sleep(Duration::from_millis(20));
         }
     }
 
-    fn is_serving(&self) -> bool {
+    fn says(&self, text: &str) -> bool {
         let ask = || {
             let mut stream = TcpStream::connect(("127.0.0.1", self.port))?;
             stream.write_all(b"srvr")?;
@@ -140,7 +156,7 @@ impl Server {
             let mut answer = String::new();
             stream.read_to_string(&mut answer).map(|_| answer)
         };
-        ask().is_ok_and(|answer| answer.contains("Mode: "))
+        ask().is_ok_and(|answer| answer.contains(text))
     }
 }
 

@@ -5,3 +5,4 @@ mod election;
 mod groups;
 mod proxy;
 mod rig;
+mod weak_servers;

@@ -1,6 +1,7 @@
 //! A network that fails when it is told to.
 
 use std::net::SocketAddr;
+use std::time::Duration;
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
@@ -11,6 +12,8 @@ use tokio::sync::watch;
 pub(crate) enum Mode {
     /// They arrive.
     Forward,
+    /// They arrive, those of the server so much later.
+    Slow(Duration),
     /// They are lost, and nobody is told.
     Silent,
     /// The client gets others instead.
@@ -57,11 +60,15 @@ async fn carry(mut client: TcpStream, mut server: TcpStream, modes: watch::Recei
             read = server.read(&mut to_client) => (&to_client[..read.unwrap_or(0)], false),
         };
         let mode = *modes.borrow();
-        if bytes.is_empty() && mode == Mode::Forward {
+        if bytes.is_empty() && matches!(mode, Mode::Forward | Mode::Slow(_)) {
             return;
         }
         let sent = match mode {
-            Mode::Forward if up => server.write_all(bytes).await,
+            Mode::Forward | Mode::Slow(_) if up => server.write_all(bytes).await,
+            Mode::Slow(delay) => {
+                tokio::time::sleep(delay).await;
+                client.write_all(bytes).await
+            }
             Mode::Forward => client.write_all(bytes).await,
             // Whoever closes its end is not heard either.
             Mode::Silent if bytes.is_empty() => return std::future::pending().await,

@@ -33,6 +33,11 @@ impl<T> Told<T> {
         tokio::time::timeout(PATIENCE, self.0.recv()).await.expect("news in time").expect("somebody tells")
     }
 
+    /// What has come by now.
+    pub(crate) fn so_far(&mut self) -> Vec<T> {
+        std::iter::from_fn(|| self.0.try_recv().ok()).collect()
+    }
+
     /// What comes until something that is looked for, which is given.
     pub(crate) async fn until<V>(&mut self, mut find: impl FnMut(&T) -> Option<V>) -> V {
         loop {
@@ -53,8 +58,13 @@ pub(crate) struct Candidate {
 impl Candidate {
     /// Contends, and waits until it is in.
     pub(crate) async fn enter(url: &str, port: u32) -> Self {
+        Self::enter_with(url, port, SESSION_TIMEOUT).await
+    }
+
+    /// The same with a session that lasts so long.
+    pub(crate) async fn enter_with(url: &str, port: u32, timeout: Duration) -> Self {
         let node = Node::builder().start().await.unwrap();
-        let contender = ZooKeeperContender::new(Group::start(&node, url.parse().unwrap(), SESSION_TIMEOUT));
+        let contender = ZooKeeperContender::new(Group::start(&node, url.parse().unwrap(), timeout));
         let (mut told, tell) = Told::new();
         contender.contend(info(port), Box::new(tell));
         assert_eq!(told.next().await, Candidacy::Entered);

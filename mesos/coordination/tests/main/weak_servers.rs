@@ -1,0 +1,60 @@
+//! A ZooKeeper that goes on with a server less, or slowly.
+
+use std::time::Duration;
+
+use mesos_coordination::{Candidacy, MasterContender};
+use mesos_testing::ZooKeeper;
+
+use crate::proxy::{Mode, Proxy};
+use crate::rig::{Candidate, SESSION_TIMEOUT, port, watch};
+
+/// A session that a busy machine does not lose.
+const LONG: Duration = Duration::from_secs(60);
+
+#[tokio::test(flavor = "multi_thread")]
+async fn leader_stays_and_elections_go_on_when_one_server_of_three_is_killed() {
+    let Some(mut zookeeper) = ZooKeeper::start(3) else { return };
+    let url = zookeeper.url("/weak/killed");
+    let mut first = Candidate::enter_with(&url, 1, LONG).await;
+    let mut second = Candidate::enter_with(&url, 2, LONG).await;
+    let mut leader = watch(&second.node, &url);
+    assert_eq!(leader.until(port).await, 1);
+    zookeeper.kill_leader();
+    // The dead one is still in the address.
+    let third = Candidate::enter_with(&url, 3, LONG).await;
+    assert_eq!(watch(&third.node, &url).until(port).await, 1);
+    assert_eq!(first.told.so_far(), []);
+    first.contender.withdraw().await.unwrap();
+    assert_eq!(leader.until(|detected| port(detected).filter(|port| *port != 1)).await, 2);
+    assert_eq!(second.told.so_far(), []);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn slow_answers_cost_nobody_his_place() {
+    let Some(zookeeper) = ZooKeeper::shared() else { return };
+    let proxy = Proxy::start(&zookeeper.url("")).await;
+    proxy.set(Mode::Slow(Duration::from_millis(300)));
+    let url = proxy.url("/weak/slow");
+    let first = Candidate::enter_with(&url, 1, LONG).await;
+    let mut second = Candidate::enter_with(&url, 2, LONG).await;
+    let mut leader = watch(&second.node, &url);
+    assert_eq!(leader.until(port).await, 1);
+    first.contender.withdraw().await.unwrap();
+    assert_eq!(leader.until(|detected| port(detected).filter(|port| *port != 1)).await, 2);
+    assert_eq!(second.told.so_far(), []);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn leader_whose_answers_come_too_late_makes_way_and_comes_back() {
+    let Some(zookeeper) = ZooKeeper::shared() else { return };
+    let path = "/weak/late";
+    let proxy = Proxy::start(&zookeeper.url("")).await;
+    let mut first = Candidate::enter(&proxy.url(path), 1).await;
+    let second = Candidate::enter_with(&zookeeper.url(path), 2, LONG).await;
+    let mut leader = watch(&second.node, &zookeeper.url(path));
+    proxy.set(Mode::Slow(SESSION_TIMEOUT * 2));
+    assert!(matches!(first.told.next().await, Candidacy::Lost(_)));
+    leader.until(|detected| port(detected).filter(|port| *port == 2)).await;
+    proxy.set(Mode::Forward);
+    assert_eq!(first.told.next().await, Candidacy::Entered);
+}
