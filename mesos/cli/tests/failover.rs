@@ -11,6 +11,8 @@ use mesos_api::v1::{Filters, Offer, TaskState, TaskStatus};
 use mesos_scheduler::{Config, Driver, Scheduler};
 use mesos_testing::{ZooKeeper, free_port};
 use nix::sys::signal::Signal;
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::{RngExt, SeedableRng};
 use serde_json::Value;
 use tokio::sync::mpsc;
 
@@ -288,28 +290,73 @@ fn pymesos_framework_finds_the_leader_in_zookeeper() {
 /// The longest time without a leader when the leaders of sessions of two seconds are killed.
 const GAP_MAX: Duration = Duration::from_secs(3);
 
+/// A number that whoever runs the tests has asked for.
+fn asked(variable: &str) -> Option<u64> {
+    std::env::var(variable).ok().map(|number| number.parse().expect(variable))
+}
+
 /// `.ci/kill-leaders` kills more of them, and measures.
 #[test]
 fn tasks_finish_exactly_once_while_leaders_are_killed() {
+    let kills = asked("MESOS_TEST_LEADERS_KILLED");
+    let mut gaps = Vec::new();
+    tasks_finish_exactly_once("/failover/killed", kills.unwrap_or(3), |masters, leader, _draws| {
+        masters.daemons[leader].kill();
+        let killed = Instant::now();
+        until("another leader", || masters.leader(|_| true));
+        gaps.push(killed.elapsed());
+    });
+    let longest = gaps.iter().max().copied().unwrap_or_default();
+    println!("{} leaders killed; the longest time without a leader was {longest:?}", gaps.len());
+    // Other tests take their time from this one, but whoever asks for so many kills has the machine for it.
+    assert!(kills.is_none() || longest < GAP_MAX, "{gaps:?}");
+}
+
+#[test]
+#[ignore = "takes minutes: .ci/kill-leaders --stop"]
+fn tasks_finish_exactly_once_while_leaders_are_stopped() {
+    let stops = asked("MESOS_TEST_LEADERS_KILLED").unwrap_or(50);
+    tasks_finish_exactly_once("/failover/stopped", stops, |masters, leader, draws| {
+        // Some wake up within their session, some at its end, and some when another one leads.
+        let pause = Duration::from_millis(draws.random_range(0..4000));
+        masters.daemons[leader].signal(Signal::SIGSTOP);
+        std::thread::sleep(pause);
+        masters.daemons[leader].signal(Signal::SIGCONT);
+        // One that is deposed ends by itself, and would leave a question without an answer.
+        std::thread::sleep(GAP_MAX);
+        println!("stopped for {pause:?}; it goes on: {}", masters.daemons[leader].is_running());
+    });
+}
+
+/// Has tasks run while something is done to the leader, so many times, at points that a seed gives.
+fn tasks_finish_exactly_once(
+    path: &str,
+    rounds: u64,
+    mut fault: impl FnMut(&mut Masters, usize, &mut Xoshiro256PlusPlus),
+) {
     let Some(interpreter) = interpreter() else { return };
-    let asked = std::env::var("MESOS_TEST_LEADERS_KILLED").ok();
-    let kills: usize = asked.as_ref().map_or(3, |count| count.parse().expect("a number of kills"));
-    let Some(mut masters) = Masters::start_with("/failover/killed", 3, "2secs") else { return };
+    let Some(mut masters) = Masters::start_with(path, 3, "2secs") else { return };
+    let seed = asked("MESOS_TEST_SEED").unwrap_or(0);
+    println!("MESOS_TEST_SEED={seed}");
+    let mut draws = Xoshiro256PlusPlus::seed_from_u64(seed);
     let scratch = Scratch::new();
     let directory = scratch.path().display().to_string();
     let script = python(&scratch, &interpreter, "pymesos_busy.py", &[&masters.url, &directory]);
     let mut framework = Daemon::spawn(&scratch, "pymesos_busy", script);
     let ran = || std::fs::read_to_string(scratch.path().join("ran")).unwrap_or_default();
-    let mut gaps = Vec::new();
-    for _ in 0..kills {
-        let leader = masters.until_led();
-        // Under way is something each time.
-        let before = ran().len();
-        until("tasks that run", || (ran().len() > before).then_some(()));
-        masters.daemons[leader].kill();
-        let killed = Instant::now();
-        until("another leader", || masters.leader(|_| true));
-        gaps.push(killed.elapsed());
+    for round in 0..rounds {
+        // Mostly amid tasks; else while agents and the framework come back, and the last victim catches up.
+        let wait_max = if round == 0 || draws.random_ratio(2, 3) {
+            masters.until_led();
+            let before = ran().len();
+            until("tasks that run", || (ran().len() > before).then_some(()));
+            1000
+        } else {
+            100
+        };
+        std::thread::sleep(Duration::from_millis(draws.random_range(0..wait_max)));
+        let leader = until("a leader", || masters.leader(|_| true));
+        fault(&mut masters, leader, &mut draws);
         masters.revive();
     }
     masters.until_led();
@@ -326,10 +373,5 @@ fn tasks_finish_exactly_once_while_leaders_are_killed() {
     }
     times.retain(|_, times| *times != 1);
     assert!(times.is_empty(), "jobs that did not run exactly once, and how often they did: {times:?}");
-    let longest = gaps.iter().max().copied().unwrap_or_default();
-    println!(
-        "{kills} leaders killed, {jobs} tasks finished; the longest time without a leader was {longest:?}"
-    );
-    // Other tests take their time from this one, but whoever asks for so many kills has the machine for it.
-    assert!(asked.is_none() || longest < GAP_MAX, "{gaps:?}");
+    println!("{jobs} tasks finished");
 }
