@@ -13,6 +13,8 @@ use crate::{Context, Process};
 
 /// So many messages at most are handled before others have their turn.
 const MESSAGES_PER_TURN_MAX: u32 = 128;
+/// Nor is another one begun after so many ticks: a run that takes long is one handler then.
+const TICKS_PER_TURN_MAX: u64 = 2;
 
 /// What only who runs a process touches. The process is dropped before its context, which tells others
 /// that it has ended.
@@ -45,9 +47,11 @@ impl<P: Process> Drive<Body<P>> for Shared {
         let mut messages = MESSAGES_PER_TURN_MAX;
         let began = ticks();
         turn.cell().note_run(began);
+        let mut counted = began;
         loop {
-            let then = handle(&mut turn, &mut messages);
-            let took = ticks().wrapping_sub(began);
+            let then = handle(&mut turn, &mut messages, began);
+            let now = ticks();
+            let took = now.wrapping_sub(std::mem::replace(&mut counted, now));
             if took > 0 && matches!(then, Then::Yield | Then::Rest) {
                 turn.cell().note_busy(took);
             }
@@ -85,7 +89,7 @@ impl<P: Process> Drive<Body<P>> for Shared {
 }
 
 /// Handles what waits. A panic in a handler ends this process and no other.
-fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, messages: &mut u32) -> Then {
+fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, messages: &mut u32, began: u64) -> Then {
     let (mut inbox, mut place) = turn.parts();
     let cell = inbox.cell();
     let Some(body) = place.body() else { return Then::End(0) };
@@ -117,6 +121,10 @@ fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, messages: &mut u32) -> T
             }
             if tracks {
                 cell.node.clock().end(1);
+            }
+            // What a scheduler of one's own does is not to depend on the time.
+            if ticks().wrapping_sub(began) >= TICKS_PER_TURN_MAX && !cell.node.runtime().is_own() {
+                return Then::Yield;
             }
         }
     });

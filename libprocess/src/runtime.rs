@@ -13,11 +13,12 @@
 //!   turn in the order in which it came, and a process that many ask handles many questions a turn.
 //! * Who has nothing to do takes half of another worker's queue. Only one searches at a time, and
 //!   wakes the next one when it has found something, so that a burst does not wake everybody.
-//! * A process has so many messages handled, then it goes to the end of the line.
+//! * A process has 128 messages handled, or as many as it begins within some 20 ms; then it goes to the end of the line.
 //! * A connection's thread runs the process that it has a request for itself, where the route says that
 //!   its handler does not block.
 //! * A handler that takes long holds up its worker and nothing else: a monitor sees to it that other
-//!   workers take what waits behind it, and logs whose handler it is. When such handlers have held up all
+//!   workers take what waits behind it, and after five seconds logs whose handler it is.
+//!   When such handlers have held up all
 //!   workers for a fifth of a second, it starts another one; what blocks for long belongs on a
 //!   [thread of its own](crate::Context::run_blocking).
 //!
@@ -171,6 +172,16 @@ impl Runtime {
         if let Err(work) = left {
             self.schedule(work);
         }
+    }
+
+    /// Calls a handler of a process outside of its turn, where the monitor sees it if it takes long.
+    #[cfg(feature = "http")]
+    pub(crate) fn watched<T>(&self, identity: usize, handler: impl FnOnce() -> T) -> T {
+        let _visit = match &self.queue {
+            Queue::Pool(pool) => guest::Visit::begin(pool, identity),
+            Queue::Own(_) => None,
+        };
+        handler()
     }
 
     /// Has something new run behind what waits: who starts it may start many.

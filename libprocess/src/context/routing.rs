@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use super::Context;
 use crate::http::{Reply, Request, Response, Route};
+use crate::pid::AnyProcess;
 use crate::routes::ActorHandler;
 use crate::{Process, pid, trace};
 
@@ -22,7 +23,8 @@ impl<P: Process> Context<P> {
     }
 
     /// Answers HTTP requests like [`Context::route`], but on the task of the connection, without
-    /// a turn of the process: for reads from what is shared and immutable.
+    /// a turn of the process: for reads from what is shared and immutable. A handler that blocks holds up
+    /// a thread of tokio, and is reported like any that takes long.
     pub fn serve<R: Into<Reply>>(
         &mut self,
         path: &str,
@@ -89,6 +91,8 @@ impl<P: Process> Context<P> {
     ) {
         let pid = self.pid();
         let shared = Arc::downgrade(&pid.shared);
+        let (runtime, identity) = (Arc::clone(self.node().runtime()), pid.shared.identity());
+        let handler = move |request| runtime.watched(identity, || handler(request));
         let serve = move |request: Box<Request>| {
             if trace::enabled()
                 && let Some(shared) = shared.upgrade()

@@ -3,6 +3,8 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use tokio::sync::oneshot::error::TryRecvError;
+
 use super::shared::{Shared, push_and};
 use crate::http::{Reply, Request, Response, Route};
 use crate::mailbox::Cell;
@@ -57,14 +59,17 @@ pub(crate) fn request<P: Process>(
         cell.more().requests.fetch_sub(1, Ordering::Relaxed);
         return Response::not_found().into();
     }
-    if let Ok(reply) = answer.try_recv() {
-        return reply;
+    let ended = || Response::internal_server_error("the process ended before it answered");
+    match answer.try_recv() {
+        Ok(reply) => return reply,
+        Err(TryRecvError::Closed) => return ended().into(),
+        Err(TryRecvError::Empty) => {}
     }
     Reply::later(async move {
         match answer.await {
             Ok(Reply::Now(response)) => response,
             Ok(Reply::Later(response)) => response.await,
-            Err(_) => Response::internal_server_error("the process ended before it answered"),
+            Err(_) => ended(),
         }
     })
 }

@@ -33,21 +33,40 @@ pub(super) fn run(pool: &Pool, runtime: &Runtime, work: Work) -> Result<(), Work
     if worker::is_one() || DECLINES.get() {
         return Err(work);
     }
-    GUEST.with(|guest| {
-        let guest = guest.get_or_init(|| pool.monitor.welcome());
-        if guest.running.load(Ordering::Relaxed) != 0 {
-            return Err(work);
-        }
-        guest.runs.store(guest.runs.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
-        // A monitor that goes to sleep sees this, or is seen to sleep.
-        guest.running.store(work.identity(), Ordering::SeqCst);
-        pool.monitor.wake();
-        let _entered = runtime.tokio.enter();
-        let more = work.run(runtime);
-        guest.running.store(0, Ordering::Relaxed);
-        if let Some(more) = more {
-            pool.inject(more);
-        }
-        Ok(())
-    })
+    let Some(visit) = Visit::begin(pool, work.identity()) else { return Err(work) };
+    let _entered = runtime.tokio.enter();
+    let more = work.run(runtime);
+    drop(visit);
+    if let Some(more) = more {
+        pool.inject(more);
+    }
+    Ok(())
+}
+
+/// While it lasts, the monitor sees this thread run a handler of a process.
+pub(super) struct Visit(());
+
+impl Visit {
+    /// None while the thread runs one already.
+    pub(super) fn begin(pool: &Pool, identity: usize) -> Option<Self> {
+        GUEST.with(|guest| {
+            let guest = guest.get_or_init(|| pool.monitor.welcome());
+            if guest.running.load(Ordering::Relaxed) != 0 {
+                return None;
+            }
+            guest.runs.store(guest.runs.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
+            // A monitor that goes to sleep sees this, or is seen to sleep.
+            guest.running.store(identity, Ordering::SeqCst);
+            pool.monitor.wake();
+            Some(Self(()))
+        })
+    }
+}
+
+impl Drop for Visit {
+    fn drop(&mut self) {
+        GUEST.with(|guest| {
+            guest.get().into_iter().for_each(|guest| guest.running.store(0, Ordering::Relaxed))
+        });
+    }
 }

@@ -13,8 +13,8 @@ use super::FUTURE;
 use super::guest::Guest;
 use super::pool::Pool;
 use super::worker::Worker;
-use crate::Upid;
 use crate::node::WeakNode;
+use crate::{Node, Upid};
 
 /// How long a tick is. Handling times are counted in them: a run that a tick falls into gets one.
 pub(crate) const TICK: Duration = Duration::from_millis(10);
@@ -24,7 +24,7 @@ const IDLE_TICKS: u32 = 3;
 /// A handler that has run for so many ticks holds its worker up.
 const HELD_UP_TICKS: u32 = 20;
 /// A handler that has run for so many ticks is reported.
-const SLOW_TICKS: u32 = 1000;
+const SLOW_TICKS: u32 = 500;
 
 static TICKS: AtomicU64 = AtomicU64::new(0);
 
@@ -61,18 +61,28 @@ impl Monitor {
     /// Looks at the threads that are no workers; says whether one of them has run something since the last look, and
     /// adds what it is if that is to be reported.
     fn look_at_guests(&self, slow: &mut Vec<usize>) -> bool {
-        let mut runs_something = false;
+        let (mut runs_something, mut held_up) = (false, false);
         self.guests.lock().retain_mut(|(guest, seen)| {
             let Some(guest) = guest.upgrade() else { return false };
             let running = guest.running.load(Ordering::Relaxed);
             let runs = guest.runs.load(Ordering::Relaxed);
             runs_something |= running != 0 || runs != seen.runs;
-            if seen.look(runs, running) == SLOW_TICKS {
+            let ticks = seen.look(runs, running);
+            held_up |= ticks.is_power_of_two();
+            if ticks == SLOW_TICKS {
                 slow.push(running);
             }
             true
         });
+        if held_up {
+            // It may be the thread that tokio last had look at the sockets, and its others sleep until they get a task.
+            self.nodes().iter().for_each(|node| drop(node.runtime().tokio.spawn(async {})));
+        }
         runs_something
+    }
+
+    fn nodes(&self) -> Vec<Node> {
+        self.nodes.lock().iter().filter_map(WeakNode::upgrade).collect()
     }
 
     fn has_busy_guest(&self) -> bool {
@@ -85,8 +95,7 @@ impl Monitor {
 
     /// The process that has this identity.
     fn process(&self, identity: usize) -> Option<Upid> {
-        let nodes: Vec<_> = self.nodes.lock().iter().filter_map(WeakNode::upgrade).collect();
-        let process = nodes.iter().find_map(|node| node.process_with(identity))?;
+        let process = self.nodes().iter().find_map(|node| node.process_with(identity))?;
         Some(process.shared().upid().clone())
     }
 

@@ -210,3 +210,20 @@ async fn runnable_that_is_dropped_ends_its_process() {
     assert_eq!(end.await, Ok(()));
     assert!(node.spawn_as(pid.upid().id(), Quiet).is_ok(), "the id is free again");
 }
+
+#[tokio::test]
+async fn process_with_a_backlog_is_seen_to_be_busy_and_no_longer_than_it_was() {
+    let node = node().await;
+    let pid = node.spawn(Quiet);
+    let began = ticks();
+    for _ in 0..5 {
+        pid.tell(|_quiet, _cx| {
+            let until = ticks() + 2;
+            while ticks() < until {
+                std::thread::sleep(TICK / 5);
+            }
+        });
+    }
+    let busy = pid.ask(|_quiet, cx| cx.shared().busy()).await.unwrap();
+    assert!((TICK * 10..=TICK * (ticks() - began) as u32).contains(&busy), "{busy:?}");
+}

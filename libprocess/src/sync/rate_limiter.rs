@@ -54,6 +54,9 @@ struct State {
     timer: Option<Timer>,
 }
 
+/// A century of quiet is enough for any burst: times that are later than there are cannot be told apart.
+const QUIET_MAX: Duration = Duration::from_hours(100 * 365 * 24);
+
 impl RateLimiter {
     /// A limiter that spaces them evenly.
     pub fn new(clock: Clock, rate: Rate) -> Self {
@@ -63,7 +66,7 @@ impl RateLimiter {
     /// A limiter that lets up to `burst` through at once, after as long a quiet as their number takes at
     /// this rate.
     pub fn with_burst(clock: Clock, rate: Rate, burst: u32) -> Self {
-        let interval = rate.interval();
+        let interval = rate.interval().min(QUIET_MAX / burst.max(1));
         let slack = interval.saturating_mul(burst.max(1) - 1);
         let due = clock.now();
         let state = Mutex::new(State { due, waiters: Waiters::default(), timer: None });
@@ -234,6 +237,12 @@ mod tests {
         clock.advance(SECOND / 2).await;
         assert_eq!(wanted.await, Ok(()));
         assert_eq!(limiter.waiting(), 0);
+    }
+
+    #[test]
+    fn rate_of_next_to_never_lets_its_burst_through_and_no_more() {
+        let limiter = RateLimiter::with_burst(Clock::system(), Rate::new(1, Duration::MAX), 5);
+        assert_eq!((0..9).filter(|_| limiter.try_acquire()).count(), 5);
     }
 
     #[tokio::test]

@@ -81,8 +81,37 @@ async fn only_thread_of_tokio_is_kept_free() {
 #[tokio::test(flavor = "multi_thread")]
 async fn panic_ends_the_process_and_not_the_connection() {
     let (node, teller) = start().await;
-    assert_eq!(text(&node, "panic").await.0, 500);
+    assert_eq!(text(&node, "panic").await, (500, "the process ended before it answered".to_owned()));
     teller.wait().await.unwrap();
     assert_eq!(text(&node, "where").await.0, 404);
+    node.shutdown().await;
+}
+
+/// The clients need nothing of tokio, which would wake its threads.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn handler_that_blocks_a_thread_of_tokio_keeps_no_other_request_waiting() {
+    use std::io::{Read, Write};
+    let (node, teller) = start().await;
+    let meeting = std::sync::Arc::new(std::sync::Barrier::new(2));
+    let theirs = std::sync::Arc::clone(&meeting);
+    let blocks = move |_request| {
+        theirs.wait();
+        theirs.wait();
+        Response::ok()
+    };
+    teller.ask(|_, cx| cx.serve("blocks", "", blocks)).await.unwrap();
+    let connect = || std::net::TcpStream::connect(node.address()).unwrap();
+    let ask = |mut stream: &std::net::TcpStream, path| {
+        stream.write_all(format!("GET /teller/{path} HTTP/1.1\r\nHost: h\r\n\r\n").as_bytes()).unwrap();
+    };
+    let first = connect();
+    ask(&first, "blocks");
+    meeting.wait();
+    let mut second = connect();
+    second.set_read_timeout(Some(Duration::from_secs(30))).unwrap();
+    ask(&second, "where");
+    let answered = second.read_exact(&mut [0]);
+    meeting.wait();
+    answered.expect("the other request is answered meanwhile");
     node.shutdown().await;
 }
