@@ -6,6 +6,7 @@ use libprocess::{Context, Pid, Process, Upid};
 use mesos_api::internal::{PingSlaveMessage, PongSlaveMessage};
 use mesos_api::v1::AgentId;
 use mesos_cluster::Input;
+use stout::Time;
 
 use crate::process::MasterProcess;
 
@@ -16,6 +17,24 @@ pub(crate) struct Pinging {
     pub(crate) timeout: Duration,
     /// After so many pings in a row without an answer the agent counts as unreachable.
     pub(crate) timeouts_max: u32,
+}
+
+/// Agents are pinged together, at so many beats from one ping of an agent to its next: to wake the threads for one alone
+/// takes far longer than the ping.
+const BEATS: u32 = 15;
+
+impl Pinging {
+    /// When the answer is due to a ping that is sent now, and was due then: at a beat.
+    fn next(self, due: Option<Time>, now: Time) -> Time {
+        let beat = (self.timeout / BEATS).max(Duration::from_nanos(1));
+        if let Some(due) = due.filter(|due| now < *due + beat) {
+            return due + self.timeout;
+        }
+        // The first one, or the master has stood still: the agent has all of its time.
+        let past_beat = (now - Time::EPOCH).as_nanos() % beat.as_nanos();
+        let to_beat = (beat.as_nanos() - past_beat) % beat.as_nanos();
+        now + self.timeout + Duration::from_nanos_u128(to_beat)
+    }
 }
 
 /// Pings one agent, and tells the master when it is silent for too long.
@@ -32,6 +51,8 @@ pub(crate) struct Observer {
     connected: bool,
     /// Whether the last ping was not answered yet.
     waiting: bool,
+    /// When the next ping is sent.
+    due: Option<Time>,
     timeouts: u32,
     /// Whether the master knows that the agent is silent.
     reported: bool,
@@ -39,7 +60,17 @@ pub(crate) struct Observer {
 
 impl Observer {
     pub(crate) fn new(agent: AgentId, pid: Upid, master: Pid<MasterProcess>, pinging: Pinging) -> Self {
-        Self { agent, pid, master, pinging, connected: true, waiting: false, timeouts: 0, reported: false }
+        Self {
+            agent,
+            pid,
+            master,
+            pinging,
+            connected: true,
+            waiting: false,
+            due: None,
+            timeouts: 0,
+            reported: false,
+        }
     }
 
     /// Notes what to tell the agent in the next ping.
@@ -50,7 +81,9 @@ impl Observer {
     fn ping(&mut self, cx: &mut Context<Self>) {
         cx.send(&self.pid, &PingSlaveMessage { connected: self.connected });
         self.waiting = true;
-        cx.delay(self.pinging.timeout, Self::timed_out);
+        let now = cx.now();
+        let due = *self.due.insert(self.pinging.next(self.due, now));
+        cx.delay(due - now, Self::timed_out);
     }
 
     fn timed_out(&mut self, cx: &mut Context<Self>) {
@@ -84,5 +117,25 @@ impl Process for Observer {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install(|observer, _cx, _from, _: PongSlaveMessage| observer.pong());
         self.ping(cx);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pings_come_at_beats_and_leave_an_agent_its_time() {
+        let pinging = Pinging { timeout: Duration::from_secs(15), timeouts_max: 5 };
+        let at = |millis| Time::EPOCH + Duration::from_millis(millis);
+        for (due, now, next) in [
+            (None, 1_000, 16_000),
+            (None, 1_001, 17_000),
+            (None, 1_999, 17_000),
+            (Some(17_000), 17_003, 32_000),
+            (Some(17_000), 90_500, 106_000),
+        ] {
+            assert_eq!(pinging.next(due.map(at), at(now)), at(next));
+        }
     }
 }
