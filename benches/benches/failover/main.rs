@@ -46,6 +46,10 @@ const TIMES_THE_LIMIT_MAX: f64 = 4.0;
 /// What part of the memory of Mesos 1.5.2.
 const SHARE_OF_MEMORY_MAX: f64 = 1.0 / 3.0;
 
+/// As in `mesos master`.
+#[global_allocator]
+static HEAP: mesos_heap::Heap = mesos_heap::Heap::new();
+
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     if arguments.iter().any(|argument| argument == master::FLAG) {

@@ -14,7 +14,7 @@ use crate::shape::Shape;
 
 /// What this program is called with to be a master; its work directory follows, and then the shape of the
 /// cluster if the agents are to be in the same process.
-pub(crate) const FLAG: &str = "--master";
+pub(crate) const FLAG: &str = "master";
 
 /// The process, which ends with this handle.
 pub(crate) struct Master {

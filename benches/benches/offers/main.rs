@@ -2,7 +2,7 @@
 //!
 //! `cargo bench --bench offers [-- --quick]`. A master, in a process of its own, offers all its agents each
 //! second to fifty schedulers that decline everything. What counts is the processor time of the master's
-//! process for each offer, with all that it does besides, such as pinging agents. A run takes a good minute.
+//! process for each offer, with all that it does besides, such as pinging agents. A run takes a minute and a half.
 
 mod agents;
 mod master;
@@ -25,13 +25,17 @@ const SCHEDULERS: usize = 50;
 const MICROS_PER_OFFER_MAX: f64 = 15.0;
 
 /// Each way to speak with the master, and how many allocations are measured of it. The first one is held
-/// against the limit.
+/// against the limit, and lasts until each agent was pinged.
 const WAYS: [(ContentType, Answer, u32); 4] = [
-    (ContentType::Protobuf, Answer::AllAtOnce, 4),
+    (ContentType::Protobuf, Answer::AllAtOnce, 15),
     (ContentType::Protobuf, Answer::OneByOne, 2),
     (ContentType::Json, Answer::AllAtOnce, 2),
     (ContentType::Json, Answer::OneByOne, 2),
 ];
+
+/// As in `mesos master`.
+#[global_allocator]
+static HEAP: mesos_heap::Heap = mesos_heap::Heap::new();
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();

@@ -8,7 +8,7 @@ use mesos_master::Flags;
 
 /// What this program is called with to be the master; how many milliseconds are between two allocations
 /// follows.
-pub(crate) const FLAG: &str = "--master";
+pub(crate) const FLAG: &str = "master";
 
 /// The master's process, which ends with this handle.
 pub(crate) struct Master {

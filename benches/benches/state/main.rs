@@ -19,6 +19,10 @@ use master::Master;
 
 const AGENTS: usize = 20_000;
 
+/// As in `mesos master`.
+#[global_allocator]
+static HEAP: mesos_heap::Heap = mesos_heap::Heap::new();
+
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let given = |flag: &str| arguments.iter().any(|argument| argument == flag);

@@ -12,7 +12,7 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 use crate::{cluster, updates};
 
 /// What this program is called with to be the master; how many agents it has follows.
-pub(crate) const FLAG: &str = "--master";
+pub(crate) const FLAG: &str = "master";
 
 /// The process, which ends with this handle.
 pub(crate) struct Master {

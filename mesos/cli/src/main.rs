@@ -27,6 +27,9 @@ use std::time::Duration;
 /// So long work on threads may take to end.
 const WORK_WAIT_MAX: Duration = Duration::from_secs(1);
 
+#[global_allocator]
+static HEAP: mesos_heap::Heap = mesos_heap::Heap::new();
+
 fn main() -> ExitCode {
     if let Some(code) = mesos_local::helpers::dispatch() {
         return code;

@@ -5,9 +5,9 @@ use std::time::Duration;
 use futures::FutureExt;
 use libprocess::{Context, Upid};
 use mesos_access::{Action, Object, Subject};
+use mesos_api::ContentType;
 use mesos_api::v1::scheduler::{Event, event};
 use mesos_api::v1::{AgentId, FrameworkId, FrameworkInfo};
-use mesos_api::{ContentType, recordio};
 use mesos_cluster::{
     ConnectionId, Effect, HEARTBEAT_INTERVAL_SECONDS, Input, Level, Observation, SchedulerEvent, ToAgent,
     Token,
@@ -99,9 +99,7 @@ impl MasterProcess {
                 // A stream that takes nothing more says so by closing.
                 match subscription.stream.content_type() {
                     ContentType::Json => subscription.stream.send(&event.into_event()),
-                    ContentType::Protobuf => {
-                        subscription.stream.send_record(recordio::encode(&event.into_protobuf()).into())
-                    }
+                    ContentType::Protobuf => subscription.stream.send_record(event.into_protobuf_record()),
                 };
                 if begins {
                     self.beat(cx, to);

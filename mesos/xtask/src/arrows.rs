@@ -5,7 +5,7 @@ use crate::workspace::Package;
 /// The layers, from the ground up. A package may depend on those of lower layers, and within a
 /// layer only where [`SIDEWAYS`] says so.
 pub const LAYERS: [&[&str]; 11] = [
-    &["stout", "mesos-webui", "bars"],
+    &["stout", "mesos-heap", "mesos-webui", "bars"],
     &["libprocess", "mesos-api"],
     &["mesos-resources", "libprocess-grpc", "libprocess-test"],
     &[

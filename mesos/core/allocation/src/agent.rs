@@ -151,6 +151,10 @@ impl Agent {
     /// Allocates resources that carry their role.
     pub(crate) fn allocate(&mut self, resources: &Resources) {
         self.allocated += resources;
+        if resources.is_like(&self.free) {
+            self.free = Resources::new();
+            return self.recompute_revocable();
+        }
         for resource in resources.iter().filter(|resource| !resource.is_shared()) {
             let taken = resource.unallocated();
             self.overdrawn |= !self.free.has(&taken);
@@ -163,8 +167,8 @@ impl Agent {
     pub(crate) fn recover(&mut self, resources: &Resources) {
         let simple = !self.overdrawn && self.allocated.contains(resources);
         self.allocated -= resources;
-        if !simple {
-            // Adding would make more of it than there is.
+        // Adding would make more of it than there is, or a copy of the total.
+        if !simple || self.allocated.is_empty() {
             return self.recompute();
         }
         for resource in resources.iter().filter(|resource| !resource.is_shared()) {

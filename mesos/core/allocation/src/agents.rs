@@ -25,7 +25,10 @@ impl Allocation {
         let mut agent = Agent::new(id.clone(), info, Capabilities::of(capabilities));
         agent.maintenance = unavailability.map(Maintenance::new);
         let maintained = agent.maintenance.is_some();
-        agent.set_total(total);
+        if !total.is_like(&self.latest_total) {
+            self.latest_total = total;
+        }
+        agent.set_total(self.latest_total.clone());
         used.values().for_each(|resources| agent.allocate(resources));
         self.ledger.add(&agent);
         let key = self.agents.insert(id, agent);

@@ -1,9 +1,9 @@
 //! The allocation: its state and its door.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::v1::{AgentId, FrameworkId};
-use mesos_resources::{Quantities, Scalar};
+use mesos_resources::{Quantities, Resources, Scalar};
 use stout::Time;
 
 use crate::agent::Agent;
@@ -32,7 +32,11 @@ pub struct Allocation {
     pub(crate) random: Random,
     pub(crate) agents: Table<AgentId, AgentKey, Agent>,
     pub(crate) frameworks: Table<FrameworkId, FrameworkKey, Framework>,
+    /// Of two that stand alike, the one whose id comes first does.
+    pub(crate) frameworks_in_order: BTreeMap<FrameworkId, FrameworkKey>,
     pub(crate) roles: Roles,
+    /// What the agent has that was added last. Those that have the same share it.
+    pub(crate) latest_total: Resources,
     pub(crate) ledger: Ledger,
     pub(crate) attentions: Attentions,
     /// The agents that are planned to go away.
@@ -77,7 +81,9 @@ impl Allocation {
             options,
             agents: Table::new(),
             frameworks: Table::new(),
+            frameworks_in_order: BTreeMap::new(),
             roles: Roles::new(),
+            latest_total: Resources::new(),
             ledger: Ledger::default(),
             attentions: Attentions::default(),
             maintained: BTreeSet::new(),
@@ -143,8 +149,9 @@ impl Allocation {
                 out.push(Output::InverseOfferStatuses { token, statuses: self.inverse_offer_statuses() });
             }
             Input::RecoverResources { framework, resources, filters } => {
+                let framework = self.frameworks.key(&framework);
                 for (agent, resources) in resources {
-                    self.recover_resources(&framework, &agent, &resources, filters.as_ref(), now);
+                    self.recover_resources(framework, &agent, &resources, filters.as_ref(), now);
                 }
             }
             Input::Suppress { framework, roles } => self.suppress(&framework, roles),

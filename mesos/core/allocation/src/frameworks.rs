@@ -25,7 +25,8 @@ impl Allocation {
         let mut framework = Framework::new(id.clone(), info, active, now);
         framework.suppressed = suppressed;
         framework.place = self.place(&id);
-        let key = self.frameworks.insert(id, framework);
+        let key = self.frameworks.insert(id.clone(), framework);
+        self.frameworks_in_order.insert(id, key);
         self.refresh_roles(key);
         for (agent, resources) in used {
             // The agent knows already what is allocated of it.
@@ -40,7 +41,7 @@ impl Allocation {
     }
 
     pub(crate) fn remove_framework(&mut self, id: &FrameworkId) {
-        let Some(key) = self.frameworks.key(id) else { return };
+        let Some(key) = self.frameworks_in_order.remove(id) else { return };
         let Some(framework) = self.frameworks.remove(id) else { return };
         for role in framework.member_of {
             let member = self.roles.get(role).and_then(|role| role.member(key));
@@ -54,14 +55,15 @@ impl Allocation {
 
     /// A place for a new framework by its identity.
     fn place(&mut self, id: &FrameworkId) -> u64 {
-        let [before, after] = self.frameworks.neighbours(id);
+        let before = self.frameworks_in_order.range(..id).next_back().map(|(_, key)| *key);
+        let after = self.frameworks_in_order.range(id..).next().map(|(_, key)| *key);
         let place_of = |key: Option<FrameworkKey>| Some(self.frameworks.get(key?)?.place);
         if let Some(place) = ranking::between(place_of(before), place_of(after)) {
             return place;
         }
         let mut places = ranking::spread(self.frameworks.len() + 1);
         let mut ours = if before.is_none() { places.next() } else { None };
-        for key in self.frameworks.keys().collect::<Vec<_>>() {
+        for key in self.frameworks_in_order.values().copied() {
             let Some(place) = places.next() else { continue };
             let Some(framework) = self.frameworks.get_mut(key) else { continue };
             framework.place = place;
@@ -163,7 +165,7 @@ impl Allocation {
         for (name, resources) in resources.allocations() {
             let Some(framework) = self.frameworks.get_mut(key) else { return };
             // It may hold what it got in a role that it has left since.
-            let role = self.roles.join(&name, key, framework.place);
+            let role = self.roles.join(name, key, framework.place);
             framework.member_of.insert(role);
             self.charge_in(role, agent, key, &resources);
         }
@@ -186,10 +188,10 @@ impl Allocation {
     /// No longer counts allocated resources.
     pub(crate) fn release(&mut self, agent: AgentKey, key: FrameworkKey, resources: &Resources) {
         for (name, resources) in resources.allocations() {
-            let Some(role) = self.roles.key(&name) else { continue };
+            let Some(role) = self.roles.key(name) else { continue };
             self.release_in(role, agent, key, &resources);
             let Some(framework) = self.frameworks.get_mut(key) else { return };
-            if !framework.roles.contains(&name) && self.roles.is_idle(role, key) {
+            if !framework.roles.contains(name) && self.roles.is_idle(role, key) {
                 framework.member_of.remove(&role);
                 self.roles.leave(role, key);
             }

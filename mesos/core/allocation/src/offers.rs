@@ -70,7 +70,7 @@ impl Allocation {
 
     pub(crate) fn recover_resources(
         &mut self,
-        framework: &FrameworkId,
+        framework: Option<FrameworkKey>,
         agent: &AgentId,
         resources: &Resources,
         filters: Option<&Filters>,
@@ -80,13 +80,13 @@ impl Allocation {
         let Some(agent) = self.agents.key(agent) else { return };
         self.with_free(agent, |agent| agent.recover(resources));
         self.wake(agent);
-        let Some(framework) = self.frameworks.key(framework) else { return };
+        let Some(framework) = framework else { return };
         self.release(agent, framework, resources);
         if let Some(time) = filters.and_then(refuse_time) {
             // At least one periodic run must see the refusal.
             let until = now + time.max(self.options.allocation_interval);
             for (role, resources) in resources.allocations() {
-                self.refuse(framework, &role, agent, resources, until);
+                self.refuse(framework, role, agent, resources, until);
             }
         }
     }

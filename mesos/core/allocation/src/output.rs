@@ -13,8 +13,8 @@ pub enum Output {
     Offers {
         /// To whom.
         framework: FrameworkId,
-        /// What, by role and agent; the resources carry the role.
-        offers: BTreeMap<String, BTreeMap<AgentId, Resources>>,
+        /// What, by role and agent, each agent once; the resources carry the role.
+        offers: BTreeMap<String, Vec<(AgentId, Resources)>>,
     },
     /// Ask a framework to leave agents that are planned to go away.
     InverseOffers {

@@ -21,12 +21,29 @@ use mesos_resources::{Quantities, Scalar};
 /// comes first by name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Standing {
-    portion: Arc<Portion>,
+    portion: Shared,
     allocations: u64,
     place: u64,
 }
 
-/// What a share is computed from. It is shared because small entries make for quick sorting.
+/// Small entries make for quick sorting, and so do portions that are seen to be equal by their address.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Shared(Arc<Portion>);
+
+impl PartialOrd for Shared {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Ord for Shared {
+    #[inline]
+    fn cmp(&self, other: &Self) -> Ordering {
+        if Arc::ptr_eq(&self.0, &other.0) { Ordering::Equal } else { self.0.cmp(&other.0) }
+    }
+}
+
+/// What a share is computed from.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Portion {
     /// The bits of the weight. It is positive, so they compare as it does.
@@ -89,12 +106,12 @@ impl Standing {
     pub(crate) fn new(amounts: &Quantities, weight: f64, allocations: u64, place: u64) -> Self {
         let portion =
             Portion { weight: weight.max(0.0).to_bits(), amounts: amounts.clone(), whole: Whole(None) };
-        Self { portion: Arc::new(portion), allocations, place }
+        Self { portion: Shared(Arc::new(portion)), allocations, place }
     }
 
     /// The weighted dominant share of a total, as bits that compare as it does.
     fn share(&self, total: &Quantities) -> u64 {
-        let Portion { weight, amounts, .. } = &*self.portion;
+        let Portion { weight, amounts, .. } = &*self.portion.0;
         (amounts.dominant_share(total) / f64::from_bits(*weight)).max(0.0).to_bits()
     }
 
@@ -129,6 +146,8 @@ pub(crate) struct Ranking<K> {
     walks: usize,
     /// Whether entries have only what decides their share.
     condensed: bool,
+    /// That of the standing that was made last.
+    latest: Option<Shared>,
 }
 
 /// How far somebody has come in a ranking, which must not change meanwhile.
@@ -138,6 +157,8 @@ pub(crate) struct Cursor<K> {
     factor: f64,
     /// The first of each group with equal amounts that has been looked at.
     heads: Heads<K>,
+    /// The one that was given last. Who follows it in its group is looked for only if the walk goes on.
+    last: Option<Head<K>>,
     /// The one that is not ranked.
     only: Option<K>,
     /// The first that has not been looked at.
@@ -177,6 +198,7 @@ impl<K> Cursor<K> {
             total: Quantities::new(),
             factor: 1.0,
             heads: Heads { least: None, others: BinaryHeap::new() },
+            last: None,
             only,
             frontier: None,
             looked_at: 0,
@@ -193,7 +215,31 @@ const SLACK: f64 = 1.0 - 1e-12;
 
 impl<K: Copy + Ord> Ranking<K> {
     pub(crate) fn new() -> Self {
-        Self { base: Quantities::new(), entries: BTreeSet::new(), wasted: 0, walks: 0, condensed: false }
+        Self {
+            base: Quantities::new(),
+            entries: BTreeSet::new(),
+            wasted: 0,
+            walks: 0,
+            condensed: false,
+            latest: None,
+        }
+    }
+
+    /// The standing of a sibling. Those who have their turns one after the other often have the same.
+    pub(crate) fn standing(
+        &mut self,
+        amounts: &Quantities,
+        weight: f64,
+        allocations: u64,
+        place: u64,
+    ) -> Standing {
+        let is_same = |latest: &&Shared| latest.0.weight == weight.to_bits() && latest.0.amounts == *amounts;
+        if let Some(portion) = self.latest.as_ref().filter(is_same) {
+            return Standing { portion: portion.clone(), allocations, place };
+        }
+        let standing = Standing::new(amounts, weight, allocations, place);
+        self.latest = Some(standing.portion.clone());
+        standing
     }
 
     /// Replaces what was known of a sibling.
@@ -208,7 +254,7 @@ impl<K: Copy + Ord> Ranking<K> {
 
     fn entry(&self, mut standing: Standing, key: K) -> Entry<K> {
         if self.condensed {
-            standing.portion = standing.portion.essence(&self.base);
+            standing.portion.0 = standing.portion.0.essence(&self.base);
         }
         Entry { floor: standing.share(&self.base), standing, key }
     }
@@ -239,8 +285,8 @@ impl<K: Copy + Ord> Ranking<K> {
         self.base = total.clone();
         (self.wasted, self.walks) = (0, 0);
         let whole = |mut standing: Standing| {
-            if let Some(portion) = &standing.portion.whole.0 {
-                standing.portion = Arc::clone(portion);
+            if let Some(portion) = &standing.portion.0.whole.0 {
+                standing.portion.0 = Arc::clone(portion);
             }
             standing
         };
@@ -269,6 +315,13 @@ impl<K: Copy + Ord> Ranking<K> {
         if let Some(only) = cursor.only.take() {
             return Some(only);
         }
+        if let Some((rank, entry)) = cursor.last.take() {
+            let after = (Bound::Excluded(&entry), Bound::Unbounded);
+            if let Some(next) = self.entries.range(after).next().filter(|next| next.is_level_with(&entry)) {
+                let rank = (rank.0, next.standing.allocations, next.standing.place);
+                cursor.heads.push((rank, next.clone()));
+            }
+        }
         while let Some(frontier) = &cursor.frontier {
             let least = f64::from_bits(frontier.floor) * cursor.factor;
             if let Some((rank, _)) = &cursor.heads.least
@@ -276,22 +329,15 @@ impl<K: Copy + Ord> Ranking<K> {
             {
                 break;
             }
-            let last = Entry {
-                standing: Standing { allocations: u64::MAX, place: u64::MAX, ..frontier.standing.clone() },
-                ..frontier.clone()
-            };
+            let mut last = frontier.clone();
+            (last.standing.allocations, last.standing.place) = (u64::MAX, u64::MAX);
             let beyond = self.entries.range((Bound::Excluded(&last), Bound::Unbounded)).next().cloned();
             if let Some(entry) = std::mem::replace(&mut cursor.frontier, beyond) {
                 cursor.heads.push((entry.standing.rank(&cursor.total), entry));
             }
             cursor.looked_at += 1;
         }
-        let (rank, entry) = cursor.heads.pop()?;
-        let after = (Bound::Excluded(&entry), Bound::Unbounded);
-        if let Some(next) = self.entries.range(after).next().filter(|next| next.is_level_with(&entry)) {
-            let rank = (rank.0, next.standing.allocations, next.standing.place);
-            cursor.heads.push((rank, next.clone()));
-        }
+        let (_, entry) = cursor.last.insert(cursor.heads.pop()?);
         cursor.given += 1;
         Some(entry.key)
     }
@@ -389,7 +435,7 @@ mod tests {
                     ranking.rebase(&base);
                 }
                 let new = (of[0] != 4)
-                    .then(|| Standing::new(&amounts(&of), f64::from(weight), allocations, key as u64));
+                    .then(|| ranking.standing(&amounts(&of), f64::from(weight), allocations, key as u64));
                 ranking.replace(key, now[key].take(), new.clone());
                 now[key] = new;
                 let total = amounts(&total);

@@ -31,6 +31,8 @@ pub(crate) struct Role {
     pub(crate) refusals: RefusalCount,
     /// What the ranking of the roles that lack something was told last.
     pub(crate) lacking: Option<Standing>,
+    /// What it was given last.
+    latest: Resources,
 }
 
 /// A framework in a role.
@@ -74,7 +76,18 @@ impl Role {
             reserved: Tally::default(),
             refusals: RefusalCount::default(),
             lacking: None,
+            latest: Resources::new(),
         }
+    }
+
+    /// The resources, allocated to it. Machines are bought by the rack: what is given of them is often the same, and is
+    /// in memory once then.
+    pub(crate) fn allocate(&mut self, mut resources: Resources) -> Resources {
+        if !self.latest.is_like(&resources) {
+            resources.allocate(self.name.clone());
+            self.latest = resources;
+        }
+        self.latest.clone()
     }
 
     /// What is allocated and counts for quota.
@@ -111,7 +124,7 @@ impl Role {
 
     /// Adds a framework, inactive, unless it is there already.
     pub(super) fn join(&mut self, framework: FrameworkKey, place: u64) {
-        let member = Member {
+        let member = || Member {
             active: false,
             place,
             tally: Tally::default(),
@@ -120,7 +133,7 @@ impl Role {
             standing: None,
             touched: false,
         };
-        self.members.entry(framework).or_insert_with(|| Box::new(member));
+        self.members.entry(framework).or_insert_with(|| Box::new(member()));
     }
 
     pub(super) fn leave(&mut self, framework: FrameworkKey) {
@@ -168,7 +181,8 @@ impl Role {
             let Some(member) = self.members.get_mut(&key) else { continue };
             member.touched = false;
             let amounts = member.tally.amounts();
-            let new = member.active.then(|| Standing::new(amounts, 1.0, member.allocations, member.place));
+            let new =
+                member.active.then(|| self.ranking.standing(amounts, 1.0, member.allocations, member.place));
             let old = std::mem::replace(&mut member.standing, new.clone());
             self.ranking.replace(key, old, new);
         }
@@ -211,13 +225,13 @@ impl Role {
         resources: &Resources,
     ) -> Option<Resources> {
         let member = self.members.get_mut(&framework)?;
-        let held = member.held.get_mut(&agent)?;
-        let rest = &*held - resources;
+        let held = member.held.remove(&agent)?;
+        let rest = &held - resources;
         if rest.is_empty() {
-            return member.held.remove(&agent);
+            return Some(held);
         }
-        let taken = &*held - &rest;
-        *held = rest;
+        let taken = held - &rest;
+        member.held.insert(agent, rest);
         Some(taken)
     }
 

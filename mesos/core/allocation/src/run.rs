@@ -6,9 +6,7 @@ mod inverse;
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 
-use mesos_api::v1::AgentId;
 use mesos_resources::{Name, Quantities, Resource, Resources, Scalar, Value, roles};
 use stout::Time;
 
@@ -48,7 +46,7 @@ impl Allocation {
         let settled = visit.settled.into_iter().filter(|key| self.may_offer(*key));
         agents.extend(settled.map(|key| Look { key, settled: true, ..Look::default() }));
         self.arrange(&mut agents);
-        let offers = BTreeMap::new();
+        let offers = Vec::with_capacity(agents.len());
         let mut run = Run { core: self, now, required, available, offered_shared: BTreeMap::new(), offers };
         run.guarantee(&mut agents);
         run.share(&mut agents);
@@ -132,8 +130,9 @@ struct Look {
 
 /// What a framework is offered of an agent in a role.
 struct Given {
-    key: AgentKey,
-    id: AgentId,
+    framework: FrameworkKey,
+    role: RoleKey,
+    agent: AgentKey,
     resources: Resources,
 }
 
@@ -147,7 +146,7 @@ struct Run<'a> {
     available: Quantities,
     /// Shared resources are offered while in use, but once in a run.
     offered_shared: BTreeMap<AgentKey, Resources>,
-    offers: BTreeMap<FrameworkKey, BTreeMap<Arc<str>, Vec<Given>>>,
+    offers: Vec<Given>,
 }
 
 /// How many agents are read in a row.
@@ -200,19 +199,18 @@ impl Run<'_> {
     }
 
     /// Gives resources to a framework.
-    fn give(&mut self, key: AgentKey, framework: FrameworkKey, role: RoleKey, mut resources: Resources) {
-        let Some(name) = self.core.roles.get(role).map(|role| role.name.clone()) else { return };
+    fn give(&mut self, key: AgentKey, framework: FrameworkKey, role: RoleKey, resources: Resources) {
         let Some(row) = self.core.frameworks.get_mut(framework) else { return };
         row.offered = Some(self.now);
         if resources.iter().any(Resource::is_shared) {
             *self.offered_shared.entry(key).or_default() += resources.shared();
         }
-        resources.allocate(name.clone());
+        let Some(resources) = self.core.roles.table.get_mut(role).map(|role| role.allocate(resources)) else {
+            return;
+        };
         self.core.charge_in(role, key, framework, &resources);
         self.core.with_free(key, |agent| agent.allocate(&resources));
-        let Some(id) = self.core.agents.get(key).map(|agent| agent.id.clone()) else { return };
-        let offers = self.offers.entry(framework).or_default().entry(name).or_default();
-        offers.push(Given { key, id, resources });
+        self.offers.push(Given { framework, role, agent: key, resources });
     }
 
     /// Notes for later runs what was found of an agent.
@@ -229,24 +227,32 @@ impl Run<'_> {
 
     /// Appends the offers to the outputs, frameworks in the order in which they came.
     fn finish(self, out: &mut Vec<Output>) {
-        let Run { core, offers, .. } = self;
-        for (framework, roles) in offers {
-            let Some(framework) = core.frameworks.get(framework) else { continue };
-            let by_id = |mut all: Vec<Given>| -> BTreeMap<_, _> {
-                all.sort_by_key(|given| given.key);
-                // A role with limits may get something of an agent in both stages.
-                all.dedup_by(|more, first| {
-                    let same = more.key == first.key;
-                    if same {
-                        first.resources += std::mem::take(&mut more.resources);
-                    }
-                    same
-                });
-                all.into_iter().map(|given| (given.id, given.resources)).collect()
-            };
-            let offers = roles.into_iter().map(|(role, agents)| (role.to_string(), by_id(agents))).collect();
-            out.push(Output::Offers { framework: framework.id.clone(), offers });
-        }
+        let Run { core, mut offers, .. } = self;
+        let place = |given: &Given| (given.framework, given.role, given.agent);
+        offers.sort_unstable_by_key(place);
+        // A role with limits may get something of an agent in both stages.
+        offers.dedup_by(|more, first| {
+            let same = place(more) == place(first);
+            if same {
+                first.resources += std::mem::take(&mut more.resources);
+            }
+            same
+        });
+        let of_agent = |given: &mut Given| {
+            Some((core.agents.get(given.agent)?.id.clone(), std::mem::take(&mut given.resources)))
+        };
+        let of_role = |all: &mut [Given]| {
+            let role = core.roles.get(all.first()?.role)?.name.to_string();
+            let mut agents = Vec::with_capacity(all.len());
+            agents.extend(all.iter_mut().filter_map(of_agent));
+            Some((role, agents))
+        };
+        let of_framework = |all: &mut [Given]| {
+            let framework = core.frameworks.get(all.first()?.framework)?.id.clone();
+            let offers = all.chunk_by_mut(|one, next| one.role == next.role).filter_map(of_role).collect();
+            Some(Output::Offers { framework, offers })
+        };
+        out.extend(offers.chunk_by_mut(|one, next| one.framework == next.framework).filter_map(of_framework));
     }
 }
 

@@ -4,9 +4,9 @@
 //! nothing, and iterating is in a fixed order, so that a run depends on its inputs alone.
 
 use std::borrow::Borrow;
-use std::collections::BTreeMap;
+use std::collections::HashMap;
+use std::hash::Hash;
 use std::marker::PhantomData;
-use std::ops::Bound;
 
 /// A type of keys.
 pub(crate) trait Key: Copy + Ord {
@@ -95,13 +95,14 @@ impl<K: Key, V> Slab<K, V> {
 /// A [`Slab`] whose rows have names of their own.
 #[derive(Debug)]
 pub(crate) struct Table<N, K, V> {
-    names: BTreeMap<N, K>,
+    /// Nobody walks through it: its order is by chance.
+    names: HashMap<N, K>,
     rows: Slab<K, V>,
 }
 
-impl<N: Ord, K: Key, V> Table<N, K, V> {
+impl<N: Hash + Eq, K: Key, V> Table<N, K, V> {
     pub(crate) fn new() -> Self {
-        Self { names: BTreeMap::new(), rows: Slab::new() }
+        Self { names: HashMap::new(), rows: Slab::new() }
     }
 
     /// Adds a row under a name that has none.
@@ -111,7 +112,7 @@ impl<N: Ord, K: Key, V> Table<N, K, V> {
         key
     }
 
-    pub(crate) fn remove<Q: Ord + ?Sized>(&mut self, name: &Q) -> Option<V>
+    pub(crate) fn remove<Q: Hash + Eq + ?Sized>(&mut self, name: &Q) -> Option<V>
     where
         N: Borrow<Q>,
     {
@@ -119,23 +120,11 @@ impl<N: Ord, K: Key, V> Table<N, K, V> {
         self.rows.remove(key)
     }
 
-    pub(crate) fn key<Q: Ord + ?Sized>(&self, name: &Q) -> Option<K>
+    pub(crate) fn key<Q: Hash + Eq + ?Sized>(&self, name: &Q) -> Option<K>
     where
         N: Borrow<Q>,
     {
         self.names.get(name).copied()
-    }
-
-    /// The keys of the rows with the next lower and the next higher name.
-    pub(crate) fn neighbours(&self, name: &N) -> [Option<K>; 2] {
-        let before = self.names.range((Bound::Unbounded, Bound::Excluded(name))).next_back();
-        let after = self.names.range((Bound::Excluded(name), Bound::Unbounded)).next();
-        [before.map(|(_, key)| *key), after.map(|(_, key)| *key)]
-    }
-
-    /// All keys, sorted by name.
-    pub(crate) fn keys(&self) -> impl Iterator<Item = K> {
-        self.names.values().copied()
     }
 
     pub(crate) fn get(&self, key: K) -> Option<&V> {

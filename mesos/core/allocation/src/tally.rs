@@ -24,7 +24,9 @@ impl Portion {
             }
         }
         // Copies of one resource count once, to whichever roles they are allocated.
-        portion.shared.unallocate();
+        if !portion.shared.is_empty() {
+            portion.shared.unallocate();
+        }
         portion
     }
 }

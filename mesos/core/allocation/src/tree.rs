@@ -273,12 +273,14 @@ impl Tree {
             let Some(node) = self.nodes.get(key) else { continue };
             let Some(parent) = node.parent else { continue };
             let alone = self.nodes.get(parent).is_some_and(|parent| parent.children.len() == 1);
-            let new = (!alone && node.open > 0).then(|| self.standing(node));
+            let (allocations, place) = (node.allocations, node.place);
+            let share =
+                (!alone && node.open > 0).then(|| (node.tally.amounts().clone(), self.weight(&node.path)));
+            let Some(Node { ranking, .. }) = self.nodes.get_mut(parent) else { continue };
+            let new = share.map(|(amounts, weight)| ranking.standing(&amounts, weight, allocations, place));
+            ranking.replace(key, old, new.clone());
             if let Some(node) = self.nodes.get_mut(key) {
-                node.standing.clone_from(&new);
-            }
-            if let Some(parent) = self.nodes.get_mut(parent) {
-                parent.ranking.replace(key, old, new);
+                node.standing = new;
             }
         }
     }
@@ -306,10 +308,16 @@ impl Tree {
             let (key, cursor) = walk.0.last_mut()?;
             let child = self.nodes.get(*key).and_then(|node| node.ranking.next(cursor));
             match child {
-                Some(child) => match self.nodes.get(child).and_then(|node| node.role) {
-                    Some(role) => return Some(role),
-                    None => self.enter(walk, child),
-                },
+                Some(mut child) => {
+                    // The only child of an open node is open.
+                    while let [only] = self.nodes.get(child)?.children[..] {
+                        child = only;
+                    }
+                    match self.nodes.get(child)?.role {
+                        Some(role) => return Some(role),
+                        None => self.enter(walk, child),
+                    }
+                }
                 None => self.leave(walk),
             }
         }

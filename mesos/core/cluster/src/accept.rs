@@ -78,7 +78,7 @@ impl Cluster {
     fn refuse_acceptance(&mut self, id: &FrameworkId, accept: &call::Accept, error: &str, cx: &mut Step<'_>) {
         cx.warn(format!("ACCEPT call of framework {id} used invalid offers: {error}"));
         for offer in &accept.offer_ids {
-            if let Some(offer) = self.state.offer(offer).filter(|offer| offer.framework == *id) {
+            if let Some(offer) = self.state.offer(offer).filter(|offer| *offer.framework == *id) {
                 self.return_offer(offer.number, None, false, cx);
             }
         }

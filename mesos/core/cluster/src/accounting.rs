@@ -12,24 +12,27 @@ use mesos_resources::Resources;
 
 use crate::cluster::Cluster;
 use crate::framework::Framework;
+use crate::id_map::IdMap;
 use crate::observation::Observation;
 use crate::step::Step;
 use crate::task::Task;
 
 /// What is kept by framework or agent: an entry goes when it holds nothing more.
-pub(crate) fn credit<K: Ord + Clone>(book: &mut OrdMap<K, Resources>, key: &K, resources: &Resources) {
-    if resources.is_empty() {
-        return;
-    }
-    match book.get_mut(key) {
-        Some(held) => *held += resources,
-        None => {
-            book.insert(key.clone(), resources.clone());
-        }
+pub(crate) fn credit<K: AsRef<str> + Ord + Clone>(
+    book: &mut IdMap<K, Resources>,
+    key: &K,
+    resources: &Resources,
+) {
+    if !resources.is_empty() {
+        book.add(key, resources.clone());
     }
 }
 
-pub(crate) fn debit<K: Ord + Clone>(book: &mut OrdMap<K, Resources>, key: &K, resources: &Resources) {
+pub(crate) fn debit<K: AsRef<str> + Ord + Clone>(
+    book: &mut IdMap<K, Resources>,
+    key: &K,
+    resources: &Resources,
+) {
     if let Some(held) = book.get_mut(key) {
         *held -= resources;
         if held.is_empty() {
@@ -84,7 +87,7 @@ impl Framework {
     }
 
     fn arrive(&mut self, agent: &AgentId) {
-        *self.on_agents.entry(agent.clone()).or_insert(0) += 1;
+        self.on_agents.add(agent, 1);
     }
 
     fn leave(&mut self, agent: &AgentId) {
@@ -206,7 +209,7 @@ impl Cluster {
         &mut self,
         framework_id: &FrameworkId,
         agent_id: &AgentId,
-        tasks: Vec<Task>,
+        tasks: &[Arc<Task>],
         cx: &mut Step<'_>,
     ) {
         let Some(framework) = self.state.frameworks.get_mut(framework_id).map(Arc::make_mut) else { return };
@@ -214,7 +217,7 @@ impl Cluster {
         let mut used = Resources::new();
         for task in tasks {
             let id = task.id().clone();
-            let task = Arc::new(task);
+            let task = Arc::clone(task);
             framework.unreachable_tasks.remove(&id);
             if let Some(first) = framework.tasks.insert(id.clone(), Arc::clone(&task)) {
                 // The scheduler has reused the id on another agent: the two cannot be told apart.
@@ -237,11 +240,14 @@ impl Cluster {
         if ids.is_empty() {
             return;
         }
-        *framework.on_agents.entry(agent_id.clone()).or_insert(0) += ids.len() as u64;
+        framework.on_agents.add(agent_id, ids.len() as u64);
         credit(&mut framework.used, agent_id, &used);
         if let Some(agent) = self.agent_mut(agent_id) {
             credit(&mut agent.used, framework_id, &used);
-            agent.tasks.entry(framework_id.clone()).or_default().extend(ids);
+            match agent.tasks.get_mut(framework_id) {
+                Some(known) => known.extend(ids),
+                None => drop(agent.tasks.insert(framework_id.clone(), ids)),
+            }
         }
     }
 
@@ -374,12 +380,12 @@ mod tests {
 
     #[test]
     fn entries_of_a_book_go_when_they_are_empty() {
-        let mut book = OrdMap::new();
+        let mut book = IdMap::default();
         credit(&mut book, &"a", &resources("cpus:2"));
         credit(&mut book, &"a", &resources("cpus:1"));
         credit(&mut book, &"b", &Resources::new());
         debit(&mut book, &"a", &resources("cpus:1"));
-        assert_eq!(book.get("a"), Some(&resources("cpus:2")));
+        assert_eq!(book.get(&"a"), Some(&resources("cpus:2")));
         debit(&mut book, &"a", &resources("cpus:2"));
         assert!(book.is_empty());
     }

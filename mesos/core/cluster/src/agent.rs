@@ -14,6 +14,7 @@ use stout::Time;
 use crate::capabilities::AgentCapabilities;
 use crate::connection::{AgentPeer, Token};
 use crate::drain::Deactivation;
+use crate::id_map::IdMap;
 use crate::introduction::Introduction;
 use crate::offer::OfferNumber;
 
@@ -88,7 +89,7 @@ pub struct Agent {
     /// The reservations and volumes that it must remember.
     pub checkpointed: Resources,
     /// What tasks, executors and operations use, by framework.
-    pub used: OrdMap<FrameworkId, Resources>,
+    pub used: IdMap<FrameworkId, Resources>,
     /// What is out in offers.
     pub offered: Resources,
     /// The tasks on it, until their last update is acknowledged. The tasks
@@ -100,8 +101,8 @@ pub struct Agent {
     pub executors: OrdMap<FrameworkId, OrdMap<ExecutorId, Arc<ExecutorInfo>>>,
     /// The tasks on it that a scheduler wants killed.
     pub killed_tasks: OrdMap<FrameworkId, OrdSet<TaskId>>,
-    /// Outstanding offers of its resources.
-    pub offers: OrdSet<OfferNumber>,
+    /// Outstanding offers of its resources, oldest first.
+    pub offers: Vec<OfferNumber>,
     /// Outstanding inverse offers for it.
     pub inverse_offers: OrdSet<OfferId>,
     /// Operations that are not over, or whose end is not acknowledged, by UUID.

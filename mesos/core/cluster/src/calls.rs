@@ -99,15 +99,9 @@ impl Cluster {
 
     fn decline(&mut self, id: &FrameworkId, decline: call::Decline, cx: &mut Step<'_>) {
         self.counters.messages_decline_offers += 1;
-        let mut resources = Vec::with_capacity(decline.offer_ids.len());
-        for offer in &decline.offer_ids {
-            // Somebody else's offer is left alone: Mesos would end it.
-            let own = self.state.offer(offer).filter(|offer| offer.framework == *id);
-            if let Some(offer) = own.map(|offer| offer.number).and_then(|number| self.take_offer(number)) {
-                let offer = Arc::unwrap_or_clone(offer);
-                resources.push((offer.agent, offer.resources));
-            }
-        }
+        // Somebody else's offer is left alone: Mesos would end it.
+        let offers = self.take_offers_to(id, &decline.offer_ids).into_iter().map(Arc::unwrap_or_clone);
+        let resources: Vec<_> = offers.map(|offer| (offer.agent, offer.resources)).collect();
         if !resources.is_empty() {
             cx.allocate(Allocate::RecoverResources {
                 framework: id.clone(),

@@ -131,15 +131,13 @@ impl SchedulerEvent {
         }
     }
 
-    /// The bytes of the v1 event in protobuf.
+    /// The v1 event in protobuf, as a record of a stream.
     #[must_use]
-    pub fn into_protobuf(self) -> Vec<u8> {
+    pub fn into_protobuf_record(self) -> bytes::Bytes {
         match self {
             // By far the most frequent of the large ones.
-            Self::Offers { offers, capabilities } => {
-                shown_offer::encode_event(offers.iter().map(|offer| &**offer), capabilities)
-            }
-            other => protobuf::encode(&other.into_event()),
+            Self::Offers { offers, capabilities } => shown_offer::record(&offers, capabilities),
+            other => mesos_api::recordio::encode(&protobuf::encode(&other.into_event())).into(),
         }
     }
 

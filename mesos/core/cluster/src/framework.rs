@@ -15,6 +15,7 @@ use stout::Time;
 use crate::capabilities::FrameworkCapabilities;
 use crate::connection::{ConnectionId, SchedulerPeer, Token};
 use crate::history::History;
+use crate::id_map::IdMap;
 use crate::offer::{Offer, OfferNumber};
 use crate::options::Options;
 use crate::task::Task;
@@ -82,7 +83,7 @@ pub struct Framework {
     /// Tasks that wait for their authorization.
     pub pending_tasks: OrdMap<TaskId, Arc<TaskInfo>>,
     /// Tasks on agents, until their last update is acknowledged.
-    pub tasks: OrdMap<TaskId, Arc<Task>>,
+    pub tasks: IdMap<TaskId, Arc<Task>>,
     /// Tasks of agents that are unreachable; the newest so many.
     pub unreachable_tasks: History<TaskId, Arc<Task>>,
     /// Tasks that are over; the newest so many.
@@ -94,13 +95,13 @@ pub struct Framework {
     /// Outstanding inverse offers.
     pub inverse_offers: OrdMap<OfferId, Arc<InverseOffer>>,
     /// What tasks, executors and operations use, by agent.
-    pub used: OrdMap<AgentId, Resources>,
+    pub used: IdMap<AgentId, Resources>,
     /// Operations that are not over, or whose end is not acknowledged, by UUID: on which agent.
     pub operations: OrdMap<Vec<u8>, AgentId>,
     /// The UUIDs of those among them that the framework has given an id.
     pub operation_ids: OrdMap<OperationId, Vec<u8>>,
     /// How many tasks and executors it has on each agent.
-    pub(crate) on_agents: OrdMap<AgentId, u64>,
+    pub(crate) on_agents: IdMap<AgentId, u64>,
     /// How many tasks, executors and operations hold resources of a role.
     pub(crate) holders: BTreeMap<String, u64>,
     /// Its ACCEPT calls that wait for the authorizer.
@@ -128,16 +129,16 @@ impl Framework {
             reregistered_time: time,
             unregistered_time: None,
             pending_tasks: OrdMap::new(),
-            tasks: OrdMap::new(),
+            tasks: IdMap::default(),
             unreachable_tasks: History::new(options.max_unreachable_tasks_per_framework),
             completed_tasks: History::new(options.max_completed_tasks_per_framework),
             executors: OrdMap::new(),
             offers: OrdMap::new(),
             inverse_offers: OrdMap::new(),
-            used: OrdMap::new(),
+            used: IdMap::default(),
             operations: OrdMap::new(),
             operation_ids: OrdMap::new(),
-            on_agents: OrdMap::new(),
+            on_agents: IdMap::default(),
             holders: BTreeMap::new(),
             accepting: OrdSet::new(),
             epoch: 0,

@@ -32,7 +32,10 @@ impl Ids {
     /// Offers and inverse offers are counted together: their ids never collide.
     pub(crate) fn offer(&mut self) -> (OfferNumber, OfferId) {
         let number = next(&mut self.offer);
-        (OfferNumber(number), OfferId { value: format!("{}-O{number}", self.master) })
+        (
+            OfferNumber(number),
+            OfferId { value: [&self.master, "-O", itoa::Buffer::new().format(number)].concat() },
+        )
     }
 
     pub(crate) fn token(&mut self) -> Token {

@@ -18,7 +18,7 @@ impl OfferNumber {
     /// The number in an id; none in one that no master gave to an offer.
     #[must_use]
     pub fn of(id: &OfferId) -> Option<Self> {
-        id.value.rsplit_once("-O")?.1.parse().ok().map(Self)
+        id.value.rsplit_once('O').filter(|(master, _)| master.ends_with('-'))?.1.parse().ok().map(Self)
     }
 }
 
@@ -31,11 +31,11 @@ pub struct Offer {
     /// The number in its id.
     pub number: OfferNumber,
     /// Whom it was made to.
-    pub framework: FrameworkId,
+    pub framework: Arc<FrameworkId>,
     /// Whose resources.
     pub agent: AgentId,
     /// The role that the resources are allocated to.
-    pub role: String,
+    pub role: Arc<str>,
     /// What is offered, allocated to `role`.
     pub resources: Resources,
     /// Who the agent is and where.
@@ -54,7 +54,7 @@ impl Offer {
         let Introduction { info, peer, .. } = &*self.introduction;
         v1::Offer {
             id: self.id.clone(),
-            framework_id: self.framework.clone(),
+            framework_id: (*self.framework).clone(),
             agent_id: self.agent.clone(),
             hostname: info.hostname.clone(),
             url: Some(peer.url(&info.hostname)),
@@ -63,7 +63,7 @@ impl Offer {
             attributes: info.attributes.clone(),
             executor_ids: self.executors.clone(),
             unavailability: self.unavailability,
-            allocation_info: Some(AllocationInfo { role: Some(self.role.clone()) }),
+            allocation_info: Some(AllocationInfo { role: Some(self.role.to_string()) }),
         }
     }
 }

@@ -10,6 +10,7 @@ use mesos_resources::Resources;
 
 use crate::cluster::Cluster;
 use crate::event::SchedulerEvent;
+use crate::framework::Framework;
 use crate::input::Timer;
 use crate::offer::{Offer, OfferNumber};
 use crate::registration::unavailability;
@@ -21,18 +22,21 @@ impl Cluster {
     pub(crate) fn offer(
         &mut self,
         framework: &FrameworkId,
-        given: BTreeMap<String, BTreeMap<AgentId, Resources>>,
+        given: BTreeMap<String, Vec<(AgentId, Resources)>>,
         cx: &mut Step<'_>,
     ) {
         let active = self.framework(framework).filter(|framework| framework.is_active());
         let capabilities = active.map(|framework| framework.capabilities);
-        let mut made = Vec::new();
+        let mut made = Vec::with_capacity(given.values().map(Vec::len).sum());
+        let shared = Arc::new(framework.clone());
         for (role, agents) in given {
-            for (agent, resources) in agents {
+            let role = Arc::from(role);
+            for given in agents {
                 // The allocator may not know yet that one of the two is away.
-                match capabilities.and_then(|_| self.make_offer(framework, &role, &agent, &resources)) {
-                    Some(offer) => made.push(offer),
-                    None => self.recover_resources(framework, &agent, resources, None, cx),
+                match if capabilities.is_some() { self.make_offer(&shared, &role, given) } else { Err(given) }
+                {
+                    Ok(offer) => made.push(offer),
+                    Err((agent, resources)) => self.recover_resources(framework, &agent, resources, None, cx),
                 }
             }
         }
@@ -47,45 +51,70 @@ impl Cluster {
         cx.tell(self.connected_framework(framework), event);
     }
 
-    /// Makes one offer and enters it in all books but the framework's. None if the agent is away.
+    /// Makes one offer and enters it in all books but the framework's. What is of an agent that is away comes back.
     fn make_offer(
         &mut self,
-        framework: &FrameworkId,
-        role: &str,
-        agent: &AgentId,
-        resources: &Resources,
-    ) -> Option<Arc<Offer>> {
+        framework: &Arc<FrameworkId>,
+        role: &Arc<str>,
+        (agent, resources): (AgentId, Resources),
+    ) -> Result<Arc<Offer>, (AgentId, Resources)> {
         let Snapshot { agents, machines, schedules, offers, .. } = &mut self.state;
-        let entry = agents.get_mut(agent).filter(|entry| entry.is_active()).map(Arc::make_mut)?;
+        let Some(entry) = agents.get_mut(&agent).filter(|entry| entry.is_active()).map(Arc::make_mut) else {
+            return Err((agent, resources));
+        };
         let unavailability = unavailability(schedules, machines, &entry.machine);
         let (number, id) = self.ids.offer();
-        entry.offers.insert(number);
-        entry.offered += resources;
-        let executors = entry.executors.get(framework).map(|executors| executors.keys().cloned().collect());
+        entry.offers.push(number);
+        entry.offered += &resources;
+        let executors =
+            entry.executors.get(&**framework).map(|executors| executors.keys().cloned().collect());
         let offer = Arc::new(Offer {
             id,
             number,
-            framework: framework.clone(),
-            role: role.to_owned(),
-            resources: resources.clone(),
+            framework: Arc::clone(framework),
+            role: Arc::clone(role),
+            resources,
             introduction: entry.introduction(),
             executors: executors.unwrap_or_default(),
             unavailability,
-            agent: agent.clone(),
+            agent,
         });
         offers.insert(number, Arc::clone(&offer));
-        Some(offer)
+        Ok(offer)
     }
 
     /// Takes an offer out of the books, telling nobody.
     pub(crate) fn take_offer(&mut self, number: OfferNumber) -> Option<Arc<Offer>> {
-        let offer = self.state.offers.remove(&number)?;
-        if let Some(agent) = self.agent_mut(&offer.agent) {
-            agent.offers.remove(&number);
-            agent.offered -= &offer.resources;
-        }
+        let offer = self.unmake_offer(number)?;
         if let Some(framework) = self.framework_mut(&offer.framework) {
             framework.offers.remove(&number);
+        }
+        Some(offer)
+    }
+
+    /// The same for those of some ids that are offers to a framework.
+    pub(crate) fn take_offers_to(&mut self, framework: &FrameworkId, ids: &[OfferId]) -> Vec<Arc<Offer>> {
+        let Some(Framework { offers, .. }) = self.framework_mut(framework) else { return Vec::new() };
+        // Most schedulers answer all that they have, as it came.
+        let numbers: Vec<_> = if offers.values().map(|offer| &offer.id).eq(ids) {
+            std::mem::take(offers).keys().copied().collect()
+        } else {
+            let take = |id| {
+                let number = OfferNumber::of(id)?;
+                offers.get(&number).filter(|offer| offer.id == *id)?;
+                offers.remove(&number).map(|_| number)
+            };
+            ids.iter().filter_map(take).collect()
+        };
+        numbers.into_iter().filter_map(|number| self.unmake_offer(number)).collect()
+    }
+
+    /// Takes an offer out of all books but the framework's.
+    fn unmake_offer(&mut self, number: OfferNumber) -> Option<Arc<Offer>> {
+        let offer = self.state.offers.remove(&number)?;
+        if let Some(agent) = self.agent_mut(&offer.agent) {
+            agent.offers.retain(|other| *other != number);
+            agent.offered -= &offer.resources;
         }
         Some(offer)
     }
@@ -128,7 +157,7 @@ impl Cluster {
     /// Rescinds all offers of an agent's resources.
     pub(crate) fn rescind_agent_offers(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let Some(agent) = self.agent(id) else { return };
-        for offer in agent.offers.iter().copied().collect::<Vec<_>>() {
+        for offer in agent.offers.clone() {
             self.return_offer(offer, None, true, cx);
         }
     }

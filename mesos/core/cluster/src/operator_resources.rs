@@ -115,7 +115,7 @@ impl Cluster {
         let mut required: Resources = conversions.iter().map(|conversion| &conversion.consumed).sum();
         let mut recovered = Resources::new();
         let Some(agent) = self.agent(&operation.agent) else { return Ok(()) };
-        for number in agent.offers.iter().copied().collect::<Vec<_>>() {
+        for number in agent.offers.clone() {
             let Some(offer) = self.state.offers.get(&number) else { continue };
             let mut offered = offer.resources.clone();
             offered.unallocate();

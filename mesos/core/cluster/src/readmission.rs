@@ -53,7 +53,7 @@ impl Cluster {
         self.insert_agent(agent);
         let recovered = self.recover_frameworks(&frameworks);
         self.take_in_executors(&id, executors);
-        self.take_in_tasks(&id, tasks, news, cx);
+        self.take_in_tasks(&id, &tasks, news, cx);
         self.take_in_completed(&completed);
         self.announce_agent(&id, cx);
         let message = SlaveReregisteredMessage {
@@ -71,10 +71,11 @@ impl Cluster {
     pub(crate) fn recover_frameworks(&mut self, infos: &[FrameworkInfo]) -> BTreeSet<FrameworkId> {
         let mut recovered = BTreeSet::new();
         for info in infos {
-            let Some(id) = info.id.clone() else { continue };
-            if self.state.frameworks.contains_key(&id) || self.state.completed_frameworks.contains(&id) {
+            let Some(id) = &info.id else { continue };
+            if self.state.frameworks.contains_key(id) || self.state.completed_frameworks.contains(id) {
                 continue;
             }
+            let id = id.clone();
             let state = FrameworkState::Recovered;
             let framework = Framework::new(id.clone(), info.clone(), state, Time::EPOCH, &self.options);
             self.state.frameworks.insert(id.clone(), Arc::new(framework));
@@ -95,22 +96,17 @@ impl Cluster {
     }
 
     /// Adds the agent's tasks, except those of frameworks that are over, and tells their schedulers.
-    fn take_in_tasks(&mut self, id: &AgentId, tasks: Vec<Task>, news: Option<&str>, cx: &mut Step<'_>) {
-        let mut tasks = tasks.into_iter().peekable();
-        while let Some(first) = tasks.next() {
-            let framework = first.framework_id().clone();
-            let mut together = vec![first];
-            while let Some(next) = tasks.next_if(|next| *next.framework_id() == framework) {
-                together.push(next);
-            }
-            if let Some(message) = news.filter(|_| self.connected_framework(&framework).is_some()) {
-                for task in together.iter().filter(|task| self.task(&framework, task.id()).is_none()) {
+    fn take_in_tasks(&mut self, id: &AgentId, tasks: &[Arc<Task>], news: Option<&str>, cx: &mut Step<'_>) {
+        for together in tasks.chunk_by(|one, next| one.framework_id() == next.framework_id()) {
+            let Some(framework) = together.first().map(|task| task.framework_id()) else { continue };
+            if let Some(message) = news.filter(|_| self.connected_framework(framework).is_some()) {
+                for task in together.iter().filter(|task| self.task(framework, task.id()).is_none()) {
                     let update =
                         status::with_details(task, task.state(), Reason::AgentReregistered, message, cx);
-                    self.forward(&framework, update, None, cx);
+                    self.forward(framework, update, None, cx);
                 }
             }
-            self.adopt_tasks(&framework, id, together, cx);
+            self.adopt_tasks(framework, id, together, cx);
         }
     }
 

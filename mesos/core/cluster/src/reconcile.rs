@@ -111,7 +111,7 @@ impl Cluster {
             }
             LeftToReconcile::After(last) => {
                 let from = last.map_or(Bound::Unbounded, Bound::Excluded);
-                let mut tasks = framework.tasks.range((from, Bound::Unbounded));
+                let mut tasks = framework.tasks.iter_from(from);
                 let mut last = None;
                 for (task_id, task) in tasks.by_ref().take(TASKS_AT_ONCE) {
                     let state = task.reported_state();

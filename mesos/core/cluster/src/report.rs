@@ -2,6 +2,7 @@
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use bytes::Bytes;
 use mesos_api::internal::ReregisterSlaveMessage;
@@ -35,7 +36,7 @@ pub struct AgentReport {
     pub(crate) checkpointed: Vec<Resource>,
     pub(crate) executors: Vec<ExecutorInfo>,
     /// Those of a framework mostly stand together.
-    pub(crate) tasks: Vec<Task>,
+    pub(crate) tasks: Vec<Arc<Task>>,
     pub(crate) frameworks: Vec<FrameworkInfo>,
     pub(crate) completed: Vec<CompletedFramework>,
     pub(crate) version: String,
@@ -94,7 +95,7 @@ impl AgentReport {
         format::upgrade_all(&mut info);
         format::upgrade_all(&mut checkpointed);
         // It is kept, and there is one of each agent.
-        info.resources.shrink_to_fit();
+        info.resources = without_room(info.resources);
         Ok(Self {
             id: info.id.clone().ok_or("The agent has no id")?,
             info,
@@ -105,7 +106,7 @@ impl AgentReport {
             version: rest.version.unwrap_or_default(),
             capabilities: AgentCapabilities::new(&rest.agent_capabilities),
             resource_version: rest.resource_version_uuid.map(|uuid| uuid.value),
-            frameworks: rest.frameworks,
+            frameworks: without_room(rest.frameworks),
         })
     }
 }
@@ -126,6 +127,13 @@ impl CompletedFramework {
     }
 }
 
+/// The same in no more memory than it needs. An allocator need not give up anything of what is only shrunk.
+fn without_room<T>(mut list: Vec<T>) -> Vec<T> {
+    let mut exact = Vec::with_capacity(list.len());
+    exact.append(&mut list);
+    exact
+}
+
 /// The messages in a field that holds one or a list of them.
 fn messages(bytes: &[u8], number: u32) -> impl Iterator<Item = &[u8]> {
     protobuf::fields(bytes).filter_map(move |field| match field.value {
@@ -138,14 +146,14 @@ fn messages(bytes: &[u8], number: u32) -> impl Iterator<Item = &[u8]> {
 fn read_tasks(
     message: &[u8],
     only_role: impl Fn(&FrameworkId) -> Result<Option<String>, String>,
-) -> Result<Vec<Task>, String> {
+) -> Result<Vec<Arc<Task>>, String> {
     let length = messages(message, field::TASKS).map(<[u8]>::len).sum();
     let mut together = Vec::with_capacity(length);
     messages(message, field::TASKS).for_each(|task| together.extend_from_slice(task));
     let mut together = Bytes::from(together);
     let mut reader = Reader::new(only_role);
     let tasks = messages(message, field::TASKS);
-    tasks.map(|task| reader.read(task, together.split_to(task.len()))).collect()
+    tasks.map(|task| reader.read(task, together.split_to(task.len())).map(Arc::new)).collect()
 }
 
 #[cfg(test)]

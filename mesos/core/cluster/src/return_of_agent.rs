@@ -16,7 +16,7 @@ use crate::registration::{Refusal, totals};
 use crate::report::AgentReport;
 use crate::reregistration::Reregistration;
 use crate::step::Step;
-use crate::task::{Task, is_terminal};
+use crate::task::is_terminal;
 use crate::unreachable::UnreachableCause;
 
 impl Cluster {
@@ -112,7 +112,7 @@ impl Cluster {
             }
         }
         let frameworks = report.frameworks.iter().filter_map(|info| info.id.as_ref());
-        let frameworks = frameworks.chain(report.tasks.iter().map(Task::framework_id));
+        let frameworks = frameworks.chain(report.tasks.iter().map(|task| task.framework_id()));
         self.shut_down_completed(id, frameworks, cx);
     }
 

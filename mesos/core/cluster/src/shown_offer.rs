@@ -1,9 +1,13 @@
 //! An offer as its framework gets it: what it knows of roles and reservations decides.
 
+use std::sync::Arc;
+
+use bytes::Bytes;
 use mesos_api::v1::scheduler::{Event, event};
 use mesos_api::{protobuf, v1};
 use mesos_resources::encode::{self, Form};
 use mesos_resources::format;
+use prost::encoding::{WireType, encode_key, encode_varint};
 
 use crate::capabilities::FrameworkCapabilities;
 use crate::offer::Offer;
@@ -23,6 +27,11 @@ const ALLOCATION_INFO: u32 = 10;
 const EVENT_OFFERS: u32 = 3;
 const OFFERS_OFFERS: u32 = 1;
 
+/// Most offers are shorter.
+const OFFER_BYTES: usize = 512;
+/// Two lengths, one of them in digits, and four bytes more.
+const HEAD_BYTES_MAX: usize = 10 + 20 + 4;
+
 impl Offer {
     /// The wire form for a framework with these capabilities.
     #[must_use]
@@ -30,15 +39,13 @@ impl Offer {
         as_framework_sees(self.to_proto(), capabilities)
     }
 
-    /// Appends the bytes of [`shown_to`](Self::shown_to), without making the message.
-    fn encode_for(&self, capabilities: FrameworkCapabilities, bytes: &mut Vec<u8>) {
-        protobuf::put(bytes, ID, &self.id);
-        protobuf::put(bytes, FRAMEWORK_ID, &self.framework);
-        bytes.extend_from_slice(self.introduction.encoded());
+    /// Appends the fields that tell what is offered, and to whom.
+    fn encode_terms(&self, capabilities: FrameworkCapabilities, bytes: &mut Vec<u8>) {
+        protobuf::put(bytes, FRAMEWORK_ID, &*self.framework);
         let mut allocation = Vec::new();
         if capabilities.multi_role {
             encode::encode_allocation(&self.role, &mut allocation);
-            let info = v1::resource::AllocationInfo { role: Some(self.role.clone()) };
+            let info = v1::resource::AllocationInfo { role: Some(self.role.to_string()) };
             protobuf::put(bytes, ALLOCATION_INFO, &info);
         }
         let form = if capabilities.reservation_refinement { Form::Refined } else { Form::Older };
@@ -53,25 +60,45 @@ impl Offer {
             resource.encode(form, &mut encoded);
             protobuf::put_message(bytes, RESOURCES, [&encoded[..], &allocation[..]].into_iter());
         }
+    }
+
+    /// Appends the fields that are neither of these nor of its introduction.
+    fn encode_own(&self, bytes: &mut Vec<u8>) {
+        protobuf::put(bytes, ID, &self.id);
         self.executors.iter().for_each(|executor| protobuf::put(bytes, EXECUTOR_IDS, executor));
         self.unavailability.iter().for_each(|planned| protobuf::put(bytes, UNAVAILABILITY, planned));
     }
 }
 
-/// The bytes of the event that brings offers to a framework with these capabilities.
-pub(crate) fn encode_event<'a>(
-    offers: impl Iterator<Item = &'a Offer>,
-    capabilities: FrameworkCapabilities,
-) -> Vec<u8> {
-    let (mut list, mut one) = (Vec::new(), Vec::new());
-    for offer in offers {
-        one.clear();
-        offer.encode_for(capabilities, &mut one);
-        protobuf::put_message(&mut list, OFFERS_OFFERS, std::iter::once(&one[..]));
+/// The record of the event that brings offers to a framework with these capabilities: the bytes of what
+/// [`Offer::shown_to`] gives, without making the messages.
+pub(crate) fn record(offers: &[Arc<Offer>], capabilities: FrameworkCapabilities) -> Bytes {
+    let mut bytes = Vec::with_capacity(HEAD_BYTES_MAX + offers.len() * OFFER_BYTES);
+    bytes.resize(HEAD_BYTES_MAX, 0);
+    let (mut terms, mut own) = (Vec::with_capacity(OFFER_BYTES), Vec::with_capacity(64));
+    for alike in offers.chunk_by(|one, next| one.role == next.role && one.resources.is_like(&next.resources))
+    {
+        terms.clear();
+        alike.iter().take(1).for_each(|first| first.encode_terms(capabilities, &mut terms));
+        for offer in alike {
+            own.clear();
+            offer.encode_own(&mut own);
+            let parts = [&own[..], offer.introduction.encoded(), &terms[..]];
+            protobuf::put_message(&mut bytes, OFFERS_OFFERS, parts.into_iter());
+        }
     }
+    let head = head(bytes.len() - HEAD_BYTES_MAX);
+    let begin = HEAD_BYTES_MAX - head.len();
+    bytes[begin..HEAD_BYTES_MAX].copy_from_slice(&head);
+    Bytes::from(bytes).slice(begin..)
+}
+
+/// What comes before a list of offers of this length in its record.
+fn head(list: usize) -> Vec<u8> {
     let mut event = protobuf::encode(&Event { r#type: Some(event::Type::Offers as i32), ..Event::default() });
-    protobuf::put_message(&mut event, EVENT_OFFERS, std::iter::once(&list[..]));
-    event
+    encode_key(EVENT_OFFERS, WireType::LengthDelimited, &mut event);
+    encode_varint(list as u64, &mut event);
+    [itoa::Buffer::new().format(event.len() + list).as_bytes(), b"\n", &event].concat()
 }
 
 /// The offer in the words that the framework knows.
@@ -101,8 +128,6 @@ pub(crate) fn show_resources(resources: &mut Vec<v1::Resource>, capabilities: Fr
 
 #[cfg(test)]
 mod tests {
-    use std::sync::Arc;
-
     use mesos_api::v1::resource::reservation_info::Type;
     use mesos_api::v1::resource::{AllocationInfo, ReservationInfo};
     use mesos_resources::Resources;
@@ -179,7 +204,7 @@ mod tests {
             Arc::new(Offer {
                 id: "m-O1".into(),
                 number: OfferNumber(1),
-                framework: "f".into(),
+                framework: Arc::new("f".into()),
                 agent: "s".into(),
                 role: "a/b".into(),
                 resources: resources.clone(),
@@ -188,7 +213,14 @@ mod tests {
                 unavailability: start.map(|start| v1::Unavailability { start, duration: None }),
             })
         };
-        let offers = vec![offer(vec![], None), offer(vec!["e".into(), "g".into()], Some(7))];
+        let mut offers = vec![offer(vec![], None); 4];
+        offers[1] = offer(vec!["e".into(), "g".into()], Some(7));
+        for other in &mut offers[2..] {
+            let other = Arc::make_mut(other);
+            other.role = "a/b/c".into();
+            other.resources.allocate("a/b/c");
+        }
+        Arc::make_mut(&mut offers[3]).resources.retain(|resource| resource.is_unreserved());
         for bits in 0..4 {
             let capabilities = FrameworkCapabilities {
                 multi_role: bits & 1 > 0,
@@ -196,10 +228,12 @@ mod tests {
                 ..FrameworkCapabilities::default()
             };
             let event = SchedulerEvent::Offers { offers: offers.clone(), capabilities };
-            let bytes = event.clone().into_protobuf();
-            let decoded = protobuf::decode::<Event>(&bytes).unwrap();
+            let record = event.clone().into_protobuf_record();
+            let bytes = record.splitn(2, |byte| *byte == b'\n').last().unwrap();
+            assert_eq!(mesos_api::recordio::encode(bytes), record);
+            let decoded = protobuf::decode::<Event>(bytes).unwrap();
             assert_eq!(decoded, event.into_event(), "{capabilities:?}");
-            assert_eq!(decoded.offers.unwrap().offers.len(), 2);
+            assert_eq!(decoded.offers.unwrap().offers.len(), 4);
         }
     }
 }

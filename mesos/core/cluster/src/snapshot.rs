@@ -14,6 +14,7 @@ use crate::agent::{Agent, Machine};
 use crate::drain::Deactivation;
 use crate::framework::Framework;
 use crate::history::History;
+use crate::id_map::IdMap;
 use crate::offer::{Offer, OfferNumber};
 use crate::options::Options;
 
@@ -26,9 +27,9 @@ pub struct Snapshot {
     /// Frameworks that are over, oldest first.
     pub completed_frameworks: History<FrameworkId, Arc<Framework>>,
     /// Registered agents.
-    pub agents: OrdMap<AgentId, Arc<Agent>>,
+    pub agents: IdMap<AgentId, Arc<Agent>>,
     /// Agents of the registry that have not come back since this master was elected.
-    pub recovered_agents: OrdMap<AgentId, Arc<AgentInfo>>,
+    pub recovered_agents: IdMap<AgentId, Arc<AgentInfo>>,
     /// Agents that are unreachable, and since when.
     pub unreachable_agents: OrdMap<AgentId, Time>,
     /// Agents that were marked gone, and when.
@@ -89,8 +90,8 @@ impl Snapshot {
         Self {
             frameworks: OrdMap::new(),
             completed_frameworks: History::new(options.max_completed_frameworks),
-            agents: OrdMap::new(),
-            recovered_agents: OrdMap::new(),
+            agents: IdMap::default(),
+            recovered_agents: IdMap::default(),
             unreachable_agents: OrdMap::new(),
             gone_agents: OrdMap::new(),
             deactivated_agents: OrdMap::new(),

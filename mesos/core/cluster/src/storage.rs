@@ -173,7 +173,7 @@ impl Cluster {
         }
         // Providers may leave out to whom they are allocated.
         let role = used.iter().find_map(|resource| resource.allocation_role());
-        if let Some(role) = role.filter(|_| converted.allocations().is_empty()) {
+        if let Some(role) = role.filter(|_| converted.allocations().next().is_none()) {
             converted.allocate(role);
         }
         Some(Conversion::new(used.clone(), converted))

@@ -312,7 +312,7 @@ impl Cluster {
         let lost: Vec<_> = framework
             .offers
             .values()
-            .filter(|offer| !roles.contains(&offer.role))
+            .filter(|offer| !roles.contains(&*offer.role))
             .map(|offer| offer.number)
             .collect();
         let old_roles = framework.roles.clone();

@@ -10,7 +10,7 @@ use crate::{Name, Scalar};
 /// An amount of zero is the same as no amount. The four well-known names have a fixed place, so
 /// arithmetic on usual clusters allocates nothing. The order between collections means nothing; it is there
 /// for sorting.
-#[derive(Clone, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Quantities {
     /// In the order of `KNOWN`.
     known: [Scalar; 4],
@@ -20,6 +20,7 @@ pub struct Quantities {
 
 const KNOWN: [Name; 4] = [Name::CPUS, Name::DISK, Name::GPUS, Name::MEM];
 
+#[inline]
 fn place(name: &str) -> Option<usize> {
     match name {
         "cpus" => Some(0),
@@ -32,11 +33,13 @@ fn place(name: &str) -> Option<usize> {
 
 impl Quantities {
     /// Nothing of anything.
+    #[inline]
     pub fn new() -> Self {
         Self::default()
     }
 
     /// How much of `name` there is.
+    #[inline]
     pub fn get(&self, name: &str) -> Scalar {
         match place(name) {
             Some(at) => self.known[at],
@@ -64,6 +67,7 @@ impl Quantities {
     }
 
     /// Adds to the amount of `name`.
+    #[inline]
     pub fn increase(&mut self, name: &Name, amount: Scalar) {
         match place(name) {
             Some(at) => self.known[at] += amount,
@@ -80,6 +84,7 @@ impl Quantities {
     }
 
     /// Whether every amount is zero.
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.others.is_empty() && self.known.iter().all(|amount| amount.is_zero())
     }
@@ -117,7 +122,17 @@ impl Quantities {
 
 static KNOWN_NAMES: [Name; 4] = KNOWN;
 
+impl Clone for Quantities {
+    /// Each allocation makes a dozen, and few clusters have other names.
+    #[inline]
+    fn clone(&self) -> Self {
+        let others = if self.others.is_empty() { Vec::new() } else { self.others.clone() };
+        Self { known: self.known, others }
+    }
+}
+
 impl AddAssign<&Quantities> for Quantities {
+    #[inline]
     fn add_assign(&mut self, other: &Quantities) {
         for (ours, theirs) in self.known.iter_mut().zip(other.known) {
             *ours += theirs;
@@ -129,6 +144,7 @@ impl AddAssign<&Quantities> for Quantities {
 }
 
 impl SubAssign<&Quantities> for Quantities {
+    #[inline]
     fn sub_assign(&mut self, other: &Quantities) {
         for (ours, theirs) in self.known.iter_mut().zip(other.known) {
             *ours -= theirs;

@@ -340,7 +340,8 @@ impl Resource {
 }
 
 /// Comparing text is seldom needed: most that is allocated together shares the name of the role.
-fn same_allocation(a: &Option<Arc<str>>, b: &Option<Arc<str>>) -> bool {
+#[inline]
+pub(crate) fn same_allocation(a: &Option<Arc<str>>, b: &Option<Arc<str>>) -> bool {
     match (a, b) {
         (Some(a), Some(b)) => Arc::ptr_eq(a, b) || a == b,
         (a, b) => a.is_none() && b.is_none(),

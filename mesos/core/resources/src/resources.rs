@@ -5,10 +5,11 @@ use std::iter::Sum;
 use std::ops::{Add, AddAssign, Sub, SubAssign};
 use std::sync::Arc;
 
+use ecow::EcoVec;
 use mesos_api::v1;
 use mesos_api::v1::resource::ReservationInfo;
 
-use crate::resource::MergeKey;
+use crate::resource::{MergeKey, same_allocation};
 use crate::{Name, Quantities, Ranges, Resource, ResourceError, Scalar};
 
 /// How many different resources are taken from outside.
@@ -20,16 +21,16 @@ const INDEXED_ITEMS_MIN: usize = 64;
 /// Resources, merged as far as they can be, with no empty one among them.
 ///
 /// Taking away what is not there is harmless: amounts stop at zero. Two collections are equal when
-/// they hold the same, in whatever order.
+/// they hold the same, in whatever order. A clone shares all with the original until one of them changes.
 #[derive(Clone, Default)]
 pub struct Resources {
-    items: Vec<Resource>,
+    items: EcoVec<Resource>,
 }
 
 impl Resources {
     /// Nothing.
     pub const fn new() -> Self {
-        Self { items: Vec::new() }
+        Self { items: EcoVec::new() }
     }
 
     /// Checks and collects resources from outside, whichever form their reservations have.
@@ -40,7 +41,7 @@ impl Resources {
     /// different ones, since much that is done with resources takes the square of their number.
     pub fn from_protos(protos: impl IntoIterator<Item = v1::Resource>) -> Result<Self, ResourceError> {
         let protos = protos.into_iter();
-        let mut all = Self { items: Vec::with_capacity(protos.size_hint().0.min(1024)) };
+        let mut all = Self { items: EcoVec::with_capacity(protos.size_hint().0.min(1024)) };
         // Where to look for what can be merged, once that is faster than to look everywhere.
         let mut places: HashMap<_, Vec<usize>> = HashMap::new();
         for proto in protos {
@@ -73,7 +74,7 @@ impl Resources {
             let fits = |at: &&usize| self.items.get(**at).is_some_and(|item| item.can_add(&resource));
             same.iter().find(fits).copied()
         });
-        match found.flatten().and_then(|at| self.items.get_mut(at)) {
+        match found.flatten().and_then(|at| self.items.make_mut().get_mut(at)) {
             Some(item) => item.add(&resource),
             None => {
                 same.push(self.items.len());
@@ -107,7 +108,7 @@ impl Resources {
         if resource.is_empty() {
             return;
         }
-        match self.items.iter_mut().find(|item| item.can_add(&resource)) {
+        match self.items.make_mut().iter_mut().find(|item| item.can_add(&resource)) {
             Some(item) => item.add(&resource),
             None => self.items.push(resource),
         }
@@ -116,19 +117,40 @@ impl Resources {
     /// Takes away one resource, as far as it is there.
     pub fn remove(&mut self, resource: &Resource) {
         let Some(at) = self.items.iter().position(|item| item.can_subtract(resource)) else { return };
-        let Some(item) = self.items.get_mut(at) else { return };
-        if !item.is_shared() && item.value == resource.value {
-            self.items.swap_remove(at);
-            return;
+        let items = self.items.make_mut();
+        let Some(item) = items.get_mut(at) else { return };
+        if item.is_shared() || item.value != resource.value {
+            item.subtract(resource);
+            if !item.is_empty() {
+                return;
+            }
         }
-        item.subtract(resource);
-        if item.is_empty() {
-            self.items.swap_remove(at);
-        }
+        items.swap(at, items.len() - 1);
+        self.items.pop();
+    }
+
+    /// Whether one is a clone of the other, and neither has changed since.
+    #[inline]
+    fn is(&self, other: &Resources) -> bool {
+        std::ptr::eq(self.items.as_slice(), other.items.as_slice())
+    }
+
+    /// Whether both are seen at a glance to be the same, but for the roles that they are allocated to. Where the order
+    /// differs, or reservations and disks do not stem from the same ones, they are not.
+    pub fn is_like(&self, other: &Resources) -> bool {
+        let same = |(ours, theirs): (&Resource, &Resource)| {
+            Arc::ptr_eq(&ours.kind, &theirs.kind)
+                && ours.value == theirs.value
+                && ours.copies == theirs.copies
+        };
+        self.len() == other.len() && self.iter().zip(other).all(same)
     }
 
     /// Whether all of `other` is here; copies of shared resources are counted.
     pub fn contains(&self, other: &Resources) -> bool {
+        if self.is(other) {
+            return true;
+        }
         // Distinct resources are contained in distinct ones of ours, except things that are never
         // merged: several equal ones need as many here.
         let mut taken: Vec<bool> = Vec::new();
@@ -163,12 +185,17 @@ impl Resources {
 
     /// Those that satisfy a condition.
     pub fn filter(&self, keep: impl Fn(&Resource) -> bool) -> Resources {
+        if self.items.iter().all(&keep) {
+            return self.clone();
+        }
         Self { items: self.items.iter().filter(|item| keep(item)).cloned().collect() }
     }
 
     /// Drops those that do not satisfy a condition.
     pub fn retain(&mut self, keep: impl Fn(&Resource) -> bool) {
-        self.items.retain(|item| keep(item));
+        if !self.items.iter().all(&keep) {
+            self.items.retain(|item| keep(item));
+        }
     }
 
     /// Those reserved for any role.
@@ -244,7 +271,7 @@ impl Resources {
 
     /// Drops those with more than one reservation.
     pub fn strip_refined(&mut self) {
-        self.items.retain(|item| !item.has_refined_reservations());
+        self.retain(|item| !item.has_refined_reservations());
     }
 
     /// Allocates all to a role.
@@ -259,9 +286,12 @@ impl Resources {
     }
 
     fn reallocate(&mut self, role: Option<&Arc<str>>) {
+        if self.items.iter().all(|item| item.allocation.as_ref() == role) {
+            return;
+        }
         // Entries that differed in their allocation alone must merge.
         let mixed = self.items.windows(2).any(|pair| pair[0].allocation != pair[1].allocation);
-        for item in &mut self.items {
+        for item in self.items.make_mut() {
             item.allocation = role.cloned();
         }
         if mixed {
@@ -270,14 +300,19 @@ impl Resources {
     }
 
     /// What is allocated, by role; what is not allocated is left out.
-    pub fn allocations(&self) -> BTreeMap<String, Resources> {
-        let mut all: BTreeMap<String, Resources> = BTreeMap::new();
-        for item in &self.items {
+    pub fn allocations(&self) -> impl Iterator<Item = (&str, Resources)> {
+        // Nearly always there is one role, and nothing to sort.
+        let first = self.items.first().and_then(Resource::allocation_role);
+        let only = first.filter(|_| {
+            self.items.windows(2).all(|pair| same_allocation(&pair[0].allocation, &pair[1].allocation))
+        });
+        let mut several: BTreeMap<&str, Resources> = BTreeMap::new();
+        for item in self.items.iter().filter(|_| only.is_none()) {
             if let Some(role) = item.allocation_role() {
-                all.entry(role.to_owned()).or_default().items.push(item.clone());
+                several.entry(role).or_default().items.push(item.clone());
             }
         }
-        all
+        only.map(|role| (role, self.clone())).into_iter().chain(several)
     }
 
     /// All with one more reservation on top.
@@ -439,7 +474,7 @@ impl<'a> IntoIterator for &'a Resources {
 
 impl IntoIterator for Resources {
     type Item = Resource;
-    type IntoIter = std::vec::IntoIter<Resource>;
+    type IntoIter = ecow::vec::IntoIter<Resource>;
     fn into_iter(self) -> Self::IntoIter {
         self.items.into_iter()
     }
@@ -467,6 +502,10 @@ impl AddAssign for Resources {
 
 impl SubAssign<&Resources> for Resources {
     fn sub_assign(&mut self, other: &Resources) {
+        if self.is(other) {
+            *self = Self::new();
+            return;
+        }
         other.items.iter().for_each(|item| self.remove(item));
     }
 }
@@ -630,7 +669,7 @@ mod tests {
     fn allocation_is_set_and_removed_for_all() {
         let mut all: Resources =
             "cpus(allocated: a):1;cpus(allocated: b):2;mem(allocated: a):3".parse().unwrap();
-        let by_role = all.allocations();
+        let by_role: BTreeMap<_, _> = all.allocations().collect();
         assert_eq!(by_role["a"].to_string(), "cpus(allocated: a):1; mem(allocated: a):3");
         assert_eq!(by_role["b"].cpus(), Some(2.0));
         all.allocate("c");

@@ -14,7 +14,7 @@ pub(super) fn list(
     wanted: &ListOffers,
 ) -> response::ListOffers {
     let is_visible = |offer: &Offer| {
-        wanted.framework_id.as_ref().is_none_or(|id| *id == offer.framework)
+        wanted.framework_id.as_ref().is_none_or(|id| *id == *offer.framework)
             && wanted.agent_id.as_ref().is_none_or(|id| *id == offer.agent)
             && visibility.role(&offer.role)
             && snapshot
@@ -28,6 +28,6 @@ pub(super) fn list(
     response::ListOffers {
         total: all.len() as u64,
         offers: part.iter().map(|offer| offer.to_proto()).collect(),
-        frameworks: names(snapshot, part.iter().map(|offer| &offer.framework)),
+        frameworks: names(snapshot, part.iter().map(|offer| &*offer.framework)),
     }
 }

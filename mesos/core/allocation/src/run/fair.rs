@@ -5,6 +5,7 @@ use std::borrow::Cow;
 use mesos_resources::{Quantities, Resource, Resources};
 
 use super::{AT_ONCE, Look, Run, is_allocatable, is_headroom};
+use crate::agent::Agent;
 use crate::framework::Framework;
 use crate::mutation::Fix;
 use crate::quotas::Room;
@@ -100,6 +101,9 @@ impl Run<'_> {
                     self.available -= &headroom;
                     self.give(look.key, framework, role, resources);
                     given = true;
+                    if !self.core.agents.get(look.key).is_some_and(Agent::has_something) {
+                        break;
+                    }
                 }
                 Part::None => {}
                 Part::NoneForAll => break,

@@ -80,7 +80,7 @@ pub(crate) fn reregister(message: &ReregisterSlaveMessage) -> Verdict {
 }
 
 /// Checks that the tasks of a re-registration belong to what else it says.
-pub(crate) fn tasks(message: &ReregisterSlaveMessage, tasks: &[Task]) -> Verdict {
+pub(crate) fn tasks(message: &ReregisterSlaveMessage, tasks: &[std::sync::Arc<Task>]) -> Verdict {
     let frameworks: BTreeSet<_> = message.frameworks.iter().map(|info| info.id.as_ref()).collect();
     let executors: BTreeSet<_> =
         message.executor_infos.iter().map(|info| (info.framework_id.as_ref(), &info.executor_id)).collect();

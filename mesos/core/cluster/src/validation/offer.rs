@@ -27,7 +27,7 @@ pub fn accepted(offers: &[OfferId], framework: &FrameworkId, state: &Snapshot) -
             None => return Err(format!("Offer {id} is no longer valid")),
         }
     }
-    if let Some(offer) = found.iter().find(|offer| offer.framework != *framework) {
+    if let Some(offer) = found.iter().find(|offer| *offer.framework != *framework) {
         return Err(format!(
             "Offer {} has invalid framework {} while framework {framework} is expected",
             offer.id, offer.framework
@@ -70,7 +70,7 @@ mod tests {
             let offer = Offer {
                 id: format!("m-O{id}").into(),
                 number: OfferNumber(id.parse().unwrap()),
-                framework: (*framework).into(),
+                framework: Arc::new((*framework).into()),
                 agent: (*agent).into(),
                 role: (*role).into(),
                 resources: Resources::new(),

@@ -186,7 +186,7 @@ fn offers_of_a_shared_volume_are_rescinded_when_it_is_destroyed() {
     copy.allocate("web");
     let give = |world: &mut World, framework: &mesos_api::v1::FrameworkId| {
         world.allocator.allocate(framework, &agent, &copy);
-        let agents = std::collections::BTreeMap::from([(agent.clone(), copy.clone())]);
+        let agents = vec![(agent.clone(), copy.clone())];
         let offers = std::collections::BTreeMap::from([("web".to_owned(), agents)]);
         let framework = framework.clone();
         world.input(Input::Allocation(mesos_allocation::Output::Offers { framework, offers }));
@@ -234,7 +234,7 @@ fn provider_agent(world: &mut World) -> (mesos_api::v1::AgentId, mesos_cluster::
     message.agent_capabilities.push(agent_info::Capability { r#type: Some(capability) });
     message.resource_version_uuid = Some(Uuid { value: vec![9; 16] });
     world.register(peer(link), message);
-    let id = world.cluster.state().agents.get_max().unwrap().0.clone();
+    let id = world.cluster.state().agents.keys().next_back().unwrap().clone();
     (id, link)
 }
 

@@ -61,7 +61,7 @@ impl Storage {
         message.agent_capabilities.extend(capabilities);
         message.resource_version_uuid = Some(Uuid { value: vec![9; 16] });
         world.register(peer(link), message);
-        let agent = world.cluster.state().agents.get_max().unwrap().0.clone();
+        let agent = world.cluster.state().agents.keys().next_back().unwrap().clone();
         let (framework, scheduler) = world.framework(plain());
         let mut storage = Self { world, agent, link, framework, scheduler };
         storage.provide(vec![pool(100.0)], Vec::new());

@@ -180,7 +180,7 @@ fn old_masters_leave_the_role_to_the_agent() {
     task.resources.iter_mut().for_each(|resource| resource.allocation_info = None);
     world.start(framework(false), task);
     assert_eq!(world.words(), ["authorize 1"]);
-    assert_eq!(world.workload.used().allocations().keys().collect::<Vec<_>>(), ["*"]);
+    assert_eq!(world.workload.used().allocations().map(|(role, _)| role).collect::<Vec<_>>(), ["*"]);
 }
 
 #[test]

@@ -73,7 +73,7 @@ impl Allocator {
         if self.frameworks.get(framework) != Some(&true) {
             return None;
         }
-        let mut given = BTreeMap::new();
+        let mut given = Vec::new();
         let active: Vec<AgentId> =
             self.agents.iter().filter(|(_, book)| book.active).map(|(id, _)| id.clone()).collect();
         for agent in active {
@@ -81,7 +81,7 @@ impl Allocator {
             if !free.is_empty() {
                 free.allocate(role);
                 self.allocate(framework, &agent, &free);
-                given.insert(agent, free);
+                given.push((agent, free));
             }
         }
         let offers = BTreeMap::from([(role.to_owned(), given)]);

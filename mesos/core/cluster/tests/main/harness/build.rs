@@ -148,7 +148,7 @@ pub(crate) fn status_update(
 /// Whether all books agree: the agents', the frameworks', the offers' and the allocator's.
 pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
     let state = cluster.state();
-    for (id, agent) in &state.agents {
+    for (id, agent) in state.agents.iter() {
         let mut held = agent.allocated() + &agent.offered;
         held.unallocate();
         assert!(agent.total.contains(&held.non_shared()), "{id} has {} and gives {held}", agent.total);
@@ -197,7 +197,7 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
             let agent = &state.agents[task.agent_id()];
             assert!(agent.tasks[id].contains(task.id()));
         }
-        for (agent, used) in &framework.used {
+        for (agent, used) in framework.used.iter() {
             assert_eq!(state.agents[agent].used.get(id), Some(used), "what {id} uses on {agent}");
         }
         for offer in framework.offers.keys() {
@@ -211,13 +211,13 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
     for (role, frameworks) in &state.roles {
         for id in frameworks.keys() {
             let framework = &state.frameworks[id];
-            let holds = framework.used.values().any(|used| used.allocations().contains_key(role));
+            let holds = framework.used.values().any(|used| used.allocations().any(|(held, _)| held == role));
             assert!(framework.roles.contains(role) || holds, "{id} is listed under {role}");
         }
     }
     for (id, offer) in &state.offers {
         assert!(state.agents[&offer.agent].offers.contains(id));
-        assert!(state.frameworks[&offer.framework].offers.contains_key(id));
+        assert!(state.frameworks[&*offer.framework].offers.contains_key(id));
     }
     let active: Vec<_> = state.frameworks.values().map(|it| (it.id.clone(), it.is_active())).collect();
     assert_eq!(allocator.frameworks.clone().into_iter().collect::<Vec<_>>(), active);
@@ -235,7 +235,7 @@ pub(crate) fn check_allocated(cluster: &Cluster, allocator: &Allocator) {
     let state = cluster.state();
     let mut expected: BTreeMap<(FrameworkId, AgentId), Resources> = BTreeMap::new();
     for (id, framework) in &state.frameworks {
-        for (agent, used) in &framework.used {
+        for (agent, used) in framework.used.iter() {
             *expected.entry((id.clone(), agent.clone())).or_default() += used;
         }
         for offer in framework.offers.values() {
