@@ -24,7 +24,6 @@ pub(crate) struct Metrics {
     _dispatches: [PullGauge; 2],
     resources: Vec<Amounts>,
     roles: BTreeMap<String, [PullGauge; 2]>,
-    roles_generation: u64,
     /// By role and resource.
     quotas: BTreeMap<(String, Name), [PullGauge; 2]>,
     /// For how long each framework was offered nothing.
@@ -65,7 +64,6 @@ impl Metrics {
             ],
             resources: RESOURCES.iter().map(amounts).collect::<Result<_, _>>()?,
             roles: BTreeMap::new(),
-            roles_generation: 0,
             quotas: BTreeMap::new(),
             waiting: BTreeMap::new(),
         })
@@ -75,17 +73,14 @@ impl Metrics {
     pub(crate) fn update(
         &mut self,
         cx: &Context<AllocatorProcess>,
-        allocation: &Allocation,
+        allocation: &mut Allocation,
         quotas_changed: bool,
     ) {
         for amounts in &self.resources {
             amounts.total.set(allocation.total().get(&amounts.name).as_f64());
             amounts.offered_or_allocated.set(allocation.allocated().get(&amounts.name).as_f64());
         }
-        if self.roles_generation != allocation.roles_generation() {
-            self.roles_generation = allocation.roles_generation();
-            self.update_roles(cx, allocation);
-        }
+        self.update_roles(cx, allocation);
         if quotas_changed {
             self.update_quotas(cx, allocation);
         }
@@ -110,11 +105,13 @@ impl Metrics {
         self.waiting.remove(id);
     }
 
-    fn update_roles(&mut self, cx: &Context<AllocatorProcess>, allocation: &Allocation) {
-        self.roles.retain(|name, _| allocation.role(name).is_some());
-        for role in allocation.roles().filter(|role| !self.roles.contains_key(role.name)).collect::<Vec<_>>()
-        {
-            let name = role.name;
+    fn update_roles(&mut self, cx: &Context<AllocatorProcess>, allocation: &mut Allocation) {
+        for name in allocation.take_changed_roles() {
+            let name = &*name;
+            if allocation.role(name).is_none() {
+                self.roles.remove(name);
+                continue;
+            }
             let gauges = [
                 role_gauge(cx, format!("allocator/mesos/roles/{name}/shares/dominant"), name, |role| {
                     role.dominant_share

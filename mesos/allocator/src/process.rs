@@ -68,7 +68,7 @@ impl AllocatorProcess {
         self.allocation.accept(input, cx.now(), &mut self.out);
         self.deliver();
         if let Some(metrics) = &mut self.metrics {
-            metrics.update(cx, &self.allocation, quotas_change);
+            metrics.update(cx, &mut self.allocation, quotas_change);
         }
         if self.allocation.is_run_due() && self.queued.is_none() {
             let latency = self.metrics.as_ref().map(|metrics| metrics.allocation_run_latency.start());
@@ -92,7 +92,7 @@ impl AllocatorProcess {
         self.deliver();
         if let Some(metrics) = &mut self.metrics {
             metrics.allocation_runs.inc();
-            metrics.update(cx, &self.allocation, false);
+            metrics.update(cx, &mut self.allocation, false);
         }
     }
 

@@ -185,3 +185,19 @@ async fn a_role_is_explained_as_of_the_nodes_time() {
     assert_eq!(explanation.frameworks[0].waiting, INTERVAL * 4);
     cluster.node.shutdown().await;
 }
+
+#[test]
+fn metrics_hear_only_of_roles_that_came_or_went() {
+    let mut allocation = mesos_allocation::Allocation::new(Options::default());
+    let mut changes = |inputs: Vec<Input>| {
+        for input in inputs {
+            allocation.accept(input, Time::EPOCH, &mut Vec::new());
+        }
+        allocation.take_changed_roles().len()
+    };
+    let remove = |id: &str| Input::RemoveFramework(id.into());
+    assert_eq!(changes(vec![framework("f"), remove("f")]), 0);
+    assert_eq!(changes(vec![framework("g")]), 1);
+    assert_eq!(changes(vec![framework("h")]), 0);
+    assert_eq!(changes(vec![remove("g"), remove("h")]), 1);
+}

@@ -9,6 +9,7 @@ use mesos_api::v1::{AgentId, AgentInfo, Attribute, DomainInfo, FrameworkId, Unav
 use mesos_resources::{Quantities, Resource, Resources};
 
 use crate::table::{FrameworkKey, RoleKey};
+use crate::turns::Turns;
 
 #[derive(Debug)]
 pub(crate) struct Agent {
@@ -18,6 +19,7 @@ pub(crate) struct Agent {
     pub(crate) capabilities: Capabilities,
     pub(crate) active: bool,
     pub(crate) attention: Attention,
+    pub(crate) turns: Turns,
     pub(crate) maintenance: Option<Maintenance>,
     /// Who holds something here, in which role; sorted.
     pub(crate) holders: Vec<(RoleKey, FrameworkKey)>,
@@ -86,6 +88,7 @@ impl Agent {
             capabilities,
             active: true,
             attention: Attention::default(),
+            turns: Turns::default(),
             maintenance: None,
             holders: Vec::new(),
             total: Resources::new(),
@@ -175,6 +178,12 @@ impl Agent {
             self.free.insert(resource.unallocated());
         }
         self.recompute_revocable();
+    }
+
+    /// Takes back what a framework does not want, or no longer.
+    pub(crate) fn take_back(&mut self, resources: &Resources, refused: bool) {
+        self.recover(resources);
+        self.turns.recovered(resources, &self.allocated, refused);
     }
 
     fn recompute(&mut self) {

@@ -34,6 +34,8 @@ pub struct Allocation {
     pub(crate) frameworks: Table<FrameworkId, FrameworkKey, Framework>,
     /// Of two that stand alike, the one whose id comes first does.
     pub(crate) frameworks_in_order: BTreeMap<FrameworkId, FrameworkKey>,
+    /// The frameworks that are to be offered something in some role.
+    pub(crate) wanting: BTreeSet<FrameworkKey>,
     pub(crate) roles: Roles,
     /// What the agent has that was added last. Those that have the same share it.
     pub(crate) latest_total: Resources,
@@ -82,6 +84,7 @@ impl Allocation {
             agents: Table::new(),
             frameworks: Table::new(),
             frameworks_in_order: BTreeMap::new(),
+            wanting: BTreeSet::new(),
             roles: Roles::new(),
             latest_total: Resources::new(),
             ledger: Ledger::default(),
@@ -194,9 +197,9 @@ impl Allocation {
         Some(self.status(self.roles.get(self.roles.key(name)?)?))
     }
 
-    /// Changes whenever a role gets its first framework or loses its last.
-    pub fn roles_generation(&self) -> u64 {
-        self.roles.generation()
+    /// The roles that have frameworks and had none at the last call, or the other way round.
+    pub fn take_changed_roles(&mut self) -> BTreeSet<std::sync::Arc<str>> {
+        self.roles.take_changed()
     }
 
     fn status<'a>(&'a self, role: &'a Role) -> RoleStatus<'a> {

@@ -79,6 +79,12 @@ impl Attentions {
         self.all
     }
 
+    /// Lets a run over all agents look only at those that something happened to; the others stay as they are.
+    /// Not if removed agents crowd the list, which only such a run clears.
+    pub(crate) fn put_off_all(&mut self, agents: usize) {
+        self.all &= self.listed.len() > 2 * agents;
+    }
+
     /// Takes the agents for a run. `risen` tells that some role lacks more than before, `loosened` that a limit
     /// may leave more room, `headroom` what must stay free and what is free.
     pub(crate) fn take(

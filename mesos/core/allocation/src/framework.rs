@@ -23,6 +23,8 @@ pub(crate) struct Framework {
     pub(crate) suppressed: BTreeSet<String>,
     /// The roles it counts in: those it subscribed in and those in which it still has something.
     pub(crate) member_of: BTreeSet<RoleKey>,
+    /// The roles in which it is to be offered something, by name.
+    pub(crate) wanted: Vec<RoleKey>,
     pub(crate) capabilities: Capabilities,
     pub(crate) refusals: HashMap<(AgentKey, RoleKey), Vec<Refusal>>,
     /// The refused inverse offers, by number.
@@ -69,6 +71,7 @@ impl Framework {
             roles: BTreeSet::new(),
             suppressed: BTreeSet::new(),
             member_of: BTreeSet::new(),
+            wanted: Vec::new(),
             capabilities: Capabilities::default(),
             refusals: HashMap::new(),
             inverse_refusals: BTreeMap::new(),

@@ -43,6 +43,7 @@ impl Allocation {
     pub(crate) fn remove_framework(&mut self, id: &FrameworkId) {
         let Some(key) = self.frameworks_in_order.remove(id) else { return };
         let Some(framework) = self.frameworks.remove(id) else { return };
+        self.wanting.remove(&key);
         for role in framework.member_of {
             let member = self.roles.get(role).and_then(|role| role.member(key));
             let held = member.map(|member| member.held().clone()).unwrap_or_default();
@@ -139,9 +140,18 @@ impl Allocation {
         let Some(framework) = self.frameworks.get_mut(key) else { return };
         let roles = &framework.roles;
         framework.suppressed.retain(|role| roles.contains(role));
+        framework.wanted.clear();
         for name in &framework.roles {
             let role = self.roles.join(name, key, framework.place);
             framework.member_of.insert(role);
+            if framework.wants(name) {
+                framework.wanted.push(role);
+            }
+        }
+        if framework.wanted.is_empty() {
+            self.wanting.remove(&key);
+        } else {
+            self.wanting.insert(key);
         }
         let mut left = Vec::new();
         for role in &framework.member_of {

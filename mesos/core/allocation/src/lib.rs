@@ -9,6 +9,7 @@
 //! 1. Roles with quota get unreserved resources up to their guarantee, and what is reserved for them.
 //! 2. The other roles get the rest: the role with the smallest dominant share first, and in it the
 //!    framework with the smallest. Unreserved resources stay free where quotas will need them.
+//!    An agent whose offers keep coming back untouched goes round the frameworks now and then.
 //! 3. Frameworks on agents that are planned to go away get inverse offers.
 //!
 //! [`Allocation::explain`] tells, in numbers and in words, why a role gets nothing now; a [`Quota`] guarantees
@@ -72,6 +73,7 @@ mod run;
 mod table;
 mod tally;
 mod tree;
+mod turns;
 
 pub use allocation::{Allocation, RoleStatus};
 pub use explain::{Explanation, Family, FrameworkExplanation, FrameworkState, TreeShare};

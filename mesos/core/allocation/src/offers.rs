@@ -78,11 +78,12 @@ impl Allocation {
     ) {
         // Whatever was held on an agent that is gone does not count already.
         let Some(agent) = self.agents.key(agent) else { return };
-        self.with_free(agent, |agent| agent.recover(resources));
+        let refused = filters.and_then(refuse_time);
+        self.with_free(agent, |agent| agent.take_back(resources, refused.is_some()));
         self.wake(agent);
         let Some(framework) = framework else { return };
         self.release(agent, framework, resources);
-        if let Some(time) = filters.and_then(refuse_time) {
+        if let Some(time) = refused {
             // At least one periodic run must see the refusal.
             let until = now + time.max(self.options.allocation_interval);
             for (role, resources) in resources.allocations() {

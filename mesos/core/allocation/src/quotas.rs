@@ -11,7 +11,7 @@ use crate::mutation::{Fix, Mutations};
 use crate::ranking::{Cursor, Rank, Ranking, Standing};
 use crate::role::Role;
 use crate::roles::{Roles, without};
-use crate::table::RoleKey;
+use crate::table::{QuotaKey, Slab};
 
 /// What a role is guaranteed and what it is limited to.
 ///
@@ -19,7 +19,7 @@ use crate::table::RoleKey;
 /// charged to the role above either. All reservations of the role are charged to it, used or not.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Quota {
-    /// How much it is guaranteed.
+    /// How much it is guaranteed; if there are `limits`, together with the roles below it.
     pub guarantee: Quantities,
     /// The most that may be charged to it and the roles below it, by name; other names have no limit. Up to
     /// its limits the role has its fair share beside what it is guaranteed.
@@ -40,6 +40,7 @@ impl From<Quantities> for Quota {
 #[derive(Debug)]
 pub(crate) struct Quotas {
     rows: BTreeMap<Arc<str>, Row>,
+    names: Slab<QuotaKey, Arc<str>>,
     /// How many have a limit.
     limits: usize,
     /// Those of which something changed since they were settled.
@@ -47,7 +48,7 @@ pub(crate) struct Quotas {
     /// Unreserved amounts that must stay free so that all can be met later.
     required: Quantities,
     /// The roles with an active framework that lack something.
-    lacking: Ranking<RoleKey>,
+    lacking: Ranking<QuotaKey>,
     /// Whether some role with an active framework lacks more than before.
     risen: bool,
     /// Whether some limit may leave more room than before.
@@ -60,17 +61,19 @@ pub(crate) struct Quotas {
 
 #[derive(Debug)]
 struct Row {
+    key: QuotaKey,
     quota: Arc<Quota>,
     required: Quantities,
     unsatisfied: Quantities,
-    /// Whether it is among those that lack something.
-    lacking: bool,
+    /// Where it stands among those that lack something, if it does.
+    lacking: Option<Standing>,
 }
 
 impl Quotas {
     pub(super) fn new() -> Self {
         Self {
             rows: BTreeMap::new(),
+            names: Slab::new(),
             limits: 0,
             touched: BTreeSet::new(),
             required: Quantities::new(),
@@ -155,13 +158,22 @@ impl Quotas {
             .extend(self.rows.get_key_value(top).map(|(top, _)| top).into_iter().chain(below).cloned());
     }
 
-    pub(super) fn forget_role(&mut self, key: RoleKey, lacking: Option<Standing>) {
-        self.lacking.replace(key, lacking, None);
+    /// The role of a quota, the quota, and what was lacking of it when it was settled.
+    pub(crate) fn by_key(&self, key: QuotaKey) -> Option<(&Arc<str>, &Arc<Quota>, &Quantities)> {
+        let (name, row) = self.rows.get_key_value(self.names.get(key)?)?;
+        Some((name, &row.quota, &row.unsatisfied))
+    }
+
+    /// Whether the quota of a role is for the roles below it, too.
+    fn is_for_tree(&self, role: &str) -> bool {
+        self.has_limits() && self.get(role).is_some_and(|quota| quota.limits.is_some())
     }
 
     fn insert(&mut self, role: &str, quota: Arc<Quota>) {
         self.limits += usize::from(quota.limits.is_some());
-        let row = Row { quota, required: Quantities::new(), unsatisfied: Quantities::new(), lacking: false };
+        let key = self.names.insert(Arc::from(role));
+        let row =
+            Row { key, quota, required: Quantities::new(), unsatisfied: Quantities::new(), lacking: None };
         self.rows.insert(Arc::from(role), row);
         self.touch(role);
     }
@@ -173,7 +185,9 @@ impl Quotas {
         if let Some(row) = self.rows.remove(role) {
             self.limits -= usize::from(row.quota.limits.is_some());
             self.require(&row.required, &Quantities::new());
-            if row.lacking {
+            self.names.remove(row.key);
+            if row.lacking.is_some() {
+                self.lacking.replace(row.key, row.lacking, None);
                 self.count_lacked(&row.unsatisfied, false);
             }
         }
@@ -201,15 +215,16 @@ impl Roles {
         let Some(key) = self.table.key(name) else { return };
         if let Some(role) = self.table.get_mut(key) {
             role.quota = quota;
-            let lacking = role.lacking.take();
-            self.quotas.forget_role(key, lacking);
         }
         self.refresh_open(key);
     }
 
     /// What is charged to a role: its reservations, used or not, and what else it has that cannot be taken
-    /// back.
+    /// back. Under a quota with limits, that of the roles below it too.
     pub(crate) fn charged(&self, name: &str, ledger: &Ledger, mutations: Mutations) -> Quantities {
+        if self.quotas.is_for_tree(name) {
+            return self.charged_below(name, ledger);
+        }
         let role = self.key(name).and_then(|role| self.get(role));
         if mutations.lacks(Fix::ReservationsAreCharged) {
             return role.map_or_else(Quantities::new, |role| role.firm().clone());
@@ -226,18 +241,17 @@ impl Roles {
         }
         while let Some(name) = self.quotas.touched.pop_first() {
             let Some(row) = self.quotas.rows.get(&name) else { continue };
-            let role = self.table.key(&*name).and_then(|role| self.table.get(role));
             let required = self.required_for(&name, ledger, mutations);
             let unsatisfied = row.quota.guarantee.clone() - &self.charged(&name, ledger, mutations);
-            let standing = role
-                .filter(|role| role.is_active() && !unsatisfied.is_empty())
-                .map(|role| self.standing_for_quota(role));
-            if standing.is_some() && !(row.lacking && row.unsatisfied.contains(&unsatisfied)) {
+            let standing = if unsatisfied.is_empty() { None } else { self.standing_for_quota(&name, ledger) };
+            if standing.is_some() && !(row.lacking.is_some() && row.unsatisfied.contains(&unsatisfied)) {
                 self.quotas.risen = true;
             }
             let Some(row) = self.quotas.rows.get_mut(&name) else { continue };
             let lacking = standing.is_some();
-            let lacked = std::mem::replace(&mut row.lacking, lacking);
+            let lacked = row.lacking.is_some();
+            let stood = std::mem::replace(&mut row.lacking, standing.clone());
+            self.quotas.lacking.replace(row.key, stood, standing);
             let old = std::mem::replace(&mut row.unsatisfied, unsatisfied.clone());
             let before = std::mem::replace(&mut row.required, required.clone());
             self.quotas.require(&before, &required);
@@ -247,11 +261,6 @@ impl Roles {
             if lacking {
                 self.quotas.count_lacked(&unsatisfied, true);
             }
-            let Some(key) = self.table.key(&*name) else { continue };
-            if let Some(role) = self.table.get_mut(key) {
-                let old = std::mem::replace(&mut role.lacking, standing.clone());
-                self.quotas.lacking.replace(key, old, standing);
-            }
         }
     }
 
@@ -259,7 +268,10 @@ impl Roles {
     pub(crate) fn required_for(&self, name: &str, ledger: &Ledger, mutations: Mutations) -> Quantities {
         let Some(row) = self.quotas.rows.get(name) else { return Quantities::new() };
         let role = self.table.key(name).and_then(|role| self.table.get(role));
-        let mut required = required(&row.quota.guarantee, role, ledger.reserved_to(name), mutations);
+        let mut required = match row.quota.limits {
+            Some(_) => row.quota.guarantee.clone() - &self.charged_below(name, ledger),
+            None => required(&row.quota.guarantee, role, ledger.reserved_to(name), mutations),
+        };
         // What limits keep from it need not be kept for it.
         for (name, left) in self.room(name, ledger).iter() {
             required.set(name, required.get(name).min(left));
@@ -267,31 +279,45 @@ impl Roles {
         required
     }
 
-    fn standing_for_quota(&self, role: &Role) -> Standing {
-        let (weight, place) = (self.tree.weight(&role.name), self.tree.place_of(role.leaf));
-        Standing::new(role.firm(), weight, self.tree.allocations(role.leaf), place)
+    /// None if no framework is there to be offered something under the quota.
+    fn standing_for_quota(&self, name: &str, ledger: &Ledger) -> Option<Standing> {
+        let standing = |node, amounts: &Quantities| {
+            Standing::new(
+                amounts,
+                self.tree.weight(name),
+                self.tree.allocations(node),
+                self.tree.place_of(node),
+            )
+        };
+        if self.quotas.is_for_tree(name) {
+            return Some(standing(self.tree.open_node(name)?, &self.charged_below(name, ledger)));
+        }
+        let role = self.get(self.key(name)?).filter(|role| role.is_active())?;
+        Some(standing(role.leaf, role.firm()))
     }
 
-    /// Where a role stands among those with quota.
-    pub(crate) fn rank_for_quota(&self, key: RoleKey, total: &Quantities) -> Option<Rank> {
-        Some(self.standing_for_quota(self.table.get(key)?).rank(total))
-    }
-
-    /// What a role lacks of its guarantee.
-    pub(crate) fn unsatisfied(&self, name: &str) -> Option<&Quantities> {
-        Some(&self.quotas.rows.get(name)?.unsatisfied)
+    /// Where the quota of a role stands among the others, if it has one and somebody wants offers under it.
+    pub(crate) fn rank_for_quota(
+        &self,
+        name: &str,
+        ledger: &Ledger,
+        total: &Quantities,
+    ) -> Option<(Rank, QuotaKey)> {
+        let key = self.quotas.rows.get(name)?.key;
+        Some((self.standing_for_quota(name, ledger)?.rank(total), key))
     }
 
     /// Starts a walk over the roles with an active framework that lack something, which is to be closed.
-    pub(crate) fn open_lacking(&mut self, total: &Quantities) -> Cursor<RoleKey> {
+    pub(crate) fn open_lacking(&mut self, total: &Quantities) -> Cursor<QuotaKey> {
         self.quotas.lacking.open(total)
     }
 
-    pub(crate) fn next_lacking(&self, cursor: &mut Cursor<RoleKey>) -> Option<RoleKey> {
-        self.quotas.lacking.next(cursor)
+    pub(crate) fn next_lacking(&self, cursor: &mut Cursor<QuotaKey>) -> Option<(Rank, QuotaKey)> {
+        let key = self.quotas.lacking.next(cursor)?;
+        Some((cursor.rank()?, key))
     }
 
-    pub(crate) fn close_lacking(&mut self, cursor: &Cursor<RoleKey>) {
+    pub(crate) fn close_lacking(&mut self, cursor: &Cursor<QuotaKey>) {
         self.quotas.lacking.close(cursor);
     }
 

@@ -192,6 +192,11 @@ impl<K: Ord> Heads<K> {
 }
 
 impl<K> Cursor<K> {
+    /// The rank of the one that was given last.
+    pub(crate) fn rank(&self) -> Option<Rank> {
+        self.last.as_ref().map(|(rank, _)| *rank)
+    }
+
     /// A walk over one or none, for which nothing has to be sorted.
     pub(crate) fn over(only: Option<K>) -> Self {
         Self {

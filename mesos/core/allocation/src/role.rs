@@ -3,13 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use mesos_resources::{Quantities, Resources};
+use mesos_resources::{Quantities, Resource, Resources};
 
 use crate::Quota;
 use crate::filter::RefusalCount;
 use crate::ranking::{Cursor, Ranking, Standing};
 use crate::table::{AgentKey, FrameworkKey, NodeKey};
 use crate::tally::{Charge, Tally};
+
+/// Who has so many copies of a shared resource is offered more only together with something else.
+const COPIES_MAX: usize = 4;
 
 /// A role that has a framework, subscribed or with something allocated.
 #[derive(Debug)]
@@ -29,8 +32,6 @@ pub(crate) struct Role {
     /// What is allocated and reserved.
     reserved: Tally,
     pub(crate) refusals: RefusalCount,
-    /// What the ranking of the roles that lack something was told last.
-    pub(crate) lacking: Option<Standing>,
     /// What it was given last.
     latest: Resources,
 }
@@ -75,7 +76,6 @@ impl Role {
             firm: Tally::default(),
             reserved: Tally::default(),
             refusals: RefusalCount::default(),
-            lacking: None,
             latest: Resources::new(),
         }
     }
@@ -122,6 +122,17 @@ impl Role {
         self.quota.as_ref().is_some_and(|quota| quota.limits.is_none())
     }
 
+    /// Whether these are shared resources alone, of which a framework has many copies already. They never run out:
+    /// who does not answer would get one more offer in every run.
+    pub(crate) fn has_plenty(&self, framework: FrameworkKey, agent: AgentKey, resources: &Resources) -> bool {
+        resources.iter().all(Resource::is_shared)
+            && self.member(framework).and_then(|member| member.held.get(&agent)).is_some_and(|held| {
+                let mut plenty: Resources = std::iter::repeat_n(resources.clone(), COPIES_MAX).sum();
+                plenty.allocate(self.name.clone());
+                held.contains(&plenty)
+            })
+    }
+
     /// Adds a framework, inactive, unless it is there already.
     pub(super) fn join(&mut self, framework: FrameworkKey, place: u64) {
         let member = || Member {
@@ -140,6 +151,10 @@ impl Role {
         self.set_active(framework, false);
         if let Some(member) = self.members.remove(&framework) {
             self.ranking.replace(framework, member.standing, None);
+        }
+        // Those that come and go between two walks must not pile up.
+        if self.touched.len() > 2 * self.members.len() {
+            self.settle();
         }
     }
 

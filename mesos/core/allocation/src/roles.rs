@@ -1,5 +1,6 @@
 //! The roles that frameworks are in, with what is allocated to them.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use mesos_resources::{Quantities, Resources, Scalar};
@@ -21,8 +22,8 @@ pub(crate) struct Roles {
     allocated: Quantities,
     /// The part of it that is reserved.
     allocated_reserved: Tally,
-    /// How often a role came or went.
-    generation: u64,
+    /// Those that came or went since this was taken.
+    changed: BTreeSet<Arc<str>>,
 }
 
 impl Roles {
@@ -33,7 +34,7 @@ impl Roles {
             table: Table::new(),
             allocated: Quantities::new(),
             allocated_reserved: Tally::default(),
-            generation: 0,
+            changed: BTreeSet::new(),
         }
     }
 
@@ -47,8 +48,15 @@ impl Roles {
         self.allocated_reserved.amounts()
     }
 
-    pub(crate) fn generation(&self) -> u64 {
-        self.generation
+    pub(crate) fn take_changed(&mut self) -> BTreeSet<Arc<str>> {
+        std::mem::take(&mut self.changed)
+    }
+
+    /// To come and to go cancel out, so that nothing piles up where nobody asks.
+    fn note_change(&mut self, name: &Arc<str>) {
+        if !self.changed.remove(name) {
+            self.changed.insert(Arc::clone(name));
+        }
     }
 
     pub(crate) fn key(&self, name: &str) -> Option<RoleKey> {
@@ -74,7 +82,7 @@ impl Roles {
 
     fn create(&mut self, name: &str) -> RoleKey {
         let name: Arc<str> = Arc::from(name);
-        self.generation += 1;
+        self.note_change(&name);
         // The leaf needs the key and the role needs the leaf.
         let quota = self.quotas.get(&name).cloned();
         let key = self.table.insert(name.clone(), Role::new(name.clone(), quota));
@@ -93,9 +101,8 @@ impl Roles {
         if !role.is_empty() {
             return self.refresh_open(key);
         }
-        let (name, leaf, lacking) = (role.name.clone(), role.leaf, role.lacking.take());
-        self.generation += 1;
-        self.quotas.forget_role(key, lacking);
+        let (name, leaf) = (role.name.clone(), role.leaf);
+        self.note_change(&name);
         self.quotas.touch(&name);
         self.tree.remove(leaf);
         self.table.remove(&*name);
@@ -113,7 +120,7 @@ impl Roles {
     pub(super) fn refresh_open(&mut self, key: RoleKey) {
         let Some(role) = self.table.get(key) else { return };
         self.tree.set_open(role.leaf, role.is_active() && !role.is_guaranteed_only());
-        if role.quota.is_some() {
+        if role.quota.is_some() || self.quotas.has_limits() {
             self.quotas.touch(&role.name);
         }
     }

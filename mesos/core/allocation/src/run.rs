@@ -1,5 +1,6 @@
 //! The allocation run.
 
+pub(crate) mod chop;
 mod fair;
 mod guaranteed;
 mod inverse;
@@ -32,6 +33,10 @@ impl Allocation {
             true => Default::default(),
             false => (self.required_headroom(), self.available_headroom()),
         };
+        let asks_all = self.attentions.is_for_all();
+        if self.wanting.is_empty() {
+            self.attentions.put_off_all(self.agents.len());
+        }
         let for_all = self.attentions.is_for_all();
         let risen = for_all && self.roles.quotas.take_risen();
         let loosened = for_all && self.roles.quotas.take_loosened();
@@ -55,7 +60,7 @@ impl Allocation {
         if for_all {
             self.attentions.note_headroom(required, available);
         }
-        self.make_inverse_offers(visit.candidates, out);
+        self.make_inverse_offers(visit.candidates.filter(|_| !asks_all), out);
         if std::mem::take(&mut self.periodic) {
             self.expiries.tick();
         }
@@ -116,7 +121,7 @@ impl Allocation {
 
 /// What a run has found of an agent so far.
 #[derive(Clone, Copy, Debug, Default)]
-struct Look {
+pub(crate) struct Look {
     key: AgentKey,
     /// Whether only roles that lack more than before may be given something.
     settled: bool,
@@ -209,7 +214,10 @@ impl Run<'_> {
             return;
         };
         self.core.charge_in(role, key, framework, &resources);
-        self.core.with_free(key, |agent| agent.allocate(&resources));
+        self.core.with_free(key, |agent| {
+            agent.allocate(&resources);
+            agent.turns.offered(&resources);
+        });
         self.offers.push(Given { framework, role, agent: key, resources });
     }
 

@@ -40,6 +40,8 @@ keys! {
     RoleKey;
     /// A node of the role tree.
     NodeKey;
+    /// A quota.
+    QuotaKey;
 }
 
 /// Rows by key. The key of a removed row is given to a later one, so whoever removes a row sees to it

@@ -92,9 +92,7 @@ impl Tree {
         let node = Node::new(path.clone(), Some(parent), role, self.place(&path));
         let key = self.nodes.insert(node);
         self.paths.insert(path.clone(), key);
-        let siblings = self.nodes.get(parent).map_or(&[][..], |parent| &parent.children);
-        let at = siblings
-            .partition_point(|sibling| self.nodes.get(*sibling).is_some_and(|node| *node.path < *path));
+        let at = self.position(parent, &path);
         let Some(parent) = self.nodes.get_mut(parent) else { return key };
         parent.children.insert(at.min(parent.children.len()), key);
         if let [one, other] = parent.children[..] {
@@ -103,6 +101,12 @@ impl Tree {
             self.touch(other);
         }
         key
+    }
+
+    /// Where a path is or belongs among the children of a node.
+    fn position(&self, parent: NodeKey, path: &str) -> usize {
+        let siblings = self.nodes.get(parent).map_or(&[][..], |parent| &parent.children);
+        siblings.partition_point(|sibling| self.nodes.get(*sibling).is_some_and(|node| *node.path < *path))
     }
 
     /// A place for a new node.
@@ -139,16 +143,20 @@ impl Tree {
         self.set_open(leaf, false);
         let mut key = leaf;
         while let Some(node) = self.nodes.get_mut(key) {
-            let Some(parent) = node.parent.filter(|_| node.children.is_empty()) else { return };
-            let standing = node.standing.take();
-            self.paths.remove(&*node.path.clone());
+            let Some(parent) = node.parent.filter(|_| node.children.is_empty()) else { break };
+            let (standing, path) = (node.standing.take(), node.path.clone());
+            let at = self.position(parent, &path);
+            self.paths.remove(&path);
             self.nodes.remove(key);
-            self.touched.retain(|touched| *touched != key);
-            if let Some(parent) = self.nodes.get_mut(parent) {
-                parent.children.retain(|child| *child != key);
+            if let Some(parent) = self.nodes.get_mut(parent).filter(|parent| at < parent.children.len()) {
+                parent.children.remove(at);
                 parent.ranking.replace(key, standing, None);
             }
             key = parent;
+        }
+        // Keys of removed nodes do no harm there, unless they pile up.
+        if self.touched.len() > 2 * self.nodes.len() {
+            self.settle();
         }
     }
 
@@ -287,9 +295,19 @@ impl Tree {
 
     /// Starts a walk over the open roles in fair order.
     pub(crate) fn walk(&mut self) -> Walk {
+        self.walk_below(self.root)
+    }
+
+    /// The node of a path, if a role at or below it is open.
+    pub(crate) fn open_node(&self, path: &str) -> Option<NodeKey> {
+        self.paths.get(path).copied().filter(|key| self.nodes.get(*key).is_some_and(|node| node.open > 0))
+    }
+
+    /// Starts a walk over the open roles below a node.
+    pub(crate) fn walk_below(&mut self, node: NodeKey) -> Walk {
         self.settle();
         let mut walk = std::mem::take(&mut self.spare);
-        self.enter(&mut walk, self.root);
+        self.enter(&mut walk, node);
         walk
     }
 

@@ -1,18 +1,21 @@
 //! Why a framework gets nothing of an agent.
 
+use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 use mesos_resources::{Quantities, Resource, Resources, roles};
 use stout::{Time, duration};
 
 use super::{FrameworkExplanation, told, until};
-use crate::Allocation;
 use crate::agent::Agent;
 use crate::framework::Framework;
 use crate::quotas::Room;
+use crate::random::Random;
 use crate::role::Role;
-use crate::run::{is_allocatable, is_headroom};
-use crate::table::{AgentKey, RoleKey};
+use crate::run::chop::{Claim, limited, serves};
+use crate::run::{Look, is_allocatable, is_headroom};
+use crate::table::{AgentKey, FrameworkKey, RoleKey};
+use crate::{Allocation, Quota};
 
 /// What becomes of an agent for a framework in a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -30,6 +33,7 @@ pub(super) enum Verdict {
     NotForIt,
     TooLittle,
     QuotaMet,
+    TooLittleLacked,
     LimitReached,
     HeldForQuotas,
     Refused,
@@ -49,7 +53,9 @@ struct Judge<'a> {
     key: RoleKey,
     framework: &'a Framework,
     room: Room,
-    unsatisfied: Quantities,
+    member: FrameworkKey,
+    /// The quotas that are for the role: whose each is, and what is lacking of it.
+    quotas: Vec<(&'a str, &'a Quota, Quantities)>,
     required: &'a Quantities,
     available: &'a Quantities,
 }
@@ -63,11 +69,19 @@ impl Verdicts {
         available: &Quantities,
     ) -> Self {
         let mut counts = BTreeMap::new();
-        if let Some(key) = core.roles.key(&role.name) {
-            let guarantee = role.quota.as_ref().map(|quota| quota.guarantee.clone()).unwrap_or_default();
-            let unsatisfied = guarantee - &core.roles.charged(&role.name, &core.ledger, core.mutations);
+        if let (Some(key), Some(member)) = (core.roles.key(&role.name), core.frameworks.key(&framework.id)) {
+            let quota_of = |path| {
+                let quota = &**core.roles.quotas.get(path)?;
+                let is_for_it = path == &*role.name || (quota.limits.is_some() && !role.is_guaranteed_only());
+                let charged = is_for_it.then(|| core.roles.charged(path, &core.ledger, core.mutations))?;
+                Some((path, quota, quota.guarantee.clone() - &charged))
+            };
+            let quotas = std::iter::once(&*role.name)
+                .chain(roles::ancestors(&role.name))
+                .filter_map(quota_of)
+                .collect();
             let room = core.roles.room(&role.name, &core.ledger);
-            let judge = Judge { core, role, key, framework, room, unsatisfied, required, available };
+            let judge = Judge { core, role, key, framework, room, member, quotas, required, available };
             for (key, agent) in core.agents.iter() {
                 *counts.entry(judge.verdict(key, agent)).or_default() += 1;
             }
@@ -97,6 +111,9 @@ impl Verdicts {
                 }
                 Verdict::TooLittle => "have too little to be offered".to_owned(),
                 Verdict::QuotaMet => "have only what the role already has its guarantee of".to_owned(),
+                Verdict::TooLittleLacked => {
+                    "have too little for an offer once cut to what the role may still get".to_owned()
+                }
                 Verdict::LimitReached => "have only what the role has reached its limit of".to_owned(),
                 Verdict::HeldForQuotas => format!(
                     "are held back for quotas: {} must stay free, {} is free in all",
@@ -133,36 +150,59 @@ impl Judge<'_> {
         if !capabilities.region_aware && agent.is_remote(options.domain.as_ref()) {
             return Verdict::InOtherRegion;
         }
-        let mut resources = self.free(agent);
-        let worth_it = |resources: &Resources| is_allocatable(options, resources);
+        let free = self.free(agent);
+        let guaranteed = self.guaranteed(agent, &free).map(|offer| self.of_offer(key, agent, &offer)).min();
+        let fair = self.fair(agent, &free).map_or_else(|why| why, |offer| self.of_offer(key, agent, &offer));
+        guaranteed.filter(|_| fair != Verdict::Offerable).unwrap_or(fair)
+    }
+
+    /// What the first stage would offer under each quota.
+    fn guaranteed(&self, agent: &Agent, free: &Resources) -> impl Iterator<Item = Resources> {
+        let Self { core, required, available, .. } = *self;
+        let (role, room, mutations) = (&*self.role.name, &self.room, core.mutations);
+        self.quotas
+            .iter()
+            .filter(move |(whose, _, unsatisfied)| *whose == role || serves(agent.free(), unsatisfied))
+            .map(move |(_, quota, unsatisfied)| {
+                let claim = Claim { role, quota, unsatisfied, room, required, available, mutations };
+                claim.choose(free, &mut Random::new(0), &mut Look::default()).resources
+            })
+            .filter(move |offer| is_allocatable(&core.options, offer))
+    }
+
+    /// What the second stage would offer, or why nothing.
+    fn fair(&self, agent: &Agent, free: &Resources) -> Result<Resources, Verdict> {
+        let worth_it = |resources: &Resources| is_allocatable(&self.core.options, resources);
+        if !worth_it(free) {
+            return Err(self.why_not_free(agent));
+        }
+        let mut resources =
+            limited(Cow::Borrowed(free), self.room.clone(), &mut Look::default()).into_owned();
         if !worth_it(&resources) {
-            return self.why_not_free(agent);
+            return Err(Verdict::LimitReached);
         }
         if self.role.is_guaranteed_only() {
-            resources.retain(|one| one.is_reserved() || self.is_lacked(one));
-            if !worth_it(&resources) {
-                return Verdict::QuotaMet;
-            }
-        } else {
-            let has_room = |one: &Resource| self.room.of(one.name()).is_none_or(|left| !left.is_zero());
-            resources.retain(|one| !is_headroom(one) || has_room(one));
-            if !worth_it(&resources) {
-                return Verdict::LimitReached;
-            }
-            if self.is_short_of(&resources) {
-                resources.retain(|one| !is_headroom(one));
-                if !worth_it(&resources) {
-                    return Verdict::HeldForQuotas;
-                }
-            }
+            let is_lacked = self.quotas.iter().any(|(_, _, unsatisfied)| serves(free, unsatisfied));
+            return Err(if is_lacked { Verdict::TooLittleLacked } else { Verdict::QuotaMet });
         }
+        if self.is_short_of(&resources) {
+            resources.retain(|one| !is_headroom(one));
+        }
+        if worth_it(&resources) { Ok(resources) } else { Err(Verdict::HeldForQuotas) }
+    }
+
+    fn of_offer(&self, key: AgentKey, agent: &Agent, resources: &Resources) -> Verdict {
+        let capabilities = &self.framework.capabilities;
         let hierarchical = roles::is_hierarchical(&self.role.name);
         if (capabilities.multi_role && !agent.capabilities.multi_role)
             || (hierarchical && !agent.capabilities.hierarchical_role)
         {
             return Verdict::TooOld;
         }
-        match self.framework.refuses(self.key, key, &resources) {
+        if self.role.has_plenty(self.member, key, resources) {
+            return Verdict::HeldByIt;
+        }
+        match self.framework.refuses(self.key, key, resources) {
             true => Verdict::Refused,
             false => Verdict::Offerable,
         }
@@ -192,10 +232,6 @@ impl Judge<'_> {
         };
         let shared = agent.shared().iter().filter(|_| capabilities.shared_resources);
         agent.free().iter().chain(shared).filter(mine).cloned().collect()
-    }
-
-    fn is_lacked(&self, resource: &Resource) -> bool {
-        resource.scalar().is_some() && !self.unsatisfied.get(resource.name()).is_zero()
     }
 
     fn is_short_of(&self, resources: &Resources) -> bool {

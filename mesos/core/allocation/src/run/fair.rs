@@ -4,12 +4,16 @@ use std::borrow::Cow;
 
 use mesos_resources::{Quantities, Resource, Resources};
 
+use super::chop::limited;
 use super::{AT_ONCE, Look, Run, is_allocatable, is_headroom};
 use crate::agent::Agent;
 use crate::framework::Framework;
 use crate::mutation::Fix;
-use crate::quotas::Room;
 use crate::table::{FrameworkKey, RoleKey};
+use crate::turns::Round;
+
+/// How many frameworks are tried for one turn.
+const TRIES_MAX: usize = 4;
 
 /// Which roles may be given something of an agent.
 enum Scope {
@@ -27,6 +31,9 @@ impl Run<'_> {
                     self.conclude(look);
                     continue;
                 }
+                let offers = self.offers.len();
+                let due = self.core.agents.get(look.key).and_then(|agent| agent.turns.due());
+                let round = due.map(|round| self.give_turn(look, round));
                 let scope = match self.scope(look) {
                     Scope::All => self.share_with_all(look),
                     some => some,
@@ -36,9 +43,38 @@ impl Run<'_> {
                         self.share_with(look, role);
                     }
                 }
+                // While nobody gets anything, the turn is still to come.
+                if let Some(round) = round
+                    && self.offers.len() > offers
+                    && let Some(agent) = self.core.agents.get_mut(look.key)
+                {
+                    agent.turns.taken(round);
+                }
                 self.conclude(look);
             }
         }
+    }
+
+    /// Offers an agent to the next framework of its round that may have something, whatever its share.
+    fn give_turn(&mut self, look: &mut Look, mut round: Round) -> Round {
+        for _ in 0..TRIES_MAX {
+            let core = &*self.core;
+            let Some((framework, pick)) = round.advance(look.key, &core.wanting) else { break };
+            let role = core
+                .frameworks
+                .get(framework)
+                .and_then(|row| row.wanted.get(pick.checked_rem(row.wanted.len())?));
+            if let Some(&role) = role
+                && core.roles.get(role).is_some_and(|role| !role.is_guaranteed_only())
+                && let Part::Some(resources, headroom) = self.fair_part(look, role, framework)
+            {
+                self.available -= &headroom;
+                self.give(look.key, framework, role, resources);
+                look.given = true;
+                break;
+            }
+        }
+        round
     }
 
     /// Walks over all roles as long as what any of them may have is worth it, and returns the scope left.
@@ -115,10 +151,10 @@ impl Run<'_> {
     }
 
     /// What a framework gets of an agent in a role.
-    fn fair_part(&self, look: &mut Look, role: RoleKey, framework: FrameworkKey) -> Part {
+    fn fair_part(&self, look: &mut Look, role: RoleKey, member: FrameworkKey) -> Part {
         let (core, key) = (&*self.core, look.key);
         let (Some(agent), Some(framework), Some(row)) =
-            (core.agents.get(key), core.frameworks.get(framework), core.roles.get(role))
+            (core.agents.get(key), core.frameworks.get(member), core.roles.get(role))
         else {
             return Part::None;
         };
@@ -145,6 +181,7 @@ impl Run<'_> {
         }
         if !is_allocatable(&core.options, &*resources)
             || self.is_filtered(key, agent, framework, (role, &row.name), &resources)
+            || row.has_plenty(member, key, &resources)
         {
             return Part::None;
         }
@@ -176,26 +213,6 @@ enum Part {
     None,
     /// Nothing, and the same for the others of the role.
     NoneForAll,
-}
-
-/// What of the resources fits into the room that limits leave: the rest is cut off, and left out whole if it
-/// cannot be.
-fn limited<'r>(resources: Cow<'r, Resources>, mut room: Room, look: &mut Look) -> Cow<'r, Resources> {
-    let mut kept = Resources::new();
-    for resource in resources.iter() {
-        let mut resource = resource.clone();
-        if is_headroom(&resource)
-            && let Some(left) = room.of(resource.name())
-        {
-            look.held |= resource.scalar() > Some(left);
-            if left.is_zero() || !resource.shrink(left) {
-                continue;
-            }
-            room.use_up(resource.name(), resource.scalar().unwrap_or_default());
-        }
-        kept.insert(resource);
-    }
-    Cow::Owned(kept)
 }
 
 /// What of the resources a framework can deal with.

@@ -3,13 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use mesos_allocation::{Input, Options, Quota};
+use mesos_allocation::{Input, Options, Output, Quota};
 use mesos_api::v1::framework_info::capability::Type;
-use mesos_api::v1::{AgentInfo, WeightInfo};
+use mesos_api::v1::offer::{Operation, operation};
+use mesos_api::v1::{AgentInfo, FrameworkInfo, WeightInfo};
 use mesos_resources::{Name, Quantities, Scalar};
 use proptest::prelude::*;
 
 use crate::naive::{Framework, Naive};
+use crate::operations::reserve;
 use crate::support::{
     Cluster, MODERN, Offer, agent_capabilities, agent_id, domain, framework_id, framework_info, quantities,
     resources,
@@ -60,6 +62,15 @@ enum Step {
     Weight(usize, u8),
     /// A run over one agent.
     Look(u8),
+    SetRoles(u8, Vec<usize>),
+    /// Other amounts for an agent; its disks and what is held stay.
+    SetTotal(u8, usize),
+    /// Reserves a processor of an agent for a role.
+    Reserve(u8, usize),
+    /// Undoes that, for whichever role.
+    Unreserve(u8),
+    /// So many times, all of an agent comes back without a refusal and is offered again.
+    Spurn(u8, u8),
     Tick,
 }
 
@@ -67,6 +78,11 @@ fn step() -> impl Strategy<Value = Step> {
     let (framework, agent, role) = (0u8..4, 0u8..5, 0..ROLES.len());
     let roles = proptest::sample::subsequence((0..ROLES.len()).collect::<Vec<_>>(), 1..3);
     prop_oneof![
+        2 => (framework.clone(), roles.clone()).prop_map(|(id, roles)| Step::SetRoles(id, roles)),
+        2 => (agent.clone(), 0..TOTALS.len()).prop_map(|(id, total)| Step::SetTotal(id, total)),
+        3 => (agent.clone(), role.clone()).prop_map(|(id, role)| Step::Reserve(id, role)),
+        3 => agent.clone().prop_map(Step::Unreserve),
+        2 => (agent.clone(), 1u8..10).prop_map(|(id, times)| Step::Spurn(id, times)),
         4 => (framework.clone(), roles, proptest::sample::subsequence(ABILITIES.to_vec(), 0..=5))
             .prop_map(|(id, roles, able)| Step::AddFramework(id, roles, able)),
         1 => framework.clone().prop_map(Step::RemoveFramework),
@@ -85,6 +101,12 @@ fn step() -> impl Strategy<Value = Step> {
         2 => agent.prop_map(Step::Look),
         5 => Just(Step::Tick),
     ]
+}
+
+fn info(roles: &[&str], able: &[Type]) -> FrameworkInfo {
+    let mut info = framework_info(roles, able);
+    info.capabilities.retain(|one| one.r#type() == Type::MultiRole || able.contains(&one.r#type()));
+    info
 }
 
 struct Both {
@@ -109,13 +131,10 @@ impl Both {
         match step {
             Step::AddFramework(id, roles, able) if !self.naive.frameworks.contains_key(&framework(id)) => {
                 let roles: Vec<_> = roles.into_iter().map(|role| ROLES[role]).collect();
-                let mut info = framework_info(&roles, &able);
-                info.capabilities
-                    .retain(|one| one.r#type() == Type::MultiRole || able.contains(&one.r#type()));
-                self.fast.framework_with(&framework(id), info);
+                self.fast.framework_with(&framework(id), info(&roles, &able));
                 let roles = roles.into_iter().map(str::to_owned).collect();
                 let row = Framework { roles, suppressed: BTreeSet::new(), active: true, capabilities: able };
-                self.naive.frameworks.insert(framework(id), row);
+                self.naive.add_framework(&framework(id), row);
                 self.check_run(None, false);
             }
             Step::RemoveFramework(id) if self.naive.frameworks.contains_key(&framework(id)) => {
@@ -124,6 +143,7 @@ impl Both {
                 self.fast.apply(Input::RemoveFramework(framework_id(&framework(id))));
                 for (framework, role, agent, what) in held {
                     self.fast.recover(&framework, &role, &agent, &what, None);
+                    self.naive.recover(&(framework, role, agent, what), None);
                 }
                 self.naive.remove_framework(&framework(id));
             }
@@ -218,14 +238,88 @@ impl Both {
                     .apply(Input::UpdateUnavailability { agent: agent_id(&agent(id)), unavailability: None });
                 self.check_run(Some(agent(id)), false);
             }
+            Step::SetRoles(id, roles) if self.naive.frameworks.contains_key(&framework(id)) => {
+                let (id, roles): (_, Vec<_>) =
+                    (framework(id), roles.into_iter().map(|role| ROLES[role]).collect());
+                let info = info(&roles, &self.naive.frameworks[&id].capabilities);
+                self.fast.apply(Input::UpdateFramework {
+                    id: framework_id(&id),
+                    info,
+                    suppressed_roles: BTreeSet::new(),
+                });
+                self.naive.set_roles(&id, roles.into_iter().map(str::to_owned).collect());
+            }
+            Step::SetTotal(id, total) if self.naive.agents.contains_key(&agent(id)) => {
+                self.set_total(agent(id), TOTALS[total])
+            }
+            Step::Reserve(id, role) if self.naive.agents.contains_key(&agent(id)) => {
+                let what = resources(&format!("cpus(reservations: [(DYNAMIC,{})]):1", ROLES[role]));
+                self.operate(&agent(id), reserve(&what));
+            }
+            Step::Unreserve(id) if self.naive.agents.contains_key(&agent(id)) => {
+                for role in ROLES {
+                    let what = resources(&format!("cpus(reservations: [(DYNAMIC,{role})]):1"));
+                    let unreserve = Some(operation::Unreserve { resources: what.to_protos() });
+                    let r#type = Some(operation::Type::Unreserve as i32);
+                    self.operate(&agent(id), Operation { r#type, unreserve, ..Default::default() });
+                }
+            }
+            Step::Spurn(id, times) => {
+                for _ in 0..times {
+                    let held: Vec<_> =
+                        self.naive.held.iter().filter(|offer| offer.2 == agent(id)).cloned().collect();
+                    self.fast.decline_all(&held, 0.0);
+                    held.iter().for_each(|offer| self.naive.recover(offer, None));
+                    self.take(Step::Look(id));
+                }
+            }
             Step::Tick => {
+                let explain = |role: &&str| self.fast.allocation.explain(role, |_| true, now).frameworks;
+                let offerable = ROLES.iter().flat_map(explain).find(|one| one.offerable_agents > Some(0));
                 self.fast.tick();
+                assert!(offerable.is_none() || !self.fast.out.is_empty(), "no offer, but {offerable:?}");
                 self.check_run(None, true);
             }
             _ => {}
         }
         assert!(self.fast.offers().is_empty(), "only runs offer");
         self.check_sums();
+    }
+
+    fn set_total(&mut self, id: String, total: &str) {
+        let old = self.naive.agents[&id].clone();
+        let stays = &old - &self.naive.free(&id).filter(|one| one.name().as_str() != "disk");
+        let total = resources(total).filter(|one| one.name().as_str() != "disk") - &stays + &stays;
+        let info = AgentInfo {
+            domain: self.naive.remote.contains(&id).then(|| domain("far")),
+            ..Default::default()
+        };
+        self.fast.apply(Input::UpdateAgent {
+            id: agent_id(&id),
+            info,
+            capabilities: None,
+            total: Some(total.clone()),
+        });
+        if total != old {
+            self.naive.agents.insert(id.clone(), total);
+            self.check_run(Some(id), false);
+        }
+    }
+
+    /// An operator's operation, which succeeds if what it needs is free.
+    fn operate(&mut self, id: &str, operation: Operation) {
+        let is_free = self.naive.free(id).apply(&operation).is_ok();
+        if is_free {
+            let total = self.naive.agents.get_mut(id).unwrap();
+            *total = total.apply(&operation).unwrap();
+        }
+        self.fast.apply(Input::UpdateAvailable {
+            agent: agent_id(id),
+            token: 0,
+            operations: vec![operation],
+        });
+        let Some(Output::Available { result, .. }) = self.fast.out.pop() else { panic!("no answer") };
+        assert_eq!(result.is_ok(), is_free);
     }
 
     /// Compares the run that the fast one has just done.
@@ -260,7 +354,7 @@ impl Both {
     fn check_headroom(&self, offers: &[Offer], required: &Quantities, available: &Quantities) {
         let mut others = Quantities::new();
         for (_, role, _, what) in offers {
-            if !self.naive.quotas.contains_key(role) {
+            if !self.naive.is_under_quota(role) {
                 let taken = what.filter(|one| one.is_unreserved() && !one.is_revocable()).quantities();
                 others += &taken;
             }
@@ -304,7 +398,7 @@ proptest! {
     #[test]
     fn offers_are_those_of_the_naive_allocation(
         offers_all in any::<bool>(),
-        steps in proptest::collection::vec(step(), 1..40),
+        steps in proptest::collection::vec(step(), 1..50),
     ) {
         let mut both = Both::new(offers_all);
         steps.into_iter().for_each(|step| both.take(step));

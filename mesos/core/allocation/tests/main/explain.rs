@@ -200,3 +200,18 @@ fn many_frameworks_are_counted_and_only_those_shown_are_looked_at() {
     assert_eq!(shown.frameworks.len(), 1);
     assert!(shown.frameworks[0].offerable_agents.is_some(), "others do not take its place");
 }
+
+#[test]
+fn a_refusal_of_what_a_guarantee_or_a_limit_leaves_is_the_reason() {
+    for role in ["q", "limited"] {
+        let mut cluster = Cluster::new();
+        crate::limits::quota(&mut cluster, "limited", "", &[("cpus", 1.0), ("mem", 100.0)]);
+        let offers = cluster
+            .quota("q", "cpus:1;mem:100")
+            .framework("f", &[role])
+            .agent("a1", "cpus:4;mem:1024")
+            .offers();
+        cluster.decline_all(&offers, 7.5);
+        check(&cluster, role, &["1 of 1 agents were refused; the next filter ends in 7.5secs"]);
+    }
+}

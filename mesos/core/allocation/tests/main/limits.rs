@@ -7,7 +7,7 @@ use mesos_resources::Resources;
 use crate::support::{Cluster, framework_info, quantities, resources};
 
 /// Sets a guarantee and limits; `cpus:0` is a limit, too.
-fn quota(cluster: &mut Cluster, role: &str, guarantee: &str, limits: &[(&str, f64)]) {
+pub(crate) fn quota(cluster: &mut Cluster, role: &str, guarantee: &str, limits: &[(&str, f64)]) {
     let limits = limits
         .iter()
         .map(|(name, most)| ((*name).into(), mesos_resources::Scalar::from_f64(*most)))
@@ -128,10 +128,17 @@ fn a_limit_does_not_touch_the_headroom_of_others() {
 #[test]
 fn nothing_is_kept_for_a_guarantee_that_a_limit_puts_out_of_reach() {
     let mut cluster = Cluster::new();
-    quota(&mut cluster, "r", "cpus:2", &[("cpus", 2.0)]);
-    cluster.framework("f", &["r/a"]).agent("a1", "cpus:3").expect(&[]);
-    cluster.agent("a2", "cpus:2").expect(&[("f", "r/a", "a2", "cpus:2")]);
-    cluster.framework("g", &["s"]).expect(&[("g", "s", "a1", "cpus:3")]);
+    quota(&mut cluster, "r", "cpus:2", &[("cpus", 0.0)]);
+    cluster.framework("g", &["s"]).agent("a1", "cpus:3").expect(&[("g", "s", "a1", "cpus:3")]);
+}
+
+#[test]
+fn roles_below_share_a_guarantee_with_limits_and_are_charged_to_it() {
+    let mut cluster = Cluster::new();
+    quota(&mut cluster, "e", "cpus:4", &[]);
+    cluster.framework("f", &["e/x"]).framework("g", &["e/y"]).framework("h", &["a"]);
+    cluster.agent("a1", "cpus:3").expect(&[("f", "e/x", "a1", "cpus:3")]);
+    cluster.agent("a2", "cpus:3").expect(&[("g", "e/y", "a2", "cpus:1"), ("h", "a", "a2", "cpus:2")]);
 }
 
 #[test]

@@ -13,3 +13,4 @@ mod operations;
 mod quota;
 mod random;
 mod support;
+mod unruly;

@@ -1,5 +1,7 @@
 //! An allocator that computes everything anew each time, in the words of the rules: slow and obviously right.
 
+mod turns;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -49,6 +51,10 @@ pub(crate) struct Naive {
     /// How often was allocated at or below a path of the role tree, and to a framework in a role.
     counts: BTreeMap<String, u64>,
     framework_counts: BTreeMap<(String, String), u64>,
+    /// The frameworks in the order of turns: a new one takes the seat of the one removed last.
+    seats: BTreeMap<usize, String>,
+    vacant_seats: Vec<usize>,
+    turns: BTreeMap<String, turns::Turns>,
     ticks: u64,
 }
 
@@ -94,6 +100,7 @@ impl Naive {
     pub(crate) fn remove_agent(&mut self, id: &str) {
         self.agents.remove(id);
         self.remote.remove(id);
+        self.turns.remove(id);
         let at = self.places.iter().position(|place| place.as_deref() == Some(id)).unwrap();
         self.places[at] = None;
         self.vacant.push(at);
@@ -102,9 +109,24 @@ impl Naive {
         self.forget_roles();
     }
 
+    pub(crate) fn add_framework(&mut self, id: &str, row: Framework) {
+        let seat = self.vacant_seats.pop().unwrap_or(self.seats.len());
+        self.seats.insert(seat, id.to_owned());
+        self.frameworks.insert(id.to_owned(), row);
+    }
+
+    pub(crate) fn set_roles(&mut self, id: &str, roles: BTreeSet<String>) {
+        self.filters.retain(|filter| filter.framework != id || roles.contains(&filter.role));
+        let row = self.frameworks.get_mut(id).unwrap();
+        (row.roles, row.suppressed) = (roles, BTreeSet::new());
+        self.forget_roles();
+    }
+
     pub(crate) fn remove_framework(&mut self, id: &str) {
         self.frameworks.remove(id);
-        self.held.retain(|offer| offer.0 != id);
+        let seat = *self.seats.iter().find(|(_, one)| *one == id).unwrap().0;
+        self.seats.remove(&seat);
+        self.vacant_seats.push(seat);
         self.drop_filters(id);
         self.framework_counts.retain(|(_, framework), _| framework != id);
         self.forget_roles();
@@ -120,6 +142,7 @@ impl Naive {
             self.held.iter_mut().find(|held| (&held.0, &held.1, &held.2) == (&framework, &role, &agent));
         held.unwrap().3 -= &resources;
         self.held.retain(|offer| !offer.3.is_empty());
+        self.note_return(offer, filter.is_some_and(|(seconds, _)| seconds > 0.0));
         self.forget_roles();
         let subscribed = self.frameworks.get(&framework).is_some_and(|row| row.roles.contains(&role));
         if let Some((seconds, now)) = filter.filter(|(seconds, _)| *seconds > 0.0 && subscribed) {
@@ -160,60 +183,101 @@ impl Naive {
         self.offered_shared.clear();
         let (mut required, mut available) = (self.required(), self.available());
         for agent in &agents {
-            for role in self.quota_order() {
-                let mut unsatisfied = self.quotas[&role].guarantee.clone() - &self.charged(&role);
-                for framework in self.framework_order(&role) {
-                    if !self.fits(agent, &framework) {
+            for whose in self.quota_order() {
+                let mut unsatisfied = self.quotas[&whose].guarantee.clone() - &self.charged(&whose);
+                for role in if self.is_for_tree(&whose) { self.walk(&whose) } else { vec![whose.clone()] } {
+                    let free = headroom(&self.free(agent));
+                    if role != whose && unsatisfied.iter().all(|(name, _)| free.get(name).is_zero()) {
                         continue;
                     }
-                    let free = self.offerable(agent, &framework);
-                    let (mut what, towards) = self.choose(free, &role, &unsatisfied, &required, &available);
-                    if !self.is_allocatable(&what) {
-                        continue;
-                    }
-                    if !self.can(&framework, Type::ReservationRefinement) {
-                        what.strip_refined();
-                    }
-                    if !what.is_empty() && !self.is_filtered(&framework, &role, agent, &what) {
-                        unsatisfied -= &towards;
-                        required -= &towards;
-                        available -= &what.unreserved().quantities();
-                        self.give(&framework, &role, agent, what, &mut offers);
+                    for framework in self.framework_order(&role) {
+                        if !self.fits(agent, &framework) {
+                            continue;
+                        }
+                        let free = self.offerable(agent, &framework);
+                        let (mut what, towards) =
+                            self.choose(free, (&role, &whose), &unsatisfied, &required, &available);
+                        if !self.is_allocatable(&what) {
+                            continue;
+                        }
+                        if !self.can(&framework, Type::ReservationRefinement) {
+                            what.strip_refined();
+                        }
+                        if !what.is_empty() && !self.is_filtered(&framework, &role, agent, &what) {
+                            unsatisfied -= &towards;
+                            required -= &towards;
+                            available -= &what.unreserved().quantities();
+                            self.give(&framework, &role, agent, what, &mut offers);
+                        }
                     }
                 }
             }
         }
         for agent in &agents {
+            let mut share = |naive: &mut Self, role: &str, framework: &str| {
+                let Some(what) = naive.fair_part(agent, role, framework, &required, &available) else {
+                    return false;
+                };
+                available -= &headroom(&what);
+                naive.give(framework, role, agent, what, &mut offers);
+                true
+            };
+            let (mut given, mut reached) = (false, None);
+            for (round, role, framework) in self.next_turns(agent) {
+                reached = Some(round);
+                given = (self.is_for_tree(&role) || !self.quotas.contains_key(&role))
+                    && share(self, &role, &framework);
+                if given {
+                    break;
+                }
+            }
             for role in self.walk("") {
                 for framework in self.framework_order(&role) {
-                    if !self.fits(agent, &framework) {
-                        continue;
-                    }
-                    let mut what = self.offerable(agent, &framework).reservable_to(&role);
-                    if !self.can(&framework, Type::RevocableResources) {
-                        what = what.non_revocable();
-                    }
-                    if !self.can(&framework, Type::ReservationRefinement) {
-                        what.strip_refined();
-                    }
-                    what = self.within_limits(&role, what);
-                    let taken = headroom(&what);
-                    let held_back = !(available.clone() - &taken).contains(&required);
-                    if held_back {
-                        what.retain(|resource| !is_headroom(resource));
-                    }
-                    if self.is_allocatable(&what) && !self.is_filtered(&framework, &role, agent, &what) {
-                        if !held_back {
-                            available -= &taken;
-                        }
-                        self.give(&framework, &role, agent, what, &mut offers);
-                    }
+                    given |= share(self, &role, &framework);
                 }
+            }
+            if let Some(round) = reached.filter(|_| given) {
+                self.end_turn(agent, round);
             }
         }
         self.ticks += u64::from(periodic);
         offers.sort_by(|a, b| (&a.0, &a.1, &a.2).cmp(&(&b.0, &b.1, &b.2)));
         offers
+    }
+
+    fn fair_part(
+        &self,
+        agent: &str,
+        role: &str,
+        framework: &str,
+        required: &Quantities,
+        available: &Quantities,
+    ) -> Option<Resources> {
+        let mut what = self.offerable(agent, framework).reservable_to(role);
+        if !self.can(framework, Type::RevocableResources) {
+            what = what.non_revocable();
+        }
+        if !self.can(framework, Type::ReservationRefinement) {
+            what.strip_refined();
+        }
+        what = self.within_limits(role, what);
+        if !(available.clone() - &headroom(&what)).contains(required) {
+            what.retain(|resource| !is_headroom(resource));
+        }
+        (self.fits(agent, framework)
+            && self.is_allocatable(&what)
+            && !self.is_filtered(framework, role, agent, &what))
+        .then_some(what)
+    }
+
+    /// Whether a role has a quota that is for the roles below it, too.
+    fn is_for_tree(&self, role: &str) -> bool {
+        self.quotas.get(role).is_some_and(|quota| quota.limits.is_some())
+    }
+
+    /// Whether some quota is for a role.
+    pub(crate) fn is_under_quota(&self, role: &str) -> bool {
+        self.quotas.keys().any(|path| path == role || (self.is_for_tree(path) && is_below(role, path)))
     }
 
     fn is_allocatable(&self, resources: &Resources) -> bool {
@@ -247,6 +311,7 @@ impl Naive {
         }
         *self.framework_counts.entry((role.to_owned(), framework.to_owned())).or_default() += 1;
         let offer = (framework.to_owned(), role.to_owned(), agent.to_owned(), what);
+        self.note_offer(&offer);
         for all in [&mut self.held, offers] {
             match all.iter_mut().find(|one| (&one.0, &one.1, &one.2) == (&offer.0, &offer.1, &offer.2)) {
                 Some(one) => one.3 += &offer.3,
@@ -258,7 +323,7 @@ impl Naive {
     fn choose(
         &self,
         free: Resources,
-        role: &str,
+        (role, whose): (&str, &str),
         unsatisfied: &Quantities,
         required: &Quantities,
         available: &Quantities,
@@ -273,7 +338,7 @@ impl Naive {
                 continue;
             };
             let name = resource.name().clone();
-            let wanted = !self.quotas[role].guarantee.get(&name).is_zero();
+            let wanted = !self.quotas[whose].guarantee.get(&name).is_zero();
             let mut limit =
                 if wanted { unsatisfied.get(&name) } else { available.get(&name) - required.get(&name) };
             limit = room.get(name.as_str()).map_or(limit, |room| limit.min(*room));
@@ -341,6 +406,9 @@ impl Naive {
 
     /// What is charged to the guarantee of a role.
     pub(crate) fn charged(&self, role: &str) -> Quantities {
+        if self.is_for_tree(role) {
+            return self.charged_below(role);
+        }
         let unreserved = self.allocated(|one| one == role, |one| one.is_unreserved() && !one.is_revocable());
         self.reserved(|one| one == role) + &unreserved
     }
@@ -352,7 +420,8 @@ impl Naive {
             let used = self.allocated(|one| one == role, Resource::is_reserved);
             let unused = self.reserved(|one| one == role) - &used;
             let room = self.room(role);
-            let lacking = quota.guarantee.clone() - &allocated - &unused;
+            let lacking = quota.guarantee.clone()
+                - &if self.is_for_tree(role) { self.charged(role) } else { allocated + &unused };
             let most = |name: &Name| room.get(name.as_str()).copied().unwrap_or(Scalar::MAX);
             all += &lacking.iter().map(|(name, amount)| (name.as_str(), amount.min(most(name)))).collect();
         }
@@ -365,7 +434,7 @@ impl Naive {
     }
 
     /// What is not shared and nobody has.
-    fn free(&self, agent: &str) -> Resources {
+    pub(crate) fn free(&self, agent: &str) -> Resources {
         let held = self.held.iter().filter(|offer| offer.2 == agent);
         held.fold(self.agents[agent].non_shared(), |free, offer| free - &offer.3.non_shared())
     }
@@ -376,10 +445,15 @@ impl Naive {
     }
 
     fn is_filtered(&self, framework: &str, role: &str, agent: &str, what: &Resources) -> bool {
-        self.filters.iter().any(|filter| {
-            (&*filter.framework, &*filter.role, &*filter.agent) == (framework, role, agent)
-                && filter.resources.contains(what)
-        })
+        let has_plenty = |held: &Offer| {
+            (&*held.0, &*held.1, &*held.2) == (framework, role, agent)
+                && held.3.contains(&(what + what + what + what))
+        };
+        (what.non_shared().is_empty() && self.held.iter().any(has_plenty))
+            || self.filters.iter().any(|filter| {
+                (&*filter.framework, &*filter.role, &*filter.agent) == (framework, role, agent)
+                    && filter.resources.contains(what)
+            })
     }
 
     fn weight(&self, path: &str) -> f64 {
@@ -389,13 +463,14 @@ impl Naive {
     fn quota_order(&self) -> Vec<String> {
         let agents =
             self.agents.values().fold(Quantities::new(), |sum, all| sum + &all.non_revocable().quantities());
-        let roles = self.roles();
-        let mut all: Vec<_> = self.quotas.keys().filter(|role| roles.contains(*role)).cloned().collect();
+        let mut all: Vec<_> = self.quotas.keys().cloned().collect();
         all.sort_by_cached_key(|role| {
-            let allocated = self.allocated(|one| one == role, |one| !one.is_revocable());
-            let share = allocated.dominant_share(&agents) / self.weight(role);
-            let leaf = format!("{role}/.");
-            (share.to_bits(), self.counts.get(&leaf).copied().unwrap_or(0), leaf)
+            let (amounts, node) = match self.is_for_tree(role) {
+                true => (self.charged(role), role.clone()),
+                false => (self.allocated(|one| one == role, |one| !one.is_revocable()), format!("{role}/.")),
+            };
+            let share = amounts.dominant_share(&agents) / self.weight(role);
+            (share.to_bits(), self.counts.get(&node).copied().unwrap_or(0), node)
         });
         all
     }

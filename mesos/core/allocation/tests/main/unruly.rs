@@ -1,0 +1,89 @@
+//! Frameworks that hoard, decline everything, or come and go.
+
+use std::collections::BTreeSet;
+
+use mesos_allocation::{Input, Options};
+use mesos_api::v1::framework_info::capability::Type;
+
+use crate::support::{Cluster, framework_id, framework_info, quantities, resources};
+
+/// `good` uses one agent and wants the two others, which `bad` is offered in these roles.
+fn contested(roles: &[&str]) -> Cluster {
+    let mut cluster = Cluster::new();
+    cluster.framework("good", &["g"]).agent("used", "cpus:8").offers();
+    cluster.framework("bad", roles).agent("a1", "cpus:1").agent("a2", "cpus:1");
+    cluster
+}
+
+/// How many agents `good` gets in ten rounds, in which all others give back what they get.
+fn gained(mut cluster: Cluster, seconds: Option<f64>, between: impl Fn(&mut Cluster, usize)) -> usize {
+    let mut agents = BTreeSet::new();
+    for round in 0..10 {
+        for (framework, role, agent, what) in cluster.offers() {
+            if framework == "good" {
+                agents.insert(agent);
+            } else {
+                cluster.recover(&framework, &role, &agent, &what, seconds);
+            }
+        }
+        between(&mut cluster, round);
+        cluster.tick();
+    }
+    agents.len()
+}
+
+#[test]
+fn who_declines_for_no_time_keeps_no_agent_idle() {
+    for role in ["b", "g"] {
+        assert_eq!(gained(contested(&[role]), Some(0.0), |_, _| {}), 2, "{role}");
+    }
+}
+
+#[test]
+fn who_lets_offers_time_out_keeps_no_agent_idle() {
+    let hoard = |cluster: &mut Cluster, _| {
+        cluster.tick().tick().tick();
+    };
+    assert_eq!(gained(contested(&["b"]), None, hoard), 2);
+}
+
+#[test]
+fn who_comes_back_under_new_names_keeps_no_agent_idle() {
+    let flap = |cluster: &mut Cluster, round| {
+        let name = |round| format!("bad{}", "x".repeat(round));
+        cluster.apply(Input::RemoveFramework(framework_id(&name(round))));
+        cluster.framework(&name(round + 1), &[&name(round)]);
+    };
+    assert_eq!(gained(contested(&["b"]), None, flap), 2);
+}
+
+#[test]
+fn ten_thousand_roles_are_one_turn_and_leave_nothing_behind() {
+    let roles: Vec<_> = (0..10_000).map(|at| format!("r{at:05}")).collect();
+    let roles: Vec<_> = roles.iter().map(String::as_str).collect();
+    assert_eq!(gained(contested(&roles), Some(0.0), |_, _| {}), 2);
+    let mut cluster = contested(&roles);
+    cluster.apply(Input::RemoveFramework(framework_id("bad")));
+    assert_eq!(cluster.allocation.roles().count(), 1);
+}
+
+#[test]
+fn a_turn_gives_nothing_beyond_a_quota() {
+    let mut cluster = contested(&["b"]);
+    cluster.quota("g", "cpus:8");
+    assert_eq!(gained(cluster, Some(0.0), |_, _| {}), 0);
+}
+
+#[test]
+fn offers_of_a_shared_volume_do_not_pile_up_and_it_still_comes_with_processors() {
+    let total = r#"[{"name":"cpus","type":"SCALAR","scalar":{"value":1}},
+        {"name":"disk","type":"SCALAR","scalar":{"value":5},"shared":{},
+         "reservations":[{"type":"DYNAMIC","role":"r"}],"disk":{"persistence":{"id":"v"}}}]"#;
+    let mut cluster = Cluster::with(Options {
+        min_allocatable_resources: vec![quantities("disk:1")],
+        ..Default::default()
+    });
+    cluster.framework_with("f", framework_info(&["r"], &[Type::SharedResources])).agent("a1", total);
+    assert_eq!((0..20).map(|_| cluster.tick().offers().len()).sum::<usize>(), 4);
+    cluster.recover("f", "r", "a1", &resources("cpus:1"), None).tick().expect(&[("f", "r", "a1", total)]);
+}
