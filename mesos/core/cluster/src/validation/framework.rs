@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use mesos_api::v1::FrameworkInfo;
+use mesos_resources::roles::{ancestors, of_framework};
 use mesos_resources::validate;
 
 use super::{Verdict, id, within};
@@ -11,6 +12,10 @@ use crate::text::braces;
 
 /// The longest time that Mesos can count, in seconds: 2^63 - 1 nanoseconds.
 const DURATION_SECONDS_MAX: f64 = i64::MAX as f64 / 1e9;
+/// So many levels may a role of a framework have.
+const LEVELS_MAX: usize = 32;
+/// So many roles may a framework have, with those above them.
+const ROLES_MAX: usize = 20_000;
 
 /// Checks a framework's information: its id, if it has one, and its roles.
 ///
@@ -21,7 +26,26 @@ pub fn info(info: &FrameworkInfo) -> Verdict {
     if let Some(name) = info.id.as_ref().filter(|name| !name.value.is_empty()) {
         within(id::id(&name.value), "'FrameworkInfo.id' is not a valid ID")?;
     }
-    roles(info)
+    roles(info)?;
+    tree(info)
+}
+
+/// Each role above one of a framework takes memory in the allocator, too.
+fn tree(info: &FrameworkInfo) -> Verdict {
+    let mut all = BTreeSet::new();
+    for role in of_framework(info) {
+        let levels = role.split('/').count();
+        if levels > LEVELS_MAX {
+            return Err(format!("Role '{role}' has {levels} levels, and may have {LEVELS_MAX}"));
+        }
+        all.extend(ancestors(role).chain([role]));
+        if all.len() > ROLES_MAX {
+            return Err(format!(
+                "'FrameworkInfo.roles' may name at most {ROLES_MAX} roles, counting those above them"
+            ));
+        }
+    }
+    Ok(())
 }
 
 fn roles(info: &FrameworkInfo) -> Verdict {
@@ -119,6 +143,18 @@ mod tests {
             let found = info(&framework).unwrap_err();
             assert!(found.starts_with(error), "{found}");
         }
+    }
+
+    #[test]
+    fn roles_are_bounded_in_depth_and_number() {
+        assert_eq!(info(&single(&["a"; 32].join("/"))), Ok(()));
+        assert!(info(&single(&["a"; 33].join("/"))).unwrap_err().contains("has 33 levels"));
+        let many = |below: &str| FrameworkInfo {
+            roles: (0..10_000).map(|number| format!("r{number}{below}")).collect(),
+            ..multi(&[])
+        };
+        assert_eq!(info(&many("")), Ok(()));
+        assert!(info(&many("/a/b")).unwrap_err().contains("at most 20000 roles"));
     }
 
     #[test]
