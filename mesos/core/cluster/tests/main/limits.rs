@@ -61,6 +61,8 @@ fn quotas_are_refused_together_with_the_field_that_is_wrong() {
         (config("a", "cpus:-1", ""), "[1].guarantees[cpus]' is -1"),
         (config("a", "", "mem:NaN"), "[1].limits[mem]' is NaN"),
         (config("a", "", "mem:1e300"), "[1].limits[mem]' is 1"),
+        (config("a", "cpus:0.0004", ""), "[1].guarantees[cpus]' is 0.0004"),
+        (config("a", "", "ports:1"), "[1].limits' names ports"),
         (config("a", "", ":1"), "without the name"),
         (config("a", "cpus:1;cpus:1", ""), "[1].guarantees' names cpus twice"),
         (config("a", "cpus:2", "cpus:1"), "[1].limits[cpus]' is 1, which is less than the 2"),

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use mesos_api::ext::v1::{Amount, QuotaConfig};
 use mesos_registry::RoleQuota;
-use mesos_resources::{Scalar, roles};
+use mesos_resources::{Name, Scalar, roles};
 
 use super::super::Verdict;
 use crate::snapshot::Snapshot;
@@ -90,6 +90,12 @@ fn amounts(field: &str, all: &[Amount]) -> Verdict {
         }
         if !(0.0..=Scalar::MAX.as_f64()).contains(value) {
             return Err(format!("'{field}[{name}]' is {value}, which is no amount"));
+        }
+        if *value > 0.0 && Scalar::from_f64(*value).is_zero() {
+            return Err(format!("'{field}[{name}]' is {value}, which would count as 0: the least is 0.001"));
+        }
+        if name == Name::PORTS.as_str() {
+            return Err(format!("'{field}' names {name}, which are ranges: quotas are for scalars only"));
         }
         if !named.insert(name) {
             return Err(format!("'{field}' names {name} twice"));
