@@ -38,15 +38,15 @@ fn visible<'a>(approvers: &'a Approvers, view: &'a View) -> impl Iterator<Item =
     view.snapshot.quotas.values().filter(|quota| is_visible(approvers, &quota.info))
 }
 
-/// Whether one may see the quota of a role, if it has any.
-pub(crate) async fn shows(
+/// The roles with a quota that one may not see.
+pub(crate) async fn hidden<'a>(
     master: &Pid<MasterProcess>,
     request: &Request,
-    view: &View,
-    role: &str,
-) -> Result<bool, Refused> {
+    view: &'a View,
+) -> Result<Vec<&'a str>, Refused> {
     let approvers = gate::approvers(master, request, &[Action::GetQuota]).await?;
-    Ok(view.snapshot.quotas.get(role).is_some_and(|quota| is_visible(&approvers, &quota.info)))
+    let all = view.snapshot.quotas.values();
+    Ok(all.filter(|quota| !is_visible(&approvers, &quota.info)).map(RoleQuota::role).collect())
 }
 
 fn is_visible(approvers: &Approvers, info: &Arc<QuotaInfo>) -> bool {

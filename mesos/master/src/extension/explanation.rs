@@ -10,7 +10,7 @@ use mesos_api::ext::v1::role_explanation::framework::State;
 use mesos_api::ext::v1::role_explanation::{Framework, Quota};
 use mesos_api::ext::v1::{self as ext, Amount, RoleExplanation};
 use mesos_api::v1::FrameworkId;
-use mesos_resources::{Name, Quantities, Scalar};
+use mesos_resources::{Name, Quantities, Scalar, roles};
 use stout::Time;
 
 use crate::authorization::Visibility;
@@ -39,13 +39,13 @@ pub(super) async fn explain(
     view: &View,
     role: String,
 ) -> Result<RoleExplanation, Refused> {
-    mesos_resources::roles::validate(&role)
+    roles::validate(&role)
         .map_err(|error| Response::bad_request(format!("'explain_role.role' is no role: {error}")))?;
     let whitelist = view.identity.role_whitelist.as_ref();
     if whitelist.is_some_and(|known| !known.contains(&role)) {
         return Err(Response::bad_request(format!("Unknown role '{role}': it is not among --roles")));
     }
-    let shows_quota = quotas::shows(master, request, view, &role).await?;
+    let hidden = quotas::hidden(master, request, view).await?;
     let visibility = gate::visibility(master, request).await?;
     if !visibility.role(&role) {
         return Err(Response::forbidden(format!("Not authorized to view role '{role}'")));
@@ -66,10 +66,39 @@ pub(super) async fn explain(
     let explained = clock.timeout(EXPLANATION_WAIT_MAX, asked).await.and_then(Result::ok);
     let mut explained =
         explained.ok_or_else(|| Response::service_unavailable("the allocator does not answer"))?;
-    if !shows_quota {
-        explained.quota = None;
+    // Of a quota that the allocator alone has just now, nobody was asked whether it may be seen.
+    let is_unasked = explained.quota.is_some() && !view.snapshot.quotas.contains_key(&explained.role);
+    if is_unasked || !hidden.is_empty() {
+        let own = is_unasked || hidden.contains(&explained.role.as_str());
+        let above = roles::ancestors(&explained.role).any(|role| hidden.contains(&role));
+        conceal(&mut explained, own, above);
     }
     Ok(shown(explained, view, &visibility, clock.now()))
+}
+
+/// Takes out what quotas could be worked out from: the sum of all, and if so told the role's `own` and those `above` it.
+fn conceal(explained: &mut Explanation, own: bool, above: bool) {
+    explained.headroom_required = Quantities::new();
+    let reasons = explained.frameworks.iter_mut().flat_map(|framework| &mut framework.reasons);
+    for reason in reasons.filter(|reason| has_amount(reason)) {
+        reason.truncate(reason.find(':').unwrap_or_default());
+    }
+    if own {
+        explained.quota = None;
+        explained.headroom_required_for_role = Quantities::new();
+    }
+    if own || above {
+        explained.room.clear();
+        for reason in explained.reasons.iter_mut().filter(|reason| has_amount(reason)) {
+            "a quota is reached; 'get_quotas' does not allow to tell more".clone_into(reason);
+        }
+        explained.reasons.dedup();
+    }
+}
+
+/// Whether a reason tells something like `cpus:2`, which only those about quotas do.
+fn has_amount(reason: &str) -> bool {
+    reason.split(':').skip(1).any(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
 }
 
 /// As it goes over the wire. Of the roles around it, those that one may not see are left out.

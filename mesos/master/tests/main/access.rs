@@ -188,3 +188,26 @@ async fn master_that_could_let_nobody_in_does_not_start() {
     refused(|flags| flags.credentials = Some("/nowhere/at/all".into()));
     node.shutdown().await;
 }
+
+#[tokio::test]
+async fn explanation_tells_no_amounts_of_quotas_that_one_may_not_see() {
+    let acls = json!({"get_quotas": [{"principals": {"values": ["bob"]}, "roles": {"type": "NONE"}}]});
+    let rig = guarded(|flags| {
+        flags.access.authenticate_http_readonly = true;
+        flags.access.acls = Some(acls);
+    })
+    .await;
+    rig.recovered().await;
+    let (cpus, mem) = (json!({"name": "cpus", "value": 77.125}), json!({"name": "mem", "value": 0}));
+    let configs = json!([{"role": "q", "guarantees": [cpus], "limits": [cpus, mem]}]);
+    let call = json!({"type": "UPDATE_QUOTA", "update_quota": {"quota_configs": configs, "force": true}});
+    assert_eq!(rig.post("/api/ext/v1", &call).await.status, 200);
+    let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
+    let _scheduler = rig.framework().await;
+    for (role, secret) in [("q", "77.125"), ("q/a", "77.125"), ("q/a", "mem:0"), ("*", "cpus:77.125")] {
+        for who in [ANN, BOB] {
+            let told = get(&rig, &format!("/roles/explain?role={role}"), Some(who)).await.json().to_string();
+            assert_eq!(told.contains(secret), who == ANN, "{told}");
+        }
+    }
+}
