@@ -25,6 +25,8 @@ use frame::Entry;
 const SEGMENT_BYTES: u64 = 16 << 20;
 /// So much room for what is staged is kept from one write to the next.
 const STAGED_BYTES: usize = 4 << 20;
+/// So many records has the [`beginning`] of a segment.
+const BEGINNING_RECORDS: usize = 3;
 
 /// Where the record of an action is.
 #[derive(Clone, Copy, Debug)]
@@ -123,7 +125,10 @@ impl Storage {
         // What a crash left of a segment that was only begun does not count.
         let head = loop {
             let Some(last) = numbers.last().copied() else { return Ok((storage, replica)) };
-            if let Some(head) = storage.head(last)? {
+            // The one before it goes only when the whole beginning is durable.
+            if let Some(head) = storage.head(last)?
+                && !(numbers.contains(&(last - 1)) && storage.is_beginning_torn(last)?)
+            {
                 break head;
             }
             numbers.pop();
@@ -161,6 +166,19 @@ impl Storage {
             }
             None => Ok(None),
         }
+    }
+
+    /// Whether a crash has cut off what a segment begins with: then it cannot stand for those before it.
+    fn is_beginning_torn(&self, segment: u64) -> Result<bool, StorageError> {
+        let contents = self.contents(segment)?;
+        let mut at = 0;
+        for _ in 0..BEGINNING_RECORDS {
+            match frame::get(&contents[at..], segment, at as u64) {
+                Some(frame) => at += frame.length(),
+                None => return Ok(!frame::was_synced(&contents, segment, at)),
+            }
+        }
+        Ok(false)
     }
 
     /// Takes back the changes of a segment; the last one has no length that is known.

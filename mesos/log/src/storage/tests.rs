@@ -104,6 +104,23 @@ fn write_that_a_crash_has_cut_off_is_forgotten() {
 }
 
 #[test]
+fn promise_survives_a_crash_while_a_segment_is_begun() {
+    let scratch = Scratch::new();
+    let (mut storage, mut replica) = scratch.open().unwrap();
+    store(&mut storage, &[replica.update(Status::Voting, 7), Change::Truncated { to: 5 }]);
+    let old = scratch.disk().read(&name(1)).unwrap();
+    storage.begin_segment().unwrap();
+    let new = scratch.disk().read(&name(2)).unwrap();
+    scratch.disk().write(&name(1), &old).unwrap();
+    for kept in 0..=new.len() {
+        scratch.disk().write(&name(2), &new[..kept]).unwrap();
+        let (_, replica) = scratch.open().unwrap();
+        let found = (replica.status(), replica.promised(), replica.begin());
+        assert_eq!(found, (Status::Voting, 7, 5), "{kept} bytes");
+    }
+}
+
+#[test]
 fn damage_is_told_with_its_place() {
     let scratch = Scratch::new();
     let (mut storage, _) = Storage::open(Arc::new(scratch.disk())).unwrap();
