@@ -102,19 +102,19 @@ pub(crate) fn sync_resources(sync: &ResourceSync) -> Result<(), String> {
     commit_resources(&sync.target, &sync.info)
 }
 
-/// Creates and removes the directories of volumes.
+/// Removes directories of volumes and then creates others: a new volume may have the place of one that goes.
 ///
 /// # Errors
 ///
 /// What could not be done, as text for people.
 pub(crate) fn sync_volumes(create: &[PathBuf], remove: &[VolumeRemoval]) -> Result<(), String> {
-    for path in create {
-        stout::fs::create_dir_durable(path)
-            .map_err(|error| format!("failed to create the persistent volume: {error}"))?;
-    }
     for VolumeRemoval { path, keep_root } in remove {
         let removed = if *keep_root { stout::fs::empty_dir(path) } else { stout::fs::remove_dir(path) };
         removed.map_err(|error| format!("failed to remove the persistent volume: {error}"))?;
+    }
+    for path in create {
+        stout::fs::create_dir_durable(path)
+            .map_err(|error| format!("failed to create the persistent volume: {error}"))?;
     }
     Ok(())
 }
@@ -246,6 +246,16 @@ mod tests {
         assert_eq!(fs::read(path("meta/operations")).unwrap(), b"ended");
         sync_resources(&ResourceSync { content: None, ..sync }).unwrap();
         assert!(path("meta/resources.info").exists());
+    }
+
+    #[test]
+    fn volume_in_the_place_of_a_destroyed_one_is_there_and_empty() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().join("v");
+        fs::create_dir_all(path.join("old")).unwrap();
+        let gone = VolumeRemoval { path: path.clone(), keep_root: false };
+        sync_volumes(std::slice::from_ref(&path), &[gone]).unwrap();
+        assert_eq!(fs::read_dir(path).unwrap().count(), 0);
     }
 
     #[test]
