@@ -11,6 +11,7 @@ use mesos_api::internal::{ReconcileOperationsMessage, UpdateSlaveMessage};
 use mesos_api::v1::{self, AgentId, FrameworkId, Operation, ResourceProviderId, ResourceProviderInfo, Uuid};
 use mesos_resources::{Resource, Resources, is_over, operation_provider_id};
 
+use crate::bounds::Claim;
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::effect::ToAgent;
@@ -113,6 +114,13 @@ impl Cluster {
             && report.version.as_ref().is_none_or(|version| agent.resource_version.as_ref() == Some(version))
             && same_operations
         {
+            return;
+        }
+        let adopted = report.operations.iter().filter(|(uuid, _)| !agent.operations.contains_key(*uuid));
+        let adopted: Vec<_> = adopted.map(|(_, operation)| used_by(&operation.info)).collect();
+        let claim = Claim::default().covering([&total]).covering(agent.used.values().chain(&adopted));
+        if let Err(error) = self.claims.raise(id, &claim) {
+            cx.warn(format!("ignoring update of agent {id}: {error}"));
             return;
         }
         let revocable_changed = report.oversubscribed.is_some();

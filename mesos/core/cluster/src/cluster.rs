@@ -8,6 +8,7 @@ use mesos_api::v1::{AgentId, FrameworkId, MasterInfo, TaskId};
 use stout::Time;
 
 use crate::agent::Agent;
+use crate::bounds::Claims;
 use crate::connection::{ConnectionId, Token};
 use crate::counters::Counters;
 use crate::drain::Draining;
@@ -41,6 +42,8 @@ pub struct Cluster {
     pub(crate) subscribing: BTreeSet<ConnectionId>,
     /// The agent behind a connection.
     pub(crate) agent_connections: BTreeMap<ConnectionId, AgentId>,
+    /// What keeps the sums of resources within their bounds.
+    pub(crate) claims: Claims,
     /// Connections of agents that are being admitted.
     pub(crate) registering: BTreeSet<ConnectionId>,
     /// What is under way with agents.
@@ -69,6 +72,7 @@ impl Cluster {
             schedulers: BTreeMap::new(),
             subscribing: BTreeSet::new(),
             agent_connections: BTreeMap::new(),
+            claims: Claims::default(),
             registering: BTreeSet::new(),
             transitions: BTreeMap::new(),
             removals: RemovalQueue::new(options.agent_removal_rate),

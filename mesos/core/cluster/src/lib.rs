@@ -45,6 +45,7 @@ mod accounting;
 mod acknowledge;
 mod agent;
 mod agent_update;
+mod bounds;
 mod calls;
 mod capabilities;
 mod cluster;

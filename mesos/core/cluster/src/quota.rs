@@ -11,6 +11,7 @@ use mesos_api::v1::{AgentId, WeightInfo};
 use mesos_registry::{Operation, RoleQuota};
 use mesos_resources::{Quantities, roles};
 
+use crate::bounds;
 use crate::cluster::Cluster;
 use crate::connection::RequestId;
 use crate::effect::OperatorError;
@@ -106,6 +107,11 @@ impl Cluster {
     }
 
     fn write_quotas(&mut self, request: RequestId, new: Vec<RoleQuota>, cx: &mut Step<'_>) {
+        let changed: BTreeSet<&str> = new.iter().map(RoleQuota::role).collect();
+        let others = self.state.quotas.values().filter(|quota| !changed.contains(quota.role()));
+        if let Err(error) = bounds::guarantees(&guaranteed(&new), &guaranteed(others)) {
+            return self.reply(request, Err(OperatorError::Invalid(error)), cx);
+        }
         // Before they are stored: what comes meanwhile is checked against them.
         let old = new.iter().map(|quota| self.replace_quota(quota.role(), Some(quota.clone()))).collect();
         let operation = Operation::UpdateQuotas(new.clone());
@@ -195,6 +201,10 @@ impl Cluster {
         if !grown.is_empty() {
             self.make_room_for_quotas(&grown, cx);
         }
+        // Such a guarantee is also the most that the role itself gets. Last, since its offers count as room above.
+        for quota in new.iter().filter(|quota| quota.limits.is_none()) {
+            self.rescind_by_role(|role| role == quota.role(), cx);
+        }
     }
 
     /// Rescinds what is offered in roles and in those below them: it may be more than they can have now.
@@ -204,6 +214,10 @@ impl Cluster {
         }
         let is_meant =
             |role: &str| std::iter::once(role).chain(roles::ancestors(role)).any(|one| named.contains(one));
+        self.rescind_by_role(is_meant, cx);
+    }
+
+    fn rescind_by_role(&mut self, is_meant: impl Fn(&str) -> bool, cx: &mut Step<'_>) {
         let offers = self.state.offers.iter().filter(|(_, offer)| is_meant(&offer.role));
         for offer in offers.map(|(number, _)| *number).collect::<Vec<_>>() {
             self.return_offer(offer, None, true, cx);
@@ -227,7 +241,7 @@ impl Cluster {
     /// framework of the roles can have an agent. What seems to be free may be in an offer by the time the
     /// allocator hears of the quotas.
     fn make_room_for_quotas(&mut self, quotas: &[&RoleQuota], cx: &mut Step<'_>) {
-        let wanted = quotas.iter().fold(Quantities::new(), |sum, quota| sum + &quota.guarantee());
+        let wanted = guaranteed(quotas.iter().copied());
         let members = quotas.iter().filter_map(|quota| self.state.roles.get(quota.role()));
         let active = |id: &&_| self.state.framework(id).is_some_and(|framework| framework.is_active());
         let frameworks = members.flat_map(|members| members.keys()).filter(active).count();
@@ -254,6 +268,10 @@ const CAPACITY: &str = "Heuristic capacity check for set quota request failed: N
 /// The same as the allocator has it.
 pub(crate) fn for_allocator(quota: &RoleQuota) -> Quota {
     Quota { guarantee: quota.guarantee(), limits: quota.limits.clone() }
+}
+
+fn guaranteed<'a>(quotas: impl IntoIterator<Item = &'a RoleQuota>) -> Quantities {
+    quotas.into_iter().fold(Quantities::new(), |sum, quota| sum + &quota.guarantee())
 }
 
 /// Whether a role is guaranteed more than before, or for the first time.

@@ -37,6 +37,7 @@ impl Cluster {
         let mut agent = match self.make_agent(parts, cx) {
             Ok(agent) => agent,
             Err((peer, error)) => {
+                self.claims.remove(&id);
                 self.refuse_agent(&peer, Refusal::ShutDown(error), cx);
                 return;
             }

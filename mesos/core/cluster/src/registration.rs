@@ -11,6 +11,7 @@ use mesos_registry::Operation;
 use mesos_resources::{Resources, apply_checkpointed, format};
 
 use crate::agent::{Agent, AgentState, Machine};
+use crate::bounds::Claim;
 use crate::capabilities::AgentCapabilities;
 use crate::cluster::Cluster;
 use crate::connection::{AgentPeer, ConnectionId};
@@ -76,6 +77,10 @@ impl Cluster {
                 text::principal(registration.principal.as_deref())
             ))),
         };
+        let verdict = verdict.and_then(|()| {
+            let known = self.agent_connections.get(&peer.connection);
+            self.claims.check(known, &Claim::of(&message.slave)).map_err(Refusal::ShutDown)
+        });
         if let Err(refusal) = verdict {
             self.refuse_agent(peer, refusal, cx);
             self.registering.remove(&registration.peer.connection);
@@ -163,6 +168,11 @@ impl Cluster {
                 return;
             }
         };
+        // Others may have come while it was stored.
+        if let Err(error) = self.claims.raise(&agent.id, &Claim::of(&agent.info)) {
+            self.refuse_agent(&agent.peer, Refusal::ShutDown(error), cx);
+            return;
+        }
         let (id, connection) = (agent.id.clone(), agent.peer.connection);
         self.counters.slave_registrations += 1;
         self.insert_agent(agent);

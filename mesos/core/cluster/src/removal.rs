@@ -145,6 +145,7 @@ impl Cluster {
             }
         }
         self.state.agents.remove(id);
+        self.claims.remove(id);
         let connection = agent.peer.connection;
         if self.agent_connections.get(&connection) == Some(id) {
             self.agent_connections.remove(&connection);

@@ -8,8 +8,9 @@ use bytes::Bytes;
 use mesos_api::internal::ReregisterSlaveMessage;
 use mesos_api::protobuf::{self, Value};
 use mesos_api::v1::{AgentId, AgentInfo, ExecutorInfo, FrameworkId, FrameworkInfo, Resource};
-use mesos_resources::format;
+use mesos_resources::{Resources, format};
 
+use crate::bounds::Claim;
 use crate::capabilities::AgentCapabilities;
 use crate::framework::roles_of;
 use crate::task::{self, Reader, Task, allocate};
@@ -39,6 +40,7 @@ pub struct AgentReport {
     pub(crate) tasks: Vec<Arc<Task>>,
     pub(crate) frameworks: Vec<FrameworkInfo>,
     pub(crate) completed: Vec<CompletedFramework>,
+    pub(crate) claim: Claim,
     pub(crate) version: String,
     pub(crate) capabilities: AgentCapabilities,
     pub(crate) resource_version: Option<Vec<u8>>,
@@ -96,7 +98,13 @@ impl AgentReport {
         format::upgrade_all(&mut checkpointed);
         // It is kept, and there is one of each agent.
         info.resources = without_room(info.resources);
+        let of_executors: Vec<_> = executors
+            .iter()
+            .filter_map(|it| Resources::from_protos(it.resources.iter().cloned()).ok())
+            .collect();
+        let of_tasks = tasks.iter().map(|task| -> &Resources { &task.resources });
         Ok(Self {
+            claim: Claim::of(&info).covering(of_tasks.chain(&of_executors)),
             id: info.id.clone().ok_or("The agent has no id")?,
             info,
             checkpointed,
@@ -161,7 +169,6 @@ mod tests {
     use mesos_api::internal::archive;
     use mesos_api::v1::{ExecutorInfo, Label, Labels, TaskState, TaskStatus, Uuid, framework_info};
     use mesos_api::v1::{Task as TaskProto, resource::AllocationInfo};
-    use mesos_resources::Resources;
     use stout::WireMessage;
 
     use super::*;

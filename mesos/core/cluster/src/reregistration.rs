@@ -88,6 +88,9 @@ impl Cluster {
             true => self.check_joining(peer, &report.info, &report.version),
         };
         let verdict = verdict.and_then(|()| self.check_same_machine(id, peer, &report.info));
+        // It is not shut down for that, which would end its tasks.
+        let verdict =
+            verdict.and_then(|()| self.claims.check(Some(id), &report.claim).map_err(Refusal::Ignore));
         if let Err(refusal) = verdict {
             self.refuse_agent(peer, refusal, cx);
             self.end_transition(id, Transition::Reregistering);
@@ -109,12 +112,16 @@ impl Cluster {
 
     /// Maintenance is planned for machines: an agent does not move to another one.
     fn check_same_machine(&self, id: &AgentId, peer: &AgentPeer, info: &AgentInfo) -> Result<(), Refusal> {
-        match self.agent(id) {
-            Some(agent) if agent.peer.ip != peer.ip || agent.info.hostname != info.hostname => Err(
-                Refusal::ShutDown("Agent attempted to re-register with different IP / hostname".to_owned()),
-            ),
-            _ => Ok(()),
+        let has_moved = match self.agent(id) {
+            Some(agent) => agent.peer.ip != peer.ip || agent.info.hostname != info.hostname,
+            // The registry has no addresses.
+            None => self.state.recovered_agents.get(id).is_some_and(|known| known.hostname != info.hostname),
+        };
+        if has_moved {
+            let text = "Agent attempted to re-register with different IP / hostname";
+            return Err(Refusal::ShutDown(text.to_owned()));
         }
+        Ok(())
     }
 
     pub(crate) fn readmitted(
@@ -127,7 +134,7 @@ impl Cluster {
         if self.overtaken(&id, &registration.peer, cx) {
             return;
         }
-        if let Err(error) = result {
+        if let Err(error) = result.and_then(|()| self.claims.raise(&id, &registration.report.claim)) {
             cx.warn(format!("ignoring re-registration of agent {id}: {error}"));
             self.end_transition(&id, Transition::Reregistering);
             return;

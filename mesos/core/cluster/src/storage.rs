@@ -9,6 +9,7 @@ use mesos_api::v1::{self, AgentId, OperationState};
 use mesos_resources::{Conversion, Resources, consumed, is_over};
 
 use crate::acceptance::Remaining;
+use crate::bounds::Claim;
 use crate::cluster::Cluster;
 use crate::feedback::{Named, check_id};
 use crate::step::Step;
@@ -164,7 +165,12 @@ impl Cluster {
             resources
         };
         let agent = self.agent(id)?;
-        match agent.total.convert(&Conversion::new(bare(used), bare(&converted))) {
+        let total = agent.total.convert(&Conversion::new(bare(used), bare(&converted)));
+        let total = total.map_err(|error| error.to_string()).and_then(|total| {
+            self.claims.raise(id, &Claim::default().covering([&total]))?;
+            Ok(total)
+        });
+        match total {
             Ok(total) => self.set_total(id, total),
             Err(error) => {
                 cx.warn(format!("what an operation on agent {id} made does not fit: {error}"));

@@ -2,6 +2,7 @@
 //! authorizer of the test's choice.
 
 mod agents;
+mod bounds;
 mod converting;
 mod disks;
 mod draining;

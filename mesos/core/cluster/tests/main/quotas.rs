@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use mesos_access::Action;
 use mesos_api::v1::quota::{QuotaInfo, QuotaRequest};
-use mesos_api::v1::{Resource, WeightInfo};
+use mesos_api::v1::{FrameworkInfo, Resource, WeightInfo};
 use mesos_cluster::validation::quota::requested;
 use mesos_cluster::{OperatorAction, OperatorError, SchedulerEvent};
 
@@ -193,5 +193,28 @@ fn quotas_and_weights_need_authorization() {
         OperatorAction::UpdateWeights(Vec::new()),
     ] {
         assert_eq!(refused(&mut world, action), OperatorError::Forbidden);
+    }
+}
+
+#[test]
+fn role_keeps_no_offers_beyond_its_new_quota() {
+    let mut world = World::new();
+    for _ in 0..3 {
+        world.agent("cpus:2;mem:512");
+    }
+    let (id, connection) = world.framework(FrameworkInfo { role: Some("q".into()), ..plain() });
+    assert_eq!(world.offer(&id, "q").len(), 3);
+    done(&mut world, set("q", "cpus:1"));
+    assert_eq!(rescinded(&world, connection), 3);
+    world.check();
+}
+
+#[test]
+fn force_sets_no_quotas_that_cannot_be_added_up() {
+    let mut world = World::new();
+    done(&mut world, forced("a", "cpus:2e12"));
+    for guarantee in ["cpus:2e12", "mem:9e15"] {
+        let error = refused(&mut world, forced("b", guarantee));
+        assert!(matches!(&error, OperatorError::Invalid(text) if text.contains("at most")), "{error:?}");
     }
 }

@@ -201,3 +201,17 @@ fn mesos_7716() {
     assert_eq!(task.role(), Some("web"));
     world.check();
 }
+
+#[test]
+fn another_host_cannot_take_the_id_of_a_recovered_agent() {
+    let mut world = World::new();
+    let (agent, link) = world.agent("cpus:4;mem:1024");
+    let message = world.memory_of(&agent);
+    world.fail_over();
+    let (other, mut copy) = (world.connection(), message.clone());
+    copy.slave.hostname = "elsewhere".into();
+    world.reregister(peer(other), copy);
+    assert!(world.shutdown_text(other).unwrap().contains("hostname"));
+    world.reregister(peer(link), message);
+    assert_eq!(world.cluster.state().agents[&agent].peer.connection, link);
+}
