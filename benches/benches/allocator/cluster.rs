@@ -67,11 +67,12 @@ impl Cluster {
 
     pub(crate) fn frameworks(&mut self, count: usize, roles: Roles) {
         for framework in 0..count {
-            self.framework(framework, &roles.name(framework));
+            self.accept(Self::framework(framework, &roles.name(framework)));
         }
     }
 
-    pub(crate) fn framework(&mut self, framework: usize, role: &str) {
+    /// What adding a framework is.
+    pub(crate) fn framework(framework: usize, role: &str) -> Input {
         let capabilities = [
             FrameworkCapability::MultiRole,
             FrameworkCapability::ReservationRefinement,
@@ -83,13 +84,13 @@ impl Cluster {
             capabilities: capabilities.into_iter().map(capability).collect(),
             ..FrameworkInfo::default()
         };
-        self.accept(Input::AddFramework {
+        Input::AddFramework {
             id: framework_id(framework),
             info,
             used: BTreeMap::new(),
             active: true,
             suppressed_roles: BTreeSet::new(),
-        });
+        }
     }
 
     /// What adding an agent is.

@@ -5,14 +5,16 @@ use std::hint::black_box;
 use mesos_resources::{Quantities, Resources};
 
 use crate::cluster::{AGENT, Cluster, Roles, resources};
-use crate::timing::cpu;
+use crate::timing::{cpu, median};
 use crate::{Bars, Plan};
 
 /// Agents, frameworks, and the most milliseconds that a cycle over all may take, if there is a limit apart from
 /// that for each agent.
-const SIZES: [(usize, usize, Option<f64>); 7] = [
+const SIZES: [(usize, usize, Option<f64>); 9] = [
     (1_000, 50, None),
+    (1_000, 100, None),
     (5_000, 200, None),
+    (5_000, 500, None),
     (5_000, 1_000, None),
     (10_000, 50, None),
     (10_000, 1_000, Some(60.0)),
@@ -31,7 +33,8 @@ pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     );
     for (agents, frameworks, limit) in SIZES {
         for roles in [Roles::One, Roles::Each] {
-            let figures = cycle(plan.scaled(agents), plan.scaled(frameworks), roles);
+            let measure = || cycle(plan.scaled(agents), plan.scaled(frameworks), roles);
+            let figures = median(measure, |figures| figures.cycle.max(figures.again));
             figures.print(roles);
             let name = format!("{agents}x{frameworks}/{}", roles.label().replace(' ', "_"));
             let worst = figures.each(figures.cycle).max(figures.each(figures.again));
@@ -94,8 +97,9 @@ fn cycle(agents: usize, frameworks: usize, roles: Roles) -> Figures {
 }
 
 /// One pass over the resources of so many agents.
-fn bare(agents: usize) -> f64 {
-    let all: Vec<Resources> = (0..agents).map(|_| resources(AGENT)).collect();
+pub(crate) fn bare(agents: usize) -> f64 {
+    let total = resources(AGENT);
+    let all: Vec<Resources> = (0..agents).map(|_| total.iter().cloned().collect()).collect();
     let pass = || {
         let mut sum = Quantities::new();
         for resources in black_box(&all) {

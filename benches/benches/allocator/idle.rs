@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use mesos_allocation::Input;
 
 use crate::cluster::{AGENT, Cluster, Roles, framework_id, resources};
+use crate::cycles::bare;
 use crate::{Bars, Plan};
 
 /// The most milliseconds of a cycle with nothing to do.
@@ -12,7 +13,10 @@ const IDLE_MS_MAX: f64 = 5.0;
 
 pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     let agents = plan.scaled(50_000);
-    println!("Cycles over {agents} agents with nothing to do, in milliseconds.");
+    println!(
+        "Cycles over {agents} agents with nothing to do, in milliseconds; a bare pass takes {:.3}.",
+        bare(agents) * 1e3
+    );
 
     let frameworks = plan.scaled(5_000);
     let mut cluster = Cluster::new();
@@ -24,16 +28,11 @@ pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     cluster.agents(agents, |_| resources(AGENT));
     report(&mut cluster, bars, "all suppressed", frameworks);
 
+    // Each framework has a filter for each agent: they cannot both be many.
+    let frameworks = plan.scaled(100);
+    report(&mut filtered(plan.scaled(1_000), frameworks), bars, "1000 agents filtered", frameworks);
     let frameworks = plan.scaled(500).min(10);
-    let mut cluster = Cluster::new();
-    cluster.frameworks(frameworks, Roles::One);
-    cluster.agents(agents, |_| resources(AGENT));
-    for _ in 0..frameworks {
-        cluster.tick();
-        let offers = cluster.offers();
-        assert!(!offers.is_empty(), "somebody has not refused yet");
-        cluster.decline(offers, 1e6);
-    }
+    let mut cluster = filtered(agents, frameworks);
     report(&mut cluster, bars, "all filtered", frameworks);
     curve(&mut cluster, agents);
     // Of everything that was woken, nothing is left to do.
@@ -45,6 +44,20 @@ pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     cluster.quota("hungry".to_owned(), "cpus:1000000000;mem:1000000000;disk:1000000000");
     cluster.agents(agents, |_| resources("cpus:24;mem:4096;disk:4096"));
     report(&mut cluster, bars, "all held for a quota", frameworks);
+}
+
+/// A cluster in which everybody has refused everything.
+fn filtered(agents: usize, frameworks: usize) -> Cluster {
+    let mut cluster = Cluster::new();
+    cluster.frameworks(frameworks, Roles::One);
+    cluster.agents(agents, |_| resources(AGENT));
+    for _ in 0..frameworks {
+        cluster.tick();
+        let offers = cluster.offers();
+        assert!(!offers.is_empty(), "somebody has not refused yet");
+        cluster.decline(offers, 1e6);
+    }
+    cluster
 }
 
 /// Runs a cycle that has to look at everything, then one that has not.
@@ -59,6 +72,7 @@ fn report(cluster: &mut Cluster, bars: &mut Bars, name: &str, frameworks: usize)
 /// What a cycle costs in which some agents changed.
 fn curve(cluster: &mut Cluster, agents: usize) {
     println!("A cycle in which so many of them changed:");
+    let bare = bare(agents);
     for changed in [0, 1, 10, 100, 1_000, 10_000, 50_000] {
         let changed = changed.min(agents);
         for agent in 0..changed {
@@ -84,6 +98,6 @@ fn curve(cluster: &mut Cluster, agents: usize) {
             });
         }
         cluster.tick();
-        println!("{changed:>7} agents {:>9.3} ms", took * 1e3);
+        println!("{changed:>7} agents {:>9.3} ms, {:.3} times a bare pass over all", took * 1e3, took / bare);
     }
 }

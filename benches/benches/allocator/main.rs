@@ -2,7 +2,7 @@
 //!
 //! `cargo bench --bench allocator [-- --quick]`, in the shape of Mesos' own allocator benchmarks: clusters of
 //! up to 50,000 agents and 5,000 frameworks, in one role or in a role each. What is timed is the pure core, by
-//! the processor time of this process.
+//! the processor time of this process; of cycles that offer every agent, the median of five.
 //!
 //! The `bare` column is the limit: one pass over the resources of all agents that copies and sums them up.
 
@@ -12,6 +12,7 @@ mod counting;
 mod cycles;
 mod idle;
 mod memory;
+mod metrics;
 mod timing;
 mod variety;
 
@@ -45,10 +46,12 @@ impl Plan {
 fn main() -> ExitCode {
     let plan = Plan { quick: bars::is_quick() };
     let mut bars = Bars::default();
-    memory::measure(plan);
     cycles::measure(plan, &mut bars);
     variety::measure(plan, &mut bars);
     idle::measure(plan, &mut bars);
+    metrics::measure(plan);
+    // Last: to count slows all that follows.
+    memory::measure(plan);
     bars::print_bars(&bars.0);
     ExitCode::SUCCESS
 }

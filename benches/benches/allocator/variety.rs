@@ -3,75 +3,42 @@
 use mesos_resources::Resources;
 
 use crate::cluster::{AGENT, Cluster, Roles, resources};
-use crate::cycles::MICROS_PER_AGENT_MAX;
-use crate::timing::cpu;
+use crate::cycles::{MICROS_PER_AGENT_MAX, bare};
+use crate::timing::median;
 use crate::{Bars, Plan};
 
 pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
-    println!("Cycles over less plain clusters; milliseconds for all, microseconds for each agent.");
-    let agents = plan.scaled(10_000);
-    let frameworks = plan.scaled(1_000);
-    let mut report = |name: &str, seconds: f64, limited: bool| {
-        let each = seconds * 1e6 / agents as f64;
-        println!("{name:<40} {:>9.2} {each:>8.2}", seconds * 1e3);
-        if limited {
-            bars.at_most(
-                &format!("{}/us_per_agent", name.replace(',', "").replace(' ', "_")),
-                MICROS_PER_AGENT_MAX,
-                each,
-            );
-        }
+    let (agents, frameworks) = (plan.scaled(10_000), plan.scaled(1_000));
+    println!(
+        "Less plain clusters of {agents} agents and {frameworks} frameworks; microseconds for each agent."
+    );
+    println!("{:<36} {:>8} {:>8} {:>7}", "", "cycle", "again", "ratio");
+    let bare = bare(agents);
+    let mut report = |name: &str, roles: Roles, quotas: usize, total: &dyn Fn(usize) -> Resources| {
+        let measure = || {
+            let mut cluster = Cluster::new();
+            cluster.frameworks(frameworks, roles);
+            (0..quotas).for_each(|number| cluster.quota(roles.name(2 * number), "cpus:120;mem:20480"));
+            cluster.agents(agents, total);
+            let cycle = cluster.run();
+            let offers = cluster.offers();
+            cluster.decline(offers, 0.0);
+            [cycle, cluster.tick()]
+        };
+        let seconds = median(measure, |[cycle, again]| cycle.max(*again));
+        let [cycle, again] = seconds.map(|seconds| seconds * 1e6 / agents as f64);
+        println!("{name:<36} {cycle:>8.2} {again:>8.2} {:>7.1}", seconds[0] / bare);
+        let name = format!("{}/us_per_agent", name.replace(',', "").replace(' ', "_"));
+        bars.at_most(&name, MICROS_PER_AGENT_MAX, cycle.max(again));
     };
     for roles in [Roles::One, Roles::Each] {
-        let mut cluster = Cluster::new();
-        cluster.frameworks(frameworks, roles);
-        cluster.agents(agents, uneven);
-        let cycle = cluster.run();
-        report(&format!("agents all different, {}", roles.label()), cycle, true);
-        let offers = cluster.offers();
-        cluster.decline(offers, 0.0);
-        report(&format!("the same again, {}", roles.label()), cluster.tick(), true);
+        report(&format!("agents all different, {}", roles.label()), roles, 0, &uneven);
     }
-    let mut cluster = Cluster::new();
-    cluster.frameworks(frameworks, Roles::Each);
-    for framework in (0..frameworks).step_by(2) {
-        cluster.quota(Roles::Each.name(framework), "cpus:120;mem:20480");
-    }
-    cluster.agents(agents, |_| resources(AGENT));
-    report("quota on half of the roles", cluster.run(), true);
-    let offers = cluster.offers();
-    cluster.decline(offers, 0.0);
-    report("quota on half of the roles, again", cluster.tick(), true);
-
+    report("quota on half of the roles", Roles::Each, frameworks / 2, &|_| resources(AGENT));
     let labels: String = (0..200).map(|n| format!("{{key{n}: value{n}}}")).collect::<Vec<_>>().join(",");
     let reserved: Vec<Resources> = (0..frameworks).map(|framework| labelled(framework, &labels)).collect();
-    let mut cluster = Cluster::new();
-    cluster.frameworks(frameworks, Roles::Each);
-    cluster.agents(agents, |agent| reserved[agent % frameworks].clone());
-    report("200 labels on reservations", cluster.run(), true);
-
-    let mut cluster = Cluster::new();
-    cluster.frameworks(frameworks, Roles::Each);
-    cluster.agents(agents, |agent| resources(AGENT) + shared(agent % frameworks, agent));
-    report("shared volumes, first cycle", cluster.run(), false);
-    report("shared volumes, once all is offered", cluster.tick(), true);
-    drop(cluster);
-
-    let roles = plan.scaled(5_000);
-    let mut cluster = Cluster::new();
-    cluster.frameworks(roles, Roles::Each);
-    for framework in 0..roles {
-        cluster.quota(Roles::Each.name(framework), "cpus:120;mem:20480");
-    }
-    cluster.agents(agents, |_| resources(AGENT));
-    cluster.run();
-    let read = cpu(|| {
-        let roles: f64 = cluster.allocation.roles().map(|role| role.dominant_share).sum();
-        let quotas = cluster.allocation.quotas().filter(|(.., has)| !has.is_empty()).count();
-        std::hint::black_box((roles, quotas, cluster.allocation.total(), cluster.allocation.allocated()))
-    })
-    .1;
-    println!("{:<40} {:>9.2} ({roles} roles with quota)", "metrics read", read * 1e3);
+    report("200 labels on reservations", Roles::Each, 0, &|agent| reserved[agent % frameworks].clone());
+    report("shared volumes", Roles::Each, 0, &|agent| resources(AGENT) + shared(agent % frameworks, agent));
 }
 
 /// No two agents have the same.

@@ -19,25 +19,23 @@ use mesos_benches::returning::Agents;
 use master::Master;
 use shape::Shape;
 
-/// Agents in the process of the master, and the seconds that it may take them to come back.
-const TOGETHER: [(Shape, Option<f64>); 7] = [
-    (Shape::new(2_000, 5, 10).after(5, 10), None),
-    (Shape::new(2_000, 5, 20), None),
-    (Shape::new(20_000, 1, 5), None),
-    (Shape::new(10_000, 5, 2), None),
-    (Shape::new(40_000, 5, 2), Some(2.0)),
-    (Shape::new(10_000, 5, 2).after(5, 20), None),
-    (Shape::new(40_000, 5, 2).after(5, 20), Some(12.0)),
-];
-
-/// Agents in another process, and the memory in MiB that a master of Mesos 1.5.2 takes.
-const APART: [(Shape, f64); 6] = [
-    (Shape::new(2_000, 5, 10).after(5, 10), 677.0),
-    (Shape::new(2_000, 5, 20), 803.0),
-    (Shape::new(20_000, 1, 5), 914.0),
-    (Shape::new(10_000, 5, 2), 764.0),
-    (Shape::new(40_000, 5, 2), 2_926.0),
-    (Shape::new(10_000, 5, 2).after(5, 20), 3_490.0),
+/// Clusters; the seconds that their agents may take to come back in the process of the master; and the memory in MiB that a
+/// master of Mesos 1.5.2 takes for them, where that was measured.
+const SHAPES: [(Shape, Option<f64>, Option<f64>); 14] = [
+    (Shape::new(2_000, 5, 10).after(5, 10), None, Some(677.0)),
+    (Shape::new(2_000, 5, 20), None, Some(803.0)),
+    (Shape::new(20_000, 1, 5), None, Some(914.0)),
+    (Shape::new(1_000, 5, 2), None, None),
+    (Shape::new(5_000, 5, 2), None, None),
+    (Shape::new(10_000, 5, 2), None, Some(764.0)),
+    (Shape::new(20_000, 5, 2), None, None),
+    (Shape::new(40_000, 5, 2), Some(2.0), Some(2_926.0)),
+    (Shape::new(100_000, 5, 2), None, None),
+    (Shape::new(1_000, 5, 2).after(5, 20), None, None),
+    (Shape::new(5_000, 5, 2).after(5, 20), None, None),
+    (Shape::new(10_000, 5, 2).after(5, 20), None, Some(3_490.0)),
+    (Shape::new(20_000, 5, 2).after(5, 20), None, None),
+    (Shape::new(40_000, 5, 2).after(5, 20), Some(12.0), None),
 ];
 
 /// How many times the processor time of one thread that only decodes and keeps.
@@ -60,12 +58,11 @@ fn main() -> ExitCode {
     let named: Vec<&String> = arguments.iter().filter(|argument| !argument.starts_with("--")).collect();
     let wanted = |shape: Shape| named.is_empty() || named.iter().any(|name| **name == shape.to_string());
     println!("Agents x frameworks x tasks of each on an agent, and the same of what is over there.\n");
-    let together = TOGETHER.into_iter().filter(|(shape, _)| wanted(*shape));
-    let mut bars = measure_together(together.map(|(shape, seconds_max)| (scaled(shape), seconds_max)));
+    let shapes = || SHAPES.into_iter().filter(|(shape, ..)| wanted(*shape));
+    let mut bars = measure_together(shapes().map(|(shape, seconds_max, _)| (scaled(shape), seconds_max)));
     println!();
-    let apart = APART.into_iter().filter(|(shape, _)| wanted(*shape));
     let runtime = tokio::runtime::Runtime::new().expect("threads can be started");
-    bars.extend(runtime.block_on(measure_apart(apart.map(|(shape, memory)| (scaled(shape), memory)))));
+    bars.extend(runtime.block_on(measure_apart(shapes().map(|(shape, _, memory)| (scaled(shape), memory)))));
     println!();
     bars::print_bars(&bars);
     ExitCode::SUCCESS
@@ -86,9 +83,10 @@ fn measure_together(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<S
     bars
 }
 
-async fn measure_apart(shapes: impl Iterator<Item = (Shape, f64)>) -> Vec<String> {
+async fn measure_apart(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<String> {
     let mut bars = Vec::new();
-    let columns = ["seconds", "CPU", "limit", "CPU/limit", "MiB"].map(|column| format!("{column:>10}"));
+    let columns =
+        ["seconds", "CPU", "limit", "CPU/limit", "MiB", "KiB/task"].map(|column| format!("{column:>10}"));
     println!("{:<22}{}", "over the wire", columns.concat());
     for (shape, memory_of_mesos) in shapes {
         let limit = limit::decode_and_insert(shape).as_secs_f64();
@@ -101,12 +99,13 @@ async fn measure_apart(shapes: impl Iterator<Item = (Shape, f64)>) -> Vec<String
         let cpu = (master.cpu().await - before).as_secs_f64();
         let (times, memory) = (cpu / limit, master.memory_max());
         node.shutdown().await;
-        println!("{shape:<22}{seconds:>10.2}{cpu:>10.2}{limit:>10.2}{times:>10.1}{memory:>10.0}");
+        let each = memory * 1024.0 / shape.live_tasks() as f64;
+        println!("{shape:<22}{seconds:>10.2}{cpu:>10.2}{limit:>10.2}{times:>10.1}{memory:>10.0}{each:>10.1}");
         let bar = |limit: f64, name: &str, figure| {
             Limit::AtMost(limit).bar(&format!("failover/apart/{shape}/{name}"), figure)
         };
         bars.push(bar(TIMES_THE_LIMIT_MAX, "times_the_limit", times));
-        bars.push(bar(memory_of_mesos * SHARE_OF_MEMORY_MAX, "mib", memory));
+        bars.extend(memory_of_mesos.map(|theirs| bar(theirs * SHARE_OF_MEMORY_MAX, "mib", memory)));
     }
     bars
 }

@@ -12,6 +12,7 @@ use std::time::{Duration, Instant};
 
 use bars::Limit;
 use libprocess::Node;
+use mesos_api::v1::{AgentId, AgentInfo, MasterInfo};
 use mesos_log::{Log, Network, Options, Writer};
 use mesos_registrar::{Registrar, StateStorage};
 use mesos_registry::Operation;
@@ -85,7 +86,7 @@ async fn measure(turns: usize, trial: bool) -> Result<(), Error> {
         triple.print("a log of three replicas");
         bars.push((format!("log/append_{size}_to_write_and_fsync"), single.median() / bare.median()));
     }
-    registrar(&scratch.path().join("registrar"), if trial { 10 } else { 1000 }).await?;
+    registrar(&scratch.path().join("registrar"), if trial { 500 } else { 50_000 }).await?;
     if !trial {
         for (name, figure) in bars {
             println!("{}", Limit::AtMost(1.5).bar(&name, figure));
@@ -127,33 +128,42 @@ async fn group(directory: &Path, size: usize) -> Result<Group, Error> {
 }
 
 /// What comes while the registry is written goes into the next write together.
-async fn registrar(directory: &Path, operations: usize) -> Result<(), Error> {
+async fn registrar(directory: &Path, agents: usize) -> Result<(), Error> {
     let node = Node::builder().start().await?;
     let log = Log::start(&node, directory, Network::default(), Options::default());
     let storage = StateStorage::new(State::new(LogStorage::new(&node, &log)));
     let registrar = Registrar::start(&node, storage, mesos_registrar::Options::default());
-    registrar.recover(mesos_api::v1::MasterInfo::default()).await?;
-    let admit = |name: String| {
-        let id = Some(mesos_api::v1::AgentId { value: name });
-        let info = mesos_api::v1::AgentInfo { id, hostname: "host".to_owned(), ..Default::default() };
-        registrar.apply(Operation::AdmitAgent(Box::new(info)))
+    registrar.recover(MasterInfo::default()).await?;
+    let id = |number: usize| AgentId::from(format!("6f2bb6b5-8f0c-4a35-9ef7-2f1c3b3d9a10-S{number}"));
+    let info = |number| {
+        Box::new(AgentInfo {
+            id: Some(id(number)),
+            hostname: format!("host-{number}"),
+            ..AgentInfo::default()
+        })
     };
-    println!("agents admitted to a registry in a log of one replica");
-    let started = Instant::now();
-    for number in 0..operations / 10 {
-        admit(format!("single-{number}")).await??;
+    let print = |name: &str, count: usize, started: Instant| {
+        println!("  {name:28} {:8.0} a second", count as f64 / started.elapsed().as_secs_f64());
+    };
+    println!("{agents} agents in a registry in a log of one replica");
+    let (few, started) = (agents / 500, Instant::now());
+    for number in agents..agents + few {
+        registrar.apply(Operation::AdmitAgent(info(number))).await??;
     }
-    println!(
-        "  {:28} {:8.0} a second",
-        "one after the other",
-        (operations / 10) as f64 / started.elapsed().as_secs_f64()
-    );
-    let started = Instant::now();
-    let admitted: Vec<_> = (0..operations).map(|number| admit(format!("batched-{number}"))).collect();
-    for answer in admitted {
-        answer.await??;
+    print("admitted one after the other", few, started);
+    let steps: [(&str, &dyn Fn(usize) -> Operation); 3] = [
+        ("admitted all at once", &|number| Operation::AdmitAgent(info(number))),
+        ("marked unreachable", &|number| Operation::MarkUnreachable { id: id(number), at: node.now() }),
+        ("marked reachable again", &|number| Operation::MarkReachable(info(number))),
+    ];
+    for (name, operation) in steps {
+        let started = Instant::now();
+        let answers: Vec<_> = (0..agents).map(|number| registrar.apply(operation(number))).collect();
+        for answer in answers {
+            answer.await??;
+        }
+        print(name, agents, started);
     }
-    println!("  {:28} {:8.0} a second", "all at once", operations as f64 / started.elapsed().as_secs_f64());
     node.shutdown().await;
     Ok(())
 }
