@@ -50,11 +50,23 @@ impl Metrics {
         self.begin_snapshot().numbers(timeout).await
     }
 
+    /// The same of the metrics that were registered under these names: no other gauge is asked for its number.
+    pub async fn snapshot_of(&self, names: &[&str], timeout: Option<Duration>) -> BTreeMap<String, f64> {
+        let source =
+            |name: &&str| Some(((*name).to_owned(), self.registry.sources.lock().get(*name)?.clone()));
+        let sources = names.iter().filter_map(source).collect();
+        self.collect(sources, BTreeMap::new()).numbers(timeout).await
+    }
+
     pub(super) fn begin_snapshot(&self) -> Snapshot {
+        let sources = self.registry.sources.lock().clone();
+        self.collect(sources, BTreeMap::from_iter(system::gauges()))
+    }
+
+    /// Begins to add the numbers of these to those that are known.
+    fn collect(&self, sources: BTreeMap<String, Source>, mut shown: BTreeMap<String, f64>) -> Snapshot {
         let registry = &self.registry;
         let now = registry.clock.now();
-        let sources = registry.sources.lock().clone();
-        let mut shown: BTreeMap<String, f64> = BTreeMap::new();
         let later = FuturesUnordered::new();
         for (key, source) in sources {
             match source {
@@ -80,7 +92,6 @@ impl Metrics {
                 }),
             }
         }
-        shown.extend(system::gauges());
         let numbers = Arc::new(Mutex::new(shown));
         let late = (!later.is_empty()).then(|| {
             let numbers = Arc::clone(&numbers);
@@ -98,4 +109,14 @@ impl Metrics {
 fn panicked(name: &str, panic: &str) -> Option<f64> {
     warn!(name, panic, "a gauge panicked");
     None
+}
+
+#[cfg(test)]
+mod tests {
+    #[tokio::test]
+    async fn snapshot_of_some_has_no_others() {
+        let node = crate::Node::builder().start().await.unwrap();
+        let _gauges = ["a", "b"].map(|name| node.metrics().pull(name, || 1.0).unwrap());
+        assert_eq!(node.metrics().snapshot_of(&["a", "c"], None).await, [("a".to_owned(), 1.0)].into());
+    }
 }
