@@ -138,6 +138,11 @@ impl Allocation {
             Input::UpdateAllocation { framework, agent, offered, conversions } => {
                 self.update_allocation(&framework, &agent, &offered, &conversions);
             }
+            Input::UsedUp(agent) => {
+                if let Some(agent) = self.agents.key(&agent).and_then(|key| self.agents.get_mut(key)) {
+                    agent.turns.used();
+                }
+            }
             Input::UpdateAvailable { agent, token, operations } => {
                 let result = self.update_available(&agent, &operations);
                 out.push(Output::Available { token, result });

@@ -109,6 +109,8 @@ pub enum Input {
         /// What became of it. One that consumes nothing adds a copy of a shared resource.
         conversions: Vec<Conversion>,
     },
+    /// Tasks were launched on all that was offered of an agent: when that is recovered, it was not declined.
+    UsedUp(AgentId),
     /// An operator's operations on what is free on an agent; answered by [`Output::Available`].
     ///
     /// [`Output::Available`]: crate::Output::Available

@@ -267,12 +267,14 @@ impl Run<'_> {
 /// Whether resources are worth an offer.
 pub(crate) fn is_allocatable<'r>(
     options: &Options,
-    resources: impl IntoIterator<Item = &'r Resource> + Copy,
+    resources: impl IntoIterator<Item = &'r Resource> + Clone,
 ) -> bool {
     let least = &options.min_allocatable_resources;
-    resources.into_iter().next().is_some()
+    resources.clone().into_iter().next().is_some()
         && (least.is_empty()
-            || least.iter().any(|set| set.iter().all(|(name, amount)| has_at_least(resources, name, amount))))
+            || least
+                .iter()
+                .any(|set| set.iter().all(|(name, amount)| has_at_least(resources.clone(), name, amount))))
 }
 
 /// Numbers and items count one each.

@@ -84,6 +84,7 @@ impl Tally {
     }
 
     /// Adds a portion and returns by how much the amounts grew.
+    #[inline]
     pub(crate) fn add(&mut self, agent: AgentKey, portion: &Portion) -> Quantities {
         let mut growth = portion.amounts.clone();
         if !portion.shared.is_empty() {
@@ -100,6 +101,7 @@ impl Tally {
     }
 
     /// Takes a portion away and returns by how much the amounts shrank.
+    #[inline]
     pub(crate) fn remove(&mut self, agent: AgentKey, portion: &Portion) -> Quantities {
         let mut loss = portion.amounts.clone();
         if let (false, Some(here)) = (portion.shared.is_empty(), self.shared.get_mut(&agent)) {

@@ -4,7 +4,7 @@
 //! beside what is allocated to `a/b`. Weights belong to paths, hence to inner nodes. Only open leaves, those
 //! that may get something in the second stage, have a place in the order.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Bound;
 use std::sync::Arc;
 
@@ -359,17 +359,18 @@ impl Tree {
 
     /// The open ones at or below some paths, in the order in which a walk would come to them.
     pub(crate) fn roles_below<'p>(&self, paths: impl Iterator<Item = &'p str>) -> Vec<RoleKey> {
-        let mut leaves = BTreeSet::new();
+        let mut leaves = Vec::new();
         let mut inner: Vec<NodeKey> = paths.filter_map(|path| self.paths.get(path).copied()).collect();
         while let Some(key) = inner.pop() {
             let Some(node) = self.nodes.get(key).filter(|node| node.open > 0) else { continue };
             match node.role {
-                Some(role) => {
-                    leaves.insert((self.ranks(key), role));
-                }
+                Some(role) => leaves.push((key, role)),
                 None => inner.extend(&node.children),
             }
         }
+        // Most reservations have one, for which no rank is worked out.
+        leaves.sort_by_cached_key(|(leaf, role)| (self.ranks(*leaf), *role));
+        leaves.dedup();
         leaves.into_iter().map(|(_, role)| role).collect()
     }
 

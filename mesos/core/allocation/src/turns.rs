@@ -45,9 +45,13 @@ impl Turns {
             self.spurned = self.spurned.saturating_add(u8::from(!refused));
             self.watched = None;
         } else if !allocated.contains(watched) {
-            // Some of it was used.
-            (self.spurned, self.watched) = (0, None);
+            self.used();
         }
+    }
+
+    /// Notes that some of an offer was used.
+    pub(crate) fn used(&mut self) {
+        (self.spurned, self.watched) = (0, None);
     }
 
     /// Where to go on, if it is time for a turn.

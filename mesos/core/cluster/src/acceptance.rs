@@ -153,6 +153,9 @@ impl Cluster {
                 conversions,
             });
         }
+        if resources.is_empty() {
+            return cx.allocate(Allocate::UsedUp(agent));
+        }
         // What was converted was wanted: only the rest counts as declined.
         let converted = &resources - offered;
         let declined = &resources - &converted;

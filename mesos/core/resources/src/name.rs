@@ -30,6 +30,7 @@ impl Name {
     pub const PORTS: Name = Name(Repr::Known("ports"));
 
     /// The name as text.
+    #[inline]
     pub fn as_str(&self) -> &str {
         match &self.0 {
             Repr::Known(text) => text,
@@ -53,12 +54,14 @@ impl From<&str> for Name {
 
 impl Deref for Name {
     type Target = str;
+    #[inline]
     fn deref(&self) -> &str {
         self.as_str()
     }
 }
 
 impl PartialEq for Name {
+    #[inline]
     fn eq(&self, other: &Self) -> bool {
         let (a, b) = (self.as_str(), other.as_str());
         std::ptr::eq(a, b) || a == b

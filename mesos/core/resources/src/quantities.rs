@@ -96,6 +96,7 @@ impl Quantities {
     }
 
     /// The largest part of a total that these amounts are, over all names of the total.
+    #[inline]
     pub fn dominant_share(&self, total: &Quantities) -> f64 {
         let part = |ours: Scalar, all: Scalar| match all.is_zero() {
             true => 0.0,

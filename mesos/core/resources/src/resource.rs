@@ -80,6 +80,7 @@ impl Resource {
     }
 
     /// The role of the last reservation.
+    #[inline]
     pub fn reservation_role(&self) -> Option<&str> {
         self.kind.reservations.last().map(ReservationInfo::role)
     }
@@ -105,6 +106,7 @@ impl Resource {
     }
 
     /// The role it is allocated to.
+    #[inline]
     pub fn allocation_role(&self) -> Option<&str> {
         self.allocation.as_deref()
     }
@@ -125,6 +127,7 @@ impl Resource {
     }
 
     /// Whether there is nothing of it.
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.value.is_empty() || self.copies == 0
     }
@@ -145,6 +148,7 @@ impl Resource {
     }
 
     /// Whether it may be given to the role: unreserved, or reserved for it or for a role above it.
+    #[inline]
     pub fn is_reservable_to(&self, role: &str) -> bool {
         match self.reservation_role() {
             None => true,
@@ -217,6 +221,7 @@ impl Resource {
     }
 
     /// The same thing and allocation, whatever the amount.
+    #[inline]
     pub(crate) fn same_kind(&self, other: &Resource) -> bool {
         (Arc::ptr_eq(&self.kind, &other.kind) || self.kind == other.kind)
             && same_allocation(&self.allocation, &other.allocation)

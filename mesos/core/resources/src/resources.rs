@@ -89,16 +89,19 @@ impl Resources {
     }
 
     /// The resources, in no particular order.
+    #[inline]
     pub fn iter(&self) -> std::slice::Iter<'_, Resource> {
         self.items.iter()
     }
 
     /// How many distinct resources there are.
+    #[inline]
     pub fn len(&self) -> usize {
         self.items.len()
     }
 
     /// Whether there are none.
+    #[inline]
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
     }

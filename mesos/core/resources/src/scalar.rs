@@ -17,6 +17,7 @@ impl Scalar {
     pub const MAX: Scalar = Scalar(9_007_199_254_740_991);
 
     /// The amount of so many thousandths; a negative one is zero.
+    #[inline]
     pub fn from_thousandths(thousandths: i64) -> Self {
         Self(thousandths.clamp(0, Self::MAX.0))
     }
@@ -46,6 +47,7 @@ impl Scalar {
 
 impl Add for Scalar {
     type Output = Scalar;
+    #[inline]
     fn add(self, other: Scalar) -> Scalar {
         Self::from_thousandths(self.0.saturating_add(other.0))
     }
@@ -53,18 +55,21 @@ impl Add for Scalar {
 
 impl Sub for Scalar {
     type Output = Scalar;
+    #[inline]
     fn sub(self, other: Scalar) -> Scalar {
         Self((self.0 - other.0).max(0))
     }
 }
 
 impl AddAssign for Scalar {
+    #[inline]
     fn add_assign(&mut self, other: Scalar) {
         *self = *self + other;
     }
 }
 
 impl SubAssign for Scalar {
+    #[inline]
     fn sub_assign(&mut self, other: Scalar) {
         *self = *self - other;
     }

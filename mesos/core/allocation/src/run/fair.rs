@@ -115,9 +115,7 @@ impl Run<'_> {
             // Most agents have nothing to sort out.
             true => is_allocatable(&core.options, agent.free()),
             false => {
-                let all = agent.free().iter().chain(agent.shared());
-                let open: Resources = all.filter(unreserved).cloned().collect();
-                is_allocatable(&core.options, &open)
+                is_allocatable(&core.options, agent.free().iter().chain(agent.shared()).filter(unreserved))
             }
         };
         if worth_it {
@@ -161,7 +159,9 @@ impl Run<'_> {
         if !self.fits(agent, framework) {
             return Part::None;
         }
-        let available = self.available_on(key, agent, framework.capabilities.shared_resources);
+        let shares = framework.capabilities.shared_resources
+            && agent.shared().iter().any(|resource| resource.is_reservable_to(&row.name));
+        let available = self.available_on(key, agent, shares);
         let mut resources = narrow(available, |resource| resource.is_reservable_to(&row.name));
         if !is_allocatable(&core.options, &*resources) {
             // The other frameworks of the role would see the same, but for those that see shared resources.

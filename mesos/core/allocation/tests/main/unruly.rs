@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use mesos_allocation::{Input, Options};
 use mesos_api::v1::framework_info::capability::Type;
 
-use crate::support::{Cluster, framework_id, framework_info, quantities, resources};
+use crate::support::{Cluster, agent_id, framework_id, framework_info, quantities, resources};
 
 /// `good` uses one agent and wants the two others, which `bad` is offered in these roles.
 fn contested(roles: &[&str]) -> Cluster {
@@ -36,6 +36,20 @@ fn gained(mut cluster: Cluster, seconds: Option<f64>, between: impl Fn(&mut Clus
 fn who_declines_for_no_time_keeps_no_agent_idle() {
     for role in ["b", "g"] {
         assert_eq!(gained(contested(&[role]), Some(0.0), |_, _| {}), 2, "{role}");
+    }
+}
+
+#[test]
+fn whose_tasks_take_whole_agents_keeps_its_place() {
+    let mut cluster = contested(&["b"]);
+    for _ in 0..10 {
+        let offers = cluster.offers();
+        assert_eq!(offers.len(), 2);
+        for (framework, role, agent, what) in offers {
+            assert_ne!(framework, "good");
+            cluster.apply(Input::UsedUp(agent_id(&agent))).recover(&framework, &role, &agent, &what, None);
+        }
+        cluster.tick();
     }
 }
 
