@@ -69,6 +69,14 @@ pub trait Disk: Send + Sync + 'static {
     /// See [`Disk::read`].
     fn append(&self, name: &str, contents: &[u8]) -> io::Result<()>;
 
+    /// Writes over a part of a file, and beyond its end if need be, where a gap reads as zeros. A file that has not grown
+    /// is synced sooner; until it is, a crash may leave any parts of the new bytes among the old ones.
+    ///
+    /// # Errors
+    ///
+    /// There is no such file, or the disk fails or is full.
+    fn write_at(&self, name: &str, offset: u64, contents: &[u8]) -> io::Result<()>;
+
     /// Makes the contents of a file survive a crash.
     ///
     /// # Errors
@@ -216,8 +224,15 @@ impl Disk for Directory {
         file.write_all(contents)
     }
 
+    fn write_at(&self, name: &str, offset: u64, contents: &[u8]) -> io::Result<()> {
+        let mut file = OpenOptions::new().write(true).open(self.path(name)?)?;
+        file.seek(SeekFrom::Start(offset))?;
+        file.write_all(contents)
+    }
+
     fn sync(&self, name: &str) -> io::Result<()> {
-        OpenOptions::new().append(true).open(self.path(name)?)?.sync_all()
+        // Its length is a part of that; when it was changed is not, and would take a second write.
+        OpenOptions::new().append(true).open(self.path(name)?)?.sync_data()
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {

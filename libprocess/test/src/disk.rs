@@ -162,6 +162,19 @@ impl Disk for SimulatedDisk {
         })
     }
 
+    fn write_at(&self, name: &str, offset: u64, contents: &[u8]) -> io::Result<()> {
+        check_name(name)?;
+        let offset = usize::try_from(offset).unwrap_or(usize::MAX);
+        self.change(|files| {
+            let length = files.find(name)?.bytes.len();
+            if !contents.is_empty() {
+                files.check_room(offset.saturating_add(contents.len()).saturating_sub(length))?;
+                files.find(name)?.write_at(offset, contents);
+            }
+            Ok(())
+        })
+    }
+
     fn sync(&self, name: &str) -> io::Result<()> {
         check_name(name)?;
         let bytes = self.change(|files| {

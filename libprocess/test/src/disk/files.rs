@@ -7,6 +7,8 @@ use libprocess::disk::parent;
 
 /// So much fits on a disk.
 const BYTES_MAX: usize = 1 << 30;
+/// A write over a file is torn at multiples of this.
+const SECTOR: usize = 512;
 
 /// What a crash takes of what was not synced.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
@@ -16,7 +18,7 @@ pub enum DiskLoss {
     Everything,
     /// What the seed says, since a system writes to its disk also when nobody asks it to: of each file a
     /// first part of what was added may be left, of one written anew a first part of that, and of changes
-    /// of names the first ones.
+    /// of names the first ones. Of what was written at an offset any sectors of 512 bytes may be left.
     Drawn,
 }
 
@@ -42,11 +44,19 @@ struct Change {
 pub(super) struct Contents {
     pub(super) bytes: Vec<u8>,
     durable: Durable,
+    /// The writes at an offset since the last sync, oldest first.
+    undo: Vec<Undo>,
+}
+
+/// What a part of a file had before it was written over; beyond its end that is zeros.
+struct Undo {
+    offset: usize,
+    before: Vec<u8>,
 }
 
 /// What of a file was synced.
 enum Durable {
-    /// The first bytes of those it has now.
+    /// The first bytes of those it has now, once the writes over them are undone.
     Prefix(usize),
     /// What it had before.
     Other(Vec<u8>),
@@ -167,6 +177,7 @@ impl Files {
         self.names = self.durable_names.clone();
         self.forget_nameless();
         for contents in self.contents.values_mut() {
+            contents.undo(|| left(1) == 0);
             let now = contents.bytes.len();
             match std::mem::take(&mut contents.durable) {
                 Durable::Prefix(length) => contents.bytes.truncate(length + left(now - length)),
@@ -191,7 +202,29 @@ fn none(name: &str) -> io::Error {
 }
 
 impl Contents {
+    pub(super) fn write_at(&mut self, offset: usize, bytes: &[u8]) {
+        let end = offset + bytes.len();
+        self.bytes.extend_from_slice(&vec![0; end.saturating_sub(self.bytes.len())]);
+        let part = &mut self.bytes[offset..end];
+        self.undo.push(Undo { offset, before: part.to_vec() });
+        part.copy_from_slice(bytes);
+    }
+
+    /// Takes back those sectors of the writes at an offset that are lost.
+    fn undo(&mut self, mut is_lost: impl FnMut() -> bool) {
+        while let Some(Undo { mut offset, before }) = self.undo.pop() {
+            let (first, rest) = before.split_at(before.len().min(SECTOR - offset % SECTOR));
+            for piece in std::iter::once(first).chain(rest.chunks(SECTOR)) {
+                if is_lost() {
+                    self.bytes[offset..][..piece.len()].copy_from_slice(piece);
+                }
+                offset += piece.len();
+            }
+        }
+    }
+
     pub(super) fn replace(&mut self, bytes: &[u8]) {
+        self.undo(|| true);
         let mut before = std::mem::replace(&mut self.bytes, bytes.to_vec());
         if let Durable::Prefix(length) = self.durable {
             before.truncate(length);
@@ -200,6 +233,7 @@ impl Contents {
     }
 
     pub(super) fn sync(&mut self) {
+        self.undo.clear();
         self.durable = Durable::Prefix(self.bytes.len());
     }
 }

@@ -130,3 +130,45 @@ fn replaced_file_is_the_old_one_or_the_new_one_whatever_is_lost() {
         drive.handle().replace("state", b"old").unwrap();
     }
 }
+
+#[test]
+fn writes_at_an_offset_are_undone_until_they_are_synced() {
+    let drive = drive();
+    let disk = drive.handle();
+    assert_eq!(disk.write_at("log", 0, b"x").unwrap_err().kind(), io::ErrorKind::NotFound);
+    disk.replace("log", b"0123").unwrap();
+    assert_eq!(disk.write_at("log", u64::MAX, b"x").unwrap_err().kind(), io::ErrorKind::StorageFull);
+    disk.write_at("log", 0, b"a").unwrap();
+    disk.sync("log").unwrap();
+    for anew in [false, true] {
+        let disk = drive.handle();
+        for (offset, contents) in [(1, "bb"), (2, "ccc"), (6, "d"), (99, "")] {
+            disk.write_at("log", offset, contents.as_bytes()).unwrap();
+        }
+        assert_eq!(disk.read("log").unwrap(), b"abccc\0d");
+        if anew {
+            disk.write("log", b"e").unwrap();
+            disk.write_at("log", 0, b"f").unwrap();
+        }
+        drive.crash();
+        assert_eq!(drive.handle().read("log").unwrap(), b"a123");
+    }
+}
+
+#[test]
+fn drawn_loss_leaves_any_sectors_of_a_write_at_an_offset() {
+    let drive = drive();
+    drive.set_loss(DiskLoss::Drawn);
+    let mut seen = std::collections::BTreeSet::new();
+    for _ in 0..200 {
+        let disk = drive.handle();
+        disk.replace("log", &[1; 2000]).unwrap();
+        disk.write_at("log", 500, &[2; 600]).unwrap();
+        drive.crash();
+        let log = drive.handle().read("log").unwrap();
+        let pieces = [(1, 500), (log[500], 12), (log[512], 512), (log[1024], 76), (1, 900)];
+        assert_eq!(log, pieces.map(|(byte, count)| vec![byte; count]).concat());
+        seen.insert(pieces);
+    }
+    assert_eq!(seen.len(), 8);
+}
