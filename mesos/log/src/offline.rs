@@ -53,7 +53,11 @@ pub fn initialize(location: impl Into<Location>) -> Result<bool, StorageError> {
 ///
 /// When it is damaged or cannot be read. A replica that is written to at the moment may look damaged.
 pub fn summarize(directory: impl AsRef<Path>) -> Result<Summary, StorageError> {
-    let (storage, replica, _copy) = look(directory.as_ref())?;
+    let (storage, replica, _copy) = match look(directory.as_ref()) {
+        // A writer that overtakes the reading makes zeros with records behind them seem to be there.
+        Err(StorageError::Damaged { .. }) => look(directory.as_ref())?,
+        looked => looked?,
+    };
     let (begin, end) = (replica.begin(), replica.end());
     Ok(Summary {
         status: replica.status(),

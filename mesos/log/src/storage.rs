@@ -3,11 +3,14 @@
 //! Changes are appended to a segment, one file after the other, and made durable together. A segment that holds nothing
 //! which is still needed goes when the next one begins. Records have checksums, and say how much before them was
 //! durable when they were written: so the rest of a write that a crash has cut off, which nobody was told of, is told
-//! from damage to what somebody relies on.
+//! from damage to what somebody relies on. Behind the records there may be zeros, as [`room`] for the next ones.
 
+#[cfg(test)]
+mod crashes;
 mod error;
 mod frame;
 pub(crate) mod renewal;
+mod room;
 #[cfg(test)]
 mod tests;
 
@@ -20,6 +23,7 @@ use tracing::{info, warn};
 
 pub use error::StorageError;
 use frame::Entry;
+use room::Room;
 
 /// A segment grows to this before the next one begins.
 const SEGMENT_BYTES: u64 = 16 << 20;
@@ -47,10 +51,11 @@ pub(crate) struct Storage {
     /// What each new segment begins with.
     metadata: Metadata,
     begin: u64,
-    /// The last segment: how much of it counts, how much is durable, and whether it ends there.
+    /// The last segment: how much of it counts, how much is durable, and whether only zeros follow.
     length: u64,
     synced: u64,
     open: bool,
+    room: Room,
     /// The records behind `length`, which are still to be written.
     staged: Vec<u8>,
 }
@@ -118,6 +123,7 @@ impl Storage {
             length: 0,
             synced: 0,
             open: false,
+            room: Room::default(),
             staged: Vec::new(),
         };
         let mut replica = Replica::default();
@@ -207,11 +213,13 @@ impl Storage {
             return Err(damaged(at));
         }
         if length.is_none() {
-            if at < end {
-                info!(segment, bytes = end - at, "a crash has cut off a write that nobody was told of");
+            // To write on before anything else could fill a hole, and bring the records behind it back to life.
+            self.open = counted[at..].iter().all(|byte| *byte == 0);
+            if !self.open {
+                info!(segment, offset = at, "a crash has cut off a write that nobody was told of");
             }
             self.length = at as u64;
-            self.open = at == end;
+            self.room.end = end as u64;
         }
         Ok(())
     }
@@ -262,7 +270,9 @@ impl Storage {
     pub(crate) fn flush(&mut self) -> Result<(), StorageError> {
         if !self.staged.is_empty() {
             let segment = self.last();
-            self.disk.append(&name(segment), &self.staged).map_err(failed("append to", segment))?;
+            self.room
+                .write(&*self.disk, &name(segment), self.length, &self.staged, self.segment_bytes)
+                .map_err(failed("append to", segment))?;
             self.length += self.staged.len() as u64;
             self.staged.clear();
             self.staged.shrink_to(STAGED_BYTES);
@@ -298,6 +308,7 @@ impl Storage {
         self.disk.sync(&name(segment)).map_err(failed("sync", segment))?;
         self.disk.sync_dir("").map_err(failed("sync the directory of", segment))?;
         (self.length, self.synced, self.open) = (bytes.len() as u64, bytes.len() as u64, true);
+        self.room.end = self.length;
         let kept = self.live.split_off(&first);
         for old in std::mem::replace(&mut self.live, kept).into_keys() {
             if let Err(error) = self.disk.remove(&name(old)) {
