@@ -237,10 +237,10 @@ impl Storage {
 
     /// Makes sure that what was read back survives the next crash, too: it may have been written and not synced.
     pub(crate) fn claim(&mut self) -> Result<(), StorageError> {
-        match self.live.last_key_value() {
-            Some((&last, _)) => self.sync_segment(last),
-            None => Ok(()),
-        }
+        let Some((&last, _)) = self.live.last_key_value() else { return Ok(()) };
+        self.sync_segment(last)?;
+        // Whoever began the segment may have been killed before its name was durable.
+        self.disk.sync_dir("").map_err(failed("sync the directory of", last))
     }
 
     /// Writes changes. They are durable after the next [`Storage::sync`].

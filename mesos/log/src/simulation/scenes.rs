@@ -136,14 +136,14 @@ fn replica_whose_disk_fails_says_so() {
 
 #[test]
 fn damaged_replica_recovers_from_the_others_wherever_it_crashes() {
-    for changes in 0..=10 {
+    for changes in 0..=11 {
         let mut scene = Scene::written(3);
         let machine = scene.machines[2];
         scene.sim.isolate(machine);
         let damaged = scene.damage(2);
         scene.sim.crash_at_change(machine, changes);
         scene.sim.run_for(Duration::from_secs(1));
-        assert_eq!(scene.sim.is_up(machine), changes == 10, "each step is tried");
+        assert_eq!(scene.sim.is_up(machine), changes == 11, "each step is tried");
         scene.sim.restart(machine);
         scene.sim.run_for(Duration::from_secs(1));
         assert_eq!(Storage::open(scene.disk(2)).unwrap().1.status(), Status::Recovering);

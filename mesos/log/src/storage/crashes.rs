@@ -98,3 +98,16 @@ fn zeros_in_the_place_of_what_was_synced_are_damage() {
     sim.disk(id).unwrap().write_at(&name(1), hole.offset, &vec![0; hole.length]).unwrap();
     assert!(matches!(open(&sim, id), Err(StorageError::Damaged { offset, .. }) if offset == hole.offset));
 }
+
+#[test]
+fn segment_that_a_killed_process_has_begun_survives_a_loss_of_power() {
+    let mut sim = Simulation::new(1);
+    let id = machine(&mut sim);
+    let killed = roomy(&sim, id);
+    killed.disk.write(&name(2), &super::beginning(2, 1, killed.length, killed.metadata, 0)).unwrap();
+    let mut storage = open(&sim, id).unwrap();
+    storage.store(&[entry(10, 2)]).unwrap();
+    storage.sync().unwrap();
+    sim.restart(id);
+    assert_eq!(entries(&open(&sim, id).unwrap()).len(), 11);
+}
