@@ -8,13 +8,8 @@ use crate::mailbox::{Drive, Turn};
 use crate::node::Running;
 use crate::panic::{self, Panic};
 use crate::pid::Shared;
-use crate::runtime::{Runtime, ended, ticks};
+use crate::runtime::{Runtime, Slice, ended, ticks};
 use crate::{Context, Process};
-
-/// So many messages at most are handled before others have their turn.
-const MESSAGES_PER_TURN_MAX: u32 = 128;
-/// Nor is another one begun after so many ticks: a run that takes long is one handler then.
-const TICKS_PER_TURN_MAX: u64 = 2;
 
 /// What only who runs a process touches. The process is dropped before its context, which tells others
 /// that it has ended.
@@ -44,12 +39,12 @@ impl<P: Process> Drive<Body<P>> for Shared {
     type Place = Arc<Runtime>;
 
     fn run(mut turn: Turn<Self, Body<P>>) -> Option<Turn<Self, Body<P>>> {
-        let mut messages = MESSAGES_PER_TURN_MAX;
         let began = ticks();
+        let mut slice = Slice::new(began);
         turn.cell().note_run(began);
         let mut counted = began;
         loop {
-            let then = handle(&mut turn, &mut messages, began);
+            let then = handle(&mut turn, &mut slice);
             let now = ticks();
             let took = now.wrapping_sub(std::mem::replace(&mut counted, now));
             if took > 0 && matches!(then, Then::Yield | Then::Rest) {
@@ -89,7 +84,7 @@ impl<P: Process> Drive<Body<P>> for Shared {
 }
 
 /// Handles what waits. A panic in a handler ends this process and no other.
-fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, messages: &mut u32, began: u64) -> Then {
+fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Then {
     let (mut inbox, mut place) = turn.parts();
     let cell = inbox.cell();
     let Some(body) = place.body() else { return Then::End(0) };
@@ -110,11 +105,7 @@ fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, messages: &mut u32, bega
             if cell.ends_at_once() {
                 return Then::End(0);
             }
-            if *messages == 0 {
-                return Then::Yield;
-            }
             let Some(message) = inbox.next() else { return Then::Rest };
-            *messages -= 1;
             message.call(body);
             if cell.is_ending() {
                 return Then::End(1);
@@ -122,8 +113,7 @@ fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, messages: &mut u32, bega
             if tracks {
                 cell.node.clock().end(1);
             }
-            // What a scheduler of one's own does is not to depend on the time.
-            if ticks().wrapping_sub(began) >= TICKS_PER_TURN_MAX && !cell.node.runtime().is_own() {
+            if slice.count() && slice.is_over(cell.node.runtime(), &|| cell.depth()) {
                 return Then::Yield;
             }
         }

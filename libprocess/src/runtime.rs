@@ -12,8 +12,10 @@
 //!   worker, which others do not take from; else it goes to the end of the worker's queue. So all that waits has its
 //!   turn in the order in which it came, and a process that many ask handles many questions a turn.
 //! * Who has nothing to do takes half of another worker's queue. Only one searches at a time, and
-//!   wakes the next one when it has found something, so that a burst does not wake everybody.
-//! * A process has 128 messages handled, or as many as it begins within some 20 ms; then it goes to the end of the line.
+//!   wakes the next one when it has found something and there is more, so that a burst does not wake everybody. Who
+//!   gets only crumbs leaves the other worker alone for as long as that is quicker so.
+//! * A process has 128 messages handled, more if they take less than 50 µs, fewer if they take 20 ms; then it goes to the
+//!   end of the line.
 //! * A connection's thread runs the process that it has a request for itself, where the route says that
 //!   its handler does not block.
 //! * A handler that takes long holds up its worker and nothing else: a monitor sees to it that other
@@ -25,12 +27,14 @@
 //! The handle of the node's tokio runtime is entered wherever its processes and futures run, so that they
 //! may use tokio as they would on one of its threads.
 
+mod distance;
 pub(crate) mod ended;
 mod guest;
 mod idle;
 mod monitor;
 mod pool;
 mod scheduler;
+mod slice;
 mod sync;
 mod task;
 mod worker;
@@ -45,6 +49,7 @@ pub use scheduler::{Runnable, Scheduler};
 #[cfg(feature = "http")]
 pub(crate) use guest::leave_processes_to_others;
 pub(crate) use monitor::{TICK, ticks};
+pub(crate) use slice::Slice;
 pub(crate) use task::Tasks;
 
 use crate::Upid;

@@ -69,13 +69,8 @@ impl Idle {
         true
     }
 
-    /// Says whether the last one that searched has found something: then another one is to be woken.
-    pub(super) fn end_search(&self) -> bool {
-        searching(self.state.fetch_sub(SEARCHING, Ordering::SeqCst)) == 1
-    }
-
-    /// The worker does something else, and has found nothing. It must look once more whether there is work for others.
-    pub(super) fn give_up_search(&self) {
+    /// The worker does something else than to search. It must look once more whether there is work for others.
+    pub(super) fn end_search(&self) {
         self.state.fetch_sub(SEARCHING, Ordering::SeqCst);
         fence(Ordering::SeqCst);
     }

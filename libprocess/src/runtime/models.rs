@@ -51,7 +51,8 @@ impl Pool {
         let mut searches = self.idle.start_search();
         loop {
             if searches && self.steal() {
-                if self.idle.end_search() {
+                self.idle.end_search();
+                if self.queued.load(Ordering::Acquire) > 0 {
                     self.wake_one();
                 }
                 return;

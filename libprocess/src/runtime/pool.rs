@@ -192,6 +192,20 @@ impl Pool {
         }
     }
 
+    /// A worker searches no more. Nobody was woken for what was added meanwhile.
+    pub(super) fn end_search(&self) {
+        self.idle.end_search();
+        if self.has_work() {
+            self.wake_one();
+        }
+    }
+
+    /// Whether something waits elsewhere than with this worker.
+    pub(super) fn has_work_beside(&self, worker: usize) -> bool {
+        let mut others = self.started().iter().enumerate().filter(|(other, _)| *other != worker);
+        !self.injector.is_empty() || others.any(|(_, other)| !other.stealer.is_empty())
+    }
+
     /// Whether there is something that a worker could take.
     pub(super) fn has_work(&self) -> bool {
         !self.injector.is_empty() || self.started().iter().any(|worker| !worker.stealer.is_empty())

@@ -6,6 +6,7 @@ use std::sync::atomic::Ordering;
 
 use tracing::error;
 
+use super::distance::{Help, spin};
 use super::monitor::ticks;
 use super::pool::{Pool, Remote};
 use super::{FUTURE, Work, ended};
@@ -23,10 +24,6 @@ const ADDED_PER_WAKE_MAX: u32 = 1024;
 /// would be held up by who follows on its heels.
 const SEARCHES: u32 = 6;
 const SPINS_PER_SEARCH: u32 = 16;
-/// Who is done with what it took of a run that still goes on, and has less than so much waiting, lets that get ahead
-/// for some microseconds: each look at a queue takes it out of the cache of the core that fills it.
-const LEAD_MIN: usize = 64;
-const SPINS_PER_LEAD: u32 = 512;
 
 pub(super) struct Worker {
     index: usize,
@@ -38,8 +35,7 @@ pub(super) struct Worker {
     wakes_at: Cell<u32>,
     /// The tick at which it last took what other threads added.
     looked_at: Cell<u64>,
-    /// From whom it took last, and in which run of that worker.
-    follows: Cell<Option<(usize, u64)>>,
+    help: Cell<Option<Help>>,
 }
 
 thread_local! {
@@ -50,6 +46,11 @@ thread_local! {
 /// Whether this thread is a worker.
 pub(super) fn is_one() -> bool {
     WORKER.get().is_some()
+}
+
+/// Whether this thread is a worker in whose queue nothing waits.
+pub(super) fn has_time() -> bool {
+    WORKER.get().is_some_and(|worker| worker.queue.is_empty())
 }
 
 /// Has something run soon: next on this thread if that is a worker, else on any worker.
@@ -73,7 +74,7 @@ pub(super) fn schedule_last(pool: &'static Pool, work: Work) {
 impl Worker {
     pub(super) fn new(index: usize, queue: crossbeam_deque::Worker<Work>, next: slot::Owner<Work>) -> Self {
         let (added, wakes_at, looked_at) = (Cell::new(0), Cell::new(0), Cell::new(0));
-        Self { index, queue, next, added, wakes_at, looked_at, follows: Cell::new(None) }
+        Self { index, queue, next, added, wakes_at, looked_at, help: Cell::new(None) }
     }
 
     /// Runs what there is, for ever.
@@ -181,30 +182,18 @@ impl Worker {
         remote.running.store(0, Ordering::Relaxed);
     }
 
-    /// Keeps off the heels of a run that wakes or starts one process after the other.
-    fn give_a_lead(&self, pool: &Pool) {
-        let Some((other, run)) = self.follows.take() else { return };
-        let other = &pool.workers[other];
-        let goes_on = other.runs.load(Ordering::Relaxed) == run && other.running.load(Ordering::Relaxed) != 0;
-        if goes_on && other.stealer.len() < LEAD_MIN {
-            spin(SPINS_PER_LEAD);
-        }
-    }
-
     /// Waits for something to do. The worker has nothing itself.
     #[cold]
     fn find(&self, pool: &Pool, remote: &Remote) -> Work {
         let mut searches = pool.idle.start_search();
         loop {
             if searches {
-                self.give_a_lead(pool);
+                self.help.set(self.help.get().and_then(|help| help.pause(pool)));
                 for search in (0..SEARCHES).rev() {
                     if let Some((work, from)) = pool.steal(self.index, &self.queue, 1 << search) {
-                        let run = |other: usize| (other, pool.workers[other].runs.load(Ordering::Relaxed));
-                        self.follows.set(from.map(run));
-                        if pool.idle.end_search() {
-                            pool.wake_one();
-                        }
+                        self.help
+                            .set(from.map(|other| Help::given(self.help.get(), pool, self.index, other)));
+                        pool.end_search();
                         return work;
                     }
                     spin(SPINS_PER_SEARCH);
@@ -212,10 +201,7 @@ impl Worker {
             }
             if ended::has_kept() {
                 if searches {
-                    pool.idle.give_up_search();
-                    if pool.has_work() {
-                        pool.wake_one();
-                    }
+                    pool.end_search();
                 }
                 self.free_ended(remote);
                 // What has gone there may have left something to do.
@@ -235,8 +221,4 @@ impl Worker {
             searches = true;
         }
     }
-}
-
-fn spin(times: u32) {
-    (0..times).for_each(|_| std::hint::spin_loop());
 }
