@@ -81,6 +81,18 @@ unsafe impl<S: Send + Sync, B: Send> Sync for Cell<S, B> {}
 // SAFETY: as above.
 unsafe impl<S: Send + Sync, B: Send> Send for Cell<S, B> {}
 
+/// Has the processor fetch what is at an address. Memory that is used again was mostly freed by another core, and the
+/// exchange that follows a write to it waits until it has come from there.
+#[inline]
+fn will_write(address: usize) {
+    #[cfg(target_arch = "x86_64")]
+    // SAFETY: it is a hint, which changes nothing and is no fault at any address.
+    unsafe {
+        std::arch::asm!("prefetchw [{}]", in(reg) address, options(nomem, nostack, preserves_flags));
+    }
+    let _ = address;
+}
+
 fn address<B>(word: *mut Node<B>) -> usize {
     word.addr() & ADDRESS_MASK
 }
@@ -110,14 +122,18 @@ impl<S, B> Cell<S, B> {
     /// An actor without a body, together with its turn: it is idle once that rests.
     pub(crate) fn with_turn(shared: S) -> Turn<S, B> {
         let owned = Owned { batch: ptr::null_mut(), last: ptr::null_mut(), body: None };
-        Turn(Arc::new(Self {
+        let cell = Arc::new(Self {
             word: AtomicPtr::new(ptr::null_mut()),
             counts: AtomicU32::new(0),
             ends_at_once: AtomicBool::new(false),
             taken: AtomicU64::new(0),
             owned: UnsafeCell::new(owned),
             shared,
-        }))
+        });
+        // Where many are started, allocators put one behind the other.
+        let ahead = Arc::as_ptr(&cell).wrapping_add(4).addr();
+        (0..3).for_each(|line| will_write(ahead + line * slab::NODE_BYTES));
+        Turn(cell)
     }
 
     /// Sends a message. Whoever gets a turn must see to it that the actor runs.

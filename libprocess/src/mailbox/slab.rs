@@ -27,7 +27,10 @@ mod cached {
     use parking_lot::Mutex;
 
     use super::NODE_BYTES;
+    use crate::mailbox::will_write;
 
+    /// So many nodes are on their way into the cache before they are taken.
+    const FETCHED_AHEAD: u32 = 6;
     const PAGE_BYTES: usize = 4 << 10;
     /// The first place of a page is its header.
     const PAGE_NODES: u32 = (PAGE_BYTES / NODE_BYTES) as u32 - 1;
@@ -60,6 +63,7 @@ mod cached {
     /// A page whose nodes are all free, or one that is not known to be used.
     type Page = NonNull<Header>;
 
+    #[inline]
     fn page_of(node: NonNull<u8>) -> Page {
         // No page is at address 0, since a node comes after its header.
         let begin =
@@ -104,6 +108,8 @@ mod cached {
             unsafe {
                 (*page.as_ptr()).free = AtomicU32::new(0);
                 let first = page.cast::<u8>().add(NODE_BYTES);
+                (1..=FETCHED_AHEAD as usize + 1)
+                    .for_each(|node| will_write(first.addr().get() + node * NODE_BYTES));
                 *self = Self { next: first.add(NODE_BYTES).as_ptr(), nodes: PAGE_NODES - 1 };
                 first
             }
@@ -115,6 +121,9 @@ mod cached {
             self.nodes = self.nodes.checked_sub(1)?;
             let node = NonNull::new(self.next);
             self.next = self.next.wrapping_add(NODE_BYTES);
+            if self.nodes > FETCHED_AHEAD {
+                will_write(self.next.addr() + FETCHED_AHEAD as usize * NODE_BYTES);
+            }
             node
         }
     }
@@ -216,13 +225,13 @@ mod cached {
                 return;
             }
             let before = std::mem::replace(tally, Tally { page: Some(page), nodes: 1 });
-            if let Some(free) = before.tell() {
-                self.keep(free);
-            }
+            self.settle(before);
         }
 
+        /// Tells a page what was freed of it, and keeps it if that is all.
         #[cold]
-        fn keep(&mut self, page: Page) {
+        fn settle(&mut self, tally: Tally) {
+            let Some(page) = tally.tell() else { return };
             if self.kept.len() == KEPT_PAGES {
                 let mut depot = DEPOT.lock();
                 self.kept.drain(..).for_each(|page| depot.keep(page));
@@ -259,7 +268,12 @@ mod cached {
             cache.rest.take().unwrap_or_else(|| cache.refill())
         });
         // The thread is ending, and its cache is gone.
-        taken.unwrap_or_else(|_| DEPOT.lock().take())
+        taken.unwrap_or_else(|_| take_from_depot())
+    }
+
+    #[cold]
+    fn take_from_depot() -> NonNull<u8> {
+        DEPOT.lock().take()
     }
 
     /// Takes memory back that came from [`take`].
@@ -273,9 +287,14 @@ mod cached {
             // SAFETY: as in `take`.
             unsafe { &mut *cache.get() }.give_back(node);
         });
-        if kept.is_err()
-            && let Some(page) = (Tally { page: Some(page_of(node)), nodes: 1 }).tell()
-        {
+        if kept.is_err() {
+            give_to_depot(node);
+        }
+    }
+
+    #[cold]
+    fn give_to_depot(node: NonNull<u8>) {
+        if let Some(page) = (Tally { page: Some(page_of(node)), nodes: 1 }).tell() {
             DEPOT.lock().keep(page);
         }
     }
