@@ -48,7 +48,7 @@ fn workloads(sim: &mut Simulation, cluster: &Cluster) -> Vec<Workload> {
 fn cpus(state: &Snapshot, framework: &FrameworkId) -> (f64, f64) {
     let sum = |all: Resources| all.cpus().unwrap_or_default();
     let used = state.agents.values().filter_map(|agent| agent.used.get(framework)).cloned().map(sum).sum();
-    let offers = state.offers.values().filter(|offer| offer.framework == *framework);
+    let offers = state.offers.values().filter(|offer| *offer.framework == *framework);
     (used, offers.map(|offer| sum(offer.resources.clone())).sum())
 }
 

@@ -33,6 +33,17 @@ fn accepted_task_goes_to_its_agent_and_the_rest_back() {
 }
 
 #[test]
+fn allocator_hears_of_an_offer_of_which_nothing_is_left() {
+    let mut world = World::new();
+    let (agent, _) = world.agent("cpus:2;mem:64");
+    let (id, connection) = world.framework(plain());
+    for (task, is_used_up) in [("t", false), ("u", true)] {
+        world.launch(connection, &id, &[task]);
+        assert_eq!(world.allocator.calls.contains(&format!("used up {agent}")), is_used_up);
+    }
+}
+
+#[test]
 fn driver_s_pid_is_told_to_the_agent() {
     let mut world = World::new();
     let (_, link) = world.agent("cpus:4;mem:1024");
