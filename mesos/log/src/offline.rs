@@ -35,11 +35,13 @@ pub struct Summary {
 ///
 /// # Errors
 ///
-/// When the directory cannot be used, or is in use.
+/// When the directory cannot be used, or is in use; or the replica knows that others have a log, and is to catch up.
 pub fn initialize(location: impl Into<Location>) -> Result<bool, StorageError> {
     let mut engine = Engine::open(&location.into(), &Options::default())?;
-    if engine.replica.status() == Status::Voting {
-        return Ok(false);
+    match engine.replica.status() {
+        Status::Voting => return Ok(false),
+        Status::Recovering => return Err(StorageError::Recovering),
+        Status::Empty | Status::Starting => {}
     }
     let change = engine.replica.update(Status::Voting, 0);
     engine.storage.store(&[change])?;
@@ -99,4 +101,22 @@ fn look(directory: &Path) -> Result<(Storage, Replica, Option<TempDir>), Storage
     let disk = Directory::new(copy.as_ref().map_or(directory, TempDir::path));
     let (storage, replica) = Storage::open(Arc::new(disk))?;
     Ok((storage, replica, copy))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn replica_that_is_to_catch_up_is_not_made_to_vote() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = directory.path().to_owned();
+        let mut engine = Engine::open(&path.clone().into(), &Options::default()).unwrap();
+        let change = engine.replica.update(Status::Recovering, 0);
+        engine.storage.store(&[change]).unwrap();
+        engine.storage.sync().unwrap();
+        drop(engine);
+        assert!(matches!(initialize(path.clone()), Err(StorageError::Recovering)));
+        assert_eq!(summarize(path).unwrap().status, Status::Recovering);
+    }
 }

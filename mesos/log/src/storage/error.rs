@@ -60,6 +60,12 @@ pub enum StorageError {
         /// What it should say.
         wanted: String,
     },
+    /// A replica that has lost what it had was to vote.
+    #[error(
+        "the replica has yet to catch up with the others, and would make them lose entries if it voted: start it beside \
+         them. To begin a new log, move its directory away"
+    )]
+    Recovering,
     /// A position that the store does not have was asked for.
     #[error("position {position} is not in the store")]
     NoPosition {
