@@ -14,8 +14,8 @@
 //! * Who has nothing to do takes half of another worker's queue. Only one searches at a time, and
 //!   wakes the next one when it has found something and there is more, so that a burst does not wake everybody. Who
 //!   gets only crumbs leaves the other worker alone for as long as that is quicker so.
-//! * A process has 128 messages handled, more if they take less than 50 µs, fewer if they take 20 ms; then it goes to the
-//!   end of the line.
+//! * A process has 128 messages handled, more if they take less than 50 µs, fewer if they take 10 to 20 ms; then it
+//!   goes to the end of the line.
 //! * A connection's thread runs the process that it has a request for itself, where the route says that
 //!   its handler does not block.
 //! * A handler that takes long holds up its worker and nothing else: a monitor sees to it that other

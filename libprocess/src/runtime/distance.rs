@@ -111,8 +111,8 @@ impl Help {
     }
 }
 
-/// Lets another thread get ahead that is sending to the process at hand, whose mailbox has this `depth`, if the worker has
-/// nothing better to do. Says whether it did.
+/// Lets another thread get ahead that is sending to the process at hand, whose mailbox has this `depth`, if the worker's
+/// queue is empty. Says whether it did.
 pub(super) fn give_sender_a_lead(depth: impl Fn() -> u64) -> bool {
     if !worker::has_time() {
         return false;

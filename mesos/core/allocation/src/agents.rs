@@ -18,13 +18,15 @@ impl Allocation {
         info: AgentInfo,
         capabilities: &[agent_info::Capability],
         unavailability: Option<Unavailability>,
-        total: Resources,
+        mut total: Resources,
         used: &BTreeMap<FrameworkId, Resources>,
     ) {
         self.remove_agent(&id);
         let mut agent = Agent::new(id.clone(), info, Capabilities::of(capabilities));
         agent.maintenance = unavailability.map(Maintenance::new);
         let maintained = agent.maintenance.is_some();
+        // An agent may say that its resources have a role. Nothing could be taken away from such ones.
+        total.unallocate();
         if !total.is_like(&self.latest_total) {
             self.latest_total = total;
         }
@@ -181,7 +183,8 @@ impl Allocation {
     }
 
     /// Sets what an agent has and returns whether that is different.
-    pub(crate) fn set_agent_total(&mut self, key: AgentKey, total: Resources) -> bool {
+    pub(crate) fn set_agent_total(&mut self, key: AgentKey, mut total: Resources) -> bool {
+        total.unallocate();
         let Some(agent) = self.agents.get_mut(key) else { return false };
         if *agent.total() == total {
             return false;

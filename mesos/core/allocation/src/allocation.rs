@@ -217,15 +217,18 @@ impl Allocation {
 
     /// Each role with quota: the quota, and what it has that counts for it.
     pub fn quotas(&self) -> impl Iterator<Item = (&str, &Quota, Quantities)> {
-        self.roles.quotas.iter().map(|(role, quota)| {
-            let has = self.roles.key(role).and_then(|role| self.roles.get(role));
-            (role, quota, has.map(|role| role.firm().clone()).unwrap_or_default())
-        })
+        self.roles
+            .quotas
+            .iter()
+            .filter_map(|(role, _)| self.quota(role).map(|(quota, has)| (role, quota, has)))
     }
 
     /// The quota of a role, and what the role has that counts for it.
     pub fn quota(&self, role: &str) -> Option<(&Quota, Quantities)> {
         let quota = self.roles.quotas.get(role)?;
+        if quota.limits.is_some() {
+            return Some((quota, self.roles.charged_below(role, &self.ledger)));
+        }
         let has = self.roles.key(role).and_then(|role| self.roles.get(role));
         Some((quota, has.map(|role| role.firm().clone()).unwrap_or_default()))
     }

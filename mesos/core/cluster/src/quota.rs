@@ -242,7 +242,13 @@ impl Cluster {
     /// allocator hears of the quotas.
     fn make_room_for_quotas(&mut self, quotas: &[&RoleQuota], cx: &mut Step<'_>) {
         let wanted = guaranteed(quotas.iter().copied());
-        let members = quotas.iter().filter_map(|quota| self.state.roles.get(quota.role()));
+        let members = quotas.iter().flat_map(|quota| {
+            let below = self.state.roles.range::<_, String>(format!("{}/", quota.role())..);
+            let served = below.take_while(|(role, _)| {
+                quota.limits.is_some() && roles::is_strict_subrole(role, quota.role())
+            });
+            self.state.roles.get(quota.role()).into_iter().chain(served.map(|(_, members)| members))
+        });
         let active = |id: &&_| self.state.framework(id).is_some_and(|framework| framework.is_active());
         let frameworks = members.flat_map(|members| members.keys()).filter(active).count();
         let agents = self.state.agents.iter().filter(|(_, agent)| agent.is_active());

@@ -298,7 +298,8 @@ pub(crate) struct Totals {
 
 pub(crate) fn totals(info: &AgentInfo, checkpointed: &[mesos_api::v1::Resource]) -> Result<Totals, String> {
     let text = |error: mesos_resources::ResourceError| error.to_string();
-    let configured = Resources::from_protos(info.resources.iter().cloned()).map_err(text)?;
+    let mut configured = Resources::from_protos(info.resources.iter().cloned()).map_err(text)?;
+    configured.unallocate();
     let checkpointed = Resources::from_protos(checkpointed.iter().cloned()).map_err(text)?;
     let total = apply_checkpointed(&configured, &checkpointed).map_err(text)?;
     Ok(Totals { total, checkpointed })

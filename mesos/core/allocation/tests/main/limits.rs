@@ -139,6 +139,7 @@ fn roles_below_share_a_guarantee_with_limits_and_are_charged_to_it() {
     cluster.framework("f", &["e/x"]).framework("g", &["e/y"]).framework("h", &["a"]);
     cluster.agent("a1", "cpus:3").expect(&[("f", "e/x", "a1", "cpus:3")]);
     cluster.agent("a2", "cpus:3").expect(&[("g", "e/y", "a2", "cpus:1"), ("h", "a", "a2", "cpus:2")]);
+    assert_eq!(cluster.allocation.quota("e").unwrap().1, quantities("cpus:4"));
 }
 
 #[test]

@@ -65,3 +65,22 @@ fn a_resource_provider_makes_its_agent_bigger() {
     });
     cluster.expect(&[]).tick().expect(&[("f", "r", "a1", "cpus:2;mem:128")]);
 }
+
+#[test]
+fn agent_that_says_its_resources_have_a_role_has_nothing_offered_twice() {
+    let mut cluster = Cluster::new();
+    cluster.apply(Input::AddAgent {
+        id: agent_id("odd"),
+        info: Default::default(),
+        capabilities: crate::support::agent_capabilities(&crate::support::MODERN),
+        unavailability: None,
+        total: allocated("cpus:8", "x"),
+        used: Default::default(),
+    });
+    assert_eq!(cluster.agent("sound", "cpus:8").framework("f", &["r"]).offers().len(), 2);
+    for agent in ["odd", "sound"] {
+        cluster.recover("f", "r", agent, &resources("cpus:8"), None).tick().offers();
+        cluster.recover("f", "r", agent, &resources("cpus:3"), None).tick();
+        cluster.expect(&[("f", "r", agent, "cpus:3")]).tick().expect(&[]);
+    }
+}
