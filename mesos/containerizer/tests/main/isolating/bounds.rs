@@ -83,6 +83,16 @@ fn container_that_wants_more_memory_ends_and_its_sibling_does_not() {
     });
 }
 
+/// What the kernel makes of a soft limit of so many MiB, in bytes: late ones take it and keep none.
+fn soft_limit(mib: u64) -> u64 {
+    let cgroup = std::path::PathBuf::from(format!("/sys/fs/cgroup/memory/soft-{}", std::process::id()));
+    let file = cgroup.join("memory.soft_limit_in_bytes");
+    std::fs::create_dir(&cgroup).unwrap();
+    let kept = std::fs::write(&file, (mib << 20).to_string()).and_then(|()| std::fs::read_to_string(&file));
+    std::fs::remove_dir(&cgroup).unwrap();
+    kept.unwrap().trim().parse().unwrap()
+}
+
 fn memory_is_measured_and_its_limit_only_raised() {
     isolated("cgroups/mem", |f| async {
         let id = ContainerId::from("c");
@@ -97,10 +107,13 @@ fn memory_is_measured_and_its_limit_only_raised() {
             let output = f.read(&child, "stdout");
             output.lines().map(|line| line.parse::<u64>().unwrap() >> 20).collect::<Vec<_>>()
         };
-        assert_eq!(limits(48.0).await, [48, 64]);
-        assert_eq!(limits(96.0).await, [96, 96]);
+        assert_eq!(limits(48.0).await, [soft_limit(48) >> 20, 64]);
+        assert_eq!(limits(96.0).await, [soft_limit(96) >> 20, 96]);
         let usage = f.containerizer.usage(&id).await.unwrap();
-        assert_eq!((usage.mem_limit_bytes, usage.mem_soft_limit_bytes), (Some(96 << 20), Some(96 << 20)));
+        assert_eq!(
+            (usage.mem_limit_bytes, usage.mem_soft_limit_bytes),
+            (Some(96 << 20), Some(soft_limit(96)))
+        );
         assert!(usage.mem_total_bytes.unwrap() > 0 && usage.mem_rss_bytes.is_some());
         let pressure = (usage.mem_low_pressure_counter, usage.mem_critical_pressure_counter);
         assert_eq!(pressure, (Some(0), Some(0)));
