@@ -18,14 +18,11 @@ impl Portion {
         let mut portion = Self::default();
         for resource in resources {
             if resource.is_shared() {
-                portion.shared.insert(resource.clone());
+                // Copies of one resource count once, to whichever roles they are allocated.
+                portion.shared.insert(resource.unallocated());
             } else if let Some(scalar) = resource.scalar() {
                 portion.amounts.increase(resource.name(), scalar);
             }
-        }
-        // Copies of one resource count once, to whichever roles they are allocated.
-        if !portion.shared.is_empty() {
-            portion.shared.unallocate();
         }
         portion
     }
@@ -90,11 +87,13 @@ impl Tally {
         if !portion.shared.is_empty() {
             let here = self.shared.entry(agent).or_default();
             for resource in &portion.shared {
-                if let (false, Some(scalar)) = (here.has(&resource.single()), resource.scalar()) {
+                let is_new = here.is_empty() || !here.has(&resource.single());
+                if let (true, Some(scalar)) = (is_new, resource.scalar()) {
                     growth.increase(resource.name(), scalar);
                 }
-                here.insert(resource.clone());
             }
+            // As a whole, so that the tallies of framework, role and all above it share one.
+            *here += &portion.shared;
         }
         self.amounts += &growth;
         growth

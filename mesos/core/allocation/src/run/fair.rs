@@ -121,6 +121,9 @@ impl Run<'_> {
         if worth_it {
             return Scope::All;
         }
+        if !is_allocatable(&core.options, agent.free().iter().chain(agent.shared())) {
+            return none;
+        }
         let reserved = agent.reservations().keys();
         Scope::Some(core.roles.tree.roles_below(reserved.map(|role| &**role)))
     }
