@@ -386,7 +386,11 @@ impl Both {
         }
         for (role, quota, has) in allocation.quotas() {
             assert_eq!(quota, &naive.quotas[role]);
-            assert_eq!(has, naive.allocated(|one| one == role, |one| !one.is_revocable()), "{role}");
+            let expected = match quota.limits {
+                Some(_) => naive.charged_below(role),
+                None => naive.allocated(|one| one == role, |one| !one.is_revocable()),
+            };
+            assert_eq!(has, expected, "{role}");
         }
     }
 }
