@@ -62,8 +62,8 @@ const COMPETITORS: [(&str, Role, Measure); 8] = [
     ("xtra", Role::Crate, sample::<Xtra>),
 ];
 
-/// Samples differ. Those that a limit is held against are soon made, so there are more of them: the
-/// crates take part in every so many rounds.
+/// Samples differ. Those that a limit is held against are soon made, so there are more of them: but
+/// for the quickest of each row, the crates take part in every so many rounds.
 const ROUNDS_PER_CRATE: usize = 4;
 
 pub(crate) fn measure(plan: &Plan) -> Vec<String> {
@@ -82,7 +82,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
                 let (name, role, _) = COMPETITORS[turn];
                 let takes_part = match role {
                     Role::Floor => is_call(*work),
-                    Role::Crate => round % ROUNDS_PER_CRATE == 0,
+                    Role::Crate => round % ROUNDS_PER_CRATE == 0 || results.quickest_crate(at) == Some(turn),
                     Role::Limit | Role::Ours => true,
                 };
                 let sample = takes_part.then(|| {

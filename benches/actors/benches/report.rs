@@ -65,6 +65,15 @@ impl Results {
         self.rows[row].1[competitor].push(sample);
     }
 
+    /// The competitor among the crates that has the best sample of the row so far.
+    pub(crate) fn quickest_crate(&self, row: usize) -> Option<usize> {
+        let (row, samples) = &self.rows[row];
+        let best =
+            |at: &usize| samples[*at].iter().map(|sample| row.figure.of(*sample)).fold(f64::MAX, f64::min);
+        let crates = (0..samples.len()).filter(|at| self.competitors[*at].1 == Role::Crate);
+        crates.min_by(|one, other| best(one).total_cmp(&best(other)))
+    }
+
     /// Prints the table, and gives back the bars.
     pub(crate) fn print(&self) -> Vec<String> {
         self.print_rows("", |row| row.figure != Figure::P99, |sample| (sample.wall, sample.cpu));
@@ -91,23 +100,22 @@ impl Results {
     }
 
     /// What is held against a limit is the median of the rounds: in each, ours is compared with what had its turn a
-    /// moment before or after it. The crates take part in few of them, so that ours in the median round is
-    /// compared with the best crate in its own.
+    /// moment before or after it. Of the crates, the one counts beside which ours does worst.
     fn bars(&self, row: &Row, samples: &[Vec<Sample>]) -> Vec<String> {
         let figures = |role: Role| {
             let of_role = self.competitors.iter().zip(samples).filter(move |((_, other), _)| *other == role);
             of_role.map(|(_, rounds)| rounds.iter().map(|sample| row.figure.of(*sample)).collect::<Vec<_>>())
         };
         let ours = figures(Role::Ours).next().unwrap_or_default();
+        let ratio =
+            |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other).collect());
+        // `max` prefers a number to what is none.
+        let worst = |role: Role| figures(role).map(ratio).fold(f64::NAN, f64::max);
         let mut bars = Vec::new();
         if let Some(limit) = row.limit {
-            let others = figures(Role::Limit).next().unwrap_or_default();
-            let ratio = median(ours.iter().zip(others).map(|(ours, other)| ours / other).collect());
-            bars.push(Limit::AtMost(limit).bar(&format!("actors/{}", row.name), ratio));
+            bars.push(Limit::AtMost(limit).bar(&format!("actors/{}", row.name), worst(Role::Limit)));
         }
-        // `min` prefers a number to what is none.
-        let best = figures(Role::Crate).map(median).fold(f64::NAN, f64::min);
-        bars.push(Limit::AtMost(1.0).bar(&format!("actors/{}/ahead", row.name), median(ours) / best));
+        bars.push(Limit::AtMost(1.0).bar(&format!("actors/{}/ahead", row.name), worst(Role::Crate)));
         bars
     }
 }
