@@ -6,7 +6,7 @@ use libprocess::{Context, Future, FutureError, Process, Promise};
 use mesos_log::{Entry, Log, Reader, Writer};
 use tracing::{info, warn};
 
-use super::snapshots::{Snapshots, expunge, snapshot};
+use super::snapshots::{Change, Snapshots};
 use crate::{Variable, Version};
 
 /// What is done with variables, one after the other.
@@ -124,28 +124,35 @@ impl LogStorageProcess {
                 if stored.is_some_and(|stored| stored.version != replaced) {
                     return done.set(false);
                 }
-                self.append(cx, snapshot(&variable), done);
+                self.append(cx, Change::Set(variable), done);
             }
             Operation::Expunge { variable, done } => {
                 let stored = self.snapshots.get(&variable.name);
                 if stored.is_none_or(|stored| stored.version != variable.version) {
                     return done.set(false);
                 }
-                self.append(cx, expunge(&variable.name), done);
+                self.append(cx, Change::Expunge(variable.name), done);
             }
         }
     }
 
-    fn append(&mut self, cx: &mut Context<Self>, entry: Vec<u8>, done: Promise<bool>) {
+    fn append(&mut self, cx: &mut Context<Self>, change: Change, done: Promise<bool>) {
         self.stage = Stage::Busy;
-        let entry = bytes::Bytes::from(entry);
-        cx.run(self.writer.append(entry.clone()), move |process, cx, appended| {
-            process.appended(&entry, appended, done);
+        let entry = bytes::Bytes::from(change.encode());
+        let bytes = entry.len() as u64;
+        cx.run(self.writer.append(entry), move |process, cx, appended| {
+            process.appended(change, bytes, appended, done);
             process.work(cx);
         });
     }
 
-    fn appended(&mut self, entry: &[u8], appended: Result<Option<u64>, FutureError>, done: Promise<bool>) {
+    fn appended(
+        &mut self,
+        change: Change,
+        bytes: u64,
+        appended: Result<Option<u64>, FutureError>,
+        done: Promise<bool>,
+    ) {
         // Until it is known to have worked, nothing is known.
         self.stage = Stage::Outside;
         let position = match appended {
@@ -156,9 +163,7 @@ impl LogStorageProcess {
             }
             Err(error) => return done.fail(error.to_string()),
         };
-        if let Err(error) = self.snapshots.apply(position, entry) {
-            return done.fail(error.to_string());
-        }
+        self.snapshots.change(change, position, bytes);
         self.stage = Stage::Ready;
         done.set(true);
         if let Some(to) = self.snapshots.truncation(position.saturating_add(1)) {

@@ -54,7 +54,7 @@ impl Snapshots {
             operation::Type::Snapshot => {
                 let snapshot = operation.snapshot.ok_or_else(|| malformed("it has no snapshot"))?;
                 let variable = variable(snapshot.entry).ok_or_else(|| malformed("its uuid is none"))?;
-                self.replace(variable, position, bytes);
+                self.change(Change::Set(variable), position, bytes);
             }
             operation::Type::Diff => {
                 let diff = operation.diff.ok_or_else(|| malformed("it has no difference"))?;
@@ -68,20 +68,24 @@ impl Snapshots {
             }
             operation::Type::Expunge => {
                 let expunge = operation.expunge.ok_or_else(|| malformed("it names nothing"))?;
-                self.stale_bytes += bytes;
-                if let Some(snapshot) = self.snapshots.remove(&expunge.name) {
-                    self.stale_bytes += snapshot.bytes;
-                }
+                self.change(Change::Expunge(expunge.name), position, bytes);
             }
         }
         Ok(())
     }
 
-    fn replace(&mut self, variable: Variable, position: u64, bytes: u64) {
-        let snapshot = Snapshot { variable, position, bytes };
-        if let Some(old) = self.snapshots.insert(snapshot.variable.name.clone(), snapshot) {
-            self.stale_bytes += old.bytes;
-        }
+    /// Takes what the next entry of the log says, which has so many bytes.
+    pub(super) fn change(&mut self, change: Change, position: u64, bytes: u64) {
+        let old = match change {
+            Change::Set(variable) => {
+                self.snapshots.insert(variable.name.clone(), Snapshot { variable, position, bytes })
+            }
+            Change::Expunge(name) => {
+                self.stale_bytes += bytes;
+                self.snapshots.remove(&name)
+            }
+        };
+        self.stale_bytes += old.map_or(0, |old| old.bytes);
     }
 
     /// Where the log may begin, once there is more in it that nobody needs than what somebody does. `next` is the
@@ -101,8 +105,23 @@ fn variable(entry: Entry) -> Option<Variable> {
     Some(Variable { name: entry.name, version, value: entry.value.into() })
 }
 
+/// What an entry that is written here does.
+pub(super) enum Change {
+    Set(Variable),
+    Expunge(String),
+}
+
+impl Change {
+    pub(super) fn encode(&self) -> Vec<u8> {
+        match self {
+            Self::Set(variable) => snapshot(variable),
+            Self::Expunge(name) => expunge(name),
+        }
+    }
+}
+
 /// The entry that stores a variable.
-pub(super) fn snapshot(variable: &Variable) -> Vec<u8> {
+fn snapshot(variable: &Variable) -> Vec<u8> {
     let entry = Entry {
         name: variable.name.clone(),
         uuid: variable.version.as_bytes().to_vec(),
@@ -116,7 +135,7 @@ pub(super) fn snapshot(variable: &Variable) -> Vec<u8> {
 }
 
 /// The entry that removes a variable.
-pub(super) fn expunge(name: &str) -> Vec<u8> {
+fn expunge(name: &str) -> Vec<u8> {
     protobuf::encode(&Operation {
         r#type: operation::Type::Expunge as i32,
         expunge: Some(operation::Expunge { name: name.to_owned() }),
