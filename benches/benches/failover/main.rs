@@ -2,7 +2,8 @@
 //!
 //! `cargo bench --bench failover [-- --quick] [SHAPE...]`. Agents, which are made up, tell a master that was just
 //! elected what runs on them, all at once; measured is the time until the last one has been taken in. The master keeps
-//! its registry on disk and knows none of them, so that it has to write down each. First the agents are in the process
+//! its registry on disk and knows none of them, so that it has to write down each; its successor finds them there.
+//! First the agents are in the process
 //! of the master, then in another one; what the master's process needs then is held against one thread that only
 //! decodes the same bytes and keeps them. A run takes some minutes; one of single shapes, such as `2000x5x20`, less.
 
@@ -70,12 +71,20 @@ fn main() -> ExitCode {
 
 fn measure_together(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<String> {
     let mut bars = Vec::new();
-    println!("{:<22}{:>10}{:>14}{:>10}", "in one process", "seconds", "tasks/second", "MiB");
+    println!(
+        "{:<22}{:>10}{:>14}{:>10}{:>20}",
+        "in one process", "seconds", "tasks/second", "MiB", "seconds if known"
+    );
     for (shape, seconds_max) in shapes {
         let mut master = Master::start_with_agents(shape);
-        let seconds: f64 = master.line().parse().expect("the other process prints a number");
+        let seconds = master.seconds();
         let rate = shape.live_tasks() as f64 / seconds;
-        println!("{shape:<22}{seconds:>10.2}{rate:>14.0}{:>10.0}", master.memory_max());
+        print!("{shape:<22}{seconds:>10.2}{rate:>14.0}{:>10.0}", master.memory_max());
+        // The registry has nothing to do with what is over, which takes long to make up.
+        if !shape.has_completed() {
+            print!("{:>20.2}", master.successor(shape).seconds());
+        }
+        println!();
         if let Some(max) = seconds_max {
             bars.push(Limit::AtMost(max).bar(&format!("failover/together/{shape}/seconds"), seconds));
         }

@@ -20,29 +20,39 @@ pub(crate) const FLAG: &str = "master";
 pub(crate) struct Master {
     child: Child,
     /// Holds the registry.
-    _directory: TempDir,
+    directory: TempDir,
 }
 
 impl Master {
     /// Starts one, which prints its address.
     pub(crate) fn start() -> Self {
-        Self::start_with(&[])
+        Self::start_with(new_directory(), &[])
     }
 
     /// Starts one with agents, which prints how many seconds it took them to come back.
     pub(crate) fn start_with_agents(shape: Shape) -> Self {
-        Self::start_with(&shape.arguments())
+        Self::start_with(new_directory(), &shape.arguments())
     }
 
-    fn start_with(shape: &[String]) -> Self {
-        let directory = tempfile::tempdir().expect("there is a place for the registry");
+    /// Ends this one, and starts one with agents that has its registry.
+    pub(crate) fn successor(self, shape: Shape) -> Self {
+        drop(self.child);
+        Self::start_with(self.directory, &shape.arguments())
+    }
+
+    fn start_with(directory: TempDir, shape: &[String]) -> Self {
         let path = directory.path().to_string_lossy().into_owned();
         let child = Child::start([FLAG.to_owned(), path].iter().chain(shape));
-        Self { child, _directory: directory }
+        Self { child, directory }
     }
 
     pub(crate) fn line(&mut self) -> String {
         self.child.line()
+    }
+
+    /// How long its own agents took.
+    pub(crate) fn seconds(&mut self) -> f64 {
+        self.line().parse().expect("the other process prints a number")
     }
 
     pub(crate) fn memory_max(&self) -> f64 {
@@ -63,6 +73,10 @@ impl Master {
         }
         cpu
     }
+}
+
+fn new_directory() -> TempDir {
+    tempfile::tempdir().expect("there is a place for the registry")
 }
 
 /// Is a master until standard input ends.

@@ -53,6 +53,10 @@ impl Shape {
         self.agents * self.live.frameworks * self.live.tasks
     }
 
+    pub(crate) fn has_completed(self) -> bool {
+        self.completed.frameworks > 0
+    }
+
     /// What all agents tell a new master.
     pub(crate) fn messages(self) -> impl Iterator<Item = Vec<u8>> {
         (0..self.agents).map(move |agent| self.message(agent))
@@ -98,7 +102,7 @@ impl fmt::Display for Shape {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { agents, live, completed } = self;
         let mut name = format!("{agents}x{}x{}", live.frameworks, live.tasks);
-        if completed.frameworks > 0 {
+        if self.has_completed() {
             name += &format!("+{}x{}", completed.frameworks, completed.tasks);
         }
         formatter.pad(&name)
