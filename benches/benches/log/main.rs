@@ -136,7 +136,7 @@ async fn registrar(directory: &Path, agents: usize) -> Result<(), Error> {
     registrar.recover(MasterInfo::default()).await?;
     let id = |number: usize| AgentId::from(format!("6f2bb6b5-8f0c-4a35-9ef7-2f1c3b3d9a10-S{number}"));
     let info = |number| {
-        Box::new(AgentInfo {
+        std::sync::Arc::new(AgentInfo {
             id: Some(id(number)),
             hostname: format!("host-{number}"),
             ..AgentInfo::default()

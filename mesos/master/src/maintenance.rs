@@ -60,7 +60,7 @@ pub(crate) async fn status(
         match machine.info.mode() {
             Mode::Up => {}
             Mode::Draining => {
-                let answers = machine.agents.iter().filter_map(|agent| statuses.get(agent));
+                let answers = machine.agents.keys().filter_map(|agent| statuses.get(agent));
                 let statuses = answers.flat_map(|answers| answers.values().cloned()).collect();
                 status.draining_machines.push(DrainingMachine { id: id.clone(), statuses });
             }

@@ -1,6 +1,6 @@
 //! The handle on a running master.
 
-use std::collections::{BTreeMap, HashMap, VecDeque};
+use std::collections::{HashMap, VecDeque};
 use std::fmt;
 use std::net::IpAddr;
 use std::sync::Arc;
@@ -115,7 +115,7 @@ impl Master {
             clients: Clients::new(authenticator),
             throttle: Throttle::new(node.clock(), flags.rate_limits()),
             subscribers: Subscribers::default(),
-            observers: BTreeMap::new(),
+            observers: HashMap::new(),
             pinging: Pinging {
                 timeout: flags.agent_ping_timeout,
                 timeouts_max: flags.max_agent_ping_timeouts,
@@ -142,6 +142,7 @@ impl Master {
             stream_bytes_max,
             view: None,
             view_version: 0,
+            effects: Vec::new(),
             happened: VecDeque::new(),
             stepping: false,
             ended: Some(promise),

@@ -95,9 +95,14 @@ impl Peers {
 
     /// Notes that an agent is watched over this connection. `pid` is where the model
     /// has the agent: it counts if the number was given up meanwhile.
-    pub(crate) fn watch(&mut self, id: ConnectionId, agent: &AgentId, pid: Option<Upid>) -> Option<Upid> {
+    pub(crate) fn watch(
+        &mut self,
+        id: ConnectionId,
+        agent: &AgentId,
+        pid: impl FnOnce() -> Option<Upid>,
+    ) -> Option<Upid> {
         if !self.by_id.contains_key(&id) {
-            self.insert_process(id, pid?);
+            self.insert_process(id, pid()?);
         }
         match self.by_id.get_mut(&id)? {
             Peer::Process { pid, watched, .. } => {
@@ -196,9 +201,9 @@ mod tests {
         let agent = pid("slave(1)@127.0.0.1:1");
         let (old, new) = (AgentId::from("old"), AgentId::from("new"));
         let id = peers.of_process(&agent);
-        peers.watch(id, &old, None);
+        peers.watch(id, &old, || None);
         peers.unwatch(id, &old);
-        peers.watch(id, &new, None);
+        peers.watch(id, &new, || None);
         peers.forget_released();
         assert_eq!(peers.find(&agent), Some(id));
         assert_eq!(peers.watched(id).collect::<Vec<_>>(), [&new]);
@@ -213,7 +218,7 @@ mod tests {
         let (driver, agent, other) = (pid("d@127.0.0.1:1"), pid("a@127.0.0.1:2"), pid("o@127.0.0.1:3"));
         let ids = [peers.of_process(&driver), peers.of_process(&agent), peers.of_process(&other)];
         assert_eq!(peers.watch_driver(ids[0]), Some(driver.clone()));
-        peers.watch(ids[1], &AgentId::from("a"), None);
+        peers.watch(ids[1], &AgentId::from("a"), || None);
         ids.iter().for_each(|id| peers.exited(*id));
         assert_eq!(
             [peers.find(&driver), peers.find(&agent), peers.find(&other)],
@@ -229,7 +234,7 @@ mod tests {
         let id = peers.of_process(&pid);
         peers.release(id);
         peers.forget_released();
-        assert_eq!(peers.watch(id, &agent, None), None);
-        assert_eq!(peers.watch(id, &agent, Some(pid.clone())), Some(pid));
+        assert_eq!(peers.watch(id, &agent, || None), None);
+        assert_eq!(peers.watch(id, &agent, || Some(pid.clone())), Some(pid));
     }
 }

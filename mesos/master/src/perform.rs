@@ -161,8 +161,7 @@ impl MasterProcess {
     }
 
     fn watch_agent(&mut self, cx: &mut Context<Self>, agent: AgentId, connection: ConnectionId) {
-        let known = self.cluster.state().agent(&agent);
-        let known = known.and_then(|agent| agent.peer.pid.parse::<Upid>().ok());
+        let known = || self.cluster.state().agent(&agent)?.peer.pid.parse::<Upid>().ok();
         let Some(pid) = self.peers.watch(connection, &agent, known) else { return };
         cx.link(&pid);
         if let Some(watched) = self.observers.get(&agent) {

@@ -1,6 +1,6 @@
 //! The actor around the model.
 
-use std::collections::{BTreeMap, HashMap, VecDeque};
+use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 
 use libprocess::Logging;
@@ -35,6 +35,9 @@ use crate::whitelist::Whitelist;
 /// The id of the master's process on its node.
 pub(crate) const MASTER_ID: &str = "master";
 
+/// For so many effects there is room from one step to the next.
+const EFFECTS_KEPT: usize = 256;
+
 /// The master's process: it holds the model, tells it what happens, and does what it says.
 pub(crate) struct MasterProcess {
     pub(crate) identity: Arc<Identity>,
@@ -44,7 +47,7 @@ pub(crate) struct MasterProcess {
     pub(crate) throttle: Throttle,
     pub(crate) subscribers: Subscribers,
     /// Who pings each agent, and over which of our connections.
-    pub(crate) observers: BTreeMap<AgentId, Watched>,
+    pub(crate) observers: HashMap<AgentId, Watched>,
     pub(crate) pinging: Pinging,
     pub(crate) allocator: AllocatorSlot,
     /// They read what agents say when they come back.
@@ -76,6 +79,8 @@ pub(crate) struct MasterProcess {
     pub(crate) view_version: u64,
     /// What happened while effects were performed.
     pub(crate) happened: VecDeque<Input>,
+    /// Empty between steps, which share its memory.
+    pub(crate) effects: Vec<Effect>,
     pub(crate) stepping: bool,
     /// For whoever waits for the end.
     pub(crate) ended: Option<Promise<()>>,
@@ -124,7 +129,10 @@ impl Process for MasterProcess {
     }
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
-        for watched in self.observers.values() {
+        // In an order that does not depend on the hash, so that a simulation takes the same course each time.
+        let mut observers: Vec<_> = self.observers.iter().collect();
+        observers.sort_unstable_by_key(|(agent, _)| *agent);
+        for (_, watched) in observers {
             watched.observer.terminate();
         }
         if let Some(whitelist) = &self.whitelist {
@@ -156,7 +164,7 @@ impl MasterProcess {
         if std::mem::replace(&mut self.stepping, true) {
             return;
         }
-        let mut effects: Vec<Effect> = Vec::new();
+        let mut effects = std::mem::take(&mut self.effects);
         while let Some(input) = self.happened.pop_front() {
             self.view = None;
             self.cluster.apply(input, cx.now(), &mut effects);
@@ -164,6 +172,8 @@ impl MasterProcess {
                 self.perform(cx, effect);
             }
         }
+        effects.shrink_to(EFFECTS_KEPT);
+        self.effects = effects;
         self.stepping = false;
         self.peers.forget_released();
         self.metrics.count(self.cluster.counters());

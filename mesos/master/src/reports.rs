@@ -1,10 +1,11 @@
 //! Reading what agents say when they come back, beside the master's process.
 
+use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use bytes::Bytes;
 use libprocess::{Context, Node, Pid, Process, Upid};
-use mesos_cluster::{AgentReport, Input};
+use mesos_cluster::{Input, ReportReader};
 
 use crate::process::MasterProcess;
 
@@ -12,8 +13,13 @@ use crate::process::MasterProcess;
 /// the same course everywhere.
 const READERS: usize = 16;
 
+/// So many reports are read ahead of the master at most. Readers that ran on would take the cores from it, and leave
+/// it alone with its part in the end.
+const AHEAD_MAX: usize = 1024;
+
 /// Reads reports of agents.
-pub(crate) struct Reader;
+#[derive(Default)]
+pub(crate) struct Reader(ReportReader);
 
 impl Process for Reader {
     const ID_PREFIX: &'static str = "report-reader";
@@ -21,40 +27,65 @@ impl Process for Reader {
 
 /// All that read.
 #[derive(Default)]
-pub(crate) struct Readers(Vec<Pid<Reader>>);
+pub(crate) struct Readers {
+    pids: Vec<Pid<Reader>>,
+    /// How many reports they were given that have not come back.
+    ahead: usize,
+    waiting: VecDeque<(Upid, Bytes)>,
+}
 
 impl Readers {
     pub(crate) fn start(node: &Node) -> Self {
-        Self((0..READERS).map(|_| node.spawn(Reader)).collect())
+        Self { pids: (0..READERS).map(|_| node.spawn(Reader::default())).collect(), ..Self::default() }
     }
 
     pub(crate) fn terminate(&self) {
-        self.0.iter().for_each(Pid::terminate);
+        self.pids.iter().for_each(Pid::terminate);
     }
 
     /// The one for this agent, always the same: what it says last counts, and comes last.
     fn of(&self, agent: &Upid) -> Option<&Pid<Reader>> {
         let mut hasher = DefaultHasher::new();
         agent.hash(&mut hasher);
-        self.0.get(hasher.finish() as usize % READERS)
+        self.pids.get(hasher.finish() as usize % READERS)
+    }
+
+    /// Hands out what waits, once there is room for so much that it is worth to wake the readers.
+    fn hand_out(&mut self, cx: &Context<MasterProcess>) {
+        if self.ahead > AHEAD_MAX / 2 {
+            return;
+        }
+        while self.ahead < AHEAD_MAX
+            && let Some((from, message)) = self.waiting.pop_front()
+            && let Some(reader) = self.of(&from)
+        {
+            let master = cx.pid();
+            reader.tell(move |reader, _cx| reader.read(from, message, &master));
+            self.ahead += 1;
+        }
+    }
+}
+
+impl Reader {
+    fn read(&mut self, from: Upid, message: Bytes, master: &Pid<MasterProcess>) {
+        let report = self.0.read(&message).map(Box::new);
+        drop(message);
+        master.tell(move |master, cx| {
+            master.readers.ahead -= 1;
+            master.readers.hand_out(cx);
+            master.agent_joins(cx, &from, |peer, principal| Input::ReregisterAgent {
+                peer,
+                principal,
+                report,
+            });
+        });
     }
 }
 
 impl MasterProcess {
     /// Has a report read, and tells the model what it says.
     pub(crate) fn agent_reports(&mut self, cx: &mut Context<Self>, from: &Upid, message: &Bytes) {
-        let Some(reader) = self.readers.of(from) else { return };
-        let (master, from, message) = (cx.pid(), from.clone(), message.clone());
-        reader.tell(move |_reader, _cx| {
-            let report = AgentReport::read(&message).map(Box::new);
-            drop(message);
-            master.tell(move |master, cx| {
-                master.agent_joins(cx, &from, |peer, principal| Input::ReregisterAgent {
-                    peer,
-                    principal,
-                    report,
-                });
-            });
-        });
+        self.readers.waiting.push_back((from.clone(), message.clone()));
+        self.readers.hand_out(cx);
     }
 }

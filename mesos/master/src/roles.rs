@@ -41,7 +41,7 @@ fn role<'a>(view: &'a View, name: &'a str) -> Role<'a> {
         view.snapshot.roles.get(name).into_iter().flat_map(|of| of.keys()).collect();
     let mut resources = Resources::new();
     for framework in frameworks.iter().filter_map(|id| view.snapshot.framework(id)) {
-        for held in framework.used.values().chain(framework.offered()) {
+        for held in framework.used().chain(framework.offered()) {
             resources += held.filter(|resource| resource.allocation_role() == Some(name));
         }
     }

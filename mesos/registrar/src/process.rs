@@ -17,12 +17,19 @@ use crate::{Options, Storage, Stored};
 
 type Outcome = Result<bool, OperationError>;
 
+/// A registry is written whole, to every replica. While operations keep coming, the registrar rests between two writes
+/// for so long for each [`LARGE`] bytes, so that they are fewer.
+const REST: Duration = Duration::from_millis(3);
+const LARGE: usize = 256 << 10;
+
 pub(crate) struct RegistrarProcess {
     storage: Arc<dyn Storage>,
     options: Options,
     phase: Phase,
     /// Operations for the next write.
     queued: Vec<(Operation, Promise<Outcome>)>,
+    /// Whether that has to wait, though nothing is under way.
+    resting: bool,
     /// Who waits for the registry to be recovered.
     recovering: Vec<Promise<Registry>>,
     /// What is stored, as far as is known.
@@ -63,6 +70,7 @@ impl RegistrarProcess {
             options,
             phase: Phase::New,
             queued: Vec::new(),
+            resting: false,
             recovering: Vec::new(),
             stored: Bytes::new(),
             metrics: Metrics::default(),
@@ -127,7 +135,7 @@ impl RegistrarProcess {
 
     /// Applies what is queued, if nothing is under way, and writes what that changed.
     fn write_queued(&mut self, cx: &mut Context<Self>) {
-        let Phase::Idle(registry) = &mut self.phase else { return };
+        let (Phase::Idle(registry), false) = (&mut self.phase, self.resting) else { return };
         let mut changed = false;
         let mut answers = Vec::with_capacity(self.queued.len());
         for (operation, promise) in self.queued.drain(..) {
@@ -180,7 +188,15 @@ impl RegistrarProcess {
         }
         self.phase = Phase::Idle(registry);
         answer(answers);
-        self.write_queued(cx);
+        let rest = REST * u32::try_from(self.stored.len() / LARGE).unwrap_or(u32::MAX);
+        if rest.is_zero() || self.queued.is_empty() {
+            return self.write_queued(cx);
+        }
+        self.resting = true;
+        cx.delay(rest, |process, cx| {
+            process.resting = false;
+            process.write_queued(cx);
+        });
     }
 
     /// Fails all that waits and all that comes: whoever cannot write does not lead.

@@ -17,7 +17,7 @@ fn id(name: &str) -> AgentId {
 
 fn admit(name: &str) -> Operation {
     let info = AgentInfo { hostname: "host".to_owned(), id: Some(id(name)), ..Default::default() };
-    Operation::AdmitAgent(Box::new(info))
+    Operation::AdmitAgent(info.into())
 }
 
 fn master() -> MasterInfo {
@@ -106,6 +106,28 @@ async fn what_was_stored_is_recovered_by_the_next_master() {
     let next = MasterInfo { id: "master-2".to_owned(), ..Default::default() };
     let registry = second.recover(next.clone()).await.unwrap();
     assert_eq!((registry.agent_count(), registry.master()), (1, Some(&next)));
+    node.shutdown().await;
+}
+
+#[tokio::test]
+async fn large_registry_is_written_after_a_rest_only_while_operations_keep_coming() {
+    let node = node().await;
+    let (registrar, storage) = recovered(&node).await;
+    let large = registrar.apply(admit(&"a".repeat(1 << 20)));
+    let during_the_write = registrar.apply(admit("b"));
+    node.clock().settle().await;
+    storage.end_store(Ok(Stored::Written));
+    assert_eq!(large.await, Ok(Ok(true)));
+    let during_the_rest = registrar.apply(admit("c"));
+    node.clock().settle().await;
+    assert_eq!(storage.in_flight(), 0);
+    node.clock().advance(Duration::from_millis(12)).await;
+    node.clock().settle().await;
+    assert_eq!(storage.end_store(Ok(Stored::Written)).agent_count(), 3);
+    assert_eq!((during_the_write.await, during_the_rest.await), (Ok(Ok(true)), Ok(Ok(true))));
+    let _afterwards = registrar.apply(admit("d"));
+    node.clock().settle().await;
+    assert_eq!(storage.in_flight(), 1);
     node.shutdown().await;
 }
 

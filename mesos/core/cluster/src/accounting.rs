@@ -5,22 +5,22 @@
 
 use std::sync::Arc;
 
-use imbl::{OrdMap, OrdSet};
+use imbl::OrdMap;
 use mesos_allocation::Input as Allocate;
 use mesos_api::v1::{AgentId, ExecutorId, ExecutorInfo, Filters, FrameworkId, TaskId, TaskState};
 use mesos_resources::Resources;
 
 use crate::cluster::Cluster;
 use crate::framework::Framework;
-use crate::id_map::IdMap;
+use crate::id_map::{IdMap, IdSet};
 use crate::observation::Observation;
 use crate::step::Step;
 use crate::task::Task;
 
-/// What is kept by framework or agent: an entry goes when it holds nothing more.
-pub(crate) fn credit<K: AsRef<str> + Ord + Clone>(
+/// What an agent keeps by framework: an entry goes when it holds nothing more.
+fn credit<K: AsRef<str> + Ord + Clone>(
     book: &mut IdMap<K, Resources>,
-    key: &K,
+    key: impl Into<Arc<K>>,
     resources: &Resources,
 ) {
     if !resources.is_empty() {
@@ -28,11 +28,7 @@ pub(crate) fn credit<K: AsRef<str> + Ord + Clone>(
     }
 }
 
-pub(crate) fn debit<K: AsRef<str> + Ord + Clone>(
-    book: &mut IdMap<K, Resources>,
-    key: &K,
-    resources: &Resources,
-) {
+fn debit<K: AsRef<str> + Ord + Clone>(book: &mut IdMap<K, Resources>, key: &K, resources: &Resources) {
     if let Some(held) = book.get_mut(key) {
         *held -= resources;
         if held.is_empty() {
@@ -41,13 +37,8 @@ pub(crate) fn debit<K: AsRef<str> + Ord + Clone>(
     }
 }
 
-/// Adds to a set of a map of sets.
-pub(crate) fn put<K: Ord + Clone, V: Ord + Clone>(map: &mut OrdMap<K, OrdSet<V>>, key: &K, value: V) {
-    map.entry(key.clone()).or_default().insert(value);
-}
-
 /// Removes from a set of a map of sets; an empty set goes.
-pub(crate) fn take<K: Ord + Clone, V: Ord + Clone>(map: &mut OrdMap<K, OrdSet<V>>, key: &K, value: &V) {
+fn take(map: &mut IdMap<FrameworkId, IdSet<TaskId>>, key: &FrameworkId, value: &TaskId) {
     if let Some(set) = map.get_mut(key) {
         set.remove(value);
         if set.is_empty() {
@@ -75,6 +66,22 @@ fn role_of(resources: &Resources) -> Option<&str> {
     resources.iter().find_map(|resource| resource.allocation_role())
 }
 
+/// What a framework has on one agent.
+#[derive(Clone, Debug)]
+pub(crate) struct Presence {
+    /// How many tasks and executors.
+    pub(crate) count: usize,
+    /// What these and its operations use.
+    pub(crate) used: Resources,
+}
+
+impl std::ops::AddAssign for Presence {
+    fn add_assign(&mut self, more: Self) {
+        self.count += more.count;
+        self.used += &more.used;
+    }
+}
+
 impl Framework {
     /// Counts one more that holds resources of a role. The first one lists the framework under it.
     fn hold(&mut self, role: &str, roles: &mut OrdMap<String, OrdMap<FrameworkId, ()>>) {
@@ -87,13 +94,17 @@ impl Framework {
     }
 
     fn arrive(&mut self, agent: &AgentId) {
-        self.on_agents.add(agent, 1);
+        self.on_agents.add(agent.clone(), Presence { count: 1, used: Resources::new() });
     }
 
     fn leave(&mut self, agent: &AgentId) {
-        if let Some(count) = self.on_agents.get_mut(agent) {
-            *count = count.saturating_sub(1);
-            if *count == 0 {
+        self.lessen(agent, |presence| presence.count = presence.count.saturating_sub(1));
+    }
+
+    fn lessen(&mut self, agent: &AgentId, change: impl FnOnce(&mut Presence)) {
+        if let Some(presence) = self.on_agents.get_mut(agent) {
+            change(presence);
+            if presence.count == 0 && presence.used.is_empty() {
                 self.on_agents.remove(agent);
             }
         }
@@ -122,7 +133,7 @@ impl Cluster {
     /// Counts resources as used by a framework on an agent.
     pub(crate) fn use_resources(&mut self, framework: &FrameworkId, agent: &AgentId, resources: &Resources) {
         if let Some(agent) = self.agent_mut(agent) {
-            credit(&mut agent.used, framework, resources);
+            credit(&mut agent.used, framework.clone(), resources);
         }
         self.charge_framework(framework, agent, resources);
     }
@@ -136,7 +147,7 @@ impl Cluster {
     ) {
         let Some(role) = role_of(resources) else { return };
         let Some(entry) = self.state.frameworks.get_mut(framework).map(Arc::make_mut) else { return };
-        credit(&mut entry.used, agent, resources);
+        entry.on_agents.add(agent.clone(), Presence { count: 0, used: resources.clone() });
         entry.hold(role, &mut self.state.roles);
     }
 
@@ -147,7 +158,7 @@ impl Cluster {
         }
         let Some(role) = role_of(resources) else { return };
         let Some(entry) = self.framework_mut(framework) else { return };
-        debit(&mut entry.used, agent, resources);
+        entry.lessen(agent, |presence| presence.used -= resources);
         if let Some(holders) = entry.holders.get_mut(role) {
             *holders = holders.saturating_sub(1);
             if *holders == 0 {
@@ -195,7 +206,7 @@ impl Cluster {
         entry.arrive(&agent);
         let info = Arc::clone(&entry.info);
         if let Some(agent) = self.agent_mut(&agent) {
-            put(&mut agent.tasks, &framework, id);
+            agent.tasks.add(framework.clone(), IdSet::of(id));
         }
         if task.holds_resources() {
             self.use_resources(&framework, &agent, &task.resources);
@@ -205,23 +216,20 @@ impl Cluster {
     }
 
     /// Adds tasks of one framework that came with their agent; both must be there.
-    pub(crate) fn adopt_tasks(
-        &mut self,
-        framework_id: &FrameworkId,
-        agent_id: &AgentId,
-        tasks: &[Arc<Task>],
-        cx: &mut Step<'_>,
-    ) {
-        let Some(framework) = self.state.frameworks.get_mut(framework_id).map(Arc::make_mut) else { return };
-        let mut ids = OrdSet::new();
+    pub(crate) fn adopt_tasks(&mut self, tasks: &[Arc<Task>], cx: &mut Step<'_>) {
+        let Some((framework_id, agent_id)) = tasks.first().map(|task| task.shared_place()) else { return };
+        let Some(framework) = self.state.frameworks.get_mut(&*framework_id).map(Arc::make_mut) else {
+            return;
+        };
+        let mut ids = IdSet::with_capacity(tasks.len());
         let mut used = Resources::new();
         for task in tasks {
-            let id = task.id().clone();
+            let id = task.shared_id();
             let task = Arc::clone(task);
             framework.unreachable_tasks.remove(&id);
-            if let Some(first) = framework.tasks.insert(id.clone(), Arc::clone(&task)) {
+            if let Some(first) = framework.tasks.insert(Arc::clone(&id), Arc::clone(&task)) {
                 // The scheduler has reused the id on another agent: the two cannot be told apart.
-                framework.tasks.insert(id.clone(), first);
+                framework.tasks.insert(Arc::clone(&id), first);
                 cx.warn(format!(
                     "agent {agent_id} has a second task '{id}' of framework {framework_id}: ignoring it"
                 ));
@@ -234,20 +242,16 @@ impl Cluster {
                 }
             }
             self.state.tasks_by_state.add(task.state());
-            ids.insert(id);
+            ids.insert(id, ());
             cx.observe(Observation::TaskAdded { task, framework: Arc::clone(&framework.info) });
         }
         if ids.is_empty() {
             return;
         }
-        framework.on_agents.add(agent_id, ids.len() as u64);
-        credit(&mut framework.used, agent_id, &used);
-        if let Some(agent) = self.agent_mut(agent_id) {
-            credit(&mut agent.used, framework_id, &used);
-            match agent.tasks.get_mut(framework_id) {
-                Some(known) => known.extend(ids),
-                None => drop(agent.tasks.insert(framework_id.clone(), ids)),
-            }
+        framework.on_agents.add(Arc::clone(&agent_id), Presence { count: ids.len(), used: used.clone() });
+        if let Some(agent) = self.agent_mut(&agent_id) {
+            credit(&mut agent.used, Arc::clone(&framework_id), &used);
+            agent.tasks.add(framework_id, ids);
         }
     }
 
@@ -380,10 +384,10 @@ mod tests {
 
     #[test]
     fn entries_of_a_book_go_when_they_are_empty() {
-        let mut book = IdMap::default();
-        credit(&mut book, &"a", &resources("cpus:2"));
-        credit(&mut book, &"a", &resources("cpus:1"));
-        credit(&mut book, &"b", &Resources::new());
+        let mut book = IdMap::<&str, _>::default();
+        credit(&mut book, "a", &resources("cpus:2"));
+        credit(&mut book, "a", &resources("cpus:1"));
+        credit(&mut book, "b", &Resources::new());
         debit(&mut book, &"a", &resources("cpus:1"));
         assert_eq!(book.get(&"a"), Some(&resources("cpus:2")));
         debit(&mut book, &"a", &resources("cpus:2"));
@@ -392,9 +396,9 @@ mod tests {
 
     #[test]
     fn empty_sets_and_maps_go() {
-        let mut sets = OrdMap::new();
-        put(&mut sets, &"a", 1);
-        take(&mut sets, &"a", &1);
+        let mut sets = IdMap::default();
+        sets.add(FrameworkId::from("f"), IdSet::of(TaskId::from("t")));
+        take(&mut sets, &"f".into(), &"t".into());
         assert!(sets.is_empty());
 
         let mut maps: OrdMap<&str, OrdMap<i32, char>> = OrdMap::new();

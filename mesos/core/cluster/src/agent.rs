@@ -14,7 +14,7 @@ use stout::Time;
 use crate::capabilities::AgentCapabilities;
 use crate::connection::{AgentPeer, Token};
 use crate::drain::Deactivation;
-use crate::id_map::IdMap;
+use crate::id_map::{IdMap, IdSet};
 use crate::introduction::Introduction;
 use crate::offer::OfferNumber;
 
@@ -94,13 +94,13 @@ pub struct Agent {
     pub offered: Resources,
     /// The tasks on it, until their last update is acknowledged. The tasks
     /// themselves are with their frameworks.
-    pub tasks: OrdMap<FrameworkId, OrdSet<TaskId>>,
+    pub tasks: IdMap<FrameworkId, IdSet<TaskId>>,
     /// The tasks for it that wait for their authorization.
     pub pending_tasks: OrdMap<FrameworkId, OrdMap<TaskId, Arc<TaskInfo>>>,
     /// The executors on it, except command executors.
     pub executors: OrdMap<FrameworkId, OrdMap<ExecutorId, Arc<ExecutorInfo>>>,
     /// The tasks on it that a scheduler wants killed.
-    pub killed_tasks: OrdMap<FrameworkId, OrdSet<TaskId>>,
+    pub killed_tasks: IdMap<FrameworkId, IdSet<TaskId>>,
     /// Outstanding offers of its resources, oldest first.
     pub offers: Vec<OfferNumber>,
     /// Outstanding inverse offers for it.

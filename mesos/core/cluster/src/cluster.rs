@@ -1,6 +1,6 @@
 //! The model's one door.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
 
 use mesos_allocation::Output;
@@ -47,7 +47,7 @@ pub struct Cluster {
     /// Connections of agents that are being admitted.
     pub(crate) registering: BTreeSet<ConnectionId>,
     /// What is under way with agents.
-    pub(crate) transitions: BTreeMap<AgentId, Transition>,
+    pub(crate) transitions: HashMap<AgentId, Transition>,
     pub(crate) removals: RemovalQueue,
     pub(crate) draining: Draining,
     pub(crate) questions: BTreeMap<Token, Question>,
@@ -74,7 +74,7 @@ impl Cluster {
             agent_connections: BTreeMap::new(),
             claims: Claims::default(),
             registering: BTreeSet::new(),
-            transitions: BTreeMap::new(),
+            transitions: HashMap::new(),
             removals: RemovalQueue::new(options.agent_removal_rate),
             draining: Draining::default(),
             questions: BTreeMap::new(),

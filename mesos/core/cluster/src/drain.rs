@@ -11,11 +11,11 @@ use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{AgentId, DrainConfig, DrainInfo, DrainState, KillPolicy};
 use mesos_registry::Operation;
 
-use crate::accounting::put;
 use crate::agent::Agent;
 use crate::cluster::Cluster;
 use crate::connection::RequestId;
 use crate::effect::{OperatorError, ToAgent};
+use crate::id_map::IdSet;
 use crate::pending::Write;
 use crate::step::Step;
 use crate::task::is_terminal;
@@ -170,14 +170,14 @@ impl Cluster {
         if agent.deactivation.is_none_or(|it| it.draining().is_none()) {
             return;
         }
-        for (framework, tasks) in &agent.tasks {
-            for task in tasks {
+        for (framework, tasks) in agent.tasks.iter() {
+            for task in tasks.keys() {
                 if self.task(framework, task).is_none_or(|task| is_terminal(task.state())) {
                     continue;
                 }
                 // Remembered, so that one that is away hears of it when it is back.
                 if let Some(agent) = self.agent_mut(id) {
-                    put(&mut agent.killed_tasks, framework, task.clone());
+                    agent.killed_tasks.add(framework.clone(), IdSet::of(task.clone()));
                 }
                 if let Some(to) = self.connected_agent(id) {
                     let (framework_id, task_id) = (framework.clone(), task.clone());

@@ -12,6 +12,7 @@ use mesos_api::v1::{
 use mesos_resources::Resources;
 use stout::Time;
 
+use crate::accounting::Presence;
 use crate::capabilities::FrameworkCapabilities;
 use crate::connection::{ConnectionId, SchedulerPeer, Token};
 use crate::history::History;
@@ -94,14 +95,12 @@ pub struct Framework {
     pub offers: OrdMap<OfferNumber, Arc<Offer>>,
     /// Outstanding inverse offers.
     pub inverse_offers: OrdMap<OfferId, Arc<InverseOffer>>,
-    /// What tasks, executors and operations use, by agent.
-    pub used: IdMap<AgentId, Resources>,
     /// Operations that are not over, or whose end is not acknowledged, by UUID: on which agent.
     pub operations: OrdMap<Vec<u8>, AgentId>,
     /// The UUIDs of those among them that the framework has given an id.
     pub operation_ids: OrdMap<OperationId, Vec<u8>>,
-    /// How many tasks and executors it has on each agent.
-    pub(crate) on_agents: IdMap<AgentId, u64>,
+    /// What it has on each agent where it has anything.
+    pub(crate) on_agents: IdMap<AgentId, Presence>,
     /// How many tasks, executors and operations hold resources of a role.
     pub(crate) holders: BTreeMap<String, u64>,
     /// Its ACCEPT calls that wait for the authorizer.
@@ -135,7 +134,6 @@ impl Framework {
             executors: OrdMap::new(),
             offers: OrdMap::new(),
             inverse_offers: OrdMap::new(),
-            used: IdMap::default(),
             operations: OrdMap::new(),
             operation_ids: OrdMap::new(),
             on_agents: IdMap::default(),
@@ -202,7 +200,18 @@ impl Framework {
 
     /// The agents where it has a task or an executor.
     pub fn agents(&self) -> impl Iterator<Item = &AgentId> {
-        self.on_agents.keys()
+        self.on_agents.iter().filter(|(_, presence)| presence.count > 0).map(|(agent, _)| agent)
+    }
+
+    /// What tasks, executors and operations use, on each agent where that is something.
+    pub fn used_by_agent(&self) -> impl Iterator<Item = (&AgentId, &Resources)> {
+        let all = self.on_agents.iter().map(|(agent, presence)| (agent, &presence.used));
+        all.filter(|(_, used)| !used.is_empty())
+    }
+
+    /// What is in use, on each agent by itself.
+    pub fn used(&self) -> impl Iterator<Item = &Resources> {
+        self.used_by_agent().map(|(_, used)| used)
     }
 
     /// The pending tasks in the form of tasks.

@@ -5,9 +5,10 @@ use mesos_api::v1::scheduler::call::{Kill, reconcile};
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{FrameworkId, TaskId, TaskState};
 
-use crate::accounting::{put, take_entry};
+use crate::accounting::take_entry;
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
+use crate::id_map::IdSet;
 use crate::status::Made;
 use crate::step::Step;
 
@@ -33,7 +34,7 @@ impl Cluster {
         }
         // Remembered also while the agent seems to be there: we may be the last to know.
         if let Some(agent) = self.agent_mut(&agent) {
-            put(&mut agent.killed_tasks, id, kill.task_id.clone());
+            agent.killed_tasks.add(id.clone(), IdSet::of(kill.task_id.clone()));
         }
         if let Some(to) = self.connected_agent(&agent) {
             let message = KillTaskMessage {

@@ -174,7 +174,7 @@ impl Cluster {
         let Some(entry) = self.state.machines.get_mut(machine).map(Arc::make_mut) else { return };
         entry.info.mode = Some(mode as i32);
         entry.info.unavailability = unavailability;
-        let agents: Vec<AgentId> = entry.agents.iter().cloned().collect();
+        let agents: Vec<AgentId> = entry.agents.keys().cloned().collect();
         for agent in agents {
             self.rescind_agent_offers(&agent, cx);
             self.rescind_agent_inverse_offers(&agent, cx);
@@ -190,7 +190,7 @@ impl Cluster {
                 continue;
             };
             entry.info.mode = Some(Mode::Down as i32);
-            let agents: Vec<AgentId> = entry.agents.iter().cloned().collect();
+            let agents: Vec<AgentId> = entry.agents.keys().cloned().collect();
             for agent in agents {
                 if let Some(to) = self.connected_agent(&agent) {
                     let message = ShutdownMessage { message: Some(CAUSE.to_owned()) };

@@ -13,6 +13,7 @@ use stout::Time;
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
 use crate::framework::{Framework, FrameworkState};
+use crate::id_map::IdMap;
 use crate::registration::{AgentParts, Refusal};
 use crate::report::{AgentReport, CompletedFramework};
 use crate::reregistration::Reregistration;
@@ -43,6 +44,8 @@ impl Cluster {
             }
         };
         agent.reregistered_time = Some(cx.now);
+        agent.tasks = IdMap::with_capacity(frameworks.len());
+        agent.used = IdMap::with_capacity(frameworks.len());
         let to = agent.peer.connection;
         // Tasks of a recovered agent are no news to anybody.
         let news = match () {
@@ -54,7 +57,7 @@ impl Cluster {
         self.insert_agent(agent);
         let recovered = self.recover_frameworks(&frameworks);
         self.take_in_executors(&id, executors);
-        self.take_in_tasks(&id, &tasks, news, cx);
+        self.take_in_tasks(&tasks, news, cx);
         self.take_in_completed(&completed);
         self.announce_agent(&id, cx);
         let message = SlaveReregisteredMessage {
@@ -69,7 +72,7 @@ impl Cluster {
     }
 
     /// Makes frameworks that only the agent knows; the allocator is told later.
-    pub(crate) fn recover_frameworks(&mut self, infos: &[FrameworkInfo]) -> BTreeSet<FrameworkId> {
+    pub(crate) fn recover_frameworks(&mut self, infos: &[Arc<FrameworkInfo>]) -> BTreeSet<FrameworkId> {
         let mut recovered = BTreeSet::new();
         for info in infos {
             let Some(id) = &info.id else { continue };
@@ -78,7 +81,7 @@ impl Cluster {
             }
             let id = id.clone();
             let state = FrameworkState::Recovered;
-            let framework = Framework::new(id.clone(), info.clone(), state, Time::EPOCH, &self.options);
+            let framework = Framework::new(id.clone(), (**info).clone(), state, Time::EPOCH, &self.options);
             self.state.frameworks.insert(id.clone(), Arc::new(framework));
             self.track_roles(&id);
             self.take_in_awaited_operations(&id);
@@ -97,7 +100,7 @@ impl Cluster {
     }
 
     /// Adds the agent's tasks, except those of frameworks that are over, and tells their schedulers.
-    fn take_in_tasks(&mut self, id: &AgentId, tasks: &[Arc<Task>], news: Option<&str>, cx: &mut Step<'_>) {
+    fn take_in_tasks(&mut self, tasks: &[Arc<Task>], news: Option<&str>, cx: &mut Step<'_>) {
         for together in tasks.chunk_by(|one, next| one.framework_id() == next.framework_id()) {
             let Some(framework) = together.first().map(|task| task.framework_id()) else { continue };
             if let Some(message) = news.filter(|_| self.connected_framework(framework).is_some()) {
@@ -107,7 +110,7 @@ impl Cluster {
                     self.forward(framework, update, None, cx);
                 }
             }
-            self.adopt_tasks(framework, id, together, cx);
+            self.adopt_tasks(together, cx);
         }
     }
 
@@ -142,7 +145,7 @@ impl Cluster {
     pub(crate) fn tell_agent_of_frameworks(
         &self,
         id: &AgentId,
-        frameworks: &[FrameworkInfo],
+        frameworks: &[Arc<FrameworkInfo>],
         recovered: &BTreeSet<FrameworkId>,
         cx: &mut Step<'_>,
     ) {
@@ -153,7 +156,7 @@ impl Cluster {
                 cx.allocate(Allocate::AddFramework {
                     id: framework.id.clone(),
                     info: (*framework.info).clone(),
-                    used: framework.used.iter().map(|(id, used)| (id.clone(), used.clone())).collect(),
+                    used: framework.used_by_agent().map(|(id, used)| (id.clone(), used.clone())).collect(),
                     active: false,
                     suppressed_roles: BTreeSet::new(),
                 });

@@ -1,5 +1,7 @@
 //! New agents.
 
+use std::sync::Arc;
+
 use imbl::OrdMap;
 use mesos_access::{Action, Object, Subject};
 use mesos_api::internal::{
@@ -16,6 +18,7 @@ use crate::capabilities::AgentCapabilities;
 use crate::cluster::Cluster;
 use crate::connection::{AgentPeer, ConnectionId};
 use crate::effect::{Effect, ToAgent};
+use crate::id_map::IdSet;
 use crate::pending::{Question, Write};
 use crate::removal::RemovalReason;
 use crate::snapshot::MachineState;
@@ -100,7 +103,7 @@ impl Cluster {
         let id = self.ids.agent();
         cx.info(format!("registering agent at {} ({}) as {id}", peer.pid, message.slave.hostname));
         registration.message.slave.id = Some(id);
-        let operation = Operation::AdmitAgent(Box::new(registration.message.slave.clone()));
+        let operation = Operation::AdmitAgent(Arc::new(registration.message.slave.clone()));
         self.write(operation, Write::Admit(registration), cx);
     }
 
@@ -154,7 +157,7 @@ impl Cluster {
             resource_version_uuid,
         } = *message;
         let parts = AgentParts {
-            info: slave,
+            info: Arc::new(slave),
             peer,
             version: version.unwrap_or_default(),
             capabilities: AgentCapabilities::new(&agent_capabilities),
@@ -197,8 +200,8 @@ impl Cluster {
             id,
             deactivation,
             machine: Machine { hostname: info.hostname.to_lowercase(), ip: peer.ip.clone() },
-            info: std::sync::Arc::new(info),
-            peer: std::sync::Arc::new(peer),
+            info,
+            peer: Arc::new(peer),
             state: AgentState::Connected,
             version,
             capabilities,
@@ -225,14 +228,14 @@ impl Cluster {
 
     /// Adds an agent to the books.
     pub(crate) fn insert_agent(&mut self, agent: Agent) {
-        let id = agent.id.clone();
-        self.agent_connections.insert(agent.peer.connection, id.clone());
+        let id = Arc::new(agent.id.clone());
+        self.agent_connections.insert(agent.peer.connection, agent.id.clone());
         let machine = self.state.machines.entry(agent.machine.clone()).or_default();
-        std::sync::Arc::make_mut(machine).agents.insert(id.clone());
-        self.state.unreachable_agents.remove(&id);
+        Arc::make_mut(machine).agents += IdSet::of(Arc::clone(&id));
+        self.state.unreachable_agents.remove(&*id);
         self.state.recovered_agents.remove(&id);
         self.expect_drain(&id);
-        self.state.agents.insert(id, std::sync::Arc::new(agent));
+        self.state.agents.insert(id, Arc::new(agent));
     }
 
     /// Tells the shell, the allocator and the operators of an agent that was inserted.
@@ -250,7 +253,7 @@ impl Cluster {
         if !agent.is_active() {
             cx.allocate(mesos_allocation::Input::DeactivateAgent(id.clone()));
         }
-        cx.observe(crate::observation::Observation::AgentAdded(std::sync::Arc::clone(agent)));
+        cx.observe(crate::observation::Observation::AgentAdded(Arc::clone(agent)));
     }
 
     /// When the machine is planned to go away.
@@ -273,7 +276,7 @@ impl Cluster {
 /// When a machine is planned to go away, for those who hold on to another part of the state.
 pub(crate) fn unavailability(
     schedules: &[maintenance::Schedule],
-    machines: &OrdMap<Machine, std::sync::Arc<MachineState>>,
+    machines: &OrdMap<Machine, Arc<MachineState>>,
     machine: &Machine,
 ) -> Option<Unavailability> {
     // Without a schedule, as most clusters are, there is nothing to look up.
@@ -282,7 +285,7 @@ pub(crate) fn unavailability(
 
 /// What an agent says about itself.
 pub(crate) struct AgentParts {
-    pub(crate) info: AgentInfo,
+    pub(crate) info: Arc<AgentInfo>,
     pub(crate) peer: AgentPeer,
     pub(crate) version: String,
     pub(crate) capabilities: AgentCapabilities,

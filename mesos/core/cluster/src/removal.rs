@@ -125,8 +125,8 @@ impl Cluster {
         let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
         // First, so that nothing that is recovered below is offered again.
         cx.allocate(Allocate::RemoveAgent(id.clone()));
-        for (framework, tasks) in &agent.tasks {
-            for task in tasks {
+        for (framework, tasks) in agent.tasks.iter() {
+            for task in tasks.keys() {
                 self.depart(framework, task, departure, message, cx);
             }
         }

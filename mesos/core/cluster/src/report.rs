@@ -1,7 +1,7 @@
 //! What an agent says when it comes back.
 
 use std::borrow::Cow;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use bytes::Bytes;
@@ -21,24 +21,22 @@ use crate::validation;
 mod field {
     pub(super) const TASKS: u32 = 3;
     pub(super) const COMPLETED_FRAMEWORKS: u32 = 5;
+    pub(super) const FRAMEWORKS: u32 = 8;
     pub(super) const FRAMEWORK_INFO: u32 = 1;
     pub(super) const ID: u32 = 3;
     pub(super) const COMPLETED_TASKS: u32 = 3;
 }
 
 /// A `ReregisterSlaveMessage`, read and checked.
-///
-/// To read one needs nothing of the model and takes longer than to take in what it says: after a failover, when all
-/// agents come at once, that is best done on other threads.
 #[derive(Clone, Debug)]
 pub struct AgentReport {
     pub(crate) id: AgentId,
-    pub(crate) info: AgentInfo,
+    pub(crate) info: Arc<AgentInfo>,
     pub(crate) checkpointed: Vec<Resource>,
     pub(crate) executors: Vec<ExecutorInfo>,
     /// Those of a framework mostly stand together.
     pub(crate) tasks: Vec<Arc<Task>>,
-    pub(crate) frameworks: Vec<FrameworkInfo>,
+    pub(crate) frameworks: Vec<Arc<FrameworkInfo>>,
     pub(crate) completed: Vec<CompletedFramework>,
     pub(crate) claim: Claim,
     pub(crate) version: String,
@@ -54,34 +52,52 @@ pub(crate) struct CompletedFramework {
     archived: Bytes,
 }
 
-impl AgentReport {
+/// Reads what agents say when they come back.
+///
+/// That needs nothing of the model and takes about as long as to take in what they say: after a failover, when all
+/// agents come at once, it is best done on other threads.
+#[derive(Debug, Default)]
+pub struct ReportReader {
+    /// Valid ones by their bytes: most agents tell of the same frameworks.
+    frameworks: HashMap<Box<[u8]>, Arc<FrameworkInfo>>,
+    /// How many bytes these are.
+    remembered: usize,
+}
+
+/// So many bytes of frameworks does a reader remember.
+const REMEMBERED_MAX: usize = 128 << 10;
+
+impl ReportReader {
     /// Reads the bytes of a message. What is in them is kept as far as it is needed.
     ///
     /// # Errors
     ///
     /// Names the field that is missing, or the rule that is broken: everything in it must be valid and belong
     /// together.
-    pub fn read(message: &Bytes) -> Result<Self, String> {
+    pub fn read(&mut self, message: &Bytes) -> Result<AgentReport, String> {
         let checked = protobuf::check::<ReregisterSlaveMessage>(message);
         let bytes = match checked.map_err(|error| protobuf::describe(&error))? {
             Cow::Borrowed(_) => message.clone(),
             Cow::Owned(usual) => usual.into(),
         };
-        let long = |number| matches!(number, field::TASKS | field::COMPLETED_FRAMEWORKS);
+        let long = |number| matches!(number, field::TASKS | field::FRAMEWORKS | field::COMPLETED_FRAMEWORKS);
         let rest = protobuf::fields_beyond(&bytes, long);
         let rest: ReregisterSlaveMessage =
             protobuf::decode(&rest).map_err(|error| protobuf::describe(&error))?;
-        validation::agent::reregister(&rest)?;
-        let roles: BTreeMap<&FrameworkId, BTreeSet<String>> =
-            rest.frameworks.iter().filter_map(|info| Some((info.id.as_ref()?, roles_of(info)))).collect();
+        let frameworks = messages(&bytes, field::FRAMEWORKS).map(|info| self.framework(info));
+        let frameworks: Vec<_> = frameworks.collect::<Result<_, _>>()?;
+        let by_id = validation::agent::frameworks(&frameworks)?;
+        validation::agent::reregister(&rest, &by_id)?;
         // Agents without MULTI_ROLE do not say to which role resources are allocated: it is the only one of the
         // framework.
-        let only_role = |framework: &FrameworkId| match roles.get(framework) {
+        let only_role = |framework: &FrameworkId| match by_id.get(framework).map(|info| roles_of(info)) {
             Some(roles) if roles.len() == 1 => Ok(roles.first().cloned()),
             _ => Err(format!("resources of framework {framework} are allocated to no role")),
         };
-        let tasks = read_tasks(&bytes, only_role)?;
-        validation::agent::tasks(&rest, &tasks)?;
+        let mut reader = Reader::new(only_role);
+        let tasks = messages(&bytes, field::TASKS).map(|task| reader.read(task).map(Arc::new));
+        let tasks: Vec<_> = tasks.collect::<Result<_, _>>()?;
+        validation::agent::tasks(&rest, &by_id, &tasks)?;
         let completed = messages(&bytes, field::COMPLETED_FRAMEWORKS);
         let completed = completed.map(|archived| CompletedFramework::read(bytes.slice_ref(archived)));
         let completed = completed.collect::<Result<_, _>>()?;
@@ -103,10 +119,10 @@ impl AgentReport {
             .filter_map(|it| Resources::from_protos(it.resources.iter().cloned()).ok())
             .collect();
         let of_tasks = tasks.iter().map(|task| -> &Resources { &task.resources });
-        Ok(Self {
+        Ok(AgentReport {
             claim: Claim::of(&info).covering(of_tasks.chain(&of_executors)),
             id: info.id.clone().ok_or("The agent has no id")?,
-            info,
+            info: Arc::new(info),
             checkpointed,
             executors,
             tasks,
@@ -114,8 +130,24 @@ impl AgentReport {
             version: rest.version.unwrap_or_default(),
             capabilities: AgentCapabilities::new(&rest.agent_capabilities),
             resource_version: rest.resource_version_uuid.map(|uuid| uuid.value),
-            frameworks: without_room(rest.frameworks),
+            frameworks,
         })
+    }
+
+    fn framework(&mut self, bytes: &[u8]) -> Result<Arc<FrameworkInfo>, String> {
+        if let Some(info) = self.frameworks.get(bytes) {
+            return Ok(Arc::clone(info));
+        }
+        let info: Arc<FrameworkInfo> =
+            Arc::new(protobuf::decode(bytes).map_err(|error| protobuf::describe(&error))?);
+        validation::framework::info(&info)?;
+        self.remembered += bytes.len();
+        if self.remembered > REMEMBERED_MAX {
+            *self = Self::default();
+        } else {
+            self.frameworks.insert(bytes.into(), Arc::clone(&info));
+        }
+        Ok(info)
     }
 }
 
@@ -131,7 +163,7 @@ impl CompletedFramework {
     pub(crate) fn tasks(&self) -> Vec<Task> {
         let mut reader = Reader::new(|_: &FrameworkId| Ok(None)); // What they used is free.
         let tasks = messages(&self.archived, field::COMPLETED_TASKS);
-        tasks.filter_map(|task| reader.read(task, Bytes::copy_from_slice(task)).ok()).collect()
+        tasks.filter_map(|task| reader.read(task).ok()).collect()
     }
 }
 
@@ -148,20 +180,6 @@ fn messages(bytes: &[u8], number: u32) -> impl Iterator<Item = &[u8]> {
         Value::Bytes(message) if field.number == number => Some(message),
         _ => None,
     })
-}
-
-/// The tasks of an agent. Their bytes are copied together, so that they do not keep the rest of its message.
-fn read_tasks(
-    message: &[u8],
-    only_role: impl Fn(&FrameworkId) -> Result<Option<String>, String>,
-) -> Result<Vec<Arc<Task>>, String> {
-    let length = messages(message, field::TASKS).map(<[u8]>::len).sum();
-    let mut together = Vec::with_capacity(length);
-    messages(message, field::TASKS).for_each(|task| together.extend_from_slice(task));
-    let mut together = Bytes::from(together);
-    let mut reader = Reader::new(only_role);
-    let tasks = messages(message, field::TASKS);
-    tasks.map(|task| reader.read(task, together.split_to(task.len())).map(Arc::new)).collect()
 }
 
 #[cfg(test)]
@@ -211,7 +229,7 @@ mod tests {
     }
 
     fn read(message: &ReregisterSlaveMessage) -> Result<AgentReport, String> {
-        AgentReport::read(&message.encode_wire().into())
+        ReportReader::default().read(&message.encode_wire().into())
     }
 
     #[test]
@@ -239,6 +257,21 @@ mod tests {
         refused(|it| it.tasks.push(it.tasks[0].clone()), "duplicate TaskID");
         refused(|it| it.tasks[1].resources[0].name = "".into(), "Task uses invalid resources");
         refused(|it| it.resource_version_uuid = Some(Uuid { value: vec![1] }), "is no UUID");
+    }
+
+    #[test]
+    fn framework_is_read_once_while_it_says_the_same_and_few_are_remembered() {
+        let mut reader = ReportReader::default();
+        let mut named = |name: &str| {
+            let mut message = message();
+            message.frameworks[0].name = name.to_owned();
+            reader.read(&message.encode_wire().into()).unwrap().frameworks.remove(0)
+        };
+        let first = named("one");
+        assert_eq!(named("another").name, "another");
+        assert!(Arc::ptr_eq(&first, &named("one")));
+        let long = named(&"x".repeat(REMEMBERED_MAX));
+        assert_eq!((Arc::strong_count(&first), Arc::strong_count(&long)), (1, 1));
     }
 
     #[test]
@@ -298,7 +331,7 @@ mod tests {
         let mut bytes = message().encode_wire();
         let at = bytes.windows(4).position(|window| window == b"tier").unwrap();
         bytes[at] = 0xff;
-        let report = AgentReport::read(&bytes.into()).unwrap();
+        let report = ReportReader::default().read(&bytes.into()).unwrap();
         let info = report.tasks[0].info();
         assert_eq!((info.labels.as_ref(), &info.task_id), (None, &"t".into()));
         assert_eq!(info.resources.len(), 2);

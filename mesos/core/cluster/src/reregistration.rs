@@ -1,5 +1,7 @@
 //! Agents that come back: to this master, or to one that has just been elected.
 
+use std::sync::Arc;
+
 use mesos_access::{Action, Object, Subject};
 use mesos_api::v1::{AgentId, AgentInfo};
 use mesos_registry::Operation;
@@ -103,9 +105,9 @@ impl Cluster {
                 self.readmitted(registration, Ok(()), cx);
                 return;
             }
-            Some(_) => Operation::UpdateAgent(Box::new(report.info.clone())),
+            Some(_) => Operation::UpdateAgent(Arc::clone(&report.info)),
             // Unreachable, or forgotten since.
-            None => Operation::MarkReachable(Box::new(report.info.clone())),
+            None => Operation::MarkReachable(Arc::clone(&report.info)),
         };
         self.write(operation, Write::Readmit(registration), cx);
     }

@@ -46,7 +46,7 @@ impl Cluster {
         self.agent_connections.insert(to, id.clone());
         let Some(agent) = self.agent_mut(&id) else { return };
         agent.peer = std::sync::Arc::new(peer);
-        agent.info = Arc::new(report.info.clone());
+        agent.info = Arc::clone(&report.info);
         agent.version = report.version.clone();
         agent.capabilities = report.capabilities;
         agent.total = totals.total;
@@ -87,8 +87,8 @@ impl Cluster {
         let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
         let to = agent.peer.connection;
         let mut reconciliations = Vec::new();
-        for (framework, tasks) in &agent.tasks {
-            let missing = tasks.iter().filter(|task| !present.contains(&(framework, *task)));
+        for (framework, tasks) in agent.tasks.iter() {
+            let missing = tasks.keys().filter(|task| !present.contains(&(framework, *task)));
             if let Some(reconcile) = self.reconcile_missing(id, framework, missing, cx) {
                 reconciliations.push(reconcile);
             }
@@ -102,7 +102,7 @@ impl Cluster {
         self.remove_missing_executors(&agent, &report.executors, cx);
         for task in &report.tasks {
             let killed = agent.killed_tasks.get(task.framework_id());
-            if !is_terminal(task.state()) && killed.is_some_and(|killed| killed.contains(task.id())) {
+            if !is_terminal(task.state()) && killed.is_some_and(|killed| killed.contains_key(task.id())) {
                 let message = KillTaskMessage {
                     framework_id: task.framework_id().clone(),
                     task_id: task.id().clone(),

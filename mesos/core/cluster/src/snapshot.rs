@@ -14,7 +14,7 @@ use crate::agent::{Agent, Machine};
 use crate::drain::Deactivation;
 use crate::framework::Framework;
 use crate::history::History;
-use crate::id_map::IdMap;
+use crate::id_map::{IdMap, IdSet};
 use crate::offer::{Offer, OfferNumber};
 use crate::options::Options;
 
@@ -55,12 +55,12 @@ pub struct Snapshot {
 }
 
 /// A machine, and the agents on it.
-#[derive(Clone, PartialEq, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct MachineState {
     /// Mode and unavailability.
     pub info: MachineInfo,
     /// The registered agents on it.
-    pub agents: imbl::OrdSet<AgentId>,
+    pub agents: IdSet<AgentId>,
 }
 
 /// How many tasks are in each state.

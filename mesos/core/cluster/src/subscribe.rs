@@ -292,7 +292,7 @@ impl Cluster {
         cx.allocate(Allocate::AddFramework {
             id: id.clone(),
             info: (*framework.info).clone(),
-            used: framework.used.iter().map(|(agent, used)| (agent.clone(), used.clone())).collect(),
+            used: framework.used_by_agent().map(|(agent, used)| (agent.clone(), used.clone())).collect(),
             active: framework.is_active(),
             suppressed_roles,
         });

@@ -3,6 +3,7 @@
 mod packed;
 
 use std::borrow::Cow;
+use std::sync::Arc;
 
 use mesos_api::v1::{self, AgentId, ExecutorId, FrameworkId, TaskId, TaskState, TaskStatus};
 use mesos_resources::Resources;
@@ -116,6 +117,22 @@ impl Task {
         }
     }
 
+    /// Its id, to be kept.
+    pub(crate) fn shared_id(&self) -> Arc<TaskId> {
+        match &self.form {
+            Form::Open(info) => Arc::new(info.task_id.clone()),
+            Form::Packed(packed) => Arc::clone(&packed.id),
+        }
+    }
+
+    /// Whose it is and where, to be kept.
+    pub(crate) fn shared_place(&self) -> (Arc<FrameworkId>, Arc<AgentId>) {
+        match &self.form {
+            Form::Open(info) => (Arc::new(info.framework_id.clone()), Arc::new(info.agent_id.clone())),
+            Form::Packed(packed) => (Arc::clone(&packed.framework), Arc::clone(&packed.agent)),
+        }
+    }
+
     /// Whose it is.
     #[must_use]
     pub fn framework_id(&self) -> &FrameworkId {
@@ -139,7 +156,7 @@ impl Task {
     pub fn executor_id(&self) -> Option<&ExecutorId> {
         match &self.form {
             Form::Open(info) => info.executor_id.as_ref(),
-            Form::Packed(packed) => packed.executor.as_ref(),
+            Form::Packed(packed) => packed.executor.as_deref(),
         }
     }
 

@@ -72,12 +72,12 @@ impl Cluster {
         let message = format!("Agent {} disconnected", agent.info.hostname);
         let executors: Vec<_> =
             agent.executors.get(framework).into_iter().flat_map(|it| it.keys().cloned()).collect();
-        for task in agent.tasks.get(framework).cloned().unwrap_or_default() {
-            let Some(entry) = self.task(framework, &task) else { continue };
+        for task in agent.tasks.get(framework).cloned().unwrap_or_default().keys() {
+            let Some(entry) = self.task(framework, task) else { continue };
             let update = status::about(entry, TaskState::TaskLost, Reason::AgentDisconnected, &message, cx);
             let reported = entry.end_was_reported();
-            self.update_task(framework, &task, &update, cx);
-            self.complete_task(framework, &task, cx);
+            self.update_task(framework, task, &update, cx);
+            self.complete_task(framework, task, cx);
             if !reported {
                 self.forward(framework, update, None, cx);
             }

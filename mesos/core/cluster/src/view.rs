@@ -72,6 +72,6 @@ impl Framework {
     /// What is in use, over all agents.
     #[must_use]
     pub fn allocated(&self) -> Resources {
-        self.used.values().sum()
+        self.used().sum()
     }
 }

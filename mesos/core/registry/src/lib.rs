@@ -13,10 +13,10 @@
 //! let info = AgentInfo { hostname: "host".to_owned(), id: Some(id.clone()), ..Default::default() };
 //!
 //! let mut registry = Registry::new();
-//! assert_eq!(registry.apply(Operation::AdmitAgent(Box::new(info.clone()))), Ok(true));
+//! assert_eq!(registry.apply(Operation::AdmitAgent(info.clone().into())), Ok(true));
 //! assert_eq!(registry.apply(Operation::MarkUnreachable { id: id.clone(), at: Time::EPOCH }), Ok(true));
-//! assert_eq!(registry.apply(Operation::MarkReachable(Box::new(info.clone()))), Ok(true));
-//! assert_eq!(registry.apply(Operation::MarkReachable(Box::new(info))), Ok(false)); // nothing to do
+//! assert_eq!(registry.apply(Operation::MarkReachable(info.clone().into())), Ok(true));
+//! assert_eq!(registry.apply(Operation::MarkReachable(info.into())), Ok(false)); // nothing to do
 //! assert_eq!(registry.apply(Operation::RemoveAgent(id.clone())), Ok(true));
 //! assert_eq!(registry.apply(Operation::RemoveAgent(id.clone())), Err(OperationError::NotAdmitted(id)));
 //! # Ok::<(), String>(())

@@ -1,5 +1,7 @@
 //! What can be done to a registry.
 
+use std::sync::Arc;
+
 use mesos_api::v1::maintenance::Schedule;
 use mesos_api::v1::{AgentId, AgentInfo, DrainInfo, MachineId, MasterInfo, WeightInfo};
 use stout::Time;
@@ -12,9 +14,9 @@ pub enum Operation {
     /// A master was elected.
     SetMaster(Box<MasterInfo>),
     /// A new agent joins.
-    AdmitAgent(Box<AgentInfo>),
+    AdmitAgent(Arc<AgentInfo>),
     /// An admitted agent comes back with another description.
-    UpdateAgent(Box<AgentInfo>),
+    UpdateAgent(Arc<AgentInfo>),
     /// An admitted agent is lost.
     MarkUnreachable {
         /// Which.
@@ -23,7 +25,7 @@ pub enum Operation {
         at: Time,
     },
     /// An agent is back: a lost one, or one that was forgotten.
-    MarkReachable(Box<AgentInfo>),
+    MarkReachable(Arc<AgentInfo>),
     /// An admitted agent leaves for good.
     RemoveAgent(AgentId),
     /// An operator says that an admitted or lost agent will never come back.
@@ -97,10 +99,10 @@ impl Registry {
     pub fn apply(&mut self, operation: Operation) -> Result<bool, OperationError> {
         match operation {
             Operation::SetMaster(info) => Ok(self.set_master(*info)),
-            Operation::AdmitAgent(info) => self.admit_agent(*info),
-            Operation::UpdateAgent(info) => self.update_agent(*info),
+            Operation::AdmitAgent(info) => self.admit_agent(Arc::unwrap_or_clone(info)),
+            Operation::UpdateAgent(info) => self.update_agent(Arc::unwrap_or_clone(info)),
             Operation::MarkUnreachable { id, at } => self.mark_unreachable(id, at),
-            Operation::MarkReachable(info) => self.mark_reachable(*info),
+            Operation::MarkReachable(info) => self.mark_reachable(Arc::unwrap_or_clone(info)),
             Operation::RemoveAgent(id) => {
                 self.remove_agent(&id)?;
                 self.forget_deactivated();

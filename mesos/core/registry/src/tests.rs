@@ -1,4 +1,5 @@
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use mesos_api::internal;
 use mesos_api::internal::registry::Slave;
@@ -17,8 +18,8 @@ fn id(name: &str) -> AgentId {
     AgentId { value: name.to_owned() }
 }
 
-fn agent(name: &str) -> Box<AgentInfo> {
-    Box::new(AgentInfo { hostname: format!("host-of-{name}"), id: Some(id(name)), ..Default::default() })
+fn agent(name: &str) -> Arc<AgentInfo> {
+    Arc::new(AgentInfo { hostname: format!("host-of-{name}"), id: Some(id(name)), ..Default::default() })
 }
 
 fn unreachable(name: &str, secs: i64) -> Operation {
@@ -51,7 +52,7 @@ fn an_agent_is_admitted_once() {
     let mut registry = registry([Operation::AdmitAgent(agent("a"))]);
     let again = refused(&mut registry, Operation::AdmitAgent(agent("a")));
     assert_eq!(again, OperationError::AlreadyAdmitted(id("a")));
-    let nameless = refused(&mut registry, Operation::AdmitAgent(Box::default()));
+    let nameless = refused(&mut registry, Operation::AdmitAgent(Arc::default()));
     assert!(matches!(nameless, OperationError::MissingId(_)));
 }
 
@@ -60,9 +61,9 @@ fn an_update_that_says_the_same_is_no_change() {
     let mut registry = registry([Operation::AdmitAgent(agent("a"))]);
     assert_eq!(registry.apply(Operation::UpdateAgent(agent("a"))), Ok(false));
     let mut other = agent("a");
-    other.hostname = "other".to_owned();
+    Arc::make_mut(&mut other).hostname = "other".to_owned();
     assert_eq!(registry.apply(Operation::UpdateAgent(other.clone())), Ok(true));
-    assert_eq!(registry.to_proto().slaves.unwrap().slaves, [Slave { info: *other }]);
+    assert_eq!(registry.to_proto().slaves.unwrap().slaves, [Slave { info: (*other).clone() }]);
     assert_eq!(
         refused(&mut registry, Operation::UpdateAgent(agent("b"))),
         OperationError::NotAdmitted(id("b"))
@@ -73,7 +74,7 @@ fn an_update_that_says_the_same_is_no_change() {
 fn resources_are_stored_as_older_masters_read_them() {
     let resources = mesos_resources::Resources::parse("cpus(role):2;mem:512", "*").unwrap();
     let mut info = agent("a");
-    info.resources = resources.to_protos();
+    Arc::make_mut(&mut info).resources = resources.to_protos();
     let mut registry = registry([Operation::AdmitAgent(info.clone())]);
     let stored = registry.to_proto().slaves.unwrap().slaves.remove(0).info;
     assert!(stored.resources.iter().all(|resource| resource.reservations.is_empty()));

@@ -132,7 +132,7 @@ impl<'a> Brief<'a> {
         Self {
             info: FrameworkSummary(&framework.info),
             pid: framework.pid(),
-            used_resources: sum(framework.used.values()),
+            used_resources: sum(framework.used()),
             offered_resources: sum(framework.offered()),
             active: framework.is_active(),
             connected: framework.is_connected(),
@@ -168,7 +168,7 @@ impl<'a> Details<'a> {
             registered_time: framework.registered_time.as_secs_f64(),
             unregistered_time: framework.unregistered_time.map_or(0.0, |time| time.as_secs_f64()),
             reregistered_time: came_back.then(|| framework.reregistered_time.as_secs_f64()),
-            resources: sum(framework.used.values().chain(framework.offered())),
+            resources: sum(framework.used().chain(framework.offered())),
         }
     }
 }

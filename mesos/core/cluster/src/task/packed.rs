@@ -2,42 +2,43 @@
 
 use std::sync::Arc;
 
-use bytes::Bytes;
 use mesos_api::protobuf::{self, Value};
 use mesos_api::v1::resource::AllocationInfo;
 use mesos_api::v1::{self, AgentId, ExecutorId, FrameworkId, Resource, TaskId, TaskState};
 use mesos_resources::{Resources, format, validate};
+use prost::Message;
 
 use super::Task;
 
-/// What the model asks of a task again and again, and all of it in the bytes that came: there may be hundreds of
+/// What the model asks of a task again and again, and the rest in the bytes that came: there may be hundreds of
 /// thousands after a failover, and hardly anybody looks at their labels.
 #[derive(Clone, Debug)]
 pub(super) struct Packed {
-    pub(super) id: TaskId,
+    pub(super) id: Arc<TaskId>,
     /// Shared by the tasks of a framework on an agent.
     pub(super) framework: Arc<FrameworkId>,
     /// Shared by the tasks on an agent.
     pub(super) agent: Arc<AgentId>,
-    pub(super) executor: Option<ExecutorId>,
+    pub(super) executor: Option<Box<ExecutorId>>,
     pub(super) state: TaskState,
     pub(super) status_update_state: Option<TaskState>,
-    /// The whole `Task`. Its state and resources are not looked at.
-    pub(super) bytes: Bytes,
+    /// The fields of the `Task` that were not read.
+    rest: Box<[u8]>,
 }
 
 impl Packed {
     pub(super) fn unpack(&self, resources: &Resources) -> v1::Task {
-        // Required fields were looked for when it came. Text that is no UTF-8 costs a task what hangs on it.
-        let task = protobuf::decode(&self.bytes).unwrap_or_else(|_| v1::Task {
-            task_id: self.id.clone(),
+        v1::Task {
+            task_id: (*self.id).clone(),
             framework_id: (*self.framework).clone(),
             agent_id: (*self.agent).clone(),
-            executor_id: self.executor.clone(),
+            executor_id: self.executor.as_deref().cloned(),
+            state: self.state as i32,
+            resources: resources.to_protos(),
             status_update_state: self.status_update_state.map(|state| state as i32),
-            ..v1::Task::default()
-        });
-        v1::Task { state: self.state as i32, resources: resources.to_protos(), ..task }
+            // They were checked when they came. Text that is no UTF-8 costs a task what hangs on it.
+            ..v1::Task::decode(&*self.rest).unwrap_or_default()
+        }
     }
 }
 
@@ -73,6 +74,8 @@ pub(crate) struct Reader<'a, R> {
     resources: Known<'a>,
     /// The resources of the task at hand, as they stand in it.
     found: Vec<&'a [u8]>,
+    /// Its fields that are not read.
+    rest: Vec<&'a [u8]>,
 }
 
 /// Resources, and the bytes that they were read from.
@@ -86,18 +89,26 @@ struct Known<'a> {
 
 impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
     pub(crate) fn new(role: R) -> Self {
-        Self { role, agent: None, framework: None, resources: Known::default(), found: Vec::new() }
+        Self {
+            role,
+            agent: None,
+            framework: None,
+            resources: Known::default(),
+            found: Vec::new(),
+            rest: Vec::new(),
+        }
     }
 
-    /// Reads a task whose bytes were [checked](protobuf::check); `bytes` are the same, to be kept.
+    /// Reads a task whose bytes were [checked](protobuf::check).
     ///
     /// # Errors
     ///
     /// Names the rule that the task breaks.
-    pub(crate) fn read(&mut self, task: &'a [u8], bytes: Bytes) -> Result<Task, String> {
+    pub(crate) fn read(&mut self, task: &'a [u8]) -> Result<Task, String> {
         let (mut id, mut framework, mut agent, mut executor) = ("", "", "", None);
         let (mut state, mut status_update_state) = (TaskState::default(), None);
         self.found.clear();
+        self.rest.clear();
         for entry in protobuf::fields(task) {
             match (entry.number, entry.value) {
                 (field::TASK_ID, Value::Bytes(value)) => id = text(value)?,
@@ -109,7 +120,7 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
                 (field::STATUS_UPDATE_STATE, Value::Varint(value)) => {
                     status_update_state = Some(state_of(value));
                 }
-                _ => {}
+                _ => self.rest.push(entry.raw),
             }
         }
         // What the agent cannot mean: a state that only the master knows.
@@ -119,13 +130,13 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
         let framework = self.framework(framework);
         let resources = self.resources(&framework)?;
         let packed = Packed {
-            id: id.into(),
+            id: Arc::new(id.into()),
             framework,
             agent: self.agent(agent),
-            executor: executor.map(Into::into),
+            executor: executor.map(|id| Box::new(id.into())),
             state,
             status_update_state,
-            bytes,
+            rest: self.rest.concat().into(),
         };
         Ok(Task::packed(packed, resources))
     }

@@ -1,13 +1,14 @@
 //! What agents say when they register.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use mesos_api::internal::{RegisterSlaveMessage, ReregisterSlaveMessage};
-use mesos_api::v1::{AgentInfo, Resource, TaskState};
+use mesos_api::v1::{AgentInfo, FrameworkId, FrameworkInfo, Resource, TaskState};
 use mesos_resources::validate;
 use stout::Version;
 
-use super::{Verdict, executor, framework, id, within};
+use super::{Verdict, executor, id, within};
 use crate::task::Task;
 use crate::wire::is_uuid;
 
@@ -46,29 +47,36 @@ pub fn register(message: &RegisterSlaveMessage) -> Verdict {
     resource_version(message.resource_version_uuid.as_ref())
 }
 
+/// The frameworks of a re-registration by their ids.
+type Frameworks<'a> = BTreeMap<&'a FrameworkId, &'a FrameworkInfo>;
+
+/// Checks that each framework of a re-registration has an id of its own.
+pub(crate) fn frameworks(infos: &[Arc<FrameworkInfo>]) -> Result<Frameworks<'_>, String> {
+    let mut frameworks = Frameworks::new();
+    for info in infos {
+        let Some(id) = info.id.as_ref().filter(|id| !id.value.is_empty()) else {
+            return Err("Framework has no FrameworkID".to_owned());
+        };
+        if frameworks.insert(id, info).is_some() {
+            return Err(format!("Framework has a duplicate FrameworkID: '{id}'"));
+        }
+    }
+    Ok(frameworks)
+}
+
 /// Checks a re-registration but for its tasks: everything in it must belong together.
-pub(crate) fn reregister(message: &ReregisterSlaveMessage) -> Verdict {
+pub(crate) fn reregister(message: &ReregisterSlaveMessage, frameworks: &Frameworks<'_>) -> Verdict {
     info(&message.slave)?;
     if message.slave.id.is_none() {
         return Err("The agent has no id".to_owned());
     }
     resources(&message.checkpointed_resources)?;
     resource_version(message.resource_version_uuid.as_ref())?;
-    let mut frameworks = BTreeSet::new();
-    for info in &message.frameworks {
-        framework::info(info)?;
-        let Some(id) = info.id.as_ref().filter(|id| !id.value.is_empty()) else {
-            return Err("Framework has no FrameworkID".to_owned());
-        };
-        if !frameworks.insert(id) {
-            return Err(format!("Framework has a duplicate FrameworkID: '{id}'"));
-        }
-    }
     let mut executors = BTreeSet::new();
     for info in &message.executor_infos {
         executor::executor(info)?;
         resources(&info.resources)?;
-        let Some(framework) = info.framework_id.as_ref().filter(|id| frameworks.contains(*id)) else {
+        let Some(framework) = info.framework_id.as_ref().filter(|id| frameworks.contains_key(*id)) else {
             let found = info.framework_id.as_ref().map_or("", |id| &id.value);
             return Err(format!("Executor has an invalid FrameworkID '{found}'"));
         };
@@ -80,8 +88,11 @@ pub(crate) fn reregister(message: &ReregisterSlaveMessage) -> Verdict {
 }
 
 /// Checks that the tasks of a re-registration belong to what else it says.
-pub(crate) fn tasks(message: &ReregisterSlaveMessage, tasks: &[std::sync::Arc<Task>]) -> Verdict {
-    let frameworks: BTreeSet<_> = message.frameworks.iter().map(|info| info.id.as_ref()).collect();
+pub(crate) fn tasks(
+    message: &ReregisterSlaveMessage,
+    frameworks: &Frameworks<'_>,
+    tasks: &[Arc<Task>],
+) -> Verdict {
     let executors: BTreeSet<_> =
         message.executor_infos.iter().map(|info| (info.framework_id.as_ref(), &info.executor_id)).collect();
     let mut ids = BTreeSet::new();
@@ -91,7 +102,7 @@ pub(crate) fn tasks(message: &ReregisterSlaveMessage, tasks: &[std::sync::Arc<Ta
         if Some(task.agent_id()) != message.slave.id.as_ref() {
             return Err(format!("Task has an invalid SlaveID '{}'", task.agent_id()));
         }
-        if !frameworks.contains(&framework) {
+        if !frameworks.contains_key(task.framework_id()) {
             return Err(format!("Task has an invalid FrameworkID '{}'", task.framework_id()));
         }
         // The agent leaves out the ids of command executors.
@@ -101,7 +112,7 @@ pub(crate) fn tasks(message: &ReregisterSlaveMessage, tasks: &[std::sync::Arc<Ta
         {
             return Err(format!("Task has an invalid ExecutorID '{executor}'"));
         }
-        if !ids.insert((framework, task.id())) {
+        if !ids.insert((task.id(), framework)) {
             return Err(format!("Task has a duplicate TaskID '{}'", task.id()));
         }
     }

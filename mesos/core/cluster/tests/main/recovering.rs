@@ -172,7 +172,7 @@ fn mesos_10109() {
     world.reregister(peer(link), message);
     assert!(world.cluster.state().framework(&id).unwrap().is_recovered());
     let machine = world.cluster.state().machines.values().next().unwrap();
-    assert!(machine.agents.contains(&agent) && machine.info.unavailability.is_some());
+    assert!(machine.agents.contains_key(&agent) && machine.info.unavailability.is_some());
     world.check();
 }
 

@@ -209,7 +209,7 @@ fn agent_that_goes_takes_its_operations_with_it() {
     let gone = mesos_api::internal::UnregisterSlaveMessage { slave_id: storage.agent.clone() };
     storage.world.agent_says(storage.link, FromAgent::Unregister(gone));
     storage.world.check();
-    assert!(storage.world.cluster.state().framework(&storage.framework).unwrap().used.is_empty());
+    assert!(storage.world.cluster.state().framework(&storage.framework).unwrap().allocated().is_empty());
 }
 
 #[test]

@@ -181,6 +181,6 @@ fn rules_for_destroy() {
     expect(super::destroy(&destroy, &agent), Some("Persistent volume in pending tasks"));
     agent.pending_tasks.clear();
 
-    agent.used.insert("g".into(), allocated);
+    agent.used.insert(mesos_api::v1::FrameworkId::from("g"), allocated);
     expect(super::destroy(&destroy, &agent), Some("Persistent volumes in use"));
 }

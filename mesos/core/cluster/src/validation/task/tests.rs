@@ -82,7 +82,7 @@ fn rules_for_the_task_itself() {
 fn id_of_a_live_or_unreachable_task_is_taken() {
     let mut framework = framework("f");
     let entry = std::sync::Arc::new(crate::task::Task::new(Default::default(), Resources::new()));
-    framework.tasks.insert("live".into(), entry.clone());
+    framework.tasks.insert(mesos_api::v1::TaskId::from("live"), entry.clone());
     framework.unreachable_tasks.push("lost".into(), entry);
     for (id, error) in
         [("live", "Task has duplicate ID: live"), ("lost", "Task reuses the ID of an unreachable task: lost")]

@@ -160,8 +160,8 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
         assert!(agent.is_active() || agent.offers.is_empty(), "{id} is offered");
         assert_eq!(agent.deactivation, state.deactivated_agents.get(id).copied(), "{id}");
         let mut used: BTreeMap<FrameworkId, Resources> = BTreeMap::new();
-        for (framework, tasks) in &agent.tasks {
-            for task in tasks {
+        for (framework, tasks) in agent.tasks.iter() {
+            for task in tasks.keys() {
                 let task = &state.frameworks[framework].tasks[task];
                 assert_eq!(task.agent_id(), id);
                 if task.holds_resources() {
@@ -195,9 +195,9 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
     for (id, framework) in &state.frameworks {
         for task in framework.tasks.values() {
             let agent = &state.agents[task.agent_id()];
-            assert!(agent.tasks[id].contains(task.id()));
+            assert!(agent.tasks[id].contains_key(task.id()));
         }
-        for (agent, used) in framework.used.iter() {
+        for (agent, used) in framework.used_by_agent() {
             assert_eq!(state.agents[agent].used.get(id), Some(used), "what {id} uses on {agent}");
         }
         for offer in framework.offers.keys() {
@@ -211,7 +211,7 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
     for (role, frameworks) in &state.roles {
         for id in frameworks.keys() {
             let framework = &state.frameworks[id];
-            let holds = framework.used.values().any(|used| used.allocations().any(|(held, _)| held == role));
+            let holds = framework.used().any(|used| used.allocations().any(|(held, _)| held == role));
             assert!(framework.roles.contains(role) || holds, "{id} is listed under {role}");
         }
     }
@@ -235,7 +235,7 @@ pub(crate) fn check_allocated(cluster: &Cluster, allocator: &Allocator) {
     let state = cluster.state();
     let mut expected: BTreeMap<(FrameworkId, AgentId), Resources> = BTreeMap::new();
     for (id, framework) in &state.frameworks {
-        for (agent, used) in framework.used.iter() {
+        for (agent, used) in framework.used_by_agent() {
             *expected.entry((id.clone(), agent.clone())).or_default() += used;
         }
         for offer in framework.offers.values() {

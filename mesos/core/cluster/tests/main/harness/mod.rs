@@ -11,8 +11,8 @@ use mesos_api::internal;
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::{AgentId, FrameworkId, MasterInfo, Offer, OfferId, TaskId, TaskState, TaskStatus};
 use mesos_cluster::{
-    AgentPeer, AgentReport, Cluster, ConnectionId, Effect, FromAgent, Input, Observation, OperatorAction,
-    OperatorError, Options, RequestId, SchedulerEvent, SchedulerPeer, Subscribe, Timer, ToAgent, Token,
+    AgentPeer, Cluster, ConnectionId, Effect, FromAgent, Input, Observation, OperatorAction, OperatorError,
+    Options, ReportReader, RequestId, SchedulerEvent, SchedulerPeer, Subscribe, Timer, ToAgent, Token,
 };
 use mesos_registry::Registry;
 use stout::{Time, WireMessage};
@@ -362,7 +362,7 @@ impl World {
     }
 
     pub(crate) fn reregister(&mut self, peer: AgentPeer, message: internal::ReregisterSlaveMessage) {
-        let report = AgentReport::read(&message.encode_wire().into()).map(Box::new);
+        let report = ReportReader::default().read(&message.encode_wire().into()).map(Box::new);
         self.input(Input::ReregisterAgent { peer, principal: None, report });
     }
 
