@@ -237,8 +237,7 @@ fn agent_stays_deactivated_until_it_is_reactivated_or_gone() {
 
 #[test]
 fn broken_contents_are_refused() {
-    let twice =
-        internal::registry::Slaves { slaves: vec![Slave { info: *agent("a") }, Slave { info: *agent("a") }] };
+    let twice = internal::registry::Slaves { slaves: vec![Slave { info: (*agent("a")).clone() }; 2] };
     assert!(Registry::from_proto(internal::Registry { slaves: Some(twice), ..Default::default() }).is_err());
     let nameless = internal::registry::Slaves { slaves: vec![Slave::default()] };
     assert!(
