@@ -335,7 +335,8 @@ impl Workload {
             needed.unallocate();
             needed.iter().all(|one| {
                 let one: Resources = std::iter::once(one.clone()).collect();
-                self.checkpointed.contains(&one)
+                // A volume that is yet to be destroyed is not the one that the master means.
+                self.checkpointed.contains(&one) && self.stays(&one.persistent_volumes())
             })
         };
         if !launch.tasks.iter().all(|task| known(&task.resources)) {

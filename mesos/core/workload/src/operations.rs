@@ -5,6 +5,7 @@
 //! it. Of all others the master is told once, in a status without a UUID: Mesos 1.5 does so, and its masters, which take no
 //! ids, cannot acknowledge anything else. A master that has missed it asks.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -18,6 +19,7 @@ use mesos_resources::{Resources, apply_checkpointed, format};
 use mesos_updates::{RETRY_WAIT_MAX, RETRY_WAIT_MIN};
 
 use crate::events::{Effect, Input};
+use crate::sync::Change;
 use crate::{File, Phase, Workload, records};
 
 /// An operation that has ended here, until everybody knows who is to know.
@@ -109,14 +111,15 @@ impl Workload {
         let total = apply_checkpointed(&self.configured(), &wanted).and_then(|total| total.apply(&operation));
         match total {
             Ok(total) => {
-                let checkpointed = total.filter(|resource| resource.needs_checkpointing());
+                let target = total.filter(|resource| resource.needs_checkpointing());
                 self.end_operation(pending(message), OperationState::OperationFinished, None);
-                self.put_in_force(Some(checkpointed), out);
+                self.want(Change { target, operations: vec![message.operation_uuid.value.clone()] });
+                self.put_in_force(out);
             }
             Err(error) => {
                 let reason = Some(error.to_string());
                 self.end_operation(pending(message), OperationState::OperationFailed, reason);
-                self.put_in_force(None, out);
+                self.put_in_force(out);
                 // The master has counted on it: it must hear what there is. What it has sent meanwhile is void.
                 self.resource_version = self.ids.uuid().to_vec();
                 out.push(Effect::RegisterAnew);
@@ -132,7 +135,7 @@ impl Workload {
         out: &mut Vec<Effect>,
     ) {
         self.end_operation(pending(message), OperationState::OperationDropped, Some(reason));
-        self.put_in_force(None, out);
+        self.put_in_force(out);
     }
 
     fn end_operation(&mut self, mut operation: Operation, state: OperationState, reason: Option<String>) {
@@ -213,15 +216,15 @@ impl Workload {
         if ended.operation.latest_status.uuid.as_ref() == Some(&message.status_uuid) {
             self.ended_changed |= ended.is_kept();
             self.ended.remove(uuid);
-            self.put_in_force(None, out);
+            self.put_in_force(out);
         }
         true
     }
 
-    /// The file with what there is to tell, as it is to be when `resources` are in force.
-    pub(crate) fn ended_file(&self, resources: &Resources) -> File {
+    /// The file with what there is to tell, as it is to be when `resources` are in force and the operations `later` are not.
+    pub(crate) fn ended_file(&self, resources: &Resources, later: &BTreeSet<&Vec<u8>>) -> File {
         let mut file = EndedOperations { resources: resources.to_protos(), ..EndedOperations::default() };
-        for ended in self.ended.values().filter(|ended| ended.is_kept()) {
+        for (_, ended) in self.ended.iter().filter(|(uuid, ended)| ended.is_kept() && !later.contains(uuid)) {
             // One that has changed nothing has ended, whatever is in force.
             let finished = ended.operation.latest_status.state() == OperationState::OperationFinished;
             let list = if ended.written || !finished { &mut file.operations } else { &mut file.unsettled };

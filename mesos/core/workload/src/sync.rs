@@ -1,5 +1,6 @@
 //! Reservations and volumes: what the master decided, put in force on disk.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
@@ -20,14 +21,21 @@ pub const SYNC_RETRY_WAIT: Duration = Duration::from_secs(5);
 pub struct Sync {
     /// What is in force afterwards.
     pub target: Resources,
-    /// What the master said meanwhile.
-    pub next: Option<Resources>,
     /// An attempt failed and the next one waits: nobody waits for it.
     pub failed: bool,
     /// The UUIDs of the operations that have ended when it is done.
     pub operations: Vec<Vec<u8>>,
     /// Whether the file with what there is to tell of operations is written, too.
     pub writes_ends: bool,
+}
+
+/// Reservations and volumes that wait to be put in force.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct Change {
+    /// What is in force afterwards.
+    pub(crate) target: Resources,
+    /// The UUIDs of the operations that have led to it.
+    pub(crate) operations: Vec<Vec<u8>>,
 }
 
 /// What to do on disk so that `target` is in force where `current` was: directories to create and to remove.
@@ -51,29 +59,61 @@ fn only(resource: &mesos_resources::Resource) -> Resources {
 }
 
 impl Workload {
-    /// Puts reservations and volumes in force, if there are other ones, and writes down how operations have ended. One after
-    /// the other: what comes meanwhile is done next.
-    pub(crate) fn put_in_force(&mut self, resources: Option<Resources>, out: &mut Vec<Effect>) {
-        if let Some(sync) = &mut self.syncing {
-            sync.next = resources.or(sync.next.take());
-            return;
+    /// Has a change wait for its turn. It takes the place of the one before, unless that destroys a volume which this one has
+    /// again: together they would change nothing, and the new volume would have the data of the old one.
+    pub(crate) fn want(&mut self, mut change: Change) {
+        if let Some(mut last) = self.changes.pop_back() {
+            let is_made_anew = |volume: Resources| !last.target.contains(&volume) && self.stays(&volume);
+            if change.target.persistent_volumes().iter().map(only).any(is_made_anew) {
+                self.changes.push_back(last);
+            } else {
+                last.operations.append(&mut change.operations);
+                change.operations = last.operations;
+            }
         }
-        let target = resources.unwrap_or_else(|| self.checkpointed.clone());
+        self.changes.push_back(change);
+    }
+
+    /// Whether a volume is in force, and no change destroys it that is under way or waits.
+    pub(crate) fn stays(&self, volume: &Resources) -> bool {
+        self.checkpointed.contains(volume) && self.targets().all(|target| target.contains(volume))
+    }
+
+    /// What is going to be in force, one after the other.
+    fn targets(&self) -> impl DoubleEndedIterator<Item = &Resources> {
+        let waiting = self.changes.iter().map(|change| &change.target);
+        self.syncing.iter().map(|sync| &sync.target).chain(waiting)
+    }
+
+    /// Puts the changes in force that wait, and writes down how operations have ended. One after the other: what comes
+    /// meanwhile is done next.
+    pub(crate) fn put_in_force(&mut self, out: &mut Vec<Effect>) {
+        while self.syncing.is_none() {
+            let next = self.changes.pop_front();
+            self.begin_sync(next.map_or_else(|| self.checkpointed.clone(), |change| change.target), out);
+            if self.changes.is_empty() {
+                return;
+            }
+        }
+    }
+
+    fn begin_sync(&mut self, target: Resources, out: &mut Vec<Effect>) {
+        let later: BTreeSet<_> = self.changes.iter().flat_map(|change| &change.operations).collect();
         let is_new = target != self.checkpointed;
         // The file names the resources: as long as there is something in it, it must keep up.
         let writes_ends = self.ended_changed || is_new && self.ended.values().any(|ended| ended.is_kept());
-        let new = self.ended.iter().filter(|(_, ended)| !ended.written).map(|(uuid, _)| uuid.clone());
-        let operations: Vec<_> = new.collect();
+        let new = self.ended.iter().filter(|(uuid, ended)| !ended.written && !later.contains(uuid));
+        let operations: Vec<_> = new.map(|(uuid, _)| uuid.clone()).collect();
         if !is_new && !writes_ends {
             self.tell_new_ends(operations, out);
             return;
         }
-        let file = writes_ends.then(|| self.ended_file(&target));
-        self.ended_changed = false;
+        let file = writes_ends.then(|| self.ended_file(&target, &later));
+        self.ended_changed =
+            later.iter().filter_map(|uuid| self.ended.get(*uuid)).any(|ended| ended.is_kept());
         let (create, remove) = volume_changes(&self.layout, &self.checkpointed, &target);
         let content = is_new.then(|| records::resources(&target));
-        self.syncing =
-            Some(Sync { target: target.clone(), next: None, failed: false, operations, writes_ends });
+        self.syncing = Some(Sync { target: target.clone(), failed: false, operations, writes_ends });
         out.push(Effect::SyncResources { resources: target, operations: file, content, create, remove });
     }
 
@@ -90,7 +130,10 @@ impl Workload {
     /// The master says what there is to be, as it does to agents that carry out no operations.
     pub(crate) fn checkpoint_resources(&mut self, resources: Vec<Resource>, out: &mut Vec<Effect>) {
         match self.check_checkpointed(resources) {
-            Ok(target) => self.put_in_force(Some(target), out),
+            Ok(target) => {
+                self.want(Change { target, operations: Vec::new() });
+                self.put_in_force(out);
+            }
             Err(error) => out.push(Effect::Note(format!("ignoring checkpointed resources: {error}"))),
         }
     }
@@ -126,7 +169,7 @@ impl Workload {
                     }
                 }
                 self.tell_new_ends(sync.operations, out);
-                self.put_in_force(sync.next, out);
+                self.put_in_force(out);
             }
             Err(error) => {
                 out.push(Effect::Note(format!(
@@ -143,19 +186,22 @@ impl Workload {
 
     pub(crate) fn retry_sync(&mut self, out: &mut Vec<Effect>) {
         if let Some(sync) = self.syncing.take_if(|sync| sync.failed) {
-            self.put_in_force(Some(sync.next.unwrap_or(sync.target)), out);
+            // What has come since may take back what cannot be done.
+            let since = std::mem::take(&mut self.changes);
+            self.want(Change { target: sync.target, operations: sync.operations });
+            since.into_iter().for_each(|change| self.want(change));
+            self.put_in_force(out);
         }
     }
 
     /// The reservations and volumes that are in force once all is done that the master asked for.
     pub(crate) fn wanted_resources(&self) -> Resources {
-        let wanted = self.syncing.as_ref().map(|sync| sync.next.as_ref().unwrap_or(&sync.target));
-        wanted.unwrap_or(&self.checkpointed).clone()
+        self.targets().next_back().unwrap_or(&self.checkpointed).clone()
     }
 
     /// Whether a launch has to wait until what it may use is known.
     pub(crate) fn is_syncing(&self) -> bool {
-        let changes = |sync: &Sync| sync.next.is_some() || sync.target != self.checkpointed;
+        let changes = |sync: &Sync| !self.changes.is_empty() || sync.target != self.checkpointed;
         self.syncing.as_ref().is_some_and(|sync| !sync.failed && changes(sync))
     }
 

@@ -11,7 +11,8 @@ use crate::launch::Assumed;
 use crate::model::{Executor, Framework};
 use crate::operations::Ended;
 use crate::paths::{Layout, RunId, container_text};
-use crate::{Options, Provided, sync::Sync};
+use crate::sync::{Change, Sync};
+use crate::{Options, Provided};
 
 /// How an agent stands to its master.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -41,6 +42,8 @@ pub struct Workload {
     pub(crate) checkpointed: Resources,
     pub(crate) total: Resources,
     pub(crate) syncing: Option<Sync>,
+    /// What is put in force after that, in this order.
+    pub(crate) changes: VecDeque<Change>,
     pub(crate) resource_version: Vec<u8>,
     pub(crate) ids: Ids,
     pub(crate) launches: u64,
@@ -69,6 +72,7 @@ impl Workload {
             checkpointed: Resources::new(),
             total,
             syncing: None,
+            changes: VecDeque::new(),
             resource_version: ids.uuid().to_vec(),
             ids,
             launches: 0,

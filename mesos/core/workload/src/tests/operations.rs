@@ -1,12 +1,12 @@
 //! Operations on the agent's own resources: how they have ended is told until that is acknowledged.
 
 use mesos_api::internal::{AcknowledgeOperationStatusMessage, ApplyOperationMessage, ResourceVersionUuid};
-use mesos_api::v1::offer::operation::{Reserve, Type};
+use mesos_api::v1::offer::operation::{Create, Destroy, Reserve, Type};
 use mesos_api::v1::resource::ReservationInfo;
 use mesos_api::v1::{AgentId, OperationState, Uuid, offer, resource::reservation_info};
 use mesos_resources::Resources;
 
-use super::reservations::synced;
+use super::reservations::{removed_and_created, synced, volume};
 use super::world::{World, framework_id, registered};
 use crate::{Effect, Input, Registration};
 
@@ -202,4 +202,39 @@ fn operations_that_come_together_are_all_told() {
     synced(&mut world, Ok(()));
     assert_eq!(world.words(), ["operation OPERATION_FINISHED", "after 10"]);
     assert_eq!(world.workload.total().reserved_to("web").cpus(), Some(3.0));
+}
+
+#[test]
+fn volume_that_is_destroyed_and_created_while_the_disk_is_busy_is_removed_in_between() {
+    let mut world = capable();
+    world.apply(Input::CheckpointResources(volume()));
+    synced(&mut world, Ok(()));
+    let [busy, mut destroy, mut create] = [1, 2, 3]
+        .map(|uuid| ApplyOperationMessage { operation_uuid: [uuid; 16].into(), ..reserve(&world, 1) });
+    let named = |kind: Type| offer::Operation {
+        id: Some(kind.as_str_name().into()),
+        r#type: Some(kind.into()),
+        ..offer::Operation::default()
+    };
+    destroy.operation_info =
+        offer::Operation { destroy: Some(Destroy { volumes: volume() }), ..named(Type::Destroy) };
+    create.operation_info =
+        offer::Operation { create: Some(Create { volumes: volume() }), ..named(Type::Create) };
+    apply(&mut world, busy);
+    let sync = world.effects.clone();
+    apply(&mut world, destroy);
+    apply(&mut world, create);
+    world.effects = sync;
+    // After a crash, an operation counts as done if it is in the file.
+    let writes_create = |effect: &Effect| {
+        let Effect::SyncResources { operations: Some(file), .. } = effect else { return false };
+        file.content.windows(16).any(|bytes| bytes == [3; 16])
+    };
+    for (finished, next) in [(1, Some((1, 0))), (2, Some((0, 1))), (3, None)] {
+        synced(&mut world, Ok(()));
+        assert_eq!(removed_and_created(&world), next);
+        let ended = states(&world).into_iter().filter(|state| *state == OperationState::OperationFinished);
+        assert_eq!(ended.count(), finished);
+        assert_eq!(world.effects.iter().any(writes_create), finished == 2);
+    }
 }

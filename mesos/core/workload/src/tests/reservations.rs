@@ -1,6 +1,6 @@
 //! Reservations and volumes that are put in force.
 
-use mesos_api::v1::{Resource, TaskState::*, task_status::Reason};
+use mesos_api::v1::{Resource, TaskInfo, TaskState::*, task_status::Reason};
 use mesos_resources::Resources;
 
 use super::world::{World, framework, registered, resources, task};
@@ -12,6 +12,14 @@ const VOLUME: &str = r#"[{"name":"disk","type":"SCALAR","scalar":{"value":100},
 pub(super) fn volume() -> Vec<Resource> {
     let list: Vec<serde_json::Value> = serde_json::from_str(VOLUME).unwrap();
     list.iter().map(|one| mesos_api::json::from_slice(one.to_string().as_bytes()).unwrap()).collect()
+}
+
+fn task_with_volume() -> TaskInfo {
+    let mut with_volume = task("t", "e");
+    let mut allocated = Resources::from_protos(volume()).unwrap();
+    allocated.allocate("web/a");
+    with_volume.resources.extend(allocated.to_protos());
+    with_volume
 }
 
 pub(super) fn synced(world: &mut World, outcome: Result<(), String>) {
@@ -62,11 +70,7 @@ fn a_task_waits_for_the_volume_that_came_before_it() {
     let mut world = registered();
     world.apply(Input::CheckpointResources(volume()));
     let sync = world.effects[0].clone();
-    let mut with_volume = task("t", "e");
-    let mut allocated = Resources::from_protos(volume()).unwrap();
-    allocated.allocate("web/a");
-    with_volume.resources.extend(allocated.to_protos());
-    world.start(framework(false), with_volume);
+    world.start(framework(false), task_with_volume());
     world.allow(1);
     assert_eq!(world.words(), [""; 0]);
     world.effects = vec![sync];
@@ -113,4 +117,33 @@ fn the_newest_word_of_the_master_counts() {
     assert_eq!(world.words(), ["sync"]);
     synced(&mut world, Ok(()));
     assert!(world.workload.checkpointed_resources().is_empty());
+}
+
+/// How many directories are removed and created by what is being put in force.
+pub(super) fn removed_and_created(world: &World) -> Option<(usize, usize)> {
+    world.effects.iter().find_map(|effect| match effect {
+        Effect::SyncResources { remove, create, .. } => Some((remove.len(), create.len())),
+        _ => None,
+    })
+}
+
+#[test]
+fn a_volume_that_is_made_anew_while_the_disk_fails_gives_no_task_the_old_data() {
+    let mut world = registered();
+    world.apply(Input::CheckpointResources(volume()));
+    synced(&mut world, Ok(()));
+    world.apply(Input::CheckpointResources(Vec::new()));
+    synced(&mut world, Err("the disk is full".into()));
+    // However often: once is enough for the data to go.
+    for resources in [volume(), Vec::new(), volume()] {
+        world.apply(Input::CheckpointResources(resources));
+    }
+    world.run(framework(false), task_with_volume());
+    assert_eq!(world.updates()[0].2, Some(Reason::ResourcesUnknown));
+    world.apply(Input::RetrySync);
+    for expected in [(1, 0), (0, 1)] {
+        assert_eq!(removed_and_created(&world), Some(expected));
+        synced(&mut world, Ok(()));
+    }
+    assert_eq!(removed_and_created(&world), None);
 }
