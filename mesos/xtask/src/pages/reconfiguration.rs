@@ -1,46 +1,45 @@
-//! Which changes of an agent's configuration each policy permits: asked of the check itself.
+//! Which changes of an agent's configuration each policy permits: a table that the check itself is held against.
 
-use mesos_api::v1::domain_info::FaultDomain;
-use mesos_api::v1::domain_info::fault_domain::{RegionInfo, ZoneInfo};
-use mesos_api::v1::{AgentInfo, DomainInfo};
-use mesos_resources::Resources;
-use mesos_workload::attributes;
-use mesos_workload::compatible::{Policy, check};
+// Under which of the policies `equal`, `additive` and `any` an agent is kept.
+const ALL: [bool; 3] = [true, true, true];
+const ADDITIVE: [bool; 3] = [false, true, true];
+const ANY: [bool; 3] = [false, false, true];
+const NONE: [bool; 3] = [false, false, false];
 
-/// What is changed, from what, and to what.
-const CHANGES: [(&str, &str, &str); 32] = [
-    ("hostname", "a.example", "b.example"),
-    ("port", "5051", "5052"),
-    ("domain", "", "west/1"),
-    ("domain", "west/1", "west/2"),
-    ("domain", "west/1", ""),
-    ("resources", "cpus:4;mem:1024", "mem:1024;cpus:4"),
-    ("resources", "cpus:4", "cpus:8"),
-    ("resources", "cpus:4", "cpus:2"),
-    ("resources", "cpus:4", "cpus:4;gpus:1"),
-    ("resources", "cpus:4;gpus:1", "cpus:4"),
-    ("resources", "cpus:4", "cpus(web):4"),
-    ("resources", "ports:[31000-32000]", "ports:[30000-32000]"),
-    ("resources", "ports:[31000-32000]", "ports:[31000-31500]"),
-    ("resources", "disks:{a,b}", "disks:{a,b,c}"),
-    ("resources", "disks:{a,b}", "disks:{a}"),
-    ("attributes", "rack:a;level:1", "level:1;rack:a"),
-    ("attributes", "", "rack:a"),
-    ("attributes", "rack:a", ""),
-    ("attributes", "rack:a", "rack:b"),
-    ("attributes", "rack:a", "rack:7"),
-    ("attributes", "rack:a", "rack:[1-2]"),
-    ("attributes", "level:1", "level:2"),
-    ("attributes", "level:2", "level:1"),
-    ("attributes", "level:1", "level:one"),
-    ("attributes", "level:1", "level:[1-1]"),
-    ("attributes", "zones:[1-5]", "zones:[1-9]"),
-    ("attributes", "zones:[1-5]", "zones:[1-3]"),
-    ("attributes", "zones:[1-5]", "zones:[7-9]"),
-    ("attributes", "zones:[1-5]", "zones:5"),
-    ("attributes", "zones:[1-5]", "zones:all"),
-    ("attributes", "rack:a", "rack:a;rack:b"),
-    ("attributes", "rack:a;rack:b", "rack:a"),
+/// What is changed, from what, to what, and which policies permit that.
+const CHANGES: [(&str, &str, &str, [bool; 3]); 32] = [
+    ("hostname", "a.example", "b.example", NONE),
+    ("port", "5051", "5052", NONE),
+    ("domain", "", "west/1", ADDITIVE),
+    ("domain", "west/1", "west/2", ANY),
+    ("domain", "west/1", "", ANY),
+    ("resources", "cpus:4;mem:1024", "mem:1024;cpus:4", ALL),
+    ("resources", "cpus:4", "cpus:8", ADDITIVE),
+    ("resources", "cpus:4", "cpus:2", ANY),
+    ("resources", "cpus:4", "cpus:4;gpus:1", ADDITIVE),
+    ("resources", "cpus:4;gpus:1", "cpus:4", ANY),
+    ("resources", "cpus:4", "cpus(web):4", ANY),
+    ("resources", "ports:[31000-32000]", "ports:[30000-32000]", ADDITIVE),
+    ("resources", "ports:[31000-32000]", "ports:[31000-31500]", ANY),
+    ("resources", "disks:{a,b}", "disks:{a,b,c}", ADDITIVE),
+    ("resources", "disks:{a,b}", "disks:{a}", ANY),
+    ("attributes", "rack:a;level:1", "level:1;rack:a", ALL),
+    ("attributes", "", "rack:a", ADDITIVE),
+    ("attributes", "rack:a", "", ANY),
+    ("attributes", "rack:a", "rack:b", ANY),
+    ("attributes", "rack:a", "rack:7", ANY),
+    ("attributes", "rack:a", "rack:[1-2]", ANY),
+    ("attributes", "level:1", "level:2", ANY),
+    ("attributes", "level:2", "level:1", ANY),
+    ("attributes", "level:1", "level:one", ANY),
+    ("attributes", "level:1", "level:[1-1]", ANY),
+    ("attributes", "zones:[1-5]", "zones:[1-9]", ADDITIVE),
+    ("attributes", "zones:[1-5]", "zones:[1-3]", ANY),
+    ("attributes", "zones:[1-5]", "zones:[7-9]", ANY),
+    ("attributes", "zones:[1-5]", "zones:5", ANY),
+    ("attributes", "zones:[1-5]", "zones:all", ANY),
+    ("attributes", "rack:a", "rack:a;rack:b", ADDITIVE),
+    ("attributes", "rack:a;rack:b", "rack:a", ANY),
 ];
 
 /// The page, with a row for each change.
@@ -50,17 +49,13 @@ pub(super) fn page() -> String {
          An agent that starts again in the same `--work_dir` keeps its id, and its tasks go on, if\n\
          `--reconfiguration_policy` permits what has changed meanwhile. Otherwise it ends at once, says what has changed and which\n\
          policy permits it, and nothing is lost: start it as it was, or with that policy.\n\n\
-         This table is made from the code.\n\n\
+         A test holds the agent to this table.\n\n\
          | What | Before | After | `equal` | `additive` | `any` |\n|---|---|---|---|---|---|\n",
     );
-    for (what, before, after) in CHANGES {
-        let agents = [before, after].map(|value| agent(what, value));
+    for (what, before, after, kept) in CHANGES {
         let shown =
             [before, after].map(|value| if value.is_empty() { "-".to_owned() } else { format!("`{value}`") });
-        let verdicts = Policy::ALL.map(|policy| match check(policy, &agents[0], &agents[1]) {
-            Ok(()) => "kept",
-            Err(_) => "refused",
-        });
+        let verdicts = kept.map(|kept| if kept { "kept" } else { "refused" });
         page += &format!("| {what} | {} | {} | {} |\n", shown[0], shown[1], verdicts.join(" | "));
     }
     page += "\n\
@@ -78,21 +73,39 @@ pub(super) fn page() -> String {
     page
 }
 
-/// An agent that has this value where `what` says.
-fn agent(what: &str, value: &str) -> AgentInfo {
-    let mut info = AgentInfo { hostname: "host".to_owned(), ..AgentInfo::default() };
-    match what {
-        "hostname" => info.hostname = value.to_owned(),
-        "port" => info.port = value.parse().ok(),
-        "domain" => info.domain = value.split_once('/').map(|(region, zone)| domain(region, zone)),
-        "resources" => info.resources = Resources::parse(value, "*").expect("resources").to_protos(),
-        _ => info.attributes = attributes::parse(value).expect("attributes"),
-    }
-    info
-}
+#[cfg(test)]
+mod tests {
+    use mesos_api::v1::domain_info::FaultDomain;
+    use mesos_api::v1::domain_info::fault_domain::{RegionInfo, ZoneInfo};
+    use mesos_api::v1::{AgentInfo, DomainInfo};
+    use mesos_resources::Resources;
+    use mesos_workload::attributes;
+    use mesos_workload::compatible::{Policy, check};
 
-fn domain(region: &str, zone: &str) -> DomainInfo {
-    let region = RegionInfo { name: region.to_owned() };
-    let zone = ZoneInfo { name: zone.to_owned() };
-    DomainInfo { fault_domain: Some(FaultDomain { region, zone }) }
+    #[test]
+    fn each_policy_permits_what_the_table_says() {
+        for (what, before, after, kept) in super::CHANGES {
+            let permits = |policy| check(policy, &agent(what, before), &agent(what, after)).is_ok();
+            assert_eq!(Policy::ALL.map(permits), kept, "{what} from '{before}' to '{after}'");
+        }
+    }
+
+    /// An agent that has this value where `what` says.
+    fn agent(what: &str, value: &str) -> AgentInfo {
+        let mut info = AgentInfo { hostname: "host".to_owned(), ..AgentInfo::default() };
+        match what {
+            "hostname" => info.hostname = value.to_owned(),
+            "port" => info.port = value.parse().ok(),
+            "domain" => info.domain = value.split_once('/').map(|(region, zone)| domain(region, zone)),
+            "resources" => info.resources = Resources::parse(value, "*").expect("resources").to_protos(),
+            _ => info.attributes = attributes::parse(value).expect("attributes"),
+        }
+        info
+    }
+
+    fn domain(region: &str, zone: &str) -> DomainInfo {
+        let region = RegionInfo { name: region.to_owned() };
+        let zone = ZoneInfo { name: zone.to_owned() };
+        DomainInfo { fault_domain: Some(FaultDomain { region, zone }) }
+    }
 }
