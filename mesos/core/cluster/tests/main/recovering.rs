@@ -215,3 +215,22 @@ fn another_host_cannot_take_the_id_of_a_recovered_agent() {
     world.reregister(peer(link), message);
     assert_eq!(world.cluster.state().agents[&agent].peer.connection, link);
 }
+
+#[test]
+fn agent_that_returns_while_the_registry_is_read_is_taken_when_it_asks_again() {
+    let mut old = World::new();
+    let (agent, link) = old.agent("cpus:4;mem:1024");
+    let (id, connection) = old.framework(plain());
+    old.launch(connection, &id, &["t"]);
+    let mut world = World::before_recovery(|options| options.master_info.id = "n".into());
+    world.reregister(peer(link), old.memory_of(&agent));
+    assert!(world.said.is_empty(), "it is neither taken nor sent away");
+    world.registry = old.registry.clone();
+    world.input(Input::Recovered(Box::new(old.registry.clone())));
+    // It is as the registry has it, and so waits for no write.
+    world.registrar_works = false;
+    world.reregister(peer(link), old.memory_of(&agent));
+    assert!(world.cluster.state().agent(&agent).unwrap().is_connected());
+    assert!(world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some());
+    world.check();
+}
