@@ -14,6 +14,7 @@ mod tasks;
 mod terminal;
 mod wait;
 mod watchdog;
+mod weights;
 
 use mesos_testing::skip;
 
@@ -33,3 +34,4 @@ pub(crate) use tasks::{
 };
 pub(crate) use terminal::Terminal;
 pub(crate) use wait::{PATIENCE, until};
+pub(crate) use weights::{weigh, weighed};

@@ -14,6 +14,7 @@ mod hostile;
 mod lifecycle;
 mod modules;
 mod observed;
+mod partitions;
 mod returning;
 mod storage;
 mod webui;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use crate::harness::{
-    Cluster, Framework, command_task, framework_info, get, get_json, offer_cpus, resources, until,
+    Cluster, Framework, command_task, framework_info, get, get_json, offer_cpus, post_json, resources, until,
 };
 
 const TASKS: usize = 100;
@@ -98,6 +98,8 @@ fn agent_that_becomes_too_small_for_its_tasks_keeps_them() {
         task_states(cluster.master()),
         BTreeMap::from([("large".to_owned(), "TASK_RUNNING".to_owned())])
     );
+    let stored = &get_json(cluster.master(), "/registrar(1)/registry")["slaves"]["slaves"][0]["info"];
+    assert_eq!(stored["attributes"][0]["text"]["value"], "b", "{stored}");
     // The task holds more than there is.
     let changed = json!([{ "name": "rack", "type": "TEXT", "text": { "value": "b" } }]);
     let mut offer = framework.offer();
@@ -110,4 +112,32 @@ fn agent_that_becomes_too_small_for_its_tasks_keeps_them() {
     framework.updates_to("large", "TASK_KILLED");
     let offer = framework.offer_of(1.0);
     assert_eq!(offer_cpus(&offer), 1.0);
+}
+
+#[test]
+fn agent_that_becomes_too_small_for_a_reservation_refuses_to_start_and_keeps_it() {
+    let mut cluster = Cluster::separate(1, &[], &["--reconfiguration_policy=any"]);
+    let agent = |cluster: &Cluster| get_json(cluster.master(), "/slaves")["slaves"][0].clone();
+    let id = agent(&cluster)["id"].clone();
+    let mut cpus = resources(1.5, 0.0)[0].clone();
+    cpus["reservations"] = json!([{ "type": "DYNAMIC", "role": "web" }]);
+    let reserve = json!({ "agent_id": { "value": id }, "resources": [cpus] });
+    let call = json!({ "type": "RESERVE_RESOURCES", "reserve_resources": reserve });
+    assert_eq!(post_json(cluster.master(), "/api/v1", &call).status, 202);
+    let file = cluster.scratch.join("agent-0/meta/resources/resources.info");
+    until("the reservation to be on disk", || std::fs::metadata(&file).ok());
+    cluster.agent_daemon(0).kill();
+
+    cluster.configure_agent(0, &["--resources=cpus:1;mem:1024;disk:512;ports:[]"]);
+    cluster.restart_agent(0);
+    assert_eq!(cluster.agent_daemon(0).wait().code(), Some(1));
+    let log = cluster.agent_daemon(0).log();
+    assert!(
+        log.lines().any(|line| line.contains("web") && line.contains("the `--resources` that it had")),
+        "{log}"
+    );
+    cluster.configure_agent(0, &["--resources=cpus:1.5;mem:1024;disk:512;ports:[]"]);
+    cluster.restart_agent(0);
+    let back = until("the agent", || Some(agent(&cluster)).filter(|agent| agent["resources"]["cpus"] == 1.5));
+    assert_eq!((&back["id"], &back["reserved_resources"]["web"]["cpus"]), (&id, &json!(1.5)));
 }

@@ -45,7 +45,7 @@ impl MasterProcess {
                         let result = result.map(|_changed| ()).map_err(|error| error.to_string());
                         master.step(cx, Input::RegistryDone { token, result });
                     }
-                    Err(error) => master.exit(cx, format!("failed to store the registry: {error}")),
+                    Err(error) => master.exit(cx, error.to_string()),
                 });
             }
             Effect::Authorize { token, subject, questions } => self.authorize(cx, token, subject, questions),

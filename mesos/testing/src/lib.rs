@@ -25,6 +25,7 @@
 
 mod certificate;
 mod disk;
+mod lan;
 mod registry;
 pub mod wire;
 mod zookeeper;
@@ -40,6 +41,7 @@ use nix::unistd::Pid;
 
 pub use certificate::make_certificate;
 pub use disk::SmallDisk;
+pub use lan::Lan;
 pub use registry::{Access, Registry, TestImage};
 pub use zookeeper::ZooKeeper;
 

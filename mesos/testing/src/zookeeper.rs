@@ -2,7 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Read, Write};
-use std::net::{Shutdown, TcpStream};
+use std::net::{Ipv4Addr, Shutdown, SocketAddrV4, TcpStream};
 use std::path::Path;
 use std::process::{Child, ChildStdin, Command, Stdio};
 use std::sync::{Arc, Mutex, PoisonError, Weak};
@@ -17,6 +17,9 @@ const CLASSES: [&str; 2] = ["/usr/share/java/zookeeper.jar", "/usr/share/java/sl
 
 /// How long the servers may take to serve.
 const START_MAX: Duration = Duration::from_secs(90);
+
+/// How long a server may take to say how it is.
+const ANSWER_MAX: Duration = Duration::from_secs(3);
 
 /// Starts a program, tells its process id, and kills it when our end of the pipe is closed: also when the tests are
 /// killed.
@@ -33,7 +36,7 @@ pub struct ZooKeeper {
 
 #[derive(Debug)]
 struct Server {
-    port: u16,
+    address: SocketAddrV4,
     pid: Pid,
     keeper: Child,
     /// Open for as long as the server is to run.
@@ -47,6 +50,15 @@ impl ZooKeeper {
     ///
     /// Panics when they do not serve in time.
     pub fn start(count: usize) -> Option<Self> {
+        Self::start_at(Ipv4Addr::LOCALHOST, count)
+    }
+
+    /// Like [`start`](Self::start), for clients at another address of this machine.
+    ///
+    /// # Panics
+    ///
+    /// Panics when they do not serve in time.
+    pub fn start_at(ip: Ipv4Addr, count: usize) -> Option<Self> {
         if CLASSES.iter().any(|path| !Path::new(path).exists()) {
             crate::skip("there is no ZooKeeper: it is Debian's package 'zookeeper'");
             return None;
@@ -54,7 +66,7 @@ impl ZooKeeper {
         let directory =
             tempfile::Builder::new().prefix("zookeeper-").tempdir().expect("a temporary directory");
         let ports: Vec<[u16; 3]> = (0..count).map(|_| [(); 3].map(|()| crate::free_port())).collect();
-        let servers = (0..count).map(|number| Server::start(directory.path(), &ports, number)).collect();
+        let servers = (0..count).map(|number| Server::start(directory.path(), ip, &ports, number)).collect();
         let ensemble = Self { servers, _directory: directory };
         ensemble.servers.iter().for_each(Server::until_serving);
         Some(ensemble)
@@ -74,8 +86,7 @@ impl ZooKeeper {
 
     /// `zk://127.0.0.1:PORT,127.0.0.1:PORT/path`.
     pub fn url(&self, path: &str) -> String {
-        let servers: Vec<_> =
-            self.servers.iter().map(|server| format!("127.0.0.1:{}", server.port)).collect();
+        let servers: Vec<_> = self.servers.iter().map(|server| server.address.to_string()).collect();
         format!("zk://{}{path}", servers.join(","))
     }
 
@@ -106,13 +117,13 @@ impl ZooKeeper {
 }
 
 impl Server {
-    fn start(directory: &Path, ports: &[[u16; 3]], number: usize) -> Self {
+    fn start(directory: &Path, ip: Ipv4Addr, ports: &[[u16; 3]], number: usize) -> Self {
         let own = directory.join(number.to_string());
         fs::create_dir(&own).expect("a directory");
         let [port, ..] = ports[number];
         let mut config = format!(
             "tickTime=500\ninitLimit=20\nsyncLimit=10\nmaxSessionTimeout=60000\nmaxClientCnxns=0\n\
-             dataDir={}\nclientPort={port}\nclientPortAddress=127.0.0.1\nadmin.enableServer=false\n\
+             dataDir={}\nclientPort={port}\nclientPortAddress={ip}\nadmin.enableServer=false\n\
              4lw.commands.whitelist=*\n",
             own.display(),
         );
@@ -137,20 +148,22 @@ impl Server {
         let output = keeper.stdout.take().expect("a pipe");
         BufReader::new(output).read_line(&mut pid).expect("the shell tells the process id");
         let pid = Pid::from_raw(pid.trim().parse().expect("a process id"));
-        Self { port, pid, pipe: keeper.stdin.take(), keeper }
+        Self { address: SocketAddrV4::new(ip, port), pid, pipe: keeper.stdin.take(), keeper }
     }
 
     fn until_serving(&self) {
         let deadline = Instant::now() + START_MAX;
         while !self.says("Mode: ") {
-            assert!(Instant::now() < deadline, "the ZooKeeper at port {} does not serve", self.port);
+            assert!(Instant::now() < deadline, "the ZooKeeper at {} does not serve", self.address);
             std::thread::sleep(Duration::from_millis(20));
         }
     }
 
     fn says(&self, text: &str) -> bool {
         let ask = || {
-            let mut stream = TcpStream::connect(("127.0.0.1", self.port))?;
+            let mut stream = TcpStream::connect(self.address)?;
+            // A server that is starting may take the question and never answer it.
+            stream.set_read_timeout(Some(ANSWER_MAX))?;
             stream.write_all(b"srvr")?;
             stream.shutdown(Shutdown::Write)?;
             let mut answer = String::new();

@@ -70,7 +70,7 @@ impl Cluster {
         let master = format!("127.0.0.1:{}", free_port());
         let mut arguments = vec!["master".to_owned(), format!("--work_dir={}", scratch.join("master"))];
         arguments.extend(listen(&master));
-        arguments.extend(master_flags.iter().map(|flag| (*flag).to_owned()));
+        set_flags(&mut arguments, master_flags);
         let daemon = Daemon::start(&scratch, "master", &arguments);
         let mut cluster = Self {
             agent_daemons: Vec::new(),

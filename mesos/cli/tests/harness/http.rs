@@ -43,10 +43,15 @@ impl Answer {
 impl Connection {
     /// Connects.
     pub(crate) fn open(address: &str) -> Self {
-        let stream = TcpStream::connect(address).expect("the daemon listens");
+        Self::try_open(address).expect("the daemon listens")
+    }
+
+    /// Connects to a daemon that may have ended.
+    pub(crate) fn try_open(address: &str) -> std::io::Result<Self> {
+        let stream = TcpStream::connect(address)?;
         stream.set_read_timeout(Some(PATIENCE)).expect("a timeout can be set");
         stream.set_nodelay(true).expect("an option can be set");
-        Self { stream, received: Vec::new() }
+        Ok(Self { stream, received: Vec::new() })
     }
 
     /// Sends bytes as they are. The other side may have gone: then what it answered counts.
@@ -70,6 +75,8 @@ impl Connection {
                 true
             }
             Err(error) if error.kind() == ErrorKind::ConnectionReset => false,
+            // The kernel does not repeat a read with a timeout after a signal, such as that of a child's end.
+            Err(error) if error.kind() == ErrorKind::Interrupted => self.receive(),
             Err(error) => {
                 panic!("nothing comes, after {:?}: {error}", String::from_utf8_lossy(&self.received))
             }

@@ -2,49 +2,14 @@
 
 use std::fs;
 use std::path::PathBuf;
-use std::process::Command;
 
+use mesos_testing::SmallDisk;
 use serde_json::json;
 
 use crate::harness::{
-    Cluster, Executor, Framework, Scratch, command_task, executor_task, framework_info, processes_of,
-    task_id, until,
+    Cluster, Executor, Framework, Scratch, command_task, executor_task, finish, framework_info, mesos,
+    task_id, until, weigh, weighed,
 };
-
-/// A small file system of its own, gone when this is dropped.
-struct SmallDisk {
-    scratch: Scratch,
-}
-
-impl SmallDisk {
-    /// None where one may not be made, which is said.
-    fn mount(megabytes: u32) -> Option<Self> {
-        let scratch = Scratch::new();
-        let disk = Self { scratch };
-        fs::create_dir(disk.path()).expect("a directory");
-        let size = format!("size={megabytes}m");
-        let mounted =
-            Command::new("mount").args(["-t", "tmpfs", "-o", &size, "tmpfs"]).arg(disk.path()).output();
-        if mounted.is_ok_and(|mounted| mounted.status.success()) {
-            return Some(disk);
-        }
-        println!("skipped: a tmpfs cannot be mounted here, which takes root");
-        None
-    }
-
-    fn path(&self) -> PathBuf {
-        self.scratch.path().join("disk")
-    }
-}
-
-impl Drop for SmallDisk {
-    fn drop(&mut self) {
-        for pid in processes_of(self.scratch.path()) {
-            let _ = nix::sys::signal::kill(pid, nix::sys::signal::Signal::SIGKILL);
-        }
-        let _ = Command::new("umount").arg("--lazy").arg(self.path()).output();
-    }
-}
 
 fn fill_files(directory: &std::path::Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(directory).into_iter().flatten().flatten() {
@@ -61,9 +26,10 @@ fn fill_files(directory: &std::path::Path, found: &mut Vec<PathBuf>) {
 /// acknowledged before still holds.
 #[test]
 fn nothing_is_lost_while_the_disk_is_full_as_root() {
-    let Some(disk) = SmallDisk::mount(8) else { return };
+    let scratch = Scratch::new();
+    let Some(_disk) = SmallDisk::mount(&scratch.path().join("disk"), 8) else { return };
     let mut cluster = Cluster::separate(0, &[], &[]);
-    let work_dir = format!("--work_dir={}", disk.path().join("work").display());
+    let work_dir = format!("--work_dir={}", scratch.join("disk/work"));
     cluster.add_agent(&[&work_dir, "--gc_disk_headroom=0"]);
     cluster.until_agents(1);
     let mut info = framework_info("full");
@@ -95,7 +61,7 @@ fn nothing_is_lost_while_the_disk_is_full_as_root() {
     framework.launch(&offer, &[command_task("unlucky", &offer, "true")]);
 
     let mut files = Vec::new();
-    fill_files(&disk.path(), &mut files);
+    fill_files(scratch.path(), &mut files);
     assert_eq!(files.len(), 1, "{files:?}");
     files.iter().for_each(|file| fs::File::create(file).map(drop).expect("a file that can be emptied"));
     if !cluster.agent_daemon(0).is_running() {
@@ -107,4 +73,35 @@ fn nothing_is_lost_while_the_disk_is_full_as_root() {
     let tasks = json!([{ "task_id": task_id("filling") }]);
     framework.call(json!({ "type": "RECONCILE", "reconcile": { "tasks": tasks } }));
     assert_eq!(framework.update_of("filling")["state"], "TASK_RUNNING");
+}
+
+#[test]
+fn master_on_a_full_disk_says_so_and_loses_nothing_that_it_acknowledged_as_root() {
+    let scratch = Scratch::new();
+    let Some(disk) = SmallDisk::mount(&scratch.path().join("disk"), 4) else { return };
+    let work_dir = format!("--work_dir={}", scratch.join("disk/work"));
+    let mut cluster = Cluster::separate(0, &[&work_dir], &[]);
+    let role = |number: usize| format!("{number:0200}");
+    assert!(weigh(cluster.master(), &role(0)));
+    disk.fill();
+    // The log has taken some room ahead. The master may also end between two writes, when it truncates.
+    let refused = (1..1000).find(|number| !weigh(cluster.master(), &role(*number))).expect("a full disk");
+    let assert_told = |log: &str| {
+        let reason = log.lines().rfind(|line| line.contains("the master cannot go on")).expect("a reason");
+        assert!(reason.contains("registry") && reason.contains("No space left on device"), "{reason}");
+    };
+    assert_eq!(cluster.daemon().wait().code(), Some(1));
+    assert_told(&cluster.daemon().log());
+    // Whatever supervises it starts it again and again.
+    for _ in 0..3 {
+        let again = finish(mesos(&scratch).args(["master", "--ip=127.0.0.1", "--port=0", &work_dir]));
+        assert_eq!(again.code, Some(1));
+        assert_told(&again.stderr);
+    }
+
+    disk.free();
+    cluster.restart_master();
+    // What was not acknowledged may be there or not, until it is repeated.
+    assert!(weigh(cluster.master(), &role(refused)));
+    assert_eq!(weighed(cluster.master()), (0..=refused).map(role).collect::<Vec<_>>());
 }

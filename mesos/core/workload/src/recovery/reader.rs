@@ -30,7 +30,9 @@ pub enum RecoveryError {
     Incompatible(String),
     /// Reservations and volumes do not fit the agent's resources.
     #[error(
-        "Checkpointed resources {checkpointed} are incompatible with agent resources {configured}: {reason}"
+        "Checkpointed resources {checkpointed} are incompatible with agent resources {configured}: {reason}. No \
+         reconfiguration policy permits that: start the agent with the `--resources` that it had, and destroy the \
+         volumes and give up the reservations first"
     )]
     Resources {
         /// What is remembered.

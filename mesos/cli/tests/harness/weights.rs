@@ -1,0 +1,24 @@
+//! The plainest thing that a master writes to its registry.
+
+use serde_json::json;
+
+use super::http::{Connection, get_json, request_bytes};
+
+/// Gives a role a weight. Says whether the master has acknowledged that; it may end instead.
+pub(crate) fn weigh(master: &str, role: &str) -> bool {
+    let weights = json!([{ "role": role, "weight": 2.0 }]).to_string();
+    let Ok(mut connection) = Connection::try_open(master) else { return false };
+    connection.send(&request_bytes("PUT", "/weights", &[], weights.as_bytes()));
+    connection.answer().is_some_and(|answer| answer.status == 200)
+}
+
+/// The roles that have a weight, sorted.
+#[track_caller]
+pub(crate) fn weighed(master: &str) -> Vec<String> {
+    let weights = get_json(master, "/weights");
+    let weights = weights.as_array().expect("weights").iter();
+    let mut roles: Vec<_> =
+        weights.map(|weight| weight["role"].as_str().expect("a role").to_owned()).collect();
+    roles.sort();
+    roles
+}

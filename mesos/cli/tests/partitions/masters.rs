@@ -1,0 +1,72 @@
+//! Leaders that are cut off.
+
+use super::site::{Site, address, until_leads};
+use crate::harness::{Daemon, Framework, command_task, framework_info, get_json, until, weigh, weighed};
+
+/// Masters on the first three machines, whose replicas all vote. The first one leads.
+fn three_masters(site: &Site, flags: &[&str]) -> [Daemon; 3] {
+    let masters = [0, 1, 2].map(|machine| site.master(machine, flags));
+    for machine in 0..3 {
+        let metrics = || get_json(&address(machine), "/metrics/snapshot");
+        until("a replica to vote", || (metrics()["registrar/log/recovered"] == 1.0).then_some(()));
+    }
+    masters
+}
+
+#[track_caller]
+fn assert_ends(master: &mut Daemon, words: &[&str]) {
+    assert_eq!(master.wait().code(), Some(1));
+    let log = master.log();
+    let reason = log.lines().rfind(|line| line.contains("the master cannot go on")).expect("a reason");
+    assert!(words.iter().all(|word| reason.contains(word)), "{reason}");
+}
+
+#[test]
+fn isolated_leader_ends_and_the_next_one_has_its_writes_and_its_tasks_as_root() {
+    let Some(site) = Site::new(4) else { return };
+    let mut masters = three_masters(&site, &["--quorum=2"]);
+    let first = until_leads(0);
+    let _agent = site.agent(3);
+    let mut framework = Framework::subscribe(&first, framework_info("patient"));
+    framework.run(|offer| command_task("task", offer, "exec sleep 1000"));
+    // The next leader does not get this write: it has to learn of it from the third master.
+    site.lan.cut(0, 1);
+    assert!(weigh(&first, "early"));
+
+    site.lan.isolate(0);
+    assert_ends(&mut masters[0], &["it leads no more", "ZooKeeper"]);
+    let second = until_leads(1);
+    assert!(weigh(&second, "late"));
+    assert_eq!(weighed(&second), ["early", "late"]);
+    until("the agent to follow", || (get_json(&second, "/state")["activated_slaves"] == 1.0).then_some(()));
+    framework.address = second;
+    framework.fail_over();
+    framework.kill("task");
+    let killed = framework.updates_to("task", "TASK_KILLED").pop().expect("an update");
+    assert_eq!(killed["source"], "SOURCE_EXECUTOR");
+}
+
+#[test]
+fn leader_that_reaches_zookeeper_and_no_replica_acknowledges_no_write_as_root() {
+    let Some(site) = Site::new(3) else { return };
+    let mut masters = three_masters(&site, &["--quorum=2", "--registry_store_timeout=6secs"]);
+    let first = until_leads(0);
+    assert!(weigh(&first, "early"));
+
+    site.lan.cut(0, 1);
+    site.lan.cut(0, 2);
+    assert!(!weigh(&first, "void"));
+    assert_ends(&mut masters[0], &["failed to write the registry", "fewer than a quorum"]);
+    let second = until_leads(1);
+    assert!(weigh(&second, "late"));
+    assert_eq!(weighed(&second), ["early", "late"]);
+
+    // Its replica has the write that nobody acknowledged, and lacks the later one. That must not show when it leads again.
+    site.lan.heal(0);
+    let [_, second, third] = masters;
+    let _first = site.master(0, &["--quorum=2"]);
+    drop(third);
+    let _third = site.master(2, &["--quorum=2"]);
+    drop(second);
+    assert_eq!(weighed(&until_leads(0)), ["early", "late"]);
+}
