@@ -128,7 +128,7 @@ impl Node {
 
 impl NodeBuilder {
     /// The process that gets requests whose path names no process: with `master`, `/state` is
-    /// `/master/state`.
+    /// `/master/state`. Before it has started and after it has ended, they are answered with 503.
     pub fn delegate(mut self, id: impl Into<String>) -> Self {
         self.server.delegate = Some(id.into());
         self

@@ -8,6 +8,7 @@ use libprocess::Node;
 use mesos_api::json;
 use mesos_api::v1::scheduler::event::Subscribed;
 use mesos_api::v1::{Filters, Offer, TaskState, TaskStatus};
+use mesos_master::Master;
 use mesos_scheduler::{Config, Driver, Scheduler};
 use mesos_testing::{ZooKeeper, free_port};
 use nix::sys::signal::Signal;
@@ -100,7 +101,7 @@ impl Masters {
         self.addresses.iter().position(|address| leads(address).is_some())
     }
 
-    /// Starts the masters again that have ended.
+    /// Starts the daemons again that have ended.
     fn revive(&mut self) {
         for (number, daemon) in self.daemons.iter_mut().enumerate() {
             if !daemon.is_running() {
@@ -265,6 +266,33 @@ fn masters_that_do_not_lead_send_clients_to_the_one_that_does() {
 }
 
 #[test]
+fn master_that_knows_no_leader_says_so() {
+    let (scratch, port) = (Scratch::new(), free_port());
+    let listen = format!("--port={port}");
+    let arguments =
+        ["master", "--ip=127.0.0.1", &listen, "--zk=zk://127.0.0.1:1/mesos", "--registry=in_memory"];
+    let master = Daemon::start(&scratch, "master", &arguments.map(str::to_owned));
+    until("the master to start", || master.log().contains("mesos master at").then_some(()));
+    for (method, path) in [("GET", "/state"), ("GET", "/redirect"), ("POST", "/api/v1/scheduler")] {
+        let answer = request(&format!("127.0.0.1:{port}"), method, path, &[], b"");
+        assert_eq!((answer.status, answer.text().as_str()), (503, "No leader elected"), "{path}");
+    }
+}
+
+/// Frameworks ask again at once when their stream ends, and pymesos gives up for good on a 404.
+#[tokio::test(flavor = "multi_thread")]
+async fn master_that_is_starting_or_ending_is_unavailable() {
+    let node = Master::prepare(Node::builder()).start().await.expect("a port of the loopback address");
+    let status = |path| request(&node.address().to_string(), "POST", path, &[], b"").status;
+    assert_eq!(status("/api/v1/scheduler"), 503);
+    let master = Master::start(&node, mesos_master::Flags::default()).expect("a master");
+    assert_eq!(status("/nothing"), 404);
+    master.stop().await;
+    assert_eq!(["/api/v1/scheduler", "/master/api/v1/scheduler"].map(status), [503, 503]);
+    node.shutdown().await;
+}
+
+#[test]
 fn leader_that_slept_too_long_ends_when_it_wakes_up() {
     let Some(mut masters) = Masters::start("/failover/asleep") else { return };
     let first = masters.until_led();
@@ -328,7 +356,24 @@ fn tasks_finish_exactly_once_while_leaders_are_stopped() {
     });
 }
 
-/// Has tasks run while something is done to the leader, so many times, at points that a seed gives.
+#[test]
+#[ignore = "takes minutes: .ci/kill-leaders --others"]
+fn tasks_finish_exactly_once_while_leaders_are_spared() {
+    let faults = asked("MESOS_TEST_LEADERS_KILLED").unwrap_or(50);
+    tasks_finish_exactly_once("/failover/spared", faults, |masters, leader, draws| {
+        // An agent, or a master that only keeps a replica.
+        let count = masters.daemons.len();
+        let victim = &mut masters.daemons[(leader + draws.random_range(1..count)) % count];
+        if draws.random_ratio(2, 3) {
+            return victim.kill();
+        }
+        victim.signal(Signal::SIGSTOP);
+        std::thread::sleep(Duration::from_millis(draws.random_range(0..4000)));
+        victim.signal(Signal::SIGCONT);
+    });
+}
+
+/// Has tasks run while something is done to the daemons, so many times, at points that a seed gives.
 fn tasks_finish_exactly_once(
     path: &str,
     rounds: u64,

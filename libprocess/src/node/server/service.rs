@@ -27,12 +27,12 @@ impl NodeService {
         if self.firewall.refuses(request) {
             return Err(disabled().into());
         }
-        let (process, path) = addressee(node, request).ok_or_else(Response::not_found)?;
+        let (process, path) = addressee(node, request).ok_or_else(|| no_route(node))?;
         if !process.shared().is_initialized() {
             // It is about to set its routes.
             return Err(Admission::Waits(process.initialized()));
         }
-        let endpoint = process.shared().endpoint(path).ok_or_else(Response::not_found)?;
+        let endpoint = process.shared().endpoint(path).ok_or_else(|| no_route(node))?;
         let id = process.shared().upid().id();
         if self.firewall.refuses_endpoint(id, &endpoint) {
             return Err(disabled().into());
@@ -50,6 +50,15 @@ fn addressee<'a>(node: &Node, request: &'a Request) -> Option<(Arc<dyn AnyProces
     }
     let delegate = node.delegate().and_then(|id| node.process(id));
     delegate.map(|process| (process, request.path.as_str()))
+}
+
+/// A node without its delegate is starting or ending. Clients are to try again then, and would give up on a 404.
+fn no_route(node: &Node) -> Response {
+    let is_away = |id: &str| node.process(id).is_none_or(|process| process.shared().has_ended());
+    match node.delegate() {
+        Some(id) if is_away(id) => Response::service_unavailable(format!("Process '{id}' is not running")),
+        _ => Response::not_found(),
+    }
 }
 
 impl Service for NodeService {

@@ -20,6 +20,8 @@ AT_ONCE = 6
 LAUNCH_MAX = 2
 RECONCILE_INTERVAL = 0.5
 SILENCE_MAX = 90
+# Why an agent that comes back gives up a task that it has not started.
+NEVER_RAN = ("REASON_AGENT_RESTARTED", "REASON_RECONCILIATION")
 
 
 class Jobs:
@@ -62,11 +64,15 @@ class Jobs:
         """Takes in an update."""
         name, state = status["task_id"]["value"], status["state"]
         job = int(name.partition(".")[0])
-        if tasks.is_terminal(status) and "uuid" in status:
+        if tasks.is_terminal(status) and state != "TASK_FINISHED":
+            logging.info("%s", status)
+        never_ran = state == "TASK_LOST" and status.get("reason") in NEVER_RAN
+        if tasks.is_terminal(status) and "uuid" in status and not never_ran:
             self.ends[job].add((state, status["uuid"]))
             self.live.pop(name, None)
         elif state == "TASK_LOST" and name in self.live:
-            # The master says so, which has heard from all agents: it never came to one.
+            # The master says so, which has heard from all agents: it never came to one. Or an agent, which was killed
+            # before it had started it.
             self.lost.append(job)
             del self.live[name]
 
@@ -88,7 +94,8 @@ def main():
     """Works until it is enough."""
     logging.basicConfig(level=logging.INFO)
     url, directory = sys.argv[1:]
-    client = PymesosClient(url, tasks.framework_info("busy"), implicit_acknowledgements=False)
+    info = tasks.framework_info("busy") | {"checkpoint": True}
+    client = PymesosClient(url, info, implicit_acknowledgements=False)
     client.start()
     jobs = Jobs(directory)
     asked = heard = time.monotonic()
