@@ -44,6 +44,8 @@ pub struct Parts {
     pub command_executor: Option<Program>,
     /// What runs task groups: `mesos-default-executor` in the launcher's directory by default.
     pub default_executor: Option<Program>,
+    /// What runs Docker containers: `mesos-docker-executor` in the launcher's directory by default.
+    pub docker_executor: Option<Helper>,
     /// The parent of each container: the running program by default.
     pub container_helper: Option<Helper>,
     /// Runs containers. By default they are processes of this machine, kept apart as the flags say.
@@ -181,6 +183,8 @@ impl Agent {
                 (containerizer, provisioner)
             }
         };
+        let containerizer =
+            crate::docker::compose(node, &flags, &options, parts.docker_executor, containerizer).await?;
         let mut draws = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
         let mut workload = Workload::new(options, info, draws.random());
         let policy: Policy =

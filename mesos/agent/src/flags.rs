@@ -229,9 +229,30 @@ stout::flags! {
             image_gc_config: Option<serde_json::Value>,
         }
 
+        "Docker containerizer" {
+            /// Unix socket of the Docker engine.
+            docker_socket: PathBuf = PathBuf::from("/var/run/docker.sock"),
+
+            /// How long the Docker engine may take to answer.
+            #[flag(check(at_least(Duration::from_millis(100))))]
+            docker_timeout: Duration = Duration::from_secs(60),
+
+            /// How long the Docker engine may take to pull an image.
+            docker_pull_timeout: Duration = Duration::from_secs(30 * 60),
+
+            /// How long a Docker container that is destroyed may take to end before it is killed.
+            docker_stop_timeout: Duration = Duration::ZERO,
+
+            /// How long a Docker container that has ended is kept before it is removed.
+            docker_remove_delay: Duration = Duration::from_secs(6 * 60 * 60),
+
+            /// End Docker containers of an earlier agent with this work directory that are not recovered.
+            docker_kill_orphans: bool = true,
+        }
+
         "Containers" {
-            /// Containerizers to use. There is one: mesos.
-            #[flag(check(one_of(&["mesos"])))]
+            /// Containerizers to use, separated by commas: mesos, and docker for containers of that type.
+            #[flag(check(one_of(&["mesos", "docker", "docker,mesos", "mesos,docker"])))]
             containerizers: String = String::from("mesos"),
 
             /// Isolators to use, separated by commas: what bounds, measures and hides what containers have. The page on
@@ -463,7 +484,7 @@ mod tests {
             &["--reconfiguration_policy=foo"],
             &["--recover=nothing"],
             &["--gc_disk_headroom=1.5"],
-            &["--containerizers=docker"],
+            &["--containerizers=rkt"],
             &["--cgroups_root=/mesos"],
             &["--executor_reregistration_retry_interval=2secs"],
             &["--executor_environment_variables={\"A\":1}"],

@@ -27,6 +27,7 @@
 mod access;
 mod agent;
 mod disk;
+mod docker;
 mod extensions;
 pub mod flags;
 mod gc;

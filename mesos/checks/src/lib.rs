@@ -61,6 +61,12 @@ pub trait CommandRunner: Send + Sync + 'static {
     /// Runs a command to its end. When the time is out, what is left of it is ended, and the outcome is
     /// [`Outcome::TimedOut`].
     fn run<'a>(&'a self, command: &'a CommandInfo, timeout: Option<Duration>) -> BoxFuture<'a, Outcome>;
+
+    /// Runs a look by HTTP or TCP where the loopback address is that of what is checked: by default, here. The look has
+    /// its deadline in it.
+    fn in_network(&self, look: BoxFuture<'static, Outcome>) -> BoxFuture<'_, Outcome> {
+        look
+    }
 }
 
 /// Something that a check found and that an update must tell.

@@ -88,8 +88,11 @@ impl Probe {
     pub(crate) async fn run(&self, runner: &dyn CommandRunner, timeout: Option<Duration>) -> Outcome {
         match self {
             Self::Command(command) => runner.run(command, timeout).await,
-            Self::Http(url) => within(timeout, get(url)).await,
-            Self::Tcp(address) => within(timeout, connect(*address)).await,
+            Self::Http(url) => {
+                let url = url.clone();
+                runner.in_network(Box::pin(async move { within(timeout, get(&url)).await })).await
+            }
+            Self::Tcp(address) => runner.in_network(Box::pin(within(timeout, connect(*address)))).await,
         }
     }
 }

@@ -8,6 +8,7 @@ mod clients;
 mod cluster;
 mod commands;
 mod containers;
+mod docker;
 mod failover;
 mod harness;
 mod hostile;

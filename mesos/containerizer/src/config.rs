@@ -72,6 +72,10 @@ pub struct ContainerConfig {
     /// Waits for somebody to read its output, and has a standard input that can be written. Without
     /// this only a container with a terminal can be [attached](crate::Containerizer::attach) to.
     pub session: bool,
+    /// Makes the command a stand-in for a container that somebody else runs; these are its instructions, which it gets
+    /// from [`StandIn`](crate::StandIn). It keeps the agent's rights and no isolator applies to it: `user` only owns the
+    /// sandbox and the volumes, and fetches. Nothing can be nested in it.
+    pub stand_in: Option<String>,
 }
 
 impl ContainerConfig {

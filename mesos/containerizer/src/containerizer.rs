@@ -179,6 +179,8 @@ pub struct ContainerSummary {
     pub class: ContainerClass,
     /// Whether it belongs to no executor.
     pub standalone: bool,
+    /// Whether its command [stands in](ContainerConfig::stand_in) for a container that somebody else runs.
+    pub stand_in: bool,
     /// The directory of its `stdout` and `stderr`; its sandbox, but for a debug container.
     pub log_directory: PathBuf,
     /// How long it was in each state, the one of now last. Those of before a restart of the agent are not

@@ -14,6 +14,7 @@ use mesos_modules::Extension;
 use crate::isolator::{Creation, ISOLATORS, Isolator, Launch, Limited, Problem, Subject, module};
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
+use crate::stand_in::Counterpart;
 use crate::usage::Processes;
 use crate::{ContainerError, Termination};
 
@@ -37,6 +38,7 @@ struct Inner {
     names: Vec<&'static str>,
     launcher: Option<LinuxLauncher>,
     isolators: Vec<(&'static str, Box<dyn Isolator>)>,
+    of_stand_ins: [(&'static str, Box<dyn Isolator>); 1],
 }
 
 impl fmt::Debug for Isolation {
@@ -77,7 +79,8 @@ impl Isolation {
             isolators.push((row.name, isolator));
         }
         isolators.extend(modules.into_iter().map(|module| ("module", module::create(module))));
-        Ok(Self(Arc::new(Inner { names, launcher, isolators })))
+        let of_stand_ins = [("stand-in", Box::new(Counterpart) as _)];
+        Ok(Self(Arc::new(Inner { names, launcher, isolators, of_stand_ins })))
     }
 
     /// Keeps nothing apart: processes are found by their ancestry, and what they use is measured. It works
@@ -108,11 +111,17 @@ impl Isolation {
         self.0.launcher.as_ref()
     }
 
+    /// The isolators that apply to a container.
+    fn of(&self, subject: &Subject) -> &[(&'static str, Box<dyn Isolator>)] {
+        if subject.record.stand_in { &self.0.of_stand_ins } else { &self.0.isolators }
+    }
+
     /// Takes up containers of before, and ends those in cgroups that nobody knows.
     pub(crate) fn recover(&self, subjects: &[Subject], wait_max: Duration) -> Vec<String> {
         let mut problems = Vec::new();
+        let isolated: Vec<_> = subjects.iter().filter(|subject| !subject.record.stand_in).cloned().collect();
         for (name, isolator) in &self.0.isolators {
-            problems.extend(isolator.recover(subjects).err().map(|problem| format!("{name}: {problem}")));
+            problems.extend(isolator.recover(&isolated).err().map(|problem| format!("{name}: {problem}")));
         }
         if let Some(launcher) = &self.0.launcher {
             let known: BTreeSet<_> = subjects.iter().map(|subject| subject.id.clone()).collect();
@@ -129,7 +138,7 @@ impl Isolation {
             problem: problem.to_string(),
         };
         let mut info = LaunchInfo::default();
-        for &(name, ref isolator) in &self.0.isolators {
+        for &(name, ref isolator) in self.of(launch.subject) {
             isolator.prepare(launch, &mut info).map_err(|problem| failed(name, problem))?;
         }
         if let Some(launcher) = &self.0.launcher {
@@ -148,15 +157,15 @@ impl Isolation {
     }
 
     pub(crate) fn watch(&self, subject: &Subject) -> Vec<Limited> {
-        self.0.isolators.iter().filter_map(|(_, isolator)| isolator.watch(subject)).collect()
+        self.of(subject).iter().filter_map(|(_, isolator)| isolator.watch(subject)).collect()
     }
 
     pub(crate) fn limitation(&self, subject: &Subject) -> Option<Termination> {
-        self.0.isolators.iter().find_map(|(_, isolator)| isolator.limitation(subject))
+        self.of(subject).iter().find_map(|(_, isolator)| isolator.limitation(subject))
     }
 
     pub(crate) fn update(&self, subject: &Subject) -> Result<(), ContainerError> {
-        for &(name, ref isolator) in &self.0.isolators {
+        for &(name, ref isolator) in self.of(subject) {
             isolator.update(subject).map_err(|problem| ContainerError::Isolator {
                 id: subject.id.to_string(),
                 isolator: name,
@@ -180,7 +189,7 @@ impl Isolation {
             measured.add_cpu(statistics);
             measured.add_memory(statistics);
         }
-        for (name, isolator) in &self.0.isolators {
+        for (name, isolator) in self.of(subject) {
             if let Err(problem) = isolator.usage(subject, processes, statistics) {
                 tracing::debug!(container = %subject.id, isolator = name, %problem, "cannot be measured");
             }
@@ -188,7 +197,7 @@ impl Isolation {
     }
 
     pub(crate) fn status(&self, subject: &Subject, status: &mut v1::ContainerStatus) {
-        for (name, isolator) in &self.0.isolators {
+        for (name, isolator) in self.of(subject) {
             if let Err(problem) = isolator.status(subject, status) {
                 tracing::debug!(container = %subject.id, isolator = name, %problem, "nothing is known");
             }
@@ -202,7 +211,7 @@ impl Isolation {
             let cleaned = launcher.cgroup(&subject.id).destroy(wait_max);
             problems.extend(cleaned.err().map(|stuck| stuck.to_string()));
         }
-        for (name, isolator) in self.0.isolators.iter().rev() {
+        for (name, isolator) in self.of(subject).iter().rev() {
             problems.extend(isolator.cleanup(subject).err().map(|problem| format!("{name}: {problem}")));
         }
         problems

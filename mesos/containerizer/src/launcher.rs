@@ -98,10 +98,10 @@ fn prepare(plan: &Plan, options: &Options) -> Result<(), ContainerError> {
         _ => sandbox::create(&plan.sandbox, user),
     }
     .map_err(failed("create the sandbox", &plan.log_directory))?;
-    match plan.config.rootfs {
+    match plan.config.rootfs.is_some() || plan.subject.record.stand_in {
         // There they are mounted.
-        Some(_) => plan.volumes.give(&plan.sandbox)?,
-        None => plan.volumes.make(&plan.sandbox, user)?,
+        true => plan.volumes.give(&plan.sandbox)?,
+        false => plan.volumes.make(&plan.sandbox, user)?,
     }
     let directory = &plan.subject.directory;
     // What is there is of a container that had the id before.
@@ -159,6 +159,7 @@ fn spec(
         switchboard: switchboard(&plan.config),
         isolation,
         task,
+        stand_in: plan.subject.record.stand_in,
     })
 }
 
@@ -278,7 +279,7 @@ pub(crate) fn check(id: &Id, config: &ContainerConfig, has_images: bool) -> Resu
     }
     if let Some(container) = &config.container {
         if container.r#type() == v1::container_info::Type::Docker {
-            return refuse("this agent runs no Docker containers");
+            return refuse("this agent runs no Docker containers: it needs --containerizers=docker,mesos");
         }
         if config.class == ContainerClass::Debug && !container.volumes.is_empty() {
             return refuse("a debug container sees what its parent sees, and has no volumes of its own");

@@ -168,6 +168,10 @@ impl ContainerizerProcess {
                 Some(parent) if parent.is_destroying() => {
                     return Err(ContainerError::ParentEnding { id: id.to_string() });
                 }
+                Some(parent) if parent.record.stand_in => {
+                    let what = "nothing can be nested in a Docker container".to_owned();
+                    return Err(ContainerError::Unsupported { id: id.to_string(), what });
+                }
                 Some(parent) => Some(parent),
             },
         };
@@ -194,6 +198,7 @@ impl ContainerizerProcess {
             resources: config.resources.clone().into(),
             volumes: config.volumes.clone(),
             rootfs: config.rootfs.clone(),
+            stand_in: config.stand_in.is_some(),
         };
         let volumes = VolumeChange::new(&BTreeSet::new(), &config.volumes, &self.used_besides(&id));
         let subject = Subject::new(&self.runtime, &id, record);
@@ -502,6 +507,7 @@ impl ContainerizerProcess {
             user: container.record.user.clone(),
             class: container.record.class(),
             standalone: container.record.standalone,
+            stand_in: container.record.stand_in,
             log_directory: container.log_directory.clone(),
             states: container.timeline.spent(now),
         };

@@ -225,9 +225,17 @@ pub(crate) struct Record {
     /// The directory that is its root, if that is not the machine's.
     #[serde(default)]
     pub(crate) rootfs: Option<PathBuf>,
+    /// Whether its command stands in for a container that somebody else runs.
+    #[serde(default)]
+    pub(crate) stand_in: bool,
 }
 
 impl Record {
+    /// Whether its volumes are mounted when it starts, instead of being linked to its sandbox.
+    pub(crate) fn mounts_volumes(&self) -> bool {
+        self.rootfs.is_some() || self.stand_in
+    }
+
     pub(crate) fn class(&self) -> ContainerClass {
         if self.debug { ContainerClass::Debug } else { ContainerClass::Default }
     }

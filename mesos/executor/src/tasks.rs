@@ -17,10 +17,13 @@ pub(crate) const LAST_ACKNOWLEDGEMENT_WAIT_MAX: Duration = Duration::from_secs(1
 
 /// The grace period of a kill: the call's own, or the task's.
 pub(crate) fn grace_period(call: Option<&KillPolicy>, task: Option<&KillPolicy>) -> Duration {
-    let period = [call, task].into_iter().flatten().find_map(|policy| policy.grace_period.as_ref());
-    period.map_or(KILL_GRACE_PERIOD, |period| {
-        Duration::from_nanos(u64::try_from(period.nanoseconds).unwrap_or(0))
-    })
+    asked_grace_period(call, task).unwrap_or(KILL_GRACE_PERIOD)
+}
+
+/// The same, if one of them has any.
+pub(crate) fn asked_grace_period(call: Option<&KillPolicy>, task: Option<&KillPolicy>) -> Option<Duration> {
+    let period = [call, task].into_iter().flatten().find_map(|policy| policy.grace_period.as_ref())?;
+    Some(Duration::from_nanos(u64::try_from(period.nanoseconds).unwrap_or(0)))
 }
 
 /// The variables that a command itself brings. Secrets cannot be resolved here and are left out.

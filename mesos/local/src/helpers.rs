@@ -12,6 +12,8 @@ const CONTAINER: &str = "containerizer-launch";
 const COMMAND_EXECUTOR: &str = "command-executor";
 /// What runs a task group.
 const DEFAULT_EXECUTOR: &str = "default-executor";
+/// What runs a Docker container.
+const DOCKER_EXECUTOR: &str = "docker-executor";
 
 /// Runs the helper that the arguments of this program call for, if they do: `None` means that the
 /// program is to go on as itself. It must be called before the program starts a thread.
@@ -26,6 +28,7 @@ fn helper(mut arguments: Vec<OsString>) -> Option<ExitCode> {
         CONTAINER => Some(mesos_containerizer::launch_main(rest)),
         COMMAND_EXECUTOR => Some(mesos_executor::command::main(rest)),
         DEFAULT_EXECUTOR => Some(mesos_executor::default::main(rest)),
+        DOCKER_EXECUTOR => Some(mesos_docker::executor_main()),
         _ => None,
     }
 }
@@ -37,6 +40,7 @@ pub fn parts() -> Parts {
     Parts {
         command_executor: Some(program(COMMAND_EXECUTOR)),
         default_executor: Some(program(DEFAULT_EXECUTOR)),
+        docker_executor: Some(Helper { program: path.clone(), arguments: vec![DOCKER_EXECUTOR.to_owned()] }),
         container_helper: Some(Helper { program: path.clone(), arguments: vec![CONTAINER.to_owned()] }),
         ..Parts::default()
     }

@@ -4,7 +4,7 @@ use crate::workspace::Package;
 
 /// The layers, from the ground up. A package may depend on those of lower layers, and within a
 /// layer only where [`SIDEWAYS`] says so.
-pub const LAYERS: [&[&str]; 11] = [
+pub const LAYERS: [&[&str]; 12] = [
     &["stout", "mesos-heap", "mesos-webui", "bars"],
     &["libprocess", "mesos-api"],
     &["mesos-resources", "libprocess-grpc", "libprocess-test"],
@@ -41,6 +41,7 @@ pub const LAYERS: [&[&str]; 11] = [
         "mesos-scheduler",
         "mesos-daemon",
     ],
+    &["mesos-docker"],
     &["mesos-master", "mesos-agent"],
     &["mesos-local"],
     &[

@@ -59,7 +59,7 @@ fn run(directory: &ContainerDir, report: &mut File) -> Result<Infallible, String
         fetch_apart(directory)?;
     }
     // An image has users of its own.
-    let user = spec.user.as_deref().filter(|_| spec.task.is_none());
+    let user = spec.user.as_deref().filter(|_| spec.task.is_none() && !spec.stand_in);
     let user = user.map(|name| Ok::<_, String>((name, identity(name)?))).transpose()?;
     confine::enter(isolation)?;
     if isolation.children == Children::New {

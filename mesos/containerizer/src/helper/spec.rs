@@ -43,6 +43,9 @@ pub(crate) struct Spec {
     /// is that process's, then.
     #[serde(default)]
     pub(crate) task: Option<LaunchInfo>,
+    /// Whether the command keeps the agent's rights, to have somebody else run the container.
+    #[serde(default)]
+    pub(crate) stand_in: bool,
 }
 
 impl Spec {

@@ -183,6 +183,7 @@ fn unrecorded(claim: Option<&Recovered>) -> Record {
         resources: Resources::default(),
         volumes: BTreeSet::new(),
         rootfs: None,
+        stand_in: false,
     }
 }
 

@@ -78,10 +78,10 @@ impl ContainerizerProcess {
         let isolation = self.options.isolation.clone();
         let work = move || {
             // What is mounted in a container of its own root stays so until the container ends.
-            let made = match (&record.rootfs, change.adds()) {
-                (None, _) => change.make(&record.directory, record.user.as_deref()),
-                (Some(_), false) => Ok(()),
-                (Some(_), true) => Err(ContainerError::Update {
+            let made = match (record.mounts_volumes(), change.adds()) {
+                (false, _) => change.make(&record.directory, record.user.as_deref()),
+                (true, false) => Ok(()),
+                (true, true) => Err(ContainerError::Update {
                     id: subject.id.to_string(),
                     problem: "a container with an image gets no more volumes while it runs".to_owned(),
                 }),

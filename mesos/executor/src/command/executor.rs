@@ -1,18 +1,17 @@
 //! The command executor.
 
-use std::path::PathBuf;
-use std::process::Stdio;
 use std::time::Duration;
 
+use futures::FutureExt;
 use mesos_api::v1::executor::event;
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{ExecutorId, KillPolicy, TaskGroupInfo, TaskId, TaskInfo, TaskState, TaskStatus};
 use mesos_checks::{Checked, Checks, Health};
 use nix::sys::signal::Signal;
+use tokio::sync::oneshot;
 use tokio::time::Instant;
 
-use super::Child;
-use crate::check_commands::Processes;
+use super::runtime::{AsChild, Runtime, SendSignal, Started};
 use crate::own_lines::say;
 use crate::{Driver, Executor, Options, tasks};
 
@@ -22,7 +21,7 @@ const SHUTDOWN_MARGIN: Duration = Duration::from_secs(2);
 /// Runs one task that is a command.
 pub struct CommandExecutor {
     executor_id: ExecutorId,
-    sandbox: PathBuf,
+    runtime: Box<dyn Runtime>,
     shutdown_grace_period: Duration,
     wants_killing: bool,
     phase: Phase,
@@ -33,14 +32,23 @@ pub struct CommandExecutor {
 
 enum Phase {
     Idle,
+    Starting(Box<Starting>),
     Running(Box<Running>),
     /// The task has ended, which the update with this uuid says.
     Ended(Vec<u8>),
 }
 
+struct Starting {
+    task: TaskInfo,
+    /// Dropped to tell the runtime of a kill.
+    wanted: Option<oneshot::Sender<()>>,
+    /// The grace period of that kill.
+    grace: Option<Duration>,
+}
+
 struct Running {
     task: TaskInfo,
-    child: Child,
+    signal: SendSignal,
     checks: Checks,
     kill: Option<Kill>,
     /// What the last health check said, if there was one.
@@ -57,9 +65,14 @@ struct Kill {
 impl CommandExecutor {
     /// A command executor that works in the sandbox of `options`.
     pub fn new(options: &Options) -> Self {
+        Self::with_runtime(options, AsChild { sandbox: options.sandbox.clone() })
+    }
+
+    /// A command executor whose task is run by `runtime`.
+    pub fn with_runtime(options: &Options, runtime: impl Runtime) -> Self {
         Self {
             executor_id: options.executor_id.clone(),
-            sandbox: options.sandbox.clone(),
+            runtime: Box::new(runtime),
             shutdown_grace_period: options.shutdown_grace_period,
             wants_killing: false,
             phase: Phase::Idle,
@@ -73,24 +86,56 @@ impl CommandExecutor {
         tasks::status(&self.executor_id, task_id, state)
     }
 
-    fn start(&mut self, driver: &Driver<Self>, task: TaskInfo) -> Result<(), String> {
-        let command = task.command.clone().unwrap_or_default();
-        let environment = tasks::environment(&command);
-        let runner = Processes { environment: environment.clone(), directory: self.sandbox.clone() };
-        let checks = Checks::new(task.check.as_ref(), task.health_check.as_ref(), runner);
-        let (child, ended) = Child::start(&command, &environment, &self.sandbox, Stdio::inherit())?;
-        say(&format!("Started task {} as process {}", task.task_id, child.pid()));
+    fn start(&mut self, driver: &Driver<Self>, task: TaskInfo) {
+        let (wanted, killed) = oneshot::channel();
+        let started = self.runtime.start(&task, killed.map(drop).boxed());
+        self.phase = Phase::Starting(Box::new(Starting { task, wanted: Some(wanted), grace: None }));
+        driver.run(started, Self::started);
+    }
+
+    fn started(&mut self, driver: &Driver<Self>, started: Result<Started, String>) {
+        let Phase::Starting(starting) = &mut self.phase else { return };
+        let (task, grace) = (std::mem::take(&mut starting.task), starting.grace);
+        match started {
+            Ok(started) => self.follow(driver, task, started),
+            Err(problem) => {
+                say(&problem);
+                let (state, reason) = match grace {
+                    Some(_) => (TaskState::TaskKilled, None),
+                    None => (TaskState::TaskFailed, self.runtime.failure_reason().map(i32::from)),
+                };
+                let status = self.status(&task.task_id, state);
+                self.tell_end(driver, TaskStatus { message: Some(problem), reason, ..status });
+            }
+        }
+        if let Some(grace) = grace {
+            self.kill_task(driver, grace);
+        }
+    }
+
+    /// Tells that the task runs, and watches its checks and its end.
+    fn follow(&mut self, driver: &Driver<Self>, task: TaskInfo, started: Started) {
+        let Started { name, data, checks, ended, signal } = started;
+        say(&format!("Started task {} as {name}", task.task_id));
         let check_status = checks.first_check_status();
-        let mut status = self.status(&task.task_id, TaskState::TaskRunning);
-        status.check_status = check_status;
-        driver.update(status);
-        driver.run(ended, |executor, driver, wait_status| executor.ended(driver, wait_status));
+        driver.update(TaskStatus {
+            check_status,
+            data,
+            ..self.status(&task.task_id, TaskState::TaskRunning)
+        });
+        driver.run(ended, Self::ended);
+        if !self.connected {
+            checks.pause();
+        }
         let teller = driver.clone();
         let tell = move |checked| teller.tell(|executor, driver| executor.checked(driver, checked));
         driver.run(checks.watch(tell), |_, _, ()| ());
-        let running = Running { task, child, checks, kill: None, healthy: None, check_status };
+        let running = Running { task, signal, checks, kill: None, healthy: None, check_status };
         self.phase = Phase::Running(Box::new(running));
-        Ok(())
+    }
+
+    fn grace_period(&self, call: Option<&KillPolicy>, task: &TaskInfo) -> Duration {
+        tasks::asked_grace_period(call, task.kill_policy.as_ref()).unwrap_or(self.runtime.grace_period())
     }
 
     /// An update of the task that says again what its checks said last.
@@ -124,16 +169,19 @@ impl CommandExecutor {
         driver.update(status);
         if kill {
             say("Killing the task because it is unhealthy");
-            let grace = tasks::grace_period(None, running.task.kill_policy.as_ref());
+            let grace = self.grace_period(None, &running.task);
             self.kill_task(driver, grace);
         }
     }
 
     /// SIGTERM now, SIGKILL after the grace period. Once under way, a kill can only become faster.
     fn kill_task(&mut self, driver: &Driver<Self>, grace: Duration) {
+        if let Phase::Starting(starting) = &mut self.phase {
+            drop(starting.wanted.take());
+            starting.grace = Some(starting.grace.map_or(grace, |earlier| earlier.min(grace)));
+        }
         let Phase::Running(running) = &mut self.phase else { return };
         let force_at = Instant::now() + grace;
-        let child = running.child;
         if let Some(kill) = &mut running.kill {
             if force_at >= kill.force_at {
                 return;
@@ -146,27 +194,30 @@ impl CommandExecutor {
             if self.wants_killing {
                 driver.update(self.running_status(running, TaskState::TaskKilling));
             }
-            signal(driver, child, Signal::SIGTERM);
+            signal(driver, running, Signal::SIGTERM);
         }
         driver.after(grace, move |executor, driver| {
             if let Phase::Running(running) = &executor.phase
                 && running.kill.as_ref().is_some_and(|kill| kill.force_at == force_at)
             {
                 say(&format!("The task did not end within {grace:?}: killing it"));
-                signal(driver, child, Signal::SIGKILL);
+                signal(driver, running, Signal::SIGKILL);
             }
         });
     }
 
-    fn ended(&mut self, driver: &Driver<Self>, wait_status: i32) {
+    fn ended(&mut self, driver: &Driver<Self>, wait_status: Result<i32, String>) {
         let Phase::Running(running) = &self.phase else { return };
         running.checks.stop();
-        let state = match (&running.kill, wait_status) {
+        let state = match (&running.kill, &wait_status) {
             (Some(_), _) => TaskState::TaskKilled,
-            (None, 0) => TaskState::TaskFinished,
+            (None, Ok(0)) => TaskState::TaskFinished,
             (None, _) => TaskState::TaskFailed,
         };
-        let message = format!("Command {}", tasks::describe(wait_status));
+        let message = match wait_status {
+            Ok(wait_status) => format!("{} {}", self.runtime.subject(), tasks::describe(wait_status)),
+            Err(problem) => problem,
+        };
         say(&message);
         let status = TaskStatus { message: Some(message), ..self.running_status(running, state) };
         self.tell_end(driver, status);
@@ -218,12 +269,7 @@ impl Executor for CommandExecutor {
             return;
         }
         driver.update(self.status(&task.task_id, TaskState::TaskStarting));
-        let task_id = task.task_id.clone();
-        if let Err(problem) = self.start(driver, task) {
-            say(&problem);
-            let status = self.status(&task_id, TaskState::TaskFailed);
-            self.tell_end(driver, TaskStatus { message: Some(problem), ..status });
-        }
+        self.start(driver, task);
     }
 
     fn launch_group(&mut self, driver: &Driver<Self>, _group: TaskGroupInfo) {
@@ -232,12 +278,16 @@ impl Executor for CommandExecutor {
     }
 
     fn kill(&mut self, driver: &Driver<Self>, task_id: TaskId, kill_policy: Option<KillPolicy>) {
-        let Phase::Running(running) = &self.phase else { return };
-        if running.task.task_id != task_id {
+        let task = match &self.phase {
+            Phase::Starting(starting) => &starting.task,
+            Phase::Running(running) => &running.task,
+            Phase::Idle | Phase::Ended(_) => return,
+        };
+        if task.task_id != task_id {
             say(&format!("Ignoring the kill of unknown task {task_id}"));
             return;
         }
-        let grace = tasks::grace_period(kill_policy.as_ref(), running.task.kill_policy.as_ref());
+        let grace = self.grace_period(kill_policy.as_ref(), task);
         self.kill_task(driver, grace);
     }
 
@@ -255,7 +305,7 @@ impl Executor for CommandExecutor {
         self.shutting_down = true;
         match &self.phase {
             Phase::Idle => driver.stop(),
-            Phase::Running(_) => {
+            Phase::Starting(_) | Phase::Running(_) => {
                 self.kill_task(driver, self.shutdown_grace_period.saturating_sub(SHUTDOWN_MARGIN));
             }
             Phase::Ended(_) => self.stop_soon(driver),
@@ -263,9 +313,9 @@ impl Executor for CommandExecutor {
     }
 }
 
-fn signal<E: Executor>(driver: &Driver<E>, child: Child, signal: Signal) {
-    driver.run(tokio::task::spawn_blocking(move || child.signal(signal)), move |_, _, result| {
-        if let Ok(Err(error)) = result {
+fn signal<E: Executor>(driver: &Driver<E>, running: &Running, signal: Signal) {
+    driver.run((running.signal)(signal), move |_, _, result| {
+        if let Err(error) = result {
             say(&format!("Failed to send {signal} to the task: {error}"));
         }
     });

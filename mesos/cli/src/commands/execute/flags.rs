@@ -57,6 +57,10 @@ stout::flags! {
             /// Image that the task is made of. Without --command it runs what the image says.
             docker_image: Option<String>,
 
+            /// Who runs that image: mesos, or docker for the agent's Docker engine.
+            #[flag(check(stout::flags::one_of(&["mesos", "docker"])))]
+            containerizer: String = String::from("mesos"),
+
             /// Whether the command is one for the shell; else a program, with arguments divided by
             /// spaces.
             shell: bool = true,

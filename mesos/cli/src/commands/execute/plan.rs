@@ -71,6 +71,8 @@ fn command(flags: &ExecuteFlags) -> anyhow::Result<TaskInfo> {
     let name = flags.name.as_ref().context("--name is missing (or --task, or --task_group)")?;
     let line = flags.command.as_ref();
     ensure!(line.is_some() || flags.docker_image.is_some(), "--command is missing");
+    let by_docker = flags.containerizer == "docker";
+    ensure!(!by_docker || flags.docker_image.is_some(), "--containerizer=docker needs --docker_image");
     // Only without a shell an image says what runs.
     let shell = flags.shell && line.is_some();
     let mut command = CommandInfo {
@@ -82,15 +84,24 @@ fn command(flags: &ExecuteFlags) -> anyhow::Result<TaskInfo> {
     if let Some(line) = line.filter(|_| !shell) {
         command.arguments = line.split_whitespace().map(str::to_owned).collect();
         command.value = command.arguments.first().cloned();
+        if by_docker && command.value.is_some() {
+            // To Docker the name of the program is none of its arguments.
+            command.arguments.remove(0);
+        }
     }
     Ok(TaskInfo {
         name: name.clone(),
         task_id: TaskId { value: name.clone() },
         resources: Resources::parse(&flags.resources, "*").context("--resources cannot be read")?.to_protos(),
         command: Some(command),
-        container: flags.docker_image.as_deref().map(made_of),
+        container: flags.docker_image.as_deref().map(if by_docker { run_by_docker } else { made_of }),
         ..Default::default()
     })
+}
+
+fn run_by_docker(image: &str) -> ContainerInfo {
+    let docker = Some(container_info::DockerInfo { image: image.to_owned(), ..Default::default() });
+    ContainerInfo { r#type: container_info::Type::Docker as i32, docker, ..Default::default() }
 }
 
 fn made_of(image: &str) -> ContainerInfo {

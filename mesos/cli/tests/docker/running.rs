@@ -1,0 +1,207 @@
+//! What containers get. An engine takes seconds to start, so several facts are established with each.
+
+use std::fs;
+
+use mesos_testing::{Access, Registry};
+use serde_json::{Value, json};
+
+use super::engine::{Engine, IMAGE};
+use super::{UNTIL_GO, cluster, ends, file, name, read, running, task};
+use crate::harness::{Cluster, Executor, Framework, executor_task, get, get_json, launch, mesos, until};
+
+#[test]
+fn command_tasks_run_as_they_ask() {
+    let Some(engine) = Engine::start() else { return };
+    let resources = "--resources=cpus:2;mem:2048;disk(web):64;ports:[31000-31000]";
+    let (cluster, mut framework) = cluster(&engine.socket(), &[resources, "--docker_remove_delay=0secs"]);
+    task_has_its_files_variables_and_user_and_is_removed(&engine, &cluster, &mut framework);
+    server_is_checked_within_reached_from_outside_and_measured(&engine, &cluster, &mut framework);
+    check_that_hangs_makes_the_task_unhealthy(&mut framework);
+    memory_is_the_reason_if_it_runs_out(&engine, &cluster, &mut framework);
+    drop(framework);
+    let mut execute = mesos(&cluster.scratch);
+    execute.args([
+        "execute",
+        "--name=e",
+        "--containerizer=docker",
+        "--no-shell",
+        "--command=test -e /.dockerenv",
+    ]);
+    execute.args([format!("--master={}", cluster.master()), format!("--docker_image={IMAGE}")]);
+    let output = execute.output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+}
+
+fn task_has_its_files_variables_and_user_and_is_removed(
+    engine: &Engine,
+    cluster: &Cluster,
+    framework: &mut Framework,
+) {
+    let offer = framework.offer_of(1.0);
+    let script = "cd $MESOS_SANDBOX; echo $GREETING $LD_PRELOAD $(id -u) $(cat fetched /host); \
+                  echo kept > data/a; cat /kept/a > /kept/b; touch /host; exit 3";
+    let mut task = task("files", &offer, script);
+    task["command"]["user"] = json!("nobody");
+    task["command"]["uris"] = json!([{ "value": cluster.scratch.file("fetched", "one ") }]);
+    task["command"]["environment"] = json!({ "variables": [{ "name": "LD_PRELOAD", "value": "evil.so" }] });
+    task["container"]["docker"]["parameters"] = json!([{ "key": "user", "value": "65534" }]);
+    task["container"]["volumes"] = json!([
+        { "container_path": "/host", "host_path": cluster.scratch.file("host", "two"), "mode": "RO" },
+        { "container_path": "/kept", "host_path": "data", "mode": "RW" },
+    ]);
+    let disk = json!({ "persistence": { "id": "v" }, "volume": { "container_path": "data", "mode": "RW" } });
+    let volume =
+        json!({ "name": "disk", "type": "SCALAR", "scalar": { "value": 8 }, "role": "web", "disk": disk });
+    task["resources"].as_array_mut().unwrap().push(volume.clone());
+    framework
+        .accept(&offer, &[json!({ "type": "CREATE", "create": { "volumes": [volume] } }), launch(&[task])]);
+    let status = ends(framework, "files", "TASK_FAILED", "Container exited with status 3");
+    engine.until_removed(&name(&status));
+    assert_eq!(read(&file(cluster, framework, &status, "stdout")), "hi evil.so 65534 one two\n");
+    let stderr = read(&file(cluster, framework, &status, "stderr"));
+    assert!(stderr.contains("/host: Read-only file system"), "{stderr}");
+    assert!(
+        !stderr.contains("evil.so"),
+        "the executor is root, and must not get the task's variables: {stderr}"
+    );
+    assert_eq!(read(&cluster.scratch.join("agent-0/volumes/roles/web/v/b")), "kept\n");
+}
+
+fn server_is_checked_within_reached_from_outside_and_measured(
+    engine: &Engine,
+    cluster: &Cluster,
+    framework: &mut Framework,
+) {
+    engine.docker("network create --subnet 10.9.0.0/24 own");
+    let offer = framework.offer_of(1.0);
+    let mut task = task("web", &offer, "trap 'exit 7' USR1; busybox httpd -f -p 80 -h / & wait");
+    let ports = json!({ "name": "ports", "type": "RANGES", "ranges": { "range": [{ "begin": 31000, "end": 31000 }] } });
+    task["resources"].as_array_mut().unwrap().push(ports);
+    let networks =
+        json!([{ "name": "own", "ip_addresses": [{ "protocol": "IPv4", "ip_address": "10.9.0.7" }] }]);
+    task["container"]["network_infos"] = networks.clone();
+    task["container"]["docker"] = json!({
+        "image": IMAGE,
+        "network": "USER",
+        "port_mappings": [{ "host_port": 31000, "container_port": 80 }],
+        "parameters": [{ "key": "stop-signal", "value": "SIGUSR1" }],
+    });
+    task["kill_policy"] = json!({ "grace_period": { "nanoseconds": 600_000_000_000_u64 } });
+    task["health_check"] = check(json!({ "type": "HTTP", "http": { "port": 80, "path": "/second" } }));
+    task["check"] =
+        check(json!({ "type": "COMMAND", "command": { "command": { "value": "cat /second && exit 5" } } }));
+    framework.launch(&offer, &[task]);
+    let mut status = running(framework, "web");
+    assert_eq!(status["container_status"]["network_infos"], networks);
+    assert!(status["data"].is_string(), "{status}");
+    while status["healthy"] != true || status["check_status"]["command"]["exit_code"] != 5 {
+        status = running(framework, "web");
+    }
+    assert_eq!(get("127.0.0.1:31000", "/second").text(), "two\n");
+    let usage = get_json(cluster.agent(0), "/containers")[0]["statistics"].take();
+    assert!(
+        usage["mem_total_bytes"].as_u64() > Some(0) && usage["net_rx_bytes"].as_u64() > Some(0),
+        "{usage}"
+    );
+    assert_eq!(usage["mem_limit_bytes"], 64 << 20);
+    framework.kill("web");
+    ends(framework, "web", "TASK_KILLED", "status 7");
+}
+
+fn check(mut check: Value) -> Value {
+    check["delay_seconds"] = json!(0);
+    check["interval_seconds"] = json!(0.2);
+    check
+}
+
+fn check_that_hangs_makes_the_task_unhealthy(framework: &mut Framework) {
+    let offer = framework.offer_of(1.0);
+    let mut task = task("sick", &offer, "sleep 600");
+    task["kill_policy"] = json!({ "grace_period": { "nanoseconds": 0 } });
+    // The second look succeeds if the first one is still there.
+    let script = "kill -0 $(cat /pid) && exit; echo $$ > /pid; sleep 600";
+    task["health_check"] = check(json!({
+        "type": "COMMAND",
+        "command": { "value": script },
+        "timeout_seconds": 0.2,
+        "grace_period_seconds": 0,
+        "consecutive_failures": 2,
+    }));
+    framework.launch(&offer, &[task]);
+    assert_eq!(ends(framework, "sick", "TASK_KILLED", "status 137")["healthy"], false);
+}
+
+fn memory_is_the_reason_if_it_runs_out(engine: &Engine, cluster: &Cluster, framework: &mut Framework) {
+    let script = format!("busybox dd if=/dev/zero of=/dev/null bs=500M count=1; {UNTIL_GO}; exit 1");
+    let status = framework.run(|offer| task("hog", offer, &script));
+    // The engine can miss it if the container ends at the same moment.
+    until("the engine to notice", || {
+        engine.docker("events --since 1 --until 0s").contains(" oom ").then_some(())
+    });
+    fs::write(file(cluster, framework, &status, "go"), "").unwrap();
+    let status = ends(framework, "hog", "TASK_FAILED", "Memory limit exceeded: Requested: 64MB");
+    assert_eq!(status["reason"], "REASON_CONTAINER_LIMITATION_MEMORY");
+}
+
+#[test]
+fn images_are_pulled_with_logins_and_executors_get_what_their_tasks_bring() {
+    let Some(engine) = Engine::start() else { return };
+    let Some(registry) = Registry::start(Access { tls: false, password: true }) else { return };
+    registry.push(&engine.image, "private:1", "v2s2");
+    let login =
+        |password| json!({ "auths": { registry.host(): { "username": "mesos", "password": password } } });
+    let flags = [&format!("--docker_config={}", login("secret")), "--cgroups_enable_cfs"];
+    let (cluster, mut framework) = cluster(&engine.socket(), &flags);
+    let wrong = json!([{ "value": cluster.scratch.file(".dockercfg", &login("wrong").to_string()) }]);
+    for (id, uris, force, state, words) in [
+        ("pulled", &json!([]), false, "TASK_FINISHED", "status 0"),
+        ("cached", &wrong, false, "TASK_FINISHED", "status 0"),
+        ("forced", &wrong, true, "TASK_FAILED", "unauthorized"),
+    ] {
+        let offer = framework.offer_of(1.0);
+        let mut task = task(id, &offer, "");
+        task["command"] = json!({ "shell": false, "uris": uris });
+        task["container"]["docker"] =
+            json!({ "image": registry.host() + "/private:1", "force_pull_image": force });
+        framework.launch(&offer, &[task]);
+        ends(&mut framework, id, state, words);
+    }
+    executor_grows_and_shrinks_and_its_exit_status_is_told(&engine, &cluster, &mut framework);
+}
+
+fn executor_grows_and_shrinks_and_its_exit_status_is_told(
+    engine: &Engine,
+    cluster: &Cluster,
+    framework: &mut Framework,
+) {
+    let launch = |framework: &mut Framework, id, mem| {
+        let offer = framework.offer_of(1.0);
+        let mut task =
+            executor_task(id, &offer, "own", &format!("echo $MESOS_EXECUTOR_ID; {UNTIL_GO}; exit 4"));
+        task["resources"][1]["scalar"]["value"] = json!(mem);
+        task["executor"]["container"] =
+            json!({ "type": "DOCKER", "docker": { "image": IMAGE, "network": "BRIDGE" } });
+        framework.launch(&offer, &[task]);
+        json!({ "agent_id": offer["agent_id"], "executor_id": { "value": "own" } })
+    };
+    let whose = launch(framework, "small", 32);
+    until("the executor to run", || {
+        (read(&file(cluster, framework, &whose, "stdout")) == "own\n").then_some(())
+    });
+    let mut executor = Executor::subscribe(cluster.agent(0), &framework.id, "own");
+    executor.next_of("LAUNCH");
+    launch(framework, "large", 448);
+    executor.next_of("LAUNCH");
+    executor.update("large", "TASK_RUNNING");
+    let status = running(framework, "large");
+    assert_eq!(status["container_status"]["network_infos"][0]["name"], "bridge");
+    let limits = || {
+        let host = &engine.inspect(&name(&status))["HostConfig"];
+        ["Memory", "MemoryReservation", "CpuQuota"].map(|name| host[name].as_u64().unwrap())
+    };
+    assert_eq!(limits(), [512 << 20, 512 << 20, 30_000]);
+    executor.update("large", "TASK_FINISHED");
+    until("the limits to go down", || (limits() == [512 << 20, 64 << 20, 20_000]).then_some(()));
+    fs::write(file(cluster, framework, &whose, "go"), "").unwrap();
+    assert_eq!(framework.next_of("FAILURE")["status"], 4 << 8);
+}

@@ -1,0 +1,107 @@
+//! The containerizer that an agent has if it runs Docker containers.
+
+mod leftovers;
+mod process;
+mod resize;
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use libprocess::{Context, Future, Node, Pid};
+use mesos_api::v1::{ContainerId, ContainerStatus, Resource, ResourceStatistics};
+use mesos_containerizer::{
+    Attachment, ContainerConfig, ContainerSummary, Containerizer, Launched, Recovered, Termination, Volume,
+};
+use nix::sys::signal::Signal;
+use tracing::warn;
+
+use crate::{EngineError, Options};
+use process::DockerProcess;
+
+/// Starts a containerizer that has the engine run containers of type `DOCKER`, and `mesos` all others.
+///
+/// # Errors
+///
+/// There is no engine, or one that is too old. One that hangs is no error: it must not keep an agent from taking up the
+/// containers that run.
+pub async fn start(
+    node: &Node,
+    options: Options,
+    mesos: Arc<dyn Containerizer>,
+) -> Result<Arc<dyn Containerizer>, EngineError> {
+    match options.engine().check_version().await {
+        Err(error) if error.is_timeout() => warn!(%error, "starting all the same"),
+        checked => checked?,
+    }
+    Ok(Arc::new(Composing(node.spawn(DockerProcess::new(options, mesos)))))
+}
+
+/// All calls go through the process, also those that it only passes on, so that none overtakes a launch.
+struct Composing(Pid<DockerProcess>);
+
+impl Composing {
+    fn about<T: Send + 'static>(
+        &self,
+        id: &ContainerId,
+        call: impl FnOnce(&mut DockerProcess, &mut Context<DockerProcess>, &ContainerId) -> Future<T>
+        + Send
+        + 'static,
+    ) -> Future<T> {
+        let id = id.clone();
+        self.0.ask_future(move |p, cx| call(p, cx, &id))
+    }
+}
+
+impl Containerizer for Composing {
+    fn recover(&self, checkpointed: Vec<Recovered>) -> Future<()> {
+        self.0.ask_future(|p, cx| p.recover(cx, checkpointed))
+    }
+
+    fn launch(&self, id: &ContainerId, config: ContainerConfig) -> Future<Launched> {
+        self.about(id, |p, _, id| p.launch(id, config))
+    }
+
+    fn wait(&self, id: &ContainerId) -> Future<Option<Termination>> {
+        self.about(id, |p, cx, id| p.stop_after(cx, id, p.mesos.wait(id)))
+    }
+
+    fn destroy(&self, id: &ContainerId) -> Future<Option<Termination>> {
+        self.about(id, |p, cx, id| p.stop_after(cx, id, p.mesos.destroy(id)))
+    }
+
+    fn destroy_because(&self, id: &ContainerId, cause: Termination) -> Future<Option<Termination>> {
+        self.about(id, |p, cx, id| p.stop_after(cx, id, p.mesos.destroy_because(id, cause)))
+    }
+
+    fn update(&self, id: &ContainerId, resources: Vec<Resource>, volumes: BTreeSet<Volume>) -> Future<()> {
+        self.about(id, |p, cx, id| p.update(cx, id, resources, volumes))
+    }
+
+    fn usage(&self, id: &ContainerId) -> Future<ResourceStatistics> {
+        self.about(id, |p, cx, id| p.usage(cx, id))
+    }
+
+    fn status(&self, id: &ContainerId) -> Future<ContainerStatus> {
+        self.about(id, |p, _, id| p.mesos.status(id))
+    }
+
+    fn containers(&self) -> Future<Vec<ContainerSummary>> {
+        self.0.ask_future(|p, _| p.mesos.containers())
+    }
+
+    fn limitation(&self, id: &ContainerId) -> Future<Option<Termination>> {
+        self.about(id, |p, _, id| p.mesos.limitation(id))
+    }
+
+    fn kill(&self, id: &ContainerId, signal: Signal) -> Future<bool> {
+        self.about(id, move |p, _, id| p.mesos.kill(id, signal))
+    }
+
+    fn remove(&self, id: &ContainerId) -> Future<()> {
+        self.about(id, |p, _, id| p.mesos.remove(id))
+    }
+
+    fn attach(&self, id: &ContainerId) -> Future<Attachment> {
+        self.about(id, |p, _, id| p.mesos.attach(id))
+    }
+}

@@ -1,0 +1,84 @@
+//! What becomes of containers that the engine has and that no executor lives in.
+//!
+//! They are looked for again and again: an engine that has not answered in time may create or start a container long
+//! after everybody has given it up.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use libprocess::Time;
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Fate {
+    Stop,
+    /// Stop, and then remove.
+    Remove,
+}
+
+pub(super) struct Leftovers {
+    remove_delay: Duration,
+    kill_orphans: bool,
+    /// When containers have ended for this agent. All others are orphans.
+    ended: BTreeMap<String, Time>,
+}
+
+impl Leftovers {
+    pub(super) fn new(remove_delay: Duration, kill_orphans: bool) -> Self {
+        Self { remove_delay, kill_orphans, ended: BTreeMap::new() }
+    }
+
+    pub(super) fn add(&mut self, id: String, now: Time) {
+        self.ended.entry(id).or_insert(now);
+    }
+
+    /// What to do about those that were found, each with whether it runs.
+    pub(super) fn decide(&mut self, found: Vec<(String, bool)>, now: Time) -> Vec<(String, Fate)> {
+        let ids: BTreeSet<_> = found.iter().map(|(id, _)| id).collect();
+        self.ended.retain(|id, ended| ids.contains(id) || now - *ended < self.remove_delay);
+        found.into_iter().filter_map(|(id, runs)| self.fate(&id, runs, now).map(|fate| (id, fate))).collect()
+    }
+
+    fn fate(&self, id: &str, runs: bool, now: Time) -> Option<Fate> {
+        match self.ended.get(id) {
+            Some(ended) if now - *ended < self.remove_delay => runs.then_some(Fate::Stop),
+            None if runs && !self.kill_orphans => None,
+            _ => Some(Fate::Remove),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn one_ended(kill_orphans: bool) -> Leftovers {
+        let mut leftovers = Leftovers::new(Duration::from_secs(10), kill_orphans);
+        leftovers.add("ended".into(), Time::from_secs_f64(0.0));
+        leftovers
+    }
+
+    #[test]
+    fn ended_ones_stay_for_the_delay_and_orphans_go_unless_they_may_run() {
+        for (id, runs, at, kill_orphans, fate) in [
+            ("ended", false, 9.0, true, None),
+            ("ended", true, 9.0, false, Some(Fate::Stop)),
+            ("ended", false, 10.0, true, Some(Fate::Remove)),
+            ("ended", true, 10.0, false, Some(Fate::Remove)),
+            ("orphan", true, 0.0, true, Some(Fate::Remove)),
+            ("orphan", true, 99.0, false, None),
+            ("orphan", false, 0.0, false, Some(Fate::Remove)),
+        ] {
+            let mut fates = one_ended(kill_orphans).decide(vec![(id.into(), runs)], Time::from_secs_f64(at));
+            assert_eq!(fates.pop().map(|(_, fate)| fate), fate, "{id} {runs} {at} {kill_orphans}");
+        }
+    }
+
+    #[test]
+    fn what_the_engine_does_not_have_is_forgotten_after_the_delay() {
+        let mut leftovers = one_ended(true);
+        for (at, left) in [(9.0, 1), (10.0, 0)] {
+            leftovers.decide(Vec::new(), Time::from_secs_f64(at));
+            assert_eq!(leftovers.ended.len(), left);
+        }
+    }
+}

@@ -1,0 +1,222 @@
+//! The actor that knows which containers are the engine's.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::{StreamExt, stream};
+use libprocess::{Context, Future, FutureError, Process, Promise};
+use mesos_api::v1::{CommandInfo, ContainerId, Resource, ResourceStatistics, container_info};
+use mesos_containerizer::{
+    ContainerConfig, ContainerError, ContainerSummary, Containerizer, Launched, Recovered, Termination,
+    Volume,
+};
+use tracing::{info, warn};
+
+use super::leftovers::{Fate, Leftovers};
+use super::resize::Resizer;
+use crate::Options;
+use crate::engine::Engine;
+use crate::translate::{self, Limits, OWNER_LABEL, answers, name};
+
+/// Leftovers are looked for as often as the delay of their removal asks for, within these bounds.
+const SWEEP_INTERVAL_MIN: Duration = Duration::from_secs(1);
+const SWEEP_INTERVAL_MAX: Duration = Duration::from_secs(60);
+
+/// So many of them are stopped or removed at a time.
+const SWEEP_CALLS_MAX: usize = 4;
+
+pub(super) struct DockerProcess {
+    options: Options,
+    /// Runs the stand-ins, and containers of other types.
+    pub(super) mesos: Arc<dyn Containerizer>,
+    /// Docker containers by id, until somebody was told of their end.
+    living: BTreeMap<String, Resizer>,
+    leftovers: Leftovers,
+}
+
+impl Process for DockerProcess {
+    const ID_PREFIX: &'static str = "docker-containerizer";
+}
+
+impl DockerProcess {
+    pub(super) fn new(options: Options, mesos: Arc<dyn Containerizer>) -> Self {
+        let leftovers = Leftovers::new(options.remove_delay, options.kill_orphans);
+        Self { options, mesos, living: BTreeMap::new(), leftovers }
+    }
+
+    fn get(&self, id: &ContainerId) -> Option<&Resizer> {
+        self.living.get(&id.value).filter(|_| id.parent.is_none())
+    }
+
+    fn insert(&mut self, id: &ContainerId, resources: &[Resource]) {
+        let limits = Limits::new(resources, self.options.enable_cfs);
+        self.living.entry(id.value.clone()).or_insert_with(|| Resizer::new(limits));
+    }
+
+    /// Needs no word of the engine.
+    pub(super) fn recover(&self, cx: &Context<Self>, checkpointed: Vec<Recovered>) -> Future<()> {
+        let (promise, recovered) = Promise::pair();
+        let mesos = Arc::clone(&self.mesos);
+        let found = self.mesos.recover(checkpointed.clone()).and_then(move |()| mesos.containers());
+        cx.run(found, move |p, cx, found| {
+            promise.complete(found.map(|found| p.take_back(cx, &checkpointed, &found)))
+        });
+        recovered
+    }
+
+    fn take_back(&mut self, cx: &mut Context<Self>, checkpointed: &[Recovered], found: &[ContainerSummary]) {
+        for Recovered { container_id, resources, .. } in checkpointed {
+            // One that is gone may have been a stand-in whose container still runs.
+            if found
+                .iter()
+                .find(|found| found.container_id == *container_id)
+                .is_none_or(|found| found.stand_in)
+            {
+                self.insert(container_id, resources);
+            }
+        }
+        self.sweep(cx);
+    }
+
+    pub(super) fn launch(&mut self, id: &ContainerId, config: ContainerConfig) -> Future<Launched> {
+        let is_docker =
+            config.container.as_ref().is_some_and(|info| info.r#type() == container_info::Type::Docker);
+        let config = match is_docker {
+            true => self.stand_in(id, config).inspect(|config| self.insert(id, &config.resources)),
+            false if self.options.docker_only => {
+                Err("this agent runs only Docker containers: it needs --containerizers=docker,mesos"
+                    .to_owned())
+            }
+            false => Ok(config),
+        };
+        match config {
+            Ok(config) => self.mesos.launch(id, config),
+            Err(what) => Future::failed(ContainerError::Unsupported { id: id.to_string(), what }),
+        }
+    }
+
+    /// What is launched in the place of a Docker container.
+    fn stand_in(&self, id: &ContainerId, config: ContainerConfig) -> Result<ContainerConfig, String> {
+        if id.parent.is_some() || config.standalone {
+            return Err("nested and standalone containers must be of type MESOS".to_owned());
+        }
+        let plan = translate::plan(&id.value, &config, &self.options)?;
+        let stand_in = Some(serde_json::to_string(&plan).map_err(|error| error.to_string())?);
+        let executor = &self.options.executor;
+        // It has the agent's rights, so none of the framework's variables.
+        let command = CommandInfo {
+            shell: Some(false),
+            value: Some(executor.program.to_string_lossy().into_owned()),
+            arguments: [&["mesos-docker-executor".to_owned()], executor.arguments.as_slice()].concat(),
+            uris: config.command.uris,
+            ..CommandInfo::default()
+        };
+        Ok(ContainerConfig { command, stand_in, container: None, image_is_for_task: false, ..config })
+    }
+
+    /// Holds back the end of a stand-in until its container is stopped, or the engine has had its time.
+    pub(super) fn stop_after(
+        &self,
+        cx: &Context<Self>,
+        id: &ContainerId,
+        ended: Future<Option<Termination>>,
+    ) -> Future<Option<Termination>> {
+        if self.get(id).is_none() {
+            return ended;
+        }
+        let (promise, stopped) = Promise::pair();
+        let stop = dispose(self.options.engine(), name(&id.value), Fate::Stop, self.options.stop_timeout);
+        let work = async move {
+            let ended = ended.await;
+            // Then it is the agent that ends, and the container is for the next one.
+            if matches!(ended, Err(FutureError::Abandoned)) {
+                return None;
+            }
+            stop.await;
+            Some(ended)
+        };
+        let id = id.value.clone();
+        cx.run(work, move |p, cx, ended| {
+            let Some(ended) = ended else { return };
+            p.living.remove(&id);
+            p.leftovers.add(id, cx.now());
+            promise.complete(ended);
+        });
+        stopped
+    }
+
+    pub(super) fn update(
+        &self,
+        cx: &Context<Self>,
+        id: &ContainerId,
+        resources: Vec<Resource>,
+        volumes: BTreeSet<Volume>,
+    ) -> Future<()> {
+        let Some(resizer) = self.get(id) else { return self.mesos.update(id, resources, volumes) };
+        let grows = resizer.want(Limits::new(&resources, self.options.enable_cfs));
+        let (resize, node, text) =
+            (resizer.apply(self.options.engine(), name(&id.value)), cx.node().clone(), id.to_string());
+        self.mesos.update(id, resources, volumes).and_then(move |()| {
+            let resized = node.run(async move {
+                let error = resize.await.err()?;
+                warn!(container = text, %error, "its limits stay as they are");
+                Some(ContainerError::Update { id: text, problem: error.to_string() })
+            });
+            match grows {
+                true => resized.and_then(|error| error.map_or(Future::ready(()), Future::failed)),
+                // The end of a task is told after this, and must not depend on the engine.
+                false => Future::ready(()),
+            }
+        })
+    }
+
+    pub(super) fn usage(&self, cx: &Context<Self>, id: &ContainerId) -> Future<ResourceStatistics> {
+        let usage = self.mesos.usage(id);
+        if self.get(id).is_none() {
+            return usage;
+        }
+        let (engine, name) = (self.options.engine(), name(&id.value));
+        cx.node().run(async move { engine.stats(&name).await }).and_then(|stats| match stats {
+            Ok(stats) => usage.then(|limits| answers::statistics(stats, limits)),
+            Err(error) => Future::failed(error),
+        })
+    }
+
+    fn sweep(&mut self, cx: &mut Context<Self>) {
+        let (engine, label) =
+            (self.options.engine(), format!("{OWNER_LABEL}={}", self.options.work_dir.display()));
+        cx.run(async move { engine.list(label).await }, |p, cx, listed| match listed {
+            Ok(listed) => p.clear_away(cx, listed.iter().filter_map(answers::listed).collect()),
+            Err(error) => {
+                warn!(%error, "leftovers stay for now");
+                p.sweep_later(cx);
+            }
+        });
+    }
+
+    fn clear_away(&mut self, cx: &mut Context<Self>, mut found: Vec<(String, bool)>) {
+        found.retain(|(id, _)| !self.living.contains_key(id));
+        let (engine, grace) = (self.options.engine(), self.options.stop_timeout);
+        let fates = stream::iter(self.leftovers.decide(found, cx.now()));
+        let work = fates.for_each_concurrent(SWEEP_CALLS_MAX, move |(id, fate)| {
+            info!(container = id, ?fate, "clearing away a Docker container");
+            dispose(engine.clone(), name(&id), fate, grace)
+        });
+        cx.run(work, |p, cx, ()| p.sweep_later(cx));
+    }
+
+    fn sweep_later(&self, cx: &mut Context<Self>) {
+        cx.delay(self.options.remove_delay.clamp(SWEEP_INTERVAL_MIN, SWEEP_INTERVAL_MAX), Self::sweep);
+    }
+}
+
+async fn dispose(engine: Engine, name: String, fate: Fate, grace: Duration) {
+    let done = match engine.stop(&name, grace).await {
+        Ok(()) if fate == Fate::Remove => engine.remove(&name).await,
+        stopped => stopped,
+    };
+    if let Err(error) = done {
+        warn!(container = name, %error, "it will be tried again");
+    }
+}

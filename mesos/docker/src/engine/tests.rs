@@ -1,0 +1,160 @@
+//! Engines that hang, talk nonsense, or say what Docker 20.10 has said (`recorded/`).
+
+use futures::{FutureExt, TryFutureExt};
+use mesos_api::json::to_value;
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::{UnixListener, UnixStream};
+use tokio::sync::mpsc;
+
+use super::*;
+use crate::translate::answers;
+
+const INSPECTED: &str = include_str!("recorded/inspect.json");
+
+/// An engine that says the same to each request, and then hands the connection to `then`.
+fn serve<F>(answer: &str, then: impl Fn(UnixStream) -> F + Send + 'static) -> (Engine, TempDir)
+where
+    F: Future<Output = ()> + Send + 'static,
+{
+    let directory = tempfile::tempdir().unwrap();
+    let socket = directory.path().join("socket");
+    let (listener, answer) = (UnixListener::bind(&socket).unwrap(), answer.to_owned());
+    tokio::spawn(async move {
+        while let Ok((mut stream, _)) = listener.accept().await {
+            let _ = stream.read(&mut [0; 4096]).await;
+            let _ = stream.write_all(answer.as_bytes()).await;
+            tokio::spawn(then(stream));
+        }
+    });
+    (Engine { socket, timeout: Duration::from_secs(600) }, directory)
+}
+
+fn saying(code: u16, body: &str) -> (Engine, TempDir) {
+    serve(&format!("HTTP/1.1 {code} X\r\nContent-Length: {}\r\n\r\n{body}", body.len()), |_| async {})
+}
+
+/// Makes every call; each must fail.
+async fn causes(engine: &Engine) -> Vec<Cause> {
+    let calls = [
+        engine.check_version().boxed(),
+        engine.has_image("i").map_ok(drop).boxed(),
+        engine.pull("i", None, engine.timeout).boxed(),
+        engine.create("c", Default::default()).boxed(),
+        engine.attach("c").map_ok(drop).boxed(),
+        engine.start("c").boxed(),
+        engine.inspect("c").map_ok(drop).boxed(),
+        engine.wait("c").map_ok(drop).boxed(),
+        engine.signal("c", "SIGKILL").boxed(),
+        engine.stop("c", Duration::ZERO).boxed(),
+        engine.remove("c").boxed(),
+        engine.update("c", Default::default()).boxed(),
+        engine.stats("c").map_ok(drop).boxed(),
+        engine.list(String::new()).map_ok(drop).boxed(),
+        engine.exec("c", Default::default()).map_ok(drop).boxed(),
+        engine.inspect_exec("e").map_ok(drop).boxed(),
+    ];
+    futures::future::join_all(calls).await.into_iter().map(|answer| answer.unwrap_err().cause).collect()
+}
+
+#[tokio::test]
+async fn every_call_gives_up_on_an_engine_that_hangs_and_closes_its_connection() {
+    for beginning in ["", "HTTP/1.1 200", "HTTP/1.1 500 X\r\nContent-Length: 9\r\n\r\n{"] {
+        let (tell, mut closed) = mpsc::unbounded_channel();
+        let (mut engine, _directory) = serve(beginning, move |mut stream| {
+            let tell = tell.clone();
+            async move {
+                let _ = stream.read_to_end(&mut Vec::new()).await;
+                tell.send(()).unwrap();
+            }
+        });
+        engine.timeout = Duration::from_millis(100);
+        for cause in causes(&engine).await {
+            assert_eq!(cause, Cause::TimedOut(engine.timeout));
+            tokio::time::timeout(Duration::from_secs(60), closed.recv()).await.unwrap();
+        }
+    }
+}
+
+#[tokio::test]
+async fn nonsense_is_an_error() {
+    for answer in ["", "\0\u{1}\u{2}\r\n\r\n", "HTTP/1.1 500 X\r\nTransfer-Encoding: chunked\r\n\r\nzz"] {
+        for cause in causes(&serve(answer, |_| async {}).0).await {
+            assert!(matches!(cause, Cause::Broken(_)), "{answer:?}: {cause}");
+        }
+    }
+    for body in ["", "<html>", "7\n", r#"{"State":"#, &"[".repeat(10_000)] {
+        let (engine, _directory) = saying(200, body);
+        assert!(engine.inspect("c").await.is_err() && engine.list(String::new()).await.is_err(), "{body}");
+        assert!(engine.wait("c").await.is_err() && engine.stats("c").await.is_err(), "{body}");
+    }
+}
+
+#[tokio::test]
+async fn answers_without_an_end_and_long_complaints_are_cut() {
+    let (engine, _directory) =
+        serve("HTTP/1.1 200 OK\r\nContent-Length: 999999999999\r\n\r\n", |mut stream| async move {
+            let nonsense = vec![b'x'; 1 << 20];
+            while stream.write_all(&nonsense).await.is_ok() {}
+        });
+    assert!(matches!(engine.inspect("c").await.unwrap_err().cause, Cause::Broken(_)));
+    let error = saying(500, &"ü".repeat(5000)).0.start("c").await.unwrap_err();
+    assert_eq!(error.cause, Cause::Refused { code: 500, message: "ü".repeat(MESSAGE_CHARS_MAX) });
+}
+
+#[tokio::test]
+async fn versions_are_compared_as_numbers() {
+    for (version, usable) in [("1.41", true), ("1.100", true), ("2.0", true), ("1.9", false), ("new", false)]
+    {
+        let checked = saying(200, &json!({ "ApiVersion": version }).to_string()).0.check_version().await;
+        assert_eq!(checked.is_ok(), usable, "{version}");
+    }
+}
+
+#[tokio::test]
+async fn no_odd_exit_code_counts_as_success() {
+    for (said, code) in [(0, 0), (3, 3), (256, 255), (-1, 255)] {
+        assert_eq!(saying(200, &json!({ "StatusCode": said }).to_string()).0.wait("c").await.unwrap(), code);
+    }
+}
+
+#[tokio::test]
+async fn zeros_are_no_statistics() {
+    let (engine, _directory) =
+        saying(200, r#"{"cpu_stats":{"cpu_usage":{"total_usage":0}},"memory_stats":{}}"#);
+    assert_eq!(engine.stats("c").await.unwrap_err().cause, Cause::Broken("it has no figures".into()));
+}
+
+#[tokio::test]
+async fn pull_can_fail_after_it_has_begun() {
+    let (engine, _directory) =
+        saying(200, "{\"status\":\"Pulling\"}\r\n{\"errorDetail\":{\"message\":\"no space\"}}\r\n");
+    assert!(engine.pull("i", None, engine.timeout).await.unwrap_err().to_string().ends_with("no space"));
+}
+
+#[tokio::test]
+async fn recorded_container_has_an_address_and_keeps_its_secrets() {
+    let inspected = saying(200, INSPECTED).0.inspect("c").await.unwrap();
+    let network =
+        json!({ "name": "bridge", "ip_addresses": [{ "protocol": "IPv4", "ip_address": "172.17.0.2" }] });
+    assert_eq!(to_value(&answers::status(&inspected)), json!({ "network_infos": [network] }));
+    assert_eq!(answers::limitation(&inspected), None);
+    let data: Value = serde_json::from_slice(&answers::data(inspected).unwrap()).unwrap();
+    assert_eq!(data[0]["Name"], "/mesos-c");
+    assert!(INSPECTED.contains("hush") && !data.to_string().contains("hush"));
+
+    let listed = saying(200, include_str!("recorded/list.json")).0.list(String::new()).await.unwrap();
+    assert_eq!(answers::listed(&listed[0]), Some(("c".to_owned(), true)));
+}
+
+#[tokio::test]
+async fn recorded_statistics_are_in_the_units_of_mesos() {
+    let stats = saying(200, include_str!("recorded/stats.json")).0.stats("c").await.unwrap();
+    let usage = answers::statistics(stats, Default::default());
+    assert_eq!((usage.cpus_user_time_secs(), usage.cpus_nr_periods(), usage.threads()), (0.01, 5, 1));
+    assert_eq!(
+        (usage.mem_total_bytes(), usage.mem_rss_bytes(), usage.net_rx_bytes()),
+        (512_000, 53_248, 286)
+    );
+}

@@ -1,0 +1,115 @@
+//! The process that stands in for a Docker container, and is the executor if that is for a command task.
+
+mod checks;
+mod container;
+mod image;
+mod member;
+mod output;
+
+use std::error::Error;
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::BoxFuture;
+use futures::{FutureExt, TryFutureExt};
+use mesos_api::v1::TaskInfo;
+use mesos_api::v1::task_status::Reason;
+use mesos_checks::Checks;
+use mesos_containerizer::StandIn;
+use mesos_executor::command::{Runtime, Started};
+
+use crate::translate::{Plan, answers, command};
+use checks::Inside;
+use container::Container;
+
+/// Why something could not be done, for the framework.
+type Problem = Box<dyn Error + Send + Sync>;
+
+/// The `main` of the program that [`Options::executor`](crate::Options::executor) names: everything it needs is in the
+/// environment.
+pub fn executor_main() -> ExitCode {
+    let Some(stand_in) = StandIn::from_env() else {
+        eprintln!("The Docker executor is started by an agent");
+        return ExitCode::FAILURE;
+    };
+    run(stand_in.clone()).unwrap_or_else(|problem| {
+        eprintln!("{problem}");
+        // It is in the sandbox at least.
+        let _ = stand_in.tell_launch_failure(&problem.to_string());
+        ExitCode::FAILURE
+    })
+}
+
+fn run(stand_in: StandIn) -> Result<ExitCode, Problem> {
+    let plan: Arc<Plan> = Arc::new(serde_json::from_str(&stand_in.instructions()?)?);
+    if plan.for_task {
+        return Ok(mesos_executor::command::main_with(|options| {
+            let grace_period = options.shutdown_grace_period.max(plan.stop_timeout);
+            InDocker { plan, stand_in, grace_period }
+        }));
+    }
+    tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(run_executor(plan, stand_in))
+}
+
+/// Runs the container of an executor that speaks for itself, and ends as that does.
+async fn run_executor(plan: Arc<Plan>, stand_in: StandIn) -> Result<ExitCode, Problem> {
+    image::provide(&plan).await?;
+    let (container, output) = Container::start(&plan, plan.body.clone(), stand_in).await?;
+    let ended = container.wait(output).await.inspect_err(|problem| eprintln!("{problem}"));
+    Ok(ended.map_or(ExitCode::FAILURE, ExitCode::from))
+}
+
+/// Runs the task of the command executor as a container.
+#[derive(Clone)]
+struct InDocker {
+    plan: Arc<Plan>,
+    stand_in: StandIn,
+    grace_period: Duration,
+}
+
+impl InDocker {
+    async fn run_task(self, task: TaskInfo, killed: BoxFuture<'static, ()>) -> Result<Started, Problem> {
+        let mut body = self.plan.body.clone();
+        command::set(&mut body, &task.command.unwrap_or_default())?;
+        tokio::select! {
+            provided = image::provide(&self.plan) => provided?,
+            () = killed => return Err("the task was killed while its image was being pulled".into()),
+        }
+        let (container, output) = Container::start(&self.plan, body, self.stand_in).await?;
+        Ok(Started {
+            name: format!("container {}", container.name),
+            data: answers::data(container.inspected.clone()),
+            checks: Checks::new(
+                task.check.as_ref(),
+                task.health_check.as_ref(),
+                Inside(Arc::clone(&container)),
+            ),
+            ended: Arc::clone(&container).wait(output).map_ok(|code| i32::from(code) << 8).boxed(),
+            signal: Box::new(move |signal| Arc::clone(&container).signal(signal).boxed()),
+        })
+    }
+}
+
+impl Runtime for InDocker {
+    fn start(
+        &self,
+        task: &TaskInfo,
+        killed: BoxFuture<'static, ()>,
+    ) -> BoxFuture<'static, Result<Started, String>> {
+        let started = self.clone().run_task(task.clone(), killed);
+        Box::pin(async { started.await.map_err(|problem| format!("Failed to launch container: {problem}")) })
+    }
+
+    fn subject(&self) -> &'static str {
+        "Container"
+    }
+
+    fn failure_reason(&self) -> Option<Reason> {
+        Some(Reason::ContainerLaunchFailed)
+    }
+
+    fn grace_period(&self) -> Duration {
+        self.grace_period
+    }
+}

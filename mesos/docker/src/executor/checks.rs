@@ -1,0 +1,93 @@
+//! Checks of a task, from within its container.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use bollard::models::ExecConfig;
+use futures::future::BoxFuture;
+use mesos_api::v1::CommandInfo;
+use mesos_checks::{CommandRunner, Outcome};
+use mesos_linux::namespaces::Namespace;
+use tokio::sync::oneshot;
+use tokio::time::Instant;
+
+use super::Problem;
+use super::container::Container;
+use super::member::Member;
+use crate::engine::{Cause, EngineError};
+use crate::translate::command;
+
+/// The engine has no call that waits for a command: it is asked, less and less often.
+const POLL_WAIT_MIN: Duration = Duration::from_millis(20);
+const POLL_WAIT_MAX: Duration = Duration::from_millis(500);
+
+pub(super) struct Inside(pub(super) Arc<Container>);
+
+impl CommandRunner for Inside {
+    fn run<'a>(&'a self, command: &'a CommandInfo, timeout: Option<Duration>) -> BoxFuture<'a, Outcome> {
+        Box::pin(async move {
+            let outcome = match command::of_check(command) {
+                Ok(config) => self.exec(config, timeout).await,
+                Err(problem) => return Outcome::Failed(problem),
+            };
+            self.unless_gone(outcome.unwrap_or_else(|error| match error.cause {
+                Cause::Refused { .. } => Outcome::Failed(error.to_string()),
+                // Else an engine that hangs would make all tasks of the machine unhealthy.
+                Cause::TimedOut(_) | Cause::Broken(_) => Outcome::Interrupted,
+            }))
+        })
+    }
+
+    fn in_network(&self, look: BoxFuture<'static, Outcome>) -> BoxFuture<'_, Outcome> {
+        let network = self.0.inspected.host_config.as_ref().and_then(|host| host.network_mode.as_deref());
+        Box::pin(async move {
+            let outcome = if network == Some("host") { Ok(look.await) } else { self.look_inside(look).await };
+            self.unless_gone(outcome.unwrap_or_else(|problem| {
+                Outcome::Failed(format!("cannot enter the network of the container: {problem}"))
+            }))
+        })
+    }
+}
+
+impl Inside {
+    /// The engine tells of an end some time after it. A task that has finished meanwhile is not unhealthy.
+    fn unless_gone(&self, outcome: Outcome) -> Outcome {
+        if self.0.is_gone() { Outcome::Interrupted } else { outcome }
+    }
+
+    async fn exec(&self, config: ExecConfig, timeout: Option<Duration>) -> Result<Outcome, EngineError> {
+        let Container { engine, name, inspected, .. } = &*self.0;
+        let id = engine.exec(name, config).await?;
+        let started = Instant::now();
+        loop {
+            tokio::time::sleep(started.elapsed().clamp(POLL_WAIT_MIN, POLL_WAIT_MAX)).await;
+            let exec = engine.inspect_exec(&id).await?;
+            if let (Some(false), Some(code)) = (exec.running, exec.exit_code) {
+                return Ok(Outcome::Exited(i32::try_from(code).unwrap_or(i32::MAX)));
+            }
+            if timeout.is_some_and(|timeout| started.elapsed() >= timeout) {
+                // Nor has the engine a call that ends one.
+                if let Some(process) = exec.pid.and_then(|pid| Member::find(pid, inspected.id.as_ref()?)) {
+                    process.kill().await;
+                }
+                return Ok(Outcome::TimedOut);
+            }
+        }
+    }
+
+    /// On a thread of its own, which never leaves the namespace.
+    async fn look_inside(&self, look: BoxFuture<'static, Outcome>) -> Result<Outcome, Problem> {
+        let process = self.0.process.ok_or("its process cannot be seen from the agent's pid namespace")?;
+        let work = move || -> Result<Outcome, Problem> {
+            Namespace::Network.enter(&Namespace::Network.of(process.pid))?;
+            let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
+            let outcome = runtime.block_on(look);
+            // A name may still be looked up.
+            runtime.shutdown_background();
+            Ok(outcome)
+        };
+        let (tell, told) = oneshot::channel();
+        std::thread::Builder::new().spawn(move || drop(tell.send(work())))?;
+        told.await?
+    }
+}

@@ -1,0 +1,38 @@
+//! Seeing to it that the engine has an image.
+
+use bollard::auth::DockerCredentials;
+use mesos_images::{Credentials, Login};
+
+use super::Problem;
+use crate::translate::Plan;
+
+/// Where a task brings logins of its own, by having them fetched to its sandbox.
+const CONFIGS: [&str; 2] = [".docker/config.json", ".dockercfg"];
+const CONFIG_SIZE_MAX: u64 = 1 << 20;
+
+/// Dropping the future makes the engine give up the pull.
+pub(super) async fn provide(plan: &Plan) -> Result<(), Problem> {
+    let image = plan.image.to_string();
+    if !plan.force_pull && plan.engine.has_image(&image).await? {
+        return Ok(());
+    }
+    let login = fetched_login(plan)?.or_else(|| plan.login.clone()).map(credentials);
+    eprintln!("Pulling {image}");
+    Ok(plan.engine.pull(&image, login, plan.pull_timeout).await?)
+}
+
+fn fetched_login(plan: &Plan) -> Result<Option<Login>, Problem> {
+    let Some(name) = CONFIGS.iter().find(|name| plan.sandbox.join(name).is_file()) else { return Ok(None) };
+    let text = stout::fs::read_text(plan.sandbox.join(name), CONFIG_SIZE_MAX)?;
+    let credentials = Credentials::parse(&text).map_err(|error| format!("{name} in the sandbox: {error}"))?;
+    Ok(credentials.login(plan.image.registry()).cloned())
+}
+
+fn credentials(login: Login) -> DockerCredentials {
+    match login {
+        Login::Password { user, password } => {
+            DockerCredentials { username: Some(user), password: Some(password), ..Default::default() }
+        }
+        Login::Token(token) => DockerCredentials { registrytoken: Some(token), ..Default::default() },
+    }
+}

@@ -1,0 +1,88 @@
+//! What runs in a container, and with which variables.
+
+use std::collections::BTreeMap;
+
+use bollard::models::{ContainerCreateBody, ExecConfig};
+use mesos_api::v1::CommandInfo;
+use mesos_api::v1::environment::{Variable, variable};
+use mesos_containerizer::ContainerConfig;
+
+use crate::Options;
+
+const SHELL: &str = "/bin/sh";
+
+/// Without a shell, `value` takes the place of the image's entrypoint, and `arguments` that of its command.
+pub(crate) fn set(body: &mut ContainerCreateBody, command: &CommandInfo) -> Result<(), String> {
+    match (command.shell(), command.value()) {
+        (true, "") => {
+            return Err("a shell command needs a 'value'; set 'shell' to false for that of the image".into());
+        }
+        (true, script) => {
+            body.entrypoint = Some(vec![SHELL.to_owned()]);
+            body.cmd = Some(vec!["-c".to_owned(), script.to_owned()]);
+        }
+        (false, program) => {
+            if !program.is_empty() {
+                body.entrypoint = Some(vec![program.to_owned()]);
+            }
+            body.cmd = (!command.arguments.is_empty()).then(|| command.arguments.clone());
+        }
+    }
+    Ok(())
+}
+
+/// The command of a check. As in all checks, the first of its arguments is the name of the program.
+pub(crate) fn of_check(command: &CommandInfo) -> Result<ExecConfig, String> {
+    let words = match command.shell() {
+        true => [SHELL, "-c", command.value()].map(str::to_owned).to_vec(),
+        false => command.value.iter().chain(command.arguments.iter().skip(1)).cloned().collect(),
+    };
+    Ok(ExecConfig { cmd: Some(words), env: Some(with_own(BTreeMap::new(), command)?), ..Default::default() })
+}
+
+/// The variables of a container, as `NAME=value`. They win over those of its image.
+pub(super) fn environment(
+    name: &str,
+    config: &ContainerConfig,
+    options: &Options,
+) -> Result<Vec<String>, String> {
+    let base = options.executor_environment.as_ref().unwrap_or(&options.inherited_environment);
+    let mut variables = config.environment.clone();
+    variables.retain(|name, value| {
+        let is_base = base.get(name) == Some(value);
+        let leads_to_agent = name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_");
+        match config.image_is_for_task {
+            // What is left is from hooks.
+            true => !is_base && !leads_to_agent,
+            false => !is_base || leads_to_agent || options.executor_environment.is_some(),
+        }
+    });
+    variables.insert("MESOS_SANDBOX".to_owned(), options.sandbox_directory.display().to_string());
+    variables.insert("MESOS_CONTAINER_NAME".to_owned(), name.to_owned());
+    with_own(variables, &config.command)
+}
+
+fn with_own(mut variables: BTreeMap<String, String>, command: &CommandInfo) -> Result<Vec<String>, String> {
+    for variable in command.environment.iter().flat_map(|environment| &environment.variables) {
+        let value = value(variable)
+            .map_err(|problem| format!("variable '{}': {problem}", variable.name.escape_debug()))?;
+        variables.insert(variable.name.clone(), value.to_owned());
+    }
+    Ok(variables.iter().map(|(name, value)| format!("{name}={value}")).collect())
+}
+
+fn value(variable: &Variable) -> Result<&str, &'static str> {
+    let value = match (variable.r#type(), variable.secret.as_ref().and_then(|secret| secret.value.as_ref())) {
+        (variable::Type::Secret, Some(secret)) => {
+            str::from_utf8(&secret.data).map_err(|_| "its secret is no text")?
+        }
+        (variable::Type::Secret, None) => {
+            return Err("its secret has no value, and the agent no --secret_resolver");
+        }
+        _ => variable.value(),
+    };
+    if variable.name.is_empty() || variable.name.contains(['=', '\0']) || value.contains('\0') {
+        return Err("it cannot be set");
+    }
+    Ok(value)
+}

@@ -1,0 +1,75 @@
+//! What a container may use.
+
+use bollard::models::{ContainerUpdateBody, HostConfig};
+use mesos_api::v1::Resource;
+use serde_json::{Value, json};
+
+/// Shares of a whole processor, and the range that the kernel takes.
+const SHARES: f64 = 1024.0;
+const SHARES_MIN: i64 = 2;
+const SHARES_MAX: i64 = 262_144;
+
+/// In microseconds: how often the kernel gives time out unless it is told otherwise, and the least of it.
+const PERIOD: f64 = 100_000.0;
+const QUOTA_MIN: i64 = 1_000;
+
+pub(super) const MEGABYTE: f64 = 1024.0 * 1024.0;
+const MEMORY_MIN: i64 = 32 << 20;
+
+/// Resources in the units of the engine.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) struct Limits {
+    shares: Option<i64>,
+    quota: Option<i64>,
+    memory: Option<i64>,
+}
+
+pub(super) fn sum(resources: &[Resource], name: &str) -> Option<f64> {
+    let named = resources.iter().filter(|resource| resource.name == name);
+    named.filter_map(|resource| Some(resource.scalar.as_ref()?.value)).reduce(|a, b| a + b)
+}
+
+impl Limits {
+    pub(crate) fn new(resources: &[Resource], enable_cfs: bool) -> Self {
+        let cpus = sum(resources, "cpus");
+        Self {
+            shares: cpus.map(|cpus| ((cpus * SHARES) as i64).clamp(SHARES_MIN, SHARES_MAX)),
+            quota: cpus.filter(|_| enable_cfs).map(|cpus| ((cpus * PERIOD).round() as i64).max(QUOTA_MIN)),
+            memory: sum(resources, "mem").map(|mem| ((mem * MEGABYTE) as i64).max(MEMORY_MIN)),
+        }
+    }
+
+    /// Whether there is more of something than in `other`.
+    pub(crate) fn exceeds(self, other: Self) -> bool {
+        self.shares > other.shares || self.memory > other.memory
+    }
+
+    pub(super) fn add(self, body: &mut Value, limit_swap: bool) {
+        let host = &mut body["HostConfig"];
+        host["CpuShares"] = json!(self.shares);
+        host["CpuQuota"] = json!(self.quota);
+        host["Memory"] = json!(self.memory);
+        host["MemoryReservation"] = json!(self.memory);
+        host["MemorySwap"] = json!(self.memory.filter(|_| limit_swap));
+    }
+
+    /// What brings a container from the limits that it has to these; `None` if it has them.
+    pub(crate) fn change(self, has: &HostConfig) -> Option<ContainerUpdateBody> {
+        // Only the soft limit goes down: the kernel would kill to get below a hard one.
+        let memory = self.memory.filter(|_| self.memory > has.memory);
+        // The limit of memory and swap together moves along; -1 is none.
+        let memory_swap = memory.map(|memory| match (has.memory_swap, has.memory) {
+            (Some(both), Some(before)) if both > 0 => memory.saturating_add(both.saturating_sub(before)),
+            _ => -1,
+        });
+        let change = ContainerUpdateBody {
+            cpu_shares: self.shares.filter(|_| self.shares != has.cpu_shares),
+            cpu_quota: self.quota.filter(|_| self.quota != has.cpu_quota),
+            memory_reservation: self.memory.filter(|_| self.memory != has.memory_reservation),
+            memory,
+            memory_swap,
+            ..Default::default()
+        };
+        (change != ContainerUpdateBody::default()).then_some(change)
+    }
+}

@@ -1,0 +1,225 @@
+use mesos_api::json::from_value;
+use mesos_api::v1::Resource;
+use mesos_containerizer::Volume;
+
+use super::*;
+
+fn options() -> Options {
+    Options { work_dir: "/work".into(), sandbox_directory: "/in".into(), ..Options::default() }
+}
+
+fn scalar(name: &str, value: f64) -> Resource {
+    from_value(&json!({ "name": name, "type": "SCALAR", "scalar": { "value": value } })).unwrap()
+}
+
+fn parse(text: &str) -> Value {
+    serde_json::from_str(text).unwrap()
+}
+
+/// An executor with port 31000, and these fields in its `ContainerInfo`.
+fn config(fields: &str) -> ContainerConfig {
+    let mut info = parse(&format!("{{{fields}}}"));
+    info["type"] = json!("DOCKER");
+    if info["docker"]["image"].is_null() {
+        info["docker"]["image"] = json!("busybox");
+    }
+    let ports = parse(r#"{"name":"ports","type":"RANGES","ranges":{"range":[{"begin":31000,"end":31000}]}}"#);
+    ContainerConfig {
+        container: Some(from_value(&info).unwrap()),
+        resources: vec![scalar("cpus", 0.5), scalar("mem", 64.0), from_value(&ports).unwrap()],
+        ..ContainerConfig::new(from_value(&json!({ "shell": false })).unwrap(), "/out")
+    }
+}
+
+fn body(config: &ContainerConfig) -> Value {
+    json!(plan("c", config, &options()).unwrap().body)
+}
+
+fn parameter(key: &str, value: &str) -> String {
+    format!(r#""docker":{{"parameters":[{{"key":"{key}","value":"{value}"}}]}}"#)
+}
+
+fn volume(fields: &str) -> String {
+    format!(r#""volumes":[{{"container_path":"/v","mode":"RW",{fields}}}]"#)
+}
+
+fn mapping(network: &str, host: u32, container: u32, protocol: &str) -> String {
+    let mapping = json!({ "host_port": host, "container_port": container, "protocol": protocol });
+    format!(r#""docker":{{"network":"{network}","port_mappings":[{mapping}]}}"#)
+}
+
+#[test]
+fn plain_container_has_its_sandbox_its_limits_and_the_network_of_the_machine() {
+    let expected = json!({
+        "Image": "busybox",
+        "Env": ["MESOS_CONTAINER_NAME=mesos-c", "MESOS_SANDBOX=/in"],
+        "Labels": { OWNER_LABEL: "/work" },
+        "HostConfig": {
+            "CpuShares": 512,
+            "Memory": 64 << 20,
+            "MemoryReservation": 64 << 20,
+            "NetworkMode": "host",
+            "Privileged": false,
+            "Mounts": [{ "Type": "bind", "Source": "/out", "Target": "/in" }],
+        },
+    });
+    assert_eq!(body(&config("")), expected);
+    let strict = Options { enable_cfs: true, limit_swap: true, ..options() };
+    let host = plan("c", &config(""), &strict).unwrap().body.host_config.unwrap();
+    assert_eq!((host.cpu_quota, host.memory_swap), (Some(50_000), Some(64 << 20)));
+}
+
+#[test]
+fn fields_and_parameters_find_their_places() {
+    let user =
+        r#""docker":{"network":"USER"},"network_infos":[{"name":"n","ip_addresses":[{"ip_address":"::2"}]}]"#;
+    for (fields, pointer, expected) in [
+        (r#""hostname":"h""#, "/Hostname", r#""h""#),
+        (r#""docker":{"privileged":true}"#, "/HostConfig/Privileged", "true"),
+        (r#""docker":{"network":"NONE"}"#, "/HostConfig/NetworkMode", r#""none""#),
+        (user, "/HostConfig/NetworkMode", r#""n""#),
+        (user, "/NetworkingConfig/EndpointsConfig/n/IPAMConfig", r#"{"IPv6Address":"::2"}"#),
+        (&mapping("BRIDGE", 31000, 53, "UDP"), "/ExposedPorts", r#"{"53/udp":{}}"#),
+        (
+            &mapping("BRIDGE", 31000, 80, "tcp"),
+            "/HostConfig/PortBindings",
+            r#"{"80/tcp":[{"HostPort":"31000"}]}"#,
+        ),
+        (&parameter("label", "a=b=c"), "/Labels/a", r#""b=c""#),
+        (&parameter("label", OWNER_LABEL), "/Labels", r#"{"org.apache.mesos.work_dir":"/work"}"#),
+        (&parameter("env", "A=b"), "/Env/2", r#""A=b""#),
+        (&parameter("init", ""), "/HostConfig/Init", "true"),
+        (&parameter("read-only", "false"), "/HostConfig/ReadonlyRootfs", "false"),
+        (&parameter("shm-size", "2MB"), "/HostConfig/ShmSize", "2097152"),
+        (&parameter("memory-swap", "-1"), "/HostConfig/MemorySwap", "-1"),
+        (&parameter("tmpfs", "/t:size=1m"), "/HostConfig/Tmpfs", r#"{"/t":"size=1m"}"#),
+        (&parameter("ulimit", "core=1:2"), "/HostConfig/Ulimits", r#"[{"Name":"core","Soft":1,"Hard":2}]"#),
+        (&parameter("device", "/a:r"), "/HostConfig/Devices/0/CgroupPermissions", r#""r""#),
+        (&parameter("device", "/a:/b"), "/HostConfig/Devices/0/PathInContainer", r#""/b""#),
+    ] {
+        assert_eq!(body(&config(fields)).pointer(pointer), Some(&parse(expected)), "{fields}");
+    }
+}
+
+#[test]
+fn volumes_become_mounts() {
+    let relative = r#""volumes":[{"container_path":"v","host_path":"/h","mode":"RO"}]"#;
+    let named = volume(
+        r#""source":{"type":"DOCKER_VOLUME","docker_volume":{"name":"n","driver":"d",
+        "driver_options":{"parameter":[{"key":"k","value":"v"}]}}}"#,
+    );
+    let shared = volume(
+        r#""source":{"type":"HOST_PATH","host_path":{"path":"/h",
+        "mount_propagation":{"mode":"BIDIRECTIONAL"}}}"#,
+    );
+    let own = volume(r#""source":{"type":"SANDBOX_PATH","sandbox_path":{"type":"SELF","path":"p"}}"#);
+    for (fields, name, expected) in [
+        (relative, "Target", r#""/in/v""#),
+        (relative, "ReadOnly", "true"),
+        (r#""volumes":[{"container_path":"/v","mode":"RW"}]"#, "Type", r#""volume""#),
+        (&volume(r#""host_path":"/a:b""#), "Source", r#""/a:b""#),
+        (&volume(r#""host_path":"./h""#), "Source", r#""/out/h""#),
+        (&(volume(r#""host_path":"h""#) + r#","docker":{"volume_driver":"d"}"#), "Source", r#""h""#),
+        (&named, "VolumeOptions", r#"{"DriverConfig":{"Name":"d","Options":{"k":"v"}}}"#),
+        (&shared, "BindOptions", r#"{"Propagation":"rshared"}"#),
+        (&own, "Source", r#""/out/p""#),
+    ] {
+        assert_eq!(body(&config(fields))["HostConfig"]["Mounts"][1][name], parse(expected), "{fields}");
+    }
+}
+
+#[test]
+fn persistent_volume_is_found_by_its_place_in_the_sandbox_and_stays_read_only() {
+    let mut config = config(&volume(r#""host_path":"data/part""#));
+    config.volumes.insert(Volume { path: "data".into(), directory: "/kept".into() });
+    let disk = from_value(&json!({ "volume": { "container_path": "data", "mode": "RO" } })).ok();
+    config.resources.push(Resource { disk, ..scalar("disk", 1.0) });
+    let mounts = &body(&config)["HostConfig"]["Mounts"];
+    assert_eq!(
+        mounts[1],
+        json!({ "Type": "bind", "Source": "/kept", "Target": "/in/data", "ReadOnly": true })
+    );
+    assert_eq!(
+        mounts[2],
+        json!({ "Type": "bind", "Source": "/kept/part", "Target": "/v", "ReadOnly": true })
+    );
+}
+
+#[test]
+fn what_cannot_be_done_is_refused_by_name() {
+    for (fields, words) in [
+        (r#""docker":{"image":"../containers/x"}"#, "is not the name of an image"),
+        (r#""docker":{"network":"USER"}"#, "exactly one of 'network_infos'"),
+        (r#""tty_info":{}"#, "'tty_info'"),
+        (r#""linux_info":{"bounding_capabilities":{}}"#, "'linux_info'"),
+        (r#""rlimit_info":{"rlimits":[{"type":"RLMT_CORE"}]}"#, "'rlimit_info'"),
+        (&mapping("HOST", 31000, 80, "tcp"), "BRIDGE or USER"),
+        (&mapping("BRIDGE", 22, 80, "tcp"), "port 22 of"),
+        (&mapping("BRIDGE", 31000, 65536, "tcp"), "'65536/tcp'"),
+        (&mapping("BRIDGE", 31000, 80, "http"), "'80/http'"),
+        (&parameter("restart", "always"), "'restart' is not supported; there are add-host, "),
+        (&parameter("init", "yes"), "'init' is 'yes', not true or false"),
+        (&parameter("shm-size", "99999999999t"), "not a size"),
+        (&parameter("shm-size", "1ü"), "not a size"),
+        (&parameter("ulimit", "core"), "not NAME=SOFT"),
+        (&volume(r#""host_path":"a/../..""#), "volume '/v': 'a/../..' is not within the sandbox"),
+        (&volume(r#""source":{"type":"SECRET"}"#), "volume '/v': its source must be"),
+        (&volume(r#""image":{"type":"DOCKER"}"#), "no images as volumes"),
+    ] {
+        let error = plan("c", &config(fields), &options()).unwrap_err();
+        assert!(error.contains(words), "{fields}: {error}");
+    }
+}
+
+#[test]
+fn command_takes_the_place_of_what_the_image_says() {
+    for (command, expected) in [
+        (r#"{"value":"a b"}"#, Some(r#"{"Entrypoint":["/bin/sh"],"Cmd":["-c","a b"]}"#)),
+        (r#"{"shell":false}"#, Some("{}")),
+        (r#"{"shell":false,"arguments":["b"]}"#, Some(r#"{"Cmd":["b"]}"#)),
+        (r#"{"shell":false,"value":"a","arguments":["b"]}"#, Some(r#"{"Entrypoint":["a"],"Cmd":["b"]}"#)),
+        ("{}", None),
+    ] {
+        let mut body = ContainerCreateBody::default();
+        let set = command::set(&mut body, &from_value(&parse(command)).unwrap());
+        assert_eq!(set.ok().map(|()| json!(body)), expected.map(parse), "{command}");
+    }
+}
+
+#[test]
+fn variables_of_the_machine_stay_out_and_those_of_executors_are_not_for_tasks() {
+    let variables = |names: &[&str]| names.iter().map(|name| ((*name).to_owned(), "x".to_owned())).collect();
+    let mut config = config("");
+    config.environment = variables(&["PATH", "HOOK", "MESOS_TOKEN"]);
+    let secret =
+        json!({ "name": "S", "type": "SECRET", "secret": { "type": "VALUE", "value": { "data": "eA==" } } });
+    config.command.environment = from_value(&json!({ "variables": [secret] })).ok();
+    for (for_task, by_flag, expected) in [
+        (true, false, "HOOK S"),
+        (true, true, "HOOK S"),
+        (false, false, "HOOK MESOS_TOKEN S"),
+        (false, true, "HOOK MESOS_TOKEN PATH S"),
+    ] {
+        config.image_is_for_task = for_task;
+        let executor_environment = by_flag.then(|| variables(&["PATH"]));
+        let options =
+            Options { executor_environment, inherited_environment: variables(&["PATH"]), ..options() };
+        let all = plan("c", &config, &options).unwrap().body.env.unwrap();
+        let names: Vec<_> = all.iter().filter_map(|variable| variable.strip_suffix("=x")).collect();
+        assert_eq!(names.join(" "), expected, "{for_task} {by_flag}");
+    }
+}
+
+#[test]
+fn hard_limit_of_memory_only_grows_and_takes_swap_along() {
+    let has = json!({ "CpuShares": 1024, "Memory": 64 << 20, "MemoryReservation": 64 << 20, "MemorySwap": 65 << 20 });
+    let has = serde_json::from_value(has).unwrap();
+    for (cpus, mem, expected) in [
+        (1.0, 64.0, Value::Null),
+        (0.001, 1.0, json!({ "CpuShares": 2, "MemoryReservation": 32 << 20 })),
+        (1.0, 90.0, json!({ "Memory": 90 << 20, "MemoryReservation": 90 << 20, "MemorySwap": 91 << 20 })),
+    ] {
+        let limits = Limits::new(&[scalar("cpus", cpus), scalar("mem", mem)], false);
+        assert_eq!(json!(limits.change(&has)), expected, "{cpus} {mem}");
+    }
+}
