@@ -483,6 +483,8 @@ fn start_containerizer(
     options.isolation = isolation;
     options.helper = helper;
     options.provisioner = provisioner;
+    options.standalone_sandboxes = Some(crate::gc::standalone_sandboxes(flags));
+    options.tidy_interval = flags.disk_watch_interval;
     mesos_containerizer::start(node, options)
 }
 

@@ -326,8 +326,11 @@ stout::flags! {
             #[flag(check(at_least(Duration::from_millis(1))))]
             container_disk_watch_interval: Duration = Duration::from_secs(15),
 
-            /// End containers whose files take more than their disk, with disk/du.
+            /// End containers whose files take more than their disk, with disk/du; let their writes fail, with disk/xfs.
             enforce_container_disk_quota: bool,
+
+            /// The projects of XFS that sandboxes and persistent volumes may become, with disk/xfs.
+            xfs_project_range: String = String::from("[5000-10000]"),
 
             /// What is counted of containers, with cgroups/perf_event, by the names of `perf list`, separated by commas.
             perf_events: Option<String>,

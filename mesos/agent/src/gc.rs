@@ -2,17 +2,23 @@
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
 use libprocess::metrics::{Counter, Gauge};
 use libprocess::{Context, Future, Node, Pid, Process, Promise, Time};
+use mesos_containerizer::{StandaloneSandboxes, remove_sandbox};
 use mesos_daemon::files::Files;
 use mesos_workload::Garbage;
 use mesos_workload::gc::{Schedule, max_age};
 use tracing::{info, warn};
 
+use crate::flags::AgentFlags;
 use crate::metrics::{counter, gauge};
 use crate::sandbox::hide_removed;
+
+/// However full the disk is, there is so much time to ask how a standalone container ended.
+const STANDALONE_AGE_MIN: Duration = Duration::from_secs(600);
 
 /// How long things are kept.
 #[derive(Debug, Clone)]
@@ -223,6 +229,19 @@ impl GcProcess {
     }
 }
 
+/// The sandboxes of standalone containers get as old as others. The containerizer removes them: only it knows when an id is
+/// taken into use again.
+pub(crate) fn standalone_sandboxes(flags: &AgentFlags) -> StandaloneSandboxes {
+    let (delay, headroom, work_dir) = (flags.gc_delay, flags.gc_disk_headroom, flags.work_dir.clone());
+    StandaloneSandboxes {
+        directory: work_dir.join("containers"),
+        age_max: Arc::new(move || {
+            let age = max_age(delay, headroom, disk_usage(&work_dir).unwrap_or(0.0));
+            age.max(delay.min(STANDALONE_AGE_MIN))
+        }),
+    }
+}
+
 /// How full the file system of a directory is, between 0 and 1.
 pub(crate) fn disk_usage(path: &Path) -> Result<f64, String> {
     let stat = nix::sys::statvfs::statvfs(path)
@@ -259,7 +278,7 @@ fn age(garbage: &Garbage) -> Option<Duration> {
 }
 
 fn remove_tree(path: &Path) -> bool {
-    match stout::fs::remove_dir(path) {
+    match remove_sandbox(path) {
         Ok(()) => {
             info!(path = %path.display(), "removed");
             true
@@ -327,6 +346,18 @@ mod tests {
         let fixture = Fixture::start().await;
         let path = fixture.make("slaves/S/frameworks/F");
         fixture.collect(&path);
+        fixture.pass(6 * DAY).await;
+        assert!(path.exists());
+        fixture.pass(DAY).await;
+        assert!(!path.exists());
+    }
+
+    #[tokio::test]
+    async fn what_was_last_used_at_a_later_date_is_kept_for_the_usual_time() {
+        let fixture = Fixture::start().await;
+        let path = fixture.make("ahead");
+        std::fs::File::open(&path).unwrap().set_modified(SystemTime::now() + 100 * DAY).unwrap();
+        fixture.gc.collect(vec![Garbage { path: path.clone(), fresh: false }]);
         fixture.pass(6 * DAY).await;
         assert!(path.exists());
         fixture.pass(DAY).await;

@@ -59,6 +59,8 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         bounding_capabilities: parsed("bounding_capabilities", &flags.bounding_capabilities)?,
         container_disk_watch_interval: flags.container_disk_watch_interval,
         enforce_container_disk_quota: flags.enforce_container_disk_quota,
+        work_dir: flags.work_dir.clone(),
+        xfs_project_range: flags.xfs_project_range.clone(),
         disallow_sharing_agent_pid_namespace: flags.disallow_sharing_agent_pid_namespace,
         container_ports_watch_interval: flags.container_ports_watch_interval,
         agent_ports: flags.check_agent_port_range_only.then(|| ports(resources)),

@@ -8,8 +8,8 @@ use nix::sys::signal::Signal;
 use serde_json::json;
 
 use crate::harness::{
-    Daemon, Finished, Framework, Scratch, Terminal, command_task, executor_resources, finish, framework_info,
-    get, get_json, launch_group, mesos, mesos_in_a_session, shared, until,
+    Cluster, Daemon, Finished, Framework, Scratch, Terminal, command_task, executor_resources, finish,
+    framework_info, get, get_json, launch_group, mesos, mesos_in_a_session, shared, until,
 };
 
 /// An agent that looks for no master.
@@ -241,4 +241,38 @@ fn task_of_a_group_is_checked_and_entered_in_its_container() {
     assert_eq!(enter("touch ill").code, Some(0));
     let last = framework.updates_to_end("entered").pop().unwrap();
     assert_eq!((&last["state"], &last["healthy"]), (&json!("TASK_KILLED"), &json!(false)), "{last}");
+}
+
+#[test]
+fn task_of_a_group_that_shares_no_cgroups_is_bounded_by_itself() {
+    if !nix::unistd::geteuid().is_root() {
+        return mesos_testing::skip("cgroups take root");
+    }
+    let mut cluster = Cluster::separate(0, &[], &[]);
+    let cgroups = format!("--cgroups_root={}", cluster.scratch.cgroups_root());
+    cluster.add_agent(&["--isolation=cgroups/mem", &cgroups]);
+    let mut framework = Framework::subscribe(cluster.master(), framework_info("bounded"));
+    for (share, state) in [("true", "TASK_FINISHED"), ("false", "TASK_FAILED")] {
+        let offer = framework.offer_of(0.3);
+        let mut task = command_task(share, &offer, "dd if=/dev/zero of=/dev/null bs=64M count=1");
+        task["labels"] = json!({ "labels": [{ "key": "share_cgroups", "value": share }] });
+        let mut roomy = executor_resources();
+        roomy[1]["scalar"]["value"] = json!(192.0);
+        framework.accept(&offer, &[launch_group(&framework.id, share, roomy, &[task])]);
+        let last = framework.updates_to_end(share).pop().unwrap();
+        let is_limited = last["reason"] == "REASON_CONTAINER_LIMITATION_MEMORY";
+        assert_eq!((&last["state"], is_limited), (&json!(state), share == "false"), "{last}");
+    }
+}
+
+#[test]
+fn sandbox_of_a_container_that_has_ended_is_collected() {
+    let mut alone = Alone::start();
+    alone.done(&["launch", "--id", "stays", "exec sleep 600"]);
+    alone.done(&["launch", "--id", "goes", "true"]);
+    alone.arguments.extend(["--gc_delay=1ms", "--disk_watch_interval=20ms"].map(String::from));
+    alone.crash(|_| ());
+    let sandboxes = alone.scratch.path().join("work/containers");
+    until("the sandbox to go", || (!sandboxes.join("goes").exists()).then_some(()));
+    assert!(sandboxes.join("stays").exists());
 }

@@ -1,7 +1,9 @@
 //! What a caller says about a container, and what an agent says about all of them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use mesos_api::v1;
@@ -45,6 +47,8 @@ pub struct ContainerConfig {
     /// A nested container without a user runs as its parent's.
     pub user: Option<String>,
     /// What the container may use. Reported as limits in its statistics, and enforced by those isolators that do.
+    ///
+    /// A nested container shares those of its root. One right below that may have `cpus` and `mem`, which are a part of them.
     pub resources: Vec<v1::Resource>,
     /// What the environment starts from. `MESOS_SANDBOX` and the command's own variables are added
     /// to it and win; a missing `PATH` is filled in.
@@ -103,6 +107,21 @@ impl Default for Helper {
     }
 }
 
+/// Where the sandboxes of standalone containers are, and how long they stay.
+#[derive(Clone)]
+pub struct StandaloneSandboxes {
+    /// Holds each of them by the id of its container, and nothing else.
+    pub directory: PathBuf,
+    /// Tells how long after its end a container is removed, as things are now. It may block.
+    pub age_max: Arc<dyn Fn() -> Duration + Send + Sync>,
+}
+
+impl fmt::Debug for StandaloneSandboxes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "StandaloneSandboxes({})", self.directory.display())
+    }
+}
+
 /// What holds for all containers of an agent.
 #[derive(Debug, Clone)]
 pub struct Options {
@@ -124,6 +143,10 @@ pub struct Options {
     pub isolation: Isolation,
     /// Gives containers the files of images. Without it, images are refused.
     pub provisioner: Option<Provisioner>,
+    /// Without this, the sandbox of a standalone container stays until somebody removes the container.
+    pub standalone_sandboxes: Option<StandaloneSandboxes>,
+    /// How often old sandboxes are looked for, and what could not be removed of a container is tried again.
+    pub tidy_interval: Duration,
 }
 
 impl Options {
@@ -139,6 +162,8 @@ impl Options {
             destroy_timeout: Duration::from_secs(60),
             isolation: Isolation::posix(),
             provisioner: None,
+            standalone_sandboxes: None,
+            tidy_interval: Duration::from_secs(60),
         }
     }
 }

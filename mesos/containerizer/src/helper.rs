@@ -53,6 +53,12 @@ const FETCH: &str = "fetch";
 /// The first argument of what starts a task in an image.
 pub(crate) const TASK: &str = "task";
 
+/// The same, once it runs from a file that the image cannot write to.
+const TASK_SEALED: &str = "task-sealed";
+
+/// This same program, even if its file was replaced meanwhile.
+const PROGRAM: &str = "/proc/self/exe";
+
 /// How many arguments a stage has: its name, and the container's directory. Those before are what leads into it.
 const STAGE_ARGUMENTS: usize = 2;
 
@@ -82,7 +88,8 @@ pub fn launch_main(arguments: Vec<OsString>) -> ExitCode {
                 Some(SUPERVISE) => supervisor::supervise(&directory),
                 Some(INIT) => init::init(&directory),
                 Some(FETCH) => fetch::main(&directory),
-                Some(TASK) => task::main(&directory),
+                Some(TASK) => task::seal(&directory),
+                Some(TASK_SEALED) => task::main(&directory),
                 _ => usage(),
             }
         }
@@ -96,12 +103,12 @@ fn usage() -> ExitCode {
     ExitCode::FAILURE
 }
 
-/// This same program as another stage of a container, even if its file was replaced meanwhile.
-fn stage(name: &str, directory: &ContainerDir) -> Command {
+/// This same program, by one of its paths, as another stage of a container.
+fn stage(program: &Path, name: &str, directory: &ContainerDir) -> Command {
     let mut arguments: Vec<OsString> = std::env::args_os().collect();
     arguments.truncate(arguments.len().saturating_sub(STAGE_ARGUMENTS));
     let mut arguments = arguments.into_iter();
-    let mut command = Command::new("/proc/self/exe");
+    let mut command = Command::new(program);
     if let Some(name) = arguments.next() {
         command.arg0(name);
     }

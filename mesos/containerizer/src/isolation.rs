@@ -14,6 +14,7 @@ use mesos_modules::Extension;
 use crate::isolator::{Creation, ISOLATORS, Isolator, Launch, Limited, Problem, Subject, module};
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
+use crate::runtime::RuntimeDir;
 use crate::stand_in::Counterpart;
 use crate::usage::Processes;
 use crate::{ContainerError, Termination};
@@ -200,6 +201,15 @@ impl Isolation {
         for (name, isolator) in self.of(subject) {
             if let Err(problem) = isolator.status(subject, status) {
                 tracing::debug!(container = %subject.id, isolator = name, %problem, "nothing is known");
+            }
+        }
+    }
+
+    /// Tries again to remove what containers have left behind.
+    pub(crate) fn tidy(&self, runtime: &RuntimeDir) {
+        for (name, isolator) in &self.0.isolators {
+            if let Err(problem) = isolator.tidy(runtime) {
+                tracing::warn!(isolator = name, %problem, "what a container has left behind is still there");
             }
         }
     }

@@ -1,6 +1,7 @@
 //! What keeps a container to itself, in one respect each: the trait, and the table of all there are.
 
 mod cgroups;
+mod disk;
 mod docker;
 mod filesystem;
 mod gpu;
@@ -43,11 +44,19 @@ pub(crate) struct Subject {
     /// What is kept about the root container that it is in; its own for one that is none.
     pub(crate) root: ContainerDir,
     pub(crate) record: Record,
+    /// What is kept about all containers.
+    pub(crate) runtime: RuntimeDir,
 }
 
 impl Subject {
     pub(crate) fn new(runtime: &RuntimeDir, id: &Id, record: Record) -> Self {
-        Self { id: id.clone(), directory: runtime.container(id), root: runtime.container(&id.root()), record }
+        Self {
+            id: id.clone(),
+            directory: runtime.container(id),
+            root: runtime.container(&id.root()),
+            record,
+            runtime: runtime.clone(),
+        }
     }
 }
 
@@ -107,6 +116,11 @@ pub(crate) trait Isolator: Send + Sync {
 
     /// Leaves nothing of the container behind, whose processes have ended. Nothing was prepared is as good.
     fn cleanup(&self, _subject: &Subject) -> Result<(), Problem> {
+        Ok(())
+    }
+
+    /// Tries again what `cleanup` could not do. Called after recovery and from time to time, beside all other methods.
+    fn tidy(&self, _runtime: &RuntimeDir) -> Result<(), Problem> {
         Ok(())
     }
 }

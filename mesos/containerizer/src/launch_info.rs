@@ -3,12 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
+use mesos_linux::KernelError;
 use mesos_linux::capabilities::Capabilities;
-use mesos_linux::cgroups::Cgroup;
+use mesos_linux::cgroups::{Cgroup, Version};
 use mesos_linux::namespaces::{Children, Namespace};
 use mesos_linux::seccomp::Filters;
 use mesos_provisioner::RuntimeConfig;
 use serde::{Deserialize, Serialize};
+
+/// In version 2 a cgroup that bounds others holds no processes: those of a container are in this one below its own.
+const LEAF: &str = "leaf";
 
 /// In the order in which it is done.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
@@ -54,6 +58,28 @@ impl LaunchInfo {
     /// Whether what it mounts is for the container alone.
     pub(crate) fn has_mounts(&self) -> bool {
         self.create.contains(&Namespace::Mount)
+    }
+
+    /// Whether its root may be another than the machine's: its own, or that of a container which it looks into.
+    pub(crate) fn leaves_machine(&self) -> bool {
+        self.rootfs.is_some() || self.enter.iter().any(|(kind, _)| *kind == Namespace::Mount)
+    }
+
+    /// Lets it join a cgroup. A process is in one cgroup of a hierarchy: of several, that is the lowest.
+    pub(crate) fn join(&mut self, cgroup: &Cgroup) -> Result<(), KernelError> {
+        if self.cgroups.iter().any(|joined| joined.starts_with(cgroup.path())) {
+            return Ok(());
+        }
+        let joined = match cgroup.version() {
+            Version::V1 => cgroup.clone(),
+            Version::V2 => {
+                let leaf = cgroup.child(LEAF);
+                leaf.create()?;
+                leaf
+            }
+        };
+        self.cgroups.push(joined.path().to_owned());
+        Ok(())
     }
 
     /// Leaves the image to a process that the container's first one starts; returns what that one does to itself.

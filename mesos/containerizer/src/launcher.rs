@@ -289,8 +289,12 @@ pub(crate) fn check(id: &Id, config: &ContainerConfig, has_images: bool) -> Resu
             return refuse("this agent has no images: it needs --image_providers=docker");
         }
     }
-    if !id.is_root() && !config.resources.is_empty() {
-        return refuse("a nested container has no resources of its own");
+    let can_bound =
+        |resource: &v1::Resource| id.names().len() == 2 && ["cpus", "mem"].contains(&resource.name.as_str());
+    if !id.is_root() && !config.resources.iter().all(can_bound) {
+        return refuse(
+            "a nested container has no resources of its own, but for cpus and mem right below its root",
+        );
     }
     mesos_fetcher::validate(&config.command.uris, None)
         .or_else(|_| mesos_fetcher::validate(&config.command.uris, Some(Path::new("/"))))

@@ -64,12 +64,13 @@ mod usage;
 mod volumes;
 mod watch;
 
-pub use config::{ContainerClass, ContainerConfig, Helper, Options};
+pub use config::{ContainerClass, ContainerConfig, Helper, Options, StandaloneSandboxes};
 pub use containerizer::{ContainerSummary, Containerizer, start};
 pub use error::ContainerError;
 pub use helper::{PULL, launch_main};
 pub use isolation::{Isolation, IsolationError, IsolationOptions, PortRange};
 pub use rotation::{Logs, Rotation};
+pub use sandbox::remove_sandbox;
 pub use stand_in::StandIn;
 pub use switchboard::{AttachError, Attachment, ContainerInput, ContainerOutput, Output};
 pub use terminal::WindowSize;

@@ -3,6 +3,7 @@
 mod destroy;
 mod metrics;
 mod recover;
+mod remove;
 mod update;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -28,7 +29,7 @@ use crate::volumes::VolumeChange;
 use crate::watch::Identity;
 use crate::{
     Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerState, Launched, Options,
-    Termination, sandbox,
+    Termination,
 };
 use metrics::Metrics;
 use update::Update;
@@ -43,6 +44,8 @@ pub(crate) struct ContainerizerProcess {
     ended: BTreeMap<Id, Ended>,
     /// The standalone ones among them, the first that ended first.
     standalone_ended: VecDeque<Id>,
+    /// Containers whose files are being removed, with what waits for that.
+    removing: BTreeMap<Id, Vec<remove::Deferred>>,
     metrics: Option<Metrics>,
 }
 
@@ -129,6 +132,7 @@ impl ContainerizerProcess {
             containers: BTreeMap::new(),
             ended: BTreeMap::new(),
             standalone_ended: VecDeque::new(),
+            removing: BTreeMap::new(),
             metrics: None,
         }
     }
@@ -139,6 +143,12 @@ impl ContainerizerProcess {
         id: v1::ContainerId,
         config: ContainerConfig,
     ) -> Future<Launched> {
+        if let Some(waiting) = Id::new(&id).ok().and_then(|id| self.removing.get_mut(&id)) {
+            // It would lose its new files with the old ones.
+            let (promise, launched) = Promise::pair();
+            waiting.push(Box::new(move |p, cx| promise.associate(p.launch(cx, id, config))));
+            return launched;
+        }
         match self.plan(&id, config) {
             Ok(Some(plan)) => self.begin_launch(cx, plan),
             Ok(None) => Future::ready(Launched::Already),
@@ -198,6 +208,8 @@ impl ContainerizerProcess {
             resources: config.resources.clone().into(),
             volumes: config.volumes.clone(),
             rootfs: config.rootfs.clone(),
+            bounded_apart: parent
+                .is_some_and(|parent| parent.record.bounded_apart || !config.resources.is_empty()),
             stand_in: config.stand_in.is_some(),
         };
         let volumes = VolumeChange::new(&BTreeSet::new(), &config.volumes, &self.used_besides(&id));
@@ -336,6 +348,7 @@ impl ContainerizerProcess {
                 if container.helper == HelperState::Gone {
                     self.begin_destroy(cx, id);
                 }
+                self.advance_update(cx, id);
             }
             (Err(problem), State::Launching(_)) => {
                 self.fail_launch(cx, id, ContainerError::Launch { id: id.to_string(), problem });
@@ -387,43 +400,6 @@ impl ContainerizerProcess {
         });
         let Some((directory, helper)) = found else { return Future::ready(false) };
         cx.node().run_blocking(move || kill_command(&directory, helper, signal))
-    }
-
-    pub(crate) fn remove(&mut self, cx: &mut Context<Self>, id: &v1::ContainerId) -> Future<()> {
-        let id = match Id::new(id) {
-            Ok(id) => id,
-            Err(error) => return Future::failed(error),
-        };
-        if self.containers.contains_key(&id) {
-            return Future::failed(ContainerError::Running { id: id.to_string() });
-        }
-        let Some(ended) = self.ended.remove(&id) else { return Future::ready(()) };
-        self.ended.retain(|other, _| !other.is_within(&id));
-        self.standalone_ended.retain(|other| *other != id);
-        let directory = self.runtime.container(&id);
-        let promise = Promise::new();
-        let removed = promise.future();
-        let work = move || {
-            if let Some(path) = ended.standalone {
-                let removed = stout::fs::remove_dir(&path);
-                removed.map_err(|cause| ContainerError::File { doing: "remove", path, cause })?;
-            }
-            if let (Some(parent), Some(name)) = (&ended.parent, id.names().last()) {
-                let path = parent.join("containers").join(name);
-                sandbox::remove_nested(parent, name).map_err(|cause| ContainerError::File {
-                    doing: "remove",
-                    path,
-                    cause,
-                })?;
-            }
-            let path = directory.path().to_owned();
-            directory.remove().map_err(|cause| ContainerError::File { doing: "remove", path, cause })
-        };
-        cx.run_blocking(work, |_, _, result| match result {
-            Ok(()) => promise.set(()),
-            Err(error) => promise.fail(error),
-        });
-        removed
     }
 
     pub(crate) fn status(

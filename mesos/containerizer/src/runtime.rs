@@ -51,6 +51,11 @@ impl RuntimeDir {
         ContainerDir { path }
     }
 
+    /// A directory for what an isolator must know beyond the end of a container.
+    pub(crate) fn of_isolator(&self, name: &str) -> ContainerDir {
+        ContainerDir { path: self.path.join("isolators").join(name) }
+    }
+
     /// The ids of all containers that have a directory, parents first.
     pub(crate) fn list(&self) -> io::Result<Vec<Id>> {
         let mut found = Vec::new();
@@ -225,15 +230,21 @@ pub(crate) struct Record {
     /// The directory that is its root, if that is not the machine's.
     #[serde(default)]
     pub(crate) rootfs: Option<PathBuf>,
+    /// Whether it is a nested container with resources of its own, or is in one.
+    #[serde(default)]
+    pub(crate) bounded_apart: bool,
     /// Whether its command stands in for a container that somebody else runs.
     #[serde(default)]
     pub(crate) stand_in: bool,
 }
 
 impl Record {
-    /// Whether its volumes are mounted when it starts, instead of being linked to its sandbox.
-    pub(crate) fn mounts_volumes(&self) -> bool {
-        self.rootfs.is_some() || self.stand_in
+    /// Whether its resources give it a volume to read only, as they may a shared one.
+    pub(crate) fn is_read_only(&self, volume: &Volume) -> bool {
+        let mut given = self.resources.iter().filter_map(|resource| resource.disk.as_ref()?.volume.as_ref());
+        given.any(|given| {
+            Path::new(&given.container_path) == volume.path && given.mode() == v1::volume::Mode::Ro
+        })
     }
 
     pub(crate) fn class(&self) -> ContainerClass {

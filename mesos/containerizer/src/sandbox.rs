@@ -119,6 +119,28 @@ fn names(path: &Path) -> io::Result<(Vec<&OsStr>, &OsStr)> {
     Ok((names, name))
 }
 
+/// Notes that a sandbox is in use up to now. Where that fails, it only looks older than it is.
+pub(crate) fn note_use(path: &Path) {
+    if let Ok(directory) = open(path, DIRECTORY, Mode::empty()) {
+        let _ = File::from(directory).set_modified(std::time::SystemTime::now());
+    }
+}
+
+/// Removes a sandbox, or a directory of sandboxes. One that is not there is no error. It blocks.
+///
+/// # Errors
+///
+/// Something is mounted in it, whose files are not the sandbox's: then nothing is removed. Or a file cannot be removed.
+pub fn remove_sandbox(path: &Path) -> io::Result<()> {
+    if !path.is_symlink()
+        && let Some(mount) = mesos_linux::mounts::below(path)?.first()
+    {
+        let text = format!("something is mounted at {}", mount.display());
+        return Err(io::Error::new(io::ErrorKind::ResourceBusy, text));
+    }
+    stout::fs::remove_dir(path)
+}
+
 /// Removes `containers/<name>` from a parent's sandbox, if that is a directory and no link leads
 /// there.
 pub(crate) fn remove_nested(parent: &Path, name: &str) -> io::Result<()> {
@@ -133,7 +155,7 @@ pub(crate) fn remove_nested(parent: &Path, name: &str) -> io::Result<()> {
             // Below the opened directory, whatever has become of its name.
             let held = File::from(directory);
             let path = format!("/proc/self/fd/{}/{name}", std::os::fd::AsRawFd::as_raw_fd(&held));
-            stout::fs::remove_dir(path)
+            remove_sandbox(Path::new(&path))
         }
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
         Err(error) => Err(error),

@@ -1,5 +1,7 @@
 //! Directories that outlive a container, as it sees them.
 
+mod mounted;
+
 use std::collections::BTreeSet;
 use std::io;
 use std::os::unix::fs::{MetadataExt, lchown};
@@ -8,11 +10,12 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use crate::{ContainerError, sandbox};
+pub(crate) use mounted::has_own_root;
 
 /// A directory that outlives the container, such as a persistent volume.
 ///
-/// A link in the sandbox leads there. It is given to the owner of the sandbox, without what is in it,
-/// unless another container uses it.
+/// A link in the sandbox leads there; in a container with a root of its own it is mounted there. It is given to the owner
+/// of the sandbox, without what is in it, unless another container uses it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Volume {
     /// Where it is wanted: a relative path in the sandbox.

@@ -7,7 +7,7 @@ use libprocess::http::{Client, ClientError, ClientResponse, HeaderMap, Method};
 use mesos_api::ContentType;
 use mesos_api::media::RECORDIO;
 use mesos_api::v1::agent::{Call, Response, call, response};
-use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo};
+use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Resource};
 use tokio::time::sleep;
 use tracing::warn;
 
@@ -48,10 +48,15 @@ impl Containers {
         container_id: ContainerId,
         command: Option<CommandInfo>,
         container: Option<ContainerInfo>,
+        resources: Vec<Resource>,
     ) -> Result<(), String> {
-        let launch = call::LaunchNestedContainer { container_id, command, container };
-        let call =
-            Call { launch_nested_container: Some(launch), ..Call::of(call::Type::LaunchNestedContainer) };
+        let call = if resources.is_empty() {
+            let launch = call::LaunchNestedContainer { container_id, command, container };
+            Call { launch_nested_container: Some(launch), ..Call::of(call::Type::LaunchNestedContainer) }
+        } else {
+            let launch = call::LaunchContainer { container_id, command, container, resources };
+            Call { launch_container: Some(launch), ..Call::of(call::Type::LaunchContainer) }
+        };
         match self.persistently(&call).await {
             Ok(_) => Ok(()),
             Err((_, text)) => Err(text),

@@ -67,8 +67,13 @@ impl Cgroup {
                     return Err(KernelError::at("create cgroup", &self.path)(error));
                 };
                 Self { path: parent.to_owned(), version: self.version }.create()?;
-                fs::create_dir(&self.path).map_err(KernelError::at("create cgroup", &self.path))?;
-                self.inherit_cpuset()
+                match fs::create_dir(&self.path) {
+                    // Two who make cgroups below it may both have found it missing.
+                    Err(error) if error.kind() != io::ErrorKind::AlreadyExists => {
+                        Err(KernelError::at("create cgroup", &self.path)(error))
+                    }
+                    _ => self.inherit_cpuset(),
+                }
             }
             Err(error) => Err(KernelError::at("create cgroup", &self.path)(error)),
         }
@@ -132,6 +137,19 @@ impl Cgroup {
             }
         }
         Ok(children)
+    }
+
+    /// The cgroup of a name right below it, which may not be there.
+    #[must_use]
+    pub fn child(&self, name: &str) -> Self {
+        Self { path: self.path.join(name), version: self.version }
+    }
+
+    /// Itself and all cgroups below it, but for those that go meanwhile.
+    #[must_use]
+    pub fn family(&self) -> Vec<Self> {
+        let below = self.children().unwrap_or_default();
+        std::iter::once(self.clone()).chain(below.iter().flat_map(Self::family)).collect()
     }
 
     /// Whether it has a file of this name: what kernels offer differs.

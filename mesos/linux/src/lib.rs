@@ -28,6 +28,9 @@ pub mod mounts;
 pub mod namespaces;
 pub mod perf;
 pub mod process;
+pub mod program;
 pub mod seccomp;
+pub mod trace;
+pub mod xfs;
 
 pub use error::KernelError;

@@ -1,5 +1,8 @@
 //! What is mounted where, in the mount namespace of the calling process.
 
+mod table;
+mod tree;
+
 use std::ffi::OsStr;
 use std::io;
 use std::os::fd::{AsFd, AsRawFd, OwnedFd};
@@ -12,6 +15,8 @@ use nix::sys::stat::{Mode, fstat, mkdirat};
 use nix::unistd::{Gid, Uid, fchown, pivot_root};
 
 use crate::KernelError;
+pub use table::below;
+pub use tree::Tree;
 
 const NONE: Option<&str> = None;
 
@@ -23,51 +28,6 @@ const NONE: Option<&str> = None;
 pub fn bind(source: &Path, target: &Path) -> Result<(), KernelError> {
     mount(Some(source), target, NONE, MsFlags::MS_BIND | MsFlags::MS_REC, NONE)
         .map_err(KernelError::at("mount on", target))
-}
-
-/// Lets nobody write through a mount, nor through those below it.
-///
-/// # Errors
-///
-/// Nothing is mounted there, or it takes root.
-pub fn make_read_only(target: &Path) -> Result<(), KernelError> {
-    let failed = |cause: Errno| KernelError::at("make read-only", target)(cause);
-    match set_read_only_below(target) {
-        Err(Errno::ENOSYS) => {
-            // Before Linux 5.12 only the mount itself can be changed.
-            let flags = MsFlags::MS_BIND | MsFlags::MS_REMOUNT | MsFlags::MS_RDONLY;
-            mount(NONE, target, NONE, flags, NONE).map_err(failed)
-        }
-        result => result.map_err(failed),
-    }
-}
-
-fn set_read_only_below(target: &Path) -> nix::Result<()> {
-    /// As the kernel has it: `struct mount_attr`.
-    #[repr(C)]
-    struct Attributes {
-        set: u64,
-        clear: u64,
-        propagation: u64,
-        user_namespace: u64,
-    }
-    const READ_ONLY: u64 = 1;
-    const RECURSIVE: libc::c_uint = 0x8000;
-    let attributes = Attributes { set: READ_ONLY, clear: 0, propagation: 0, user_namespace: 0 };
-    let path = std::ffi::CString::new(target.as_os_str().as_encoded_bytes()).map_err(|_| Errno::EINVAL)?;
-    // SAFETY: the path ends with a zero byte, the structure is the one of this call and its size is told, and both
-    // live until it returns.
-    let result = unsafe {
-        libc::syscall(
-            libc::SYS_mount_setattr,
-            libc::AT_FDCWD,
-            path.as_ptr(),
-            RECURSIVE,
-            &attributes,
-            size_of::<Attributes>(),
-        )
-    };
-    Errno::result(result).map(drop)
 }
 
 /// Mounts a file system that has no device, such as `proc` or `tmpfs`. No program on it gains rights or can be run.
@@ -192,6 +152,25 @@ impl Place {
     #[must_use]
     pub fn path(&self) -> PathBuf {
         PathBuf::from(format!("/proc/self/fd/{}", self.0.as_raw_fd()))
+    }
+
+    /// Whether both are the same file, by whichever mounts they were found.
+    ///
+    /// # Errors
+    ///
+    /// The kernel does not tell.
+    pub fn is_same(&self, other: &Self) -> io::Result<bool> {
+        let (own, other) = (fstat(&self.0)?, fstat(&other.0)?);
+        Ok((own.st_dev, own.st_ino) == (other.st_dev, other.st_ino))
+    }
+
+    /// Makes it the working directory, so that `.` names it where there is no `/proc` to be trusted.
+    ///
+    /// # Errors
+    ///
+    /// It is no directory.
+    pub fn enter(&self) -> io::Result<()> {
+        Ok(nix::unistd::fchdir(&self.0)?)
     }
 
     /// Whether it is a directory.

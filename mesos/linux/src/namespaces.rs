@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use nix::sched::{CloneFlags, setns, unshare};
+use nix::sys::statfs::{NSFS_MAGIC, statfs};
 use serde::{Deserialize, Serialize};
 
 use crate::KernelError;
@@ -123,4 +124,28 @@ pub fn keep_network(path: &Path) -> Result<(), KernelError> {
         let cause = io::Error::other("the thread that makes it has ended");
         Err(KernelError::at("create a network namespace at", Path::new("/proc"))(cause))
     })
+}
+
+/// Runs `work` on a thread that sees the mounts, and has the root, of the mount namespace that a file stands for. The
+/// thread has a working directory of its own.
+///
+/// # Errors
+///
+/// It takes root; or what `work` fails with.
+pub fn with_mounts_of(namespace: &File, work: impl FnOnce() -> io::Result<()> + Send) -> io::Result<()> {
+    let inside = || {
+        unshare(CloneFlags::CLONE_FS)?;
+        setns(namespace, CloneFlags::CLONE_NEWNS)?;
+        work()
+    };
+    std::thread::scope(|scope| {
+        let thread = std::thread::Builder::new().spawn_scoped(scope, inside)?;
+        thread.join().unwrap_or_else(|_| Err(io::Error::other("the thread in the namespace has ended")))
+    })
+}
+
+/// Whether a file stands for a namespace, as one of [`keep_network`] does until it is unmounted.
+#[must_use]
+pub fn is_namespace(path: &Path) -> bool {
+    statfs(path).is_ok_and(|found| found.filesystem_type() == NSFS_MAGIC)
 }

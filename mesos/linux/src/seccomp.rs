@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::capabilities::Capabilities;
 
-mod names;
+pub(crate) mod names;
 
 /// A profile as it is written down.
 #[derive(Debug, Clone, Deserialize)]

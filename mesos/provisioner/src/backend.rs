@@ -74,12 +74,15 @@ pub(crate) struct Rootfs {
 impl Backend {
     /// The best that works for root file systems below a directory.
     pub(crate) fn best(directory: &Path) -> io::Result<Self> {
-        let trial = tempfile::tempdir_in(directory)?;
-        let lower = trial.path().join("lower");
-        fs::create_dir(&lower)?;
-        let rootfs = Rootfs { path: trial.path().join("rootfs"), scratch: trial.path().join("scratch") };
+        // Always the same place, so that the next agent removes what one leaves that is killed here.
+        let trial = directory.join("trial");
+        let remove = || mounts::unmount_all(&trial).and_then(|()| stout::fs::remove_dir(&trial));
+        remove()?;
+        let lower = trial.join("lower");
+        fs::create_dir_all(&lower)?;
+        let rootfs = Rootfs { path: trial.join("rootfs"), scratch: trial.join("scratch") };
         let works = Backend::Overlay.provision(&[lower], &rootfs).is_ok();
-        mounts::unmount_all(trial.path())?;
+        remove()?;
         Ok(if works { Backend::Overlay } else { Backend::Copy })
     }
 

@@ -305,7 +305,7 @@ fn make(
         problem: error.to_string(),
     };
     directories.record(container, provision).map_err(failed)?;
-    if let Err(error) = store.put_image(record) {
+    if let Err(error) = store.note_use(record) {
         // It only looks older than it is.
         warn!(image = %record.name, %error, "the last use of an image is not written down");
     }

@@ -3,7 +3,7 @@
 //! | path below `--docker_store_dir` | holds |
 //! |---|---|
 //! | `lock` | is locked by the agent that uses the directory |
-//! | `images/<digest of the name>` | an image: its name, its layers, what runs in it |
+//! | `images/<digest of the name>` | an image: its name, its layers, what runs in it; the time of the file is its last use |
 //! | `layers/<id>/rootfs` | the files of a layer |
 //! | `layers/<id>/bytes` | how many bytes they have |
 //! | `staging/<id>/` | what a pull is at |
@@ -18,7 +18,8 @@ use std::fs::{self, DirBuilder, File, OpenOptions};
 use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
-use std::time::SystemTime;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use mesos_images::{Digest, ImageName, LayerId, RuntimeConfig};
 use nix::fcntl::{Flock, FlockArg};
@@ -44,7 +45,12 @@ pub(crate) struct Record {
     pub(crate) runtime: RuntimeConfig,
     /// Seconds since 1970.
     pub(crate) pulled: f64,
+    #[serde(skip)]
     pub(crate) last_used: f64,
+    /// The number of the pull that brought it; 0 for one of an earlier agent. A pull that began later knows better what
+    /// the name stands for, whichever ends first.
+    #[serde(skip)]
+    pub(crate) pull: u64,
 }
 
 impl Record {
@@ -65,6 +71,8 @@ pub(crate) struct Contents {
 #[derive(Debug, Clone)]
 pub(crate) struct Store {
     path: PathBuf,
+    /// Of which pull the record is that was last written for a name. Held while one is written.
+    written: Arc<Mutex<BTreeMap<ImageName, u64>>>,
 }
 
 /// A store is held for one agent as long as this lives.
@@ -75,13 +83,13 @@ pub(crate) struct Lock {
 
 impl Store {
     pub(crate) fn at(path: &Path) -> Self {
-        Self { path: path.to_owned() }
+        Self { path: path.to_owned(), written: Arc::default() }
     }
 
     /// Makes the directories, and takes the store for this process.
     pub(crate) fn open(path: &Path) -> io::Result<(Self, Lock)> {
         private_directory(path)?;
-        let store = Self { path: path.canonicalize()? };
+        let store = Self::at(&path.canonicalize()?);
         for name in ["images", "layers", "staging", "downloads", "gc"] {
             private_directory(&store.path.join(name))?;
         }
@@ -127,9 +135,26 @@ impl Store {
         self.path.join("images").join(Digest::of(name.to_string().as_bytes()).hex())
     }
 
+    fn written(&self) -> MutexGuard<'_, BTreeMap<ImageName, u64>> {
+        self.written.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Writes an image down, unless a later pull has done so.
     pub(crate) fn put_image(&self, record: &Record) -> io::Result<()> {
+        let mut written = self.written();
+        if written.get(&record.name).is_some_and(|pull| *pull > record.pull) {
+            return Ok(());
+        }
         let text = serde_json::to_vec(record).map_err(io::Error::other)?;
-        stout::fs::write_atomic(self.image(&record.name), &text)
+        stout::fs::write_atomic(self.image(&record.name), &text)?;
+        written.insert(record.name.clone(), record.pull);
+        self.note_use(record)
+    }
+
+    /// Writes down when an image was last used and nothing else: its name may stand for a newer one by now, or for none.
+    pub(crate) fn note_use(&self, record: &Record) -> io::Result<()> {
+        let since = Duration::try_from_secs_f64(record.last_used).unwrap_or_default();
+        File::open(self.image(&record.name))?.set_modified(UNIX_EPOCH + since)
     }
 
     /// A directory for a pull, to be [cleaned](Staging::clean) when that is over.
@@ -165,7 +190,9 @@ impl Store {
                     if path == self.image(&record.name)
                         && record.layers.iter().all(|layer| self.has(layer)) =>
                 {
-                    contents.images.insert(record.name.clone(), record);
+                    let used = path.metadata()?.modified()?.duration_since(UNIX_EPOCH);
+                    let last_used = used.unwrap_or_default().as_secs_f64();
+                    contents.images.insert(record.name.clone(), Record { last_used, ..record });
                 }
                 unusable => {
                     warn!(path = %path.display(), damaged = unusable.is_none(), "forgetting an image that is not whole");
@@ -180,6 +207,7 @@ impl Store {
     pub(crate) fn retire(&self, images: &[ImageName], layers: &[LayerId]) -> io::Result<()> {
         for name in images {
             stout::fs::remove_file(self.image(name))?;
+            self.written().remove(name);
         }
         if !images.is_empty() {
             stout::fs::sync_dir(self.path.join("images"))?;
@@ -339,6 +367,7 @@ mod tests {
             runtime: RuntimeConfig::default(),
             pulled: 1.0,
             last_used: 2.0,
+            pull: 0,
         }
     }
 
@@ -377,6 +406,25 @@ mod tests {
         );
         assert_eq!(contents.layers, [(one, 4), (two, 4)].into());
         assert_eq!(fs::read_dir(store.path().join("images")).unwrap().count(), 1);
+    }
+
+    #[test]
+    fn older_image_replaces_no_newer_one_and_its_use_brings_none_back() {
+        let directory = tempfile::tempdir().unwrap();
+        let (store, _lock) = Store::open(directory.path()).unwrap();
+        let [older, newer] = [1, 2].map(|number| {
+            publish(&store, &layer(number));
+            Record { pull: number.into(), ..record("a", &[layer(number)]) }
+        });
+        store.put_image(&newer).unwrap();
+        store.put_image(&older).unwrap();
+        store.note_use(&Record { last_used: 7.0, ..older.clone() }).unwrap();
+        let found = &store.recover().unwrap().images[&newer.name];
+        assert_eq!((&found.layers, found.last_used), (&newer.layers, 7.0));
+
+        store.retire(&[newer.name], &[]).unwrap();
+        assert!(store.note_use(&older).is_err());
+        assert!(store.recover().unwrap().images.is_empty());
     }
 
     #[test]

@@ -20,7 +20,7 @@ pub const LAYERS: [&[&str]; 12] = [
         "mesos-workload",
     ],
     &["mesos-log"],
-    &["mesos-state"],
+    &["mesos-state", "mesos-linux"],
     &[
         "mesos-auth",
         "mesos-coordination",
@@ -29,7 +29,6 @@ pub const LAYERS: [&[&str]; 12] = [
         "mesos-fetcher",
         "mesos-provisioner",
         "mesos-checks",
-        "mesos-linux",
         "mesos-modules",
         "mesos-csi",
     ],

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use std::os::unix::fs::{OpenOptionsExt, fchown, symlink};
 use std::path::Path;
 
-use mesos_linux::mounts::{self, Missing, Place};
+use mesos_linux::mounts::{self, Missing, Place, Tree};
 use mesos_linux::namespaces::Namespace;
 use mesos_linux::process::Identity;
 use mesos_linux::{KernelError, cgroups, limits};
@@ -94,12 +94,9 @@ fn mount(mount: &Mount) -> Result<(), KernelError> {
                 (true, true) => Missing::MakeDirectory,
                 (true, false) => Missing::MakeFile,
             };
-            mounts::bind(&source.path(), &find(to, missing)?.path())?;
-            match read_only {
-                // Found anew: what was found before lies below the mount.
-                true => mounts::make_read_only(&find(to, Missing::Refuse)?.path()),
-                false => Ok(()),
-            }
+            let target = find(to, missing)?;
+            let attached = Tree::of(&source).and_then(|tree| tree.attach(&target, *read_only));
+            attached.map_err(|cause| KernelError::new("mount on", &to.path, cause))
         }
     }
 }

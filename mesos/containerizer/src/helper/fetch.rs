@@ -13,7 +13,7 @@ use nix::sys::signal::SigSet;
 use nix::unistd::fchdir;
 
 use super::init::{become_user, tie_to_parent};
-use super::{FETCH, Spec, stage};
+use super::{FETCH, PROGRAM, Spec, stage};
 use crate::runtime::ContainerDir;
 use crate::sandbox::open_directory;
 
@@ -23,8 +23,11 @@ const PROBLEM_SIZE_MAX: u64 = 64 * 1024;
 /// Fetches in another process, which sees the files and the network of the machine, and waits for it.
 pub(super) fn fetch_apart(directory: &ContainerDir) -> Result<(), String> {
     let failed = |error: io::Error| format!("Failed to fetch: {error}");
-    let mut child =
-        stage(FETCH, directory).stdin(Stdio::null()).stdout(Stdio::piped()).spawn().map_err(failed)?;
+    let mut child = stage(Path::new(PROGRAM), FETCH, directory)
+        .stdin(Stdio::null())
+        .stdout(Stdio::piped())
+        .spawn()
+        .map_err(failed)?;
     let mut problem = Vec::new();
     if let Some(stdout) = child.stdout.take() {
         stdout.take(PROBLEM_SIZE_MAX).read_to_end(&mut problem).map_err(failed)?;

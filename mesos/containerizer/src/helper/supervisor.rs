@@ -6,7 +6,8 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use mesos_linux::namespaces::{Children, start_in};
+use mesos_linux::namespaces::start_in;
+use mesos_linux::program::Sealed;
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal, kill};
 use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
@@ -15,7 +16,8 @@ use stout::proc;
 
 use super::log::Owner;
 use super::output::Output;
-use super::{ENDED, FAILED, FETCHED, INIT, Spec, stage};
+use super::{ENDED, FAILED, FETCHED, INIT, PROGRAM, Spec, stage};
+use crate::launch_info::LaunchInfo;
 use crate::runtime::ContainerDir;
 
 /// How long what the command leaves behind may take to end.
@@ -75,7 +77,7 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     // From here on the command may run, and whoever finds the container must know.
     directory.begin().map_err(|error| said("write down that the command begins")(&error))?;
     let started =
-        start(directory, &spec.isolation.children).map_err(|error| said("start the second stage")(&error))?;
+        start(directory, &spec.isolation).map_err(|error| said("start the second stage")(&error))?;
     // Only a kill of exactly this process needs the file; it can do without.
     let _ = directory.write(ContainerDir::COMMAND_PID, &started.pid.to_string());
 
@@ -132,13 +134,15 @@ struct Started {
 }
 
 /// Starts the second stage. The command, and with it our ends of its pipes, is gone when this returns.
-fn start(directory: &ContainerDir, children: &Children) -> io::Result<Started> {
+fn start(directory: &ContainerDir, isolation: &LaunchInfo) -> io::Result<Started> {
     let (stdout, stdout_writer) = io::pipe()?;
     let (stderr, stderr_writer) = io::pipe()?;
     let (report, report_writer) = io::pipe()?;
-    let mut command = stage(INIT, directory);
+    let sealed = isolation.leaves_machine().then(Sealed::own).transpose()?;
+    let program = sealed.as_ref().map_or_else(|| PROGRAM.into(), Sealed::path);
+    let mut command = stage(&program, INIT, directory);
     command.stdin(report_writer).stdout(stdout_writer).stderr(stderr_writer);
-    let child = start_in(children, || command.spawn())?;
+    let child = start_in(&isolation.children, || command.spawn())?;
     Ok(Started { pid: Pid::from_raw(child.id() as i32), stdout, stderr, report })
 }
 

@@ -6,13 +6,15 @@
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
+use std::os::unix::process::CommandExt;
 use std::process::ExitCode;
 
 use mesos_api::v1::CommandInfo;
+use mesos_linux::program::Sealed;
 
 use super::fetch::identity;
 use super::init::{become_user, change_directory, exec};
-use super::{Spec, confine};
+use super::{Spec, TASK_SEALED, confine, stage};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::ContainerDir;
 
@@ -21,6 +23,16 @@ pub(crate) const LAUNCHER: &str = "MESOS_TASK_LAUNCHER";
 
 /// The variable by which the executor tells the task's command, as the JSON of a `CommandInfo`.
 const COMMAND: &str = "MESOS_TASK_COMMAND";
+
+/// Begins anew as a program that the image cannot write to: the executor has started this one by its path.
+pub(super) fn seal(directory: &ContainerDir) -> ExitCode {
+    let error = match Sealed::own() {
+        Ok(sealed) => stage(&sealed.path(), TASK_SEALED, directory).exec(),
+        Err(error) => error,
+    };
+    eprintln!("failed to keep this program from the image: {error}");
+    ExitCode::FAILURE
+}
 
 pub(super) fn main(directory: &ContainerDir) -> ExitCode {
     let Err(problem) = run(directory);

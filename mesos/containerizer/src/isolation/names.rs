@@ -42,7 +42,7 @@ pub(super) fn resolve(flag: &str) -> Result<Vec<&'static str>, String> {
         |kind: &str| chosen.iter().filter(|name| name.starts_with(kind)).copied().collect::<Vec<_>>();
     let file_systems = of_kind("filesystem/");
     let networks: Vec<_> = of_kind("network/").into_iter().filter(|name| *name != "network/ports").collect();
-    for names in [&file_systems, &networks] {
+    for names in [&file_systems, &networks, &of_kind("disk/")] {
         if names.len() > 1 {
             return Err(format!("only one of {} can be used", names.join(" and ")));
         }

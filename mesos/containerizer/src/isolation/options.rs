@@ -45,6 +45,10 @@ pub struct IsolationOptions {
     pub container_disk_watch_interval: Duration,
     /// `--enforce_container_disk_quota`: whether a container ends whose sandbox takes more than it may.
     pub enforce_container_disk_quota: bool,
+    /// `--work_dir`: where sandboxes are.
+    pub work_dir: PathBuf,
+    /// `--xfs_project_range`: the projects that sandboxes and volumes may become, such as `[5000-10000]`.
+    pub xfs_project_range: String,
     /// `--disallow_sharing_agent_pid_namespace`: whether no container may see the machine's processes.
     pub disallow_sharing_agent_pid_namespace: bool,
     /// `--container_ports_watch_interval`: how often is looked on which ports containers listen.
@@ -87,6 +91,8 @@ impl Default for IsolationOptions {
             bounding_capabilities: None,
             container_disk_watch_interval: Duration::from_secs(15),
             enforce_container_disk_quota: false,
+            work_dir: ".".into(),
+            xfs_project_range: "[5000-10000]".into(),
             disallow_sharing_agent_pid_namespace: false,
             container_ports_watch_interval: Duration::from_secs(30),
             agent_ports: None,

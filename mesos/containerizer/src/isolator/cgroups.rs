@@ -1,6 +1,7 @@
 //! Isolators that bound and measure a container by its cgroups.
 //!
-//! A root container has a cgroup of its own in each hierarchy, which all containers nested in it share.
+//! A root container has a cgroup of its own in each hierarchy, which all containers nested in it share. One right below it
+//! that has resources gets cgroups for processors and memory within those.
 
 pub(super) mod blkio;
 pub(super) mod cpu;
@@ -19,6 +20,7 @@ use mesos_linux::cgroups::{Cgroup, Hierarchies, Hierarchy, Version};
 use super::{Launch, Problem, Subject};
 use crate::isolation::IsolationOptions;
 use crate::launch_info::LaunchInfo;
+use crate::launcher::linux::cgroup_of;
 
 /// How long a cgroup may take to be removed whose processes have ended.
 const REMOVE_WAIT_MAX: Duration = Duration::from_secs(10);
@@ -28,6 +30,10 @@ const REMOVE_WAIT_MAX: Duration = Duration::from_secs(10);
 pub(super) struct Controller {
     hierarchy: Hierarchy,
     root: PathBuf,
+    /// Its name in version 2.
+    name: String,
+    /// Whether nested containers with resources have cgroups of their own.
+    nests: bool,
 }
 
 impl Controller {
@@ -52,36 +58,59 @@ impl Controller {
                  started with cgroup_disable"
             )
         })?;
-        found.prepare(&options.cgroups_root, name_v2.unwrap_or(name))?;
-        Ok(Self { hierarchy: found, root: options.cgroups_root.clone() })
+        let name = name_v2.unwrap_or(name).to_owned();
+        found.prepare(&options.cgroups_root, &name)?;
+        Ok(Self { hierarchy: found, root: options.cgroups_root.clone(), name, nests: false })
+    }
+
+    /// The same, with cgroups for nested containers that have resources.
+    fn nesting(self) -> Self {
+        Self { nests: true, ..self }
     }
 
     fn version(&self) -> Version {
         self.hierarchy.version
     }
 
-    /// The cgroup of the root container that a container is in, or is.
-    pub(super) fn cgroup(&self, subject: &Subject) -> Cgroup {
-        let name = subject.id.names().first().map(String::as_str).unwrap_or_default();
-        Cgroup::new(&self.hierarchy, self.root.join(name))
+    /// The names of the container whose cgroup a container is in, which may be itself.
+    fn owner<'a>(&self, subject: &'a Subject) -> &'a [String] {
+        let names = subject.id.names();
+        let depth = if self.nests && subject.record.bounded_apart { 2 } else { 1 };
+        names.get(..depth).unwrap_or(names)
     }
 
-    /// Makes the cgroup of a root container, and gives it back; a nested one joins that of its root.
+    /// Whether a container has a cgroup of its own.
+    fn is_own(&self, subject: &Subject) -> bool {
+        self.owner(subject) == subject.id.names()
+    }
+
+    fn cgroup_of(&self, names: &[String]) -> Cgroup {
+        Cgroup::new(&self.hierarchy, self.root.join(cgroup_of(names)))
+    }
+
+    /// The cgroup that a container is in.
+    pub(super) fn cgroup(&self, subject: &Subject) -> Cgroup {
+        self.cgroup_of(self.owner(subject))
+    }
+
+    /// Makes the cgroup of a container that has its own, and gives it back; any other joins the one around it.
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<Option<Cgroup>, Problem> {
-        let cgroup = self.cgroup(launch.subject);
-        let is_root = launch.subject.id.is_root();
-        if is_root {
+        let subject = launch.subject;
+        let (cgroup, is_own) = (self.cgroup(subject), self.is_own(subject));
+        if is_own {
+            if !subject.id.is_root()
+                && let Some(above) = cgroup_of(subject.id.names()).parent()
+            {
+                self.hierarchy.prepare(&self.root.join(above), &self.name)?;
+            }
             cgroup.create()?;
         }
-        // In version 2 all controllers have the same one.
-        if !info.cgroups.iter().any(|joined| joined == cgroup.path()) {
-            info.cgroups.push(cgroup.path().to_owned());
-        }
-        Ok(is_root.then_some(cgroup))
+        info.join(&cgroup)?;
+        Ok(is_own.then_some(cgroup))
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
-        if subject.id.is_root() {
+        if self.is_own(subject) {
             self.cgroup(subject).destroy(REMOVE_WAIT_MAX)?;
         }
         Ok(())

@@ -1,7 +1,6 @@
 //! Isolators that work wherever there are processes.
 
 pub(super) mod cpu;
-pub(super) mod disk;
 pub(super) mod mem;
 pub(super) mod rlimits;
 

@@ -1,6 +1,8 @@
 //! All isolators by their names in `--isolation`, in the order in which they prepare a container.
 
-use super::{Create, cgroups, docker, filesystem, gpu, linux, namespaces, network, posix, secrets, volumes};
+use super::{
+    Create, cgroups, disk, docker, filesystem, gpu, linux, namespaces, network, posix, secrets, volumes,
+};
 
 /// One isolator.
 pub(crate) struct Row {
@@ -30,7 +32,8 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "posix/cpu" => Isolator(posix::cpu::create),
     "posix/mem" => Isolator(posix::mem::create),
     "posix/rlimits" => Isolator(posix::rlimits::create),
-    "disk/du" => Isolator(posix::disk::create),
+    "disk/du" => Isolator(disk::du::create),
+    "disk/xfs" => Isolator(disk::xfs::create),
     "cgroups/cpu" => Isolator(cgroups::cpu::create),
     "cgroups/mem" => Isolator(cgroups::mem::create),
     "cgroups/pids" => Isolator(cgroups::pids::create),
@@ -56,7 +59,6 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "network/cni" => Isolator(network::cni::create),
     "network/ports" => Isolator(network::ports::create),
     "network/port_mapping" => Refused("network/cni gives containers a network of their own, with mapped ports"),
-    "disk/xfs" => Refused("disk/du bounds what a container's files take, on every file system"),
     "docker/volume" => Refused("volumes with a host path, or of a CSI plugin, do the same"),
     "appc/runtime" => Refused("Appc was given up by its makers; Docker and OCI images are there instead"),
 ];

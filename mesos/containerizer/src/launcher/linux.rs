@@ -14,9 +14,6 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::Problem;
 use crate::launch_info::LaunchInfo;
 
-/// The cgroup in that of a container in which those of containers nested in it are.
-const NESTED: &str = "mesos";
-
 /// An empty cgroup that is younger may belong to a container that another agent is just making.
 const ORPHAN_AGE_MIN: Duration = Duration::from_secs(60);
 
@@ -45,21 +42,13 @@ impl LinuxLauncher {
 
     /// The cgroup of a container, which may not be there.
     pub(crate) fn cgroup(&self, id: &Id) -> Cgroup {
-        let mut path = self.root.clone();
-        for (depth, name) in id.names().iter().enumerate() {
-            if depth > 0 {
-                path.push(NESTED);
-            }
-            path.push(name);
-        }
-        Cgroup::new(&self.hierarchy, path)
+        Cgroup::new(&self.hierarchy, self.root.join(cgroup_of(id.names())))
     }
 
     pub(crate) fn prepare(&self, id: &Id, info: &mut LaunchInfo) -> Result<(), KernelError> {
         let cgroup = self.cgroup(id);
         cgroup.create()?;
-        // The last to be joined: in version 2 a process is in one cgroup, which is below those of the isolators.
-        info.cgroups.push(cgroup.path().to_owned());
+        info.join(&cgroup)?;
         info.launcher = Some(cgroup);
         Ok(())
     }
@@ -87,6 +76,11 @@ impl LinuxLauncher {
         }
         problems
     }
+}
+
+/// Where the cgroup of a container is below the root of all: those nested in it are in `mesos` there.
+pub(crate) fn cgroup_of(names: &[String]) -> PathBuf {
+    names.join("/mesos/").into()
 }
 
 fn is_being_made(cgroup: &Cgroup) -> bool {

@@ -19,7 +19,7 @@ use crate::isolation::Isolation;
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, Progress, TerminationRecord};
 use crate::watch::{self, Identity};
-use crate::{ContainerError, ContainerState, Termination};
+use crate::{ContainerError, ContainerState, Termination, sandbox};
 
 /// How long the helper may take to notice that all below it is dead, before that is looked at again.
 const KILL_INTERVAL: Duration = Duration::from_millis(50);
@@ -211,7 +211,7 @@ impl ContainerizerProcess {
         self.forget_oldest(cx);
     }
 
-    /// Forgets how the first of very many standalone containers ended. Their sandboxes stay.
+    /// Forgets how the first of very many standalone containers ended. Their sandboxes stay until they are old.
     fn forget_oldest(&mut self, cx: &mut Context<Self>) {
         while self.standalone_ended.len() > STANDALONE_ENDED_MAX {
             let Some(id) = self.standalone_ended.pop_front() else { return };
@@ -335,6 +335,9 @@ impl Finish {
         let mut problems = Vec::new();
         let termination = self.termination(&mut problems);
         problems.extend(self.isolation.cleanup(&self.subject, self.wait_max));
+        if self.subject.record.standalone {
+            sandbox::note_use(&self.subject.record.directory);
+        }
         let done = if self.keep {
             // There may be secrets in it. None was written is as good.
             let _ = std::fs::remove_file(self.subject.directory.file(ContainerDir::LAUNCH_INFO));

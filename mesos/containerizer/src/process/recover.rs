@@ -68,6 +68,8 @@ impl ContainerizerProcess {
             for id in ends {
                 p.begin_destroy(cx, &id);
             }
+            p.tidy_isolation(cx);
+            p.collect_sandboxes(cx);
             match &p.options.provisioner {
                 Some(provisioner) => promise.associate(provisioner.recover(living)),
                 None => promise.set(()),
@@ -183,6 +185,7 @@ fn unrecorded(claim: Option<&Recovered>) -> Record {
         resources: Resources::default(),
         volumes: BTreeSet::new(),
         rootfs: None,
+        bounded_apart: false,
         stand_in: false,
     }
 }

@@ -7,7 +7,7 @@ use libprocess::{Context, Future, Promise};
 use mesos_api::v1;
 use tracing::warn;
 
-use super::{Container, ContainerizerProcess, HelperState};
+use super::{Container, ContainerizerProcess, HelperState, State};
 use crate::id::Id;
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, Record};
@@ -17,7 +17,7 @@ use crate::{ContainerError, Volume};
 /// Where a container is on its way to what it may use, which its record says.
 #[derive(Debug, Default)]
 pub(super) struct Update {
-    /// The volumes that its sandbox shows for sure; none where they are mounted instead.
+    /// The volumes that its sandbox shows for sure.
     linked: BTreeSet<Volume>,
     /// Whether one is being made.
     busy: bool,
@@ -65,9 +65,11 @@ impl ContainerizerProcess {
     pub(super) fn advance_update(&mut self, cx: &mut Context<Self>, id: &Id) {
         let used = self.used_besides(id);
         let Some(container) = self.containers.get_mut(id) else { return };
-        let Container { record, update, helper, .. } = container;
-        // Until the helper is started, its sandbox is being made.
-        if *helper == HelperState::Starting || update.busy || update.waiting.is_empty() {
+        let Container { record, update, helper, state, .. } = container;
+        // Until the helper is started, its sandbox is being made; until its command runs, a root of its own is.
+        let is_early = *helper == HelperState::Starting
+            || (record.rootfs.is_some() && matches!(state, State::Launching(_)));
+        if is_early || update.busy || update.waiting.is_empty() {
             return;
         }
         update.busy = true;
@@ -77,14 +79,15 @@ impl ContainerizerProcess {
         let subject = Subject::new(&self.runtime, &id, record.clone());
         let isolation = self.options.isolation.clone();
         let work = move || {
-            // What is mounted in a container of its own root stays so until the container ends.
-            let made = match (record.mounts_volumes(), change.adds()) {
-                (false, _) => change.make(&record.directory, record.user.as_deref()),
-                (true, false) => Ok(()),
-                (true, true) => Err(ContainerError::Update {
+            let made = match record.rootfs {
+                // What somebody else has mounted stays so until the container ends.
+                _ if record.stand_in && change.adds() => Err(ContainerError::Update {
                     id: subject.id.to_string(),
-                    problem: "a container with an image gets no more volumes while it runs".to_owned(),
+                    problem: "a Docker container gets no more volumes while it runs".to_owned(),
                 }),
+                _ if record.stand_in => Ok(()),
+                None => change.make(&record.directory, record.user.as_deref()),
+                Some(_) => change.mount(&subject),
             };
             let made = made.and_then(|()| isolation.update(&subject));
             // Not before: a link that is missing must not count as made after a crash.

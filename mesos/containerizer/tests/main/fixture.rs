@@ -9,7 +9,8 @@ use std::time::Duration;
 use libprocess::{FutureError, Node};
 use mesos_api::v1::{CommandInfo, ContainerId};
 use mesos_containerizer::{
-    ContainerConfig, ContainerError, Containerizer, Helper, Isolation, Launched, Options, PULL, Termination,
+    ContainerConfig, ContainerError, Containerizer, Helper, Isolation, Launched, Options, PULL,
+    StandaloneSandboxes, Termination,
 };
 use mesos_provisioner::{Provisioner, Puller, Source};
 use mesos_testing::Leftovers;
@@ -18,6 +19,8 @@ use tempfile::TempDir;
 
 /// Longer than any test takes.
 const PATIENCE: Duration = Duration::from_secs(60);
+
+pub(crate) const SANDBOX_AGE_MAX: Duration = Duration::from_secs(24 * 3600);
 
 pub(crate) struct Fixture {
     pub(crate) directory: TempDir,
@@ -135,8 +138,11 @@ impl Fixture {
 
 /// Makes containers of the images in the directory `images`.
 async fn provisioner(node: &Node, directory: &Path) -> Provisioner {
+    provisioner_of(node, directory, Source::Directory(directory.join("images"))).await
+}
+
+pub(crate) async fn provisioner_of(node: &Node, directory: &Path, source: Source) -> Provisioner {
     let puller = Puller { arguments: vec![LAUNCH.to_owned(), PULL.to_owned()], ..Puller::default() };
-    let source = Source::Directory(directory.join("images"));
     let (store, rootfses) = (directory.join("store"), directory.join("provisioner"));
     let options =
         mesos_provisioner::Options { puller, source, ..mesos_provisioner::Options::new(store, rootfses) };
@@ -153,11 +159,25 @@ async fn provisioner(node: &Node, directory: &Path) -> Provisioner {
 }
 
 pub(crate) fn options(directory: &Path) -> Options {
-    Options { helper: helper(), ..Options::new(directory.join("run")) }
+    let sandboxes =
+        StandaloneSandboxes { directory: directory.join("sandboxes"), age_max: Arc::new(|| SANDBOX_AGE_MAX) };
+    Options {
+        helper: helper(),
+        standalone_sandboxes: Some(sandboxes),
+        tidy_interval: Duration::from_millis(200),
+        ..Options::new(directory.join("run"))
+    }
 }
 
 fn helper() -> Helper {
     Helper { arguments: vec![LAUNCH.to_owned()], ..Helper::default() }
+}
+
+/// Waits until something is so.
+pub(crate) async fn until(is_so: impl Fn() -> bool) {
+    while !is_so() {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
 }
 
 pub(crate) fn shell(script: &str) -> CommandInfo {

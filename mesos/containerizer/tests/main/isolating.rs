@@ -1,12 +1,16 @@
 //! Containers that are kept apart by a real kernel. These tests need root.
 
 mod bounds;
+pub(crate) mod crashes;
 mod files;
+mod guest;
 mod images;
 mod launcher;
 mod modules;
 mod networks;
 mod rights;
+mod roots;
+mod tasks;
 
 use std::fs;
 use std::path::PathBuf;
@@ -20,12 +24,16 @@ use crate::fixture::{Fixture, run_with};
 pub(crate) fn tests() -> Vec<mesos_testing::Test> {
     [
         bounds::tests(),
+        crashes::tests(),
         files::tests(),
+        guest::tests_if_there(),
         images::tests(),
         launcher::tests(),
         modules::tests(),
         networks::tests(),
         rights::tests(),
+        roots::tests(),
+        tasks::tests(),
     ]
     .concat()
 }

@@ -11,15 +11,20 @@ mod launching;
 mod limits;
 mod nesting;
 mod recovering;
+mod removing;
 
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
+    if let Some(code) = isolating::crashes::victim::main() {
+        return code;
+    }
     mesos_testing::main(mesos_containerizer::launch_main, || {
         [
             launching::tests(),
             nesting::tests(),
             recovering::tests(),
+            removing::tests(),
             interrupted::tests(),
             limits::tests(),
             attaching::tests(),

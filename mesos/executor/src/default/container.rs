@@ -8,7 +8,8 @@ use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::volume::{Source, source};
 use mesos_api::v1::{
-    CommandInfo, ContainerId, ContainerInfo, TaskInfo, TaskState, TaskStatus, Volume, container_info,
+    CommandInfo, ContainerId, ContainerInfo, Resource, TaskInfo, TaskState, TaskStatus, Volume,
+    container_info,
 };
 
 use crate::nested::Ended;
@@ -39,6 +40,19 @@ pub(super) fn container(task: &TaskInfo) -> Option<ContainerInfo> {
     let mut container = task.container.clone().unwrap_or_else(mesos);
     container.volumes.extend(volumes);
     Some(container)
+}
+
+/// What a task is bounded to by itself: nothing, unless it has the label `share_cgroups` with the value `false`.
+pub(super) fn limits(task: &TaskInfo) -> Vec<Resource> {
+    let mut labels = task.labels.iter().flat_map(|labels| &labels.labels);
+    if !labels.any(|label| label.key == "share_cgroups" && label.value() == "false") {
+        return Vec::new();
+    }
+    task.resources
+        .iter()
+        .filter(|resource| ["cpus", "mem"].contains(&resource.name.as_str()))
+        .cloned()
+        .collect()
 }
 
 fn of_parent(volume: &Volume) -> Volume {

@@ -336,16 +336,20 @@ impl Executor for DefaultExecutor {
             return;
         };
         let admitted = self.admit(driver, group, &parent);
-        let launches: Vec<_> = admitted
-            .into_iter()
-            .filter_map(|task_id| {
-                let task = self.tasks.get(&task_id)?;
-                let (containers, container_id) = (self.containers.clone(), task.container_id.clone());
-                let command = container::command(&task.info, &self.ip);
-                let container = container::container(&task.info);
-                Some(async move { (task_id, containers.launch(container_id, command, container).await) })
-            })
-            .collect();
+        let launches: Vec<_> =
+            admitted
+                .into_iter()
+                .filter_map(|task_id| {
+                    let task = self.tasks.get(&task_id)?;
+                    let (containers, container_id) = (self.containers.clone(), task.container_id.clone());
+                    let command = container::command(&task.info, &self.ip);
+                    let container = container::container(&task.info);
+                    let limits = container::limits(&task.info);
+                    Some(async move {
+                        (task_id, containers.launch(container_id, command, container, limits).await)
+                    })
+                })
+                .collect();
         driver.run(join_all(launches), |executor, driver, results| executor.launched(driver, results));
     }
 

@@ -6,6 +6,11 @@ pub(super) fn number(name: &str) -> Option<i64> {
     COMMON.iter().chain(OWN).find(|(known, _)| named(known)).map(|(_, number)| *number)
 }
 
+/// The name of a system call of this architecture.
+pub(crate) fn name(number: i64) -> Option<&'static str> {
+    COMMON.iter().chain(OWN).find(|(_, known)| *known == number)?.0.strip_prefix("SYS_")
+}
+
 macro_rules! table {
     ($($name:ident)*) => { &[$((stringify!($name), libc::$name)),*] };
 }

@@ -134,6 +134,7 @@ impl ProvisionerProcess {
             runtime: pulled.runtime,
             pulled: now,
             last_used: now,
+            pull: number,
         };
         info!(image = %key.name, new_layers = pulled.new.len(), "pulled");
         self.contents.layers.extend(pulled.new);
@@ -150,7 +151,9 @@ impl ProvisionerProcess {
                 }
                 // Until here the pull has kept its layers; from here on the image and its containers do.
                 let Some(pull) = p.take_pull(&key, number) else { return };
-                p.contents.images.insert(key.name.clone(), record);
+                if p.contents.images.get(&key.name).is_none_or(|current| current.pull < number) {
+                    p.contents.images.insert(key.name.clone(), record);
+                }
                 p.measure();
                 for wish in pull.wishes {
                     p.serve(cx, key.clone(), wish);

@@ -19,13 +19,11 @@ impl ProvisionerProcess {
         let (directories, store) = (self.directories.clone(), self.store.clone());
         let (promise, recovered) = Promise::pair();
         cx.run_blocking(
-            move || scan(&directories, &store),
-            move |p, cx, found| match found {
+            move || scan(&directories, &store, &living),
+            move |p, _cx, found| match found {
                 Ok(found) => {
                     for (found, others) in found {
-                        let alive = living.contains(&found.container)
-                            || living.iter().any(|other| other.is_within(&found.container));
-                        p.take_back(cx, found, others, alive);
+                        p.take_back(found, others);
                     }
                     p.recovered = true;
                     promise.set(());
@@ -39,28 +37,34 @@ impl ProvisionerProcess {
         recovered
     }
 
-    fn take_back(&mut self, cx: &mut Context<Self>, found: Found, others: BTreeSet<LayerId>, alive: bool) {
+    fn take_back(&mut self, found: Found, others: BTreeSet<LayerId>) {
         let Found { container, holds } = found;
         let provisions = match holds {
             Holds::These(provisions) => provisions,
             Holds::AllBefore(_) => Vec::new(),
         };
-        info!(%container, rootfses = provisions.len(), alive, "recovered root file systems");
+        info!(%container, rootfses = provisions.len(), "recovered root file systems");
         let state = State { provisions, others, ..State::default() };
-        self.containers.insert(container.clone(), state);
-        if !alive {
-            self.begin_destroy(cx, container).on_any(|destroyed| {
-                if let Err(error) = destroyed {
-                    warn!(%error, "a container that is gone has left something");
-                }
-            });
-        }
+        self.containers.insert(container, state);
     }
 }
 
-/// All containers, each with the layers that it may need although nothing says so.
-fn scan(directories: &Containers, store: &Store) -> io::Result<Vec<(Found, BTreeSet<LayerId>)>> {
-    let found = directories.list()?.into_iter();
+/// Removes what containers have left that are gone, before anybody can use their ids again. Returns all others, and those
+/// that cannot be removed, each with the layers that it may need although nothing says so.
+fn scan(
+    directories: &Containers,
+    store: &Store,
+    living: &BTreeSet<Container>,
+) -> io::Result<Vec<(Found, BTreeSet<LayerId>)>> {
+    let found = directories.list()?.into_iter().filter(|Found { container, .. }| {
+        if living.iter().any(|other| other == container || other.is_within(container)) {
+            return true;
+        }
+        let removed = directories.remove(container);
+        removed
+            .inspect_err(|error| warn!(%container, %error, "a container that is gone has left something"))
+            .is_err()
+    });
     let with_others = found.map(|found| match found.holds {
         Holds::These(_) => Ok((found, BTreeSet::new())),
         Holds::AllBefore(time) => Ok((found, store.layers_of(time)?)),

@@ -16,6 +16,7 @@ fixture::tests![
     full_disk_removes_images,
     containers_of_an_agent_that_wrote_nothing_down_keep_their_layers,
     nothing_is_removed_before_containers_are_known,
+    id_of_a_container_that_is_gone_is_free_after_recovery,
 ];
 
 fn name(text: &str) -> ImageName {
@@ -139,6 +140,22 @@ fn nothing_is_removed_before_containers_are_known() {
             let f = f.restarted().await;
             let error = f.provisioner.prune(Prune::default()).await.unwrap_err().to_string();
             assert!(error.contains("not known yet which containers there are"), "{error}");
+            f
+        },
+    );
+}
+
+fn id_of_a_container_that_is_gone_is_free_after_recovery() {
+    let Some(shared) = shared() else { return };
+    let image = format!("{}/test/image:1", shared.registry.host());
+    run(
+        |_| (),
+        |f| async {
+            let before = f.provision("c", &image).await.unwrap();
+            let f = f.restarted().await;
+            f.provisioner.recover(Vec::new()).await.unwrap();
+            assert!(!before.rootfs.exists());
+            check(&f.provision("c", &image).await.unwrap());
             f
         },
     );

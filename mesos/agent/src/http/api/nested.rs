@@ -146,18 +146,16 @@ pub(super) fn launched(launched: Result<Launched, FutureError>) -> Result<bool, 
     }
 }
 
-/// A standalone container uses what nobody else counts on; a nested one what its root has.
+/// A standalone container uses what nobody else counts on; a nested one a part of what its root has.
 fn check_resources(id: &ContainerId, resources: &[Resource]) -> Result<(), String> {
     if resources.is_empty() {
         return Ok(());
     }
-    if id.parent.is_some() {
-        return Err(
-            "Resources may not be specified when using 'LAUNCH_CONTAINER' to launch nested containers".into(),
-        );
-    }
     let all =
         Resources::from_protos(resources.to_vec()).map_err(|error| format!("Invalid resources: {error}"))?;
+    if id.parent.is_some() {
+        return Ok(());
+    }
     for resource in &all {
         if resource.is_reserved() || resource.is_revocable() || resource.is_persistent_volume() {
             return Err(format!(

@@ -29,9 +29,9 @@ struct Cpu {
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
-    let cpu = Controller::new(options, "cpu", Some("cpu"))?;
+    let cpu = Controller::new(options, "cpu", Some("cpu"))?.nesting();
     let accounting = match cpu.version() {
-        Version::V1 => Some(Controller::new(options, "cpuacct", None)?),
+        Version::V1 => Some(Controller::new(options, "cpuacct", None)?.nesting()),
         Version::V2 => None,
     };
     Ok(Box::new(Cpu {
@@ -94,7 +94,7 @@ impl Isolator for Cpu {
         _: &Processes,
         statistics: &mut ResourceStatistics,
     ) -> Result<(), Problem> {
-        if !subject.id.is_root() {
+        if !self.cpu.is_own(subject) {
             return Ok(());
         }
         let cgroup = self.cpu.cgroup(subject);
@@ -116,8 +116,9 @@ impl Isolator for Cpu {
             }
         }
         if self.counts {
-            statistics.processes = Some(cgroup.processes()?.len() as u32);
-            statistics.threads = Some(cgroup.threads()? as u32);
+            let family = cgroup.family();
+            statistics.processes = Some(family.iter().flat_map(Cgroup::processes).flatten().count() as u32);
+            statistics.threads = Some(family.iter().flat_map(Cgroup::threads).sum::<usize>() as u32);
         }
         if self.limits {
             let count = |name| value(name).map(|value| u32::try_from(value).unwrap_or(u32::MAX));
@@ -131,6 +132,11 @@ impl Isolator for Cpu {
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+        if self.cpu.version() == Version::V1 && self.cpu.is_own(subject) && !subject.id.is_root() {
+            // The kernel lets go of a cgroup some time after its removal, and until then refuses a lower quota above it.
+            // One that was never made is as good.
+            let _ = self.cpu.cgroup(subject).write("cpu.cfs_quota_us", -1);
+        }
         let accounted = self.accounting.as_ref().map_or(Ok(()), |accounting| accounting.cleanup(subject));
         self.cpu.cleanup(subject).and(accounted)
     }

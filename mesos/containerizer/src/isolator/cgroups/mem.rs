@@ -62,7 +62,7 @@ impl Pressure {
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
-    let memory = Controller::new(options, "memory", Some("memory"))?;
+    let memory = Controller::new(options, "memory", Some("memory"))?.nesting();
     let root = Cgroup::new(&memory.hierarchy, &memory.root);
     let file =
         if memory.version() == Version::V1 { "memory.memsw.limit_in_bytes" } else { "memory.swap.max" };
@@ -106,17 +106,32 @@ fn bound(cgroup: &Cgroup, limit: u64, swap: bool) -> Result<(), KernelError> {
 /// Whether the kernel has killed a process because the limit was reached, or is about to. When the whole machine runs out
 /// of memory it kills as well, and that is not the container's fault.
 fn is_out_of_memory(cgroup: &Cgroup) -> bool {
-    let positive = |file: &str, name: &str| {
-        cgroup.read_values(file).is_ok_and(|values| values.get(name).is_some_and(|value| *value > 0))
-    };
     match cgroup.version() {
         Version::V1 => {
-            positive("memory.oom_control", "under_oom")
-                || (positive("memory.oom_control", "oom_kill")
-                    && cgroup.read_number("memory.failcnt").is_ok_and(|count| count > 0))
+            counts(cgroup, "memory.oom_control", "under_oom") || (was_full(cgroup) && has_victim(cgroup))
         }
-        Version::V2 => positive("memory.events", "oom") && positive("memory.events", "oom_kill"),
+        // The first leaves out what happened at the limits of cgroups below.
+        Version::V2 => {
+            counts(cgroup, "memory.events.local", "oom") && counts(cgroup, "memory.events", "oom_kill")
+        }
     }
+}
+
+fn counts(cgroup: &Cgroup, file: &str, name: &str) -> bool {
+    cgroup.read_values(file).is_ok_and(|values| values.get(name).is_some_and(|value| *value > 0))
+}
+
+/// Whether a cgroup of version 1 has ever reached its limit.
+fn was_full(cgroup: &Cgroup) -> bool {
+    ["memory.failcnt", "memory.memsw.failcnt"]
+        .iter()
+        .any(|file| cgroup.read_number(file).is_ok_and(|count| count > 0))
+}
+
+/// Version 1 counts a kill where the process was, which may be below the cgroup that was full.
+fn has_victim(cgroup: &Cgroup) -> bool {
+    counts(cgroup, "memory.oom_control", "oom_kill")
+        || cgroup.children().unwrap_or_default().iter().any(|child| !was_full(child) && has_victim(child))
 }
 
 fn limitation(cgroup: &Cgroup) -> Termination {
@@ -165,7 +180,7 @@ async fn watch(cgroup: Cgroup, notices: Notices) -> Option<Termination> {
 
 impl Isolator for Memory {
     fn recover(&self, subjects: &[Subject]) -> Result<(), Problem> {
-        for subject in subjects.iter().filter(|subject| subject.id.is_root()) {
+        for subject in subjects.iter().filter(|subject| self.memory.is_own(subject)) {
             self.pressure.insert(&subject.id, Pressure::watch(&self.memory.cgroup(subject)));
         }
         Ok(())
@@ -178,7 +193,7 @@ impl Isolator for Memory {
     }
 
     fn watch(&self, subject: &Subject) -> Option<Limited> {
-        if !subject.id.is_root() {
+        if !self.memory.is_own(subject) {
             return None;
         }
         let cgroup = self.memory.cgroup(subject);
@@ -193,8 +208,9 @@ impl Isolator for Memory {
     }
 
     fn limitation(&self, subject: &Subject) -> Option<Termination> {
-        let cgroup = self.memory.cgroup(subject);
-        is_out_of_memory(&cgroup).then(|| limitation(&cgroup))
+        let mut cgroups = vec![self.memory.cgroup(subject), self.memory.cgroup_of(subject.id.root().names())];
+        cgroups.dedup();
+        cgroups.iter().find(|cgroup| is_out_of_memory(cgroup)).map(limitation)
     }
 
     fn update(&self, subject: &Subject) -> Result<(), Problem> {
@@ -208,7 +224,7 @@ impl Isolator for Memory {
         _: &Processes,
         statistics: &mut ResourceStatistics,
     ) -> Result<(), Problem> {
-        if !subject.id.is_root() {
+        if !self.memory.is_own(subject) {
             return Ok(());
         }
         let cgroup = self.memory.cgroup(subject);

@@ -1,6 +1,5 @@
 //! `filesystem/linux`: mounts for a container alone, and a root of its own if it has an image.
 
-use std::fs;
 use std::path::{Path, PathBuf};
 
 use mesos_linux::namespaces::Namespace;
@@ -10,6 +9,7 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::namespaces::of;
 use crate::isolator::{Isolator, Launch, Problem};
 use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::volumes::has_own_root;
 
 /// Files of the machine that an image gets unless it brings its own.
 const DEVICES: [&str; 6] = ["null", "zero", "full", "random", "urandom", "tty"];
@@ -61,7 +61,11 @@ impl Linux {
         // Links to them would lead nowhere.
         for volume in &launch.config.volumes {
             let to = Within::new(rootfs, self.sandbox_directory.join(&volume.path));
-            info.mounts.push(bind(Within::at(&volume.directory), to, false));
+            info.mounts.push(bind(
+                Within::at(&volume.directory),
+                to,
+                launch.subject.record.is_read_only(volume),
+            ));
         }
     }
 }
@@ -72,7 +76,7 @@ impl Isolator for Linux {
             let mounts = of(Namespace::Mount, parent)?;
             if parent.record.rootfs.is_some() {
                 // Until then its first process sees the machine's files.
-                if fs::read_link(&mounts)? == fs::read_link(Namespace::Mount.of(std::process::id()))? {
+                if !has_own_root(parent)? {
                     return Err("the parent's command does not run yet".into());
                 }
                 info.sandbox = Some(self.sandbox_directory.clone());

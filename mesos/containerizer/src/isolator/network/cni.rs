@@ -1,10 +1,12 @@
 //! `network/cni`: a network of its own for a container that names one, by plugins of the Container Network Interface.
 
 mod config;
+mod leave;
 mod plugin;
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Mutex;
 
 use mesos_api::v1::network_info::{IpAddress, PortMapping, Protocol};
 use mesos_api::v1::{ContainerStatus, NetworkInfo};
@@ -15,7 +17,7 @@ use serde_json::{Value, json};
 use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::{LaunchInfo, Mount, Within};
-use crate::runtime::ContainerDir;
+use crate::runtime::{ContainerDir, RuntimeDir};
 use config::Network;
 use plugin::{Call, Plugins};
 
@@ -31,6 +33,8 @@ const RESOLVER: &str = "resolv.conf";
 struct Cni {
     plugins: Plugins,
     config_dir: PathBuf,
+    /// Held while networks are left for a container that has ended.
+    retrying: Mutex<()>,
 }
 
 /// A network that a container has joined.
@@ -56,7 +60,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     for network in config::read(config_dir)? {
         plugins.check(&network)?;
     }
-    Ok(Box::new(Cni { plugins, config_dir: config_dir.clone() }))
+    Ok(Box::new(Cni { plugins, config_dir: config_dir.clone(), retrying: Mutex::default() }))
 }
 
 /// Whether a container has a network of its own.
@@ -68,6 +72,9 @@ impl Cni {
     fn join(&self, launch: &Launch<'_>, named: &[&NetworkInfo]) -> Result<Vec<Joined>, Problem> {
         let directory = &launch.subject.directory;
         let namespace = directory.file(NAMESPACE);
+        // Plugins know a container by its id: later they would take from this one what the one before had.
+        self.leave_again(&launch.subject.runtime, &launch.subject.id.to_string())
+            .map_err(|problem| format!("a container of this id has not left its networks: {problem}"))?;
         keep_network(&namespace)?;
         let networks = config::read(&self.config_dir)?;
         let mut joined = Vec::new();
@@ -92,7 +99,8 @@ impl Cni {
             joined.push(entry);
             directory.write_json(JOINED, &joined)?;
             let Some(entry) = joined.last_mut() else { continue };
-            entry.result = self.plugins.add(&call(launch.subject, entry), network)?;
+            entry.result =
+                self.plugins.add(&call(&launch.subject.id.to_string(), &namespace, entry), network)?;
             directory.write_json(JOINED, &joined)?;
         }
         Ok(joined)
@@ -132,11 +140,11 @@ fn show(joined: &ContainerDir, info: &mut LaunchInfo) -> Result<(), Problem> {
     Ok(())
 }
 
-fn call(subject: &Subject, joined: &Joined) -> Call {
+fn call(container: &str, namespace: &Path, joined: &Joined) -> Call {
     Call {
         // Plugins keep what belongs to a container by this.
-        container: subject.id.to_string(),
-        namespace: subject.directory.file(NAMESPACE),
+        container: container.to_owned(),
+        namespace: namespace.to_owned(),
         interface: joined.interface.clone(),
         mappings: joined.mappings.clone(),
     }
@@ -211,14 +219,11 @@ impl Isolator for Cni {
         if !subject.id.is_root() {
             return Ok(());
         }
-        let joined: Vec<Joined> = subject.directory.read_json(JOINED)?.unwrap_or_default();
-        let mut problem = None;
-        for joined in joined.iter().rev() {
-            let left = self.plugins.remove(&call(subject, joined), &joined.network, &joined.result);
-            problem = problem.or(left.err());
-        }
-        mesos_linux::mounts::unmount(&subject.directory.file(NAMESPACE))?;
-        problem.map_or(Ok(()), Err)
+        self.leave(subject)
+    }
+
+    fn tidy(&self, runtime: &RuntimeDir) -> Result<(), Problem> {
+        self.leave_all_again(runtime)
     }
 }
 

@@ -79,7 +79,7 @@ fn command_that_is_not_process_1_ends_as_it_would_alone() {
 }
 
 /// Makes a root whose programs are those of the machine, as volumes.
-fn root(path: &Path) -> Vec<Volume> {
+pub(super) fn root(path: &Path) -> Vec<Volume> {
     fs::create_dir_all(path.join("usr")).unwrap();
     fs::create_dir(path.join("etc")).unwrap();
     fs::write(path.join("etc/passwd"), "somebody:x:12345:1::/:/bin/sh\n").unwrap();

@@ -25,7 +25,7 @@ fn docker(name: &str) -> Image {
     Image { r#type: image::Type::Docker as i32, docker: Some(docker), ..Default::default() }
 }
 
-fn made_of(name: &str) -> Option<ContainerInfo> {
+pub(super) fn made_of(name: &str) -> Option<ContainerInfo> {
     container(|container| container.mesos = Some(container_info::MesosInfo { image: Some(docker(name)) }))
 }
 

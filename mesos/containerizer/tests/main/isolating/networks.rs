@@ -13,15 +13,27 @@ use mesos_containerizer::IsolationOptions;
 use serde_json::json;
 
 use super::{container, isolated_with};
-use crate::fixture::{self, exited, nested, shell};
+use crate::fixture::{self, exited, nested, shell, until};
 
 fixture::tests![
     container_that_listens_on_a_port_that_it_does_not_have_ends,
     container_that_names_a_network_is_reached_there_and_nowhere_else,
+    address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone,
 ];
 
 /// Where Debian's package has them.
-const PLUGINS: &str = "/usr/lib/cni";
+pub(super) const PLUGINS: &str = "/usr/lib/cni";
+
+/// Says that the test is skipped if there are none.
+pub(super) fn has_plugins() -> bool {
+    let found = Path::new(PLUGINS).join("ptp").exists();
+    if !found {
+        mesos_testing::skip(
+            "there are no CNI plugins: they are Debian's package 'containernetworking-plugins'",
+        );
+    }
+    found
+}
 
 fn container_that_listens_on_a_port_that_it_does_not_have_ends() {
     let options = IsolationOptions {
@@ -56,10 +68,8 @@ fn container_that_listens_on_a_port_that_it_does_not_have_ends() {
 }
 
 fn container_that_names_a_network_is_reached_there_and_nowhere_else() {
-    if !Path::new(PLUGINS).join("ptp").exists() {
-        return mesos_testing::skip(
-            "there are no CNI plugins: they are Debian's package 'containernetworking-plugins'",
-        );
+    if !has_plugins() {
+        return;
     }
     let directory = tempfile::tempdir().unwrap();
     let subnet = format!("10.{}.{}.0/24", 200 + std::process::id() % 50, std::process::id() / 50 % 250);
@@ -125,6 +135,63 @@ fn container_that_names_a_network_is_reached_there_and_nowhere_else() {
         f.containerizer.destroy(&id).await.unwrap();
         let left: Vec<_> = fs::read_dir(directory.path().join("addresses/wire")).unwrap().flatten().collect();
         assert!(!left.iter().any(|entry| entry.file_name().to_string_lossy().starts_with("10.")), "{left:?}");
+        f
+    });
+}
+
+/// A network `wire` whose plugin dies as long as there is a file `broken` in the directory.
+fn flaky_network(directory: &Path) -> IsolationOptions {
+    let subnet = format!("10.{}.{}.0/24", 150 + std::process::id() % 50, std::process::id() / 50 % 250);
+    let ipam = json!({ "type": "host-local", "subnet": subnet, "dataDir": directory });
+    let network =
+        json!({ "name": "wire", "cniVersion": "0.4.0", "plugins": [{ "type": "flaky", "ipam": ipam }] });
+    fs::create_dir(directory.join("networks")).unwrap();
+    fs::write(directory.join("networks/wire.conflist"), network.to_string()).unwrap();
+    let script =
+        format!("#!/bin/sh\ntest -e {}/broken && kill -9 $$\nexec {PLUGINS}/ptp\n", directory.display());
+    fs::write(directory.join("script"), script).unwrap();
+    // A file that this process has written may still be open in a child of another test, and cannot be executed then.
+    let installed =
+        std::process::Command::new("install").args(["script", "flaky"]).current_dir(directory).status();
+    assert!(installed.unwrap().success());
+    IsolationOptions {
+        isolation: "filesystem/linux,network/cni".into(),
+        network_cni_config_dir: Some(directory.join("networks")),
+        network_cni_plugins_dir: Some(format!("{}:{PLUGINS}", directory.display())),
+        ..IsolationOptions::default()
+    }
+}
+
+fn address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone() {
+    if !has_plugins() {
+        return;
+    }
+    let directory = tempfile::tempdir().unwrap();
+    let broken = directory.path().join("broken");
+    let taken = || {
+        let files = fs::read_dir(directory.path().join("wire")).unwrap().flatten();
+        files.filter(|file| file.file_name().to_string_lossy().starts_with("10.")).count()
+    };
+    isolated_with(flaky_network(directory.path()), |f| async {
+        let id = ContainerId::from("c");
+        let mut config = f.config(&id, shell("exec sleep 600"));
+        let wire = NetworkInfo { name: Some("wire".into()), ..Default::default() };
+        config.container = container(|container| container.network_infos = vec![wire]);
+        f.containerizer.launch(&id, config.clone()).await.unwrap();
+        fs::write(&broken, "").unwrap();
+        f.containerizer.destroy(&id).await.unwrap();
+        let error = f.containerizer.launch(&id, config.clone()).await.unwrap_err().to_string();
+        assert!(error.contains("has not left its networks"), "{error}");
+        let f = f.restarted().await;
+        f.containerizer.recover(Vec::new()).await.unwrap();
+        assert_eq!(taken(), 1);
+        fs::remove_file(&broken).unwrap();
+        until(|| taken() == 0).await;
+
+        f.containerizer.launch(&id, config).await.unwrap();
+        mesos_linux::mounts::unmount(&f.runtime(&id).join("netns")).unwrap();
+        f.containerizer.destroy(&id).await.unwrap();
+        assert_eq!(taken(), 0);
         f
     });
 }

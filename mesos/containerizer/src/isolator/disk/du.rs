@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use mesos_api::v1::resource::disk_info::{Persistence, Source, source};
 use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{DiskStatistics, Resource, ResourceStatistics, TaskState};
+use mesos_api::v1::{ResourceStatistics, TaskState};
 use stout::Bytes;
 
+use super::{Quota, quotas};
 use crate::Termination;
 use crate::isolation::IsolationOptions;
 use crate::isolator::kept::Kept;
@@ -26,15 +26,6 @@ struct Disk {
     used: Arc<Kept<BTreeMap<PathBuf, u64>>>,
 }
 
-/// What a directory may take.
-#[derive(Debug, Clone, PartialEq)]
-struct Quota {
-    directory: PathBuf,
-    is_sandbox: bool,
-    bytes: u64,
-    resources: Vec<Resource>,
-}
-
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     Ok(Box::new(Disk {
         interval: options.container_disk_watch_interval.max(Duration::from_millis(1)),
@@ -44,46 +35,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     }))
 }
 
-/// The sandbox, and the volumes that a container has disk for.
-fn quotas(subject: &Subject) -> Vec<Quota> {
-    let mut found: Vec<Quota> = Vec::new();
-    for resource in subject.record.resources.iter().filter(|resource| resource.name == "disk") {
-        let path =
-            resource.disk.as_ref().and_then(|disk| disk.volume.as_ref()).map(|volume| &volume.container_path);
-        let volume = path.and_then(|path| {
-            let volume = subject.record.volumes.iter().find(|volume| volume.path == Path::new(path))?;
-            Some(volume.directory.clone())
-        });
-        // A volume that is nowhere on this machine cannot be measured.
-        let directory = match (path, volume) {
-            (Some(_), None) => continue,
-            (_, volume) => volume.unwrap_or_else(|| subject.record.directory.clone()),
-        };
-        let megabytes = resource.scalar.as_ref().map_or(0.0, |scalar| scalar.value);
-        let bytes = (megabytes.max(0.0) * f64::from(1 << 20)) as u64;
-        match found.iter_mut().find(|quota| quota.directory == directory) {
-            Some(quota) => {
-                quota.bytes = quota.bytes.saturating_add(bytes);
-                quota.resources.push(resource.clone());
-            }
-            None => found.push(Quota {
-                directory,
-                is_sandbox: path.is_none(),
-                bytes,
-                resources: vec![resource.clone()],
-            }),
-        }
-    }
-    found
-}
-
 impl Quota {
-    /// Whether the file system itself keeps it.
-    fn is_mounted(&self) -> bool {
-        let source = |resource: &Resource| resource.disk.as_ref()?.source.clone();
-        self.resources.iter().filter_map(source).any(|source| source.r#type() == source::Type::Mount)
-    }
-
     fn limitation(&self, used: u64) -> Termination {
         let (used, bytes) = (Bytes(used), Bytes(self.bytes));
         Termination {
@@ -172,15 +124,7 @@ impl Isolator for Disk {
         let used = self.used.get(&subject.id);
         for quota in quotas.iter() {
             let used_bytes = used.as_ref().and_then(|used| used.get(&quota.directory)).copied();
-            let disk = quota.resources.first().and_then(|resource| resource.disk.as_ref());
-            let source: Option<Source> = disk.and_then(|disk| disk.source.clone());
-            let persistence: Option<Persistence> = disk.and_then(|disk| disk.persistence.clone());
-            let limit_bytes = Some(quota.bytes);
-            if quota.is_sandbox {
-                statistics.disk_limit_bytes = limit_bytes;
-                statistics.disk_used_bytes = used_bytes;
-            }
-            statistics.disk_statistics.push(DiskStatistics { source, persistence, limit_bytes, used_bytes });
+            quota.report(used_bytes, statistics);
         }
         Ok(())
     }

@@ -1,0 +1,73 @@
+//! Isolators that measure and bound what the files of a container take.
+
+pub(super) mod du;
+pub(super) mod xfs;
+
+use std::path::{Path, PathBuf};
+
+use mesos_api::v1::resource::disk_info::source;
+use mesos_api::v1::{DiskStatistics, Resource, ResourceStatistics};
+
+use super::Subject;
+
+/// What a directory may take.
+#[derive(Debug, Clone, PartialEq)]
+struct Quota {
+    directory: PathBuf,
+    is_sandbox: bool,
+    bytes: u64,
+    resources: Vec<Resource>,
+}
+
+/// The sandbox, and the volumes that a container has disk for.
+fn quotas(subject: &Subject) -> Vec<Quota> {
+    let mut found: Vec<Quota> = Vec::new();
+    for resource in subject.record.resources.iter().filter(|resource| resource.name == "disk") {
+        let path =
+            resource.disk.as_ref().and_then(|disk| disk.volume.as_ref()).map(|volume| &volume.container_path);
+        let volume = path.and_then(|path| {
+            let volume = subject.record.volumes.iter().find(|volume| volume.path == Path::new(path))?;
+            Some(volume.directory.clone())
+        });
+        // A volume that is nowhere on this machine cannot be measured.
+        let directory = match (path, volume) {
+            (Some(_), None) => continue,
+            (_, volume) => volume.unwrap_or_else(|| subject.record.directory.clone()),
+        };
+        let megabytes = resource.scalar.as_ref().map_or(0.0, |scalar| scalar.value);
+        let bytes = (megabytes.max(0.0) * f64::from(1 << 20)) as u64;
+        match found.iter_mut().find(|quota| quota.directory == directory) {
+            Some(quota) => {
+                quota.bytes = quota.bytes.saturating_add(bytes);
+                quota.resources.push(resource.clone());
+            }
+            None => found.push(Quota {
+                directory,
+                is_sandbox: path.is_none(),
+                bytes,
+                resources: vec![resource.clone()],
+            }),
+        }
+    }
+    found
+}
+
+impl Quota {
+    /// Whether the file system itself keeps it.
+    fn is_mounted(&self) -> bool {
+        let source = |resource: &Resource| resource.disk.as_ref()?.source.clone();
+        self.resources.iter().filter_map(source).any(|source| source.r#type() == source::Type::Mount)
+    }
+
+    fn report(&self, used_bytes: Option<u64>, statistics: &mut ResourceStatistics) {
+        let disk = self.resources.first().and_then(|resource| resource.disk.as_ref());
+        let source = disk.and_then(|disk| disk.source.clone());
+        let persistence = disk.and_then(|disk| disk.persistence.clone());
+        let limit_bytes = Some(self.bytes);
+        if self.is_sandbox {
+            statistics.disk_limit_bytes = limit_bytes;
+            statistics.disk_used_bytes = used_bytes;
+        }
+        statistics.disk_statistics.push(DiskStatistics { source, persistence, limit_bytes, used_bytes });
+    }
+}

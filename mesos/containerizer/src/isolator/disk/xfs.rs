@@ -1,0 +1,167 @@
+//! `disk/xfs`: each sandbox and persistent volume is a project of XFS, which counts what it takes and refuses more.
+//!
+//! Nothing is written down: a directory knows its project, and a project without files is free.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+
+use mesos_api::v1::ResourceStatistics;
+use mesos_linux::xfs::{Directory, Quotas};
+use stout::interval::IntervalSet;
+
+use super::{Quota, quotas};
+use crate::id::Id;
+use crate::isolation::IsolationOptions;
+use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::launch_info::LaunchInfo;
+use crate::usage::Processes;
+
+struct Xfs {
+    projects: IntervalSet<u32>,
+    enforce: bool,
+    /// The directories that each container uses. Held while projects are given out.
+    used: Mutex<BTreeMap<Id, BTreeSet<PathBuf>>>,
+}
+
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+    let projects: IntervalSet<u32> =
+        options.xfs_project_range.parse().map_err(|error| format!("--xfs_project_range: {error}"))?;
+    if projects.is_empty() || projects.contains(0) {
+        return Err("--xfs_project_range must name projects, and 0 is none".into());
+    }
+    let xfs = Xfs { projects, enforce: options.enforce_container_disk_quota, used: Mutex::default() };
+    // An agent that starts for the first time has not made it yet.
+    let work_dir = options.work_dir.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."));
+    xfs.open(work_dir).map_err(|error| {
+        format!("--work_dir {}: {error}; disk/du works everywhere", options.work_dir.display())
+    })?;
+    if !nix::unistd::geteuid().is_root() {
+        return Err("quotas take root: start the agent as root".into());
+    }
+    Ok(Box::new(xfs))
+}
+
+/// A MOUNT disk is bounded by its size.
+fn bounded(subject: &Subject) -> Vec<Quota> {
+    quotas(subject).into_iter().filter(|quota| !quota.is_mounted()).collect()
+}
+
+impl Xfs {
+    fn open(&self, path: &Path) -> io::Result<Directory> {
+        let directory = Directory::open(path)?;
+        let needed = if self.enforce { Quotas::Enforced } else { Quotas::Counted };
+        if directory.quotas() < needed {
+            return Err(io::Error::other(
+                "it has no project quotas: mount it with prjquota, on Linux 5.14 or later",
+            ));
+        }
+        Ok(directory)
+    }
+
+    /// The project of a directory, if it is one of ours.
+    fn project(&self, directory: &Directory) -> io::Result<Option<u32>> {
+        Ok(Some(directory.project()?).filter(|project| self.projects.contains(*project)))
+    }
+
+    fn assign(&self, directory: &Directory) -> io::Result<u32> {
+        for project in self.projects.iter() {
+            if directory.used(project)?.files == 0 {
+                // What is there already may be more than the last one of this number could have.
+                directory.limit(project, None)?;
+                directory.assign(project)?;
+                return Ok(project);
+            }
+        }
+        Err(io::Error::other("all of --xfs_project_range is taken: widen it, or shorten --gc_delay"))
+    }
+
+    fn bound(&self, quota: &Quota) -> io::Result<()> {
+        let directory = self.open(&quota.directory)?;
+        let project = self.project(&directory)?.map_or_else(|| self.assign(&directory), Ok)?;
+        directory.limit(project, self.enforce.then_some(quota.bytes))
+    }
+
+    /// Even to remove a directory may take a little room in it.
+    fn lift(&self, path: &Path) -> io::Result<()> {
+        // One that is gone, or could never be bounded, has no limit.
+        let Ok(directory) = self.open(path) else { return Ok(()) };
+        self.project(&directory)?.map_or(Ok(()), |project| directory.limit(project, None))
+    }
+
+    /// Bounds these directories for a container, and no longer those that it was the last to use.
+    fn set(&self, id: &Id, quotas: &[Quota]) -> Result<(), Problem> {
+        let failed = |path: &Path, error| format!("failed to set the quota of {}: {error}", path.display());
+        let mut used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
+        let before = used.remove(id).unwrap_or_default();
+        for quota in quotas {
+            used.entry(id.clone()).or_default().insert(quota.directory.clone());
+        }
+        for path in before.iter().filter(|path| !used.values().any(|paths| paths.contains(*path))) {
+            self.lift(path).map_err(|error| failed(path, error))?;
+        }
+        for quota in quotas {
+            self.bound(quota).map_err(|error| failed(&quota.directory, error))?;
+        }
+        Ok(())
+    }
+}
+
+impl Isolator for Xfs {
+    fn recover(&self, subjects: &[Subject]) -> Result<(), Problem> {
+        let mut recovered = Ok(());
+        for subject in subjects {
+            recovered = recovered.and(self.update(subject));
+        }
+        recovered
+    }
+
+    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), Problem> {
+        self.update(launch.subject)
+    }
+
+    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+        self.set(&subject.id, &bounded(subject))
+    }
+
+    fn usage(
+        &self,
+        subject: &Subject,
+        _: &Processes,
+        statistics: &mut ResourceStatistics,
+    ) -> Result<(), Problem> {
+        for quota in bounded(subject) {
+            let directory = Directory::open(&quota.directory)?;
+            let used = self.project(&directory)?.map(|project| directory.used(project)).transpose()?;
+            quota.report(used.map(|used| used.bytes), statistics);
+        }
+        Ok(())
+    }
+
+    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+        self.set(&subject.id, &[])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn other_file_systems_and_ranges_without_sense_are_refused() {
+        for (range, text) in [
+            ("[1-9]", "--work_dir /proc/new: it is not on XFS; disk/du works everywhere"),
+            ("[0-9]", "0 is none"),
+            ("[1-4294967296]", "--xfs_project_range: "),
+        ] {
+            let options = IsolationOptions {
+                work_dir: "/proc/new".into(),
+                xfs_project_range: range.into(),
+                ..IsolationOptions::default()
+            };
+            let error = create(&options).err().unwrap().to_string();
+            assert!(error.contains(text), "{error}");
+        }
+    }
+}

@@ -1,0 +1,139 @@
+//! Removing what is left of containers that have ended: when somebody asks for it, and from time to time.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use libprocess::{Context, Future, Promise};
+use mesos_api::v1;
+use tracing::{info, warn};
+
+use super::ContainerizerProcess;
+use crate::id::Id;
+use crate::runtime::ContainerDir;
+use crate::{ContainerError, StandaloneSandboxes, sandbox};
+
+pub(super) type Deferred =
+    Box<dyn FnOnce(&mut ContainerizerProcess, &mut Context<ContainerizerProcess>) + Send>;
+
+impl ContainerizerProcess {
+    pub(crate) fn remove(&mut self, cx: &mut Context<Self>, id: &v1::ContainerId) -> Future<()> {
+        let id = match Id::new(id) {
+            Ok(id) => id,
+            Err(error) => return Future::failed(error),
+        };
+        if self.containers.contains_key(&id) {
+            return Future::failed(ContainerError::Running { id: id.to_string() });
+        }
+        let (promise, removed) = Promise::pair();
+        if let Some(waiting) = self.removing.get_mut(&id) {
+            waiting.push(Box::new(move |p, cx| promise.associate(p.remove(cx, &id.to_wire()))));
+            return removed;
+        }
+        let remains = self.forget(&id);
+        self.removing.insert(id.clone(), Vec::new());
+        cx.run_blocking(
+            move || remains.remove(),
+            move |p, cx, result| {
+                match result {
+                    Ok(()) => promise.set(()),
+                    Err(error) => promise.fail(error),
+                }
+                for deferred in p.removing.remove(&id).unwrap_or_default() {
+                    deferred(p, cx);
+                }
+            },
+        );
+        removed
+    }
+
+    fn forget(&mut self, id: &Id) -> Remains {
+        let name = id.names().last().cloned().unwrap_or_default();
+        let (parent, standalone) = match self.ended.remove(id) {
+            Some(ended) => (ended.parent, ended.standalone),
+            // A sandbox outlives what is known of its container, as after a reboot.
+            None => {
+                let sandboxes = self.options.standalone_sandboxes.as_ref().filter(|_| id.is_root());
+                (None, sandboxes.map(|sandboxes| sandboxes.directory.join(&name)))
+            }
+        };
+        self.ended.retain(|other, _| !other.is_within(id));
+        self.standalone_ended.retain(|other| other != id);
+        Remains { name, parent, standalone, directory: self.runtime.container(id) }
+    }
+
+    /// Has isolators try again what they could not remove, now and from time to time.
+    pub(super) fn tidy_isolation(&mut self, cx: &mut Context<Self>) {
+        let (isolation, runtime) = (self.options.isolation.clone(), self.runtime.clone());
+        cx.run_blocking(
+            move || isolation.tidy(&runtime),
+            |p, cx, ()| {
+                cx.delay(p.options.tidy_interval, Self::tidy_isolation);
+            },
+        );
+    }
+
+    /// Removes standalone containers that ended long ago, now and from time to time.
+    pub(super) fn collect_sandboxes(&mut self, cx: &mut Context<Self>) {
+        let Some(sandboxes) = self.options.standalone_sandboxes.clone() else { return };
+        let living = self.containers.iter().filter(|(_, container)| container.record.standalone);
+        let living: Vec<Id> = living.map(|(id, _)| id.clone()).collect();
+        cx.run_blocking(
+            move || expired(&sandboxes, &living),
+            |p, cx, expired| {
+                for id in expired {
+                    if p.containers.contains_key(&id) {
+                        continue;
+                    }
+                    let removed = p.remove(cx, &id.to_wire());
+                    cx.run(removed, move |_, _, removed| match removed {
+                        Ok(()) => info!(container = %id, "removed an old sandbox"),
+                        Err(error) => warn!(container = %id, %error, "an old sandbox stays"),
+                    });
+                }
+                cx.delay(p.options.tidy_interval, Self::collect_sandboxes);
+            },
+        );
+    }
+}
+
+/// The containers whose sandboxes have not been used for too long. Those that live are marked as used, so that a reboot,
+/// which ends them unseen, does not make them look old.
+fn expired(sandboxes: &StandaloneSandboxes, living: &[Id]) -> Vec<Id> {
+    let Ok(entries) = std::fs::read_dir(&sandboxes.directory) else { return Vec::new() };
+    let age_max = (sandboxes.age_max)();
+    let expired = entries.flatten().filter_map(|entry| {
+        let id = Id::from_names(vec![entry.file_name().into_string().ok()?])?;
+        if living.contains(&id) {
+            sandbox::note_use(&entry.path());
+            return None;
+        }
+        let used = entry.metadata().ok().filter(|found| found.is_dir())?.modified().ok()?;
+        (used.elapsed().ok()? >= age_max).then_some(id)
+    });
+    expired.collect()
+}
+
+/// The files of a container that has ended.
+struct Remains {
+    name: String,
+    /// The sandbox in which that of a nested container lies.
+    parent: Option<PathBuf>,
+    /// The sandbox of a standalone container.
+    standalone: Option<PathBuf>,
+    directory: ContainerDir,
+}
+
+impl Remains {
+    fn remove(self) -> Result<(), ContainerError> {
+        let told = |path: &Path, removed: io::Result<()>| {
+            removed.map_err(|cause| ContainerError::File { doing: "remove", path: path.to_owned(), cause })
+        };
+        if let Some(path) = &self.standalone {
+            told(path, sandbox::remove_sandbox(path))?;
+        }
+        if let Some(parent) = &self.parent {
+            told(&parent.join("containers").join(&self.name), sandbox::remove_nested(parent, &self.name))?;
+        }
+        told(self.directory.path(), self.directory.remove())
+    }
+}

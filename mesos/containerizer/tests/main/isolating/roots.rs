@@ -1,0 +1,111 @@
+//! What gets into a container with a root of its own, and what must not.
+
+use std::fs::{self, File};
+use std::os::fd::AsRawFd;
+use std::process::Command;
+
+use mesos_api::v1::{self, ContainerId};
+use mesos_containerizer::{ContainerClass, ContainerConfig, Helper, PULL, Volume};
+use serde_json::json;
+
+use super::files::root;
+use super::{container, isolated, resource};
+use crate::fixture::{self, Fixture, LAUNCH, exited, nested, shell, until};
+
+fixture::tests![
+    image_cannot_write_to_the_program_of_the_agent,
+    volumes_come_and_go_while_a_container_with_a_root_runs,
+];
+
+fn with_root(f: &Fixture, id: &ContainerId, script: &str) -> ContainerConfig {
+    let rootfs = f.directory.path().join("roots").join(&id.value);
+    let container = container(|container| container.volumes = root(&rootfs));
+    ContainerConfig { container, rootfs: Some(rootfs), ..f.config(id, shell(script)) }
+}
+
+/// Opens the program of the process whose pid is in a file, once that runs what the image has chosen.
+async fn program_of(pid: std::path::PathBuf) -> File {
+    let file = |name| format!("/proc/{}/{name}", fs::read_to_string(&pid).unwrap_or_default().trim());
+    until(|| fs::read_to_string(file("cmdline")).is_ok_and(|line| line.ends_with("\0pull\0"))).await;
+    File::open(file("exe")).unwrap()
+}
+
+/// CVE-2019-5736: an image has `/proc/self/exe` run, holds on to that file, and writes to it when it runs no more.
+fn image_cannot_write_to_the_program_of_the_agent() {
+    isolated("filesystem/linux", |f| async {
+        let program = f.directory.path().join("agent");
+        let copied = Command::new("cp").arg(std::env::current_exe().unwrap()).arg(&program).status();
+        assert!(copied.unwrap().success());
+        let f = f.restarted_with(Helper { program, arguments: vec![LAUNCH.into()] }).await;
+        // It waits for its input.
+        let json = json!({ "shell": false, "value": "/proc/self/exe", "arguments": ["x", LAUNCH, PULL] });
+        let command: v1::CommandInfo = mesos_api::json::from_value(&json).unwrap();
+        let [own, task] = ["own", "task"].map(ContainerId::from);
+        let debug = nested(&own, "debug");
+        let mut held = Vec::new();
+        let looking = ContainerConfig { class: ContainerClass::Debug, ..ContainerConfig::default() };
+        for (id, mut config) in [(&own, with_root(&f, &own, "")), (&debug, looking)] {
+            config.command = command.clone();
+            config.container.get_or_insert(container(|_| ()).unwrap()).tty_info = Some(Default::default());
+            f.containerizer.launch(id, config).await.unwrap();
+            held.push(program_of(f.runtime(id).join("command_pid")).await);
+        }
+        let script = format!("sleep 600 | MESOS_TASK_COMMAND='{json}' $MESOS_TASK_LAUNCHER & echo $!; wait");
+        let config = ContainerConfig { image_is_for_task: true, ..with_root(&f, &task, &script) };
+        f.containerizer.launch(&task, config).await.unwrap();
+        held.push(program_of(f.sandbox(&task).join("stdout")).await);
+        for id in [&own, &task] {
+            f.containerizer.destroy(id).await.unwrap();
+        }
+        for file in held {
+            let error = fs::write(format!("/proc/self/fd/{}", file.as_raw_fd()), "evil").unwrap_err();
+            assert_eq!(error.kind(), std::io::ErrorKind::ReadOnlyFilesystem);
+        }
+        f
+    });
+}
+
+async fn look(f: &Fixture, id: ContainerId, script: &str) -> String {
+    let config = ContainerConfig { class: ContainerClass::Debug, ..f.config(&id, shell(script)) };
+    f.containerizer.launch(&id, config).await.unwrap();
+    assert_eq!(f.wait(&id).await, exited(0), "{}", f.read(&id, "stderr"));
+    f.read(&id, "stdout")
+}
+
+fn volumes_come_and_go_while_a_container_with_a_root_runs() {
+    isolated("filesystem/linux,namespaces/pid", |f| async {
+        let [a, b, c] = ["a", "b", "c"].map(|name| {
+            let directory = f.directory.path().join(name);
+            fs::create_dir(&directory).unwrap();
+            fs::write(directory.join("name"), name).unwrap();
+            Volume { path: format!("data/{name}").into(), directory }
+        });
+        let id = ContainerId::from("c");
+        let config = ContainerConfig {
+            volumes: [a.clone()].into(),
+            standalone: true,
+            ..with_root(&f, &id, "exec sleep 600")
+        };
+        // Asked for before there is a root to mount it in.
+        let launched = f.containerizer.launch(&id, config);
+        f.containerizer.update(&id, Vec::new(), [a.clone(), b.clone()].into()).await.unwrap();
+        launched.await.unwrap();
+        assert_eq!(look(&f, nested(&id, "1"), "cat data/*/name && touch data/b/new").await, "ab");
+        assert!(b.directory.join("new").exists() && !f.sandbox(&id).join("data/b/name").exists());
+
+        let f = f.restarted().await;
+        f.containerizer.recover(Vec::new()).await.unwrap();
+        let disk = json!({ "volume": { "container_path": "data/c", "mode": "RO" } });
+        let disk =
+            v1::Resource { disk: Some(mesos_api::json::from_value(&disk).unwrap()), ..resource("disk", 1.0) };
+        f.containerizer.update(&id, vec![disk], [c].into()).await.unwrap();
+        assert_eq!(look(&f, nested(&id, "2"), "cat data/*/name && ! touch data/c/new").await, "c");
+
+        // A link to a directory of the machine leads nowhere.
+        std::os::unix::fs::symlink(&a.directory, f.sandbox(&id).join("out")).unwrap();
+        let misled = Volume { path: "out/b".into(), ..b };
+        assert!(f.containerizer.update(&id, Vec::new(), [misled].into()).await.is_err());
+        assert!(a.directory.join("name").exists() && !a.directory.join("b").exists());
+        f
+    });
+}

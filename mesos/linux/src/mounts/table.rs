@@ -1,0 +1,60 @@
+//! The kernel's table of mounts.
+
+use std::ffi::OsString;
+use std::io;
+use std::os::unix::ffi::OsStringExt;
+use std::path::{Path, PathBuf};
+
+/// The mounts at a directory and below it.
+///
+/// # Errors
+///
+/// `/proc` or the way to the directory cannot be read.
+pub fn below(directory: &Path) -> io::Result<Vec<PathBuf>> {
+    let directory = match directory.canonicalize() {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+        path => path?,
+    };
+    let table = std::fs::read("/proc/self/mountinfo")?;
+    let points =
+        table.split(|byte| *byte == b'\n').filter_map(|line| line.split(|byte| *byte == b' ').nth(4));
+    Ok(points.map(unescaped).filter(|point| point.starts_with(&directory)).collect())
+}
+
+/// The table writes blanks, tabs, line ends and backslashes as three octal digits.
+fn unescaped(text: &[u8]) -> PathBuf {
+    let mut path = Vec::with_capacity(text.len());
+    let mut rest = text;
+    while let Some((first, after)) = rest.split_first() {
+        let digits = after.get(..3).and_then(|digits| std::str::from_utf8(digits).ok());
+        let code = digits.and_then(|digits| u8::from_str_radix(digits, 8).ok());
+        match (first, code) {
+            (b'\\', Some(code)) => {
+                path.push(code);
+                rest = &after[3..];
+            }
+            _ => {
+                path.push(*first);
+                rest = after;
+            }
+        }
+    }
+    PathBuf::from(OsString::from_vec(path))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn escaped_names_are_read() {
+        assert_eq!(unescaped(b"/a\\040b\\134\\"), Path::new("/a b\\\\"));
+        assert_eq!(unescaped(b"/plain"), Path::new("/plain"));
+    }
+
+    #[test]
+    fn mounts_are_found() {
+        assert!(below(Path::new("/")).unwrap().contains(&PathBuf::from("/proc")));
+        assert!(below(Path::new("/no/such/directory")).unwrap().is_empty());
+    }
+}

@@ -1,0 +1,139 @@
+//! Mounts that are made ready before anybody can see them.
+
+use std::io;
+use std::os::fd::{AsRawFd, FromRawFd, OwnedFd, RawFd};
+
+use nix::errno::Errno;
+use nix::mount::{MsFlags, mount};
+
+use super::{NONE, Place};
+
+const OPEN_TREE_CLONE: libc::c_int = 1;
+/// What a descriptor stands for, and all that is mounted below it.
+const WHOLE: libc::c_int = libc::AT_EMPTY_PATH | libc::AT_RECURSIVE;
+/// `MOVE_MOUNT_F_EMPTY_PATH | MOVE_MOUNT_T_EMPTY_PATH`.
+const BETWEEN_DESCRIPTORS: libc::c_uint = 0x44;
+const MOUNT_ATTR_RDONLY: u64 = 1;
+
+/// As the kernel has it: `struct mount_attr`.
+#[repr(C)]
+#[derive(Default)]
+struct Attributes {
+    set: u64,
+    clear: u64,
+    propagation: u64,
+    user_namespace: u64,
+}
+
+/// A file or directory, with all that is mounted below it, as a mount that is nowhere yet. It can be attached in
+/// another mount namespace than that in which it was made.
+#[derive(Debug)]
+pub struct Tree(Place);
+
+impl Tree {
+    /// One that shows what is at a place.
+    ///
+    /// # Errors
+    ///
+    /// It takes root, and a place in the mount namespace of the caller.
+    pub fn of(source: &Place) -> io::Result<Self> {
+        let flags = OPEN_TREE_CLONE | libc::O_CLOEXEC | WHOLE;
+        // SAFETY: the descriptor is open, and the path ends with a zero byte.
+        let result = unsafe { libc::syscall(libc::SYS_open_tree, source.0.as_raw_fd(), c"".as_ptr(), flags) };
+        let opened = Errno::result(result)? as RawFd;
+        // SAFETY: the kernel has just made this descriptor, and nobody else has it.
+        Ok(Self(Place(unsafe { OwnedFd::from_raw_fd(opened) })))
+    }
+
+    /// Its top.
+    #[must_use]
+    pub fn place(&self) -> &Place {
+        &self.0
+    }
+
+    /// Sees to it that what is mounted or unmounted in it does not show at its source.
+    ///
+    /// # Errors
+    ///
+    /// It takes Linux 5.12.
+    pub fn keep_to_itself(&self) -> io::Result<()> {
+        Ok(self.set(&Attributes { propagation: MsFlags::MS_SLAVE.bits(), ..Attributes::default() })?)
+    }
+
+    /// Mounts it at a place. One that is `read_only` is so from the first moment, and wherever it propagates to.
+    ///
+    /// # Errors
+    ///
+    /// One is a directory and the other is not, or it takes root.
+    pub fn attach(self, target: &Place, read_only: bool) -> io::Result<()> {
+        match if read_only { self.make_read_only() } else { Ok(()) } {
+            Ok(()) => self.move_to(target),
+            // Before Linux 5.12 only the top can be changed, and only once it is attached.
+            Err(Errno::ENOSYS) => {
+                self.move_to(target)?;
+                let flags = MsFlags::MS_BIND | MsFlags::MS_REMOUNT | MsFlags::MS_RDONLY;
+                Ok(mount(NONE, &self.0.path(), NONE, flags, NONE)?)
+            }
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    pub(crate) fn make_read_only(&self) -> nix::Result<()> {
+        self.set(&Attributes { set: MOUNT_ATTR_RDONLY, ..Attributes::default() })
+    }
+
+    fn set(&self, attributes: &Attributes) -> nix::Result<()> {
+        let (tree, size) = (self.0.0.as_raw_fd(), size_of::<Attributes>());
+        // SAFETY: the descriptor is open, the path ends with a zero byte, and the structure is the one of this call.
+        let result =
+            unsafe { libc::syscall(libc::SYS_mount_setattr, tree, c"".as_ptr(), WHOLE, attributes, size) };
+        Errno::result(result).map(drop)
+    }
+
+    fn move_to(&self, target: &Place) -> io::Result<()> {
+        let (from, to, empty) = (self.0.0.as_raw_fd(), target.0.as_raw_fd(), c"".as_ptr());
+        // SAFETY: both descriptors are open, and the path ends with a zero byte.
+        let result =
+            unsafe { libc::syscall(libc::SYS_move_mount, from, empty, to, empty, BETWEEN_DESCRIPTORS) };
+        Errno::result(result)?;
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+    use crate::mounts::{bind, keep_to_ourselves};
+    use crate::namespaces::Namespace;
+
+    /// A peer gets a mount as it is in its first moment, and no later change of it.
+    #[test]
+    fn read_only_mount_is_never_writable_wherever_its_place_has_moved_as_root() {
+        if !nix::unistd::geteuid().is_root() {
+            return println!("skipped: it takes root");
+        }
+        let directory = tempfile::tempdir().unwrap();
+        let [source, shared, peer] = ["source", "shared", "peer"].map(|name| directory.path().join(name));
+        let test = move || {
+            Namespace::Mount.create().unwrap();
+            keep_to_ourselves().unwrap();
+            for path in [&source, &shared.join("target"), &peer] {
+                fs::create_dir_all(path).unwrap();
+            }
+            bind(&shared, &shared).unwrap();
+            mount(NONE, &shared, NONE, MsFlags::MS_SHARED, NONE).unwrap();
+            bind(&shared, &peer).unwrap();
+            let target = Place::at(&shared.join("target")).unwrap();
+            fs::rename(shared.join("target"), shared.join("moved")).unwrap();
+            Tree::of(&Place::at(&source).unwrap()).unwrap().attach(&target, true).unwrap();
+            for seen in [shared, peer] {
+                let error = fs::write(seen.join("moved/file"), "x").unwrap_err();
+                assert_eq!(error.kind(), io::ErrorKind::ReadOnlyFilesystem);
+            }
+            fs::write(source.join("file"), "x").unwrap();
+        };
+        std::thread::spawn(test).join().unwrap();
+    }
+}
