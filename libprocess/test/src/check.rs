@@ -7,7 +7,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use crate::{Simulation, Trace};
 
 /// In the environment: the one seed that is to be run.
-const SEED_VARIABLE: &str = "LIBPROCESS_TEST_SEED";
+pub(crate) const SEED_VARIABLE: &str = "LIBPROCESS_TEST_SEED";
 /// In the environment: the file that the trace of that seed is written to.
 const TRACE_VARIABLE: &str = "LIBPROCESS_TEST_TRACE";
 /// So many lines of a trace are printed.
@@ -88,11 +88,16 @@ impl Finding {
 
     /// How to run the seed again.
     pub fn replay_command(&self) -> String {
-        let thread = std::thread::current();
-        // The test harness names threads after their tests.
-        let test = thread.name().filter(|name| *name != "main").unwrap_or_default();
-        format!("{SEED_VARIABLE}={} cargo test {test}", self.seed).trim_end().to_owned()
+        replay_command(self.seed)
     }
+}
+
+/// How to run the test of this thread with one seed.
+pub(crate) fn replay_command(seed: u64) -> String {
+    let thread = std::thread::current();
+    // The test harness names threads after their tests.
+    let test = thread.name().filter(|name| *name != "main").unwrap_or_default();
+    format!("{SEED_VARIABLE}={seed} cargo test {test}").trim_end().to_owned()
 }
 
 impl fmt::Display for Finding {
@@ -117,9 +122,13 @@ struct Run {
 impl Run {
     fn of(seed: u64, test: &impl Fn(&mut Simulation)) -> Self {
         let mut simulation = Simulation::new(seed);
-        let outcome = catch_unwind(AssertUnwindSafe(|| test(&mut simulation)));
-        Self { failure: outcome.err().map(|panic| text(&*panic)), trace: simulation.trace() }
+        Self { failure: failure_of(&mut simulation, test), trace: simulation.trace() }
     }
+}
+
+/// Runs a test; what it says if it fails.
+pub(crate) fn failure_of(simulation: &mut Simulation, test: &impl Fn(&mut Simulation)) -> Option<String> {
+    catch_unwind(AssertUnwindSafe(|| test(simulation))).err().map(|panic| text(&*panic))
 }
 
 fn text(panic: &(dyn Any + Send)) -> String {

@@ -4,7 +4,8 @@
 //! It decides what they cannot: which process runs next, how long a message takes, when a connection
 //! breaks, what the time is. All of that comes from a seed, in one thread, without sockets and without
 //! waiting, so that hours of a cluster pass in a moment, and a seed that shows a fault shows it
-//! each time. [`check`] runs a test with many seeds and prints how to replay the one that fails.
+//! each time. [`check`] runs a test with many seeds and prints how to replay the one that fails; [`sweep()`] uses all
+//! cores, and names all that fail.
 //!
 //! ```
 //! use std::time::Duration;
@@ -81,7 +82,8 @@
 //!
 //! * **Order.** Of all processes and background futures that can run, on any node, one is drawn.
 //! * **Time.** It stands while anything can run, then jumps to what happens next. Each node has a clock of
-//!   its own, which may be [ahead, behind, fast or slow](Skew).
+//!   its own, which may be [ahead, behind, fast or slow](Skew), and may [leap](Simulation::leap). It is for that node and
+//!   for the test: a process of another node that gets hold of it may find it late.
 //! * **Network.** Messages and links between nodes go over connections that keep their order, as with
 //!   sockets, and that are [slow, lose packets](Conditions), are [cut](Simulation::cut) one way or both, and
 //!   break. Whoever linked hears of it by `exited`.
@@ -107,6 +109,7 @@ mod panics;
 mod ready;
 mod simulation;
 mod skew;
+mod sweep;
 mod trace;
 mod world;
 
@@ -116,4 +119,5 @@ pub use machine::{Boot, NodeId};
 pub use network::Conditions;
 pub use simulation::Simulation;
 pub use skew::Skew;
+pub use sweep::sweep;
 pub use trace::Trace;

@@ -68,6 +68,10 @@ pub(crate) struct Machine {
 pub(crate) struct Running {
     pub(crate) node: Node,
     pub(crate) clock: SkewedClock,
+    /// Whether its clock is set, and may have got other timers since `alarm` was noted.
+    pub(crate) awake: bool,
+    /// The true time of its next timer.
+    pub(crate) alarm: Option<Time>,
     life: Life,
     turns: Arc<Turns>,
     /// Nothing runs on it; but the node ends with it, as it does when a program is killed.
@@ -102,7 +106,7 @@ impl Running {
             }
         };
         let tasks = tokio.metrics().num_alive_tasks();
-        Ok(Self { node, clock, life, turns, tokio, tasks })
+        Ok(Self { node, clock, awake: true, alarm: None, life, turns, tokio, tasks })
     }
 
     /// Whether somebody has started a task that nobody runs.

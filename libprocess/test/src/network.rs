@@ -74,8 +74,8 @@ pub(crate) enum Event {
 
 /// What is to be told to a node, once nothing of the world is held.
 pub(crate) enum Arrival {
-    Message { port: Port, message: Message },
-    Disconnected { port: Port, peer: SocketAddr },
+    Message { node: NodeId, port: Port, message: Message },
+    Disconnected { node: NodeId, port: Port, peer: SocketAddr },
 }
 
 pub(crate) struct Message {
@@ -215,16 +215,17 @@ impl World {
     /// Writes about a connection into the trace.
     fn note_on(&mut self, number: u64, what: fmt::Arguments<'_>) {
         let since_start = self.since_start();
+        let Some(trace) = &mut self.trace else { return };
         let Some(connection) = self.network.connections.get(&number) else { return };
         let from = self.network.host_name(connection.from.node);
         match connection.to {
             Some(to) => {
                 let to = self.network.host_name(to);
-                self.trace.add(since_start, format_args!("{from}>{to}#{number} {what}"));
+                trace.add(since_start, format_args!("{from}>{to}#{number} {what}"));
             }
             None => {
                 let to = connection.to_address;
-                self.trace.add(since_start, format_args!("{from}>{to}#{number} {what}"));
+                trace.add(since_start, format_args!("{from}>{to}#{number} {what}"));
             }
         }
     }

@@ -1,8 +1,9 @@
 //! The simulation itself: what happens next, and what the test does to the nodes.
 
+mod clocks;
 mod failures;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::net::SocketAddr;
 use std::ops::Range;
@@ -37,6 +38,8 @@ pub struct Simulation {
     world: Arc<Mutex<World>>,
     ready: Arc<Ready>,
     machines: Vec<Machine>,
+    /// When nodes have their next timers.
+    alarms: BTreeSet<(Time, NodeId)>,
     calls: BTreeMap<(Time, u64), Call>,
     call_count: u64,
     runs_at_this_instant: u64,
@@ -54,11 +57,19 @@ impl Simulation {
             world: Arc::new(Mutex::new(World::new(seed))),
             ready: Arc::default(),
             machines: Vec::new(),
+            alarms: BTreeSet::new(),
             calls: BTreeMap::new(),
             call_count: 0,
             runs_at_this_instant: 0,
             panics_fail: true,
         }
+    }
+
+    /// One that takes the same course, and spends no time on writing it down.
+    pub(crate) fn untraced(seed: u64) -> Self {
+        let simulation = Self::new(seed);
+        simulation.world.lock().trace = None;
+        simulation
     }
 
     /// What all is drawn from.
@@ -137,9 +148,9 @@ impl Simulation {
         self.world.lock().since_start()
     }
 
-    /// What has happened so far.
+    /// What has happened so far; nothing in a [sweep](crate::sweep()).
     pub fn trace(&self) -> Trace {
-        self.world.lock().trace.clone()
+        self.world.lock().trace.clone().unwrap_or_default()
     }
 
     /// Writes a line into the trace.
@@ -184,6 +195,7 @@ impl Simulation {
     pub fn run_for(&mut self, duration: Duration) {
         let end = self.world.lock().now + duration;
         while self.step(end) {}
+        self.wake_all();
     }
 
     /// Has everything run that can, without letting time pass.
@@ -198,7 +210,7 @@ impl Simulation {
             if condition() {
                 return true;
             }
-            if !self.step(end) {
+            if !self.step_in_sight(end) {
                 return condition();
             }
         }
@@ -218,10 +230,17 @@ impl Simulation {
                     return Some(output);
                 }
             }
-            if !self.step(end) && !woken.0.load(Ordering::SeqCst) {
+            if !self.step_in_sight(end) && !woken.0.load(Ordering::SeqCst) {
                 return None;
             }
         }
+    }
+
+    /// A step after which the test looks at the nodes.
+    fn step_in_sight(&mut self, end: Time) -> bool {
+        let goes_on = self.step(end);
+        self.wake_all();
+        goes_on
     }
 
     /// Has one thing run or, if nothing can, time go on to when something happens; false when that is
@@ -249,6 +268,7 @@ impl Simulation {
         };
         let (node, runnable) = self.ready.take(index);
         self.world.lock().note_run(node, index, count);
+        self.wake(node);
         runnable.run();
         self.runs_at_this_instant += 1;
         assert!(
@@ -279,8 +299,8 @@ impl Simulation {
     }
 
     /// When something happens next.
-    fn next_time(&self) -> Option<Time> {
-        let timers = self.machines.iter().filter_map(|machine| machine.running.as_ref()?.clock.next_timer());
+    fn next_time(&mut self) -> Option<Time> {
+        let timers = self.rest().into_iter();
         let calls = self.calls.first_key_value().map(|((due, _), _)| *due);
         timers.chain(calls).chain(self.world.lock().next_event()).min()
     }
@@ -293,19 +313,7 @@ impl Simulation {
             }
             world.now = time;
         }
-        for machine in &self.machines {
-            let Some(running) = &machine.running else { continue };
-            assert!(
-                !running.has_stray_tasks(),
-                "something on node '{}' was given to tokio::spawn, where a simulation does not run it: \
-                 Context::run and Node::run do",
-                machine.name
-            );
-            if running.clock.next_timer().is_some_and(|due| due <= time) {
-                self.world.lock().note(format_args!("{} timer", machine.name));
-            }
-            running.clock.advance_to(time);
-        }
+        self.fire_timers(time);
         loop {
             let arrival = {
                 let world = &mut *self.world.lock();
@@ -317,20 +325,26 @@ impl Simulation {
         while let Some(entry) = self.calls.first_entry()
             && entry.key().0 <= time
         {
-            entry.remove()(self);
+            let call = entry.remove();
+            self.wake_all();
+            call(self);
         }
     }
 
     /// Tells a node what has arrived; nothing of the world is held.
-    fn tell(&self, arrival: Option<Arrival>) {
+    fn tell(&mut self, arrival: Option<Arrival>) {
         match arrival {
-            Some(Arrival::Message { port, message }) => {
+            Some(Arrival::Message { node, port, message }) => {
+                self.wake(node);
                 let (from, to) = (&message.from, &message.to);
                 if !port.deliver(from, to.id(), &message.name, message.body) {
                     self.world.lock().note(format_args!("absent {to}"));
                 }
             }
-            Some(Arrival::Disconnected { port, peer }) => port.disconnected(peer),
+            Some(Arrival::Disconnected { node, port, peer }) => {
+                self.wake(node);
+                port.disconnected(peer);
+            }
             None => {}
         }
     }

@@ -1,5 +1,7 @@
 //! Clocks that differ from the true time.
 
+use std::time::Duration;
+
 use libprocess::{Clock, Time};
 
 /// How the clock of a node differs from the true time of the simulation.
@@ -47,6 +49,12 @@ impl SkewedClock {
     /// The true time of the next timer.
     pub(crate) fn next_timer(&self) -> Option<Time> {
         self.clock.next_timer().map(|due| self.true_time(due))
+    }
+
+    /// Puts the clock forward at a true time, and fires what is due by that.
+    pub(crate) fn leap(&mut self, now: Time, by: Duration) {
+        self.began_local += by;
+        self.advance_to(now);
     }
 
     /// Fires what is due at a true time.

@@ -18,7 +18,8 @@ const BEGAN: Time = Time::from_nanos(1_577_836_800_000_000_000);
 pub(crate) struct World {
     pub(crate) now: Time,
     rng: Xoshiro256PlusPlus,
-    pub(crate) trace: Trace,
+    /// Unless none is written.
+    pub(crate) trace: Option<Trace>,
     pub(crate) network: Network,
     /// In the order of their times; those of one instant in that in which they came up.
     events: BTreeMap<(Time, u64), Event>,
@@ -32,7 +33,7 @@ impl World {
         Self {
             now: BEGAN,
             rng: Xoshiro256PlusPlus::seed_from_u64(seed),
-            trace: Trace::default(),
+            trace: Some(Trace::default()),
             network: Network::default(),
             events: BTreeMap::new(),
             event_count: 0,
@@ -45,13 +46,16 @@ impl World {
     }
 
     pub(crate) fn note(&mut self, what: fmt::Arguments<'_>) {
-        self.trace.add(self.now - BEGAN, what);
+        if let Some(trace) = &mut self.trace {
+            trace.add(self.now - BEGAN, what);
+        }
     }
 
     /// Writes down which of those that could run did.
     pub(crate) fn note_run(&mut self, node: NodeId, index: usize, count: usize) {
+        let Some(trace) = &mut self.trace else { return };
         let (name, since_start) = (self.network.host_name(node), self.now - BEGAN);
-        self.trace.add(since_start, format_args!("{name} run {index}/{count}"));
+        trace.add(since_start, format_args!("{name} run {index}/{count}"));
     }
 
     pub(crate) fn schedule_at(&mut self, time: Time, event: Event) {

@@ -93,3 +93,29 @@ fn timeouts_and_sleeps_follow_the_clock_of_their_node() {
     assert_eq!(sim.wait(secs(10), std::future::pending::<()>()), None);
     assert_eq!(sim.elapsed(), secs(15));
 }
+
+#[test]
+fn clock_that_leaps_fires_its_timers_at_once_and_stays_ahead() {
+    let sim = &mut Simulation::new(1);
+    let id = sim.node("a", |_| {});
+    let clock = sim.get(id).unwrap().clock().clone();
+    let (start, soon, late) = (clock.now(), clock.sleep(secs(50)), clock.sleep(secs(70)));
+    sim.run_for(secs(1));
+    sim.leap(id, secs(60));
+    assert!(soon.state().has_ended());
+    assert_eq!(sim.wait(secs(100), late), Some(Ok(())));
+    assert_eq!((sim.elapsed(), clock.now()), (secs(10), start + secs(70)));
+}
+
+#[test]
+fn clock_of_an_idle_node_is_right_whenever_the_test_looks() {
+    let sim = &mut Simulation::new(1);
+    ticks(sim, "busy", Skew::default());
+    let id = sim.node("idle", |_| {});
+    let clock = sim.get(id).unwrap().clock().clone();
+    let start = clock.now();
+    sim.after(secs(2), move |sim| assert_eq!(sim.get(id).unwrap().now(), start + secs(2)));
+    sim.run_for(secs(3));
+    assert_eq!(clock.now(), start + secs(3));
+    assert!(sim.run_until(secs(10), || clock.now() == start + secs(5)));
+}

@@ -1,6 +1,6 @@
 //! A seed says it all.
 
-use libprocess_test::{Simulation, Trace, find};
+use libprocess_test::{Simulation, Trace, find, sweep};
 
 use crate::chatter::{chat, verify_no_duplicates};
 
@@ -70,4 +70,24 @@ fn what_is_not_simulated_is_reported_as_such() {
     let printed = found.unwrap().to_string();
     assert!(printed.contains("something in the test is not simulated"), "{printed}");
     assert!(printed.contains("note run 0") && printed.contains("note run 1"), "{printed}");
+}
+
+#[test]
+fn sweep_names_all_seeds_that_fail() {
+    let test = |sim: &mut Simulation| assert!(sim.seed() % 4 != 1, "bad luck");
+    sweep(2..5, test);
+    let panic = std::panic::catch_unwind(|| sweep(0..8, test)).unwrap_err();
+    let text = panic.downcast_ref::<String>().unwrap();
+    assert!(text.starts_with("2 of 8 seeds fail:\nseed 1: bad luck\nseed 5: bad luck\n"), "{text}");
+    assert!(text.contains("SEED=1 cargo test replay::sweep_names_all_seeds_that_fail"), "{text}");
+}
+
+#[test]
+fn seed_of_a_sweep_takes_the_course_of_its_replay() {
+    sweep(0..4, |sim| {
+        let replay = &mut Simulation::new(sim.seed());
+        chat(sim, false);
+        chat(replay, false);
+        assert_eq!(sim.draw(0..u64::MAX), replay.draw(0..u64::MAX));
+    });
 }

@@ -231,7 +231,7 @@ impl World {
         } else {
             self.schedule_arrival(number);
         }
-        Some(Arrival::Message { port: port?, message })
+        Some(Arrival::Message { node: to, port: port?, message })
     }
 
     fn reset(&mut self, number: u64) -> Option<Arrival> {
@@ -258,7 +258,7 @@ impl World {
             _ => 0,
         };
         self.retire(number, kept, why);
-        Some(Arrival::Disconnected { port: self.port(from)?.clone(), peer })
+        Some(Arrival::Disconnected { node: from.node, port: self.port(from)?.clone(), peer })
     }
 
     /// Has a connection end for its sender, but what is on its way arrive.

@@ -104,11 +104,22 @@ impl Simulation {
         self.world.lock().set_conditions_between(from, to, conditions);
     }
 
-    /// How the clock of a node differs from the true time, from its next start on.
+    /// How the clock of a node differs from the true time, from its next start on. That is all that a node notices when
+    /// the date of its machine is set: [its clock](libprocess::Clock::system) reads the date once.
     pub fn set_skew(&mut self, id: NodeId, skew: Skew) {
         if let Some(machine) = self.machines.get_mut(id.index()) {
             machine.skew = skew;
         }
+    }
+
+    /// Puts the clock of a node forward until its next start, as that of a virtual machine that catches up: the timers on
+    /// the way all fire at once.
+    pub fn leap(&mut self, id: NodeId, by: Duration) {
+        let Some(machine) = self.machines.get_mut(id.index()) else { return };
+        let Some(running) = &mut machine.running else { return };
+        self.world.lock().note(format_args!("{} leaps {by:?}", machine.name));
+        let now = self.world.lock().now;
+        running.clock.leap(now, by);
     }
 
     /// How long a node's work that [may block](libprocess::Node::run_blocking) takes, from now on: what it reads and
