@@ -46,8 +46,8 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
         let (framework, executor, data) = (message.framework_id, message.executor_id, message.data);
         agent.step(cx, Input::FrameworkMessage { framework, executor, data });
     });
-    cx.install(|agent, _cx, from, message: StatusUpdateAcknowledgementMessage| {
-        agent.acknowledged(from, message)
+    cx.install(|agent, cx, from, message: StatusUpdateAcknowledgementMessage| {
+        agent.acknowledged(cx, from, message)
     });
 }
 
@@ -156,7 +156,12 @@ impl AgentProcess {
         is_leader
     }
 
-    fn acknowledged(&mut self, from: &Upid, message: StatusUpdateAcknowledgementMessage) {
+    fn acknowledged(
+        &mut self,
+        cx: &mut Context<Self>,
+        from: &Upid,
+        message: StatusUpdateAcknowledgementMessage,
+    ) {
         // Old schedulers acknowledge by themselves.
         if from.id().starts_with("master")
             && (self.workload.phase() != Phase::Running || !self.is_leader(from))
@@ -164,7 +169,11 @@ impl AgentProcess {
             return;
         }
         match Uuid::from_slice(&message.uuid) {
-            Ok(uuid) => self.updates.acknowledge(TaskKey::new(&message.framework_id, &message.task_id), uuid),
+            Ok(uuid) => {
+                let (framework, task) = (message.framework_id, message.task_id);
+                self.updates.acknowledge(TaskKey::new(&framework, &task), uuid);
+                self.step(cx, Input::Acknowledging { framework, task, uuid });
+            }
             Err(error) => warn!(%from, %error, "ignoring an acknowledgement"),
         }
     }

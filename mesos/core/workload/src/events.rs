@@ -238,6 +238,15 @@ pub enum Input {
         /// The update.
         update: Box<StatusUpdate>,
     },
+    /// An acknowledgement has come, which the streams have yet to write down.
+    Acknowledging {
+        /// Whose task.
+        framework: FrameworkId,
+        /// Which task.
+        task: TaskId,
+        /// Which update.
+        uuid: Uuid,
+    },
     /// The framework has acknowledged an update.
     Acknowledged {
         /// Whose task.

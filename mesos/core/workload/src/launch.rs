@@ -394,6 +394,7 @@ impl Workload {
             terminated: Default::default(),
             completed: Default::default(),
             unaccepted: Default::default(),
+            completing: Default::default(),
             pending_termination: None,
         };
         // The executor names its framework, whoever forgot to.

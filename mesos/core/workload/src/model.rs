@@ -117,6 +117,8 @@ pub struct Executor {
     pub completed: VecDeque<Task>,
     /// Updates it made that are not safe yet: task and uuid.
     pub unaccepted: BTreeSet<(String, Uuid)>,
+    /// Terminated tasks whose end the framework has acknowledged, while that is not on disk yet.
+    pub completing: BTreeSet<String>,
     /// Why the agent is ending its container.
     pub pending_termination: Option<Termination>,
 }
@@ -267,6 +269,7 @@ impl Executor {
     }
 
     pub(crate) fn complete(&mut self, task: &str) {
+        self.completing.remove(task);
         if let Some(task) = self.terminated.remove(task) {
             if self.completed.len() >= COMPLETED_TASKS_MAX {
                 self.completed.pop_front();

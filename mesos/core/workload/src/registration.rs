@@ -54,7 +54,9 @@ impl Workload {
             let staging = |task| new_task(task, TaskState::TaskStaging, &id);
             message.tasks.extend(framework.pending_tasks().map(staging));
             for executor in framework.executors.values() {
-                message.tasks.extend(executor.launched.values().chain(executor.terminated.values()).cloned());
+                let ended = executor.terminated.values();
+                let ended = ended.filter(|task| !executor.completing.contains(&task.task_id.value));
+                message.tasks.extend(executor.launched.values().chain(ended).cloned());
                 message.tasks.extend(executor.queued.iter().map(staging));
                 // The master does not count those that the agent made up.
                 if !executor.for_command_task && executor.state != ExecutorState::Terminated {

@@ -218,6 +218,15 @@ impl Workload {
         }
     }
 
+    /// An end that is acknowledged is not sent again. A master who heard of the task after that would wait for it for ever.
+    pub(crate) fn acknowledging(&mut self, framework: &FrameworkId, task: &TaskId, uuid: Uuid) {
+        let Some(executor) = self.holder_mut(framework, task) else { return };
+        let Some(ended) = executor.terminated.get(&task.value) else { return };
+        if ended.status_update_uuid == Some(uuid.to_vec()) && is_terminal(ended.status_update_state()) {
+            executor.completing.insert(task.value.clone());
+        }
+    }
+
     pub(crate) fn acknowledged(
         &mut self,
         framework: &FrameworkId,

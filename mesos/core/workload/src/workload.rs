@@ -224,6 +224,7 @@ impl Workload {
             Input::Annotated { update, executor } => self.annotated(*update, &executor, out),
             Input::Accepted { framework, task, uuid } => self.accepted(&framework, &task, uuid, out),
             Input::Forwarded { update } => self.forwarded(&update),
+            Input::Acknowledging { framework, task, uuid } => self.acknowledging(&framework, &task, uuid),
             Input::Acknowledged { framework, task, finished } => {
                 self.acknowledged(&framework, &task, finished, out);
             }

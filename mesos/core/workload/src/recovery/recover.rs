@@ -213,6 +213,7 @@ impl Workload {
             terminated: Default::default(),
             completed: Default::default(),
             unaccepted: Default::default(),
+            completing: Default::default(),
             pending_termination: run
                 .never_forked
                 .then(|| Termination { never_ran: true, ..Termination::default() }),

@@ -8,7 +8,7 @@ use super::world::{
     World, aware, command_task, executor_id, executor_update, framework, framework_id, registered, resources,
     task, task_id,
 };
-use crate::{Effect, Input, LaunchError, Link, Phase, Subscription, Termination};
+use crate::{Effect, Input, LaunchError, Link, Phase, Registration, Subscription, Termination};
 
 fn ended(status: i32) -> Result<Option<Termination>, String> {
     Ok(Some(Termination { status: Some(status), ..Termination::default() }))
@@ -287,4 +287,20 @@ fn an_agent_that_is_given_another_id_cannot_go_on() {
     assert_eq!(world.words(), ["fatal"]);
     world.apply(Input::Disconnected);
     assert_eq!(world.workload.phase(), Phase::Disconnected);
+}
+
+#[test]
+fn master_is_not_told_of_a_task_whose_end_is_acknowledged_however_slow_the_disk() {
+    let mut world = World::running(framework(true), task("t", "e"));
+    world.tell("e", "t", TaskFinished);
+    // What was forwarded last, which update is acknowledged, and how many tasks a master is told of then.
+    for (state, forwarded, acknowledged, told) in
+        [(TaskRunning, 2, 2, 1), (TaskFinished, 1, 2, 1), (TaskFinished, 1, 1, 0)]
+    {
+        world.apply(Input::Forwarded { update: Box::new(executor_update("t", state, forwarded)) });
+        let uuid = Uuid::from_slice(&[acknowledged; 16]).unwrap();
+        world.apply(Input::Acknowledging { framework: framework_id(), task: task_id("t"), uuid });
+        let Registration::Again(message) = world.workload.registration("1.5.0") else { panic!("no id") };
+        assert_eq!(message.tasks.len(), told, "{state:?}, {acknowledged}");
+    }
 }
