@@ -104,6 +104,12 @@ mod tests {
     }
 
     #[test]
+    fn agents_that_were_lost_at_a_later_date_stay_unless_they_are_too_many() {
+        assert!(names(&[("a", 5000)], 100, 60, 10).is_empty());
+        assert_eq!(names(&[("a", 5000), ("b", 6000)], 100, 60, 1), ["a"]);
+    }
+
+    #[test]
     fn oldest_agents_go_when_there_are_too_many() {
         assert_eq!(names(&[("a", 3), ("b", 1), ("c", 2)], 4, 100, 1), ["b", "c"]);
     }

@@ -2,83 +2,56 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
-use libprocess::Future;
 use libprocess_test::Simulation;
-use mesos_api::v1::{FrameworkId, TaskState};
+use mesos_api::v1::TaskState;
 use mesos_cluster::{Snapshot, is_terminal};
 use mesos_resources::Resources;
 use mesos_workload::{Phase, Workload};
 
-use crate::cluster::{Cluster, RunningMaster};
+use crate::cluster::Cluster;
+use crate::supervision::now;
 
-/// An answer from a machine that is well takes no time.
-fn now<T>(sim: &mut Simulation, answer: Future<T>) -> T {
-    sim.wait(Duration::ZERO, answer).expect("an answer at once").expect("it goes on")
+fn ensure(holds: bool, otherwise: &str) -> Result<(), String> {
+    if holds { Ok(()) } else { Err(otherwise.to_owned()) }
 }
 
-/// Asks the master that leads, which must be the only one.
-fn ask_leader<T>(
-    sim: &mut Simulation,
-    cluster: &Cluster,
-    question: impl FnOnce(&RunningMaster) -> Future<T>,
-) -> T {
-    let leader = now(sim, cluster.ensemble.ask(|ensemble, _cx| ensemble.leader()));
-    let leader = leader.expect("a master leads");
-    let id = cluster.masters.iter().find(|id| sim.address(**id) == leader.address());
-    let id = id.expect("the leader is one of the masters");
-    let answer = question(&cluster.running.lock().masters[id]);
-    now(sim, answer)
+/// What the master knows that leads, once it has read the registry.
+pub(crate) fn leading(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snapshot>, String> {
+    let leader = cluster.leader(sim).ok_or("no master leads")?;
+    let answer = cluster.running.lock().masters[&leader].master.snapshot();
+    let state = now(sim, answer).ok_or("the leader has ended")?;
+    ensure(
+        !state.agents.is_empty() || !state.recovered_agents.is_empty(),
+        "the leader has no agent in its registry",
+    )?;
+    Ok(state)
 }
 
-fn snapshot(sim: &mut Simulation, cluster: &Cluster) -> Arc<Snapshot> {
-    ask_leader(sim, cluster, |leader| leader.master.snapshot())
+/// The same, once everybody is back.
+pub(crate) fn whole(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snapshot>, String> {
+    ensure(cluster.all().into_iter().all(|id| sim.is_up(id)), "a machine is down")?;
+    let state = leading(sim, cluster)?;
+    let connected = state.agents.values().filter(|agent| agent.is_connected()).count();
+    ensure(connected == cluster.agents.len(), &format!("{connected} agents are connected"))?;
+    let ledger = cluster.ledger.lock();
+    let active = ledger.frameworks.values().filter(|id| state.framework(id).is_some_and(|it| it.is_active()));
+    ensure(active.count() == cluster.schedulers.len(), "a scheduler is not back")?;
+    Ok(state)
 }
 
 fn workloads(sim: &mut Simulation, cluster: &Cluster) -> Vec<Workload> {
-    let answers: Vec<_> = {
-        let running = cluster.running.lock();
-        cluster.agents.iter().map(|id| running.agents[id].workload()).collect()
-    };
-    answers.into_iter().map(|answer| now(sim, answer)).collect()
-}
-
-/// The CPUs that a framework has, and those that it is offered.
-fn cpus(state: &Snapshot, framework: &FrameworkId) -> (f64, f64) {
-    let sum = |all: Resources| all.cpus().unwrap_or_default();
-    let used = state.agents.values().filter_map(|agent| agent.used.get(framework)).cloned().map(sum).sum();
-    let offers = state.offers.values().filter(|offer| *offer.framework == *framework);
-    (used, offers.map(|offer| sum(offer.resources.clone())).sum())
-}
-
-/// That no role has or is offered more than its limit; says whether all have what they are guaranteed.
-pub(crate) fn quotas(sim: &mut Simulation, cluster: &Cluster) -> bool {
-    let state = snapshot(sim, cluster);
-    let mut served = true;
-    for quota in &cluster.shape.quotas {
-        let framework = cluster.ledger.lock().frameworks[&quota.role].clone();
-        let (used, offered) = cpus(&state, &framework);
-        for limit in &quota.limits {
-            assert!(
-                used + offered <= limit.value,
-                "{} has {used} CPUs and is offered {offered}: its limit is {}",
-                quota.role,
-                limit.value
-            );
-        }
-        served &= quota.guarantees.iter().all(|guarantee| used >= guarantee.value);
-    }
-    served
+    let answers: Vec<_> = cluster.running.lock().agents.values().map(|agent| agent.workload()).collect();
+    answers.into_iter().filter_map(|answer| now(sim, answer)).collect()
 }
 
 /// That the allocator counts what the master counts, and nothing beyond.
 pub(crate) fn books(sim: &mut Simulation, cluster: &Cluster) {
-    let state = snapshot(sim, cluster);
-    let (total, allocated) = ask_leader(sim, cluster, |leader| {
-        let allocator = leader.allocator.lock().clone().expect("a master that leads has one");
-        allocator.read(|allocation| (allocation.total().clone(), allocation.allocated().clone()))
-    });
+    let state = leading(sim, cluster).expect("a master leads");
+    let leader = cluster.leader(sim).expect("a master leads");
+    let allocator = cluster.running.lock().masters[&leader].allocator.lock().clone().expect("it has begun");
+    let answer = allocator.read(|allocation| (allocation.total().clone(), allocation.allocated().clone()));
+    let (total, allocated) = now(sim, answer).expect("the allocator answers");
     let sum = |all: Resources| all.scalars().quantities();
     let agents = || state.agents.values();
     assert_eq!(total, sum(agents().map(|agent| agent.total.clone()).sum()), "in total");
@@ -86,31 +59,46 @@ pub(crate) fn books(sim: &mut Simulation, cluster: &Cluster) {
     assert_eq!(allocated, sum(taken.sum()), "offered or in use");
 }
 
-/// That all agents are back, and that schedulers, master and agents say the same of each task.
-pub(crate) fn tasks(sim: &mut Simulation, cluster: &Cluster) {
-    let state = snapshot(sim, cluster);
-    let connected = state.agents.values().filter(|agent| agent.is_connected()).count();
-    assert_eq!(connected, cluster.agents.len(), "connected agents");
-    let workloads = workloads(sim, cluster);
-    assert!(
-        workloads.iter().all(|workload| workload.phase() == Phase::Running),
-        "an agent is not registered"
-    );
-    let of_agents = workloads.iter().flat_map(|workload| workload.live_tasks());
-    let of_agents: BTreeMap<String, TaskState> =
-        of_agents.map(|(_, _, task)| (task.task_id.value.clone(), task.state())).collect();
-    let of_master = state.frameworks.values().flat_map(|framework| framework.tasks.values());
-    let of_master: BTreeMap<String, TaskState> =
-        of_master.map(|task| (task.id().value.clone(), task.state())).collect();
-    let of_schedulers: BTreeMap<String, TaskState> = {
+/// The tasks that somebody takes for alive.
+type Tasks<'a> = BTreeMap<&'a str, TaskState>;
+
+/// Whether these are the tasks that really run.
+fn same(who: &str, told: &Tasks<'_>, real: &Tasks<'_>) -> Result<(), String> {
+    match told.keys().chain(real.keys()).find(|task| told.get(*task) != real.get(*task)) {
+        Some(task) => {
+            Err(format!("{task} is {:?} for {who}, and really {:?}", told.get(task), real.get(task)))
+        }
+        None => Ok(()),
+    }
+}
+
+/// Whether each task has ended or runs for good, and schedulers, master and agents know which.
+pub(crate) fn tasks(sim: &mut Simulation, cluster: &Cluster) -> Result<(), String> {
+    let running: Vec<_> = cluster.machines.iter().flat_map(|machine| machine.tasks()).collect();
+    ensure(running.iter().all(|task| cluster.ledger.lock().tasks[task].service), "a task does not end")?;
+    let real: Tasks<'_> = running.iter().map(|task| (task.as_str(), TaskState::TaskRunning)).collect();
+    let state = whole(sim, cluster)?;
+    {
         let ledger = cluster.ledger.lock();
-        let live = ledger.tasks.iter().filter(|(_, entry)| !is_terminal(entry.state));
-        live.map(|(task, entry)| (task.clone(), entry.state)).collect()
-    };
-    assert_eq!(of_schedulers, of_master, "schedulers and master differ");
-    assert_eq!(of_master, of_agents, "master and agents differ");
-    let executors = workloads.iter().flat_map(|workload| workload.frameworks().values());
-    let executors: usize = executors.map(|framework| framework.executors.len()).sum();
+        let live =
+            ledger.tasks.iter().filter(|(_, entry)| !is_terminal(entry.state) && !entry.is_stranded(&state));
+        same("its scheduler", &live.map(|(task, entry)| (task.as_str(), entry.state)).collect(), &real)?;
+    }
+    let known = state.frameworks.values().flat_map(|framework| framework.tasks.values());
+    same("the master", &known.map(|task| (task.id().value.as_str(), task.state())).collect(), &real)?;
+    let workloads = workloads(sim, cluster);
+    let registered = workloads.iter().filter(|workload| workload.phase() == Phase::Running);
+    ensure(registered.count() == cluster.agents.len(), "an agent is not registered")?;
+    let known = workloads.iter().flat_map(|workload| workload.live_tasks());
+    same(
+        "its agent",
+        &known.map(|(_, _, task)| (task.task_id.value.as_str(), task.state())).collect(),
+        &real,
+    )?;
+    let frameworks = workloads.iter().flat_map(|workload| workload.frameworks().values());
+    let executors: usize = frameworks.map(|framework| framework.executors.len()).sum();
     let containers: usize = cluster.machines.iter().map(|machine| machine.count()).sum();
-    assert_eq!(containers, executors, "containers and executors");
+    let counts = format!("{executors} executors and {containers} containers for {} tasks", real.len());
+    ensure(executors == real.len() && containers == real.len(), &counts)?;
+    cluster.ledger.lock().all_told()
 }

@@ -1,16 +1,16 @@
 //! The machines of a cluster, and what runs on them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::FutureExt;
 use libprocess::{Pid, Upid};
 use libprocess_test::{Boot, NodeId, Simulation};
 use mesos_agent::{Agent, AgentFlags, Parts};
 use mesos_allocator::HierarchicalAllocator;
 use mesos_api::ext::v1::{Amount, QuotaConfig};
+use mesos_cluster::Snapshot;
 use mesos_daemon::logging::Verbosity;
 use mesos_log::{Location, Log, Network};
 use mesos_master::{Components, Flags, Master};
@@ -23,7 +23,7 @@ use rand::{RngExt, SeedableRng};
 use tempfile::TempDir;
 
 use crate::containers::{CPUS, Machine, ModelContainerizer};
-use crate::election::{ENSEMBLE, Election, Ensemble};
+use crate::election::{ENSEMBLE, Election, Ensemble, MASTER_SESSION, OTHER_SESSION};
 use crate::ledger::SharedLedger;
 use crate::registry::{Audited, Seeded, SharedAudit};
 use crate::scheduler::{Scheduler, Wish};
@@ -31,14 +31,8 @@ use crate::scheduler::{Scheduler, Wish};
 /// What each agent has, beside its CPUs.
 const RESOURCES: &str = "mem:1024;disk:1024;ports:[31000-31099]";
 
-/// How long a master waits for agents; it must be longer than one takes to come back.
-const REREGISTRATION_MAX: Duration = Duration::from_secs(90);
-
-/// How often a supervisor looks.
-const SUPERVISION_INTERVAL: Duration = Duration::from_millis(500);
-
-/// How long a machine that has crashed may take to be up again.
-const DOWN_MAX: Duration = Duration::from_secs(20);
+/// No master waits longer for an agent, and no agent for a ping.
+pub(crate) const PATIENCE_MAX: Duration = Duration::from_secs(45);
 
 /// How large a cluster is.
 #[derive(Clone, Debug)]
@@ -68,6 +62,9 @@ pub(crate) fn quota(role: &str, guarantee: Option<f64>, limit: Option<f64>) -> Q
 /// The master of one life of a machine, with the allocator that it started.
 pub(crate) struct RunningMaster {
     pub(crate) master: Master,
+    pub(crate) registrar: Registrar,
+    /// What it knew when it was looked at last.
+    pub(crate) seen: Option<Arc<Snapshot>>,
     /// There once the master has begun.
     pub(crate) allocator: Arc<Mutex<Option<HierarchicalAllocator>>>,
 }
@@ -94,7 +91,8 @@ pub(crate) struct Cluster {
     pub(crate) audit: SharedAudit,
     pub(crate) shape: Shape,
     /// When machines that are down start again.
-    returns: Mutex<BTreeMap<NodeId, Duration>>,
+    pub(crate) returns: Mutex<BTreeMap<NodeId, Duration>>,
+    pub(crate) broken_disks: Mutex<BTreeSet<NodeId>>,
     /// What agents write.
     directory: TempDir,
 }
@@ -124,6 +122,7 @@ impl Cluster {
             audit: SharedAudit::default(),
             shape,
             returns: Mutex::default(),
+            broken_disks: Mutex::default(),
             directory: directory(),
         };
         cluster.add_masters(sim);
@@ -141,53 +140,9 @@ impl Cluster {
             .collect()
     }
 
-    /// Lets time pass, and starts again what has crashed or ended, as a supervisor would.
-    pub(crate) fn run_for(&self, sim: &mut Simulation, duration: Duration) {
-        let end = sim.elapsed() + duration;
-        while sim.elapsed() < end {
-            sim.run_for(SUPERVISION_INTERVAL.min(end - sim.elapsed()));
-            self.supervise(sim);
-        }
-    }
-
-    fn supervise(&self, sim: &mut Simulation) {
-        for (id, reason) in self.ended(sim) {
-            sim.note(&format!("master {} has ended: {reason}", id.index()));
-            sim.crash(id);
-        }
-        for id in self.all() {
-            if sim.is_up(id) {
-                continue;
-            }
-            let now = sim.elapsed();
-            let due = self.returns.lock().get(&id).copied();
-            match due {
-                Some(due) if due > now => {}
-                Some(_) => {
-                    self.returns.lock().remove(&id);
-                    sim.start(id);
-                }
-                None => {
-                    let wait = sim.draw_duration(Duration::ZERO..DOWN_MAX);
-                    self.returns.lock().insert(id, now + wait);
-                }
-            }
-        }
-    }
-
-    /// Masters that have ended by themselves, and why. Agents never do.
-    fn ended(&self, sim: &Simulation) -> Vec<(NodeId, String)> {
-        let running = &mut *self.running.lock();
-        for (id, agent) in running.agents.iter().filter(|(id, _)| sim.is_up(**id)) {
-            let finished = agent.finished().now_or_never();
-            assert!(finished.is_none(), "agent {} has ended: {finished:?}", id.index());
-        }
-        let masters = running.masters.iter_mut().filter(|(id, _)| sim.is_up(**id));
-        let ended = masters.filter_map(|(id, running)| {
-            let outcome = running.master.wait().now_or_never()?;
-            Some((*id, outcome.err().unwrap_or_default()))
-        });
-        ended.collect()
+    /// The machines that have a replica of the log.
+    pub(crate) fn loggers(&self) -> Vec<NodeId> {
+        [&self.masters[..], &self.replicas].concat()
     }
 
     fn add_masters(&mut self, sim: &mut Simulation) {
@@ -199,7 +154,9 @@ impl Cluster {
         registry.apply(Operation::UpdateQuotas(quotas)).expect("quotas always fit");
         let initial = Bytes::from(registry.encode());
         let zookeeper = sim.address(self.zookeeper);
+        let flags = master_flags(sim);
         for number in 0..masters {
+            let flags = flags.clone();
             let (running, audit, initial) =
                 (Arc::clone(&self.running), Arc::clone(&self.audit), initial.clone());
             let group = Arc::clone(&group);
@@ -215,8 +172,12 @@ impl Cluster {
                 let storage =
                     Audited::new(StateStorage::new(State::new(storage)), Arc::clone(&audit), initial.clone());
                 let registrar = Registrar::start(&boot.node, storage, mesos_registrar::Options::default());
-                let started =
-                    start_master(boot, registrar, Election::start(&boot.node, zookeeper, boot.seed));
+                let started = start_master(
+                    boot,
+                    flags.clone(),
+                    registrar,
+                    Election::start(&boot.node, zookeeper, MASTER_SESSION, boot.seed),
+                );
                 running.lock().masters.insert(own.lock().expect("the machine is there"), started);
             });
             *id.lock() = Some(added);
@@ -244,7 +205,12 @@ impl Cluster {
                 let containerizer =
                     ModelContainerizer { node: boot.node.clone(), machine: Arc::clone(&machine) };
                 let parts = Parts {
-                    detector: Some(Arc::new(Election::start(&boot.node, zookeeper, boot.seed))),
+                    detector: Some(Arc::new(Election::start(
+                        &boot.node,
+                        zookeeper,
+                        OTHER_SESSION,
+                        boot.seed,
+                    ))),
                     containerizer: Some(Arc::new(containerizer)),
                     seed: Some(draws.random()),
                     ..Parts::default()
@@ -277,7 +243,7 @@ impl Cluster {
         for wish in self.shape.schedulers.clone() {
             let ledger = Arc::clone(&self.ledger);
             self.schedulers.push(sim.add(wish.role, move |boot| {
-                let election = Election::start(&boot.node, zookeeper, boot.seed);
+                let election = Election::start(&boot.node, zookeeper, OTHER_SESSION, boot.seed);
                 let scheduler = Scheduler::new(wish, election, Arc::clone(&ledger), boot.seed, boot.restarts);
                 // Drivers have another name each time.
                 let name = format!("scheduler-{}", boot.restarts);
@@ -295,14 +261,23 @@ fn start_log(boot: &Boot, group: &[Upid], quorum: usize) -> Log {
     Log::start(&boot.node, Location::Disk(Arc::new(boot.disk.clone())), network, options)
 }
 
-fn start_master(boot: &Boot, registrar: Registrar, election: Election) -> RunningMaster {
-    let flags = Flags { agent_reregister_timeout: REREGISTRATION_MAX, ..Flags::default() };
+/// Times so short that agents are given up while a fault lasts, and forgotten if the date jumps.
+fn master_flags(sim: &mut Simulation) -> Flags {
+    Flags {
+        max_agent_ping_timeouts: sim.draw(2..4) as u32,
+        agent_reregister_timeout: sim.draw_duration(Duration::from_secs(10)..PATIENCE_MAX),
+        registry_gc_interval: Duration::from_secs(10),
+        ..Flags::default()
+    }
+}
+
+fn start_master(boot: &Boot, flags: Flags, registrar: Registrar, election: Election) -> RunningMaster {
     let components = Components::new(&boot.node, &flags, Verbosity::default()).expect("nobody else is there");
     let allocator: Arc<Mutex<Option<HierarchicalAllocator>>> = Arc::default();
     let slot = Arc::clone(&allocator);
     let (contender, detector) = (Arc::new(election.clone()), Arc::new(election));
     let components = Components {
-        registrar,
+        registrar: registrar.clone(),
         election: mesos_master::Election { contender, detector },
         allocator: Box::new(move |node, options, sink| {
             let started = HierarchicalAllocator::start(node, options, sink);
@@ -314,7 +289,7 @@ fn start_master(boot: &Boot, registrar: Registrar, election: Election) -> Runnin
         ..components
     };
     let master = Master::start_with(&boot.node, flags, components).expect("nobody else is there");
-    RunningMaster { master, allocator }
+    RunningMaster { master, registrar, seen: None, allocator }
 }
 
 /// In memory, where the system has such a place: agents sync a great many small files.

@@ -32,7 +32,7 @@ enum Container {
     Running {
         executor: Pid<Executor>,
         waiters: Vec<Promise<Option<Termination>>>,
-        busy: bool,
+        task: Option<String>,
     },
     /// Told to the first who asks.
     Ended(Termination),
@@ -51,18 +51,18 @@ impl Machine {
         }
         let executor = Executor::new(Arc::clone(self), id, &config.environment, Arc::clone(&self.ledger));
         let executor = self.place.spawn(executor);
-        let running = Container::Running { executor, waiters: Vec::new(), busy: false };
+        let running = Container::Running { executor, waiters: Vec::new(), task: None };
         containers.insert(id.to_owned(), running);
         true
     }
 
     /// The task of a container begins or ends. What was offered twice shows here.
-    pub(crate) fn set_busy(&self, id: &str, now: bool) {
+    pub(crate) fn set_task(&self, id: &str, now: Option<String>) {
         let containers = &mut *self.containers.lock();
-        if let Some(Container::Running { busy, .. }) = containers.get_mut(id) {
-            *busy = now;
+        if let Some(Container::Running { task, .. }) = containers.get_mut(id) {
+            *task = now;
         }
-        let busy = containers.values().filter(|one| matches!(one, Container::Running { busy: true, .. }));
+        let busy = containers.values().filter(|one| matches!(one, Container::Running { task: Some(_), .. }));
         let busy = busy.count();
         assert!(busy <= CPUS, "{busy} tasks run on a machine that has room for {CPUS}");
     }
@@ -102,6 +102,15 @@ impl Machine {
         }
     }
 
+    /// The tasks that really run.
+    pub(crate) fn tasks(&self) -> Vec<String> {
+        let task = |container: &Container| match container {
+            Container::Running { task, .. } => task.clone(),
+            Container::Launching | Container::Ended(_) => None,
+        };
+        self.containers.lock().values().filter_map(task).collect()
+    }
+
     /// How many containers there are.
     pub(crate) fn count(&self) -> usize {
         self.containers.lock().len()
@@ -129,8 +138,8 @@ impl Containerizer for ModelContainerizer {
         let mut containers = self.machine.containers.lock();
         for (id, container) in std::mem::take(&mut *containers) {
             match container {
-                Container::Running { executor, busy, .. } if wanted.contains(&id) => {
-                    containers.insert(id, Container::Running { executor, waiters: Vec::new(), busy });
+                Container::Running { executor, task, .. } if wanted.contains(&id) => {
+                    containers.insert(id, Container::Running { executor, waiters: Vec::new(), task });
                 }
                 Container::Running { executor, .. } => executor.terminate(),
                 Container::Ended(termination) if wanted.contains(&id) => {
@@ -182,10 +191,10 @@ impl Containerizer for ModelContainerizer {
                 containers.insert(id.value.clone(), Container::Launching);
                 Future::ready(None)
             }
-            Some(Container::Running { executor, mut waiters, busy }) => {
+            Some(Container::Running { executor, mut waiters, task }) => {
                 let (promise, ended) = Promise::pair();
                 waiters.push(promise);
-                containers.insert(id.value.clone(), Container::Running { executor, waiters, busy });
+                containers.insert(id.value.clone(), Container::Running { executor, waiters, task });
                 ended
             }
         }

@@ -5,17 +5,17 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::time::Duration;
 
+use bytes::Bytes;
 use libprocess::{Context, Future, Node, Pid, Process, Time, Upid};
 use mesos_api::protobuf;
 use mesos_api::v1::MasterInfo;
 use mesos_coordination::{Candidacy, Detected, Leader, MasterContender, MasterDetector, Tell, TellCandidacy};
 
-/// A session of which nothing is heard for so long is over.
-pub(crate) const SESSION_TIMEOUT: Duration = Duration::from_secs(10);
-/// A client takes its session for lost when nothing was answered for so long: before others can know, if its clock is good.
-const PATIENCE: Duration = Duration::from_secs(9);
-const HELLO_INTERVAL: Duration = Duration::from_secs(3);
-const EXPIRY_INTERVAL: Duration = Duration::from_millis(500);
+/// The session of a master of which nothing is heard for so long is over.
+pub(crate) const MASTER_SESSION: Duration = Duration::from_secs(10);
+/// That of the others, for whose end nobody waits.
+pub(crate) const OTHER_SESSION: Duration = Duration::from_secs(30);
+const EXPIRY_INTERVAL: Duration = Duration::from_secs(2);
 
 /// Where the model runs.
 pub(crate) const ENSEMBLE: &str = "zookeeper";
@@ -23,6 +23,14 @@ pub(crate) const ENSEMBLE: &str = "zookeeper";
 const HELLO: &str = "Hello";
 const STATE: &str = "State";
 const EXPIRED: &str = "Expired";
+
+/// A `MasterInfo`, which the servers keep without reading it.
+type Candidate = Bytes;
+
+fn read(candidate: &Candidate) -> Leader {
+    let info = protobuf::decode(candidate).expect("it is as it was written");
+    Leader::new(info).expect("masters say where they are")
+}
 
 /// What is said either way.
 #[derive(Clone, Default)]
@@ -33,23 +41,19 @@ struct Word {
     /// Counts the leaders, so that what is late is noticed.
     version: u64,
     /// The client as a candidate, or the leader.
-    master: Option<MasterInfo>,
+    master: Option<Candidate>,
 }
 
 impl Word {
     fn encode(&self) -> Vec<u8> {
-        let mut bytes: Vec<u8> =
-            [self.session, self.said, self.version].iter().flat_map(|number| number.to_le_bytes()).collect();
-        if let Some(master) = &self.master {
-            bytes.extend(protobuf::encode(master));
-        }
-        bytes
+        let master = self.master.as_deref().unwrap_or_default();
+        [&self.session.to_le_bytes(), &self.said.to_le_bytes(), &self.version.to_le_bytes(), master].concat()
     }
 
     fn decode(bytes: &[u8]) -> Self {
         let (numbers, master) = bytes.split_at(24);
         let number = |at: usize| u64::from_le_bytes(numbers[at * 8..at * 8 + 8].try_into().unwrap());
-        let master = (!master.is_empty()).then(|| protobuf::decode(master).unwrap());
+        let master = (!master.is_empty()).then(|| Bytes::copy_from_slice(master));
         Self { session: number(0), said: number(1), version: number(2), master }
     }
 }
@@ -61,7 +65,7 @@ pub(crate) struct Ensemble {
     expired: BTreeSet<u64>,
     candidates: u64,
     version: u64,
-    leader: Option<MasterInfo>,
+    leader: Option<Candidate>,
 }
 
 struct Session {
@@ -69,7 +73,7 @@ struct Session {
     heard: Time,
     said: u64,
     /// With its number: the oldest one leads.
-    candidate: Option<(u64, MasterInfo)>,
+    candidate: Option<(u64, Candidate)>,
 }
 
 impl Process for Ensemble {
@@ -97,22 +101,24 @@ impl Ensemble {
         {
             self.candidates += 1;
             session.candidate = Some((self.candidates, master));
+            self.elect(cx);
         }
-        self.elect(cx);
         self.tell(cx, word.session);
     }
 
     fn watch_sessions(cx: &mut Context<Self>) {
         cx.delay(EXPIRY_INTERVAL, |ensemble, cx| {
             let now = cx.now();
-            ensemble.end(cx, |session| now - session.heard > SESSION_TIMEOUT);
+            ensemble.end(cx, |session| {
+                now - session.heard > if session.candidate.is_some() { MASTER_SESSION } else { OTHER_SESSION }
+            });
             Self::watch_sessions(cx);
         });
     }
 
     /// The master that leads.
     pub(crate) fn leader(&self) -> Option<Upid> {
-        self.leader.as_ref()?.pid.as_deref()?.parse().ok()
+        self.leader.as_ref().map(|leader| read(leader).pid)
     }
 
     /// Ends the sessions of a machine at once, as after a long pause of it.
@@ -121,10 +127,10 @@ impl Ensemble {
     }
 
     fn end(&mut self, cx: &Context<Self>, ends: impl Fn(&Session) -> bool) {
-        let count = self.sessions.len();
+        let count = self.expired.len();
         self.expired.extend(self.sessions.iter().filter(|(_, session)| ends(session)).map(|(id, _)| *id));
-        self.sessions.retain(|id, _| !self.expired.contains(id));
-        if self.sessions.len() != count {
+        if self.expired.len() != count {
+            self.sessions.retain(|id, _| !self.expired.contains(id));
             self.elect(cx);
         }
     }
@@ -150,13 +156,14 @@ impl Ensemble {
 /// A client, with one session after the other.
 struct Client {
     ensemble: Upid,
+    timeout: Duration,
     session: u64,
     /// When it said what was answered last.
     answered: Option<u64>,
     version: u64,
-    leader: Option<MasterInfo>,
+    leader: Option<Candidate>,
     watchers: Vec<Tell>,
-    candidate: Option<(MasterInfo, TellCandidacy)>,
+    candidate: Option<(Candidate, TellCandidacy)>,
     entered: bool,
 }
 
@@ -179,7 +186,7 @@ fn nanos(time: Time) -> u64 {
 impl Client {
     fn beat(&mut self, cx: &mut Context<Self>) {
         self.hello(cx);
-        cx.delay(HELLO_INTERVAL, Self::beat);
+        cx.delay(self.timeout * 3 / 10, Self::beat);
     }
 
     fn hello(&self, cx: &Context<Self>) {
@@ -195,7 +202,8 @@ impl Client {
         if self.answered.is_none_or(|answered| answered < word.said) {
             self.answered = Some(word.said);
             let silent = Duration::from_nanos(nanos(cx.now()).saturating_sub(word.said));
-            cx.delay(PATIENCE.saturating_sub(silent), move |client, cx| {
+            // It gives up before others can know, if its clock is good.
+            cx.delay((self.timeout * 9 / 10).saturating_sub(silent), move |client, cx| {
                 if client.answered == Some(word.said) {
                     client.lose(cx, word.session, "ZooKeeper does not answer");
                 }
@@ -229,7 +237,7 @@ impl Client {
         self.hello(cx);
     }
 
-    fn follow(&mut self, leader: Option<MasterInfo>) {
+    fn follow(&mut self, leader: Option<Candidate>) {
         if self.leader != leader {
             self.leader = leader;
             let detected = self.detected();
@@ -238,7 +246,7 @@ impl Client {
     }
 
     fn detected(&self) -> Detected {
-        Ok(self.leader.clone().map(|leader| Leader::new(leader).expect("masters say where they are")))
+        Ok(self.leader.as_ref().map(read))
     }
 }
 
@@ -248,9 +256,10 @@ pub(crate) struct Election(Pid<Client>);
 
 impl Election {
     /// The seed makes its sessions differ from all others.
-    pub(crate) fn start(node: &Node, ensemble: SocketAddr, seed: u64) -> Self {
+    pub(crate) fn start(node: &Node, ensemble: SocketAddr, timeout: Duration, seed: u64) -> Self {
         Self(node.spawn(Client {
             ensemble: Upid::new(ENSEMBLE, ensemble),
+            timeout,
             session: seed,
             answered: None,
             version: 0,
@@ -273,6 +282,7 @@ impl MasterDetector for Election {
 
 impl MasterContender for Election {
     fn contend(&self, master: MasterInfo, tell: TellCandidacy) {
+        let master = Bytes::from(protobuf::encode(&master));
         self.0.tell(|client, cx| {
             client.candidate = Some((master, tell));
             client.hello(cx);

@@ -93,7 +93,7 @@ impl Executor {
         let id = task.task_id.clone();
         let plan = Plan::of(&task);
         self.ledger.lock().begin(&id.value);
-        self.machine.set_busy(&self.container, true);
+        self.machine.set_task(&self.container, Some(id.value.clone()));
         self.running.insert(id.value.clone());
         self.tasks.insert(id.value.clone(), task);
         self.tell(cx, &id, TaskState::TaskRunning);
@@ -107,7 +107,7 @@ impl Executor {
 
     fn end_task(&mut self, cx: &mut Context<Self>, id: &TaskId, state: TaskState) {
         if self.running.remove(&id.value) {
-            self.machine.set_busy(&self.container, false);
+            self.machine.set_task(&self.container, None);
             self.tell(cx, id, state);
         }
     }

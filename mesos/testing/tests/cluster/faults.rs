@@ -5,20 +5,64 @@ use std::time::Duration;
 use libprocess_test::{Conditions, DiskLoss, NodeId, Simulation, Skew};
 
 use crate::cluster::Cluster;
+use crate::operator::Operator;
 
 /// How long each fault is left alone at most.
 const PAUSE_MAX: Duration = Duration::from_secs(15);
 
-const SECOND_NANOS: u64 = 1_000_000_000;
+/// About as long as a write of the registry takes.
+const WRITE_TIME: Duration = Duration::from_millis(20);
+
+/// How far the date may be wrong once it has jumped: further than anything is kept for its age.
+const JUMP_MAX: Duration = Duration::from_hours(60 * 24);
+
+/// What goes wrong at a machine.
+type Fault = fn(&mut Simulation, &Cluster, NodeId);
+
+/// Which machines a fault may hit.
+#[derive(Clone, Copy)]
+enum Victim {
+    Any,
+    Agent,
+    Scheduler,
+    /// Any master, if none leads.
+    Leader,
+    /// One that has a replica of the log.
+    Logger,
+}
+
+/// Each is as likely as the others.
+const FAULTS: &[(Victim, Fault)] = &[
+    (Victim::Any, crash),
+    (Victim::Agent, crash_with_containers),
+    (Victim::Scheduler, crash),
+    (Victim::Leader, crash),
+    (Victim::Logger, crash_while_writing),
+    (Victim::Logger, |sim, cluster, _| cut_power(sim, cluster)),
+    (Victim::Any, isolate),
+    (Victim::Agent, isolate),
+    (Victim::Leader, isolate),
+    (Victim::Leader, cut_one_way),
+    (Victim::Logger, cut_one_way),
+    (Victim::Leader, |sim, cluster, id| sim.partition(id, cluster.zookeeper)),
+    (Victim::Any, |sim, cluster, _| split(sim, cluster)),
+    (Victim::Any, expire_session),
+    (Victim::Leader, expire_session),
+    (Victim::Agent, slow_disk),
+    (Victim::Logger, slow_disk),
+    (Victim::Logger, break_disk),
+    (Victim::Any, set_date),
+    (Victim::Leader, set_date),
+    (Victim::Any, leap),
+    (Victim::Leader, leap),
+    (Victim::Any, |sim, _, _| sim.heal()),
+    (Victim::Any, |sim, cluster, _| mend(sim, cluster)),
+];
 
 /// What holds from the beginning: clocks that differ, disks that lose this or that, a bad network.
 pub(crate) fn prepare(sim: &mut Simulation, cluster: &Cluster) {
     for id in cluster.all() {
-        let ahead = sim.draw(0..20 * SECOND_NANOS) as i64 - 10 * SECOND_NANOS as i64;
-        // Most clocks are good. Some are as bad as those of machines that stand still now and then.
-        let worst = if sim.chance(0.1) { 100_000 } else { 100 };
-        let drift_ppm = sim.draw(0..2 * worst) as i32 - worst as i32;
-        sim.set_skew(id, Skew { ahead_nanos: ahead, drift_ppm });
+        skew(sim, id, Duration::from_secs(10));
         if sim.chance(0.5) {
             sim.set_disk_loss(id, DiskLoss::Drawn);
         }
@@ -30,45 +74,62 @@ pub(crate) fn prepare(sim: &mut Simulation, cluster: &Cluster) {
 }
 
 /// Has so many things go wrong, one after the other, and mends what is left of them.
-pub(crate) fn inflict(sim: &mut Simulation, cluster: &Cluster, count: u32) {
-    for _ in 0..count {
-        let pause = sim.draw_duration(Duration::ZERO..PAUSE_MAX);
+pub(crate) fn inflict(sim: &mut Simulation, cluster: &Cluster, operator: &mut Operator, count: u32) {
+    let pause = |sim: &mut Simulation, longest| {
+        let pause = sim.draw_duration(Duration::ZERO..longest);
         cluster.run_for(sim, pause);
-        one(sim, cluster);
+    };
+    for _ in 0..count {
+        pause(sim, PAUSE_MAX);
+        let (victim, fault) = sim.pick(FAULTS).expect("there are faults");
+        let id = victim.draw(sim, cluster);
+        if cluster.loggers().contains(&id) {
+            operator.write(sim, cluster);
+            pause(sim, WRITE_TIME);
+            fault(sim, cluster, id);
+            // By then another master may lead, or be about to.
+            pause(sim, 10 * WRITE_TIME);
+            operator.write(sim, cluster);
+        } else {
+            fault(sim, cluster, id);
+        }
     }
+    pause(sim, PAUSE_MAX);
     mend(sim, cluster);
 }
 
-fn one(sim: &mut Simulation, cluster: &Cluster) {
-    let everybody = cluster.all();
-    let loggers = [&cluster.masters[..], &cluster.replicas].concat();
-    let any = sim.pick(&everybody).expect("a cluster has machines");
-    let master = sim.pick(&cluster.masters).expect("a cluster has a master");
-    let logger = sim.pick(&loggers).expect("a master has a log");
-    match sim.draw(0..13) {
-        0 => sim.crash(any),
-        1 => crash_agent(sim, cluster),
-        2 => crash_leader(sim, cluster),
-        3 => {
-            let changes = sim.draw(0..20);
-            sim.crash_at_change(logger, changes);
-        }
-        4 => isolate(sim, cluster, any),
-        5 => isolate(sim, cluster, master),
-        6 => {
-            let other = sim.pick(&everybody).expect("a cluster has machines");
-            sim.cut(any, other);
-        }
-        7 => sim.partition(master, cluster.zookeeper),
-        8 => sim.partition(master, any),
-        9 => {
-            let client = sim.address(master);
-            cluster.ensemble.tell(move |ensemble, cx| ensemble.expire(cx, client));
-        }
-        10 => sim.set_disk_latency(any, Duration::ZERO..Duration::from_secs(3)),
-        11 => break_disk(sim, logger),
-        _ => mend(sim, cluster),
+impl Victim {
+    fn draw(self, sim: &mut Simulation, cluster: &Cluster) -> NodeId {
+        let among = match self {
+            Self::Any => cluster.all(),
+            Self::Agent => cluster.agents.clone(),
+            Self::Scheduler => cluster.schedulers.clone(),
+            Self::Leader => cluster.leader(sim).map_or_else(|| cluster.masters.clone(), |id| vec![id]),
+            Self::Logger => cluster.loggers(),
+        };
+        sim.pick(&among).expect("a cluster has machines of each kind")
     }
+}
+
+fn crash(sim: &mut Simulation, _: &Cluster, id: NodeId) {
+    sim.crash(id);
+}
+
+fn crash_with_containers(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
+    sim.crash(id);
+    let number = cluster.agents.iter().position(|agent| *agent == id).expect("it is an agent");
+    cluster.machines[number].kill_all();
+}
+
+/// Such as between a write and its sync.
+fn crash_while_writing(sim: &mut Simulation, _: &Cluster, id: NodeId) {
+    let changes = sim.draw(0..6);
+    sim.crash_at_change(id, changes);
+}
+
+/// All replicas lose at once what they have not synced.
+fn cut_power(sim: &mut Simulation, cluster: &Cluster) {
+    cluster.loggers().into_iter().for_each(|id| sim.crash(id));
 }
 
 /// Cuts a machine off. An agent still reaches its containers.
@@ -77,36 +138,61 @@ fn isolate(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
     sim.heal_between(id, cluster.containers);
 }
 
-fn crash_leader(sim: &mut Simulation, cluster: &Cluster) {
-    let leader = sim.wait(Duration::ZERO, cluster.ensemble.ask(|ensemble, _cx| ensemble.leader()));
-    let Some(Ok(Some(leader))) = leader else { return };
-    if let Some(id) = cluster.masters.iter().find(|id| sim.address(**id) == leader.address()) {
-        sim.crash(*id);
-    }
+fn cut_one_way(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
+    let kind = sim.pick(&[Victim::Agent, Victim::Scheduler, Victim::Logger]).expect("there are three");
+    let other = kind.draw(sim, cluster);
+    if sim.chance(0.5) { sim.cut(id, other) } else { sim.cut(other, id) }
 }
 
-/// Sometimes the machine goes with all that runs on it.
-fn crash_agent(sim: &mut Simulation, cluster: &Cluster) {
-    let number = sim.draw(0..cluster.agents.len() as u64) as usize;
-    sim.crash(cluster.agents[number]);
-    if sim.chance(0.3) {
-        cluster.machines[number].kill_all();
-    }
+/// Two parts that both reach ZooKeeper, and not each other.
+fn split(sim: &mut Simulation, cluster: &Cluster) {
+    let (some, others): (Vec<_>, Vec<_>) = cluster.all().into_iter().partition(|_| sim.chance(0.3));
+    sim.split(&some, &others);
 }
 
-/// Whoever mends a disk starts its machine anew.
-fn break_disk(sim: &mut Simulation, id: NodeId) {
+pub(crate) fn expire_session(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
+    let client = sim.address(id);
+    cluster.ensemble.tell(move |ensemble, cx| ensemble.expire(cx, client));
+}
+
+fn slow_disk(sim: &mut Simulation, _: &Cluster, id: NodeId) {
+    sim.set_disk_latency(id, Duration::ZERO..Duration::from_secs(3));
+}
+
+fn break_disk(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
     sim.set_disk_failing(id, true);
-    let broken = sim.draw_duration(Duration::ZERO..PAUSE_MAX);
-    sim.after(broken, move |sim| {
+    cluster.broken_disks.lock().insert(id);
+}
+
+/// Has a clock be wrong by up to so much, either way.
+fn skew(sim: &mut Simulation, id: NodeId, most: Duration) {
+    let ahead_nanos = sim.draw_duration(Duration::ZERO..2 * most).as_nanos() as i64 - most.as_nanos() as i64;
+    // Most clocks are good. Some are as bad as those of machines that stand still now and then.
+    let worst = if sim.chance(0.1) { 100_000 } else { 100 };
+    let drift_ppm = sim.draw(0..2 * worst) as i32 - worst as i32;
+    sim.set_skew(id, Skew { ahead_nanos, drift_ppm });
+}
+
+/// The date jumps forwards or backwards. A program reads it only when it starts, so it starts again.
+fn set_date(sim: &mut Simulation, _: &Cluster, id: NodeId) {
+    skew(sim, id, JUMP_MAX);
+    sim.restart(id);
+}
+
+/// The clock that timers follow can only jump forwards.
+fn leap(sim: &mut Simulation, _: &Cluster, id: NodeId) {
+    let most = if sim.chance(0.5) { Duration::from_secs(10) } else { Duration::from_hours(1) };
+    let by = sim.draw_duration(Duration::ZERO..most);
+    sim.leap(id, by);
+}
+
+/// Makes everything good again, but for clocks. Whoever mends a disk starts its machine anew.
+fn mend(sim: &mut Simulation, cluster: &Cluster) {
+    sim.heal();
+    for id in std::mem::take(&mut *cluster.broken_disks.lock()) {
         sim.set_disk_failing(id, false);
         sim.crash(id);
-    });
-}
-
-/// Makes everything good again, but for disks that are broken a while longer.
-pub(crate) fn mend(sim: &mut Simulation, cluster: &Cluster) {
-    sim.heal();
+    }
     for id in cluster.all() {
         sim.crash_at_change(id, u64::MAX);
         sim.set_disk_latency(id, Duration::ZERO..Duration::ZERO);

@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use mesos_api::internal::StatusUpdate;
+use mesos_api::v1::task_status::Source;
 use mesos_api::v1::{AgentId, FrameworkId, TaskState};
-use mesos_cluster::is_terminal;
+use mesos_cluster::{Snapshot, is_terminal};
 use parking_lot::Mutex;
 
 /// Everybody writes into the same one.
@@ -26,6 +27,8 @@ pub(crate) struct Ledger {
 pub(crate) struct Entry {
     pub(crate) scheduler: String,
     pub(crate) agent: AgentId,
+    /// Whether it runs until it is killed.
+    pub(crate) service: bool,
     /// Whether an executor has begun with it.
     begun: bool,
     /// What its scheduler was told last.
@@ -41,10 +44,11 @@ pub(crate) struct Entry {
 }
 
 impl Ledger {
-    pub(crate) fn launch(&mut self, task: &str, scheduler: &str, agent: AgentId) {
+    pub(crate) fn launch(&mut self, task: &str, scheduler: &str, agent: AgentId, service: bool) {
         let entry = Entry {
             scheduler: scheduler.to_owned(),
             agent,
+            service,
             begun: false,
             state: TaskState::TaskStaging,
             ended: false,
@@ -87,12 +91,19 @@ impl Ledger {
             return;
         }
         let uuid = update.uuid.clone().unwrap_or_default();
-        if !entry.told.contains(&uuid) {
-            assert!(!entry.ended, "{task} has ended as {:?}, and is {state:?} now", entry.state);
-            entry.told.push(uuid);
-            entry.state = state;
-            entry.ended = is_terminal(state);
+        // It comes until the agent has the acknowledgement, and the next one only then.
+        if entry.told.last() == Some(&uuid) {
+            return;
         }
+        assert!(!entry.told.contains(&uuid), "{state:?} of {task} came again after a later update");
+        assert!(!entry.ended, "{task} has ended as {:?}, and is {state:?} now", entry.state);
+        if update.status.source() == Source::Executor {
+            let next = entry.made.iter().find(|made| !entry.told.contains(made));
+            assert_eq!(Some(&uuid), next, "{state:?} of {task} is not the next that its executor said");
+        }
+        entry.told.push(uuid);
+        entry.state = state;
+        entry.ended = is_terminal(state);
     }
 
     fn entry(&mut self, update: &StatusUpdate) -> &mut Entry {
@@ -102,32 +113,37 @@ impl Ledger {
             .unwrap_or_else(|| panic!("there is news of {task}, which nobody has launched"))
     }
 
-    /// The tasks of a scheduler that have not ended, as far as it knows.
+    /// The tasks of a scheduler that it counts on.
     pub(crate) fn live<'a>(&'a self, scheduler: &'a str) -> impl Iterator<Item = (&'a String, &'a Entry)> {
-        self.tasks.iter().filter(move |(_, entry)| entry.scheduler == scheduler && !is_terminal(entry.state))
+        self.tasks.iter().filter(move |(_, entry)| {
+            !is_terminal(entry.state) && !entry.is_missing() && entry.scheduler == scheduler
+        })
     }
 
-    /// That nothing got lost which an agent has taken on, and that all came in its order.
-    pub(crate) fn check_updates(&self) {
-        for (task, entry) in &self.tasks {
-            let told: Vec<_> = entry.told.iter().filter(|uuid| entry.made.contains(uuid)).collect();
-            let made: Vec<_> = entry.made.iter().filter(|uuid| entry.told.contains(uuid)).collect();
-            assert_eq!(told, made, "the updates of {task} came in another order");
-            let lost = entry.accepted.iter().filter(|uuid| !entry.told.contains(uuid)).count();
-            assert!(
-                lost == 0 || entry.is_cut_short(),
-                "{lost} of the {} updates of {task}, which is {:?} now, got lost",
-                entry.made.len(),
-                entry.state
-            );
+    /// Those, and those that only a master has given up: they may come back with their agent.
+    pub(crate) fn open<'a>(&'a self, scheduler: &'a str) -> impl Iterator<Item = (&'a String, &'a Entry)> {
+        self.tasks.iter().filter(move |(_, entry)| !entry.ended && entry.scheduler == scheduler)
+    }
+
+    /// Whether schedulers have got all that agents have taken on. Mesos lets an update go only with its framework or
+    /// its agent, and none of these ends for good here.
+    pub(crate) fn all_told(&self) -> Result<(), String> {
+        let lacks = |entry: &Entry| entry.accepted.iter().any(|uuid| !entry.told.contains(uuid));
+        match self.tasks.iter().find(|(_, entry)| lacks(entry)) {
+            Some((task, entry)) => Err(format!("an update of {task}, which is {:?}, got lost", entry.state)),
+            None => Ok(()),
         }
     }
 }
 
 impl Entry {
-    /// Whether somebody else than its executor said that it is over: what that says later is of no interest.
-    fn is_cut_short(&self) -> bool {
-        is_terminal(self.state)
-            && !(self.ended && self.told.last().is_some_and(|last| self.made.contains(last)))
+    fn is_missing(&self) -> bool {
+        matches!(self.state, TaskState::TaskUnreachable | TaskState::TaskUnknown)
+    }
+
+    /// Whether it went to an agent that never heard its id, and has got another one. No master can know that the first
+    /// one will not come back, so that this is its last word.
+    pub(crate) fn is_stranded(&self, state: &Snapshot) -> bool {
+        self.is_missing() && !self.begun && state.agent(&self.agent).is_none()
     }
 }

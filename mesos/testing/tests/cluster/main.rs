@@ -15,14 +15,20 @@ mod election;
 mod executor;
 mod faults;
 mod ledger;
+mod operator;
+mod quotas;
 mod registry;
 mod scheduler;
+mod supervision;
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use libprocess_test::{Simulation, check, find};
+use libprocess_test::{Simulation, check, find, sweep};
+use mesos_cluster::Snapshot;
 
-use cluster::{Cluster, Shape, quota};
+use cluster::{Cluster, PATIENCE_MAX, Shape, quota};
+use operator::Operator;
 use scheduler::Wish;
 
 /// One in a role of its own.
@@ -49,10 +55,11 @@ fn large() -> Shape {
         agents: 20,
         schedulers: vec![
             Wish { services: 0.0, ..wish("limited", 20) },
-            wish("guaranteed", 12),
+            wish("guaranteed", 24),
             Wish { partition_aware: false, ..wish("others", 100) },
         ],
-        quotas: vec![quota("limited", None, Some(6.0)), quota("guaranteed", Some(8.0), None)],
+        // Fair shares would be more than the one, and less than the other.
+        quotas: vec![quota("limited", None, Some(6.0)), quota("guaranteed", Some(20.0), None)],
     }
 }
 
@@ -61,30 +68,41 @@ fn survive(sim: &mut Simulation, shape: Shape, faults: u32) {
     let cluster = Cluster::new(sim, shape);
     faults::prepare(sim, &cluster);
     cluster.all().into_iter().for_each(|id| sim.start(id));
-    faults::inflict(sim, &cluster, faults);
+    let mut operator = Operator::default();
+    faults::inflict(sim, &cluster, &mut operator, faults);
     settle(sim, &cluster);
+    operator.check(&read_registry(sim, &cluster));
 }
 
-/// Everybody comes back, and goes on for a while.
+/// Everybody comes back, the work is finished, and so it stays.
 fn settle(sim: &mut Simulation, cluster: &Cluster) {
-    cluster.run_for(sim, Duration::from_secs(180));
-    // A task may end at any time, and the next one takes a moment.
-    let mut served = false;
-    for _ in 0..30 {
-        cluster.run_for(sim, Duration::from_secs(1));
-        served |= checks::quotas(sim, cluster);
-    }
-    assert!(served, "a role does not have what it is guaranteed");
-    cluster.ledger.lock().closed = true;
-    cluster.run_for(sim, Duration::from_secs(100));
-    checks::tasks(sim, cluster);
+    sim.note("all is mended");
+    cluster.run_until(sim, |sim, cluster| quotas::met(&cluster.shape.quotas, &*checks::whole(sim, cluster)?));
     checks::books(sim, cluster);
-    let ledger = cluster.ledger.lock();
-    ledger.check_updates();
-    let told = ledger.told;
-    drop(ledger);
-    cluster.run_for(sim, Duration::from_secs(60));
+    sim.note("nothing more is launched");
+    cluster.ledger.lock().closed = true;
+    cluster.run_until(sim, checks::tasks);
+    sim.note("all is done");
+    let told = cluster.ledger.lock().told;
+    // Longer than any timer that a fault may have left behind, also on a slow clock.
+    cluster.run_for(sim, PATIENCE_MAX * 4 / 3);
     assert_eq!(cluster.ledger.lock().told, told, "updates came again that were acknowledged");
+    assert_eq!(checks::tasks(sim, cluster), Ok(()));
+    checks::books(sim, cluster);
+}
+
+/// What a master finds after the power has failed. Agents and schedulers are gone, and cannot remind it of anything.
+fn read_registry(sim: &mut Simulation, cluster: &Cluster) -> Arc<Snapshot> {
+    for id in cluster.all() {
+        sim.crash(id);
+        faults::expire_session(sim, cluster, id);
+        cluster.returns.lock().insert(id, Duration::MAX);
+    }
+    for id in cluster.loggers() {
+        cluster.returns.lock().remove(&id);
+        sim.start(id);
+    }
+    cluster.run_until(sim, checks::leading)
 }
 
 #[test]
@@ -101,13 +119,13 @@ fn small_cluster_survives_a_crash_of_its_master() {
 }
 
 #[test]
-fn cluster_survives_what_seeds_draw() {
-    check(0..6, |sim| survive(sim, large(), 12));
+fn cluster_survives_what_200_seeds_draw() {
+    sweep(0..200, |sim| survive(sim, large(), 12));
 }
 
 #[test]
 fn cluster_survives_what_it_once_did_not() {
-    check(stored(), |sim| survive(sim, large(), 12));
+    sweep(stored(), |sim| survive(sim, large(), 12));
 }
 
 /// The seeds of `seeds.txt`.
@@ -117,18 +135,9 @@ fn stored() -> impl Iterator<Item = u64> {
 }
 
 #[test]
-#[ignore = "long: cargo test --release -p mesos-testing --test cluster -- --ignored"]
+#[ignore = "long: cargo test --release -p mesos-testing --test cluster -- --ignored --nocapture"]
 fn cluster_survives_what_10_000_seeds_draw() {
-    let threads = std::thread::available_parallelism().map_or(1, |count| count.get() as u64);
-    std::thread::scope(|scope| {
-        for first in 0..threads {
-            let seeds = (10_000 + first..20_000).step_by(threads as usize);
-            // Named after the test that runs the one seed which fails.
-            let thread = std::thread::Builder::new().name("cluster_survives_what_seeds_draw".to_owned());
-            let run = move || check(seeds, |sim| survive(sim, large(), 12));
-            thread.spawn_scoped(scope, run).expect("a thread");
-        }
-    });
+    sweep(10_000..20_000, |sim| survive(sim, large(), 12));
 }
 
 /// That the fault would be seen, if there was one: each master is content with its own replica.

@@ -12,7 +12,7 @@ use mesos_api::internal::{
 };
 use mesos_api::v1::framework_info::{Capability, capability};
 use mesos_api::v1::{
-    CommandInfo, Filters, FrameworkId, FrameworkInfo, Offer, TaskInfo, TaskState, TaskStatus,
+    AgentId, CommandInfo, Filters, FrameworkId, FrameworkInfo, TaskInfo, TaskState, TaskStatus,
 };
 use mesos_coordination::{Leader, MasterDetector};
 use mesos_resources::Resources;
@@ -26,14 +26,14 @@ use crate::ledger::{Entry, SharedLedger};
 const REGISTRATION_INTERVAL: Duration = Duration::from_secs(2);
 const RECONCILIATION_INTERVAL: Duration = Duration::from_secs(30);
 
-/// How long what it declines is not offered again.
+/// How long what it may need later is not offered again.
 const REFUSE_SECONDS: f64 = 3.0;
 
 /// What each task uses.
 const TASK: &str = "cpus:1;mem:64";
 
-/// Longer than any run: its tasks outlive it.
-const FAILOVER_TIMEOUT_SECONDS: f64 = 604_800.0;
+/// Longer than any run.
+const FOR_EVER_SECONDS: f64 = 604_800.0;
 
 /// What a scheduler wants.
 #[derive(Clone, Copy, Debug)]
@@ -52,6 +52,8 @@ pub(crate) struct Scheduler {
     election: Election,
     ledger: SharedLedger,
     draws: Xoshiro256PlusPlus,
+    /// What each task uses.
+    needed: Resources,
     /// Distinguishes its tasks from those of its earlier lives.
     life: u32,
     launched: u32,
@@ -69,6 +71,7 @@ impl Scheduler {
             election,
             ledger,
             draws,
+            needed: Resources::parse(TASK, "*").expect("good resources"),
             life,
             launched: 0,
             leader: None,
@@ -103,7 +106,7 @@ impl Scheduler {
             name: self.wish.role.to_owned(),
             id: self.id(),
             roles: vec![self.wish.role.to_owned()],
-            failover_timeout: Some(FAILOVER_TIMEOUT_SECONDS),
+            failover_timeout: Some(FOR_EVER_SECONDS),
             checkpoint: Some(true),
             capabilities: capabilities.collect(),
             ..FrameworkInfo::default()
@@ -135,11 +138,16 @@ impl Scheduler {
             return;
         }
         for offer in message.offers {
-            let tasks = self.tasks_for(&offer);
+            let mut left = Resources::from_protos(offer.resources).expect("good resources");
+            left.unallocate();
+            let tasks = self.tasks_for(&offer.agent_id, &mut left);
+            // What is refused is offered again as soon as it is more.
+            let of_use = left.contains(&self.needed) && !self.ledger.lock().closed;
+            let refuse_seconds = if of_use { REFUSE_SECONDS } else { FOR_EVER_SECONDS };
             let answer = LaunchTasksMessage {
                 framework_id: offer.framework_id,
                 tasks,
-                filters: Filters { refuse_seconds: Some(REFUSE_SECONDS) },
+                filters: Filters { refuse_seconds: Some(refuse_seconds) },
                 offer_ids: vec![offer.id],
             };
             cx.send(from, &answer);
@@ -147,30 +155,28 @@ impl Scheduler {
     }
 
     /// As many tasks as are wanted and fit.
-    fn tasks_for(&mut self, offer: &Offer) -> Vec<TaskInfo> {
-        let mut left = Resources::from_protos(offer.resources.iter().cloned()).expect("good resources");
-        left.unallocate();
-        let needed = Resources::parse(TASK, "*").expect("good resources");
+    fn tasks_for(&mut self, agent: &AgentId, left: &mut Resources) -> Vec<TaskInfo> {
+        let needed = self.needed.clone();
         let ledger = Arc::clone(&self.ledger);
         let ledger = &mut *ledger.lock();
-        let mut wanted = match ledger.closed {
+        let mut wanted = match ledger.closed || !left.contains(&needed) {
             true => 0,
             false => self.wish.tasks.saturating_sub(ledger.live(self.wish.role).count()),
         };
         let mut tasks = Vec::new();
         while wanted > 0 && left.contains(&needed) {
-            left -= &needed;
+            *left -= &needed;
             wanted -= 1;
             self.launched += 1;
             let id = format!("{}-{}-{}", self.wish.role, self.life, self.launched);
-            ledger.launch(&id, self.wish.role, offer.agent_id.clone());
             let seconds =
                 (!self.draws.random_bool(self.wish.services)).then(|| self.draws.random_range(1..40));
+            ledger.launch(&id, self.wish.role, agent.clone(), seconds.is_none());
             let plan = Plan { seconds, fails: self.draws.random_bool(0.1) };
             tasks.push(TaskInfo {
                 name: id.clone(),
                 task_id: id.into(),
-                agent_id: offer.agent_id.clone(),
+                agent_id: agent.clone(),
                 resources: needed.to_protos(),
                 command: Some(CommandInfo { value: Some("model".to_owned()), ..CommandInfo::default() }),
                 data: Some(plan.to_data()),
@@ -194,7 +200,7 @@ impl Scheduler {
         }
     }
 
-    /// Asks for the state of all tasks that it takes for alive.
+    /// Asks for the state of all tasks that may be alive.
     fn reconcile(&mut self, cx: &mut Context<Self>) {
         let (Some(leader), Some(framework_id)) = (&self.leader, self.id()) else { return };
         let status = |(task, entry): (&String, &Entry)| TaskStatus {
@@ -203,7 +209,7 @@ impl Scheduler {
             agent_id: Some(entry.agent.clone()),
             ..TaskStatus::default()
         };
-        let statuses: Vec<_> = self.ledger.lock().live(self.wish.role).map(status).collect();
+        let statuses: Vec<_> = self.ledger.lock().open(self.wish.role).map(status).collect();
         // To name none would ask for all.
         if !statuses.is_empty() {
             cx.send(&leader.pid, &ReconcileTasksMessage { framework_id, statuses, framework: None });
