@@ -60,7 +60,8 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
 
 /// The body of a message: its number, and filling.
 fn body(number: u64) -> Vec<u8> {
-    let mut body = number.to_le_bytes().to_vec();
+    let mut body = Vec::with_capacity(BODY_BYTES);
+    body.extend(number.to_le_bytes());
     body.resize(BODY_BYTES, b'.');
     body
 }

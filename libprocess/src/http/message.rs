@@ -147,9 +147,11 @@ pub(crate) fn append_message(
     bytes.push(b'/');
     escape(bytes, name, b"?#");
     bytes.extend_from_slice(b" HTTP/1.1\r\nUser-Agent: libprocess/");
+    let begin = bytes.len();
     escape(bytes, from, b"");
+    let sender = begin..bytes.len();
     bytes.extend_from_slice(b"\r\nLibprocess-From: ");
-    escape(bytes, from, b"");
+    bytes.extend_from_within(sender);
     bytes.extend_from_slice(b"\r\nConnection: Keep-Alive\r\nHost: \r\n");
     if let Some(trace) = trace {
         // A vector takes all that is written to it.
@@ -165,8 +167,8 @@ pub(crate) fn append_message(
 }
 
 /// Appends a text, percent-encoding the special characters and everything but visible ASCII.
-fn escape(bytes: &mut Vec<u8>, text: &str, special: &[u8]) {
-    let is_plain = |byte: &u8| byte.is_ascii_graphic() && !special.contains(byte);
+fn escape<const N: usize>(bytes: &mut Vec<u8>, text: &str, special: &[u8; N]) {
+    let is_plain = |byte: &u8| byte.is_ascii_graphic() && special.iter().all(|special| special != byte);
     if text.as_bytes().iter().all(is_plain) {
         bytes.extend_from_slice(text.as_bytes());
         return;

@@ -52,7 +52,11 @@ impl Queue {
     /// Adds what `write` appends, which is expected to be `bytes` long.
     pub(super) fn append(&mut self, bytes: usize, write: impl FnOnce(&mut Vec<u8>)) {
         if self.segments.back().is_none_or(|last| last.len() + bytes > SEGMENT_BYTES) {
-            self.segments.push_back(std::mem::take(&mut self.spare));
+            let mut segment = std::mem::take(&mut self.spare);
+            // Behind a full one it will be filled too, and need not grow step by step.
+            let follows_a_full_one = self.segments.back().is_some_and(|last| last.len() > SEGMENT_BYTES / 2);
+            segment.reserve_exact(if follows_a_full_one { bytes.max(SEGMENT_BYTES) } else { bytes });
+            self.segments.push_back(segment);
         }
         let Some(segment) = self.segments.back_mut() else { return };
         let before = segment.len();
