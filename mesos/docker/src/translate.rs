@@ -41,6 +41,8 @@ pub(crate) struct Plan {
     pub(crate) engine: Engine,
     pub(crate) name: String,
     pub(crate) sandbox: PathBuf,
+    /// Where its persistent volumes are on the machine.
+    pub(crate) volumes: Vec<PathBuf>,
     pub(crate) image: ImageName,
     pub(crate) force_pull: bool,
     /// The agent's own, for the registry of the image.
@@ -78,6 +80,7 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
         engine: options.engine(),
         name,
         sandbox: config.directory.clone(),
+        volumes: config.volumes.iter().map(|volume| volume.directory.clone()).collect(),
         force_pull: docker.force_pull_image(),
         login: options.credentials.login(image.registry()).cloned(),
         image,

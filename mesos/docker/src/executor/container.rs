@@ -36,7 +36,7 @@ impl Container {
         stand_in: StandIn,
     ) -> Result<(Arc<Self>, Output), Problem> {
         let (engine, name) = (plan.engine.clone(), plan.name.clone());
-        create_host_paths(&body)?;
+        create_host_paths(plan, &body)?;
         engine.create(&name, body).await?;
         // Before the start, so that nothing is missed, whatever log driver the engine has.
         let output = output::copy(engine.attach(&name).await?);
@@ -122,12 +122,37 @@ impl Container {
 }
 
 /// Makes directories where something is to be mounted from that is not there, as `docker run --volume` does.
-fn create_host_paths(body: &ContainerCreateBody) -> Result<(), String> {
+fn create_host_paths(plan: &Plan, body: &ContainerCreateBody) -> Result<(), String> {
     let mounts = body.host_config.iter().flat_map(|host| &host.mounts).flatten();
     let paths = mounts.filter(|mount| mount.typ == Some(MountType::BIND)).flat_map(|mount| &mount.source);
-    for path in paths.filter(|path| matches!(Path::new(path).try_exists(), Ok(false))) {
-        std::fs::create_dir_all(path)
-            .map_err(|error| format!("failed to create the volume {path}: {error}"))?;
+    for path in paths {
+        // Containers write there, and the engine would follow a link of theirs to anywhere on the machine.
+        if plan.volumes.iter().chain([&plan.sandbox]).any(|root| has_link_below(root, Path::new(path))) {
+            return Err(format!("the volume {path} leads through a link"));
+        }
+        if matches!(Path::new(path).try_exists(), Ok(false)) {
+            std::fs::create_dir_all(path)
+                .map_err(|error| format!("failed to create the volume {path}: {error}"))?;
+        }
     }
     Ok(())
+}
+
+fn has_link_below(root: &Path, path: &Path) -> bool {
+    path.ancestors().take_while(|part| *part != root && part.starts_with(root)).any(Path::is_symlink)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn links_count_only_below_where_containers_write() {
+        let volume = tempfile::tempdir().unwrap();
+        let (root, link) = (volume.path(), volume.path().join("link"));
+        std::os::unix::fs::symlink("/", &link).unwrap();
+        assert!(has_link_below(root, &link) && has_link_below(root, &link.join("missing/below")));
+        assert!(!has_link_below(root, &root.join("plain")) && !has_link_below(&link, &link));
+        assert!(!has_link_below(&root.join("another"), &link));
+    }
 }
