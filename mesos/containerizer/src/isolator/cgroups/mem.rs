@@ -188,6 +188,10 @@ impl Isolator for Memory {
 
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         let Some(cgroup) = self.memory.prepare(launch, info)? else { return Ok(()) };
+        // Before Linux 5.11, what is nested in it need not count against its limit.
+        if cgroup.read_number("memory.use_hierarchy").is_ok_and(|on| on == 0) {
+            cgroup.write("memory.use_hierarchy", 1)?;
+        }
         self.pressure.insert(&launch.subject.id, Pressure::watch(&cgroup));
         self.update(launch.subject)
     }

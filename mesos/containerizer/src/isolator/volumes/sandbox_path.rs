@@ -43,7 +43,14 @@ impl Isolator for Sandboxes {
                     Some(volume) => Within::at(&volume.directory),
                     None => Within::new(from, &source.path),
                 };
-                bind(launch, info, volume, from)?;
+                let mut volume = volume.clone();
+                if linked
+                    .zip(launch.parent)
+                    .is_some_and(|(linked, parent)| parent.record.is_read_only(linked))
+                {
+                    volume.set_mode(Mode::Ro);
+                }
+                bind(launch, info, &volume, from)?;
             } else if volume.mode() == Mode::Ro {
                 let path = &volume.container_path;
                 return Err(
