@@ -138,7 +138,7 @@ pub fn create_dir_durable(path: impl AsRef<Path>) -> io::Result<()> {
 ///
 /// # Errors
 ///
-/// Something in it cannot be removed.
+/// Something in it cannot be removed. So it is with a file system that is mounted below it, of which nothing is touched.
 pub fn remove_dir(path: impl AsRef<Path>) -> io::Result<()> {
     absent_is_fine(path.as_ref(), "remove directory", |path| {
         if path.symlink_metadata()?.is_symlink() {

@@ -25,6 +25,12 @@ pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
             if !is_directory {
                 return remove(&top, name, UnlinkatFlags::NoRemoveDir);
             }
+            // Also finds out whether something is mounted there, before anything in it is touched.
+            match unlinkat(&top, name, UnlinkatFlags::RemoveDir) {
+                Ok(()) | Err(Errno::ENOENT) => return Ok(()),
+                Err(Errno::ENOTEMPTY | Errno::EEXIST) => {}
+                Err(error) => return Err(error),
+            }
             let directory = openat(&top, name, DIRECTORY, Mode::empty())?;
             each(&directory, |below, is_directory| match is_directory {
                 true => bring_up(&directory, below, &top, &mut names),
