@@ -255,7 +255,7 @@ fn task_of_a_group_that_shares_no_cgroups_is_bounded_by_itself() {
     for (share, state) in [("true", "TASK_FINISHED"), ("false", "TASK_FAILED")] {
         let offer = framework.offer_of(0.3);
         let mut task = command_task(share, &offer, "dd if=/dev/zero of=/dev/null bs=64M count=1");
-        task["labels"] = json!({ "labels": [{ "key": "share_cgroups", "value": share }] });
+        task["container"] = json!({ "type": "MESOS", "linux_info": { "share_cgroups": share == "true" } });
         let mut roomy = executor_resources();
         roomy[1]["scalar"]["value"] = json!(192.0);
         framework.accept(&offer, &[launch_group(&framework.id, share, roomy, &[task])]);

@@ -42,10 +42,10 @@ pub(super) fn container(task: &TaskInfo) -> Option<ContainerInfo> {
     Some(container)
 }
 
-/// What a task is bounded to by itself: nothing, unless it has the label `share_cgroups` with the value `false`.
+/// What a task is bounded to by itself: nothing, unless it does not share the executor's cgroups.
 pub(super) fn limits(task: &TaskInfo) -> Vec<Resource> {
-    let mut labels = task.labels.iter().flat_map(|labels| &labels.labels);
-    if !labels.any(|label| label.key == "share_cgroups" && label.value() == "false") {
+    let shares = task.container.as_ref().and_then(|container| container.linux_info.as_ref()?.share_cgroups);
+    if shares.unwrap_or(true) {
         return Vec::new();
     }
     task.resources
