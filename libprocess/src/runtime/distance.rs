@@ -12,10 +12,14 @@ use super::worker;
 
 /// Who is done sooner than this with what it took, and all that came of it, got crumbs.
 const CRUMB_MAX: Duration = Duration::from_micros(100);
-/// After so long of nothing but crumbs it tries whether the other one is quicker alone.
+/// After so long of nothing but crumbs it tries whether the other one is quicker alone; after twice as long each
+/// time that it is not, up to a bound.
 const TRIAL_AFTER: Duration = Duration::from_micros(300);
+const TRIAL_AFTER_MAX: Duration = Duration::from_millis(5);
+/// So many leads at the beginning of a trial do not count: the other one fetches what the helper had in its cache.
+const LEADS_TO_SETTLE: u32 = 3;
 /// It stays away if that is so many times as quick, which is more than chance; and for so long at most.
-const GAIN_MIN: f64 = 1.3;
+const GAIN_MIN: f64 = 1.1;
 const AWAY_MAX: Duration = Duration::from_millis(30);
 /// How long another core is left undisturbed.
 const LEAD: Duration = Duration::from_micros(20);
@@ -32,6 +36,8 @@ pub(super) struct Help {
     other: usize,
     /// Since when it has got nothing but crumbs.
     began: Progress,
+    /// How long after that the next trial is.
+    trial_after: Duration,
     /// When it took last.
     latest: Instant,
     /// In which run of the other that was, and when it first took in that one.
@@ -64,7 +70,7 @@ impl Help {
             Some(before) => Self { latest: now, run: (run, now), ..before },
             None => {
                 let began = Progress { at: now, runs: run + runs(pool, helper) };
-                Self { helper, other, began, latest: now, run: (run, now) }
+                Self { helper, other, began, trial_after: TRIAL_AFTER, latest: now, run: (run, now) }
             }
         }
     }
@@ -79,28 +85,39 @@ impl Help {
         if now - self.run.1 >= LEAD && runs(pool, self.other) == self.run.0 {
             // It is starting or waking one process after the other.
             self.give_a_lead(pool);
-        } else if now - self.began.at >= TRIAL_AFTER {
+        } else if now - self.began.at >= self.trial_after {
             self.stay_away(pool);
-            return None;
+            let back = self.progress(pool);
+            let trial_after = (self.trial_after * 2).min(TRIAL_AFTER_MAX);
+            let was_missed = back.at - now < TRIAL_AFTER;
+            return was_missed.then_some(Self { began: back, trial_after, latest: back.at, ..self });
         }
         Some(self)
     }
 
+    fn progress(self, pool: &Pool) -> Progress {
+        Progress { at: Instant::now(), runs: runs(pool, self.helper) + runs(pool, self.other) }
+    }
+
     fn stay_away(self, pool: &Pool) {
-        let progress =
-            || Progress { at: Instant::now(), runs: runs(pool, self.helper) + runs(pool, self.other) };
-        let left = progress();
+        let left = self.progress(pool);
         let together = left.runs_per_second(self.began);
-        let mut before = left;
+        if !(0..LEADS_TO_SETTLE).all(|_| self.give_a_lead(pool) && self.progress(pool).runs > left.runs) {
+            return;
+        }
+        let settled = self.progress(pool);
+        let mut moved = settled;
         while self.give_a_lead(pool) && self.give_a_lead(pool) {
-            let now = progress();
-            if now.runs == before.runs
-                || now.runs_per_second(left) <= together * GAIN_MIN
+            let now = self.progress(pool);
+            if now.runs > moved.runs {
+                moved = now;
+            }
+            if now.at - moved.at >= CRUMB_MAX
+                || now.runs_per_second(settled) <= together * GAIN_MIN
                 || now.at - left.at >= AWAY_MAX
             {
                 return;
             }
-            before = now;
         }
     }
 
