@@ -161,15 +161,20 @@ pub(crate) fn append_message(
         bytes.extend_from_slice(b"\r\n");
         return;
     }
-    let _ = write!(bytes, "Transfer-Encoding: chunked\r\n\r\n{:x}\r\n", body.len());
+    bytes.extend_from_slice(b"Transfer-Encoding: chunked\r\n\r\n");
+    let places = (0..=body.len().ilog2() / 4).rev();
+    bytes.extend(places.map(|place| b"0123456789abcdef"[(body.len() >> (4 * place)) & 15]));
+    bytes.extend_from_slice(b"\r\n");
     bytes.extend_from_slice(body);
     bytes.extend_from_slice(b"\r\n0\r\n\r\n");
 }
 
 /// Appends a text, percent-encoding the special characters and everything but visible ASCII.
 fn escape<const N: usize>(bytes: &mut Vec<u8>, text: &str, special: &[u8; N]) {
-    let is_plain = |byte: &u8| byte.is_ascii_graphic() && special.iter().all(|special| special != byte);
-    if text.as_bytes().iter().all(is_plain) {
+    // Without branches, many bytes are looked at in one step.
+    let is_plain =
+        |byte: &u8| special.iter().fold(byte.is_ascii_graphic(), |plain, other| plain & (other != byte));
+    if text.as_bytes().iter().fold(true, |plain, byte| plain & is_plain(byte)) {
         bytes.extend_from_slice(text.as_bytes());
         return;
     }
