@@ -33,20 +33,22 @@ type Measure = fn(u64) -> Sample;
 const OURS: usize = 0;
 /// With the part of the messages that each is given.
 const COMPETITORS: [(&str, u64, Measure); 3] =
-    [("libprocess", 1, ours), ("bytes", 1, stream::measure), ("hyper", 10, hyper::measure)];
+    [("libprocess", 1, ours), ("bytes", 1, stream::measure), ("hyper", 50, hyper::measure)];
 
 pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     if !plan.wants("remote") {
         return Vec::new();
     }
+    // As many as between actors of one process.
+    let rounds = plan.rounds() * 4;
     let mut best = [Sample::default(); COMPETITORS.len()];
-    for round in 0..plan.rounds() {
-        eprintln!("remote: round {} of {}", round + 1, plan.rounds());
+    for round in 0..rounds {
+        eprintln!("remote: round {} of {rounds}", round + 1);
         for ((_, part, measure), best) in COMPETITORS.iter().zip(&mut best) {
             *best = best.best(measure(plan.scaled(COUNT) / part));
         }
     }
-    println!("\nMessages to another node over loopback, best of {} rounds", plan.rounds());
+    println!("\nMessages to another node over loopback, best of {rounds} rounds");
     println!("{:12}{:>14}{:>14}{:>14}", "", "per second", "wall ns", "cpu ns");
     for ((name, ..), sample) in COMPETITORS.iter().zip(&best) {
         let (wall, cpu) = (number(sample.wall), number(sample.cpu));
@@ -109,6 +111,10 @@ fn ours(count: u64) -> Sample {
         let sending = near.run(async move {
             for number in 0..count {
                 node.send_raw(&from, &to, NAME, body(number));
+                // As a sender does who has more than the network carries.
+                if number % 1000 == 0 {
+                    node.room(&to).await;
+                }
             }
         });
         done.notified().await;

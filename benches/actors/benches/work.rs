@@ -68,11 +68,12 @@ async fn asks<A: Actor>(actor: &A, count: u64, alone: bool) -> Vec<u32> {
 }
 
 async fn asks_timed<A: Actor>(actor: &A, count: u64) -> Vec<u32> {
-    let mut latencies = Vec::with_capacity(count as usize);
-    for _ in 0..count {
+    // Written before, or its page faults would be the slowest answers.
+    let mut latencies = vec![u32::MAX; count as usize];
+    for latency in &mut latencies {
         let asked = Instant::now();
         actor.bump().await;
-        latencies.push(u32::try_from(asked.elapsed().as_nanos()).unwrap_or(u32::MAX));
+        *latency = u32::try_from(asked.elapsed().as_nanos()).unwrap_or(u32::MAX);
     }
     latencies
 }
