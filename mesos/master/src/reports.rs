@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hash, Hasher};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 
 use bytes::Bytes;
 use libprocess::{Context, Node, Pid, Process, Upid};
@@ -68,7 +69,9 @@ impl Readers {
 
 impl Reader {
     fn read(&mut self, from: Upid, message: Bytes, master: &Pid<MasterProcess>) {
-        let report = self.0.read(&message).map(Box::new);
+        // A reader that ended would keep its place among those ahead, and all other agents would wait for it.
+        let report = catch_unwind(AssertUnwindSafe(|| self.0.read(&message).map(Box::new)));
+        let report = report.unwrap_or_else(|_| Err("the master has failed to read it".to_owned()));
         drop(message);
         master.tell(move |master, cx| {
             master.readers.ahead -= 1;
