@@ -420,3 +420,20 @@ fn tasks_finish_exactly_once(
     assert!(times.is_empty(), "jobs that did not run exactly once, and how often they did: {times:?}");
     println!("{jobs} tasks finished");
 }
+
+#[test]
+fn master_with_the_log_of_another_cluster_ends_before_it_takes_part() {
+    let Some(mut masters) = Masters::start_with("/foreign", 0, "6secs") else { return };
+    let files =
+        [0, 1, 2].map(|number| masters.scratch.join(&format!("master-{number}/replicated_log/cluster_id")));
+    let ids =
+        files.each_ref().map(|file| until("the id of the cluster", || std::fs::read_to_string(file).ok()));
+    assert!(ids[0] == ids[1] && ids[1] == ids[2], "{ids:?}");
+    let other = (masters.until_led() + 1) % 3;
+    masters.daemons[other].kill();
+    std::fs::write(&files[other], "elsewhere").unwrap();
+    masters.revive();
+    assert_eq!(masters.daemons[other].wait().code(), Some(1));
+    let log = masters.daemons[other].log();
+    assert!(log.contains(&format!("cluster elsewhere, and --zk leads to the cluster {}", ids[0])), "{log}");
+}

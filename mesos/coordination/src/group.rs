@@ -113,6 +113,12 @@ impl Group {
         });
     }
 
+    /// The name of the group, which is `proposal` from now on if it had none. It is the data of the group's own node,
+    /// which Mesos leaves empty. Waits for as long as ZooKeeper is away, and fails if that refuses.
+    pub fn name(&self, proposal: String) -> Future<String> {
+        self.pid.ask_future(|group, cx| group.name(cx, proposal))
+    }
+
     /// Leaves, so that others need not wait for the end of the session. Ready once ZooKeeper knows, or cannot be told.
     pub fn leave(&self) -> Future<()> {
         self.pid.ask_future(|group, cx| group.leave(cx))

@@ -21,7 +21,7 @@ use rusty_leveldb::{DB, LdbIterator};
 use tempfile::TempDir;
 use tracing::info;
 
-use crate::storage::{Storage, StorageError};
+use crate::storage::{Mark, Storage, StorageError};
 
 /// Where the files of the LevelDB are kept once they were taken over, so that nobody goes on with what is outdated.
 const KEPT: &str = "leveldb";
@@ -48,6 +48,7 @@ pub(crate) fn take_over(directory: &Path) -> Result<(), StorageError> {
         info!(directory = %directory.display(), records, "made a store of the LevelDB of Mesos");
     }
     if directory.join(IMPORTED).is_file() {
+        Mark::remove(&Directory::new(directory))?;
         put_away(directory).map_err(|error| failed(directory, error))?;
     }
     Ok(())

@@ -56,7 +56,8 @@ pub use storage::StorageError;
 /// What a log can be told.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// More than half of the replicas: a log of `2 * quorum - 1` goes on as long as so many are there.
+    /// More than half of the replicas: a log of `2 * quorum - 1` goes on as long as so many are there. A store that
+    /// has had a larger one is refused.
     pub quorum: usize,
     /// Whether replicas that all have nothing begin a log by themselves. Else somebody has to
     /// [say](offline::initialize) so to each.

@@ -47,8 +47,8 @@ pub(crate) struct Engine {
 }
 
 impl Engine {
-    /// Reads back what there is, and makes sure that it stays.
-    pub(crate) fn open(location: &Location, options: &Options) -> Result<Self, StorageError> {
+    /// Reads back what there is, and makes sure that it stays. Without options it is not to take part in a log.
+    pub(crate) fn open(location: &Location, options: Option<&Options>) -> Result<Self, StorageError> {
         let (disk, lock): (Arc<dyn Disk>, _) = match location {
             Location::Directory(path) => {
                 let lock = lock(path)?;
@@ -58,12 +58,13 @@ impl Engine {
             Location::Disk(disk) => (Arc::clone(disk), None),
         };
         renewal::finish(&*disk)?;
-        if let Some(identity) = &options.identity {
-            identity::claim(&*disk, identity)?;
+        if let Some(options) = options {
+            options.identity.iter().try_for_each(|identity| identity::claim(&*disk, identity))?;
+            identity::keep_quorum(&*disk, options.quorum.max(1))?;
         }
         let (mut storage, replica) = match Storage::open(Arc::clone(&disk)) {
             Err(error @ (StorageError::Damaged { .. } | StorageError::Missing { .. }))
-                if options.quorum > 1 =>
+                if options.is_some_and(|options| options.quorum > 1) =>
             {
                 error!(%error, kept_in = renewal::ASIDE, "the replica is damaged, and recovers from the others");
                 renewal::renew(&*disk)?;

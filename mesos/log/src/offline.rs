@@ -8,9 +8,9 @@ pub use mesos_paxos::{Action, Performed, Value};
 use mesos_paxos::{Actions, Replica, Status};
 use tempfile::TempDir;
 
+use crate::import;
 use crate::location::{Engine, Location, lock_to_read};
 use crate::storage::{Storage, StorageError};
-use crate::{Options, import};
 
 /// What a replica on disk has.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,7 +37,7 @@ pub struct Summary {
 ///
 /// When the directory cannot be used, or is in use; or the replica knows that others have a log, and is to catch up.
 pub fn initialize(location: impl Into<Location>) -> Result<bool, StorageError> {
-    let mut engine = Engine::open(&location.into(), &Options::default())?;
+    let mut engine = Engine::open(&location.into(), None)?;
     match engine.replica.status() {
         Status::Voting => return Ok(false),
         Status::Recovering => return Err(StorageError::Recovering),
@@ -111,7 +111,7 @@ mod tests {
     fn replica_that_is_to_catch_up_is_not_made_to_vote() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().to_owned();
-        let mut engine = Engine::open(&path.clone().into(), &Options::default()).unwrap();
+        let mut engine = Engine::open(&path.clone().into(), None).unwrap();
         let change = engine.replica.update(Status::Recovering, 0);
         engine.storage.store(&[change]).unwrap();
         engine.storage.sync().unwrap();

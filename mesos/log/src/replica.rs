@@ -123,7 +123,7 @@ impl Process for ReplicaProcess {
             replica.add(cx, Job::from_node(from, 0, Request::Recover));
         });
         let (location, options) = (self.location.clone(), self.options.clone());
-        cx.run_blocking(move || Engine::open(&location, &options), Self::opened);
+        cx.run_blocking(move || Engine::open(&location, Some(&options)), Self::opened);
     }
 
     /// Waits for what is on its way to the disk, so that the directory is free afterwards.
@@ -397,7 +397,9 @@ impl Engine {
             self.storage.stage(&changes)?;
             changes.clear();
         }
-        if promised { self.storage.sync() } else { self.storage.flush() }
+        if promised { self.storage.sync() } else { self.storage.flush() }?;
+        // The last of a row of writes is followed by the news that it was learned.
+        self.storage.mark(promised)
     }
 
     /// The entries of a range, or why there are none.

@@ -3,12 +3,14 @@
 //! Changes are appended to a segment, one file after the other, and made durable together. A segment that holds nothing
 //! which is still needed goes when the next one begins. Records have checksums, and say how much before them was
 //! durable when they were written: so the rest of a write that a crash has cut off, which nobody was told of, is told
-//! from damage to what somebody relies on. Behind the records there may be zeros, as [`room`] for the next ones.
+//! from damage to what somebody relies on; for the last ones a [`mark`] says it.
+//! Behind the records there may be zeros, as [`room`] for the next ones.
 
 #[cfg(test)]
 mod crashes;
 mod error;
 mod frame;
+mod mark;
 pub(crate) mod renewal;
 mod room;
 #[cfg(test)]
@@ -23,6 +25,7 @@ use tracing::{info, warn};
 
 pub use error::StorageError;
 use frame::Entry;
+pub(crate) use mark::Mark;
 use room::Room;
 
 /// A segment grows to this before the next one begins.
@@ -31,6 +34,8 @@ const SEGMENT_BYTES: u64 = 16 << 20;
 const STAGED_BYTES: usize = 4 << 20;
 /// So many records has the [`beginning`] of a segment.
 const BEGINNING_RECORDS: usize = 3;
+/// A store that never rests moves its mark after so many syncs.
+const SYNCS_PER_MARK: u32 = 32;
 
 /// Where the record of an action is.
 #[derive(Clone, Copy, Debug)]
@@ -56,6 +61,8 @@ pub(crate) struct Storage {
     synced: u64,
     open: bool,
     room: Room,
+    /// How often it was synced since its mark was moved.
+    unmarked: u32,
     /// The records behind `length`, which are still to be written.
     staged: Vec<u8>,
 }
@@ -94,7 +101,16 @@ fn beginning(segment: u64, first: u64, previous_length: u64, metadata: Metadata,
 impl Storage {
     /// Reads back what was stored, and the replica that it makes. Nothing is written.
     pub(crate) fn open(disk: Arc<dyn Disk>) -> Result<(Self, Replica), StorageError> {
-        Self::open_with(disk, SEGMENT_BYTES)
+        let mark = Mark::read(&*disk)?;
+        let (storage, replica) = Self::open_with(disk, SEGMENT_BYTES)?;
+        let end = Mark { segment: storage.last(), offset: storage.length };
+        if end < mark {
+            // One that is gone is told as such.
+            storage.contents(mark.segment)?;
+            let offset = if end.segment == mark.segment { end.offset } else { 0 };
+            return Err(StorageError::Damaged { file: name(mark.segment), offset });
+        }
+        Ok((storage, replica))
     }
 
     /// Whether a disk has a store.
@@ -124,6 +140,7 @@ impl Storage {
             synced: 0,
             open: false,
             room: Room::default(),
+            unmarked: 0,
             staged: Vec::new(),
         };
         let mut replica = Replica::default();
@@ -289,6 +306,17 @@ impl Storage {
     fn sync_segment(&mut self, segment: u64) -> Result<(), StorageError> {
         self.disk.sync(&name(segment)).map_err(failed("sync", segment))?;
         self.synced = self.length;
+        self.unmarked = self.unmarked.saturating_add(1);
+        Ok(())
+    }
+
+    /// Notes how far it is durable, so that a loss of that is noticed. Who is in a hurry does so only now and then.
+    pub(crate) fn mark(&mut self, in_a_hurry: bool) -> Result<(), StorageError> {
+        if self.unmarked >= if in_a_hurry { SYNCS_PER_MARK } else { 1 } {
+            let mark = Mark { segment: self.last(), offset: self.synced };
+            mark.write(&*self.disk).map_err(failed("note what is durable of", mark.segment))?;
+            self.unmarked = 0;
+        }
         Ok(())
     }
 

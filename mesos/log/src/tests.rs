@@ -94,6 +94,46 @@ async fn store_of_another_log_is_refused_until_its_identity_is_removed() {
 }
 
 #[tokio::test]
+async fn replica_of_several_does_not_go_on_alone_unless_its_quorum_is_removed() {
+    let directory = tempfile::tempdir().unwrap();
+    crate::offline::initialize(directory.path()).unwrap();
+    let node = node().await;
+    let run = async |quorum| {
+        let log =
+            Log::start(&node, directory.path(), Network::default(), Options { quorum, ..Options::default() });
+        let recovered = log.recovered().await;
+        log.stop().await.unwrap();
+        recovered
+    };
+    run(2).await.unwrap();
+    let refused = run(1).await.unwrap_err().to_string();
+    assert!(refused.contains("quorum of 2, and with one of 1"), "{refused}");
+    std::fs::remove_file(directory.path().join("quorum")).unwrap();
+    run(1).await.unwrap();
+    node.shutdown().await;
+}
+
+#[tokio::test]
+async fn loss_of_the_end_of_a_store_is_noticed() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = node().await;
+    let log = Log::start(&node, directory.path(), Network::default(), Options::default());
+    let writer = log.writer();
+    elect(&writer).await;
+    writer.append("the last").await.unwrap();
+    log.stop().await.unwrap();
+    let segment = directory.path().join(crate::storage::Storage::first_name());
+    let whole = std::fs::read(&segment).unwrap();
+    let last = whole.windows(8).position(|bytes| bytes == b"the last").unwrap();
+    for damaged in [whole[..last].to_vec(), [&whole[..last], &[0; 500]].concat(), vec![7; 500], Vec::new()] {
+        std::fs::write(&segment, damaged).unwrap();
+        let told = crate::offline::summarize(directory.path()).unwrap_err().to_string();
+        assert!(told.contains("is damaged at byte"), "{told}");
+    }
+    node.shutdown().await;
+}
+
+#[tokio::test]
 async fn second_writer_takes_over_from_the_first() {
     let root = tempfile::tempdir().unwrap();
     let group = group(root.path(), 3, true).await;

@@ -12,7 +12,6 @@ use mesos_auth::cram_md5::CramMd5Authenticator;
 use mesos_daemon::files::Files;
 use mesos_daemon::logging::{self, Verbosity};
 use mesos_daemon::{access, endpoint, version};
-use mesos_log::Log;
 use mesos_modules::AccessModules;
 use mesos_registrar::Registrar;
 use uuid::Uuid;
@@ -37,8 +36,8 @@ pub struct Components {
     pub election: Election,
     /// Keeps the registry. It is read when this master leads, and not before.
     pub registrar: Registrar,
-    /// The log that the registry is in, if any. The master ends when its replica fails.
-    pub replica: Option<Log>,
+    /// Tells why the replica of the log that the registry is in, if any, has failed. The master ends then.
+    pub replica_failed: Option<libprocess::Future<String>>,
     /// Shows files. A node has one of these.
     pub files: Files,
     /// Sets how much is logged. A node has one of these.
@@ -87,7 +86,7 @@ impl Components {
             access::authorizer(&flags.access, "authorizers", &flags.authorizers, modules.authorizer)?;
         endpoint::guard_metrics(node, &authorizer);
         version::serve(node).map_err(failed)?;
-        let (registrar, replica) = registry::start(node, flags);
+        let (registrar, replica_failed) = registry::start(node, flags);
         Ok(Self {
             allocator: Box::new(|node, options, sink| {
                 Arc::new(EndsWithMaster(HierarchicalAllocator::start(node, options, sink)))
@@ -96,7 +95,7 @@ impl Components {
             files: Files::start(node, Arc::clone(&authorizer)).map_err(failed)?,
             logging: logging::serve(node, verbosity, Arc::clone(&authorizer)).map_err(failed)?,
             registrar,
-            replica,
+            replica_failed,
             id: Uuid::new_v4().to_string(),
             seed: Uuid::new_v4().as_u64_pair().0,
             stream_bytes_max: STREAM_BYTES_MAX,

@@ -91,7 +91,7 @@ impl Master {
             allocator,
             election,
             registrar,
-            replica,
+            replica_failed,
             files,
             logging,
             id,
@@ -158,8 +158,8 @@ impl Master {
             scribe.terminate();
             StartError::Spawn { address: node.address(), source }
         })?;
-        if let Some(log) = replica {
-            crate::registry::watch(&log, &pid);
+        if let Some(failed) = replica_failed {
+            crate::registry::watch(failed, &pid);
         }
         Ok(Self { pid, info, contender, ended })
     }

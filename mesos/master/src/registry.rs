@@ -1,6 +1,8 @@
 //! Where the registry is kept.
 
-use libprocess::{Node, Pid};
+use std::path::Path;
+
+use libprocess::{Future, Node, Pid};
 use mesos_coordination::Group;
 use mesos_log::{Log, Network};
 use mesos_registrar::{InMemoryStorage, Registrar, StateStorage};
@@ -12,8 +14,12 @@ use crate::process::MasterProcess;
 /// Where the replicas of masters find each other, below the place of their election.
 const REPLICAS: &str = "log_replicas";
 
-/// Starts the registrar that the flags ask for. Unless it is in memory, masters that elect a leader share it.
-pub(crate) fn start(node: &Node, flags: &Flags) -> (Registrar, Option<Log>) {
+/// The file, beside a replica, that tells its cluster from others which have the same path in another ZooKeeper.
+const CLUSTER_ID: &str = "cluster_id";
+
+/// Starts the registrar that the flags ask for. Unless it is in memory, masters that elect a leader share it, and a future
+/// tells why this one's replica has failed.
+pub(crate) fn start(node: &Node, flags: &Flags) -> (Registrar, Option<Future<String>>) {
     let options = mesos_registrar::Options {
         fetch_timeout: flags.registry_fetch_timeout,
         store_timeout: flags.registry_store_timeout,
@@ -29,19 +35,65 @@ pub(crate) fn start(node: &Node, flags: &Flags) -> (Registrar, Option<Log>) {
         identity: flags.zk.as_ref().map(|url| url.child(REPLICAS).path().to_owned()),
     };
     let network = Network::default();
+    let file = directory.join(CLUSTER_ID);
     let log = Log::start(node, directory, network.clone(), log);
-    if let Some(url) = &flags.zk {
-        // What is wrong with ZooKeeper concerns the election first.
-        let group = Group::start(node, url.child(REPLICAS), flags.zk_session_timeout);
+    let group =
+        flags.zk.as_ref().map(|url| Group::start(node, url.child(REPLICAS), flags.zk_session_timeout));
+    let storage = StateStorage::new(State::new(LogStorage::new(node, &log)));
+    let (failed, own) = (log.failed(), node.clone());
+    let joined = node.run(async move { join(&own, &log, network, group, &file).await });
+    let failed = joined.and_then(|joined| joined.map_or_else(Future::ready, |()| failed));
+    (Registrar::start(node, storage, options), Some(failed))
+}
+
+/// Has a replica meet the others, unless it is of another cluster: its entries would take the place of theirs.
+async fn join(
+    node: &Node,
+    log: &Log,
+    network: Network,
+    group: Option<Group>,
+    file: &Path,
+) -> Result<(), String> {
+    let agree = async |proposal: String| match &group {
+        Some(group) => group.name(proposal).await.map_err(|error| error.to_string()),
+        None => Ok(proposal),
+    };
+    let own = on_disk(node, file, |file| stout::fs::read_if_exists(file)).await?;
+    let own = own.map(|id| String::from_utf8_lossy(&id).trim().to_owned()).filter(|id| !id.is_empty());
+    if let Some(own) = &own {
+        let theirs = agree(own.clone()).await?;
+        if theirs != *own {
+            return Err(format!(
+                "its log is of the cluster {own}, and --zk leads to the cluster {}. If the log is another cluster's, move \
+                 its directory away; if all masters here have got it, as from a backup, remove {} on each",
+                theirs.escape_debug(),
+                file.display()
+            ));
+        }
+    }
+    if let Some(group) = &group {
         group.meet(log.upid(), move |replicas| network.set(replicas));
     }
-    let storage = StateStorage::new(State::new(LogStorage::new(node, &log)));
-    (Registrar::start(node, storage, options), Some(log))
+    // Not before it votes: by then those who have an id have told it to a ZooKeeper that has lost it.
+    if own.is_none() && log.recovered().await.is_ok() {
+        let id = agree(uuid::Uuid::new_v4().to_string()).await?;
+        on_disk(node, file, move |file| stout::fs::write_atomic(file, id.as_bytes())).await?;
+    }
+    Ok(())
+}
+
+async fn on_disk<T: Send + 'static>(
+    node: &Node,
+    file: &Path,
+    work: impl FnOnce(&Path) -> std::io::Result<T> + Send + 'static,
+) -> Result<T, String> {
+    let file = file.to_owned();
+    let done = node.run_blocking(move || work(&file)).await;
+    done.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
 }
 
 /// Ends a master when its replica fails: it could not lead, and nobody would notice that the log has one less.
-pub(crate) fn watch(log: &Log, master: &Pid<MasterProcess>) {
-    let failed = log.failed();
+pub(crate) fn watch(failed: Future<String>, master: &Pid<MasterProcess>) {
     master.tell(|_master, cx| {
         cx.run(failed, |master, cx, failed| {
             if let Ok(reason) = failed {

@@ -232,7 +232,8 @@ async fn within<T>(clock: Clock, timeout: Duration, mut future: Future<T>) -> Re
         Some(outcome) => outcome.map_err(|error| error.to_string()),
         None => {
             future.discard();
-            let causes = "fewer than a quorum of masters can be reached, or their disks are too slow";
+            let causes = "fewer than a quorum of masters can be reached, or their disks are too slow; \
+                          a new registry takes all of them";
             Err(format!("no answer within {}: {causes}", duration::format(timeout)))
         }
     }

@@ -93,14 +93,22 @@ fn verify(args: &Stored) -> anyhow::Result<()> {
         positions += 1;
         true
     })?;
+    let Summary { bytes, missing, .. } = offline::summarize(&args.path)?;
+    anyhow::ensure!(bytes > 0, "there is no log in '{}'", args.path.display());
     if args.json {
-        return line(&json!({ "whole": true, "positions": positions }).to_string());
+        return line(&json!({ "whole": true, "positions": positions, "missing": missing }).to_string());
     }
-    line(&format!("{positions} positions, all whole"))
+    match missing {
+        0 => line(&format!("{positions} positions, all whole")),
+        _ => line(&format!(
+            "{positions} positions, all whole; this replica has not learned {missing} of the log"
+        )),
+    }
 }
 
 fn read(args: &Read) -> anyhow::Result<()> {
     must_exist(&args.stored.path)?;
+    anyhow::ensure!(args.from.zip(args.to).is_none_or(|(from, to)| from <= to), "--from is after --to");
     let mut failed = None;
     offline::visit(&args.stored.path, args.from, args.to, |action| {
         let text = if args.stored.json { as_json(&action) } else { as_text(&action) };

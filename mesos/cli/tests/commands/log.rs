@@ -55,6 +55,8 @@ fn directory_that_is_not_there_is_no_log() {
         assert!(told.stderr.contains("there is no directory"), "{}", told.stderr);
     }
     assert!(!std::path::Path::new(&scratch.join("typo")).exists());
+    let told = call(&scratch, &["log", "verify", "--path", &scratch.join("")]);
+    assert!(told.code == Some(1) && told.stderr.contains("there is no log"), "{}", told.stderr);
 }
 
 #[test]

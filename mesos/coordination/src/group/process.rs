@@ -26,6 +26,8 @@ pub(crate) struct GroupProcess {
     backoff: Backoff,
     seats: Vec<Seat>,
     watchers: Vec<TellState>,
+    /// Who asks for the name of the group, each with a proposal.
+    naming: Vec<(String, Promise<String>)>,
     /// What the watchers were told last.
     state: GroupState,
 }
@@ -80,6 +82,7 @@ impl GroupProcess {
             backoff: Backoff::new(),
             seats: Vec::new(),
             watchers: Vec::new(),
+            naming: Vec::new(),
         }
     }
 
@@ -98,6 +101,24 @@ impl GroupProcess {
         if self.watchers.len() == 1 {
             self.look(cx);
         }
+    }
+
+    pub(super) fn name(&mut self, cx: &mut Context<Self>, proposal: String) -> Future<String> {
+        if let Session::Failed(error) = &self.session {
+            return Future::failed(error.to_string());
+        }
+        let (promise, name) = Promise::pair();
+        self.naming.push((proposal, promise));
+        self.find_name(cx);
+        name
+    }
+
+    fn find_name(&mut self, cx: &mut Context<Self>) {
+        let Some(proposal) = self.naming.first().map(|(proposal, _)| proposal.clone()) else { return };
+        let find = |group: &Self, client| session::name(client, group.url.clone(), proposal);
+        self.work(cx, find, |group, _cx, name: String| {
+            group.naming.drain(..).for_each(|(_, promise)| promise.set(name.clone()));
+        });
     }
 
     pub(super) fn leave(&mut self, cx: &mut Context<Self>) -> Future<()> {
@@ -136,6 +157,7 @@ impl GroupProcess {
         cx.run(over, move |group, cx, reason| group.end(cx, number, Problem::Passing(reason)));
         self.session = Session::Open { client, since: cx.now() };
         (0..self.seats.len()).for_each(|index| self.enter(cx, index));
+        self.find_name(cx);
         self.look(cx);
     }
 
@@ -165,6 +187,7 @@ impl GroupProcess {
                 let error = GroupError { path: self.url.path().to_owned(), reason };
                 self.session = Session::Failed(error.clone());
                 self.seats.drain(..).for_each(|mut seat| (seat.tell)(Standing::Failed(error.clone())));
+                self.naming.drain(..).for_each(|(_, promise)| promise.fail(error.to_string()));
                 self.tell(GroupState::Failed(error));
             }
         }

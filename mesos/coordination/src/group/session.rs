@@ -96,18 +96,39 @@ pub(super) async fn enter(
     label: Option<String>,
     data: Vec<u8>,
 ) -> Result<(i64, String), Problem> {
-    let everybody = if url.credentials().is_some() { Acls::anyone_read() } else { Acls::anyone_all() };
-    let creator = url.credentials().map(|_| Acls::creator_all());
-    let acls: Vec<Acl> =
-        everybody.iter().chain(creator.iter().flat_map(|acls| acls.iter())).cloned().collect();
     let attempt = || format!("failed to create a node in {}", url.path());
-    let above = CreateMode::Persistent.with_acls(Acls::new(&acls));
-    client.mkdir(url.path(), &above).await.map_err(|error| Problem::new(&attempt(), &error))?;
+    let acls = make_group(&client, &url).await.map_err(|error| Problem::new(&attempt(), &error))?;
     let path = format!("{}/{}", url.path(), member::prefix(label.as_deref()));
     let options = CreateMode::EphemeralSequential.with_acls(Acls::new(&acls));
     let created = client.create(&path, &data, &options).await;
     let (_, sequence) = created.map_err(|error| Problem::new(&attempt(), &error))?;
     Ok((sequence.into_i64(), format!("{path}{sequence}")))
+}
+
+/// Makes the node of a group, and everything above it; gives who may do what with its nodes.
+async fn make_group(client: &Client, url: &ZooKeeperUrl) -> Result<Vec<Acl>, Error> {
+    let everybody = if url.credentials().is_some() { Acls::anyone_read() } else { Acls::anyone_all() };
+    let creator = url.credentials().map(|_| Acls::creator_all());
+    let acls: Vec<Acl> =
+        everybody.iter().chain(creator.iter().flat_map(|acls| acls.iter())).cloned().collect();
+    client.mkdir(url.path(), &CreateMode::Persistent.with_acls(Acls::new(&acls))).await?;
+    Ok(acls)
+}
+
+/// The data of the node of a group, which the first who finds none sets.
+pub(super) async fn name(client: Client, url: ZooKeeperUrl, proposal: String) -> Result<String, Problem> {
+    let problem = |error| Problem::new(&format!("failed to name {}", url.path()), &error);
+    make_group(&client, &url).await.map_err(problem)?;
+    loop {
+        let (name, stat) = again(|| client.get_data(url.path())).await.map_err(problem)?;
+        if !name.is_empty() {
+            return Ok(String::from_utf8_lossy(&name).into_owned());
+        }
+        match client.set_data(url.path(), proposal.as_bytes(), Some(stat.version)).await {
+            Ok(_) | Err(Error::BadVersion | Error::ConnectionLoss) => {}
+            Err(error) => return Err(problem(error)),
+        }
+    }
 }
 
 /// Looks whether a member is still there; the watcher tells when to look again.

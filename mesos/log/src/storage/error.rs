@@ -60,6 +60,17 @@ pub enum StorageError {
         /// What it should say.
         wanted: String,
     },
+    /// The store was used with a larger [quorum](crate::Options::quorum).
+    #[error(
+        "the log has a quorum of {found}, and with one of {wanted} it can lose what was written: start it with the others, \
+         as before. If they are fewer for good, remove the file 'quorum' in its directory"
+    )]
+    SmallerQuorum {
+        /// What the store says.
+        found: usize,
+        /// What it was to be used with.
+        wanted: usize,
+    },
     /// A replica that has lost what it had was to vote.
     #[error(
         "the replica has yet to catch up with the others, and would make them lose entries if it voted: start it beside \

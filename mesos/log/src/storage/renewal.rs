@@ -6,7 +6,7 @@
 use libprocess::disk::Disk;
 use mesos_paxos::{Metadata, Status};
 
-use super::{StorageError, beginning, failed, name, segments};
+use super::{Mark, StorageError, beginning, failed, name, segments};
 
 /// Where the damaged segments are kept.
 pub(crate) const ASIDE: &str = "damaged";
@@ -24,6 +24,7 @@ pub(crate) fn finish(disk: &dyn Disk) -> Result<(), StorageError> {
     if !disk.list("").map_err(StorageError::disk("list", "."))?.iter().any(|name| name == RENEWED) {
         return Ok(());
     }
+    Mark::remove(disk)?;
     for segment in segments(disk)? {
         let moved = disk.rename(&name(segment), &format!("{ASIDE}/{}", name(segment)));
         moved.and_then(|()| disk.sync_dir(ASIDE)).map_err(failed("move aside", segment))?;

@@ -160,7 +160,9 @@ fn store_of_a_newer_version_is_refused_and_not_taken_for_damaged() {
     frame::put_unknown(&mut contents, 1);
     scratch.disk().write(&name(1), &contents).unwrap();
     let options = Options { quorum: 2, ..Options::default() };
-    let Err(error) = Engine::open(&Location::from(scratch.directory.path()), &options) else { panic!() };
+    let Err(error) = Engine::open(&Location::from(scratch.directory.path()), Some(&options)) else {
+        panic!()
+    };
     assert!(matches!(error, StorageError::Unknown { .. }), "{error}");
     assert_eq!(scratch.disk().read(&name(1)).unwrap(), contents);
 }
