@@ -9,7 +9,7 @@
 //!   rights by a *fetch* stage, becomes the user, and then turns into the command. Where the container
 //!   has processes to itself, one more stays as its process 1.
 //!
-//! The supervisor waits for one byte on its standard input before it starts the second stage, so
+//! The supervisor waits for one byte on its standard input before it lets the second stage go on, so
 //! that the agent can write the pid down first; the end of the input instead makes it give up. With
 //! the byte it writes down that the command begins. So wherever an agent is killed, the next one knows
 //! whether anything of the command can have run, and how it ended.
@@ -43,9 +43,6 @@ use crate::runtime::ContainerDir;
 
 /// The first argument of the supervisor, before the container's runtime directory.
 pub(crate) const SUPERVISE: &str = "supervise";
-
-/// The first argument of the second stage.
-const INIT: &str = "init";
 
 /// The first argument of the stage that fetches.
 const FETCH: &str = "fetch";
@@ -86,7 +83,6 @@ pub fn launch_main(arguments: Vec<OsString>) -> ExitCode {
             let directory = ContainerDir::at(directory);
             match stage.to_str() {
                 Some(SUPERVISE) => supervisor::supervise(&directory),
-                Some(INIT) => init::init(&directory),
                 Some(FETCH) => fetch::main(&directory),
                 Some(TASK) => task::seal(&directory),
                 Some(TASK_SEALED) => task::main(&directory),
@@ -99,7 +95,7 @@ pub fn launch_main(arguments: Vec<OsString>) -> ExitCode {
 }
 
 fn usage() -> ExitCode {
-    eprintln!("usage: {SUPERVISE}|{INIT}|{FETCH} DIRECTORY (started by the agent, for no one else to use)");
+    eprintln!("usage: {SUPERVISE}|{FETCH} DIRECTORY (started by the agent, for no one else to use)");
     ExitCode::FAILURE
 }
 

@@ -1,5 +1,6 @@
 //! Ids of containers.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use mesos_api::v1::ContainerId;
@@ -62,6 +63,14 @@ impl Id {
     /// Whether `self` is nested in `other`, at any depth.
     pub(crate) fn is_within(&self, other: &Self) -> bool {
         self.0.len() > other.0.len() && self.0.starts_with(&other.0)
+    }
+
+    /// The entries of this container and of all that are nested in it.
+    pub(crate) fn family<'a, T>(
+        &'a self,
+        all: &'a BTreeMap<Self, T>,
+    ) -> impl Iterator<Item = (&'a Self, &'a T)> {
+        all.range(self..).take_while(|(other, _)| other.0.starts_with(&self.0))
     }
 
     pub(crate) fn to_wire(&self) -> ContainerId {

@@ -21,6 +21,9 @@ use crate::{ContainerError, Termination};
 
 pub use options::{IsolationOptions, PortRange};
 
+/// What isolators of the operator are called in errors.
+const MODULE: &str = "module";
+
 /// Why containers cannot be kept apart as was asked for.
 #[derive(Debug, thiserror::Error)]
 #[error("invalid flag --{flag}: {reason}")]
@@ -79,7 +82,7 @@ impl Isolation {
             })?;
             isolators.push((row.name, isolator));
         }
-        isolators.extend(modules.into_iter().map(|module| ("module", module::create(module))));
+        isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(module))));
         let of_stand_ins = [("stand-in", Box::new(Counterpart) as _)];
         Ok(Self(Arc::new(Inner { names, launcher, isolators, of_stand_ins })))
     }
@@ -110,6 +113,10 @@ impl Isolation {
 
     pub(crate) fn launcher(&self) -> Option<&LinuxLauncher> {
         self.0.launcher.as_ref()
+    }
+
+    pub(crate) fn has_modules(&self) -> bool {
+        self.0.isolators.iter().any(|(name, _)| *name == MODULE)
     }
 
     /// The isolators that apply to a container.

@@ -9,6 +9,7 @@ use std::process::Stdio;
 
 use mesos_api::v1;
 use mesos_api::v1::environment::variable;
+use mesos_linux::program::Sealed;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
 
@@ -80,14 +81,14 @@ impl Dialogue {
 /// Makes the directories and files of a container, starts its helper, and writes its pid down.
 /// Blocks; must run within a runtime all the same, which watches over the helper.
 pub(crate) fn spawn(plan: &Plan, options: &Options) -> Result<Spawned, ContainerError> {
-    prepare(plan, options)?;
-    let spawned = start(plan, options)?;
+    let spec = prepare(plan, options)?;
+    let spawned = start(plan, options, &spec)?;
     checkpoint(plan, spawned.process)?;
     // Nothing of the command runs yet.
     Ok(Spawned { bounds: options.isolation.watch(&plan.subject), ..spawned })
 }
 
-fn prepare(plan: &Plan, options: &Options) -> Result<(), ContainerError> {
+fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
     let failed = |doing, path: &Path| {
         let path = path.to_owned();
         move |cause| ContainerError::File { doing, path, cause }
@@ -114,7 +115,8 @@ fn prepare(plan: &Plan, options: &Options) -> Result<(), ContainerError> {
     let mut isolation = options.isolation.prepare(&launch)?;
     let task = (plan.config.image_is_for_task && isolation.rootfs.is_some()).then(|| isolation.split());
     let spec = spec(plan, options, isolation, task)?;
-    directory.write_json(ContainerDir::LAUNCH_INFO, &spec).map_err(write(ContainerDir::LAUNCH_INFO))
+    directory.write_json(ContainerDir::LAUNCH_INFO, &spec).map_err(write(ContainerDir::LAUNCH_INFO))?;
+    Ok(spec)
 }
 
 fn spec(
@@ -226,10 +228,12 @@ fn environment(
     Ok(environment)
 }
 
-fn start(plan: &Plan, options: &Options) -> Result<Spawned, ContainerError> {
+fn start(plan: &Plan, options: &Options, spec: &Spec) -> Result<Spawned, ContainerError> {
     let program = &options.helper.program;
     let failed = |cause| ContainerError::Helper { id: plan.id.to_string(), program: program.clone(), cause };
-    let mut command = Command::new(program);
+    // A copy of the helper's process goes into the container.
+    let sealed = spec.isolation.leaves_machine().then(|| Sealed::of(program)).transpose().map_err(failed)?;
+    let mut command = Command::new(sealed.as_ref().map_or_else(|| program.clone(), Sealed::path));
     if let Some(name) = std::env::args_os().next() {
         command.arg0(name);
     }

@@ -1,6 +1,7 @@
 //! The actor that knows which containers there are.
 
 mod destroy;
+mod inspect;
 mod metrics;
 mod recover;
 mod remove;
@@ -24,7 +25,6 @@ use crate::isolator::{Limited, Subject};
 use crate::launcher::{self, Plan, Spawned};
 use crate::runtime::{ContainerDir, Record, RuntimeDir};
 use crate::timeline::Timeline;
-use crate::usage::Processes;
 use crate::volumes::VolumeChange;
 use crate::watch::Identity;
 use crate::{
@@ -46,6 +46,7 @@ pub(crate) struct ContainerizerProcess {
     standalone_ended: VecDeque<Id>,
     /// Containers whose files are being removed, with what waits for that.
     removing: BTreeMap<Id, Vec<remove::Deferred>>,
+    inspections: inspect::Inspections,
     metrics: Option<Metrics>,
 }
 
@@ -133,6 +134,7 @@ impl ContainerizerProcess {
             ended: BTreeMap::new(),
             standalone_ended: VecDeque::new(),
             removing: BTreeMap::new(),
+            inspections: inspect::Inspections::default(),
             metrics: None,
         }
     }
@@ -402,28 +404,6 @@ impl ContainerizerProcess {
         cx.node().run_blocking(move || kill_command(&directory, helper, signal))
     }
 
-    pub(crate) fn status(
-        &mut self,
-        cx: &mut Context<Self>,
-        id: &v1::ContainerId,
-    ) -> Future<v1::ContainerStatus> {
-        let found = Id::new(id).ok().and_then(|id| Some((self.containers.get(&id)?, id)));
-        let Some((container, own)) = found else {
-            return Future::failed(ContainerError::Unknown { id: id.to_string() });
-        };
-        let mut status = v1::ContainerStatus {
-            container_id: Some(id.clone()),
-            executor_pid: container.process().map(|process| process.pid),
-            ..Default::default()
-        };
-        let subject = Subject::new(&self.runtime, &own, container.record.clone());
-        let isolation = self.options.isolation.clone();
-        cx.node().run_blocking(move || {
-            isolation.status(&subject, &mut status);
-            status
-        })
-    }
-
     pub(crate) fn limitation(
         &mut self,
         cx: &mut Context<Self>,
@@ -448,32 +428,6 @@ impl ContainerizerProcess {
             }
             Some((_, id)) => Future::ready(Attachment::new(self.runtime.container(&id).path().to_owned())),
         }
-    }
-
-    pub(crate) fn usage(
-        &mut self,
-        cx: &mut Context<Self>,
-        id: &v1::ContainerId,
-    ) -> Future<v1::ResourceStatistics> {
-        let found = Id::new(id).ok().and_then(|id| Some((self.containers.get(&id)?.record.clone(), id)));
-        let Some((record, id)) = found else {
-            return Future::failed(ContainerError::Unknown { id: id.to_string() });
-        };
-        let mine = self.containers.iter().filter(|(other, _)| **other == id || other.is_within(&id));
-        let helpers: Vec<u32> = mine.filter_map(|(_, container)| Some(container.process()?.pid)).collect();
-        let limits = record.resources.limits();
-        let mut statistics = v1::ResourceStatistics {
-            timestamp: cx.now().as_secs_f64(),
-            cpus_limit: limits.cpus,
-            mem_limit_bytes: limits.mem_bytes,
-            ..Default::default()
-        };
-        let subject = Subject::new(&self.runtime, &id, record);
-        let isolation = self.options.isolation.clone();
-        cx.node().run_blocking(move || {
-            isolation.usage(&subject, &Processes::below(helpers), &mut statistics);
-            statistics
-        })
     }
 
     pub(crate) fn containers(&self, now: Time) -> Vec<ContainerSummary> {

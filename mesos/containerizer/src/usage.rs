@@ -1,17 +1,55 @@
 //! What the processes of a container use, from `/proc`.
 
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
+use std::collections::HashMap;
 use std::io;
+use std::sync::{Arc, OnceLock};
 
 use mesos_api::v1::ResourceStatistics;
 use nix::unistd::{SysconfVar, sysconf};
 use stout::proc;
 
+/// All processes of the machine, read when they are first needed.
+#[derive(Debug, Default)]
+pub(crate) struct ProcessTable(OnceLock<io::Result<Ancestry>>);
+
+#[derive(Debug, Default)]
+struct Ancestry {
+    processes: HashMap<u32, proc::Stat>,
+    children: HashMap<u32, Vec<u32>>,
+}
+
+impl ProcessTable {
+    pub(crate) fn is_read(&self) -> bool {
+        self.0.get().is_some()
+    }
+
+    /// Supervisors and their descendants. Orphans come to them, so that none escapes.
+    fn families(&self, supervisors: &[u32]) -> io::Result<Vec<&proc::Stat>> {
+        let read = self.0.get_or_init(|| {
+            let mut ancestry = Ancestry::default();
+            for process in proc::snapshot()? {
+                ancestry.children.entry(process.ppid).or_default().push(process.pid);
+                ancestry.processes.insert(process.pid, process);
+            }
+            Ok(ancestry)
+        });
+        let ancestry = read.as_ref().map_err(|error| io::Error::new(error.kind(), error.to_string()))?;
+        let (mut found, mut waiting) = (Vec::new(), supervisors.to_vec());
+        while let Some(pid) = waiting.pop() {
+            found.extend(ancestry.processes.get(&pid));
+            let children = ancestry.children.get(&pid).into_iter().flatten();
+            waiting.extend(children.filter(|child| !supervisors.contains(child)));
+        }
+        Ok(found)
+    }
+}
+
 /// The processes of a container, looked at when somebody asks, and then once for all who do.
 #[derive(Debug)]
 pub(crate) struct Processes {
     supervisors: Vec<u32>,
+    table: Arc<ProcessTable>,
     measured: OnceCell<Measured>,
 }
 
@@ -27,15 +65,15 @@ pub(crate) struct Measured {
 
 impl Processes {
     /// Those of containers of which `supervisors` are the parents, and do not count themselves.
-    pub(crate) fn below(supervisors: Vec<u32>) -> Self {
-        Self { supervisors, measured: OnceCell::new() }
+    pub(crate) fn below(supervisors: Vec<u32>, table: Arc<ProcessTable>) -> Self {
+        Self { supervisors, table, measured: OnceCell::new() }
     }
 
     pub(crate) fn measured(&self) -> io::Result<&Measured> {
         if let Some(measured) = self.measured.get() {
             return Ok(measured);
         }
-        let measured = measure(&self.supervisors)?;
+        let measured = measure(&self.supervisors, &self.table)?;
         Ok(self.measured.get_or_init(|| measured))
     }
 }
@@ -55,19 +93,14 @@ impl Measured {
 }
 
 /// Time of processes that have ended is in that of their parents, so the sums only grow.
-fn measure(supervisors: &[u32]) -> io::Result<Measured> {
+fn measure(supervisors: &[u32], table: &ProcessTable) -> io::Result<Measured> {
     let constant =
         |variable, usual: i64| sysconf(variable).ok().flatten().filter(|value| *value > 0).unwrap_or(usual);
     let ticks_per_second = constant(SysconfVar::CLK_TCK, 100) as f64;
     let page_size = constant(SysconfVar::PAGE_SIZE, 4096) as u64;
 
-    let processes = proc::snapshot()?;
-    let mut members: BTreeSet<u32> = supervisors.iter().copied().collect();
-    for supervisor in supervisors {
-        members.extend(proc::family(&processes, *supervisor, &[]));
-    }
     let (mut user, mut system, mut resident_bytes, mut threads, mut count) = (0u64, 0u64, 0u64, 0u32, 0u32);
-    for process in processes.iter().filter(|process| members.contains(&process.pid)) {
+    for process in table.families(supervisors)? {
         let (children_user, children_system) = process.children_ticks;
         if supervisors.contains(&process.pid) {
             user = user.saturating_add(children_user);
@@ -92,7 +125,7 @@ mod tests {
     fn children_count_and_their_supervisor_does_not() {
         let mut child = std::process::Command::new("sh").args(["-c", "sleep 600; true"]).spawn().unwrap();
         let usage = loop {
-            let usage = measure(&[child.id()]).unwrap();
+            let usage = measure(&[child.id()], &ProcessTable::default()).unwrap();
             if usage.count == 1 {
                 break usage;
             }
@@ -104,7 +137,7 @@ mod tests {
 
     #[test]
     fn no_container_uses_nothing() {
-        let processes = Processes::below(Vec::new());
+        let processes = Processes::below(Vec::new(), Arc::default());
         let usage = processes.measured().unwrap();
         assert_eq!((usage.count, usage.resident_bytes, usage.user_secs), (0, 0, 0.0));
     }

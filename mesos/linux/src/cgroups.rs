@@ -10,7 +10,7 @@ mod notices;
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::fs;
-use std::io;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 pub use destroy::Stuck;
@@ -165,7 +165,10 @@ impl Cgroup {
     /// There is no such file.
     pub fn read(&self, file: &str) -> Result<String, KernelError> {
         let path = self.path.join(file);
-        fs::read_to_string(&path).map_err(KernelError::at("read", &path))
+        // These files do not tell their length: `take` keeps std from asking, and from beginning with tiny reads.
+        let mut text = String::with_capacity(2048);
+        let read = fs::File::open(&path).and_then(|file| file.take(u64::MAX).read_to_string(&mut text));
+        read.map(|_| text).map_err(KernelError::at("read", &path))
     }
 
     /// The number in a file; "max" is the largest there is.
@@ -214,14 +217,19 @@ impl Cgroup {
     }
 }
 
-/// Moves the calling process into the cgroup of this directory.
+/// Moves the calling process, which has one thread, into the cgroup of this directory.
 ///
 /// # Errors
 ///
 /// The cgroup is not there, or takes no process.
 pub fn join(directory: &Path) -> Result<(), KernelError> {
-    // To the kernel, 0 is who writes.
-    Cgroup { path: directory.to_owned(), version: Version::V1 }.write("cgroup.procs", 0)
+    let cgroup = Cgroup { path: directory.to_owned(), version: Version::V1 };
+    // To the kernel, 0 is who writes. To move a whole process it holds up all forks of the machine, which takes
+    // milliseconds; version 1 can move a thread without that.
+    match cgroup.write("tasks", 0) {
+        Err(error) if error.is_not_found() => cgroup.write("cgroup.procs", 0),
+        joined => joined,
+    }
 }
 
 #[cfg(test)]

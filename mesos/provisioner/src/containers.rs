@@ -118,7 +118,10 @@ impl Containers {
         let directory = self.directory(container);
         fs::create_dir_all(&directory)?;
         let text = serde_json::to_vec(provision).map_err(io::Error::other)?;
-        stout::fs::write_atomic(directory.join(format!("{}.json", provision.id)), &text)
+        // It need not reach the disk: no container outlives its machine.
+        let begun = directory.join(&provision.id);
+        fs::write(&begun, text)?;
+        fs::rename(&begun, begun.with_extension("json"))
     }
 
     /// Removes all root file systems of a container, and of those nested in it.

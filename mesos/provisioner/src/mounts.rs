@@ -10,6 +10,9 @@ use nix::mount::{MntFlags, MsFlags, mount, umount2};
 /// The kernel takes a page of options.
 const OPTIONS_LENGTH_MAX: usize = 4095;
 
+/// No root file system outlives a reboot. Without this, to unmount one waits until all of the disk beneath it is written.
+const VOLATILE: &str = ",volatile";
+
 /// So many mounts on top of each other are unmounted.
 const ROUNDS_MAX: usize = 100;
 
@@ -22,14 +25,19 @@ pub(crate) fn overlay(lower: &[PathBuf], upper: &Path, work: &Path, target: &Pat
     let name = |place: &Place| place.path().display().to_string();
     let names: Vec<String> = places.iter().map(name).collect();
     let options = format!("lowerdir={},upperdir={},workdir={}", names.join(":"), name(&upper), name(&work));
-    if options.len() > OPTIONS_LENGTH_MAX {
+    if options.len() + VOLATILE.len() > OPTIONS_LENGTH_MAX {
         return Err(io::Error::new(
             io::ErrorKind::InvalidInput,
             format!("{} layers are too many", lower.len()),
         ));
     }
-    mount(Some("overlay"), target, Some("overlay"), MsFlags::empty(), Some(options.as_str()))?;
-    Ok(())
+    let with =
+        |options: &str| mount(Some("overlay"), target, Some("overlay"), MsFlags::empty(), Some(options));
+    match with(&format!("{options}{VOLATILE}")) {
+        // Before Linux 5.10.
+        Err(Errno::EINVAL) => Ok(with(&options)?),
+        mounted => Ok(mounted?),
+    }
 }
 
 fn place(path: &Path) -> io::Result<Place> {

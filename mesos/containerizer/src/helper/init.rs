@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
-use std::fs::{File, OpenOptions};
-use std::io::{self, Write};
-use std::os::fd::AsFd;
+use std::fs::File;
+use std::io::{self, PipeReader, PipeWriter, Read, Write};
+use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::process::CommandExt;
 use std::path::Path;
-use std::process::{Command, ExitCode};
+use std::process::Command;
 
 use mesos_api::v1::CommandInfo;
 use mesos_linux::capabilities::Capabilities;
@@ -17,7 +17,7 @@ use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
-use nix::unistd::{dup2_stdin, geteuid, setsid};
+use nix::unistd::{dup2_stderr, dup2_stdin, dup2_stdout, geteuid, setsid};
 
 use super::fetch::{fetch_apart, identity};
 use super::stdin::Stdin;
@@ -25,35 +25,41 @@ use super::{FETCHED, Spec, confine, reaper};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::ContainerDir;
 
-/// Runs the command of `directory`. Standard input is where the supervisor listens for the report.
-pub(super) fn init(directory: &ContainerDir) -> ExitCode {
-    let mut report = match take_report() {
-        Ok(report) => report,
-        Err(error) => {
-            eprintln!("failed to set up the container: {error}");
-            return ExitCode::FAILURE;
-        }
-    };
-    let Err(problem) = run(directory, &mut report);
-    eprintln!("{problem}");
-    let _ = report.write_all(problem.as_bytes());
-    ExitCode::FAILURE
+/// What connects this stage with the supervisor.
+pub(super) struct Pipes {
+    /// A byte comes when the command may run.
+    pub(super) go: PipeReader,
+    /// For how the launch went. It is closed once the command runs.
+    pub(super) report: PipeWriter,
+    pub(super) stdout: PipeWriter,
+    pub(super) stderr: PipeWriter,
 }
 
-/// Moves the report from standard input to where it is closed once the command runs.
-fn take_report() -> io::Result<File> {
-    let report = File::from(io::stdin().as_fd().try_clone_to_owned()?);
-    dup2_stdin(&OpenOptions::new().read(true).open("/dev/null")?)?;
-    Ok(report)
+/// Runs the command of `directory`, unless the supervisor gives up first.
+pub(super) fn init(directory: &ContainerDir, spec: &Spec, pipes: Pipes) -> ! {
+    if let Ok(mut report) = connect(pipes) {
+        let Err(problem) = run(directory, spec, &mut report);
+        let _ = writeln!(io::stderr(), "{problem}");
+        let _ = report.write_all(problem.as_bytes());
+    }
+    std::process::exit(1)
 }
 
-fn run(directory: &ContainerDir, report: &mut File) -> Result<Infallible, String> {
-    let spec = Spec::read(directory)?;
+/// Lets go of the supervisor's pipes to the agent, waits until the command may run, and returns where to report.
+fn connect(Pipes { mut go, report, stdout, stderr }: Pipes) -> io::Result<File> {
+    dup2_stdin(File::open("/dev/null")?)?;
+    dup2_stdout(stdout)?;
+    dup2_stderr(stderr)?;
+    go.read_exact(&mut [0])?;
+    Ok(OwnedFd::from(report).into())
+}
+
+fn run(directory: &ContainerDir, spec: &Spec, report: &mut File) -> Result<Infallible, String> {
     let command = spec.command()?;
     let isolation = &spec.isolation;
     tie_to_parent()?;
     // Where it is, cannot be seen from within.
-    let mut stdin = Stdin::open(directory, &spec)?;
+    let mut stdin = Stdin::open(directory, spec)?;
     confine::join_cgroups(isolation)?;
     if !command.uris.is_empty() {
         fetch_apart(directory)?;

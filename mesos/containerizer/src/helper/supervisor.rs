@@ -1,12 +1,13 @@
 //! The first stage: stays beside the container until it has ended.
 
-use std::io::{self, BufRead, BufReader, PipeReader, Read, Write};
+use std::io::{self, BufRead, BufReader, PipeReader, PipeWriter, Read, Write};
 use std::process::ExitCode;
 use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use mesos_linux::namespaces::start_in;
+use mesos_linux::process::{Forked, fork};
 use mesos_linux::program::Sealed;
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal, kill};
@@ -14,10 +15,10 @@ use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
 use nix::unistd::{Pid, User, dup2_stdout, setsid};
 use stout::proc;
 
+use super::init::{Pipes, init};
 use super::log::Owner;
 use super::output::Output;
-use super::{ENDED, FAILED, FETCHED, INIT, PROGRAM, Spec, stage};
-use crate::launch_info::LaunchInfo;
+use super::{ENDED, FAILED, FETCHED, Spec};
 use crate::runtime::ContainerDir;
 
 /// How long what the command leaves behind may take to end.
@@ -62,7 +63,9 @@ pub(super) fn supervise(directory: &ContainerDir) -> ExitCode {
 fn run(directory: &ContainerDir) -> Result<(), String> {
     let said = |what: &'static str| move |error: &dyn std::fmt::Display| format!("failed to {what}: {error}");
     // What the agent was started with, such as a lock or a secret of who started it, is not for the container.
-    close_fds::set_fds_cloexec(FIRST_UNWANTED, &[]);
+    for inherited in close_fds::iter_open_fds(FIRST_UNWANTED).collect::<Vec<_>>() {
+        let _ = nix::unistd::close(inherited);
+    }
     std::env::set_current_dir("/").map_err(|error| said("leave the agent's directory")(&error))?;
     setsid().map_err(|error| said("begin a session")(&error))?;
     // Before there are threads: they inherit it.
@@ -70,16 +73,20 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     prctl::set_child_subreaper(true).map_err(|error| said("adopt orphans")(&error))?;
     let spec = Spec::read(directory)?;
     let owner = owner(&spec)?;
-    let mut output = Output::open(directory, &spec, owner)?;
-    if io::stdin().read_exact(&mut [0]).is_err() {
-        return Ok(()); // The agent has gone, or has changed its mind.
-    }
-    // From here on the command may run, and whoever finds the container must know.
-    directory.begin().map_err(|error| said("write down that the command begins")(&error))?;
-    let started =
-        start(directory, &spec.isolation).map_err(|error| said("start the second stage")(&error))?;
+    // Before there are threads, and open directories of the machine, which it would take into the container.
+    let mut started = start(directory, &spec).map_err(|error| said("start the second stage")(&error))?;
+    let mut output = match get_ready(directory, &spec, owner) {
+        Ok(Some(output)) => output,
+        given_up => {
+            drop(started.go);
+            let _ = waitpid(started.pid, None);
+            return given_up.map(drop);
+        }
+    };
     // Only a kill of exactly this process needs the file; it can do without.
     let _ = directory.write(ContainerDir::COMMAND_PID, &started.pid.to_string());
+    // That it is gone shows in its report.
+    let _ = started.go.write_all(b"g");
 
     output.begin(started.stdout, started.stderr);
     let (reported, report) = mpsc::channel();
@@ -106,6 +113,17 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     written
 }
 
+/// Does all that comes before the command may run; `None` if the agent has gone, or has changed its mind.
+fn get_ready(directory: &ContainerDir, spec: &Spec, owner: Owner) -> Result<Option<Output>, String> {
+    let output = Output::open(directory, spec, owner)?;
+    if io::stdin().read_exact(&mut [0]).is_err() {
+        return Ok(None);
+    }
+    // From here on the command may run, and whoever finds the container must know.
+    directory.begin().map_err(|error| format!("failed to write down that the command begins: {error}"))?;
+    Ok(Some(output))
+}
+
 pub(super) fn block_signals() -> nix::Result<SigSet> {
     let mut signals = SigSet::empty();
     FORWARDED.iter().for_each(|signal| signals.add(*signal));
@@ -128,22 +146,32 @@ fn owner(spec: &Spec) -> Result<Owner, String> {
 
 struct Started {
     pid: Pid,
+    /// A byte lets it go on.
+    go: PipeWriter,
     stdout: PipeReader,
     stderr: PipeReader,
     report: PipeReader,
 }
 
-/// Starts the second stage. The command, and with it our ends of its pipes, is gone when this returns.
-fn start(directory: &ContainerDir, isolation: &LaunchInfo) -> io::Result<Started> {
-    let (stdout, stdout_writer) = io::pipe()?;
-    let (stderr, stderr_writer) = io::pipe()?;
-    let (report, report_writer) = io::pipe()?;
-    let sealed = isolation.leaves_machine().then(Sealed::own).transpose()?;
-    let program = sealed.as_ref().map_or_else(|| PROGRAM.into(), Sealed::path);
-    let mut command = stage(&program, INIT, directory);
-    command.stdin(report_writer).stdout(stdout_writer).stderr(stderr_writer);
-    let child = start_in(&isolation.children, || command.spawn())?;
-    Ok(Started { pid: Pid::from_raw(child.id() as i32), stdout, stderr, report })
+/// Starts the second stage, as a copy of this process: to load the program again would take longer than all that it does.
+fn start(directory: &ContainerDir, spec: &Spec) -> io::Result<Started> {
+    if spec.isolation.leaves_machine() {
+        if !Sealed::is_running()? {
+            return Err(io::Error::other("the container could write to this program"));
+        }
+        // It was started by a descriptor, and is named after the number.
+        prctl::set_name(c"mesos")?;
+    }
+    let ((go_reader, go), (report, report_writer)) = (io::pipe()?, io::pipe()?);
+    let ((stdout, stdout_writer), (stderr, stderr_writer)) = (io::pipe()?, io::pipe()?);
+    let theirs = Pipes { go: go_reader, report: report_writer, stdout: stdout_writer, stderr: stderr_writer };
+    start_in(&spec.isolation.children, move || match fork()? {
+        Forked::Parent(pid) => Ok(Started { pid, go, stdout, stderr, report }),
+        Forked::Child => {
+            drop((go, stdout, stderr, report));
+            init(directory, spec, theirs)
+        }
+    })
 }
 
 /// What the second stage had to say.

@@ -14,7 +14,7 @@ use mesos_linux::program::Sealed;
 
 use super::fetch::identity;
 use super::init::{become_user, change_directory, exec};
-use super::{Spec, TASK_SEALED, confine, stage};
+use super::{PROGRAM, Spec, TASK_SEALED, confine, stage};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::ContainerDir;
 
@@ -26,7 +26,7 @@ const COMMAND: &str = "MESOS_TASK_COMMAND";
 
 /// Begins anew as a program that the image cannot write to: the executor has started this one by its path.
 pub(super) fn seal(directory: &ContainerDir) -> ExitCode {
-    let error = match Sealed::own() {
+    let error = match Sealed::of(PROGRAM.as_ref()) {
         Ok(sealed) => stage(&sealed.path(), TASK_SEALED, directory).exec(),
         Err(error) => error,
     };

@@ -82,8 +82,8 @@ impl ContainerizerProcess {
     /// Takes the next step towards the end of a container: first those nested in it end, then its
     /// processes, then its files.
     pub(super) fn advance(&mut self, cx: &mut Context<Self>, id: &Id) {
-        let children: Vec<Id> =
-            self.containers.keys().filter(|other| other.parent().as_ref() == Some(id)).cloned().collect();
+        let family = id.family(&self.containers).map(|(other, _)| other);
+        let children: Vec<Id> = family.filter(|other| other.parent().as_ref() == Some(id)).cloned().collect();
         let Some(container) = self.containers.get_mut(id) else { return };
         let State::Destroying { stage, launch } = &mut container.state else { return };
         if !children.is_empty() {

@@ -131,6 +131,10 @@ impl Cgroup {
     ///
     /// The cgroup that is left, and who is in it.
     pub fn destroy(&self, wait_max: Duration) -> Result<(), Stuck> {
+        // Mostly nothing is in it any more.
+        if std::fs::remove_dir(self.path()).is_ok() {
+            return Ok(());
+        }
         let deadline = Instant::now() + wait_max;
         let mut interval = INTERVAL;
         loop {

@@ -71,6 +71,14 @@ impl Hierarchies {
         found
     }
 
+    /// Each of them, once.
+    #[must_use]
+    pub fn all(&self) -> Vec<Hierarchy> {
+        let paths: std::collections::BTreeSet<&PathBuf> = self.v1.values().collect();
+        let v1 = paths.into_iter().map(|path| Hierarchy { path: path.clone(), version: Version::V1 });
+        v1.chain(self.unified()).collect()
+    }
+
     /// The hierarchy in which a controller is: its own, or that of version 2 if it is offered there.
     #[must_use]
     pub fn find(&self, controller: &str) -> Option<Hierarchy> {

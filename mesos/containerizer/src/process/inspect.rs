@@ -1,0 +1,115 @@
+//! Finding out how containers are: mostly all of them at once.
+
+use std::collections::VecDeque;
+use std::sync::{Arc, Weak};
+
+use libprocess::{Context, Future, Promise};
+use mesos_api::v1;
+
+use super::ContainerizerProcess;
+use crate::ContainerError;
+use crate::id::Id;
+use crate::isolator::Subject;
+use crate::usage::{ProcessTable, Processes};
+
+/// So many threads inspect at a time, and each is given so many inspections at most: to read a few files of the kernel
+/// takes less than to wake a thread for it.
+const THREADS_MAX: usize = 4;
+const BATCH_MAX: usize = 64;
+
+/// What was asked about containers and is not answered yet.
+#[derive(Default)]
+pub(super) struct Inspections {
+    waiting: VecDeque<Box<dyn FnOnce() + Send>>,
+    threads: usize,
+    table: Weak<ProcessTable>,
+}
+
+impl Inspections {
+    /// The processes of the machine, read once for all who ask before that is done.
+    fn table(&mut self) -> Arc<ProcessTable> {
+        let table = self.table.upgrade().filter(|table| !table.is_read()).unwrap_or_default();
+        self.table = Arc::downgrade(&table);
+        table
+    }
+}
+
+impl ContainerizerProcess {
+    pub(crate) fn status(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: &v1::ContainerId,
+    ) -> Future<v1::ContainerStatus> {
+        let found = Id::new(id).ok().and_then(|id| Some((self.containers.get(&id)?, id)));
+        let Some((container, own)) = found else {
+            return Future::failed(ContainerError::Unknown { id: id.to_string() });
+        };
+        let mut status = v1::ContainerStatus {
+            container_id: Some(id.clone()),
+            executor_pid: container.process().map(|process| process.pid),
+            ..Default::default()
+        };
+        let subject = Subject::new(&self.runtime, &own, container.record.clone());
+        let isolation = self.options.isolation.clone();
+        self.inspect(cx, move || {
+            isolation.status(&subject, &mut status);
+            status
+        })
+    }
+
+    pub(crate) fn usage(
+        &mut self,
+        cx: &mut Context<Self>,
+        id: &v1::ContainerId,
+    ) -> Future<v1::ResourceStatistics> {
+        let found = Id::new(id).ok().and_then(|id| Some((self.containers.get(&id)?.record.clone(), id)));
+        let Some((record, id)) = found else {
+            return Future::failed(ContainerError::Unknown { id: id.to_string() });
+        };
+        let mine = id.family(&self.containers);
+        let helpers: Vec<u32> = mine.filter_map(|(_, container)| Some(container.process()?.pid)).collect();
+        let processes = Processes::below(helpers, self.inspections.table());
+        let limits = record.resources.limits();
+        let mut statistics = v1::ResourceStatistics {
+            timestamp: cx.now().as_secs_f64(),
+            cpus_limit: limits.cpus,
+            mem_limit_bytes: limits.mem_bytes,
+            ..Default::default()
+        };
+        let subject = Subject::new(&self.runtime, &id, record);
+        let isolation = self.options.isolation.clone();
+        self.inspect(cx, move || {
+            isolation.usage(&subject, &processes, &mut statistics);
+            statistics
+        })
+    }
+
+    fn inspect<T: Clone + Send + Sync + 'static>(
+        &mut self,
+        cx: &mut Context<Self>,
+        look: impl FnOnce() -> T + Send + 'static,
+    ) -> Future<T> {
+        if self.options.isolation.has_modules() {
+            // One that hangs would hold up a batch for all of its deadlines together.
+            return cx.node().run_blocking(look);
+        }
+        let (promise, seen) = Promise::pair();
+        self.inspections.waiting.push_back(Box::new(move || promise.set(look())));
+        self.hand_out_inspections(cx);
+        seen
+    }
+
+    fn hand_out_inspections(&mut self, cx: &mut Context<Self>) {
+        let Inspections { waiting, threads, .. } = &mut self.inspections;
+        if waiting.is_empty() || *threads == THREADS_MAX {
+            return;
+        }
+        *threads += 1;
+        let batch: Vec<_> = waiting.drain(..waiting.len().min(BATCH_MAX)).collect();
+        let done = cx.node().run_blocking(move || batch.into_iter().for_each(|look| look()));
+        cx.run(done, |p, cx, _| {
+            p.inspections.threads -= 1;
+            p.hand_out_inspections(cx);
+        });
+    }
+}
