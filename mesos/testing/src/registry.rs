@@ -201,6 +201,19 @@ impl TestImage {
         Some(Self { directory, source: "oci:oci:test".to_owned() })
     }
 
+    /// Puts another layer on the image, with what is in a directory at `path`.
+    ///
+    /// # Panics
+    ///
+    /// Panics when `umoci` fails.
+    pub fn add_layer(&self, directory: &Path, path: &str) {
+        let own = self.directory.path();
+        let (directory, moved) = (directory.display().to_string(), format!("s,^\\.,.{path},"));
+        run("tar", &["-cf", "layer.tar", "-C", &directory, "--transform", &moved, "."], own);
+        run("umoci", &["raw", "add-layer", "--image", "oci:test", "layer.tar"], own);
+        fs::remove_file(own.join("layer.tar")).expect("it is there");
+    }
+
     /// Writes the image to a file, as `docker save` does.
     ///
     /// # Panics

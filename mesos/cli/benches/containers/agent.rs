@@ -1,0 +1,98 @@
+//! An agent without a master, and calls of its API.
+
+use std::fs::File;
+use std::process::{Child, Command};
+use std::time::Duration;
+
+use anyhow::{Result, ensure};
+use futures::{StreamExt, TryStreamExt};
+use libprocess::http::{Client, HeaderMap, Method, header};
+use serde_json::{Value, json};
+
+use crate::site::{COMMAND, MEMORY_BYTES, Site};
+
+const ISOLATION: &str =
+    "cgroups/cpu,cgroups/mem,filesystem/linux,docker/runtime,namespaces/pid,namespaces/ipc";
+
+/// It ends with the benchmark's namespace.
+pub(crate) struct Agent {
+    process: Child,
+    port: u16,
+    client: Client,
+}
+
+impl Agent {
+    pub(crate) async fn start(site: &Site) -> Result<Self> {
+        let (port, log) = (mesos_testing::free_port(), site.0.join("agent.log"));
+        let process = Command::new(env!("CARGO_BIN_EXE_mesos"))
+            .args(["agent", "--standalone", "--ip=127.0.0.1", "--image_providers=docker"])
+            .args([format!("--port={port}"), format!("--isolation={ISOLATION}")])
+            .arg(format!("--cgroups_root={}", site.cgroups_root()))
+            .arg(format!("--work_dir={}/work", site.0.display()))
+            .arg(format!("--docker_store_dir={}/store", site.0.display()))
+            .arg(format!("--runtime_dir={}/mesos", site.run().display()))
+            .stderr(File::create(&log)?)
+            .spawn()?;
+        let mut agent = Self { process, port, client: Client::new() };
+        while agent.call("get_containers", json!({})).await.is_err() {
+            ensure!(agent.process.try_wait()?.is_none(), "the agent ends: {}", std::fs::read_to_string(log)?);
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+        Ok(agent)
+    }
+
+    pub(crate) fn pid(&self) -> u32 {
+        self.process.id()
+    }
+
+    /// The answer to a call, as JSON.
+    pub(crate) async fn call(&self, name: &str, message: Value) -> Result<Vec<u8>> {
+        let json = header::HeaderValue::from_static("application/json");
+        let headers = HeaderMap::from_iter([(header::CONTENT_TYPE, json.clone()), (header::ACCEPT, json)]);
+        let call = json!({ "type": name.to_uppercase(), name: message }).to_string().into_bytes();
+        let url = format!("http://127.0.0.1:{}/api/v1", self.port);
+        let response = self.client.request(Method::POST, &url, headers, call).await?;
+        let (status, body) = (response.status, response.bytes(usize::MAX).await?);
+        ensure!(status.is_success(), "{name}: {status}: {}", String::from_utf8_lossy(&body));
+        Ok(body.into())
+    }
+
+    pub(crate) async fn launch(&self, id: &str, image: &str, command: &[&str]) -> Result<()> {
+        let scalar =
+            |name, value: u64| json!({ "name": name, "type": "SCALAR", "scalar": { "value": value } });
+        let launch = json!({
+            "container_id": { "value": id },
+            "command": { "shell": false, "value": command[0], "arguments": command },
+            "resources": [scalar("cpus", 1), scalar("mem", MEMORY_BYTES >> 20)],
+            "container": { "type": "MESOS", "mesos": { "image": { "type": "DOCKER", "docker": { "name": image } } } },
+        });
+        self.call("launch_container", launch).await.map(drop)
+    }
+
+    /// Waits until a container has ended with a wait status, and removes it.
+    pub(crate) async fn reap(&self, id: &str, status: i32) -> Result<()> {
+        let container = json!({ "container_id": { "value": id } });
+        let ended: Value = serde_json::from_slice(&self.call("wait_container", container.clone()).await?)?;
+        ensure!(ended["wait_container"]["exit_status"] == status, "{id} has ended so: {ended}");
+        self.call("remove_container", container).await.map(drop)
+    }
+
+    /// The whole life of a container.
+    pub(crate) async fn run(&self, id: &str, image: &str) -> Result<()> {
+        self.launch(id, image, &[COMMAND]).await?;
+        self.reap(id, 0).await
+    }
+}
+
+/// Does something with so many ids of containers, with some at once.
+pub(crate) async fn for_each_id(
+    count: usize,
+    at_once: usize,
+    work: impl AsyncFn(String) -> Result<()>,
+) -> Result<()> {
+    futures::stream::iter(0..count)
+        .map(|number| work(format!("c{number}")))
+        .buffer_unordered(at_once)
+        .try_collect()
+        .await
+}

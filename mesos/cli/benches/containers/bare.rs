@@ -1,0 +1,74 @@
+//! The system calls that make the container, and nothing else: no program is loaded but the command, nothing is written
+//! down, and nobody takes the output.
+
+use std::convert::Infallible;
+use std::fs::{self, File};
+use std::os::unix::process::CommandExt;
+use std::path::Path;
+use std::process::Command;
+
+use anyhow::{Result, ensure};
+use mesos_linux::cgroups::{self, Cgroup, Hierarchies};
+use mesos_linux::mounts;
+use mesos_linux::namespaces::{Children, Namespace, start_in};
+use mesos_linux::process::{Forked, fork};
+use nix::sys::wait::{WaitStatus, waitpid};
+
+use crate::site::{COMMAND, DEVICES, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, Site, VIRTUAL};
+
+/// The argument that makes this program such a loop.
+pub(crate) const LOOP: &str = "bare-loop";
+
+pub(crate) fn run(site: &Site, count: usize) -> Result<()> {
+    let mounted = Hierarchies::mounted()?;
+    let hierarchies =
+        ["cpu", "cpuacct", "memory", "freezer"].into_iter().filter_map(|name| mounted.find(name));
+    let mut roots: Vec<Cgroup> = hierarchies.map(|hierarchy| site.cgroup(&hierarchy)).collect();
+    roots.dedup();
+    let bounds = [
+        ("cpu.shares", 1024),
+        ("cpu.weight", 39),
+        ("memory.limit_in_bytes", MEMORY_BYTES),
+        ("memory.max", MEMORY_BYTES),
+    ];
+    let bounds: Vec<_> = roots
+        .iter()
+        .map(|root| bounds.iter().filter(|(file, _)| root.has(file)).collect::<Vec<_>>())
+        .collect();
+    site.for_each_bundle(count, |name, bundle| {
+        let cgroups: Vec<Cgroup> = roots.iter().map(|root| root.child(name)).collect();
+        for (cgroup, bounds) in cgroups.iter().zip(&bounds) {
+            fs::create_dir(cgroup.path())?;
+            bounds.iter().try_for_each(|(file, value)| cgroup.write(file, value))?;
+        }
+        let Forked::Parent(child) = start_in(&Children::New, fork)? else {
+            let Err(error) = move_in(&cgroups, bundle);
+            return Err(error);
+        };
+        ensure!(waitpid(child, None)? == WaitStatus::Exited(child, 0), "the command has failed");
+        Ok(cgroups.iter().try_for_each(|cgroup| fs::remove_dir(cgroup.path()))?)
+    })
+}
+
+fn move_in(cgroups: &[Cgroup], bundle: &Path) -> Result<Infallible> {
+    cgroups.iter().try_for_each(|cgroup| cgroups::join(cgroup.path()))?;
+    Namespace::Mount.create()?;
+    Namespace::Ipc.create()?;
+    mounts::keep_to_ourselves()?;
+    let root = bundle.join("rootfs");
+    for (kind, place, options) in VIRTUAL {
+        fs::create_dir_all(root.join(place))?;
+        mounts::virtual_file_system(kind, &root.join(place), options)?;
+    }
+    for place in READ_ONLY.map(|place| root.join(place)).iter().filter(|place| place.exists()) {
+        mounts::bind(place, place)?;
+    }
+    for file in DEVICES.into_iter().chain(FILES) {
+        File::create(root.join(file))?;
+        mounts::bind(&Path::new("/").join(file), &root.join(file))?;
+    }
+    fs::create_dir_all(root.join(SANDBOX))?;
+    mounts::bind(&bundle.join("sandbox"), &root.join(SANDBOX))?;
+    mounts::change_root(&root)?;
+    Err(Command::new(COMMAND).env_clear().exec().into())
+}

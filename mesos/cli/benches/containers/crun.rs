@@ -1,0 +1,44 @@
+//! The container by `crun run`, without a monitor such as engines put beside it.
+
+use std::process::Command;
+
+use anyhow::Result;
+use serde_json::{Value, json};
+
+use crate::site::{COMMAND, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, Site, VIRTUAL};
+
+/// The argument that makes this program such a loop.
+pub(crate) const LOOP: &str = "crun-loop";
+
+pub(crate) fn run(site: &Site, count: usize) -> Result<()> {
+    site.for_each_bundle(count, |name, bundle| {
+        std::fs::write(bundle.join("config.json"), config(site, name).to_string())?;
+        let state = site.run().join("crun");
+        crate::succeed(
+            Command::new("crun").arg("--root").arg(state).args(["run", "--bundle"]).arg(bundle).arg(name),
+        )
+    })
+}
+
+/// In the form of the OCI runtime specification. crun sees to devices by itself.
+fn config(site: &Site, name: &str) -> Value {
+    let mount = |kind: &str, source: &str, place: &str, options: &str| {
+        let options: Vec<_> = options.split_terminator(',').collect();
+        json!({ "type": kind, "source": source, "destination": format!("/{place}"), "options": options })
+    };
+    let mut mounts = Vec::from(VIRTUAL.map(|(kind, place, options)| mount(kind, kind, place, options)));
+    mounts.extend(FILES.map(|file| mount("bind", &format!("/{file}"), file, "rbind,ro")));
+    mounts.push(mount("bind", "sandbox", SANDBOX, "rbind"));
+    json!({
+        "ociVersion": "1.0.0",
+        "root": { "path": "rootfs" },
+        "process": { "args": [COMMAND], "cwd": "/", "user": { "uid": 0, "gid": 0 } },
+        "mounts": mounts,
+        "linux": {
+            "namespaces": [{ "type": "mount" }, { "type": "pid" }, { "type": "ipc" }],
+            "readonlyPaths": READ_ONLY.map(|place| format!("/{place}")),
+            "cgroupsPath": format!("/{}/{name}", site.cgroups_root()),
+            "resources": { "cpu": { "shares": 1024 }, "memory": { "limit": MEMORY_BYTES } },
+        },
+    })
+}

@@ -1,0 +1,80 @@
+//! Containers that do nothing: what they cost the machine, and how long their statistics take.
+
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result, ensure};
+use bars::Limit;
+use nix::time::ClockId;
+use nix::unistd::Pid;
+use serde_json::{Value, json};
+use stout::proc;
+
+use crate::agent::{Agent, for_each_id};
+use crate::{AT_ONCE, median, scaled};
+
+/// As long as the longest interval at which an agent looks after a container.
+const WATCHED: Duration = Duration::from_secs(10);
+
+pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<String> {
+    let (count, before) = (scaled(500), kilobytes(&[agent.pid()])?);
+    let begun = Instant::now();
+    for_each_id(count, AT_ONCE, async |id| agent.launch(&id, image, &["/bin/sleep", "3600"]).await).await?;
+    let (launched, each) = (begun.elapsed(), |sum: f64| sum / count as f64);
+
+    let is_helper =
+        |pid: &u32| std::fs::read(format!("/proc/{pid}/comm")).is_ok_and(|name| name != b"sleep\n");
+    let helpers: Vec<u32> =
+        proc::family(&proc::snapshot()?, agent.pid(), &[]).into_iter().filter(is_helper).collect();
+    let all = [helpers.as_slice(), &[agent.pid()]].concat();
+    let used = processor_time(&all)?;
+    tokio::time::sleep(WATCHED).await;
+    let share = (processor_time(&all)? - used).div_duration_f64(WATCHED);
+    println!("\nEach of {count} idle containers");
+    println!("{:>10.1} us of processor time a second, agent and helpers", each(share * 1e6));
+    println!("{:>10.0} kB in the agent", each(kilobytes(&[agent.pid()])? - before));
+    println!("{:>10.0} kB in its helpers", each(kilobytes(&helpers)?));
+
+    let statistics = statistics(agent, count).await?;
+    let begun = Instant::now();
+    for_each_id(count, AT_ONCE, async |id| {
+        agent.call("kill_container", json!({ "container_id": { "value": id } })).await?;
+        agent.reap(&id, 9).await
+    })
+    .await?;
+    let [launched, destroyed] = [launched, begun.elapsed()].map(|time| each(time.as_secs_f64() * 1e3));
+    println!("{launched:>10.2} ms to launch, {destroyed:.2} ms to kill and destroy");
+    println!("{statistics:>10.1} ms for the statistics of all");
+    Ok(Limit::AtMost(50.0).bar("containers/statistics_milliseconds", statistics))
+}
+
+/// The median of the milliseconds of GET_CONTAINERS, which is `/containers` with those that have no executor.
+async fn statistics(agent: &Agent, count: usize) -> Result<f64> {
+    let mut times = Vec::new();
+    for _ in 0..21 {
+        let begun = Instant::now();
+        let answer = agent.call("get_containers", json!({ "show_standalone": true })).await?;
+        times.push(begun.elapsed().as_secs_f64() * 1e3);
+        let answer: Value = serde_json::from_slice(&answer)?;
+        let all = answer["get_containers"]["containers"].as_array().into_iter().flatten();
+        let measured = all.filter(|one| !one["resource_statistics"]["mem_total_bytes"].is_null()).count();
+        ensure!(measured == count, "{measured} of {count} containers have statistics");
+    }
+    Ok(median(times))
+}
+
+fn processor_time(pids: &[u32]) -> Result<Duration> {
+    pids.iter()
+        .map(|pid| Ok(Duration::from(ClockId::pid_cpu_clock_id(Pid::from_raw(*pid as i32))?.now()?)))
+        .sum()
+}
+
+/// The memory of processes that is no file's; what they share counts once.
+fn kilobytes(pids: &[u32]) -> Result<f64> {
+    let of = |pid| {
+        let text = std::fs::read_to_string(format!("/proc/{pid}/smaps_rollup"))?;
+        let line =
+            text.lines().find_map(|line| line.strip_prefix("Pss_Anon:")).context("no memory is told")?;
+        Ok(line.trim_end_matches("kB").trim().parse::<f64>()?)
+    };
+    pids.iter().map(of).sum()
+}

@@ -1,0 +1,66 @@
+//! Containers that are launched, run a command that ends at once, and are destroyed.
+
+use std::io::Read;
+use std::process::{Command, Stdio};
+use std::time::Instant;
+
+use anyhow::{Result, ensure};
+use bars::Limit;
+
+use crate::agent::{Agent, for_each_id};
+use crate::{AT_ONCE, bare, crun, median, scaled};
+
+/// The three take turns, so that what else the machine does hits all. All rounds together have over 1,000 containers.
+const ROUNDS: usize = 7;
+const EACH_IN_A_ROUND: usize = 9;
+
+pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<[String; 2]> {
+    println!("Launch, run and destroy: milliseconds for each container, the median of {ROUNDS} rounds");
+    println!(
+        "{:>8}{:>12}{:>8}{:>8}{:>8}{:>14}{:>14}",
+        "at once", "containers", "agent", "kernel", "crun", "agent/kernel", "agent/crun"
+    );
+    row(agent, image, 1).await?;
+    let [kernel, crun] = row(agent, image, AT_ONCE).await?;
+    Ok([
+        Limit::AtMost(2.0).bar("containers/launch_to_kernel", kernel),
+        Limit::AtMost(1.0).bar("containers/launch_to_crun", crun),
+    ])
+}
+
+/// Prints a row, and returns the ratios to the kernel and to crun.
+async fn row(agent: &Agent, image: &str, at_once: usize) -> Result<[f64; 2]> {
+    let (each, mut rounds) = (scaled(EACH_IN_A_ROUND), Vec::new());
+    let count = each * at_once;
+    for _ in 0..ROUNDS {
+        let begun = Instant::now();
+        for_each_id(count, at_once, async |id| agent.run(&id, image).await).await?;
+        let ours = begun.elapsed().as_secs_f64();
+        rounds.push([ours, loops(bare::LOOP, at_once, each)?, loops(crun::LOOP, at_once, each)?]);
+    }
+    let [ours, kernel, crun] =
+        [0, 1, 2].map(|who| median(rounds.iter().map(|round| round[who] * 1e3 / count as f64)));
+    let [to_kernel, to_crun] = [1, 2].map(|who| median(rounds.iter().map(|round| round[0] / round[who])));
+    println!(
+        "{at_once:>8}{:>12}{ours:>8.2}{kernel:>8.2}{crun:>8.2}{to_kernel:>14.2}{to_crun:>14.2}",
+        count * ROUNDS
+    );
+    Ok([to_kernel, to_crun])
+}
+
+/// The seconds that processes take which each have some containers run.
+fn loops(kind: &str, processes: usize, each: usize) -> Result<f64> {
+    let mut command = Command::new(std::env::current_exe()?);
+    command.arg(kind).arg(each.to_string()).stdin(Stdio::piped()).stdout(Stdio::piped());
+    let mut children = (0..processes).map(|_| command.spawn()).collect::<Result<Vec<_>, _>>()?;
+    // How long they take to start does not count.
+    for ready in children.iter_mut().filter_map(|child| child.stdout.as_mut()) {
+        ready.read_exact(&mut [0])?;
+    }
+    let begun = Instant::now();
+    children.iter_mut().for_each(|child| child.stdin = None);
+    for mut child in children {
+        ensure!(child.wait()?.success(), "a {kind} has failed");
+    }
+    Ok(begun.elapsed().as_secs_f64())
+}

@@ -1,0 +1,104 @@
+//! What does a container cost: to launch and destroy, to keep, and to pull its image?
+//!
+//! `cargo bench --bench containers [launch|idle|pull]`, as root, with Debian's crun, skopeo, umoci, docker-registry and
+//! busybox-static. It asks a real agent over its API. All happens in namespaces of its own, with which mounts and
+//! processes go, also after Ctrl-C.
+
+mod agent;
+mod bare;
+mod crun;
+mod idle;
+mod launch;
+mod pull;
+mod site;
+
+use std::time::Duration;
+
+use anyhow::{Context, Result, ensure};
+use mesos_linux::cgroups::Hierarchies;
+use mesos_testing::{Access, Registry, TestImage};
+
+use agent::Agent;
+use site::Site;
+
+/// So many containers are launched at a time.
+const AT_ONCE: usize = 16;
+
+fn main() -> Result<()> {
+    let arguments: Vec<String> = std::env::args().skip(1).filter(|word| !word.starts_with('-')).collect();
+    let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
+    let runtime = || tokio::runtime::Builder::new_current_thread().enable_all().build();
+    match (Site::of_environment(), words.as_slice()) {
+        (None, _) => runtime()?.block_on(in_namespaces()),
+        (Some(site), [bare::LOOP, count]) => bare::run(&site, count.parse()?),
+        (Some(site), [crun::LOOP, count]) => crun::run(&site, count.parse()?),
+        (Some(site), parts) => runtime()?.block_on(measure(&site, parts)),
+    }
+}
+
+/// Runs this program again, and removes what the end of its namespaces does not.
+async fn in_namespaces() -> Result<()> {
+    ensure!(nix::unistd::geteuid().is_root(), "containers take root");
+    let directory =
+        tempfile::Builder::new().prefix("mesos-bench-").tempdir_in(env!("CARGO_TARGET_TMPDIR"))?;
+    let mut inner = tokio::process::Command::new("unshare")
+        .args(["--mount", "--pid", "--kill-child", "--mount-proc"])
+        .arg(std::env::current_exe()?)
+        .args(std::env::args().skip(1))
+        .envs([(site::VARIABLE, directory.path()), ("TMPDIR", directory.path())])
+        .spawn()
+        .context("unshare does not start")?;
+    tokio::select! {
+        _ = inner.wait() => {}
+        _ = tokio::signal::ctrl_c() => inner.start_kill()?,
+    }
+    let status = inner.wait().await?;
+    // crun makes its cgroups in every hierarchy.
+    for hierarchy in Hierarchies::mounted()?.all() {
+        Site(directory.path().to_owned()).cgroup(&hierarchy).destroy(Duration::from_secs(30))?;
+    }
+    ensure!(status.success(), "not all was measured");
+    Ok(())
+}
+
+async fn measure(site: &Site, parts: &[&str]) -> Result<()> {
+    let wants = |part| parts.is_empty() || parts.contains(&part);
+    let image = TestImage::new().context("no image can be made")?;
+    let registry = Registry::start(Access::default()).context("there is no registry")?;
+    registry.push(&image, "small:1", "oci");
+    let small = format!("{}/small:1", registry.host());
+    site.furnish(&image)?;
+    let agent = Agent::start(site).await?;
+    agent.run("first", &small).await?;
+    let mut bars = Vec::new();
+    if wants("launch") {
+        bars.extend(launch::measure(&agent, &small).await?);
+    }
+    if wants("idle") {
+        bars.push(idle::measure(&agent, &small).await?);
+    }
+    if wants("pull") {
+        bars.push(pull::measure(site, &agent, &registry, &image).await?);
+    }
+    println!();
+    bars::print_bars(&bars);
+    Ok(())
+}
+
+/// A count, or a small part of it where the benchmark only has to show that it works.
+fn scaled(count: usize) -> usize {
+    if bars::is_quick() { count.div_ceil(20) } else { count }
+}
+
+fn median(figures: impl IntoIterator<Item = f64>) -> f64 {
+    let mut figures: Vec<f64> = figures.into_iter().collect();
+    figures.sort_by(f64::total_cmp);
+    figures[figures.len() / 2]
+}
+
+/// Runs a program to its end.
+fn succeed(command: &mut std::process::Command) -> Result<()> {
+    let status = command.status().with_context(|| format!("{command:?} does not start"))?;
+    ensure!(status.success(), "{command:?} ended with {status}");
+    Ok(())
+}

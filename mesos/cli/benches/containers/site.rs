@@ -1,0 +1,91 @@
+//! Where the benchmark works, and the container that all are to make.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::Result;
+use mesos_linux::cgroups::{Cgroup, Hierarchy};
+use mesos_linux::mounts;
+use mesos_testing::TestImage;
+use nix::mount::{MsFlags, mount};
+
+/// Names the directory to the processes of the benchmark.
+pub(crate) const VARIABLE: &str = "MESOS_BENCH_DIRECTORY";
+
+pub(crate) const COMMAND: &str = "/bin/true";
+pub(crate) const MEMORY_BYTES: u64 = 64 << 20;
+
+/// The file systems without a device that an agent gives a container: kind, place and options.
+pub(crate) const VIRTUAL: [(&str, &str, &str); 5] = [
+    ("proc", "proc", ""),
+    ("sysfs", "sys", "ro"),
+    ("tmpfs", "dev", "mode=755"),
+    ("devpts", "dev/pts", "dev,newinstance,ptmxmode=0666,mode=0620"),
+    ("tmpfs", "dev/shm", "mode=1777"),
+];
+
+/// The files of the machine that it is shown, and what of its own it cannot write.
+pub(crate) const DEVICES: [&str; 6] =
+    ["dev/null", "dev/zero", "dev/full", "dev/random", "dev/urandom", "dev/tty"];
+pub(crate) const FILES: [&str; 3] = ["etc/hosts", "etc/hostname", "etc/resolv.conf"];
+pub(crate) const READ_ONLY: [&str; 2] = ["proc/sys", "proc/sysrq-trigger"];
+pub(crate) const SANDBOX: &str = "mnt/mesos/sandbox";
+
+/// A directory on a disk.
+pub(crate) struct Site(pub(crate) PathBuf);
+
+impl Site {
+    pub(crate) fn of_environment() -> Option<Self> {
+        std::env::var_os(VARIABLE).map(|path| Self(path.into()))
+    }
+
+    /// In memory, as `/run` is, where both an agent and crun keep what they know of containers.
+    pub(crate) fn run(&self) -> PathBuf {
+        self.0.join("run")
+    }
+
+    /// The name of the cgroup above all containers.
+    pub(crate) fn cgroups_root(&self) -> String {
+        self.0.file_name().unwrap_or_default().to_string_lossy().into_owned()
+    }
+
+    pub(crate) fn cgroup(&self, hierarchy: &Hierarchy) -> Cgroup {
+        Cgroup::new(hierarchy, self.cgroups_root())
+    }
+
+    /// Makes what those need who know no images.
+    pub(crate) fn furnish(&self, image: &TestImage) -> Result<()> {
+        fs::create_dir(self.run())?;
+        mounts::virtual_file_system("tmpfs", &self.run(), "")?;
+        let image = format!("{}:test", image.layout().display());
+        crate::succeed(
+            Command::new("umoci").args(["raw", "unpack", "--image", &image]).arg(self.0.join("lower")),
+        )
+    }
+
+    /// Has containers run one after the other, each with a name and a directory in which are `sandbox` and `rootfs`, an
+    /// overlay on the image. It says that it is ready, and begins at the end of its input.
+    pub(crate) fn for_each_bundle(
+        &self,
+        count: usize,
+        run: impl Fn(&str, &Path) -> Result<()>,
+    ) -> Result<()> {
+        println!("ready");
+        std::io::stdin().read_line(&mut String::new())?;
+        for number in 0..count {
+            let name = format!("{}-{number}", std::process::id());
+            let bundle = self.0.join(&name);
+            for directory in ["", "upper", "work", "rootfs", "sandbox"] {
+                fs::create_dir(bundle.join(directory))?;
+            }
+            let (site, own, rootfs) = (self.0.display(), bundle.display(), bundle.join("rootfs"));
+            let options = format!("lowerdir={site}/lower,upperdir={own}/upper,workdir={own}/work,volatile");
+            mount(Some("overlay"), &rootfs, Some("overlay"), MsFlags::empty(), Some(options.as_str()))?;
+            run(&name, &bundle)?;
+            mounts::unmount(&rootfs)?;
+            fs::remove_dir_all(&bundle)?;
+        }
+        Ok(())
+    }
+}
