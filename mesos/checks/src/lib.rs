@@ -206,7 +206,10 @@ async fn look(
         if let Some(checked) = check.state.observe(&outcome, started.elapsed()) {
             tell(checked);
         }
-        tokio::time::sleep(check.schedule.interval).await;
+        tokio::select! {
+            () = tokio::time::sleep(check.schedule.interval) => {}
+            Ok(()) = paused.changed() => {}
+        }
     }
 }
 
@@ -265,6 +268,27 @@ mod tests {
             let (find, found) = tokio::sync::oneshot::channel();
             self.0.send(find).unwrap();
             Box::pin(async { Outcome::Exited(found.await.unwrap()) })
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn looks_come_after_the_delay_after_each_interval_and_right_after_a_pause() {
+        let check = HealthCheck {
+            command: Some(CommandInfo { value: Some("1".into()), ..CommandInfo::default() }),
+            grace_period_seconds: Some(20.0),
+            ..HealthCheck::default()
+        };
+        let checks = Checks::new(None, Some(&check), Numbers);
+        let (tell, mut told) = tokio::sync::mpsc::unbounded_channel();
+        let start = tokio::time::Instant::now();
+        tokio::spawn(checks.watch(move |_| tell.send(start.elapsed().as_secs()).unwrap()));
+        // The failure after 15 seconds is within the grace period.
+        assert_eq!([told.recv().await, told.recv().await], [Some(25), Some(35)]);
+        for (pause, next) in [(2, 37), (100, 137)] {
+            checks.pause();
+            tokio::time::sleep(Duration::from_secs(pause)).await;
+            checks.resume();
+            assert_eq!(told.recv().await, Some(next));
         }
     }
 

@@ -20,6 +20,8 @@ pub(crate) enum Probe {
     Command(CommandInfo),
     Http(String),
     Tcp(SocketAddr),
+    /// A number that is too large for a port. To pass it over would leave the task unchecked.
+    NoPort(u32),
 }
 
 /// What was found.
@@ -54,10 +56,10 @@ impl Probe {
         match info.r#type() {
             check_info::Type::Command => info.command.as_ref().map(|c| Self::Command(c.command.clone())),
             check_info::Type::Http => {
-                let http = info.http.as_ref()?;
-                Some(Self::Http(url("http", LOOPBACK, http.port, http.path.as_deref())))
+                let info = info.http.as_ref()?;
+                Some(http("http", LOOPBACK, info.port, info.path.as_deref()))
             }
-            check_info::Type::Tcp => tcp(LOOPBACK, info.tcp.as_ref()?.port),
+            check_info::Type::Tcp => Some(tcp(LOOPBACK, info.tcp.as_ref()?.port)),
             check_info::Type::Unknown => None,
         }
     }
@@ -72,13 +74,13 @@ impl Probe {
         match kind {
             health_check::Type::Command => info.command.clone().map(Self::Command),
             health_check::Type::Http => {
-                let http = info.http.as_ref()?;
-                let scheme = http.scheme.as_deref().unwrap_or("http");
-                Some(Self::Http(url(scheme, loopback(http.protocol()), http.port, http.path.as_deref())))
+                let info = info.http.as_ref()?;
+                let scheme = info.scheme.as_deref().unwrap_or("http");
+                Some(http(scheme, loopback(info.protocol()), info.port, info.path.as_deref()))
             }
             health_check::Type::Tcp => {
                 let info = info.tcp.as_ref()?;
-                tcp(loopback(info.protocol()), info.port)
+                Some(tcp(loopback(info.protocol()), info.port))
             }
             health_check::Type::Unknown => None,
         }
@@ -93,6 +95,7 @@ impl Probe {
                 runner.in_network(Box::pin(async move { within(timeout, get(&url)).await })).await
             }
             Self::Tcp(address) => runner.in_network(Box::pin(within(timeout, connect(*address)))).await,
+            Self::NoPort(port) => Outcome::Failed(format!("there is no port {port}")),
         }
     }
 }
@@ -106,18 +109,15 @@ fn loopback(protocol: Protocol) -> IpAddr {
     }
 }
 
-fn tcp(address: IpAddr, port: u32) -> Option<Probe> {
-    Some(Probe::Tcp(SocketAddr::new(address, u16::try_from(port).ok()?)))
+fn tcp(address: IpAddr, port: u32) -> Probe {
+    u16::try_from(port).map_or(Probe::NoPort(port), |port| Probe::Tcp(SocketAddr::new(address, port)))
 }
 
-fn url(scheme: &str, address: IpAddr, port: u32, path: Option<&str>) -> String {
-    let host = match address {
-        IpAddr::V4(address) => address.to_string(),
-        IpAddr::V6(address) => format!("[{address}]"),
-    };
+fn http(scheme: &str, address: IpAddr, port: u32, path: Option<&str>) -> Probe {
+    let Ok(port) = u16::try_from(port) else { return Probe::NoPort(port) };
     let path = path.unwrap_or("");
     let slash = if path.is_empty() || path.starts_with('/') { "" } else { "/" };
-    format!("{scheme}://{host}:{port}{slash}{path}")
+    Probe::Http(format!("{scheme}://{}{slash}{path}", SocketAddr::new(address, port)))
 }
 
 /// What is found within a time; [`Outcome::TimedOut`] when it is out.
@@ -166,7 +166,7 @@ fn with_causes(error: &dyn Error) -> String {
 
 /// A location relative to where it was found.
 fn redirected(base: &str, location: &str) -> String {
-    if location.contains("://") {
+    if location.split_once("://").is_some_and(|(scheme, _)| scheme.chars().all(char::is_alphabetic)) {
         return location.to_owned();
     }
     let (scheme, rest) = base.split_once("://").unwrap_or(("http", base));
@@ -178,6 +178,9 @@ fn redirected(base: &str, location: &str) -> String {
         return format!("{scheme}://{authority}{location}");
     }
     let path = path.split(['?', '#']).next().unwrap_or_default();
+    if location.starts_with('?') {
+        return format!("{scheme}://{authority}/{path}{location}");
+    }
     let directory = path.rsplit_once('/').map_or(String::new(), |(directory, _)| format!("{directory}/"));
     format!("{scheme}://{authority}/{directory}{location}")
 }
@@ -250,7 +253,7 @@ mod tests {
                 stream.write_all(answer.as_bytes()).await.unwrap();
             }
         });
-        let at = |path: Option<&str>| Probe::Http(url("http", LOOPBACK, u32::from(address.port()), path));
+        let at = |path: Option<&str>| http("http", LOOPBACK, u32::from(address.port()), path);
         assert_eq!(look(at(None), None).await, Outcome::Answered(200));
         assert_eq!(look(at(Some("/a")), None).await, Outcome::Answered(404));
         assert_eq!(look(at(Some("x")), None).await, Outcome::Answered(500));
@@ -274,7 +277,8 @@ mod tests {
             tcp: Some(check_info::Tcp { port: 70_000 }),
             ..Default::default()
         };
-        assert_eq!(Probe::of_check(&info), None);
+        assert_eq!(Probe::of_check(&info), Some(Probe::NoPort(70_000)));
+        assert_eq!(http("http", LOOPBACK, 70_000, None), Probe::NoPort(70_000));
     }
 
     #[test]
@@ -282,6 +286,8 @@ mod tests {
         for (location, expected) in [
             ("/x", "http://h:1/x"),
             ("x?y", "http://h:1/a/x?y"),
+            ("/in?then=http://h/", "http://h:1/in?then=http://h/"),
+            ("?y", "http://h:1/a/b?y"),
             ("//other/x", "http://other/x"),
             ("https://other/x", "https://other/x"),
         ] {

@@ -5,6 +5,9 @@ use std::time::Duration;
 /// A check that never pauses would be a busy loop.
 const INTERVAL_MIN: Duration = Duration::from_millis(10);
 
+/// More than thirty years: as good as for ever, and still a time that clocks can count to.
+const SECONDS_MAX: f64 = 1e9;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Schedule {
     pub(crate) delay: Duration,
@@ -26,7 +29,7 @@ impl Schedule {
 
 /// Seconds as a duration; what is none, such as a negative number, counts as zero.
 pub(crate) fn seconds(value: Option<f64>, default: f64) -> Duration {
-    Duration::try_from_secs_f64(value.unwrap_or(default)).unwrap_or_default()
+    Duration::try_from_secs_f64(value.unwrap_or(default).clamp(0.0, SECONDS_MAX)).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -38,6 +41,13 @@ mod tests {
         let schedule = Schedule::new(None, None, None);
         assert_eq!((schedule.delay.as_secs(), schedule.interval.as_secs()), (15, 10));
         assert_eq!(schedule.timeout, Some(Duration::from_secs(20)));
+    }
+
+    #[test]
+    fn endless_time_is_a_long_one() {
+        for endless in [f64::MAX, f64::INFINITY] {
+            assert_eq!(seconds(Some(endless), 1.0).as_secs_f64(), SECONDS_MAX);
+        }
     }
 
     #[test]
