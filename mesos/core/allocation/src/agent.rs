@@ -158,11 +158,10 @@ impl Agent {
             self.free = Resources::new();
             return self.recompute_revocable();
         }
-        for resource in resources.iter().filter(|resource| !resource.is_shared()) {
-            let taken = resource.unallocated();
-            self.overdrawn |= !self.free.has(&taken);
-            self.free.remove(&taken);
-        }
+        let mut taken = resources.non_shared();
+        taken.unallocate();
+        self.overdrawn |= !self.free.contains(&taken);
+        self.free -= &taken;
         self.recompute_revocable();
     }
 

@@ -1,5 +1,7 @@
 //! The canonical collection.
 
+mod many;
+
 use std::collections::{BTreeMap, HashMap};
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Sub, SubAssign};
@@ -12,8 +14,8 @@ use mesos_api::v1::resource::ReservationInfo;
 use crate::resource::{MergeKey, same_allocation};
 use crate::{Name, Quantities, Ranges, Resource, ResourceError, Scalar};
 
-/// How many different resources are taken from outside.
-const ITEMS_FROM_OUTSIDE_MAX: usize = 10_000;
+/// How many different resources are taken from outside: ten thousand volumes, and what an agent has beside them.
+const ITEMS_FROM_OUTSIDE_MAX: usize = 12_000;
 
 /// From how many on it pays to know where to look for one.
 const INDEXED_ITEMS_MIN: usize = 64;
@@ -37,7 +39,7 @@ impl Resources {
     ///
     /// # Errors
     ///
-    /// The first resource that breaks a rule, and the rule; or that there are more than ten thousand
+    /// The first resource that breaks a rule, and the rule; or that there are more than twelve thousand
     /// different ones, since much that is done with resources takes the square of their number.
     pub fn from_protos(protos: impl IntoIterator<Item = v1::Resource>) -> Result<Self, ResourceError> {
         let protos = protos.into_iter();
@@ -111,6 +113,9 @@ impl Resources {
         if resource.is_empty() {
             return;
         }
+        if resource.is_indivisible() && !resource.is_shared() {
+            return self.items.push(resource);
+        }
         match self.items.make_mut().iter_mut().find(|item| item.can_add(&resource)) {
             Some(item) => item.add(&resource),
             None => self.items.push(resource),
@@ -153,6 +158,9 @@ impl Resources {
     pub fn contains(&self, other: &Resources) -> bool {
         if self.is(other) {
             return true;
+        }
+        if self.both_are_many(other) {
+            return self.contains_many(other);
         }
         // Distinct resources are contained in distinct ones of ours, except things that are never
         // merged: several equal ones need as many here.
@@ -509,6 +517,9 @@ impl SubAssign<&Resources> for Resources {
             *self = Self::new();
             return;
         }
+        if self.both_are_many(other) {
+            return self.subtract_many(other);
+        }
         other.items.iter().for_each(|item| self.remove(item));
     }
 }
@@ -633,10 +644,35 @@ mod tests {
     }
 
     #[test]
+    fn an_index_compares_and_subtracts_as_a_search_does() {
+        let mount = r#""disk":{"source":{"type":"MOUNT","mount":{"root":"/d"}}}"#;
+        let shared = r#""role":"a","shared":{},"disk":{"persistence":{"id":"v"}}"#;
+        let parts = [
+            (1, mount),
+            (1, mount),
+            (2, mount),
+            (1, shared),
+            (1, shared),
+            (1, r#""role":"a""#),
+            (2, r#""role":"a""#),
+        ];
+        let parts = parts.map(|(size, fields)| disk(size, fields));
+        let subset =
+            |bits: u32| (0..7).filter(|at| bits >> at & 1 == 1).map(|at| parts[at].clone()).collect();
+        let subsets: Vec<Resources> = (0..128).map(subset).collect();
+        for (one, other) in subsets.iter().flat_map(|one| subsets.iter().map(move |other| (one, other))) {
+            assert_eq!(one.contains_many(other), one.contains(other), "{one} and {other}");
+            let mut rest = one.clone();
+            rest.subtract_many(other);
+            assert_eq!(rest, one - other, "{one} and {other}");
+        }
+    }
+
+    #[test]
     fn more_different_resources_than_anybody_has_are_refused() {
         let protos = |count| (0..count).map(|n| disk(1, &format!(r#""role":"r{n}""#)).to_proto());
-        assert_eq!(Resources::from_protos(protos(10_000)).unwrap().len(), 10_000);
-        assert!(Resources::from_protos(protos(10_001)).is_err());
+        assert_eq!(Resources::from_protos(protos(12_000)).unwrap().len(), 12_000);
+        assert!(Resources::from_protos(protos(12_001)).is_err());
     }
 
     #[test]

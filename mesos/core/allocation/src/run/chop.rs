@@ -42,7 +42,7 @@ impl Claim<'_> {
         // Of two disks only one may fit: not always the same.
         random.shuffle(&mut unreserved);
         let mut towards_quota = Quantities::new();
-        let mut beside = Resources::new();
+        let (mut beside, mut amounts_beside) = (Resources::new(), Quantities::new());
         for mut resource in unreserved.iter().cloned() {
             let Some(amount) = resource.scalar() else {
                 beside.insert(resource);
@@ -50,7 +50,7 @@ impl Claim<'_> {
             };
             let name = resource.name().clone();
             let has_quota = !quota.guarantee.get(&name).is_zero();
-            let tentative = beside.get_scalar(&name).unwrap_or_default();
+            let tentative = amounts_beside.get(&name);
             let mut limit = match has_quota {
                 true => unsatisfied.get(&name) - towards_quota.get(&name),
                 false if mutations.lacks(Fix::HeadroomIsForAll) => Scalar::MAX,
@@ -61,8 +61,8 @@ impl Claim<'_> {
             }
             // What is lacked is looked at again when it becomes more.
             look.held |= limit < amount && (!has_quota || room.of(&name).is_some());
-            let alike = unreserved.iter().filter(|other| *other.name() == name).count();
-            look.chance |= limit < amount && alike > 1;
+            let mut alike = unreserved.iter().filter(|other| *other.name() == name);
+            look.chance |= limit < amount && alike.nth(1).is_some();
             if has_quota && mutations.lacks(Fix::AgentsAreDivided) && !unsatisfied.is_empty() {
                 limit = Scalar::MAX;
             }
@@ -73,6 +73,7 @@ impl Claim<'_> {
                 towards_quota.increase(&name, amount.min(limit));
                 resources.insert(resource);
             } else {
+                amounts_beside.increase(&name, amount.min(limit));
                 beside.insert(resource);
             }
         }

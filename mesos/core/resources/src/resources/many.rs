@@ -1,0 +1,53 @@
+//! Comparing and subtracting in linear time, where both sides have many resources: each volume of an agent is one.
+
+use std::collections::HashMap;
+
+use super::{INDEXED_ITEMS_MIN, Resources};
+
+impl Resources {
+    /// Whether an index pays.
+    #[inline]
+    pub(super) fn both_are_many(&self, other: &Resources) -> bool {
+        other.len() >= INDEXED_ITEMS_MIN && self.len() >= INDEXED_ITEMS_MIN
+    }
+
+    /// Where the resources are, by the hash of their kind.
+    fn places(&self) -> HashMap<u64, Vec<usize>> {
+        let mut places: HashMap<u64, Vec<usize>> = HashMap::with_capacity(self.len());
+        for (at, item) in self.iter().enumerate() {
+            places.entry(item.kind.hash()).or_default().push(at);
+        }
+        places
+    }
+
+    #[cold]
+    pub(super) fn contains_many(&self, other: &Resources) -> bool {
+        let mut places = self.places();
+        other.iter().all(|wanted| {
+            let Some(same) = places.get_mut(&wanted.kind.hash()) else { return false };
+            let Some(found) = same.iter().position(|at| self.items[*at].contains(wanted)) else {
+                return false;
+            };
+            if wanted.is_indivisible() && !wanted.is_shared() {
+                same.swap_remove(found);
+            }
+            true
+        })
+    }
+
+    #[cold]
+    pub(super) fn subtract_many(&mut self, other: &Resources) {
+        let mut places = self.places();
+        let items = self.items.make_mut();
+        for taken in other {
+            let Some(same) = places.get_mut(&taken.kind.hash()) else { continue };
+            let Some(found) = same.iter().position(|at| items[*at].can_subtract(taken)) else { continue };
+            let item = &mut items[same[found]];
+            item.subtract(taken);
+            if item.is_empty() {
+                same.swap_remove(found);
+            }
+        }
+        self.retain(|item| !item.is_empty());
+    }
+}
