@@ -29,7 +29,7 @@ impl Cluster {
     pub(crate) fn operation_update(
         &mut self,
         from: ConnectionId,
-        message: UpdateOperationStatusMessage,
+        mut message: UpdateOperationStatusMessage,
         cx: &mut Step<'_>,
     ) {
         let uuid = &message.operation_uuid.value;
@@ -40,8 +40,12 @@ impl Cluster {
         let known = self.agent_mut(&id).and_then(|agent| agent.operations.get_mut(uuid));
         let Some(operation) = known.map(Arc::make_mut) else {
             cx.warn(format!("ignoring status of unknown operation {} of agent {id}", message.operation_uuid));
-            if let (None, Some(status_uuid)) = (&message.framework_id, message.status.uuid) {
-                // The agent does not know it either: a master before us has asked. Nobody else will acknowledge that.
+            // A master before us has asked about it, or an acknowledgement was lost: nobody else will send one. An agent
+            // that gives feedback has told us of all other operations before it tells their statuses.
+            let gives_feedback = self.agent(&id).is_some_and(|it| it.capabilities.agent_operation_feedback);
+            if let Some(status_uuid) =
+                message.status.uuid.filter(|_| gives_feedback || message.framework_id.is_none())
+            {
                 let unknown = v1::Operation { uuid: message.operation_uuid, ..v1::Operation::default() };
                 self.acknowledge_to_agent(&id, &unknown, status_uuid, cx);
             }
@@ -49,7 +53,15 @@ impl Cluster {
         };
         let latest = message.latest_status.as_ref().unwrap_or(&message.status);
         let was_over = is_over(operation.latest_status.state());
-        if !was_over {
+        if was_over
+            && is_over(message.status.state())
+            && message.status.state != operation.latest_status.state
+        {
+            // We have asked about it when the agent had forgotten it already. The first end counts.
+            let first =
+                OperationStatus { uuid: message.status.uuid.take(), ..operation.latest_status.clone() };
+            message.status = first;
+        } else if !was_over {
             operation.latest_status = latest.clone();
         }
         remember(&mut operation.statuses, &message.status);

@@ -66,6 +66,19 @@ impl Workload {
         &self.providers
     }
 
+    /// Whether tasks or executors have resources of the provider of this type and name, or it carries out an operation.
+    pub fn uses_provider(&self, kind: &str, name: &str) -> bool {
+        let used = self.used();
+        let mut named =
+            self.providers.iter().filter(|(_, it)| it.info.r#type == kind && it.info.name == name);
+        named.any(|(id, provider)| {
+            // One that is away may never end its operations, and must be removable all the same.
+            let works = !provider.total.is_empty()
+                && provider.operations.values().any(|it| !is_over(it.latest_status.state()));
+            works || used.iter().any(|resource| resource.provider_id() == Some(id.as_str()))
+        })
+    }
+
     /// All resources: the agent's own, and those of its providers.
     pub fn total_with_providers(&self) -> Resources {
         self.providers.values().fold(self.total.clone(), |total, provider| total + &provider.total)
@@ -231,7 +244,19 @@ impl Workload {
         if self.end_acknowledged(&message, out) {
             return;
         }
-        let Some(id) = message.resource_provider_id else { return };
+        // A master that knows the operation no more cannot say whose it is.
+        let all = || self.providers.keys().map(|id| id.as_str().into()).collect();
+        for id in message.resource_provider_id.clone().map_or_else(all, |id| vec![id]) {
+            self.acknowledge_to_provider(id, message.clone(), out);
+        }
+    }
+
+    fn acknowledge_to_provider(
+        &mut self,
+        id: ResourceProviderId,
+        message: AcknowledgeOperationStatusMessage,
+        out: &mut Vec<Effect>,
+    ) {
         if let Some(provider) = self.providers.get_mut(&id.value).map(Arc::make_mut) {
             let uuid = &message.operation_uuid.value;
             let known = provider.operations.get(uuid);
@@ -253,6 +278,13 @@ impl Workload {
         message: ReconcileOperationsMessage,
         out: &mut Vec<Effect>,
     ) {
+        // Such an operation has crossed our last report, by which the master has undone what it had counted on.
+        let has_crossed = message.operations.iter().any(|asked| {
+            self.providers.values().any(|it| it.operations.contains_key(&asked.operation_uuid.value))
+        });
+        if has_crossed {
+            self.tell_resources(out);
+        }
         let mut of_provider: BTreeMap<ResourceProviderId, Vec<Uuid>> = BTreeMap::new();
         for operation in message.operations {
             match operation.resource_provider_id {

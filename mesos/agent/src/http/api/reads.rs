@@ -123,6 +123,11 @@ pub(super) async fn resource_provider_config(incoming: Incoming, call: Call) -> 
         }
         _ => {
             let remove = call.remove_resource_provider_config.unwrap_or_default();
+            if incoming.view.workload.uses_provider(&remove.r#type, &remove.name) {
+                let text =
+                    format!("The resource provider '{}' is in use by a task or an operation", remove.name);
+                return Err(Response::conflict(text));
+            }
             providers.remove(&remove.r#type, &remove.name).await
         }
     };
