@@ -1,12 +1,14 @@
 //! Disks of a CSI plugin, from the agent's configuration to a task that writes on them.
 
+mod crashes;
+
 use std::time::Instant;
 
 use serde_json::{Value, json};
 
 use crate::harness::{
-    Cluster, Framework, PATIENCE, command_task, descriptors, framework_info, get_json, interpreter, launch,
-    post_json, task_id, until,
+    Cluster, Daemon, Framework, PATIENCE, command_task, descriptors, framework_info, get_json, interpreter,
+    launch, post_json, task_id, until,
 };
 
 const FEATURES: &str = r#"--agent_features={"capabilities":[{"type":"MULTI_ROLE"},{"type":"HIERARCHICAL_ROLE"},
@@ -51,6 +53,23 @@ impl Storage {
         let mesos = env!("CARGO_BIN_EXE_mesos");
         let root = &self.root;
         self.provider_on(&format!("exec {mesos} csi-plugin --root {root} --publish-by link --capacity 100MB"))
+    }
+
+    /// A provider on the plugin in Python, which has 1024 MB, if there is Python.
+    fn provider_in_python(&self, version: &str) -> Option<Value> {
+        std::fs::create_dir_all(&self.root).unwrap();
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../csi/tests/python/plugin.py");
+        let (root, descriptors) = (&self.root, descriptors(&self.cluster.scratch));
+        let mut provider = self.provider_on(&format!(
+            "exec {} -B {script} {version} \"${{CSI_ENDPOINT#unix://}}\" {root} {descriptors}",
+            interpreter()?.display()
+        ));
+        if version == "1" {
+            let secrets = self.cluster.scratch.file("storage/secrets", r#"{"password":"12345"}"#);
+            provider["storage"]["plugin"]["containers"][0]["command"]["environment"] =
+                json!({ "variables": [{ "name": "MESOS_CSI_SECRETS", "value": secrets }] });
+        }
+        Some(provider)
     }
 
     /// The name of the provider. It is in the id of the plugin's container, which may be on a machine only once.
@@ -179,10 +198,10 @@ fn named(id: &str, mut operation: Value) -> Value {
     operation
 }
 
-/// From a reservation to the data of a task, and back. `pool` is what the provider has, in MB.
-fn data_outlives_its_task_and_the_agent(storage: &mut Storage, provider: &Value, pool: f64) {
+/// From a reservation to the data of a task, and back. `pool` is what the provider has before and after, in MB.
+fn data_outlives_its_task_and_the_agent(storage: &mut Storage, provider: &Value, pool: [f64; 2]) {
     assert_eq!(storage.configure("ADD_RESOURCE_PROVIDER_CONFIG", json!({ "info": provider })), 200);
-    let (offer, raw) = storage.disk("RAW", pool);
+    let (offer, raw) = storage.disk("RAW", pool[0]);
     assert_eq!(raw["disk"]["source"]["profile"], "fs", "{raw}");
     let mut reserved = raw;
     reserved["scalar"]["value"] = 40.0.into();
@@ -240,7 +259,7 @@ fn data_outlives_its_task_and_the_agent(storage: &mut Storage, provider: &Value,
     for operation in ["destroy", "unreserve", "delete"] {
         storage.finished(operation);
     }
-    storage.disk("RAW", pool);
+    storage.disk("RAW", pool[1]);
     storage.until_no_operations();
 }
 
@@ -270,24 +289,41 @@ fn provider_shows_a_token_where_everybody_must_show_who_he_is() {
 fn data_is_kept_by_our_plugin() {
     let mut storage = Storage::new();
     let provider = storage.provider();
-    data_outlives_its_task_and_the_agent(&mut storage, &provider, 100.0);
+    data_outlives_its_task_and_the_agent(&mut storage, &provider, [100.0; 2]);
 }
 
 #[test]
 fn data_is_kept_by_a_plugin_in_python() {
-    let Some(interpreter) = interpreter() else { return };
     for version in ["1", "0.1"] {
         let mut storage = Storage::new();
-        std::fs::create_dir_all(&storage.root).unwrap();
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../csi/tests/python/plugin.py");
-        let (root, descriptors) = (&storage.root, descriptors(&storage.cluster.scratch));
-        let command = format!(
-            "exec {} -B {script} {version} \"${{CSI_ENDPOINT#unix://}}\" {root} {descriptors}",
-            interpreter.display()
-        );
-        let provider = storage.provider_on(&command);
-        data_outlives_its_task_and_the_agent(&mut storage, &provider, 1024.0);
+        let Some(provider) = storage.provider_in_python(version) else { return };
+        data_outlives_its_task_and_the_agent(&mut storage, &provider, [1024.0; 2]);
     }
+}
+
+#[test]
+#[ignore = "needs root, and the hostpath plugin of Kubernetes at MESOS_TEST_HOSTPATH"]
+fn data_is_kept_by_the_hostpath_plugin() {
+    let plugin = std::env::var("MESOS_TEST_HOSTPATH").expect("MESOS_TEST_HOSTPATH");
+    let mut storage = Storage::new();
+    let flags = "--nodeid here --max-volume-size 104857600 --enable-attach --check-volume-lifecycle";
+    let command = format!("exec {plugin} --endpoint $CSI_ENDPOINT --statedir {} {flags}", storage.root);
+    let provider = storage.provider_on(&command);
+    // It says that it has 100 MB whatever it holds, also to the agent that starts anew while 40 are in use.
+    data_outlives_its_task_and_the_agent(&mut storage, &provider, [100.0, 140.0]);
+}
+
+#[test]
+fn plugin_that_runs_already_is_used() {
+    let mut storage = Storage::new();
+    let endpoint = format!("unix://{}", storage.cluster.scratch.join("csi.sock"));
+    let arguments = ["csi-plugin", "--endpoint", &endpoint, "--root", &storage.root, "--capacity", "100MB"];
+    let _plugin = Daemon::start(&storage.cluster.scratch, "plugin", &arguments.map(str::to_owned));
+    let mut provider = storage.provider_on("");
+    provider["storage"]["plugin"]["containers"][0]["command"] =
+        json!({ "environment": { "variables": [{ "name": "CSI_ENDPOINT", "value": endpoint }] } });
+    assert_eq!(storage.configure("ADD_RESOURCE_PROVIDER_CONFIG", json!({ "info": provider })), 200);
+    storage.disk("RAW", 100.0);
 }
 
 #[test]
@@ -320,100 +356,4 @@ fn end_of_an_operation_is_told_again_after_agent_and_master_have_died() {
     assert_eq!(known[0]["state"], "OPERATION_FINISHED", "{answer}");
     storage.acknowledge(&status);
     storage.until_no_operations();
-}
-
-/// How far an operation on a volume can be when the agent is killed.
-const STEPS: [&str; 5] = [
-    "it was asked for",
-    "the provider has written it down",
-    "the plugin has done it",
-    "the agent has a record of that",
-    "the framework has heard of it",
-];
-
-/// How many entries a directory has.
-fn entries(directory: &str) -> usize {
-    std::fs::read_dir(directory).map_or(0, Iterator::count)
-}
-
-/// Of how many volumes an agent has a record in this directory. One that was killed may leave an empty directory.
-fn records(directory: &str) -> usize {
-    let entries = std::fs::read_dir(directory).into_iter().flatten().flatten();
-    entries.filter(|entry| entry.path().join("volume.state").exists()).count()
-}
-
-impl Storage {
-    /// Kills the agent as soon as an operation has got so far, and starts it again. Gives the state in which it ends; there
-    /// are `volumes` then, if that is a good one.
-    fn killed_at(&mut self, step: usize, operation: &str, volumes: usize) -> Value {
-        let work = self.cluster.scratch.join("agent-0");
-        let meta = format!("{work}/meta/slaves/latest/resource_providers/org.apache.mesos.rp.local.storage");
-        let record = format!("{meta}/{}/latest/resource_provider.state", self.name());
-        let in_plugin = format!("{}/volumes", self.root);
-        let in_agent = format!("{work}/csi/org.apache.mesos.csi.test/local/volumes");
-        let is_written = || {
-            let bytes = std::fs::read(&record).unwrap_or_default();
-            bytes.windows(operation.len()).any(|window| window == operation.as_bytes())
-        };
-        match step {
-            0 => {}
-            4 => drop(self.news(operation)),
-            _ => {
-                // Without a pause: the next step may come soon.
-                let deadline = Instant::now() + PATIENCE;
-                while !match step {
-                    1 => is_written(),
-                    2 => entries(&in_plugin) == volumes,
-                    _ => records(&in_agent) == volumes,
-                } {
-                    assert!(Instant::now() < deadline, "waited in vain until {} ({operation})", STEPS[step]);
-                }
-            }
-        }
-        self.cluster.agent_daemon(0).kill();
-        self.cluster.restart_agent(0);
-        let status = self.news(operation);
-        self.acknowledge(&status);
-        status["state"].clone()
-    }
-}
-
-#[test]
-fn no_volume_is_lost_or_made_twice_wherever_the_agent_is_killed() {
-    let mut storage = Storage::new();
-    assert_eq!(storage.configure("ADD_RESOURCE_PROVIDER_CONFIG", json!({ "info": storage.provider() })), 200);
-    let volumes = format!("{}/volumes", storage.root);
-    for (step, what) in STEPS.into_iter().enumerate() {
-        let (offer, mut raw) = storage.disk("RAW", 100.0);
-        raw["scalar"]["value"] = 40.0.into();
-        let create = json!({ "source": raw, "target_type": "MOUNT" });
-        let name = format!("create-{step}");
-        let create = named(&name, json!({ "type": "CREATE_DISK", "create_disk": create }));
-        storage.framework.accept(&offer, &[create]);
-        let state = storage.killed_at(step, &name, 1);
-        if step == 0 && state == "OPERATION_DROPPED" {
-            // It never got there.
-            assert_eq!(entries(&volumes), 0);
-            continue;
-        }
-        assert_eq!(state, "OPERATION_FINISHED", "killed when {what}");
-        let (offer, disk) = storage.disk("MOUNT", 40.0);
-        assert_eq!(entries(&volumes), 1, "killed when {what}");
-
-        let name = format!("destroy-{step}");
-        let destroy = named(&name, json!({ "type": "DESTROY_DISK", "destroy_disk": { "source": disk } }));
-        storage.framework.accept(&offer, &[destroy]);
-        let mut state = storage.killed_at(step, &name, 0);
-        if step == 0 && state == "OPERATION_DROPPED" {
-            let (offer, disk) = storage.disk("MOUNT", 40.0);
-            let destroy = json!({ "type": "DESTROY_DISK", "destroy_disk": { "source": disk } });
-            storage.framework.accept(&offer, &[named("again", destroy)]);
-            state = storage.killed_at(4, "again", 0);
-        }
-        assert_eq!(state, "OPERATION_FINISHED", "killed when {what}");
-        let (offer, _) = storage.disk("RAW", 100.0);
-        storage.framework.decline(&[offer], 0.0);
-        assert_eq!(entries(&volumes), 0, "killed when {what}");
-    }
-    println!("killed at {} points: no volume was lost, none was made twice", 2 * STEPS.len());
 }

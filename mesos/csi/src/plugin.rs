@@ -1,6 +1,7 @@
 //! Talking to a plugin.
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use libprocess::Node;
@@ -50,6 +51,8 @@ pub struct Plugin {
     wire: Wire,
     options: PluginOptions,
     identity: Arc<Identity>,
+    /// How many tries in a row have had no answer by their deadline.
+    missed: Arc<AtomicU32>,
 }
 
 /// What a plugin says about itself.
@@ -61,6 +64,9 @@ struct Identity {
 
 /// The wait between two looks at a plugin that is starting.
 const PROBE_WAIT: Duration = Duration::from_millis(100);
+
+/// A plugin that lets so many tries in a row pass their deadline hangs, whatever it says to probes.
+const MISSED_MAX: u32 = 3;
 
 impl Plugin {
     /// Connects to a plugin, finds out which version it speaks, and waits until it is ready.
@@ -95,8 +101,13 @@ impl Plugin {
         };
         info!(endpoint, version = %wire.version, "connected to a CSI plugin");
         wire.deadline = options.deadline;
-        let mut plugin =
-            Self { node: node.clone(), wire, options: options.clone(), identity: Arc::default() };
+        let mut plugin = Self {
+            node: node.clone(),
+            wire,
+            options: options.clone(),
+            identity: Arc::default(),
+            missed: Arc::default(),
+        };
         match node.clock().timeout(options.start_max, plugin.get_ready()).await {
             Some(Ok(identity)) => plugin.identity = Arc::new(identity),
             Some(Err(source)) => return Err(ConnectError::Probe { endpoint: endpoint.to_owned(), source }),
@@ -137,6 +148,21 @@ impl Plugin {
         self.wire.version
     }
 
+    /// Ready when the plugin hangs: it has answered no probe for `patience`, or three tries of other calls in a row have passed
+    /// their deadline. One that says that it is not well does not hang.
+    pub async fn hangs(&self, patience: Duration) {
+        self.missed.store(0, Ordering::Relaxed);
+        // Two probes, since one may be missed because this process itself was held up.
+        let wire = Wire { deadline: patience / 2, ..self.wire.clone() };
+        let mut silent = 0;
+        while silent < 2 && self.missed.load(Ordering::Relaxed) < MISSED_MAX {
+            let _ = self.node.clock().sleep(patience / 6).await;
+            let asked = self.node.now();
+            let is_well = matches!(v1::ProbeRequest::default().send(&wire).await, Ok(Ok(_)));
+            silent = if is_well || self.node.now() - asked < wire.deadline { 0 } else { silent + 1 };
+        }
+    }
+
     /// Makes a call, and repeats it as the [options](PluginOptions::retry) say.
     ///
     /// # Errors
@@ -160,9 +186,14 @@ impl Plugin {
         loop {
             tries += 1;
             let counted = self.options.metrics.begin(C::NAME);
+            let asked = self.node.now();
             let sent = call.clone().send(&self.wire).await;
             let answer =
                 sent.map_err(|error| CallError::Ended { call: C::NAME, reason: error.to_string() })?;
+            let is_missed = answer.is_err() && self.node.now() - asked >= self.wire.deadline;
+            if !is_missed {
+                self.missed.store(0, Ordering::Relaxed);
+            }
             let status = match answer {
                 Ok(answer) => {
                     let checked = answer.check();
@@ -171,6 +202,11 @@ impl Plugin {
                         Ok(()) => Ok(answer),
                         Err(reason) => Err(CallError::Answer { call: C::NAME, reason }),
                     };
+                }
+                // Servers have different codes for a call that they have given up at its deadline.
+                Err(status) if is_missed => {
+                    self.missed.fetch_add(1, Ordering::Relaxed);
+                    Status::deadline_exceeded(status.message())
                 }
                 Err(status) => status,
             };

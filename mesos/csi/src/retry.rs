@@ -31,9 +31,9 @@ impl Retry {
     pub const NEVER: Retry = Retry { wait: Duration::ZERO, wait_max: Duration::ZERO, tries: 1 };
 
     /// Until there is an answer: for calls after which nobody would know whether there is a volume. The first wait
-    /// is up to ten seconds, the longest ten minutes, as in Mesos.
+    /// is up to a second, the longest ten minutes.
     pub const UNTIL_ANSWERED: Retry =
-        Retry { wait: Duration::from_secs(10), wait_max: Duration::from_mins(10), tries: u32::MAX };
+        Retry { wait: Duration::from_secs(1), wait_max: Duration::from_mins(10), tries: u32::MAX };
 
     /// The wait before the next try, when `tries` have been made and the last one ended with `code`; `None` when
     /// there is to be none. `random`, from 0 to 1, spreads the tries of many.

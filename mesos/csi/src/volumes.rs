@@ -9,12 +9,14 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use libprocess::{Node, Pid};
+use libprocess_grpc::Code;
 use mesos_api::csi::v1::{
     self, CapacityRange, ControllerPublishVolumeRequest, ControllerUnpublishVolumeRequest,
     CreateVolumeRequest, DeleteVolumeRequest, GetCapacityRequest, ListVolumesRequest,
     NodePublishVolumeRequest, NodeStageVolumeRequest, NodeUnpublishVolumeRequest, NodeUnstageVolumeRequest,
     Topology, TopologyRequirement, ValidateVolumeCapabilitiesRequest, VolumeCapability,
 };
+use mesos_storage::disks::VOLUMES_MAX;
 use mesos_storage::volume::{Action, Goal, Steps, Volume};
 use tracing::{info, warn};
 
@@ -27,8 +29,8 @@ use crate::wire::Version;
 pub use layout::Layout;
 use process::{Entry, VolumesProcess};
 
-/// The most volumes, and pages, that are taken from a plugin's list.
-const VOLUMES_MAX: usize = 10_000;
+/// How many volumes are asked for at a time, if all of them are too much for one message.
+const PAGE: i32 = 500;
 
 /// The plugin, and where its volumes are kept on this machine.
 #[derive(Clone)]
@@ -57,7 +59,8 @@ impl fmt::Debug for VolumesOptions {
 /// The volumes of one plugin: makes and deletes them, and brings them to containers.
 ///
 /// What is done with one volume is done in order; different ones do not wait for each other. Each step is on disk
-/// before it is taken, so that an agent that was killed goes on where it was. Clones are the same volumes.
+/// before it is taken, so that an agent that was killed goes on where it was. A volume has no record before its
+/// first step: whoever had it made [recalls](Self::recall) it after a restart. Clones are the same volumes.
 #[derive(Debug, Clone)]
 pub struct Volumes {
     options: VolumesOptions,
@@ -142,20 +145,34 @@ impl Volumes {
             return Ok(Vec::new());
         }
         let nonsense = |reason: String| CallError::Answer { call: "ListVolumes", reason };
+        // All at once where that can be: some plugins end their list after the first page.
+        let mut max_entries = 0;
         // Pages may be empty, and must end all the same.
         for _ in 0..VOLUMES_MAX {
-            let request = ListVolumesRequest { max_entries: 0, starting_token: starting_token.clone() };
-            let page = self.options.controller.call(request).await?;
+            let request = ListVolumesRequest { max_entries, starting_token: starting_token.clone() };
+            let page = match self.options.controller.call(request).await {
+                Err(error)
+                    if max_entries == 0
+                        && matches!(error.code(), Some(Code::OutOfRange | Code::ResourceExhausted)) =>
+                {
+                    max_entries = PAGE;
+                    continue;
+                }
+                page => page?,
+            };
             for volume in page.entries.into_iter().filter_map(|entry| entry.volume) {
                 let info = VolumeInfo::from(volume);
                 if let Some(twice) = volumes.insert(info.id.clone(), info) {
                     return Err(nonsense(format!("volume {:?} is on two pages", twice.id)).into());
                 }
             }
+            if volumes.len() > VOLUMES_MAX {
+                return Err(nonsense(format!("it has more than {VOLUMES_MAX} volumes")).into());
+            }
             if page.next_token.is_empty() {
                 return Ok(volumes.into_values().collect());
             }
-            if page.next_token == starting_token || volumes.len() > VOLUMES_MAX {
+            if page.next_token == starting_token {
                 break;
             }
             starting_token = page.next_token;
@@ -191,7 +208,7 @@ impl Volumes {
     ///
     /// # Errors
     ///
-    /// When the plugin refuses, gives too little, or the record cannot be written.
+    /// When the plugin refuses, or gives too little.
     pub async fn create(
         &self,
         name: &str,
@@ -221,12 +238,14 @@ impl Volumes {
         if info.capacity != 0 && info.capacity < bytes {
             let reason =
                 format!("'volume.capacity_bytes' is {}, although {bytes} were asked for", info.capacity);
-            // It is of no use to anybody.
-            self.delete_in_storage(&info.id).await?;
+            // It is of no use to anybody, unless the plugin has named one that is in use.
+            if self.find(&info.id).await?.is_none() {
+                self.delete_in_storage(&info.id).await?;
+            }
             return Err(CallError::Answer { call: "CreateVolume", reason }.into());
         }
         let volume = Volume::created(capability.clone(), info.context.clone(), parameters.clone());
-        self.add(&info.id, volume).await?;
+        self.recall(&info.id, volume);
         Ok(info)
     }
 
@@ -261,8 +280,14 @@ impl Volumes {
         if answer.confirmed.is_none() {
             return Err(unusable(&answer.message));
         }
-        self.add(&info.id, Volume::created(capability.clone(), info.context.clone(), parameters.clone()))
-            .await
+        self.recall(&info.id, Volume::created(capability.clone(), info.context.clone(), parameters.clone()));
+        Ok(())
+    }
+
+    /// Takes in a volume that was made or adopted before. One that is known stays as it is.
+    pub fn recall(&self, id: &str, volume: Volume) {
+        let id = id.to_owned();
+        self.pid.tell(move |process, _cx| process.add(id, volume));
     }
 
     /// Brings a volume to where a container finds it, and says where that is.
@@ -347,7 +372,7 @@ impl Volumes {
         self.options.layout.target(id)
     }
 
-    /// The volumes that have a record.
+    /// The volumes that can be published.
     ///
     /// # Errors
     ///
@@ -365,16 +390,6 @@ impl Volumes {
     async fn find(&self, id: &str) -> Result<Option<Entry>, VolumesError> {
         let id = id.to_owned();
         self.pid.ask(move |process, _cx| process.find(&id)).await.map_err(|_| VolumesError::Ended)
-    }
-
-    /// A replay finds the volume that is there already, and leaves it as it is.
-    async fn add(&self, id: &str, volume: Volume) -> Result<(), VolumesError> {
-        if self.find(id).await?.is_some() {
-            return Ok(());
-        }
-        self.write(id, &volume).await?;
-        let id = id.to_owned();
-        self.pid.ask(move |process, _cx| process.add(id, volume)).await.map_err(|_| VolumesError::Ended)
     }
 
     async fn write(&self, id: &str, volume: &Volume) -> Result<(), VolumesError> {

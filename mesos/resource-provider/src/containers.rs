@@ -2,7 +2,6 @@
 
 use std::os::unix::fs::{MetadataExt, symlink};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 use std::{fs, io};
 
 use libprocess::{Future, Node};
@@ -22,10 +21,6 @@ pub trait Containers: Send + Sync + 'static {
     /// Ends a container, if it runs; ready when it is gone.
     fn destroy(&self, id: &ContainerId) -> Future<()>;
 }
-
-/// The wait before a container that has ended is started again; it doubles while that keeps happening.
-const RESTART_WAIT: Duration = Duration::from_secs(1);
-const RESTART_WAIT_MAX: Duration = Duration::from_mins(1);
 
 /// The longest path of a unix socket that every system takes.
 const SOCKET_PATH_MAX: usize = 100;
@@ -48,6 +43,18 @@ pub(crate) struct PluginContainer {
 }
 
 impl PluginContainer {
+    /// What the configuration says of a variable.
+    pub(crate) fn variable(&self, name: &str) -> Option<&str> {
+        let variables = &self.info.command.as_ref()?.environment.as_ref()?.variables;
+        variables.iter().find(|variable| variable.name == name)?.value.as_deref()
+    }
+
+    /// Where a plugin listens that somebody else runs: its configuration has an endpoint, and nothing to start.
+    pub(crate) fn running_at(&self) -> Option<&str> {
+        let has_program = self.info.command.as_ref()?.value.is_some() || self.info.container.is_some();
+        self.variable("CSI_ENDPOINT").filter(|_| !has_program)
+    }
+
     fn record(&self) -> PathBuf {
         self.directory.join("container.info")
     }
@@ -117,6 +124,11 @@ impl PluginContainer {
 
     /// Starts the container, or finds it running if it is as it should be, and says where the plugin listens.
     pub(crate) async fn start(&self, node: &Node, containers: &dyn Containers) -> Result<String, String> {
+        if let Some(endpoint) = self.running_at() {
+            // An earlier configuration may have had a command.
+            containers.destroy(&self.id).await.map_err(|error| error.to_string())?;
+            return Ok(endpoint.to_owned());
+        }
         let this = self.clone();
         let on_disk = |error: io::Error| format!("cannot prepare the container {}: {error}", this.id);
         let known = self.clone();
@@ -131,31 +143,15 @@ impl PluginContainer {
             known.socket()
         });
         let socket = socket.await.map_err(|error| error.to_string())?.map_err(on_disk)?;
-        remove_stale(&socket).await;
         let endpoint = format!("unix://{}", socket.display());
-        let launched = containers.launch(&self.id, self.with_endpoint(&endpoint)).await;
-        launched.map_err(|error| error.to_string())??;
+        self.launch(containers, &endpoint).await?;
         Ok(endpoint)
     }
 
-    /// Starts the container again whenever it ends, for as long as the future is run.
-    pub(crate) async fn keep_running(&self, node: &Node, containers: &dyn Containers, endpoint: &str) {
-        let mut wait = RESTART_WAIT;
-        loop {
-            let started = node.now();
-            let _ = containers.ended(&self.id).await;
-            if node.now() - started > RESTART_WAIT_MAX {
-                wait = RESTART_WAIT;
-            }
-            warn!(container = %self.id, ?wait, "the container of a plugin has ended, and is started again");
-            let _ = node.clock().sleep(wait).await;
-            wait = (wait * 2).min(RESTART_WAIT_MAX);
-            remove_stale(Path::new(endpoint.trim_start_matches("unix://"))).await;
-            let launched = containers.launch(&self.id, self.with_endpoint(endpoint)).await;
-            if let Ok(Err(reason)) = launched {
-                warn!(container = %self.id, reason, "the container of a plugin cannot be started");
-            }
-        }
+    /// Starts the container, if it does not run.
+    pub(crate) async fn launch(&self, containers: &dyn Containers, endpoint: &str) -> Result<(), String> {
+        remove_stale(Path::new(endpoint.trim_start_matches("unix://"))).await;
+        containers.launch(&self.id, self.with_endpoint(endpoint)).await.map_err(|error| error.to_string())?
     }
 
     /// Ends the container, and removes what was for it.

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 use std::{fs, io};
 
 use libprocess::Node;
@@ -15,6 +16,9 @@ use crate::{Containers, DiskProfiles};
 
 /// The longest file of a provider.
 const FILE_BYTES_MAX: u64 = 1 << 20;
+
+/// How long a plugin may answer no probe.
+const PLUGIN_PATIENCE: Duration = Duration::from_secs(30);
 
 /// What all local providers of an agent have in common.
 #[derive(Clone)]
@@ -239,6 +243,7 @@ fn launch(node: &Node, options: &LocalOptions, info: &ResourceProviderInfo) -> O
         meta: options.meta,
         containers: options.containers,
         profiles: options.profiles,
+        patience: PLUGIN_PATIENCE,
     };
     Some(StorageProvider::start(node, options))
 }

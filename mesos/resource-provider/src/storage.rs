@@ -4,8 +4,9 @@
 //! them into disks for containers, and brings volumes to those that use them. What it does is on disk before it is done, so
 //! that after a restart of the agent everything goes on, and nothing is made twice.
 
-mod operations;
+mod jobs;
 mod process;
+mod services;
 mod state;
 
 use std::path::PathBuf;
@@ -15,19 +16,18 @@ use std::time::Duration;
 use libprocess::Node;
 use mesos_api::v1::csi_plugin_container_info::Service as ContainerService;
 use mesos_api::v1::{ContainerId, CsiPluginContainerInfo, CsiPluginInfo, ResourceProviderInfo};
-use mesos_csi::{
-    Capabilities, Layout, MOUNT_MAX, Metrics, Plugin, PluginOptions, Service, Volumes, VolumesOptions,
-    boot_id,
-};
+use mesos_csi::Volumes;
 use mesos_storage::conversion::profiles_of;
+use mesos_storage::disks::Owner;
+use mesos_storage::provider::{Input, Model};
 use tokio::sync::watch;
 use tracing::{info, warn};
 
-use crate::containers::{PluginContainer, recorded};
 use crate::driver::{self, Config};
 use crate::manager::identifiers_are_sound;
 use crate::{Containers, DiskProfiles};
 use process::StorageProcess;
+use services::Services;
 use state::StateDirectory;
 
 /// The type of this provider.
@@ -54,6 +54,8 @@ pub struct StorageOptions {
     pub containers: Arc<dyn Containers>,
     /// Kinds of disks.
     pub profiles: DiskProfiles,
+    /// How long the plugin may answer no probe before it is killed, and started again.
+    pub patience: Duration,
 }
 
 /// A storage provider that runs. Dropping the handle does not end it.
@@ -114,7 +116,10 @@ impl StorageProvider {
 async fn keep_running(node: &Node, options: &StorageOptions) {
     let mut wait = START_WAIT;
     loop {
-        let Err(reason) = run(node, options).await;
+        let Err(reason) = run(node, options, wait).await else {
+            info!(name = %options.info.name, "a storage provider starts anew: its plugin has other capabilities");
+            continue;
+        };
         warn!(name = %options.info.name, reason, ?wait, "a storage provider cannot go on, and tries again");
         let _ = node.clock().sleep(wait).await;
         wait = (wait * 2).min(START_WAIT_MAX);
@@ -134,82 +139,38 @@ impl Drop for Running {
     }
 }
 
-enum Never {}
-
-/// Brings the plugin up, and serves until something breaks that cannot be mended beside it.
-async fn run(node: &Node, options: &StorageOptions) -> Result<Never, String> {
+/// Brings the plugin up, and serves until it has other capabilities, or something breaks that cannot be mended beside it.
+async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Result<(), String> {
     check(&options.info)?;
     let info = &options.info;
     let plugin = info.storage.as_ref().map(|storage| storage.plugin.clone()).unwrap_or_default();
-    let csi = options.work_dir.join("csi");
-    let (root, sockets) = (csi.join(&plugin.r#type).join(&plugin.name), csi.join(".endpoints"));
-    let container = |service| {
-        let info = container_of(&plugin, service).cloned().unwrap_or_default();
-        let id = container_id(&options.info, &plugin, &info);
-        let directory = root.join("containers").join(&id.value);
-        PluginContainer { id, info, directory, sockets: sockets.clone() }
-    };
-    let controller = container(ContainerService::ControllerService);
-    let on_node = container(ContainerService::NodeService);
-    let is_shared = controller.id == on_node.id;
-    remove_others(node, options, &root, [&controller.id, &on_node.id]).await;
-
-    let metrics = Metrics::register(node, &format!("resource_providers/{}.{}", info.r#type, info.name));
-    let calls = PluginOptions { deadline: MOUNT_MAX, metrics, ..PluginOptions::default() };
-    let connect = async |endpoint: &str, service| {
-        let plugin = Plugin::connect(node, endpoint, service, calls.clone()).await;
-        plugin.map_err(|error| error.to_string())
-    };
-    let controller_endpoint = controller.start(node, &*options.containers).await?;
-    let controller_service = connect(&controller_endpoint, Service::Controller).await?;
-    let capabilities = Capabilities::of_controller(&controller_service).await;
-    let capabilities = capabilities.map_err(|error| error.to_string())?;
-    let node_endpoint = match is_shared {
-        true => controller_endpoint.clone(),
-        false => on_node.start(node, &*options.containers).await?,
-    };
-    let node_service = connect(&node_endpoint, Service::Node).await?;
-    let capabilities = capabilities.and_node(&node_service).await.map_err(|error| error.to_string())?;
+    let services = Box::pin(Services::start(node, options, &plugin, start_max)).await?;
 
     let directory = StateDirectory::new(options.meta.join(&info.r#type).join(&info.name));
-    let recovered = {
+    let (id, stored) = {
         let directory = directory.clone();
         node.run_blocking(move || directory.read()).await.map_err(|error| error.to_string())??
     };
     let mut profiles = options.profiles.clone();
-    let needed = profiles_of(&recovered.resources);
+    let needed = profiles_of(stored.total());
     while let Some(missing) = needed.iter().find(|name| !profiles.known().contains_key(*name)) {
         info!(profile = missing, "waiting for a profile that disks were made by");
         profiles.changed().await;
     }
-    let mut config =
-        Config::new(&options.agent, ResourceProviderInfo { id: recovered.id.clone(), ..info.clone() });
-    config.token.clone_from(&options.token);
-    let known = own_profiles(&profiles, info, &plugin);
-    let volumes = VolumesOptions {
-        controller: controller_service,
-        node_service,
-        capabilities,
-        layout: Layout::new(&root),
-        boot_id: boot_id(),
-        secrets: Default::default(),
-    };
-    let volumes = Volumes::start(node, volumes).await.map_err(|error| error.to_string())?;
-    let process = StorageProcess::new(info, volumes.clone(), directory, recovered, &options.work_dir, known);
-    let running = Running { volumes, driver: driver::start(node, config, process) };
+    let volumes = Volumes::start(node, services.volumes.clone()).await.map_err(|error| error.to_string())?;
+    jobs::recall(&volumes, stored.total(), &profiles.known());
 
-    let keep_profiles = pass_profiles(profiles, info, &plugin, &running.driver);
-    let keep_controller = controller.keep_running(node, &*options.containers, &controller_endpoint);
-    let keep_node = async {
-        match is_shared {
-            true => std::future::pending().await,
-            false => on_node.keep_running(node, &*options.containers, &node_endpoint).await,
-        }
-    };
+    let owner = Owner { id: id.clone().unwrap_or_default(), reservations: info.default_reservations.clone() };
+    let seed = uuid::Uuid::new_v4().as_u128();
+    let model = Model::new(owner, stored, own_profiles(&profiles, info, &plugin), seed);
+    let work_dir = options.work_dir.clone();
+    let process = StorageProcess { model, volumes: volumes.clone(), directory, tail: None, work_dir };
+    let mut config = Config::new(&options.agent, ResourceProviderInfo { id, ..info.clone() });
+    config.token.clone_from(&options.token);
+    let running = Running { volumes, driver: driver::start(node, config, process) };
     tokio::select! {
-        () = keep_profiles => {}
-        () = keep_controller => {}
-        () = keep_node => {}
+        () = services.supervise() => return Ok(()),
+        () = pass_profiles(profiles, info, &plugin, &running.driver) => {}
         () = running.driver.ended() => {}
     }
     Err("the provider has ended by itself".to_owned())
@@ -225,28 +186,7 @@ async fn pass_profiles(
     loop {
         profiles.changed().await;
         let known = own_profiles(&profiles, info, plugin);
-        driver.tell(move |process, driver| process.profiles_changed(driver, known));
-    }
-}
-
-/// Ends the containers of an earlier configuration of this provider; another one may have the same plugin.
-async fn remove_others(
-    node: &Node,
-    options: &StorageOptions,
-    root: &std::path::Path,
-    wanted: [&ContainerId; 2],
-) {
-    let directory = root.join("containers");
-    let there = {
-        let directory = directory.clone();
-        node.run_blocking(move || recorded(&directory)).await.unwrap_or_default()
-    };
-    let prefix = container_id_prefix(&options.info);
-    for id in there.into_iter().filter(|id| id.value.starts_with(&prefix) && !wanted.contains(&id)) {
-        let directory = directory.join(&id.value);
-        let info = CsiPluginContainerInfo::default();
-        let container = PluginContainer { id, info, directory, sockets: PathBuf::new() };
-        container.remove(node, &*options.containers).await;
+        driver.tell(move |process, driver| process.step(driver, Input::Profiles(known)));
     }
 }
 

@@ -200,6 +200,20 @@ impl Destroy {
     }
 }
 
+/// How a disk that containers can use was made of its volume; nothing for a RAW one.
+#[must_use]
+pub fn origin(disk: &Resource, profiles: &Mapping) -> Option<Box<Create>> {
+    let target = disk.disk_source().filter(|target| *target != Type::Raw)?;
+    let source = disk.disk()?.source.clone();
+    let mut raw = v1::Resource { disk: None, shared: None, ..disk.to_proto() };
+    raw.disk.get_or_insert_default().source =
+        source.map(|it| Source { r#type: Type::Raw.into(), mount: None, path: None, ..it });
+    match plan_create(&raw, target, profiles) {
+        Ok(Plan::Create(create)) => Some(create),
+        _ => None,
+    }
+}
+
 /// The profiles that disks were made by, or can be made by.
 #[must_use]
 pub fn profiles_of(resources: &Resources) -> BTreeSet<String> {

@@ -9,6 +9,9 @@ use mesos_api::v1::value::Scalar as ScalarProto;
 use mesos_api::v1::{self, Label, Labels, ResourceProviderId};
 use mesos_resources::{Resource, Resources, Scalar};
 
+/// The most volumes that a provider has.
+pub const VOLUMES_MAX: usize = 10_000;
+
 /// What a plugin has now.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Found {
@@ -36,6 +39,12 @@ pub struct Owner {
     pub id: ResourceProviderId,
     /// The reservations that all its disks have from the start.
     pub reservations: Vec<ReservationInfo>,
+}
+
+/// What the plugin calls the volume that a disk is; a pool is none.
+#[must_use]
+pub fn volume_id(disk: &Resource) -> Option<&str> {
+    disk.disk()?.source.as_ref()?.id.as_deref()
 }
 
 /// Bytes as megabytes in thousandths: never more than there is.
@@ -98,6 +107,8 @@ impl Owner {
     #[must_use]
     pub fn reconcile(&self, had: &Resources, found: &Found) -> Resources {
         let mut total = Resources::new();
+        let listed: BTreeSet<&str> =
+            found.volumes.iter().flatten().map(|volume| volume.id.as_str()).collect();
         let mut seen = BTreeSet::new();
         let mut taken: BTreeMap<&str, Scalar> = BTreeMap::new();
         for resource in had {
@@ -109,8 +120,7 @@ impl Owner {
             let is_kept = match (id, profile) {
                 (Some(id), _) => {
                     seen.insert(id);
-                    let listed = |volumes: &Vec<FoundVolume>| volumes.iter().any(|volume| volume.id == id);
-                    !self.is_untouched(resource) || found.volumes.as_ref().is_none_or(listed)
+                    !self.is_untouched(resource) || found.volumes.is_none() || listed.contains(id)
                 }
                 (None, Some(profile)) if found.pools.contains_key(profile) => {
                     let is_kept = !self.is_untouched(resource);

@@ -7,7 +7,8 @@
 //! - [`volume`] knows the way of one volume to a container and back;
 //! - [`profiles`] says what kinds of disks there are, and what they mean to a plugin;
 //! - [`disks`] makes resources of what a plugin has, and keeps those that frameworks have changed;
-//! - [`conversion`] says what an operation asks of the plugin, and what it makes of a resource.
+//! - [`conversion`] says what an operation asks of the plugin, and what it makes of a resource;
+//! - [`provider`] says what is written down, done and told, and in which order.
 //!
 //! Nothing here reads a clock, a disk or a socket.
 
@@ -16,4 +17,5 @@
 pub mod conversion;
 pub mod disks;
 pub mod profiles;
+pub mod provider;
 pub mod volume;

@@ -126,3 +126,26 @@ async fn calls_are_counted_by_their_end() {
     assert_eq!(counts, [Some(1.0), Some(1.0), Some(1.0), Some(0.0)]);
     world.end().await;
 }
+
+#[tokio::test]
+async fn plugin_that_answers_nothing_but_probes_hangs() {
+    let world = World::new().await;
+    let plugin = world.connect(PluginOptions { deadline: Duration::from_millis(300), ..quick() }).await;
+    for _ in 0..3 {
+        world.script.then("GetCapacity", Fault::Hang);
+    }
+    let hangs = tokio::time::timeout(Duration::from_secs(60), plugin.hangs(Duration::from_secs(3)));
+    let (hangs, answer) = tokio::join!(hangs, plugin.call(GetCapacityRequest::default()));
+    assert!(hangs.is_ok() && answer.is_err());
+    world.end().await;
+}
+
+#[tokio::test]
+async fn list_that_is_too_long_for_a_message_is_asked_for_again() {
+    let world = World::new().await;
+    let volumes = world.volumes().await;
+    volumes.create("a", 100, &mount(), &Default::default()).await.unwrap();
+    world.script.then("ListVolumes", Fault::Code(Code::ResourceExhausted));
+    assert_eq!(volumes.list().await.unwrap().len(), 1);
+    world.end().await;
+}

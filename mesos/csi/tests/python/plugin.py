@@ -4,13 +4,19 @@ Usage: plugin.py VERSION SOCKET DIRECTORY DESCRIPTORS
 
 Volumes are directories below DIRECTORY. Each call is a line in DIRECTORY/calls. There is no generated code: the messages
 are made from the descriptors that `mesos api descriptors` prints.
+
+If DIRECTORY/stop says "before CALL" or "after CALL", the plugin stops there once: it writes its process id to
+DIRECTORY/stopped, and waits until that file is gone. If there is DIRECTORY/secrets, CreateVolume of version 1 wants them.
 """
 
+import json
 import os
 import signal
 import sys
 import threading
+import time
 from concurrent import futures
+from pathlib import Path
 
 import grpc
 from google.protobuf import descriptor_pb2, descriptor_pool, message_factory
@@ -33,9 +39,17 @@ def load():
 
 
 file = load()
-volumes = {}  # id -> size
+catalog, stop, stopped, secrets = (Path(root, name) for name in ["catalog", "stop", "stopped", "secrets"])
+volumes = json.loads(catalog.read_text()) if catalog.exists() else {}  # id -> size
 lock = threading.Lock()
 
+
+def reach(point):
+    if stop.exists() and stop.read_text() == point:
+        stop.write_text(str(os.getpid()))
+        stop.rename(stopped)
+        while stopped.exists():
+            time.sleep(0.01)
 
 
 def capabilities(kind, names):
@@ -106,13 +120,17 @@ class Plugin:
         size = request.capacity_range.required_bytes
         refuse_unless(request.volume_capabilities[0].HasField("mount"), "INVALID_ARGUMENT", "only mounts")
         refuse_unless(volumes.get(name, size) == size, "ALREADY_EXISTS", "of another size")
+        if secrets.exists():
+            refuse_unless(dict(request.secrets) == json.loads(secrets.read_text()), "PERMISSION_DENIED", "no secrets")
         volumes[name] = size
+        catalog.write_text(json.dumps(volumes))
         os.makedirs(os.path.join(root, name), exist_ok=True)
         return {"volume_info" if version == "0.1" else "volume": volume(name)}
 
     def DeleteVolume(self, request):
         if volumes.pop(request.volume_id, None) is not None:
             os.rmdir(os.path.join(root, request.volume_id))
+            catalog.write_text(json.dumps(volumes))
         return {}
 
     def ValidateVolumeCapabilities(self, request):
@@ -151,6 +169,8 @@ class Plugin:
     def NodePublishVolume(self, request):
         field = {"0.1": "publish_volume_info", "0.2": "publish_info", "1": "publish_context"}[version]
         refuse_unless(dict(getattr(request, field)) == {"device": "7"}, "INVALID_ARGUMENT", "no device")
+        if os.path.islink(request.target_path):
+            return {}
         if version != "1":
             # The caller has made the directory.
             os.rmdir(request.target_path)
@@ -179,7 +199,10 @@ def handler(method):
                 if (named.major, named.minor, named.patch) != (0, 1, 0):
                     context.abort(grpc.StatusCode.INVALID_ARGUMENT, "the version is missing")
             try:
-                return response(**getattr(plugin, method.name)(message))
+                reach("before " + method.name)
+                result = getattr(plugin, method.name)(message)
+                reach("after " + method.name)
+                return response(**result)
             except Refused as refused:
                 context.abort(getattr(grpc.StatusCode, refused.code), str(refused))
 

@@ -22,6 +22,8 @@ const STREAM_BYTES_MAX: usize = 64 << 20;
 pub(crate) struct ManagerProcess {
     report: Reporter,
     providers: BTreeMap<ResourceProviderId, Connected>,
+    /// Type and name of all that have subscribed: nobody else gets the id of one that is away.
+    admitted: BTreeMap<ResourceProviderId, (String, String)>,
 }
 
 struct Connected {
@@ -42,7 +44,7 @@ impl Process for ManagerProcess {
 
 impl ManagerProcess {
     pub(super) fn new(report: Reporter) -> Self {
-        Self { report, providers: BTreeMap::new() }
+        Self { report, providers: BTreeMap::new(), admitted: BTreeMap::new() }
     }
 
     pub(super) fn providers(&self) -> Vec<ResourceProviderInfo> {
@@ -59,14 +61,16 @@ impl ManagerProcess {
         let id =
             info.id.get_or_insert_with(|| ResourceProviderId { value: uuid::Uuid::new_v4().to_string() });
         let id = id.clone();
+        let (kind, name) =
+            self.admitted.entry(id.clone()).or_insert_with(|| (info.r#type.clone(), info.name.clone()));
+        if *kind != info.r#type || *name != info.name {
+            let text = format!(
+                "The resource provider {id} is '{name}' of type '{kind}', and not '{}' of type '{}'",
+                info.name, info.r#type
+            );
+            return Err(Response::bad_request(text));
+        }
         if let Some(earlier) = self.providers.get(&id) {
-            if (&earlier.info.r#type, &earlier.info.name) != (&info.r#type, &info.name) {
-                let text = format!(
-                    "The resource provider {id} is '{}' of type '{}', and not '{}' of type '{}'",
-                    earlier.info.name, earlier.info.r#type, info.name, info.r#type
-                );
-                return Err(Response::bad_request(text));
-            }
             earlier.stream.close();
         }
         let (stream, response) = EventStream::open(media, STREAM_BYTES_MAX);

@@ -1,6 +1,7 @@
 //! The storage provider, with `mesos csi-plugin` behind it.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::{Create, CreateVolume, Destroy, DestroyVolume, Reserve, Type};
@@ -40,6 +41,7 @@ impl Storage {
             meta: root.join("work/meta/resource_providers"),
             containers: Arc::new(containers.clone()),
             profiles: DiskProfiles::fetch(&world.node, source),
+            patience: Duration::from_mins(1),
         };
         Self { options, containers }
     }
@@ -169,6 +171,8 @@ async fn provider_that_starts_anew_has_its_id_and_its_volumes() {
     assert_ne!(again.version, state.version);
     let resources = again.resources.to_protos();
     assert!(resources.contains(&volume) && megabytes(&resources) == 100.0, "{resources:?}");
+    // No container has used it before.
+    world.manager.publish(vec![volume.clone()]).await.unwrap().unwrap();
     // The plugin was left running.
     assert_eq!(storage.containers.launched.lock().unwrap().len(), 1);
 
@@ -218,6 +222,36 @@ async fn new_profile_is_a_new_pool() {
     let more = world.state().await;
     assert_eq!((more.resources.len(), more.resources.disk()), (2, Some(200.0)));
     assert_ne!(more.version, state.version);
+    provider.stop().await;
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn plugin_that_hangs_is_killed_counted_and_started_again() {
+    let mut world = World::new().await;
+    let mut storage = Storage::new(&world);
+    storage.options.patience = Duration::from_secs(1);
+    let (provider, state) = storage.start(&mut world).await;
+    storage.containers.hang().await;
+    let made = world.apply(&state, create(piece(&state.resources.to_protos()[0], 40.0))).await;
+    assert_eq!(made.state(), OperationState::OperationFinished, "{made:?}");
+    let metrics = world.node.metrics().snapshot(None).await;
+    let name = "resource_providers/org.apache.mesos.rp.local.storage.test/csi_plugin/container_terminations";
+    assert!(metrics[name] >= 1.0);
+    provider.stop().await;
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn plugin_is_not_asked_to_delete_a_disk_that_is_another_by_now() {
+    let mut world = World::new().await;
+    let storage = Storage::new(&world);
+    let (provider, state) = storage.start(&mut world).await;
+    let made = world.apply(&state, create(piece(&state.resources.to_protos()[0], 40.0))).await;
+    let volume = made.converted_resources[0].clone();
+    let refused = world.apply(&state, destroy(piece(&volume, 30.0))).await;
+    assert_eq!(refused.state(), OperationState::OperationFailed);
+    world.manager.publish(vec![volume]).await.unwrap().unwrap();
     provider.stop().await;
     world.node.shutdown().await;
 }

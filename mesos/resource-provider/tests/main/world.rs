@@ -1,6 +1,7 @@
 //! An agent that is nothing but a manager of providers, and tells a test what it hears.
 
 use std::collections::BTreeMap;
+use std::os::unix::net::UnixListener;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -122,8 +123,21 @@ pub(crate) struct InProcess {
 }
 
 struct Running {
-    plugin: LocalPlugin,
+    plugin: Option<LocalPlugin>,
+    socket: PathBuf,
+    /// Takes the place of a plugin that hangs.
+    mute: Option<UnixListener>,
     ended: Promise<()>,
+}
+
+impl Running {
+    async fn end(self) {
+        if let Some(plugin) = self.plugin {
+            plugin.stop().await;
+        }
+        drop(self.mute);
+        self.ended.set(());
+    }
 }
 
 impl InProcess {
@@ -131,12 +145,20 @@ impl InProcess {
         Self { node: node.clone(), root, running: Arc::default(), launched: Arc::default() }
     }
 
+    /// From now on the plugin takes connections, and says nothing.
+    pub(crate) async fn hang(&self) {
+        let plugin = self.running.lock().unwrap().values_mut().find_map(|running| running.plugin.take());
+        plugin.unwrap().stop().await;
+        for running in self.running.lock().unwrap().values_mut() {
+            running.mute = Some(UnixListener::bind(&running.socket).unwrap());
+        }
+    }
+
     /// Ends the plugin, as a crash would.
     pub(crate) async fn crash(&self) {
         let running = std::mem::take(&mut *self.running.lock().unwrap());
         for (_, running) in running {
-            running.plugin.stop().await;
-            running.ended.set(());
+            running.end().await;
         }
     }
 }
@@ -158,7 +180,10 @@ impl Containers for InProcess {
             let started = LocalPlugin::start(&this.node, options, &socket).await;
             let plugin = started.map_err(|error| error.to_string())?;
             this.launched.lock().unwrap().push(id.clone());
-            this.running.lock().unwrap().insert(id, Running { plugin, ended: Promise::new() });
+            this.running
+                .lock()
+                .unwrap()
+                .insert(id, Running { plugin: Some(plugin), socket, mute: None, ended: Promise::new() });
             Ok(())
         })
     }
@@ -172,8 +197,7 @@ impl Containers for InProcess {
         let running = self.running.lock().unwrap().remove(&id.value);
         self.node.run(async move {
             if let Some(running) = running {
-                running.plugin.stop().await;
-                running.ended.set(());
+                running.end().await;
             }
         })
     }

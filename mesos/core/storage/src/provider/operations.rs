@@ -1,0 +1,146 @@
+//! The operations that a provider was given and whose end is not acknowledged.
+
+use std::collections::BTreeMap;
+
+use mesos_api::v1::resource_provider::call::UpdateOperationStatus;
+use mesos_api::v1::resource_provider::event::ApplyOperation;
+use mesos_api::v1::{Operation, OperationState, OperationStatus, Resource, Uuid};
+
+/// The operations, by UUID.
+#[derive(Debug, Default)]
+pub(super) struct Operations {
+    known: BTreeMap<Vec<u8>, Known>,
+    count: u64,
+}
+
+#[derive(Debug)]
+struct Known {
+    operation: Box<Operation>,
+    /// After a restart they are carried out in the order in which they came.
+    number: u64,
+    /// Whether it was accepted: what was dropped at once is not worth remembering over a restart.
+    is_durable: bool,
+}
+
+/// How an operation ended.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) enum End {
+    Finished(Vec<Resource>),
+    Failed(String),
+    Dropped(String),
+}
+
+/// The operation of an event, under way.
+pub(super) fn pending(apply: ApplyOperation) -> Operation {
+    let mut latest_status =
+        OperationStatus { operation_id: apply.info.id.clone(), ..OperationStatus::default() };
+    latest_status.set_state(OperationState::OperationPending);
+    Operation {
+        framework_id: apply.framework_id,
+        info: apply.info,
+        latest_status,
+        uuid: apply.operation_uuid,
+        ..Operation::default()
+    }
+}
+
+impl Operations {
+    /// Takes an operation in, in the place of what was known of it.
+    pub(super) fn put(&mut self, operation: Operation, is_durable: bool) {
+        self.count += 1;
+        let known = Known { operation: Box::new(operation), number: self.count, is_durable };
+        self.known.insert(known.operation.uuid.value.clone(), known);
+    }
+
+    pub(super) fn get(&self, uuid: &[u8]) -> Option<&Operation> {
+        self.known.get(uuid).map(|known| &*known.operation)
+    }
+
+    /// Says how an operation ended, and gives it if that is to be written down.
+    pub(super) fn end(&mut self, uuid: &[u8], end: End, status: Uuid) -> Option<Operation> {
+        let known = self.known.get_mut(uuid)?;
+        let (state, message, converted_resources) = match end {
+            End::Finished(converted) => (OperationState::OperationFinished, None, converted),
+            End::Failed(reason) => (OperationState::OperationFailed, Some(reason), Vec::new()),
+            End::Dropped(reason) => (OperationState::OperationDropped, Some(reason), Vec::new()),
+        };
+        let status = OperationStatus {
+            operation_id: known.operation.info.id.clone(),
+            state: state.into(),
+            message,
+            converted_resources,
+            uuid: Some(status),
+            ..OperationStatus::default()
+        };
+        known.operation.statuses.push(status.clone());
+        known.operation.latest_status = status;
+        known.is_durable.then(|| Operation::clone(&known.operation))
+    }
+
+    /// Forgets an operation whose end is acknowledged; whether that is to be written down.
+    pub(super) fn acknowledge(&mut self, uuid: &[u8], status: &Uuid) -> bool {
+        let is_it = self.get(uuid).is_some_and(|known| known.latest_status.uuid.as_ref() == Some(status));
+        is_it && self.known.remove(uuid).is_some_and(|known| known.is_durable)
+    }
+
+    pub(super) fn forget(&mut self, uuid: &[u8]) {
+        self.known.remove(uuid);
+    }
+
+    fn in_order(&self, is: fn(&Known) -> bool) -> impl Iterator<Item = &Operation> {
+        let mut which: Vec<_> = self.known.values().filter(|known| is(known)).collect();
+        which.sort_unstable_by_key(|known| known.number);
+        which.into_iter().map(|known| &*known.operation)
+    }
+
+    /// The operations that are to be carried out.
+    pub(super) fn pending(&self) -> impl Iterator<Item = Vec<u8>> {
+        self.in_order(|known| known.operation.statuses.is_empty()).map(|it| it.uuid.value.clone())
+    }
+
+    /// The operations whose end is to be told.
+    pub(super) fn ended(&self) -> impl Iterator<Item = Vec<u8>> {
+        self.in_order(|known| !known.operation.statuses.is_empty()).map(|it| it.uuid.value.clone())
+    }
+
+    /// What is remembered over a restart.
+    pub(super) fn durable(&self) -> Vec<Operation> {
+        self.in_order(|known| known.is_durable).cloned().collect()
+    }
+
+    /// What the agent is told with the resources: those that it can make something of.
+    pub(super) fn told(&self) -> Vec<Operation> {
+        self.in_order(|known| known.operation.info.r#type.is_some()).cloned().collect()
+    }
+
+    /// The news about an operation, if it has ended.
+    pub(super) fn update(&self, uuid: &[u8]) -> Option<UpdateOperationStatus> {
+        let operation = self.get(uuid)?;
+        operation.latest_status.uuid.as_ref()?;
+        Some(UpdateOperationStatus {
+            framework_id: operation.framework_id.clone(),
+            status: operation.latest_status.clone(),
+            latest_status: Some(operation.latest_status.clone()),
+            operation_uuid: operation.uuid.clone(),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn operations_keep_their_order_and_go_when_their_very_status_is_acknowledged() {
+        let mut operations = Operations::default();
+        for uuid in [2, 1] {
+            let apply = ApplyOperation { operation_uuid: [uuid; 16].into(), ..ApplyOperation::default() };
+            operations.put(pending(apply), true);
+        }
+        assert_eq!(operations.pending().collect::<Vec<_>>(), [[2; 16], [1; 16]]);
+        assert_eq!(operations.update(&[1; 16]), None);
+        operations.end(&[1; 16], End::Finished(Vec::new()), [7; 16].into());
+        assert!(!operations.acknowledge(&[1; 16], &[9; 16].into()) && operations.update(&[1; 16]).is_some());
+        assert!(operations.acknowledge(&[1; 16], &[7; 16].into()) && operations.get(&[1; 16]).is_none());
+    }
+}

@@ -1,0 +1,67 @@
+//! Holds effects back until what has led to them is on disk.
+
+use std::mem::take;
+
+use mesos_api::resource_provider::ResourceProviderState;
+use mesos_api::v1::{Operation, ResourceProviderId};
+
+use super::{Effect, Stored, Write};
+
+/// After so many changes all is written anew: that bounds the file, and the time to read it.
+const CHANGES_MAX: usize = 1024;
+
+#[derive(Debug, Default)]
+pub(super) struct Outbox {
+    /// Operations that have changed, and are in no write yet.
+    changes: Vec<Operation>,
+    /// Whether more has changed than operations can say.
+    wants_all: bool,
+    changes_since_all: usize,
+    /// What waits for the next write.
+    later: Vec<Effect>,
+    /// What waits for the write that is under way, if one is.
+    writing: Option<Vec<Effect>>,
+    ready: Vec<Effect>,
+}
+
+impl Outbox {
+    pub(super) fn record(&mut self, change: Operation) {
+        self.changes.push(change);
+    }
+
+    pub(super) fn record_all(&mut self) {
+        self.wants_all = true;
+    }
+
+    fn has_changes(&self) -> bool {
+        self.wants_all || !self.changes.is_empty()
+    }
+
+    pub(super) fn push(&mut self, effect: Effect) {
+        match self.has_changes() {
+            true => self.later.push(effect),
+            false => self.writing.as_mut().unwrap_or(&mut self.ready).push(effect),
+        }
+    }
+
+    pub(super) fn written(&mut self) {
+        self.ready.extend(self.writing.take().unwrap_or_default());
+    }
+
+    /// What can be done now.
+    pub(super) fn take(&mut self, id: &ResourceProviderId, stored: &Stored) -> Vec<Effect> {
+        if self.writing.is_none() && self.has_changes() {
+            let operations = take(&mut self.changes);
+            self.changes_since_all += operations.len();
+            let write = if take(&mut self.wants_all) || self.changes_since_all > CHANGES_MAX {
+                self.changes_since_all = 0;
+                Write::All(id.clone(), stored.record())
+            } else {
+                Write::More(ResourceProviderState { operations, resources: Vec::new() })
+            };
+            self.ready.push(Effect::Write(write));
+            self.writing = Some(take(&mut self.later));
+        }
+        take(&mut self.ready)
+    }
+}

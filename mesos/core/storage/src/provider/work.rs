@@ -1,0 +1,144 @@
+//! How operations are carried out.
+
+use std::path::{Path, PathBuf};
+
+use mesos_api::v1::offer::Operation;
+use mesos_api::v1::offer::operation::Type as OperationType;
+use mesos_api::v1::resource::disk_info::source::Type as SourceType;
+use mesos_api::v1::resource_provider::event::PublishResources;
+use mesos_api::v1::{Resource, Uuid};
+use mesos_resources::{Resources, consumed};
+
+use super::{Effect, End, Job, Made, Model};
+use crate::conversion::{Create, Plan, Wanted, plan};
+use crate::disks::{VOLUMES_MAX, volume_id};
+
+/// What waits for its turn.
+#[derive(Debug)]
+pub(super) enum Waiting {
+    Operation(Vec<u8>),
+    /// A container must not write on a volume that an earlier operation is still to empty.
+    Publish(PublishResources),
+}
+
+impl Model {
+    pub(super) fn begin_waiting(&mut self) {
+        while !self.is_wiping
+            && let Some(next) = self.waiting.pop_front()
+        {
+            match next {
+                Waiting::Publish(request) => self.outbox.push(Effect::Publish(request)),
+                Waiting::Operation(uuid) => self.begin(&uuid),
+            }
+        }
+    }
+
+    fn begin(&mut self, uuid: &[u8]) {
+        let Some(operation) = self.stored.operations.get(uuid).map(|it| it.info.clone()) else { return };
+        let plan = match self.check(&operation) {
+            Ok(plan) => plan,
+            Err(reason) => return self.conclude(uuid, &operation, Err(reason)),
+        };
+        let job = match plan.clone() {
+            Plan::Create(create) => Job::Create(create),
+            Plan::Destroy(destroy) => Job::Destroy(destroy),
+            // A persistent volume is empty before it is gone, and gone at the same moment as the operation ends: whenever
+            // the agent is killed, the next one begins anew or has nothing to do.
+            Plan::Rename => match persistent_volumes(&operation) {
+                none if none.is_empty() => return self.conclude(uuid, &operation, Ok(None)),
+                destroyed => Job::Wipe(destroyed),
+            },
+        };
+        self.is_wiping = plan == Plan::Rename;
+        self.claimed += claim(&operation);
+        self.running.insert(uuid.to_vec(), plan);
+        self.outbox.push(Effect::Do(Uuid { value: uuid.to_vec() }, job));
+    }
+
+    /// The plugin is only asked about disks that are there, and that no other operation works on.
+    fn check(&self, operation: &Operation) -> Result<Plan, String> {
+        let plan = plan(operation, &self.profiles)?;
+        let is_there = match plan {
+            Plan::Rename => self.stored.after(operation, None)?.contains(&self.claimed),
+            _ => {
+                let disk = claim(operation);
+                !disk.is_empty() && self.stored.total.contains(&(disk + &self.claimed))
+            }
+        };
+        if !is_there {
+            return Err("the disk is not there, or another operation works on it".to_owned());
+        }
+        let is_new = matches!(&plan, Plan::Create(create) if matches!(create.volume, Wanted::New(_)));
+        if is_new && self.stored.total.len() + self.running.len() > VOLUMES_MAX {
+            return Err(format!("a resource provider can have {VOLUMES_MAX} volumes at most"));
+        }
+        Ok(plan)
+    }
+
+    pub(super) fn done(&mut self, uuid: &[u8], outcome: Result<Option<Made>, String>) {
+        let Some(plan) = self.running.remove(uuid) else { return };
+        let Some(operation) = self.stored.operations.get(uuid).map(|it| it.info.clone()) else { return };
+        self.is_wiping &= plan != Plan::Rename;
+        self.claimed -= claim(&operation);
+        let converted = outcome.and_then(|made| match plan {
+            Plan::Rename => Ok(None),
+            Plan::Create(create) => {
+                self.created(&create, &made.ok_or("the plugin gave no volume")?).map(Some)
+            }
+            Plan::Destroy(destroy) => Ok(Some(destroy.destroyed())),
+        });
+        self.conclude(uuid, &operation, converted);
+    }
+
+    fn created(&self, create: &Create, made: &Made) -> Result<Resource, String> {
+        let id = made.volume.id.as_str();
+        let is_new = matches!(create.volume, Wanted::New(_));
+        if is_new && self.stored.total.iter().any(|other| volume_id(other) == Some(id)) {
+            return Err(format!("the plugin gave the volume '{id}', which is in use, for a new one"));
+        }
+        Ok(create.created(&made.volume, &made.root))
+    }
+
+    fn conclude(&mut self, uuid: &[u8], operation: &Operation, converted: Result<Option<Resource>, String>) {
+        match converted.and_then(|made| Ok((self.stored.after(operation, made.as_ref())?, made))) {
+            Ok((total, made)) => {
+                self.stored.total = total;
+                self.end(uuid, End::Finished(made.into_iter().collect()));
+            }
+            Err(reason) => {
+                // The master takes it that reservations and persistent volumes succeed.
+                self.owes_state |= consumed(operation).is_none();
+                self.end(uuid, End::Failed(reason));
+            }
+        }
+    }
+}
+
+/// The disk that an operation turns into another one, if it does.
+fn claim(operation: &Operation) -> Resources {
+    let mut disk = Resources::from_protos(consumed(operation).cloned()).unwrap_or_default();
+    disk.unallocate();
+    disk
+}
+
+/// The persistent volumes that an operation destroys: the volume of the plugin, and the directory on it if it has several.
+fn persistent_volumes(operation: &Operation) -> Vec<(String, Option<PathBuf>)> {
+    let destroyed = operation.destroy.iter().filter(|_| operation.r#type() == OperationType::Destroy);
+    let volumes = destroyed.flat_map(|destroy| &destroy.volumes);
+    volumes
+        .filter_map(|volume| {
+            let disk = volume.disk.as_ref()?;
+            let source = disk.source.as_ref()?;
+            let id = source.id.clone()?;
+            match source.r#type() {
+                SourceType::Mount => Some((id, None)),
+                SourceType::Path => {
+                    let role = volume.reservations.last()?.role.clone()?.replace('/', " ");
+                    let persistence = disk.persistence.as_ref()?.id.clone();
+                    Some((id, Some(Path::new("volumes/roles").join(role).join(persistence))))
+                }
+                _ => None,
+            }
+        })
+        .collect()
+}

@@ -1,0 +1,211 @@
+//! What the actors around the models do: they turn effects into messages.
+
+use mesos_api::resource_provider::ResourceProviderState;
+use mesos_api::v1::resource_provider::call::UpdateState;
+use mesos_api::v1::scheduler::Call;
+use mesos_api::v1::{AgentId, AgentInfo, MasterInfo, OperationState, ResourceProviderInfo};
+use mesos_cluster::{self as master, Cluster, FromAgent, ToAgent};
+use mesos_resources::Resources;
+use mesos_storage::disks::Owner;
+use mesos_storage::profiles::{Mapping, Profile};
+use mesos_storage::provider::{self, Model, Stored, Write};
+use mesos_workload::{self as agent, Provided, ToProvider, Workload};
+
+use crate::world::{Event, Lane, World};
+
+pub(crate) const PROVIDER: &str = "provider";
+
+pub(crate) fn master(seed: u64) -> Cluster {
+    let mut options = master::Options::new(MasterInfo { id: format!("{seed:x}"), ..Default::default() });
+    options.seed = seed;
+    Cluster::new(options)
+}
+
+/// It remembers nothing but its id: not even the operations that it has dropped, as a real one would.
+pub(crate) fn agent(id: Option<AgentId>, seed: [u8; 32]) -> Workload {
+    let resources = "cpus:1;mem:1024".parse::<Resources>().unwrap().to_protos();
+    let mut options = agent::Options::new("/work", "10.0.0.1:5051");
+    options.resource_providers = true;
+    let mut agent = Workload::new(
+        options,
+        AgentInfo { id, resources, hostname: "host".into(), ..Default::default() },
+        seed,
+    );
+    agent.reconnect(&mut Vec::new());
+    agent
+}
+
+pub(crate) fn provider(journal: &[ResourceProviderState], seed: u128) -> Model {
+    let owner = Owner { id: PROVIDER.into(), reservations: Vec::new() };
+    Model::new(owner, Stored::replay(journal.to_vec()).unwrap(), profiles(&["fs"]), seed)
+}
+
+pub(crate) fn profiles(names: &[&str]) -> Mapping {
+    names
+        .iter()
+        .map(|name| ((*name).to_owned(), Profile::new(Default::default(), Default::default())))
+        .collect()
+}
+
+/// The agent hears what a provider has.
+pub(crate) fn provided(id: &str, state: UpdateState) -> agent::Input {
+    agent::Input::Provider(Box::new(Provided {
+        info: ResourceProviderInfo { id: Some(id.into()), ..Default::default() },
+        version: state.resource_version_uuid,
+        total: Resources::from_protos(state.resources).unwrap(),
+        operations: state.operations.into_iter().map(|it| (it.uuid.value.clone(), it)).collect(),
+    }))
+}
+
+impl World {
+    pub(crate) fn deliver(&mut self, event: Event) {
+        match event {
+            Event::Framework(event) => {
+                let calls = self.framework.hear(event);
+                self.call_master(calls);
+            }
+            Event::Master(input) => self.tell_master(input),
+            Event::Agent(input) => self.tell_agent(input),
+            Event::Provider(input) | Event::Answer(_, input) => self.tell_provider(input),
+            Event::ProviderSubscribes => {
+                self.provider_link.0 = true;
+                self.send(
+                    Lane::AgentToProvider,
+                    Event::Provider(provider::Input::Subscribed(PROVIDER.into())),
+                );
+            }
+            Event::Write(write) => self.write(write),
+            Event::Call(call) => {
+                let answer = self.plugin.answer(&call, &self.framework.given_up);
+                self.send(Lane::Plugin, Event::Answer(call, answer));
+            }
+        }
+    }
+
+    pub(crate) fn call_master(&mut self, calls: impl IntoIterator<Item = Call>) {
+        for call in calls {
+            let input = master::Input::Call { from: self.framework_link, call: Box::new(call) };
+            self.send(Lane::FrameworkToMaster, Event::Master(input));
+        }
+    }
+
+    pub(crate) fn tell_master(&mut self, input: master::Input) {
+        use master::{Effect, Input};
+        let mut effects = Vec::new();
+        self.master.apply(input, self.now, &mut effects);
+        let mut answers = Vec::new();
+        for effect in effects {
+            match effect {
+                Effect::Scheduler { to, event } if to == self.framework_link => {
+                    self.send(Lane::MasterToFramework, Event::Framework(*event));
+                }
+                Effect::Agent { to, message } if to == self.agent_link => self.send_to_agent(*message),
+                Effect::Allocate(input) => self.allocate(input),
+                Effect::Registry { token, operation } => {
+                    let result = self.registry.apply(operation).map(drop).map_err(|error| error.to_string());
+                    answers.push(Input::RegistryDone { token, result });
+                }
+                Effect::Authorize { token, questions, .. } => {
+                    answers.push(Input::Authorized { token, allowed: vec![true; questions.len()] });
+                }
+                Effect::Log(_, text) if self.is_traced => println!("  master: {text}"),
+                _ => {}
+            }
+        }
+        answers.into_iter().for_each(|answer| self.tell_master(answer));
+    }
+
+    pub(crate) fn allocate(&mut self, input: mesos_allocation::Input) {
+        let mut outputs = Vec::new();
+        self.allocator.accept(input, self.now, &mut outputs);
+        if self.allocator.is_run_due() {
+            self.allocator.run(self.now, &mut outputs);
+        }
+        for output in outputs {
+            self.send(Lane::InMaster, Event::Master(master::Input::Allocation(output)));
+        }
+    }
+
+    fn send_to_agent(&mut self, message: ToAgent) {
+        let input = match message {
+            ToAgent::Registered(it) => agent::Input::Registered(it.slave_id),
+            ToAgent::Reregistered(it) => agent::Input::Registered(it.slave_id),
+            ToAgent::ApplyOperation(it) => agent::Input::ApplyOperation(it),
+            ToAgent::AcknowledgeOperation(it) => agent::Input::AcknowledgeOperation(it),
+            ToAgent::ReconcileOperations(it) => agent::Input::ReconcileOperations(it),
+            ToAgent::UpdateFramework(_) => return,
+            other => panic!("the agent does not expect {other:?}"),
+        };
+        self.send(Lane::MasterToAgent, Event::Agent(input));
+    }
+
+    pub(crate) fn tell_agent(&mut self, input: agent::Input) {
+        use agent::{Effect, Input};
+        let mut effects = Vec::new();
+        self.agent.apply(input, self.now, &mut effects);
+        let from = self.agent_link;
+        let said = |message| Event::Master(master::Input::Agent { from, message: Box::new(message) });
+        for effect in effects {
+            match effect {
+                Effect::UpdateResources(it) => self.send(Lane::AgentToMaster, said(FromAgent::Update(*it))),
+                Effect::OperationStatus(it) => {
+                    self.send(Lane::AgentToMaster, said(FromAgent::OperationUpdate(*it)))
+                }
+                Effect::ToProvider(id, word) if id.value == PROVIDER && self.provider_link.0 => {
+                    let input = match word {
+                        ToProvider::Apply(it) => provider::Input::Apply(it),
+                        ToProvider::Acknowledge(it) => provider::Input::Acknowledged(it),
+                        ToProvider::Reconcile(it) => provider::Input::Reconcile(it),
+                    };
+                    self.send(Lane::AgentToProvider, Event::Provider(input));
+                }
+                Effect::SyncResources { resources, .. } => {
+                    self.send(
+                        Lane::InAgent,
+                        Event::Agent(Input::ResourcesSynced { resources, outcome: Ok(()) }),
+                    );
+                }
+                Effect::After(_, input) => self.timers.push((Lane::InAgent, Event::Agent(*input))),
+                _ => {}
+            }
+        }
+    }
+
+    pub(crate) fn tell_provider(&mut self, input: provider::Input) {
+        use provider::{Effect, Input};
+        self.provider_link.1 |= matches!(input, Input::Subscribed(_));
+        for effect in self.provider.apply(input) {
+            match effect {
+                Effect::State(_) | Effect::Status(_) if !self.provider_link.1 => {}
+                Effect::State(state) => {
+                    self.send(Lane::ProviderToAgent, Event::Agent(provided(PROVIDER, state)))
+                }
+                Effect::Status(it) => {
+                    self.send(
+                        Lane::ProviderToAgent,
+                        Event::Agent(agent::Input::ProviderStatus(PROVIDER.into(), it)),
+                    );
+                }
+                Effect::Write(write) => self.send(Lane::InProvider, Event::Write(write)),
+                Effect::After(_, timer) => {
+                    self.timers.push((Lane::InProvider, Event::Provider(Input::Timer(timer))))
+                }
+                call => self.send(Lane::Plugin, Event::Call(call)),
+            }
+        }
+    }
+
+    fn write(&mut self, write: Write) {
+        if let Write::All(..) = write {
+            self.journal.clear();
+        }
+        let (Write::All(_, record) | Write::More(record)) = write;
+        let finished = record
+            .operations
+            .iter()
+            .filter(|it| it.latest_status.state() == OperationState::OperationFinished);
+        self.finished.extend(finished.map(|it| it.info.id.clone().unwrap().value));
+        self.journal.push(record);
+        self.send(Lane::InProvider, Event::Provider(provider::Input::Written));
+    }
+}

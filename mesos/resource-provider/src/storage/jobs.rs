@@ -1,0 +1,101 @@
+//! What the provider has its plugin do.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use mesos_api::v1::resource::disk_info::source::Type as SourceType;
+use mesos_api::v1::{Resource, Uuid};
+use mesos_csi::{VolumeInfo, Volumes, VolumesError};
+use mesos_resources::Resources;
+use mesos_storage::conversion::{Create, Wanted, origin};
+use mesos_storage::disks::{Found, FoundVolume};
+use mesos_storage::profiles::Mapping;
+use mesos_storage::provider::{Job, Made};
+use mesos_storage::volume::Volume;
+
+pub(super) async fn perform(
+    volumes: &Volumes,
+    work_dir: &Path,
+    operation: &Uuid,
+    job: Job,
+) -> Result<Option<Made>, VolumesError> {
+    match job {
+        Job::Create(create) => {
+            let name = uuid::Uuid::from_slice(&operation.value).map(|uuid| uuid.to_string());
+            let volume = make(volumes, &name.unwrap_or_default(), &create).await?;
+            let target = volumes.target(&volume.id);
+            let root = format!("./{}", target.strip_prefix(work_dir).unwrap_or(&target).display());
+            return Ok(Some(Made { volume, root }));
+        }
+        Job::Destroy(destroy) => volumes.delete(&destroy.id, destroy.is_deleted).await?,
+        Job::Wipe(all) => {
+            for (id, directory) in all {
+                volumes.wipe(&id, directory.as_deref()).await?;
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Of volumes that no container has used yet, there is no record but the disks that they are.
+pub(super) fn recall(volumes: &Volumes, disks: &Resources, profiles: &Mapping) {
+    for create in disks.iter().filter_map(|disk| origin(disk, profiles)) {
+        if let Wanted::Existing(there) = create.volume {
+            volumes.recall(&there.id, Volume::created(create.capability, there.context, create.parameters));
+        }
+    }
+}
+
+pub(super) async fn publish(volumes: &Volumes, disks: &[Resource]) -> Result<(), String> {
+    let ids = disks.iter().map(volume_of).collect::<Result<BTreeSet<_>, _>>()?;
+    for id in ids {
+        volumes.publish(&id).await.map_err(|error| error.to_string())?;
+    }
+    Ok(())
+}
+
+/// The volume that a container is to use.
+fn volume_of(resource: &Resource) -> Result<String, String> {
+    let source = resource.disk.as_ref().and_then(|disk| disk.source.as_ref());
+    let usable = source
+        .filter(|source| matches!(source.r#type(), SourceType::Mount | SourceType::Path | SourceType::Block));
+    let id = usable.and_then(|source| source.id.clone());
+    id.ok_or_else(|| "a RAW disk is of no use to a container: make a volume of it first".to_owned())
+}
+
+/// Asks the plugin what it has.
+pub(super) async fn look(
+    volumes: &Volumes,
+    profiles: &Mapping,
+    with_volumes: bool,
+) -> Result<Found, VolumesError> {
+    let mut found = Found::default();
+    if with_volumes && volumes.capabilities().list_volumes {
+        let listed = volumes.list().await?;
+        found.volumes = Some(listed.into_iter().map(of_plugin).collect());
+    }
+    for (name, profile) in profiles {
+        let room = volumes.capacity(&profile.capability, &profile.parameters).await;
+        found.pools.insert(name.clone(), room?);
+    }
+    Ok(found)
+}
+
+fn of_plugin(info: VolumeInfo) -> FoundVolume {
+    FoundVolume { id: info.id, bytes: info.capacity, context: info.context }
+}
+
+/// Has the plugin make a volume, or finds out that one can be used.
+async fn make(volumes: &Volumes, name: &str, create: &Create) -> Result<FoundVolume, VolumesError> {
+    match &create.volume {
+        Wanted::New(bytes) => {
+            volumes.create(name, *bytes, &create.capability, &create.parameters).await.map(of_plugin)
+        }
+        Wanted::Existing(there) => {
+            let info =
+                VolumeInfo { id: there.id.clone(), capacity: there.bytes, context: there.context.clone() };
+            let adopted = volumes.adopt(&info, &create.capability, &create.parameters).await;
+            adopted.map(|()| there.clone())
+        }
+    }
+}

@@ -1,0 +1,178 @@
+//! The two services of a provider's plugin: how they are brought up, and kept up.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use libprocess::Node;
+use libprocess::metrics::Counter;
+use mesos_api::v1::csi_plugin_container_info::Service as ContainerService;
+use mesos_api::v1::{ContainerId, CsiPluginContainerInfo, CsiPluginInfo};
+use mesos_csi::{
+    Capabilities, ConnectError, Layout, MOUNT_MAX, Metrics, Plugin, PluginOptions, Service, VolumesOptions,
+    boot_id,
+};
+use tracing::warn;
+
+use super::{StorageOptions, container_id, container_id_prefix, container_of};
+use crate::containers::{PluginContainer, recorded};
+
+/// The wait before a container that has ended is started again; it doubles while that keeps happening.
+const RESTART_WAIT: Duration = Duration::from_secs(1);
+const RESTART_WAIT_MAX: Duration = Duration::from_mins(1);
+
+/// Names a file with what is sent as `secrets`. Not the secrets themselves: everybody may see a provider's configuration.
+const SECRETS_VARIABLE: &str = "MESOS_CSI_SECRETS";
+const SECRETS_BYTES_MAX: u64 = 64 << 10;
+
+/// A plugin that runs.
+pub(super) struct Services<'a> {
+    node: &'a Node,
+    options: &'a StorageOptions,
+    controller: Reached,
+    on_node: Reached,
+    terminations: Option<Counter>,
+    /// What it takes to use the plugin.
+    pub(super) volumes: VolumesOptions,
+}
+
+/// One service.
+struct Reached {
+    container: PluginContainer,
+    endpoint: String,
+    plugin: Plugin,
+}
+
+impl<'a> Services<'a> {
+    /// Starts the containers that do not run, and asks the plugin what it can do. It has at least `start_max` to get ready.
+    pub(super) async fn start(
+        node: &'a Node,
+        options: &'a StorageOptions,
+        plugin: &CsiPluginInfo,
+        start_max: Duration,
+    ) -> Result<Self, String> {
+        let csi = options.work_dir.join("csi");
+        let root = csi.join(&plugin.r#type).join(&plugin.name);
+        let [controller, on_node] =
+            [ContainerService::ControllerService, ContainerService::NodeService].map(|service| {
+                let info = container_of(plugin, service).cloned().unwrap_or_default();
+                let id = container_id(&options.info, plugin, &info);
+                let directory = root.join("containers").join(&id.value);
+                PluginContainer { id, info, directory, sockets: csi.join(".endpoints") }
+            });
+        remove_others(node, options, &root, [&controller.id, &on_node.id]).await;
+        let secrets = secrets(node, controller.variable(SECRETS_VARIABLE)).await?;
+
+        let prefix = format!("resource_providers/{}.{}", options.info.r#type, options.info.name);
+        let terminations = node.metrics().counter(format!("{prefix}/csi_plugin/container_terminations")).ok();
+        let (metrics, usual) = (Metrics::register(node, &prefix), PluginOptions::default());
+        let calls = PluginOptions {
+            deadline: MOUNT_MAX,
+            metrics,
+            start_max: start_max.max(usual.start_max),
+            ..usual
+        };
+        let reach = async |container: PluginContainer, endpoint: String, service| {
+            let plugin = Plugin::connect(node, &endpoint, service, calls.clone()).await;
+            if let Err(ConnectError::Silent { .. }) = plugin {
+                // Or the next try would find the same one that hangs.
+                let _ = options.containers.destroy(&container.id).await;
+            }
+            plugin.map(|plugin| Reached { container, endpoint, plugin }).map_err(|error| error.to_string())
+        };
+        let endpoint = controller.start(node, &*options.containers).await?;
+        let controller = reach(controller, endpoint, Service::Controller).await?;
+        let endpoint = match controller.container.id == on_node.id {
+            true => controller.endpoint.clone(),
+            false => on_node.start(node, &*options.containers).await?,
+        };
+        let on_node = reach(on_node, endpoint, Service::Node).await?;
+        let volumes = VolumesOptions {
+            controller: controller.plugin.clone(),
+            node_service: on_node.plugin.clone(),
+            capabilities: capabilities(&controller, &on_node).await?,
+            layout: Layout::new(&root),
+            boot_id: boot_id(),
+            secrets,
+        };
+        Ok(Self { node, options, controller, on_node, terminations, volumes })
+    }
+
+    /// Starts containers again that end or hang. Ready when the plugin has come back with other capabilities.
+    pub(super) async fn supervise(&self) {
+        let is_apart = self.controller.container.id != self.on_node.container.id;
+        tokio::select! {
+            () = self.keep_up(&self.controller) => {}
+            () = self.keep_up(&self.on_node), if is_apart => {}
+        }
+    }
+
+    async fn keep_up(&self, Reached { container, endpoint, plugin }: &Reached) {
+        if container.running_at().is_some() {
+            return std::future::pending().await;
+        }
+        let (containers, id) = (&*self.options.containers, &container.id);
+        let (mut wait, mut patience, mut is_restarted) = (RESTART_WAIT, self.options.patience, false);
+        loop {
+            let started = self.node.now();
+            tokio::select! {
+                _ = containers.ended(id) => {}
+                true = self.has_changed(), if is_restarted => return,
+                () = plugin.hangs(patience) => {
+                    warn!(container = %id, "a plugin hangs, and is killed");
+                    let _ = containers.destroy(id).await;
+                    // It may be one that answers no probe while it works, and must get to the end of that some time.
+                    patience = (patience * 2).min(MOUNT_MAX);
+                }
+            }
+            if let Some(terminations) = &self.terminations {
+                terminations.inc();
+            }
+            if self.node.now() - started > RESTART_WAIT_MAX {
+                wait = RESTART_WAIT;
+            }
+            warn!(container = %id, ?wait, "the container of a plugin has ended, and is started again");
+            let _ = self.node.clock().sleep(wait).await;
+            (wait, is_restarted) = ((wait * 2).min(RESTART_WAIT_MAX), true);
+            if let Err(reason) = container.launch(containers, endpoint).await {
+                warn!(container = %id, reason, "the container of a plugin cannot be started");
+            }
+        }
+    }
+
+    async fn has_changed(&self) -> bool {
+        capabilities(&self.controller, &self.on_node).await.is_ok_and(|now| now != self.volumes.capabilities)
+    }
+}
+
+async fn capabilities(controller: &Reached, on_node: &Reached) -> Result<Capabilities, String> {
+    let asked =
+        async { Capabilities::of_controller(&controller.plugin).await?.and_node(&on_node.plugin).await };
+    asked.await.map_err(|error| error.to_string())
+}
+
+async fn secrets(node: &Node, file: Option<&str>) -> Result<BTreeMap<String, String>, String> {
+    let Some(file) = file else { return Ok(BTreeMap::new()) };
+    let path = PathBuf::from(file);
+    let text = node.run_blocking(move || stout::fs::read_text(path, SECRETS_BYTES_MAX)).await;
+    let text = text.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
+    // The parser's error may quote a secret.
+    serde_json::from_str(&text)
+        .map_err(|_| format!("{SECRETS_VARIABLE}: {file} is no JSON object of strings"))
+}
+
+/// Ends the containers of an earlier configuration of this provider; another one may have the same plugin.
+async fn remove_others(node: &Node, options: &StorageOptions, root: &Path, wanted: [&ContainerId; 2]) {
+    let directory = root.join("containers");
+    let there = {
+        let directory = directory.clone();
+        node.run_blocking(move || recorded(&directory)).await.unwrap_or_default()
+    };
+    let prefix = container_id_prefix(&options.info);
+    for id in there.into_iter().filter(|id| id.value.starts_with(&prefix) && !wanted.contains(&id)) {
+        let directory = directory.join(&id.value);
+        let info = CsiPluginContainerInfo::default();
+        let container = PluginContainer { id, info, directory, sockets: PathBuf::new() };
+        container.remove(node, &*options.containers).await;
+    }
+}
