@@ -1,0 +1,56 @@
+//! From the start of a provider until a framework is offered all volumes that the plugin lists.
+
+use std::time::{Duration, Instant};
+
+use bars::Limit;
+
+use crate::plugin::volume_id;
+use crate::world::World;
+use crate::{Result, counting, median, milliseconds_since, scaled};
+
+const SIZES: [usize; 3] = [1_000, 3_000, 10_000];
+
+/// How much more one of ten times as many volumes may cost. What is quadratic has 10; caches make it more than 1.
+const GROWTH_MAX: f64 = 2.0;
+
+pub(crate) async fn measure() -> Result<Vec<String>> {
+    counting::start();
+    println!("Volumes listed and offered, medians; memory is that of all parties after the last listing:");
+    println!("  volumes   first ms   again ms   bytes each");
+    let mut rows = Vec::new();
+    for count in SIZES.map(scaled) {
+        let mut samples = Vec::new();
+        for _ in 0..scaled(3) {
+            samples.push(sample(count).await?);
+        }
+        let [first, again, bytes] = [0, 1, 2].map(|at| median(samples.iter().map(|it| it[at]).collect()));
+        println!("{count:>9} {first:>10.1} {again:>10.1} {:>12.0}", bytes / count as f64);
+        rows.push([first, again, bytes].map(|figure| figure / count as f64));
+    }
+    let bar = |(at, name): (usize, &str)| {
+        Limit::AtMost(GROWTH_MAX)
+            .bar(&format!("storage/{name}/each_of_10000_to_each_of_1000"), rows[2][at] / rows[0][at])
+    };
+    Ok(["listed", "listed_again", "memory"].into_iter().enumerate().map(bar).collect())
+}
+
+/// Milliseconds for the first listing and for a later one, and bytes.
+async fn sample(count: usize) -> Result<[f64; 3]> {
+    let mut world = World::start(Duration::from_millis(2)).await?;
+    let before = counting::bytes();
+    let mut times = Vec::new();
+    for round in 0..4 {
+        // One volume goes and one comes, by which the offer is known.
+        world.plugin.list(round..round + count);
+        let (newest, start) = (Some(volume_id(round + count - 1)), Instant::now());
+        world.start_provider().await?;
+        let (offer, _) = world.framework.disk(|source| source.id == newest).await?;
+        times.push(milliseconds_since(start));
+        if offer.resources.len() < count {
+            return Err(format!("{} of {count} volumes are offered", offer.resources.len()).into());
+        }
+    }
+    let bytes = counting::bytes() - before;
+    world.end().await;
+    Ok([times.remove(0), median(times), bytes as f64])
+}

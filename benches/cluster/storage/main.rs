@@ -1,0 +1,51 @@
+//! What does Mesos add to the time of a CSI plugin?
+//!
+//! `cargo bench --bench storage` has a framework, a master, an agent with a storage provider, and a plugin in one process. They
+//! talk over sockets, and the agent writes to the disk of `target`. The plugin keeps its volumes in memory. Behind `--`,
+//! `operations`, `calls` or `listing` runs that part alone.
+
+mod calls;
+#[path = "../../actors/benches/counting.rs"]
+mod counting;
+mod framework;
+mod listing;
+mod operations;
+mod plugin;
+mod world;
+
+use std::time::Instant;
+
+type Result<T> = std::result::Result<T, Box<dyn std::error::Error>>;
+
+#[tokio::main]
+async fn main() -> Result<()> {
+    let part = std::env::args().skip(1).find(|argument| !argument.starts_with('-'));
+    let is_wanted = |name: &str| part.as_ref().is_none_or(|part| part == name);
+    let mut bars = Vec::new();
+    if is_wanted("operations") {
+        bars.extend(Box::pin(operations::measure()).await?);
+    }
+    if is_wanted("calls") {
+        bars.extend(calls::measure().await?);
+    }
+    // Last, since memory is counted from then on.
+    if is_wanted("listing") {
+        bars.extend(Box::pin(listing::measure()).await?);
+    }
+    bars::print_bars(&bars);
+    Ok(())
+}
+
+/// So many, or a few in a run that only shows that all works.
+fn scaled(count: usize) -> usize {
+    if bars::is_quick() { count.div_ceil(50) } else { count }
+}
+
+fn milliseconds_since(start: Instant) -> f64 {
+    start.elapsed().as_secs_f64() * 1e3
+}
+
+fn median(mut figures: Vec<f64>) -> f64 {
+    figures.sort_by(f64::total_cmp);
+    figures.get(figures.len() / 2).copied().unwrap_or(f64::NAN)
+}

@@ -1,0 +1,79 @@
+//! From CREATE_VOLUME until its end is acknowledged: one at a time, and many at once.
+
+use std::fs::File;
+use std::io::Write;
+use std::time::{Duration, Instant};
+
+use bars::Limit;
+use mesos_api::csi::v1::CreateVolumeRequest;
+use mesos_api::v1::offer::Operation;
+use mesos_api::v1::offer::operation::{CreateVolume, Type};
+use mesos_api::v1::resource::disk_info::source::Type as SourceType;
+use mesos_api::v1::value::Scalar;
+use mesos_api::v1::{OperationState, Resource};
+use mesos_csi::{Plugin, PluginOptions, Service};
+
+use crate::framework::Framework;
+use crate::world::World;
+use crate::{Result, median, milliseconds_since, scaled};
+
+/// What Mesos may add to the plugin and two fsyncs.
+const OWN_MILLISECONDS_MAX: f64 = 5.0;
+
+pub(crate) async fn measure() -> Result<Vec<String>> {
+    let mut world = World::start(Duration::from_secs(1)).await?;
+    world.start_provider().await?;
+    let (node, endpoint) = (&world.plugin.node, &world.plugin.endpoint);
+    let plugin = Plugin::connect(node, endpoint, Service::Controller, PluginOptions::default()).await?;
+    let mut file = File::create(world.directory.path().join("synced"))?;
+    let [mut alone, mut calls, mut syncs, mut together] = [const { Vec::new() }; 4];
+    // In turns, so that what else the machine does hits all three.
+    for _ in 0..scaled(200) {
+        alone.push(create(&mut world.framework, 1).await?);
+        let start = Instant::now();
+        plugin.call(CreateVolumeRequest { name: "direct".into(), ..Default::default() }).await?;
+        calls.push(milliseconds_since(start));
+        let start = Instant::now();
+        file.write_all(&[1; 512])?;
+        file.sync_data()?;
+        syncs.push(milliseconds_since(start));
+    }
+    let at_once = scaled(200);
+    for _ in 0..scaled(5) {
+        together.push(create(&mut world.framework, at_once).await?);
+    }
+    world.end().await;
+    let [alone, call, sync, together] = [alone, calls, syncs, together].map(median);
+    let each = together / at_once as f64;
+    println!("CREATE_VOLUME until its end is acknowledged, medians in ms:");
+    println!("{alone:>9.3} one at a time\n{call:>9.3} the plugin alone\n{sync:>9.3} a write and an fsync");
+    println!("{together:>9.3} {at_once} in flight, {each:.3} for each\n");
+    Ok(vec![
+        Limit::AtMost(call + OWN_MILLISECONDS_MAX + 2.0 * sync)
+            .bar("storage/create_to_acknowledged_ms", alone),
+        Limit::AtMost(1.0).bar("storage/each_of_200_in_flight_to_one_alone", each / alone),
+    ])
+}
+
+/// How many milliseconds so many volumes take, in one ACCEPT.
+async fn create(framework: &mut Framework, count: usize) -> Result<f64> {
+    framework.driver.revive(Vec::new());
+    let (offer, pool) = framework.disk(|source| source.id.is_none()).await?;
+    let source = Resource { scalar: Some(Scalar { value: 1.0 }), ..pool };
+    let operation = |number| Operation {
+        r#type: Some(Type::CreateVolume.into()),
+        id: Some(format!("{}-{number}", offer.id).into()),
+        create_volume: Some(CreateVolume { source: source.clone(), target_type: SourceType::Mount.into() }),
+        ..Operation::default()
+    };
+    let (operations, start) = ((0..count).map(operation).collect(), Instant::now());
+    framework.driver.accept([offer.id], operations, None);
+    let mut last = None;
+    for _ in 0..count {
+        last = framework.expect(OperationState::OperationFinished).await?.operation_id;
+    }
+    // The master has the acknowledgements when it knows the last operation no more.
+    framework.driver.reconcile_operations(vec![(last.ok_or("a status has no id")?, None)]);
+    framework.expect(OperationState::OperationUnknown).await?;
+    Ok(milliseconds_since(start))
+}
