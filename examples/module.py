@@ -10,6 +10,7 @@ Agents start it, by its parameter `command`:
 There is no generated code: the messages are made from the descriptors. `grpc_tools.protoc` makes some of the same files.
 """
 
+import hmac
 import json
 import os
 import sys
@@ -28,7 +29,8 @@ class Module:
     parameters = json.loads(os.environ.get("MESOS_MODULE_PARAMETERS", "{}"))
 
     def GetInfo(self, request, context):
-        return {"name": "example", "version": "1.0", "services": ["SecretResolver", "Hook", "Authenticator", "Authorizer"]}
+        services = ["SecretResolver", "Hook", "Authenticator", "Authorizer", "Allocator"]
+        return {"name": "example", "version": "1.0", "services": services}
 
     def ResolveSecret(self, request, context):
         name = request.secret.reference.name
@@ -49,6 +51,19 @@ class Module:
         if not names:
             return {"challenges": ['Bearer realm="example"']}
         return {"principal": {"value": names[0]}}
+
+    def VerifyDigest(self, request, context):
+        token = self.parameters.get("token." + request.principal, "")
+        expected = hmac.new(token.encode(), request.challenge.encode(), "md5").hexdigest()
+        return {"valid": bool(token) and hmac.compare_digest(expected.encode(), request.digest.encode())}
+
+    def ReviewOffers(self, request, context):
+        # An agent with the attribute `only_for` is offered to the framework of that name alone.
+        def is_for_another(agent):
+            return any(it.name == "only_for" and it.text.value != request.framework.name for it in agent.attributes)
+
+        withheld = [place for place, offer in enumerate(request.offers) if is_for_another(offer.agent)]
+        return {"withheld": withheld, "filters": {"refuse_seconds": 600}}
 
     def GetApprover(self, request, context):
         # Everybody may look, and whom the parameter `operator` names may do all the rest.

@@ -6,6 +6,7 @@
 
 mod authenticatee;
 mod authenticator;
+mod verifier;
 
 pub use authenticatee::authenticate;
 pub use authenticator::CramMd5Authenticator;
@@ -13,6 +14,7 @@ use openssl::error::ErrorStack;
 use openssl::hash::MessageDigest;
 use openssl::pkey::PKey;
 use openssl::sign::Signer;
+pub use verifier::Verifier;
 
 /// The name of the mechanism in messages.
 const MECHANISM: &str = "CRAM-MD5";

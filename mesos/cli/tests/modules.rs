@@ -1,5 +1,7 @@
-//! Extensions of an agent: a module in Python, and resources that are lent.
+//! Extensions of master and agent: a module in Python, and resources that are lent.
 
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
 use serde_json::{Value, json};
 
 use mesos_testing::free_port;
@@ -137,4 +139,86 @@ fn module_in_python_says_who_is_there_and_what_he_may_do() {
     let refused = weights("c");
     assert_eq!((refused.status, refused.header("www-authenticate")), (401, Some("Bearer realm=\"example\"")));
     assert_eq!(weights("b").status, 403);
+}
+
+/// The command of the module in Python, if there is Python. It runs once, so that it stays dead when it is killed.
+fn mortal_module(scratch: &Scratch) -> Option<String> {
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/module.py");
+    let (python, pid) = (interpreter()?, scratch.join("module.pid"));
+    Some(format!("set -C; echo $$ > {pid} && exec {} -B {script} {}", python.display(), descriptors(scratch)))
+}
+
+fn kill_module(scratch: &Scratch) {
+    let pid = std::fs::read_to_string(scratch.join("module.pid")).unwrap();
+    kill(Pid::from_raw(pid.trim().parse().unwrap()), Signal::SIGKILL).unwrap();
+}
+
+#[test]
+fn module_in_python_knows_agents_and_withholds_offers() {
+    let scratch = Scratch::new();
+    let Some(command) = mortal_module(&scratch) else { return };
+    let modules =
+        flag(&[listed("example", &[("command", &command), ("deadline", "30secs"), ("token.ann", "a")])]);
+    let flags = [&*modules, "--authenticators=example", "--authenticate_agents", "--allocator=example"];
+    let mut cluster = Cluster::separate(0, &flags, &[]);
+    for secret in ["a", "b"] {
+        let file = scratch.file(secret, &json!({ "principal": "ann", "secret": secret }).to_string());
+        cluster.add_agent(&[&format!("--credential={file}"), "--attributes=only_for:second"]);
+    }
+    until("the wrong secret to be refused", || {
+        cluster.daemon().log().contains("or wrong ones").then_some(())
+    });
+    cluster.until_agents(1);
+    // It answers no offer: one that it got would stay with it.
+    let _first = Framework::subscribe(cluster.master(), framework_info("first"));
+    until("an offer to be withheld", || {
+        let metrics = get_json(cluster.master(), "/metrics/snapshot");
+        (metrics["allocator/mesos/offer_filters/roles/*/active"] == 1.0).then_some(())
+    });
+    Framework::subscribe(cluster.master(), framework_info("second")).offer();
+}
+
+#[test]
+fn module_that_is_killed_under_load_leaves_the_agent_up_with_its_policy() {
+    for (policy, runs) in [("open", true), ("closed", false)] {
+        let mut cluster = Cluster::separate(0, &[], &[]);
+        let Some(command) = mortal_module(&cluster.scratch) else { return };
+        let parameters = [("command", &*command), ("deadline", "300ms"), ("on_failure", policy)];
+        cluster.add_agent(&["--hooks=example", &flag(&[listed("example", &parameters)])]);
+        let mut framework = Framework::subscribe(cluster.master(), framework_info("load"));
+        let (offer, names) = (framework.offer(), ["a", "b", "c", "d", "e", "f"]);
+        framework.launch(&offer, &names.map(|name| command_task(name, &offer, "true")));
+        kill_module(&cluster.scratch);
+        for name in names {
+            let last = framework.updates_to_end(name).pop().unwrap();
+            assert!(last["state"] == "TASK_FINISHED" || !runs, "{last}");
+        }
+        let offer = framework.offer();
+        framework.launch(&offer, &[command_task("after", &offer, "true")]);
+        let last = framework.updates_to_end("after").pop().unwrap();
+        assert_eq!(last["state"] == "TASK_FINISHED", runs, "{last}");
+        assert!(runs || last["message"].to_string().contains("module 'example'"), "{last}");
+        assert!(cluster.agent_daemon(0).is_running());
+    }
+}
+
+#[test]
+fn allocator_module_that_is_killed_leaves_the_master_up_with_its_policy() {
+    for policy in ["open", "closed"] {
+        let scratch = Scratch::new();
+        let Some(command) = mortal_module(&scratch) else { return };
+        let parameters = [("command", &*command), ("deadline", "300ms"), ("on_failure", policy)];
+        let mut cluster =
+            Cluster::separate(1, &["--allocator=example", &flag(&[listed("example", &parameters)])], &[]);
+        kill_module(&scratch);
+        let mut framework = Framework::subscribe(cluster.master(), framework_info("waits"));
+        if policy == "open" {
+            framework.offer();
+        } else {
+            until("the master to give up", || {
+                cluster.daemon().log().contains("offers are not made").then_some(())
+            });
+            assert_eq!(get_json(cluster.master(), "/metrics/snapshot")["master/outstanding_offers"], 0.0);
+        }
+    }
 }

@@ -3,7 +3,7 @@
 use libprocess::{Node, NodeBuilder};
 use mesos_auth::cram_md5::CramMd5Authenticator;
 use mesos_daemon::access::{self, AccessError, Guards, Wanted, credentials};
-use mesos_modules::{AccessModules, Catalogue, ModuleError};
+use mesos_modules::{Catalogue, MasterExtensions, MasterFlags, ModuleError};
 
 use crate::flags::Flags;
 use crate::process::MASTER_ID;
@@ -17,6 +17,9 @@ pub(crate) const SCHEDULER: &str = "mesos-master-scheduler";
 
 /// The flag that says who is known.
 const CREDENTIALS: &str = "credentials";
+
+/// How agents and drivers show who they are without a module.
+pub(crate) const CRAM_MD5: &str = "crammd5";
 
 /// What a node needs to be that of a master.
 pub(crate) fn prepare(node: NodeBuilder) -> NodeBuilder {
@@ -40,30 +43,47 @@ fn wanted(flags: &Flags) -> impl Iterator<Item = Wanted<'_>> {
     all.map(|(_, realm, flag, ways)| Wanted { realm, flag, ways, needs: CREDENTIALS })
 }
 
-/// The modules that find out who people are, and decide what they may do. Until they answer, nobody is let in.
-pub(crate) async fn modules(node: &Node, flags: &Flags) -> Result<AccessModules, ModuleError> {
+/// The modules that the flags name. Until they answer, nobody is let in.
+pub(crate) async fn modules(node: &Node, flags: &Flags) -> Result<MasterExtensions, ModuleError> {
     wanted(flags).for_each(|wanted| access::close(node, wanted.realm));
     let catalogue = Catalogue::read(&flags.modules, &[])?;
-    let authenticators =
-        [flags.access.http_authenticators.as_str(), flags.http_framework_authenticators.as_str()];
-    AccessModules::load(node, &catalogue, &authenticators, &flags.authorizers).await
+    let named = MasterFlags {
+        http_authenticators: [&flags.access.http_authenticators, &flags.http_framework_authenticators],
+        authenticator: &flags.authenticators,
+        authorizer: &flags.authorizers,
+        allocator: &flags.allocator,
+    };
+    MasterExtensions::load(node, named, &catalogue).await
 }
 
 /// Closes those realms that the flags want closed. Gives who finds out who drivers and agents are, if anybody can.
 pub(crate) fn guard(
     node: &Node,
     flags: &Flags,
-    modules: &AccessModules,
+    modules: &MasterExtensions,
 ) -> Result<Option<CramMd5Authenticator>, AccessError> {
     let needs = CREDENTIALS;
     let credentials = credentials(needs, flags.credentials.as_deref())?;
-    let guards =
-        Guards { credentials: credentials.clone(), key: None, modules: modules.authenticators.clone() };
+    let guards = Guards {
+        credentials: credentials.clone(),
+        key: None,
+        modules: modules.access.authenticators.clone(),
+    };
     for wanted in wanted(flags) {
         guards.guard(node, wanted)?;
     }
     let timeout = flags.authentication_v0_timeout;
-    let authenticator = credentials.map(|credentials| CramMd5Authenticator::new(credentials, timeout));
+    let authenticator = match (modules.verifier.clone(), flags.authenticators.as_str()) {
+        (Some(module), _) => Some(CramMd5Authenticator::new(module, timeout)),
+        (None, CRAM_MD5) => credentials.map(|credentials| CramMd5Authenticator::new(credentials, timeout)),
+        (None, name) => {
+            return Err(AccessError::Unknown {
+                flag: "authenticators",
+                name: name.to_owned(),
+                built_in: CRAM_MD5,
+            });
+        }
+    };
     for (wanted, flag) in [
         (flags.authenticate_frameworks, "authenticate_frameworks"),
         (flags.authenticate_agents, "authenticate_agents"),

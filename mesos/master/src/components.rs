@@ -13,13 +13,17 @@ use mesos_daemon::files::Files;
 use mesos_daemon::logging::{self, Verbosity};
 use mesos_daemon::{access, endpoint, version};
 use mesos_log::Log;
-use mesos_modules::AccessModules;
+use mesos_modules::{Extension, MasterExtensions};
 use mesos_registrar::Registrar;
 use uuid::Uuid;
 
 use crate::election::Election;
 use crate::flags::Flags;
+use crate::offer_review::Reviewed;
 use crate::{StartError, registry};
+
+/// What Mesos calls the allocator that there is without a module.
+pub(crate) const HIERARCHICAL_DRF: &str = "HierarchicalDRF";
 
 /// Starts an allocator on a node; what it decides goes into the sink.
 pub type StartAllocator =
@@ -62,7 +66,7 @@ impl Components {
     ///
     /// The node has them already, or is shutting down; or nobody can be let in as the flags say.
     pub fn new(node: &Node, flags: &Flags, verbosity: Verbosity) -> Result<Self, StartError> {
-        Self::with_modules(node, flags, verbosity, AccessModules::default())
+        Self::with_modules(node, flags, verbosity, MasterExtensions::default())
     }
 
     /// The same with the modules that the flags name, which are started, and asked who they are.
@@ -79,19 +83,18 @@ impl Components {
         node: &Node,
         flags: &Flags,
         verbosity: Verbosity,
-        modules: AccessModules,
+        modules: MasterExtensions,
     ) -> Result<Self, StartError> {
         let failed = |source| StartError::Spawn { address: node.address(), source };
         let authenticator = crate::access::guard(node, flags, &modules)?;
         let authorizer =
-            access::authorizer(&flags.access, "authorizers", &flags.authorizers, modules.authorizer)?;
+            access::authorizer(&flags.access, "authorizers", &flags.authorizers, modules.access.authorizer)?;
+        let allocator = allocator(&flags.allocator, modules.allocator)?;
         endpoint::guard_metrics(node, &authorizer);
         version::serve(node).map_err(failed)?;
         let (registrar, replica) = registry::start(node, flags);
         Ok(Self {
-            allocator: Box::new(|node, options, sink| {
-                Arc::new(EndsWithMaster(HierarchicalAllocator::start(node, options, sink)))
-            }),
+            allocator,
             election: Election::new(node, flags),
             files: Files::start(node, Arc::clone(&authorizer)).map_err(failed)?,
             logging: logging::serve(node, verbosity, Arc::clone(&authorizer)).map_err(failed)?,
@@ -104,6 +107,25 @@ impl Components {
             authorizer,
             authenticator,
         })
+    }
+}
+
+fn allocator(
+    name: &str,
+    module: Option<Extension<dyn mesos_modules::Allocator>>,
+) -> Result<StartAllocator, access::AccessError> {
+    match module {
+        Some(module) => {
+            Ok(Box::new(|node, options, sink| Arc::new(Reviewed::start(node, options, sink, module))))
+        }
+        None if name == HIERARCHICAL_DRF => Ok(Box::new(|node, options, sink| {
+            Arc::new(EndsWithMaster(HierarchicalAllocator::start(node, options, sink)))
+        })),
+        None => Err(access::AccessError::Unknown {
+            flag: "allocator",
+            name: name.to_owned(),
+            built_in: HIERARCHICAL_DRF,
+        }),
     }
 }
 

@@ -11,7 +11,7 @@ use mesos_cluster::Options;
 use mesos_coordination::ZooKeeperUrl;
 use mesos_daemon::flags::{AccessFlags, LoggingFlags, NetworkFlags};
 use mesos_modules::ListedFlags;
-use stout::flags::{at_least, one_of, within};
+use stout::flags::{at_least, within};
 
 stout::flags! {
     /// What a master can be told.
@@ -104,6 +104,9 @@ stout::flags! {
             require_agent_domain: bool,
         }
         "Allocation" {
+            /// Who decides what is offered: HierarchicalDRF, or a module that sees its offers first and may withhold them.
+            allocator: String = String::from(crate::components::HIERARCHICAL_DRF),
+
             /// The time between two allocations of the whole cluster.
             #[flag(check(parse::positive))]
             allocation_interval: Duration = Duration::from_secs(1),
@@ -146,9 +149,8 @@ stout::flags! {
             #[flag(deprecated("authenticate_slaves"))]
             authenticate_agents: bool,
 
-            /// How drivers and agents do: crammd5.
-            #[flag(check(one_of(&["crammd5"])))]
-            authenticators: String = String::from("crammd5"),
+            /// How drivers and agents do: crammd5, or a module that knows their secrets.
+            authenticators: String = String::from(crate::access::CRAM_MD5),
 
             /// How long that may take.
             #[flag(check(parse::positive))]
@@ -328,7 +330,6 @@ mod tests {
             ("--min_allocatable_resources=cpus", "cpus"),
             ("--allocation_interval=0ns", "greater than zero"),
             ("--acls={\"run_task\":[]}", "'run_task' is no access control list"),
-            ("--authenticators=kerberos", "crammd5"),
             (
                 "--rate_limits={\"limits\":[{\"principal\":\"p\",\"qps\":0}]}",
                 "'qps' must be greater than zero",

@@ -49,6 +49,7 @@ mod maintenance;
 mod master;
 mod metrics;
 mod observer;
+mod offer_review;
 mod operate;
 mod operator_api;
 mod peers;

@@ -35,19 +35,6 @@ pub struct AccessModules {
 
 impl AccessModules {
     /// The modules of these names. Names that no module has are left out: they may be of something built in.
-    ///
-    /// # Errors
-    ///
-    /// When one is for something else, makes no sense, or does not answer.
-    pub async fn load(
-        node: &Node,
-        catalogue: &Catalogue,
-        authenticators: &[&str],
-        authorizer: &str,
-    ) -> Result<Self, ModuleError> {
-        Self::load_among(&mut Remotes::default(), node, catalogue, authenticators, authorizer).await
-    }
-
     pub(crate) async fn load_among(
         remotes: &mut Remotes,
         node: &Node,
@@ -83,7 +70,7 @@ impl fmt::Debug for AccessModules {
 }
 
 /// Whoever guards something cannot be done without.
-fn strict(module: &str, remote: Arc<Remote>) -> Result<Arc<Remote>, ModuleError> {
+pub(crate) fn strict(module: &str, remote: Arc<Remote>) -> Result<Arc<Remote>, ModuleError> {
     match remote.on_failure() {
         OnFailure::Closed => Ok(remote),
         OnFailure::Open => Err(ModuleError::Parameter {

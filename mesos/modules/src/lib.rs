@@ -1,8 +1,8 @@
 //! Extensions of master and agent: what they are asked, those that are built in, and modules of any language over gRPC.
 //!
 //! Each kind of extension is a trait, named as in Mesos: [`SecretResolver`], [`Hook`], [`Isolator`], [`ContainerLogger`],
-//! [`DiskProfileAdaptor`], [`ResourceEstimator`], [`QosController`], [`Authenticator`] and [`Authorizer`]. A [`Module`]
-//! that runs elsewhere is reached through the same traits; so whoever embeds an agent can give it an extension without any
+//! [`DiskProfileAdaptor`], [`ResourceEstimator`], [`QosController`], [`Allocator`], [`Authenticator`] and [`Authorizer`].
+//! A [`Module`] that runs elsewhere is reached through the same traits; so whoever embeds an agent can give it an extension without any
 //! gRPC ([`Extensions`]), and whoever has written one can serve it ([`serve`]).
 //!
 //! A module in Rust:
@@ -58,6 +58,7 @@ mod fixed;
 mod flags;
 mod hooks;
 mod load;
+mod master;
 mod program;
 mod remote;
 mod secrets;
@@ -73,9 +74,11 @@ pub use fixed::FixedResourceEstimator;
 pub use flags::{ListedFlags, ModuleFlags, ModuleList};
 pub use hooks::Hooks;
 pub use load::LoadQosController;
+pub use master::{MasterExtensions, MasterFlags};
 pub use secrets::Secrets;
 pub use server::{ENDPOINT_VARIABLE, PARAMETERS_VARIABLE, ServeError, serve};
 pub use tonic::{Request, Response, Status, async_trait};
+pub use wire::allocator_server::{Allocator, AllocatorServer};
 pub use wire::authenticator_server::{Authenticator, AuthenticatorServer};
 pub use wire::authorizer_server::{Authorizer, AuthorizerServer};
 pub use wire::container_logger_server::{ContainerLogger, ContainerLoggerServer};

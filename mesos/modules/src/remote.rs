@@ -10,6 +10,7 @@ use tonic::{Code, Request, Response, Status};
 use tracing::{info, warn};
 
 use crate::program::Program;
+use crate::wire::allocator_client::AllocatorClient;
 use crate::wire::authenticator_client::AuthenticatorClient;
 use crate::wire::authorizer_client::AuthorizerClient;
 use crate::wire::container_logger_client::ContainerLoggerClient;
@@ -22,8 +23,8 @@ use crate::wire::resource_estimator_client::ResourceEstimatorClient;
 use crate::wire::secret_resolver_client::SecretResolverClient;
 use crate::wire::*;
 use crate::{
-    Authenticator, Authorizer, ContainerLogger, DiskProfileAdaptor, Extension, Hook, Isolator, ModuleError,
-    OnFailure, QosController, ResourceEstimator, SecretResolver,
+    Allocator, Authenticator, Authorizer, ContainerLogger, DiskProfileAdaptor, Extension, Hook, Isolator,
+    ModuleError, OnFailure, QosController, ResourceEstimator, SecretResolver,
 };
 
 /// How long a module may take to say who it is when the daemon starts.
@@ -237,6 +238,10 @@ pass_on! {
     }
     Authenticator by AuthenticatorClient {
         authenticate(AuthenticateRequest) -> AuthenticateResponse;
+        verify_digest(VerifyDigestRequest) -> VerifyDigestResponse;
+    }
+    Allocator by AllocatorClient {
+        review_offers(ReviewOffersRequest) -> ReviewOffersResponse;
     }
     Authorizer by AuthorizerClient {
         get_approver(GetApproverRequest) -> GetApproverResponse;

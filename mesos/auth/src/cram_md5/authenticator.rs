@@ -11,21 +11,20 @@ use mesos_api::internal::{
 };
 use openssl::error::ErrorStack;
 
-use super::{MECHANISM, digest};
-use crate::Credentials;
+use super::{MECHANISM, Verifier};
 
 /// Finds out who processes are, by names and secrets.
 #[derive(Clone, Debug)]
 pub struct CramMd5Authenticator {
-    credentials: Arc<Credentials>,
+    verifier: Arc<dyn Verifier>,
     timeout: Duration,
 }
 
 impl CramMd5Authenticator {
-    /// One that knows these, and gives a client so long.
+    /// One that knows whom the verifier knows, and gives a client so long.
     #[must_use]
-    pub fn new(credentials: Arc<Credentials>, timeout: Duration) -> Self {
-        Self { credentials, timeout }
+    pub fn new(verifier: Arc<dyn Verifier>, timeout: Duration) -> Self {
+        Self { verifier, timeout }
     }
 
     /// Finds out who the sender of an `AuthenticateMessage` is. `None` is for who has no secret, or a wrong one.
@@ -38,6 +37,7 @@ impl CramMd5Authenticator {
         let session = Session {
             client: client.clone(),
             authenticator: self.clone(),
+            has_started: false,
             challenge: None,
             outcome: Some(promise),
         };
@@ -50,7 +50,9 @@ impl CramMd5Authenticator {
 struct Session {
     client: Upid,
     authenticator: CramMd5Authenticator,
-    /// Once the client has agreed to the mechanism.
+    /// Whether the client has named a mechanism. It has one try.
+    has_started: bool,
+    /// Until it is answered.
     challenge: Option<String>,
     outcome: Option<Promise<Option<String>>>,
 }
@@ -82,7 +84,7 @@ impl Session {
         if *from != self.client {
             return;
         }
-        if self.challenge.is_some() {
+        if std::mem::replace(&mut self.has_started, true) {
             self.refuse(cx, "Unexpected authentication 'start' received");
         } else if message.mechanism != MECHANISM {
             self.refuse(cx, &format!("Unsupported mechanism '{}'", message.mechanism));
@@ -104,26 +106,30 @@ impl Session {
         let Some(challenge) = self.challenge.take() else {
             return self.refuse(cx, "Unexpected authentication 'step' received");
         };
-        let principal = self.known(&challenge, &message.data);
+        let answer = std::str::from_utf8(&message.data).ok().and_then(|text| text.rsplit_once(' '));
+        let Some((principal, digest)) = answer else { return self.conclude(cx, None) };
+        let (valid, principal) =
+            (self.authenticator.verifier.verify(principal, &challenge, digest), principal.to_owned());
+        cx.run(valid, move |session, cx, valid| match valid {
+            Ok(valid) => session.conclude(cx, valid.then_some(principal)),
+            Err(error) => {
+                // After an error a client tries again; one that is told that it has failed gives up.
+                let told = Some("The secret cannot be checked now".to_owned());
+                cx.send(&session.client, &AuthenticationErrorMessage { error: told });
+                session.fail(cx, &error.to_string());
+            }
+        });
+    }
+
+    fn conclude(&mut self, cx: &mut Context<Self>, principal: Option<String>) {
         match &principal {
-            Some(_) => cx.send(from, &AuthenticationCompletedMessage {}),
-            None => cx.send(from, &AuthenticationFailedMessage {}),
+            Some(_) => cx.send(&self.client, &AuthenticationCompletedMessage {}),
+            None => cx.send(&self.client, &AuthenticationFailedMessage {}),
         }
         if let Some(outcome) = self.outcome.take() {
             outcome.set(principal);
         }
         cx.terminate();
-    }
-
-    /// The name in an answer to the challenge, if it is right.
-    fn known(&self, challenge: &str, answer: &[u8]) -> Option<String> {
-        let (principal, answered) = std::str::from_utf8(answer).ok()?.rsplit_once(' ')?;
-        let secret = self.authenticator.credentials.secret(principal);
-        // An unknown name takes as long as a wrong secret.
-        let expected = digest(secret.unwrap_or("unknown"), challenge.as_bytes()).ok()?;
-        let same =
-            expected.len() == answered.len() && openssl::memcmp::eq(expected.as_bytes(), answered.as_bytes());
-        (secret.is_some() && same).then(|| principal.to_owned())
     }
 
     fn refuse(&mut self, cx: &mut Context<Self>, error: &str) {

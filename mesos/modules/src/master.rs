@@ -1,0 +1,100 @@
+//! All extensions of a master.
+
+use std::fmt;
+use std::sync::Arc;
+
+use libprocess::{Future, Node, Promise};
+use mesos_auth::cram_md5::Verifier;
+use tonic::Request;
+
+use crate::access::strict;
+use crate::remote::{Remote, Remotes, extension};
+use crate::wire::VerifyDigestRequest;
+use crate::{AccessModules, Allocator, Authenticator, Catalogue, Extension, ModuleError};
+
+/// The extensions of a master. The default has none.
+#[derive(Debug, Clone, Default)]
+pub struct MasterExtensions {
+    /// Who finds out who sends a request, and decides what people may do.
+    pub access: AccessModules,
+    /// Who knows the secrets of agents and drivers.
+    pub verifier: Option<Arc<dyn Verifier>>,
+    /// Who sees offers before they are made.
+    pub allocator: Option<Extension<dyn Allocator>>,
+}
+
+/// What the flags of a master say that can name modules. Names that no module has are passed over: they may be of something
+/// built in.
+#[derive(Debug, Clone, Copy)]
+pub struct MasterFlags<'a> {
+    /// `--http_authenticators` and `--http_framework_authenticators`.
+    pub http_authenticators: [&'a str; 2],
+    /// `--authenticators`.
+    pub authenticator: &'a str,
+    /// `--authorizers`.
+    pub authorizer: &'a str,
+    /// `--allocator`.
+    pub allocator: &'a str,
+}
+
+impl MasterExtensions {
+    /// The extensions that the flags name; modules are started, and asked who they are.
+    ///
+    /// # Errors
+    ///
+    /// When a module is for something else, makes no sense, or does not answer.
+    pub async fn load(
+        node: &Node,
+        flags: MasterFlags<'_>,
+        catalogue: &Catalogue,
+    ) -> Result<Self, ModuleError> {
+        let MasterFlags { http_authenticators, authenticator, authorizer, allocator } = flags;
+        let mut remotes = Remotes::default();
+        let access =
+            AccessModules::load_among(&mut remotes, node, catalogue, &http_authenticators, authorizer);
+        let mut all = Self { access: access.await?, ..Self::default() };
+        if catalogue.has(authenticator) {
+            let remote =
+                remotes.get(node, authenticator, catalogue.listed(authenticator)?, "Authenticator").await?;
+            let (node, module) = (node.clone(), authenticator.to_owned());
+            all.verifier =
+                Some(Arc::new(AskedAboutDigests { node, module, remote: strict(authenticator, remote)? }));
+        }
+        if catalogue.has(allocator) {
+            let remote = remotes.get(node, allocator, catalogue.listed(allocator)?, "Allocator").await?;
+            all.allocator = Some(extension::<dyn Allocator>(remote, |remote| remote));
+        }
+        Ok(all)
+    }
+}
+
+/// Has a module say whether a challenge was answered right. The secrets stay with it.
+struct AskedAboutDigests {
+    node: Node,
+    module: String,
+    remote: Arc<Remote>,
+}
+
+impl Verifier for AskedAboutDigests {
+    fn verify(&self, principal: &str, challenge: &str, digest: &str) -> Future<bool> {
+        let [principal, challenge, digest] = [principal, challenge, digest].map(str::to_owned);
+        let (module, remote) = (self.module.clone(), Arc::clone(&self.remote));
+        let (promise, future) = Promise::pair();
+        self.node.run(promise.try_fulfil(async move {
+            match remote
+                .verify_digest(Request::new(VerifyDigestRequest { principal, challenge, digest }))
+                .await
+            {
+                Ok(answer) => Ok(answer.into_inner().valid),
+                Err(status) => Err(format!("module '{module}' does not answer: {}", status.message())),
+            }
+        }));
+        future
+    }
+}
+
+impl fmt::Debug for AskedAboutDigests {
+    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(formatter, "Verifier({})", self.module)
+    }
+}
