@@ -19,6 +19,7 @@ use crate::transition::Transition;
 use crate::validation;
 
 pub(crate) const NO_AGENT: &str = "No agent found with specified ID";
+const MARKED_GONE: &str = "Agent has been marked gone";
 
 impl Cluster {
     pub(crate) fn reply(&self, request: RequestId, result: Result<(), OperatorError>, cx: &mut Step<'_>) {
@@ -221,12 +222,14 @@ impl Cluster {
         // Mesos forgets this for agents that are not registered, until the next failover.
         self.state.gone_agents.insert(id.clone(), when);
         self.state.recovered_agents.remove(id);
-        self.state.unreachable_agents.remove(id);
+        if self.state.unreachable_agents.remove(id).is_some() {
+            self.end_unreachable_tasks(id, MARKED_GONE, cx);
+        }
         if let Some(agent) = self.agent(id) {
             let to = agent.peer.connection;
-            let message = ShutdownMessage { message: Some("Agent has been marked gone".to_owned()) };
+            let message = ShutdownMessage { message: Some(MARKED_GONE.to_owned()) };
             cx.send(to, ToAgent::Shutdown(message));
-            self.take_down(id, Departure::Gone, "Agent has been marked gone", cx);
+            self.take_down(id, Departure::Gone, MARKED_GONE, cx);
         }
         self.reply_if_asked(request, Ok(()), cx);
     }

@@ -17,6 +17,7 @@ use crate::observation::Observation;
 use crate::pending::Write;
 use crate::status;
 use crate::step::Step;
+use crate::task::{Task, is_terminal};
 use crate::transition::Transition;
 use crate::unreachable::UnreachableCause;
 
@@ -179,6 +180,43 @@ impl Cluster {
         if !reported {
             self.forward(id, update, None, cx);
         }
+    }
+
+    /// Ends the tasks that were waited for on an unreachable agent, which is gone now.
+    pub(crate) fn end_unreachable_tasks(&mut self, agent: &AgentId, message: &str, cx: &mut Step<'_>) {
+        let all = self.state.frameworks.values().flat_map(|framework| framework.unreachable_tasks.values());
+        let tasks: Vec<_> = all.filter(|task| task.agent_id() == agent).cloned().collect();
+        for mut task in tasks {
+            // Who was told TASK_LOST, or the task's own end, waits for nothing.
+            let last = task.info().statuses.last().map(|status| status.state());
+            if last == Some(TaskState::TaskUnreachable) && !task.end_was_reported() {
+                self.tell_gone(&mut task, message, cx);
+            }
+            if let Some(framework) = self.framework_mut(task.framework_id()) {
+                framework.unreachable_tasks.remove(task.id());
+                framework.completed_tasks.push(task.id().clone(), task);
+            }
+        }
+    }
+
+    fn tell_gone(&mut self, task: &mut Arc<Task>, message: &str, cx: &mut Step<'_>) {
+        let Some(framework) = self.framework(task.framework_id()) else { return };
+        let Fate { state, reason, .. } = fate(Departure::Gone, framework.capabilities.partition_aware);
+        let update = status::about(task, state, reason, message, cx);
+        let entry = Arc::make_mut(task);
+        entry.record(update.status.clone());
+        if !is_terminal(entry.state()) {
+            entry.info_mut().set_state(state);
+            cx.observe(Observation::TaskUpdated {
+                task: Arc::clone(task),
+                framework: Arc::clone(&framework.info),
+                status: Box::new(update.status.clone()),
+                state,
+            });
+            self.counters.ended_in(state);
+            self.counters.ended(state, update.status.source(), reason);
+        }
+        self.forward(task.framework_id(), update, None, cx);
     }
 
     fn leave_machine(&mut self, agent: &crate::agent::Agent) {

@@ -118,6 +118,29 @@ fn tasks_of_a_gone_agent_are_over() {
 }
 
 #[test]
+fn tasks_of_an_unreachable_agent_end_once_when_it_is_marked_gone() {
+    use TaskState::{TaskFinished, TaskGoneByOperator, TaskLost, TaskUnreachable};
+    for (info, told) in
+        [(plain(), vec![TaskLost]), (partition_aware(), vec![TaskUnreachable, TaskGoneByOperator])]
+    {
+        let mut world = World::new();
+        let (agent, link) = world.agent("cpus:4;mem:1024");
+        let (id, connection) = world.framework(info);
+        world.launch(connection, &id, &["t", "over"]);
+        world.update(link, &id, &agent, "over", TaskFinished);
+        world.input(Input::PingsTimedOut(agent.clone()));
+        world.operate(OperatorAction::MarkAgentGone(agent));
+        assert_eq!(world.states(connection, "t"), told);
+        assert_eq!(world.states(connection, "over"), [TaskFinished]);
+        assert_eq!(world.completed(&id)[&"t".into()], *told.last().unwrap());
+        assert!(world.cluster.state().framework(&id).unwrap().unreachable_tasks.is_empty());
+        let counters = world.cluster.counters();
+        assert_eq!(counters.tasks_lost + counters.tasks_gone_by_operator, 1);
+        world.check();
+    }
+}
+
+#[test]
 fn only_so_many_unreachable_tasks_are_kept() {
     let mut world = World::with(|options| options.max_unreachable_tasks_per_framework = 2);
     let (agent, _) = world.agent("cpus:4;mem:1024");
