@@ -2,7 +2,7 @@
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
-use std::os::unix::fs::{OpenOptionsExt, symlink};
+use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 
 use mesos_workload::recovery::Disk;
@@ -31,20 +31,19 @@ pub(crate) fn write_files(files: &[File]) -> Result<(), String> {
 /// When it could not be written; what was written of it has been taken back then.
 pub(crate) fn append_record(path: &Path, record: &[u8]) -> Result<(), String> {
     let failed = |error: io::Error| format!("failed to append to '{}': {error}", path.display());
-    if let Some(directory) = path.parent() {
-        stout::fs::create_dir_durable(directory).map_err(|error| error.to_string())?;
-    }
-    let existed = path.exists();
-    let mut file = OpenOptions::new().append(true).create(true).mode(0o600).open(path).map_err(failed)?;
+    let mut file = match OpenOptions::new().append(true).open(path) {
+        // The file appears with its first record, so that one without is known to be damaged.
+        Err(error) if error.kind() == io::ErrorKind::NotFound => {
+            return write_files(&[File { path: path.to_owned(), content: record.to_vec() }]);
+        }
+        file => file.map_err(failed)?,
+    };
     let length = file.metadata().map_err(failed)?.len();
     let written = file.write_all(record).and_then(|()| file.sync_data());
     if let Err(error) = written {
         // A part of a record in the middle of the file would make the rest of it unreadable.
         file.set_len(length).map_err(failed)?;
         return Err(failed(error));
-    }
-    if let (false, Some(directory)) = (existed, path.parent()) {
-        stout::fs::sync_dir(directory).map_err(|error| error.to_string())?;
     }
     Ok(())
 }
@@ -151,6 +150,30 @@ pub(crate) fn truncate(files: &[(PathBuf, u64)]) -> Result<(), String> {
             file.sync_all()
         });
         cut.map_err(|error| format!("failed to truncate '{}': {error}", path.display()))?;
+    }
+    Ok(())
+}
+
+/// Removes the checkpoints below a directory that were left empty: a later start would take them for damage.
+///
+/// # Errors
+///
+/// The first that could not be looked at or removed.
+pub(crate) fn remove_empty_checkpoints(directory: &Path) -> Result<(), String> {
+    let failed =
+        |error: io::Error| format!("failed to remove empty files in '{}': {error}", directory.display());
+    let entries = match fs::read_dir(directory) {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(()),
+        entries => entries.map_err(failed)?,
+    };
+    for entry in entries {
+        let entry = entry.map_err(failed)?;
+        let path = entry.path();
+        if entry.file_type().map_err(failed)?.is_dir() {
+            remove_empty_checkpoints(&path)?;
+        } else if records::is_never_empty(&path) && entry.metadata().map_err(failed)?.len() == 0 {
+            fs::remove_file(path).map_err(failed)?;
+        }
     }
     Ok(())
 }

@@ -8,7 +8,7 @@ use mesos_updates::{Stream, TaskKey};
 use mesos_workload::compatible::Policy;
 use mesos_workload::paths::RunId;
 use mesos_workload::recovery::{Found, Recovered, RecoveryError, read};
-use mesos_workload::{Effect, File, Garbage, Workload};
+use mesos_workload::{Effect, File, Garbage, Workload, records};
 use tracing::{info, warn};
 
 use crate::disk::{self, StdDisk};
@@ -40,9 +40,13 @@ pub(crate) async fn recover(
     };
     let found = found.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
     let truncate = found.truncate.clone();
+    let in_order = found.written_whole && found.errors == 0;
     let mut first = Vec::new();
     let recovered = workload.recover(found, policy, &mut first).map_err(|error| error.to_string())?;
     settle_disk(node, workload, &recovered, truncate).await?;
+    if !in_order {
+        adopt(node, workload).await?;
+    }
     let containers = recovered.containers.into_iter().map(|container| mesos_containerizer::Recovered {
         container_id: container.container,
         pid: container.pid,
@@ -105,6 +109,22 @@ async fn settle_disk(
         workload.resources_recovered(resources);
     }
     Ok(())
+}
+
+/// Makes what Mesos, a reboot or damage has left a directory as we write it: with our address, and no empty checkpoints.
+async fn adopt(node: &Node, workload: &Workload) -> Result<(), String> {
+    let Some(id) = &workload.info().id else { return Ok(()) };
+    let frameworks = workload.layout().agent_meta(&id.value).join("frameworks");
+    let ip = records::agent_ip(workload.layout(), &id.value, workload.options());
+    let work = move || {
+        disk::remove_empty_checkpoints(&frameworks)?;
+        // A full disk must not keep the agent from starting, and making room.
+        if let Err(reason) = disk::write_files(&[ip]) {
+            warn!(%reason, "failed to remember the IP address");
+        }
+        Ok(())
+    };
+    node.run_blocking(work).await.map_err(|error| error.to_string()).flatten()
 }
 
 fn updates_file(workload: &Workload, key: &TaskKey) -> Option<PathBuf> {

@@ -196,7 +196,8 @@ impl AgentProcess {
         let layout = self.workload.layout().clone();
         let mut info = self.workload.info().clone();
         info.id = Some(id.clone());
-        let files: Vec<File> = records::agent(&layout, &info).into_iter().collect();
+        let ip = records::agent_ip(&layout, &id.value, self.workload.options());
+        let files: Vec<File> = records::agent(&layout, &info).into_iter().chain([ip]).collect();
         let links = [(layout.latest_agent(), layout.agent_meta(&id.value))];
         let work = move || disk::write_files(&files).and_then(|()| disk::make_links(&links));
         cx.run_blocking(work, move |agent, cx, written| match written {

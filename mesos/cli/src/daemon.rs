@@ -162,6 +162,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     // Others must be able to name the files, wherever this was started.
     flags.work_dir = std::path::absolute(&flags.work_dir).context("--work_dir cannot be made absolute")?;
+    let _lock = crate::work_dir::lock(&flags.work_dir)?;
     let parts = Parts { verbosity, ..mesos_local::helpers::parts() };
     let agent = Agent::start(&node, flags, parts).await?;
     note(&format!("mesos agent at {}", node.address()));

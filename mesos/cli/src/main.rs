@@ -20,6 +20,7 @@ mod output;
 mod sandbox;
 mod temporary;
 mod terminal;
+mod work_dir;
 
 use std::process::ExitCode;
 use std::time::Duration;

@@ -9,3 +9,4 @@ mod messages;
 mod mutations;
 mod readers;
 mod requests;
+mod restarts;

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | [`Equal`](Policy::Equal) | nothing |
 //! | [`Additive`](Policy::Additive) | resources and attributes are added, amounts and ranges grow, a domain is given |
-//! | [`Any`](Policy::Any) | all but what others find the agent by: host name and port |
+//! | [`Any`](Policy::Any) | all but what others find the agent by: host name, IP address and port |
 //!
 //! Whatever the policy, reservations and volumes must fit the new resources; that is checked apart. Tasks
 //! stay where the agent has become too small for them, and nothing is offered of it until they end.
@@ -82,6 +82,17 @@ pub fn check(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Resul
         None => "No reconfiguration policy permits that.".to_owned(),
     };
     Err(Incompatible(format!("{reason}\n{hint}")))
+}
+
+/// The master shuts an agent down that comes back from another address, and running executors call the old one.
+pub(crate) fn check_ip(previous: Option<&str>, current: &str) -> Result<(), Incompatible> {
+    match previous.map(str::trim) {
+        Some(previous) if previous != current => Err(Incompatible(format!(
+            "IP address changed from {previous} to {current}\nNo reconfiguration policy permits that. The agent keeps \
+             its id and its tasks with `--ip={previous}` (or `--advertise_ip={previous}`, if it had that)."
+        ))),
+        _ => Ok(()),
+    }
 }
 
 fn verdict(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<(), String> {

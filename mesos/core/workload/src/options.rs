@@ -61,6 +61,11 @@ pub struct Options {
 }
 
 impl Options {
+    /// The IP address of the endpoint.
+    pub(crate) fn ip(&self) -> &str {
+        self.endpoint.rsplit_once(':').map_or(&*self.endpoint, |(ip, _port)| ip).trim_matches(['[', ']'])
+    }
+
     /// The defaults of Mesos, for an agent at `endpoint` with `work_dir`.
     pub fn new(work_dir: impl Into<PathBuf>, endpoint: &str) -> Self {
         Options {

@@ -119,6 +119,11 @@ impl Layout {
         agent_in(&self.meta(), agent)
     }
 
+    /// The IP address that the agent is known by. Mesos has no such file.
+    pub fn agent_ip(&self, agent: &str) -> PathBuf {
+        self.agent_meta(agent).join("slave.ip")
+    }
+
     /// The agent's own description.
     pub fn agent_info(&self, agent: &str) -> PathBuf {
         self.agent_meta(agent).join("slave.info")

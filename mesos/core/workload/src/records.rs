@@ -7,7 +7,7 @@ use mesos_api::v1::{AgentInfo, Resource, Task};
 use mesos_resources::Resources;
 use mesos_updates::record;
 
-use crate::{Executor, Framework, Layout, Link, paths::RunId};
+use crate::{Executor, Framework, Layout, Link, Options, paths::RunId};
 
 /// A file and the content that replaces what it held.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,9 +30,19 @@ pub fn agent(layout: &Layout, info: &AgentInfo) -> Option<File> {
     Some(File::new(layout.agent_info(&id.value), record::encode(info)))
 }
 
+/// The IP address that master and executors know the agent by.
+pub fn agent_ip(layout: &Layout, agent: &str, options: &Options) -> File {
+    File::new(layout.agent_ip(agent), options.ip().into())
+}
+
+/// Whether this file in the directory of an agent is written with a content, or not at all.
+pub fn is_never_empty(path: &Path) -> bool {
+    path.extension().is_some_and(|end| end == "info" || end == "pid" || end == "updates")
+}
+
 /// What is remembered of a framework: its description, and where its scheduler listens.
 ///
-/// The address is never empty, as an empty file would count as not written: a scheduler without one
+/// The address is never empty, as an empty file would count as damaged: a scheduler without one
 /// is `@0.0.0.0:0`.
 pub fn framework(layout: &Layout, agent: &str, framework: &Framework) -> Vec<File> {
     let id = framework.id().value;

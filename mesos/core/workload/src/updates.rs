@@ -257,8 +257,15 @@ impl Workload {
             let framework = message.framework_id.clone();
             let aware =
                 message.framework.as_ref().is_some_and(|info| has_capability(info, Type::PartitionAware));
-            let state = if aware { TaskState::TaskDropped } else { TaskState::TaskLost };
             for status in message.statuses {
+                let state = match status.state() {
+                    _ if !aware => TaskState::TaskLost,
+                    // TASK_DROPPED would say that nothing of it has run.
+                    TaskState::TaskStarting | TaskState::TaskRunning | TaskState::TaskKilling => {
+                        TaskState::TaskGone
+                    }
+                    _ => TaskState::TaskDropped,
+                };
                 let task = status.task_id;
                 if self.framework(&framework).is_some_and(|found| found.has_task(&task.value)) {
                     continue;

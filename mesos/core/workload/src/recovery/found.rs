@@ -10,6 +10,9 @@ use crate::Link;
 pub struct Found {
     /// The machine was started anew since it was written: no process of then lives.
     pub rebooted: bool,
+    /// No crash can have left a file empty: an agent of ours has run here, and the machine has stayed up since.
+    /// Agents of Mesos do not wait for the disk.
+    pub written_whole: bool,
     /// Reservations and volumes.
     pub resources: FoundResources,
     /// The agent that was.
@@ -38,6 +41,8 @@ pub struct FoundAgent {
     pub id: String,
     /// Its description.
     pub info: Option<AgentInfo>,
+    /// Its IP address. Agents of Mesos do not write it down.
+    pub ip: Option<String>,
     /// Its frameworks.
     pub frameworks: Vec<FoundFramework>,
     /// Operations whose end it was still telling.

@@ -1,4 +1,5 @@
 mod resources;
+mod updates;
 
 use std::path::Path;
 
@@ -8,8 +9,9 @@ use mesos_resources::format::{HasResources, upgrade_all};
 use mesos_updates::record::{self, RecordError};
 
 use super::{Disk, Found, FoundAgent, FoundExecutor, FoundFramework, FoundRun, FoundTask};
+use crate::Link;
 use crate::paths::{LATEST, Layout, RunId};
-use crate::{Link, records::NO_PID};
+use crate::records::{NO_PID, is_never_empty};
 
 /// Why an agent cannot take up what it finds.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -47,8 +49,9 @@ pub enum RecoveryError {
 /// Reads everything that an agent remembers.
 ///
 /// `boot_id` is that of the running system. With `strict` the first thing that cannot be read is an
-/// error; otherwise it is counted, and what depends on it left out. What is missing or empty was being
+/// error; otherwise it is counted, and what depends on it left out. What is missing was being
 /// written when the agent died, and is no error, unless reservations or volumes would be lost by it.
+/// So was what is empty, unless the files were [written whole](Found::written_whole).
 ///
 /// # Errors
 ///
@@ -98,6 +101,9 @@ impl Reader<'_> {
     fn bytes(&mut self, what: &'static str, path: &Path) -> Result<Option<Vec<u8>>, RecoveryError> {
         match self.disk.read(path) {
             Ok(Some(bytes)) if bytes.is_empty() => {
+                if self.found.written_whole && is_never_empty(path) {
+                    return self.tolerate(what, path, damaged("it is empty"));
+                }
                 self.found.notes.push(format!("found {what} empty at '{}'", path.display()));
                 Ok(None)
             }
@@ -110,7 +116,7 @@ impl Reader<'_> {
         match self.bytes(what, path)?.map(String::from_utf8) {
             None => Ok(None),
             Some(Ok(text)) => Ok(Some(text)),
-            Some(Err(_)) => self.tolerate(what, path, "it is not text".to_owned()),
+            Some(Err(_)) => self.tolerate(what, path, damaged("it is not text")),
         }
     }
 
@@ -123,7 +129,7 @@ impl Reader<'_> {
         match record::decode_one(&bytes) {
             Ok(Some(message)) => Ok(Some(message)),
             // These files are replaced whole: a part of one is damage.
-            Ok(None) => self.tolerate(what, path, "it ends inside the message".to_owned()),
+            Ok(None) => self.tolerate(what, path, damaged("it ends inside the message")),
             Err(error) => self.tolerate(what, path, not_understood(&error)),
         }
     }
@@ -151,6 +157,8 @@ impl Reader<'_> {
 
     fn agent(&mut self, id: String) -> Result<FoundAgent, RecoveryError> {
         let mut agent = FoundAgent { id, ..FoundAgent::default() };
+        agent.ip = self.text("the agent's IP address", &self.layout.agent_ip(&agent.id))?;
+        self.found.written_whole = agent.ip.is_some() && !self.found.rebooted;
         let path = self.layout.agent_info(&agent.id);
         agent.info = self.upgraded::<AgentInfo>("agent info", &path)?;
         if agent.info.is_some() {
@@ -220,7 +228,7 @@ impl Reader<'_> {
         found.never_forked = matches!(self.disk.read(&path), Ok(None));
         let Some(pid) = self.text("executor forked pid", &path)? else { return Ok(found) };
         let Ok(pid) = pid.trim().parse() else {
-            self.tolerate::<()>("executor forked pid", &path, format!("'{pid}' is no process id"))?;
+            self.tolerate::<()>("executor forked pid", &path, damaged(&format!("'{pid}' is no process id")))?;
             return Ok(found);
         };
         found.forked_pid = Some(pid);
@@ -238,17 +246,7 @@ impl Reader<'_> {
         if task.info.is_none() {
             return Ok(task);
         }
-        let path = self.layout.task_updates(run, &task.id);
-        let Some(bytes) = self.bytes("status updates", &path)? else { return Ok(task) };
-        let (records, complete, damage) = readable(&bytes);
-        if let Some(error) = damage {
-            self.tolerate::<()>("status updates", &path, not_understood(&error))?;
-        }
-        task.records = records;
-        // What is appended behind the rest could never be read.
-        if complete < bytes.len() {
-            self.found.truncate.push((path, complete as u64));
-        }
+        task.records = self.updates(self.layout.task_updates(run, &task.id))?;
         Ok(task)
     }
 }
@@ -269,6 +267,13 @@ fn readable<M: Message>(mut bytes: &[u8]) -> (Vec<M>, usize, Option<RecordError>
             }
         }
     }
+}
+
+/// What no crash leaves behind, and the ways out.
+fn damaged(finding: &str) -> String {
+    format!(
+        "{finding}. Restore the file, or go on without it by --no-strict, which may end the tasks that it is about"
+    )
 }
 
 /// Files do not say who wrote them: a value that only a newer version knows looks like damage.

@@ -6,7 +6,7 @@ use mesos_resources::{Resources, apply_checkpointed};
 use mesos_updates::{Stream, TaskKey, state::is_terminal};
 
 use super::{Found, FoundAgent, FoundExecutor, FoundFramework, FoundRun, FoundTask, RecoveryError};
-use crate::compatible::{Policy, check, same};
+use crate::compatible::{Policy, check, check_ip, same};
 use crate::events::{Count, Effect, Garbage, Input, Termination};
 use crate::model::{Executor, ExecutorState, Framework, Link};
 use crate::paths::RunId;
@@ -77,7 +77,8 @@ impl Workload {
         let Some(agent) = found.agent else { return Ok(recovered) };
         let Some(info) = &agent.info else { return Ok(recovered) };
         self.info.id = Some(info.id.clone().unwrap_or_else(|| AgentId { value: agent.id.clone() }));
-        match check(policy, info, &self.info) {
+        match check_ip(agent.ip.as_deref(), self.options.ip()).and_then(|()| check(policy, info, &self.info))
+        {
             Ok(()) => {
                 recovered.changed = !same(info, &self.info);
                 self.recover_agent(agent, &mut recovered, out);

@@ -1,5 +1,7 @@
 //! What is taken up after a restart.
 
+mod damage;
+
 use std::path::PathBuf;
 
 use mesos_api::v1::{AgentInfo, OperationState, TaskState::*, task_status::Reason};
@@ -35,6 +37,8 @@ impl Kept {
     fn write_agent(&mut self) {
         let layout = self.world.workload.layout().clone();
         let file = records::agent(&layout, self.world.workload.info()).unwrap();
+        self.disk.files.insert(file.path, file.content);
+        let file = records::agent_ip(&layout, "S0", self.world.workload.options());
         self.disk.files.insert(file.path, file.content);
         self.disk.links.insert(layout.latest_agent(), layout.agent_meta("S0"));
     }
@@ -250,6 +254,32 @@ fn a_clean_up_ends_the_executors_and_then_the_agent() {
 }
 
 #[test]
+fn forgotten_task_is_dropped_only_if_it_never_started() {
+    for (known, told) in [(TaskStaging, TaskDropped), (TaskStarting, TaskGone), (TaskRunning, TaskGone)] {
+        let mut world = registered();
+        world.apply(Input::Reconcile(vec![mesos_api::internal::ReconcileTasksMessage {
+            framework_id: framework_id(),
+            statuses: vec![super::world::executor_update("t", known, 1).status],
+            framework: Some(aware(framework(true))),
+        }]));
+        assert_eq!(world.updates()[0].1, told);
+    }
+}
+
+#[test]
+fn an_agent_at_another_address_does_not_start_unless_the_machine_did() {
+    let mut kept = Kept::running();
+    kept.disk.files.insert(kept.path("slave.ip"), b"10.0.0.2".to_vec());
+    for policy in Policy::ALL {
+        let refused = fresh().workload.recover(kept.read(true).unwrap(), policy, &mut Vec::new());
+        let text = refused.unwrap_err().to_string();
+        assert!(text.contains("from 10.0.0.2 to 10.0.0.1") && text.contains("--ip=10.0.0.2"), "{text}");
+    }
+    kept.disk.files.insert("/w/meta/boot_id".into(), b"another".to_vec());
+    assert!(kept.restart(|_| {}).unwrap().1.forget_agent);
+}
+
+#[test]
 fn a_changed_agent_does_not_start_unless_the_machine_did() {
     let more = |info: &mut AgentInfo| info.resources = Resources::parse("cpus:8", "*").unwrap().to_protos();
     let mut kept = Kept::running();
@@ -266,12 +296,13 @@ fn a_changed_agent_does_not_start_unless_the_machine_did() {
 }
 
 #[test]
-fn what_is_missing_or_empty_was_being_written() {
+fn what_is_missing_or_left_empty_by_mesos_was_being_written() {
     let check = |end: &str, executors: usize| {
         for empty in [true, false] {
             let mut kept = Kept::running();
             let path = kept.path(end);
             if empty {
+                kept.disk.files.remove(&kept.path("slave.ip"));
                 kept.disk.files.insert(path, Vec::new());
             } else {
                 kept.disk.files.remove(&path);
