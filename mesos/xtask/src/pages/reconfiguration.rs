@@ -60,6 +60,11 @@ pub(super) fn page() -> String {
     }
     page += "\n\
          Whatever the policy:\n\n\
+         * The IP address must stay: executors call the old one, and the master shuts an agent down that comes back from another.\n  \
+         The agent refuses to start and names both. Start it with the `--ip` or `--advertise_ip` that it had; or, to move it,\n  \
+         `rm -f WORK_DIR/meta/slaves/latest`, which makes it a new agent and ends its tasks. Mesos does not write the address down,\n  \
+         so the first start after an agent of Mesos is not checked.\n\
+         * A second `mesos agent` in the same `--work_dir` is refused while the first one runs.\n\
          * Reservations and volumes that were made on the agent must fit its new resources. If one would vanish, the agent\n  \
          refuses to start and names it. Give the resources back, or remove the volume and the reservation first.\n\
          * Tasks are never killed by a change. Where they use more than the agent has now, they go on, and nothing of that kind is\n  \
