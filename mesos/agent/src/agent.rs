@@ -16,6 +16,7 @@ use mesos_daemon::access::AccessError;
 use mesos_daemon::files::{Access, Files};
 use mesos_daemon::logging::{self, Verbosity};
 use mesos_daemon::{access, endpoint};
+use mesos_fetcher::{Cache, FetchOptions};
 use mesos_modules::{Catalogue, ContainerLogger, Extension, Extensions, ModuleError, OtherFlags};
 use mesos_provisioner::Provisioner;
 use mesos_workload::compatible::Policy;
@@ -179,6 +180,7 @@ impl Agent {
                     helper,
                     provisioner.clone(),
                     (logs, extensions.logger.clone()),
+                    crate::fetcher::prepare(node, &flags).await?,
                 );
                 (containerizer, provisioner)
             }
@@ -473,11 +475,11 @@ fn start_containerizer(
     helper: Helper,
     provisioner: Option<Provisioner>,
     (logs, logger): (Logs, Option<Extension<dyn ContainerLogger>>),
+    (fetcher, cache): (FetchOptions, Cache),
 ) -> Arc<dyn Containerizer> {
     let mut options = ContainerizerOptions::new(&flags.runtime_dir);
-    options.frameworks_home =
-        (!flags.frameworks_home.is_empty()).then(|| PathBuf::from(&flags.frameworks_home));
-    options.fetcher_stall_timeout = flags.fetcher_stall_timeout;
+    options.fetcher = fetcher;
+    options.fetcher_cache = Some(cache);
     options.logs = logs;
     options.logger = logger;
     options.isolation = isolation;

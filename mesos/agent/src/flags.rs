@@ -9,6 +9,7 @@ use mesos_images::gc::GcConfig;
 use mesos_images::{Credentials, Registries, Source};
 use mesos_modules::ModuleFlags;
 use mesos_provisioner::Backend;
+use stout::Bytes;
 use stout::flags::{at_least, one_of, within};
 
 /// The longest time that executors may take to come back.
@@ -270,6 +271,25 @@ stout::flags! {
 
             /// How long a download may stand still.
             fetcher_stall_timeout: Duration = Duration::from_secs(60),
+
+            /// How much room the files may take that are kept for URIs with `cache`.
+            fetcher_cache_size: Bytes = Bytes(2 << 30),
+
+            /// Where those files are kept; `fetch` in the work directory if unset. They are removed when the agent starts.
+            fetcher_cache_dir: Option<PathBuf>,
+
+            /// Certificates, as PEM, that are trusted for https URIs beside those of the system. The users of tasks must
+            /// be able to read the file.
+            fetcher_ca_file: Option<PathBuf>,
+
+            /// Whether the server of an https URI must show a certificate that is trusted.
+            fetcher_verify_tls: bool = true,
+
+            /// Directory with `bin/hadoop`, which fetches hdfs and other URIs; else HADOOP_HOME counts, and then PATH.
+            hadoop_home: String,
+
+            /// How long Hadoop's client may take for one URI.
+            fetcher_hadoop_timeout: Duration = Duration::from_mins(30),
         }
 
         "Isolation" {

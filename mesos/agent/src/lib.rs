@@ -30,6 +30,7 @@ mod disk;
 mod docker;
 mod extensions;
 pub mod flags;
+mod fetcher;
 mod gc;
 mod http;
 mod images;

@@ -4,12 +4,14 @@
 #![forbid(unsafe_code)]
 
 mod access;
+mod checks;
 mod clients;
 mod cluster;
 mod commands;
 mod containers;
 mod docker;
 mod failover;
+mod fetching;
 mod harness;
 mod hostile;
 mod lifecycle;
@@ -17,5 +19,6 @@ mod modules;
 mod observed;
 mod partitions;
 mod returning;
+mod rotation;
 mod storage;
 mod webui;

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use mesos_api::v1;
+use mesos_fetcher::{Cache, FetchOptions};
 use mesos_modules::{ContainerLogger, Extension};
 use mesos_provisioner::{Provisioner, RuntimeConfig};
 
@@ -78,7 +79,8 @@ pub struct ContainerConfig {
     pub session: bool,
     /// Makes the command a stand-in for a container that somebody else runs; these are its instructions, which it gets
     /// from [`StandIn`](crate::StandIn). It keeps the agent's rights and no isolator applies to it: `user` only owns the
-    /// sandbox and the volumes, and fetches. Nothing can be nested in it.
+    /// sandbox and the volumes, and fetches, and the variables of `command` count only for the logger. Nothing can be
+    /// nested in it.
     pub stand_in: Option<String>,
 }
 
@@ -127,10 +129,10 @@ impl fmt::Debug for StandaloneSandboxes {
 pub struct Options {
     /// `--runtime_dir`: what survives an agent's restart, but not a reboot.
     pub runtime_dir: PathBuf,
-    /// `--frameworks_home`: where relative URIs are looked up.
-    pub frameworks_home: Option<PathBuf>,
-    /// `--fetcher_stall_timeout`: how long a download may stand still.
-    pub fetcher_stall_timeout: Duration,
+    /// How URIs are fetched.
+    pub fetcher: FetchOptions,
+    /// Without this, URIs that ask for the cache are fetched anew each time.
+    pub fetcher_cache: Option<Cache>,
     /// How large `stdout` and `stderr` of a sandbox grow, and what becomes of the older ones.
     pub logs: Logs,
     /// Gets a copy of what containers print.
@@ -154,8 +156,8 @@ impl Options {
     pub fn new(runtime_dir: impl Into<PathBuf>) -> Self {
         Self {
             runtime_dir: runtime_dir.into(),
-            frameworks_home: None,
-            fetcher_stall_timeout: Duration::from_secs(60),
+            fetcher: FetchOptions::default(),
+            fetcher_cache: None,
             logs: Logs::default(),
             logger: None,
             helper: Helper::default(),

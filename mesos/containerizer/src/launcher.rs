@@ -133,11 +133,13 @@ fn spec(
         }
         None => plan.config.command.clone(),
     };
-    let mut environment = environment(plan, &isolation, task.is_some())?;
+    let mut environment = environment(plan, &isolation, task.is_some() || plan.subject.record.stand_in)?;
     if task.is_some() {
         environment.insert(LAUNCHER.into(), task_launcher(plan, options));
     }
-    let logs = options.logs.of(&environment).map_err(refused)?;
+    // Variables that a command with the agent's rights does not get count for its output all the same.
+    let logs =
+        options.logs.of(&environment).and_then(|logs| logs.of(&own_variables(plan))).map_err(refused)?;
     let copies = match &options.logger {
         Some(logger) => logger::copies(logger, &plan.subject, &plan.config)
             .map_err(|problem| refused(problem.to_string()))?,
@@ -151,8 +153,8 @@ fn spec(
         sandbox: plan.sandbox.clone(),
         log_directory: plan.log_directory.clone(),
         user: plan.config.user.clone(),
-        frameworks_home: options.frameworks_home.clone(),
-        stall_timeout_ms: u64::try_from(options.fetcher_stall_timeout.as_millis()).unwrap_or(u64::MAX),
+        fetcher: options.fetcher.clone(),
+        fetcher_cache: options.fetcher_cache.clone(),
         stdout: logs.stdout,
         stderr: logs.stderr,
         copies,
@@ -196,11 +198,11 @@ fn task_launcher(plan: &Plan, options: &Options) -> String {
 
 /// What the container starts from, then the sandbox, then what isolators add, then the command's own; the later wins.
 ///
-/// Where the command leaves an image to its task, it stays root, and must not get anything of the task's.
+/// A stand-in, or a command that leaves an image to its task, stays root, and must not get anything of the task's.
 fn environment(
     plan: &Plan,
     isolation: &LaunchInfo,
-    is_for_task: bool,
+    stays_root: bool,
 ) -> Result<BTreeMap<String, String>, ContainerError> {
     let mut environment = match plan.config.class {
         // Who looks into a container has all that it has.
@@ -211,10 +213,8 @@ fn environment(
     let sandbox = isolation.sandbox.as_ref().unwrap_or(&plan.sandbox);
     environment.insert("MESOS_SANDBOX".into(), sandbox.display().to_string());
     environment.extend(isolation.environment.clone());
-    let own = plan.config.command.environment.iter().flat_map(|environment| &environment.variables);
-    // Secrets are resolved already.
-    for variable in own.filter(|variable| !is_for_task && variable.r#type() != variable::Type::Secret) {
-        environment.insert(variable.name.clone(), variable.value.clone().unwrap_or_default());
+    if !stays_root {
+        environment.extend(own_variables(plan));
     }
     environment.entry("PATH".into()).or_insert_with(|| DEFAULT_PATH.into());
     for (name, value) in &environment {
@@ -224,6 +224,13 @@ fn environment(
         }
     }
     Ok(environment)
+}
+
+/// Those of the command, without secrets, which an isolator resolves.
+fn own_variables(plan: &Plan) -> BTreeMap<String, String> {
+    let all = plan.config.command.environment.iter().flat_map(|environment| &environment.variables);
+    let plain = all.filter(|variable| variable.r#type() != variable::Type::Secret);
+    plain.map(|variable| (variable.name.clone(), variable.value().to_owned())).collect()
 }
 
 fn start(plan: &Plan, options: &Options) -> Result<Spawned, ContainerError> {

@@ -120,7 +120,7 @@ impl Process for ContainerizerProcess {
     const ID_PREFIX: &'static str = "containerizer";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        self.metrics = Metrics::register(cx.node().metrics());
+        self.metrics = Metrics::register(cx.node().metrics(), self.options.fetcher_cache.clone());
     }
 }
 

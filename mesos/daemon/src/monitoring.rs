@@ -278,6 +278,11 @@ pub const METRICS: &[Described] = &[
         "mesos_fetcher_fetches_total",
         "Fetches for tasks, by result.",
     ),
+    gauge(
+        "containerizer/fetcher/cache_size_{amount}_bytes",
+        "mesos_fetcher_cache_bytes",
+        "Room in the cache of URIs: total, and used.",
+    ),
     // The machine.
     gauge("system/cpus_total", "mesos_system_cpus", "Processors of the machine."),
     gauge("system/load_{time}", "mesos_system_load", "Average load of the machine."),

@@ -61,7 +61,8 @@ impl Default for ArchiveLimits {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Kind {
     Tar(Compression),
-    Gzip,
+    /// One file.
+    Single(Compression),
     Zip,
 }
 
@@ -71,6 +72,7 @@ pub(crate) enum Compression {
     Gzip,
     Bzip2,
     Xz,
+    Zstd,
 }
 
 /// Endings in the order in which they are tried: `.tar.gz` before `.gz`.
@@ -82,7 +84,12 @@ const ENDINGS: &[(&str, Kind)] = &[
     (".tar.bz2", Kind::Tar(Compression::Bzip2)),
     (".txz", Kind::Tar(Compression::Xz)),
     (".tar.xz", Kind::Tar(Compression::Xz)),
-    (".gz", Kind::Gzip),
+    (".tzst", Kind::Tar(Compression::Zstd)),
+    (".tar.zst", Kind::Tar(Compression::Zstd)),
+    (".gz", Kind::Single(Compression::Gzip)),
+    (".bz2", Kind::Single(Compression::Bzip2)),
+    (".xz", Kind::Single(Compression::Xz)),
+    (".zst", Kind::Single(Compression::Zstd)),
     (".zip", Kind::Zip),
 ];
 
@@ -111,10 +118,10 @@ pub(crate) fn extract(
     };
     let mut destination = Destination::new(directory, limits);
     match kind {
-        Kind::Tar(compression) => tarball::unpack(&mut *decompress(compression, open()?), &mut destination),
-        Kind::Gzip => {
+        Kind::Tar(compression) => tarball::unpack(&mut *decompress(compression, open()?)?, &mut destination),
+        Kind::Single(compression) => {
             let name = archive.file_stem().unwrap_or(OsStr::new("data"));
-            let mut content = decompress(Compression::Gzip, open()?);
+            let mut content = decompress(compression, open()?)?;
             destination.file(name.as_encoded_bytes(), &mut content, 0o644, None)
         }
         Kind::Zip => zipped::unpack(open()?, &mut destination),
@@ -128,14 +135,17 @@ pub(crate) fn place(directory: &Path, file: &Path) -> Result<PathBuf, ArchiveErr
     Destination::new(directory, ArchiveLimits::default()).vacate(file.as_os_str().as_encoded_bytes())
 }
 
-fn decompress(compression: Compression, file: File) -> Box<dyn Read> {
+fn decompress(compression: Compression, file: File) -> Result<Box<dyn Read>, ArchiveError> {
     let file = BufReader::new(file);
-    match compression {
+    Ok(match compression {
         Compression::None => Box::new(file),
         Compression::Gzip => Box::new(MultiGzDecoder::new(file)),
         Compression::Bzip2 => Box::new(bzip2::read::MultiBzDecoder::new(file)),
         Compression::Xz => Box::new(liblzma::read::XzDecoder::new_multi_decoder(file)),
-    }
+        Compression::Zstd => Box::new(
+            zstd::Decoder::with_buffer(file).map_err(|error| ArchiveError::Damaged(error.to_string()))?,
+        ),
+    })
 }
 
 #[cfg(test)]

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use libprocess::http::{Client, ClientError, ClientResponse, HeaderMap, Method};
+use percent_encoding::{AsciiSet, CONTROLS, percent_encode};
 use tokio::fs::File;
 use tokio::io::AsyncWriteExt;
 use tokio::time::{Instant, timeout};
@@ -15,6 +16,9 @@ use crate::item::Item;
 use crate::redirect;
 
 const REDIRECTS_MAX: usize = 10;
+
+/// What cannot stand in a request, beside all that is not ASCII. Without `%`, so that nothing is encoded twice.
+const ENCODED: &AsciiSet = &CONTROLS.add(b' ').add(b'"').add(b'<').add(b'>').add(b'`');
 
 /// Downloads a URL into a file that does not exist yet. Only the status 200 will do, after at most
 /// ten redirects.
@@ -30,6 +34,10 @@ pub(crate) async fn download(
     transfer.receive(response).await
 }
 
+fn encoded(url: &[u8]) -> String {
+    percent_encode(url, ENCODED).to_string()
+}
+
 struct Transfer<'a> {
     item: &'a Item,
     path: &'a Path,
@@ -39,7 +47,7 @@ struct Transfer<'a> {
 impl Transfer<'_> {
     /// The answer with the file.
     async fn request(&self, client: &Client, url: &str) -> Result<ClientResponse, FetchError> {
-        let mut url = url.split('#').next().unwrap_or(url).to_owned();
+        let mut url = encoded(url.split('#').next().unwrap_or(url).as_bytes());
         for _ in 0..=REDIRECTS_MAX {
             let request = client.request(Method::GET, &url, HeaderMap::new(), "");
             let response = timeout(self.stall_timeout, request)
@@ -47,10 +55,10 @@ impl Transfer<'_> {
                 .map_err(|_| self.stalled())?
                 .map_err(|error| self.failed(&error))?;
             let code = response.status.as_u16();
-            match (code, response.header("location")) {
+            match (code, response.headers.get("location").map(|location| encoded(location.as_bytes()))) {
                 (200, _) => return Ok(response),
                 (301 | 302 | 303 | 307 | 308, Some(location)) => {
-                    url = redirect::resolve(&url, location).ok_or_else(|| {
+                    url = redirect::resolve(&url, &location).ok_or_else(|| {
                         self.problem(format!("the server redirects to '{location}', which is not http"))
                     })?;
                 }
@@ -65,12 +73,12 @@ impl Transfer<'_> {
         options.write(true).create_new(true).mode(0o644);
         let options = tokio::fs::OpenOptions::from(options);
         let mut file = options.open(self.path).await.map_err(|cause| self.unwritten(cause))?;
-        let mut pace = Pace::new(self.stall_timeout);
+        let mut pace = Pace::new(self.stall_timeout, Instant::now());
         loop {
             let chunk = timeout(self.stall_timeout, response.chunk()).await.map_err(|_| self.stalled())?;
             let Some(chunk) = chunk else { return self.finish(file).await };
             let chunk = chunk.map_err(|error| self.failed(&error))?;
-            if pace.is_too_slow(chunk.len()) {
+            if pace.is_too_slow(chunk.len(), Instant::now()) {
                 return Err(self.stalled());
             }
             file.write_all(&chunk).await.map_err(|cause| self.unwritten(cause))?;
@@ -117,19 +125,34 @@ struct Pace {
 }
 
 impl Pace {
-    fn new(window: Duration) -> Self {
-        Self { window, since: Instant::now(), bytes: 0 }
+    fn new(window: Duration, since: Instant) -> Self {
+        Self { window, since, bytes: 0 }
     }
 
     /// Counts what arrived; true when a whole window passed at less than a byte a second.
-    fn is_too_slow(&mut self, bytes: usize) -> bool {
+    fn is_too_slow(&mut self, bytes: usize, now: Instant) -> bool {
         self.bytes = self.bytes.saturating_add(bytes as u64);
-        let passed = self.since.elapsed();
+        let passed = now - self.since;
         if passed < self.window {
             return false;
         }
         let slow = self.bytes < passed.as_secs();
-        *self = Self::new(self.window);
+        *self = Self::new(self.window, now);
         slow
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn less_than_a_byte_a_second_over_a_whole_window_is_too_slow() {
+        let start = Instant::now();
+        let mut pace = Pace::new(Duration::from_secs(10), start);
+        let arrivals = [(1, 9), (1000, 10), (1, 15), (8, 20)];
+        let slow =
+            arrivals.map(|(bytes, second)| pace.is_too_slow(bytes, start + Duration::from_secs(second)));
+        assert_eq!(slow, [false, false, false, true]);
     }
 }

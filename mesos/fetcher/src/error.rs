@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use crate::archive::ArchiveError;
 
-/// Why a URI could not be fetched, or what was fetched could not be handed over.
+/// Why a URI could not be fetched.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum FetchError {
@@ -74,14 +74,12 @@ pub enum FetchError {
         /// What was found.
         cause: ArchiveError,
     },
-    /// The sandbox could not be given to its user.
-    #[error("failed to give {} to user '{user}': {cause}", path.display())]
-    Chown {
-        /// The file or directory.
-        path: PathBuf,
-        /// Whom it should belong to.
-        user: String,
+    /// What was fetched does not have the checksum that its URI names.
+    #[error("failed to fetch '{uri}': {problem}")]
+    Checksum {
+        /// The URI.
+        uri: String,
         /// What was found.
-        cause: io::Error,
+        problem: String,
     },
 }

@@ -1,17 +1,17 @@
 //! Working through the URIs of a command.
 
-use std::fs::Permissions;
+use std::fs::{self, Permissions};
 use std::io;
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use libprocess::http::Client;
 use mesos_api::v1::command_info::Uri;
 
 use crate::archive::{self, ArchiveError, ArchiveLimits, Kind};
+use crate::cache::Answer;
 use crate::item::{Item, Source, Treatment};
-use crate::{FetchError, chown_all, download, local};
+use crate::{CacheLink, FetchError, FetchOptions, download, hadoop, local};
 
 /// What to fetch, and where to.
 #[derive(Debug, Clone, PartialEq)]
@@ -20,13 +20,8 @@ pub struct FetchPlan {
     pub uris: Vec<Uri>,
     /// The directory that gets the files; it must exist.
     pub sandbox: PathBuf,
-    /// Whom the sandbox and all in it is given to at the end, if somebody.
-    pub user: Option<String>,
-    /// Where relative paths are looked up.
-    pub frameworks_home: Option<PathBuf>,
-    /// How long a download may stand still: it fails when less than a byte a second arrived over
-    /// this time.
-    pub stall_timeout: Duration,
+    /// How sources are found and reached.
+    pub options: FetchOptions,
     /// How much one archive may unpack to.
     pub limits: ArchiveLimits,
 }
@@ -37,9 +32,7 @@ impl FetchPlan {
         Self {
             uris,
             sandbox: sandbox.into(),
-            user: None,
-            frameworks_home: None,
-            stall_timeout: Duration::from_secs(60),
+            options: FetchOptions::default(),
             limits: ArchiveLimits::default(),
         }
     }
@@ -55,7 +48,7 @@ pub fn validate(uris: &[Uri], frameworks_home: Option<&Path>) -> Result<(), Fetc
 }
 
 /// Fetches everything a plan names, in order; `progress` gets a line for the log of the task at
-/// each step.
+/// each step. A `cache` that fails is done without.
 ///
 /// # Errors
 ///
@@ -67,26 +60,79 @@ pub fn validate(uris: &[Uri], frameworks_home: Option<&Path>) -> Result<(), Fetc
 /// Dropping the future stops the download under way; an extraction under way goes on.
 pub async fn fetch(
     plan: &FetchPlan,
-    client: &Client,
+    cache: Option<CacheLink>,
     mut progress: impl FnMut(&str),
 ) -> Result<(), FetchError> {
-    let home = plan.frameworks_home.as_deref();
+    let home = plan.options.frameworks_home.as_deref();
     let items: Vec<Item> = plan.uris.iter().map(|uri| Item::new(uri, home)).collect::<Result<_, _>>()?;
+    let mut sources = Sources { plan, client: plan.options.client(), cache };
     for item in &items {
         progress(&format!("Fetching '{}'", item.uri));
         let path = place(item, &plan.sandbox)?;
-        match &item.source {
-            Source::Local(from) => local::copy(item, from, &path).await?,
-            Source::Web(url) => download::download(item, client, url, &path, plan.stall_timeout).await?,
-        }
+        let how = sources.obtain(item, &path).await?;
         let what = treat(item, &path, plan).await?;
-        progress(&format!("Fetched '{}' to '{}'{what}", item.uri, path.display()));
-    }
-    if let Some(user) = plan.user.clone() {
-        let sandbox = plan.sandbox.clone();
-        blocking(move || chown_all(&sandbox, &user)).await?;
+        progress(&format!("Fetched '{}' to '{}'{how}{what}", item.uri, path.display()));
     }
     Ok(())
+}
+
+/// Where files come from.
+struct Sources<'a> {
+    plan: &'a FetchPlan,
+    client: Client,
+    cache: Option<CacheLink>,
+}
+
+impl Sources<'_> {
+    /// Brings the file to `path`; says what the cache had to do with it.
+    async fn obtain(&mut self, item: &Item, path: &Path) -> Result<&'static str, FetchError> {
+        if !item.wants_cache {
+            return self.transfer(item, path).await.map(|()| "");
+        }
+        let (uri, to) = (item.uri.clone(), path.to_owned());
+        let answer = self.with_cache(move |cache| cache.ask(&uri, &to)).await;
+        if answer == Some(Answer::Present) && verify(item, path).await.is_ok() {
+            return Ok(" from the cache");
+        }
+        // The cache may have left half a file there.
+        let path = place(item, &self.plan.sandbox)?;
+        self.transfer(item, &path).await?;
+        let is_kept = answer == Some(Answer::Wanted)
+            && self.with_cache(move |cache| cache.offer(&path)).await == Some(true);
+        Ok(if is_kept { " and to the cache" } else { " without the cache" })
+    }
+
+    /// After an error the two ends are out of step, so the link is given up.
+    async fn with_cache<T: Send + 'static>(
+        &mut self,
+        work: impl FnOnce(&CacheLink) -> io::Result<T> + Send + 'static,
+    ) -> Option<T> {
+        let cache = self.cache.take()?;
+        let (output, cache) = blocking(move || work(&cache).map(|output| (output, cache))).await.ok()?;
+        self.cache = Some(cache);
+        Some(output)
+    }
+
+    async fn transfer(&self, item: &Item, path: &Path) -> Result<(), FetchError> {
+        let options = &self.plan.options;
+        match &item.source {
+            Source::Local(from) => local::copy(item, from, path).await,
+            Source::Web(url) => {
+                download::download(item, &self.client, url, path, options.stall_timeout).await
+            }
+            Source::Hadoop(url) => hadoop::copy(item, url, path, options).await,
+        }?;
+        verify(item, path).await
+    }
+}
+
+/// Removes a file that does not have the checksum of its URI.
+async fn verify(item: &Item, path: &Path) -> Result<(), FetchError> {
+    let Some(checksum) = item.checksum.clone() else { return Ok(()) };
+    let path = path.to_owned();
+    blocking(move || checksum.verify(&path).inspect_err(|_| drop(fs::remove_file(&path))))
+        .await
+        .map_err(|problem| FetchError::Checksum { uri: item.uri.clone(), problem })
 }
 
 /// Where the file goes, with the directories above it made, and what lay there removed.
@@ -105,17 +151,25 @@ async fn treat(item: &Item, path: &Path, plan: &FetchPlan) -> Result<&'static st
     match (item.treatment, Kind::of(path)) {
         (Treatment::Keep, _) => Ok(""),
         (Treatment::MakeExecutable, _) => {
-            std::fs::set_permissions(path, Permissions::from_mode(0o755))
-                .map_err(|cause| FetchError::Write { uri: item.uri.clone(), path: path.to_owned(), cause })?;
+            fs::set_permissions(path, Permissions::from_mode(0o755)).map_err(|cause| FetchError::Write {
+                uri: item.uri.clone(),
+                path: path.to_owned(),
+                cause,
+            })?;
             Ok(" and made it executable")
         }
         (Treatment::Extract, None) => Ok(" (kept as it is: its name is not that of an archive)"),
         (Treatment::Extract, Some(kind)) => {
             let (archive, sandbox, limits) = (path.to_owned(), plan.sandbox.clone(), plan.limits);
-            let (uri, path) = (item.uri.clone(), path.to_owned());
-            blocking(move || archive::extract(kind, &archive, &sandbox, limits))
-                .await
-                .map_err(|cause| FetchError::Extract { uri, path, cause })?;
+            let inode = || path.symlink_metadata().map(|metadata| metadata.ino()).ok();
+            let before = inode();
+            blocking(move || archive::extract(kind, &archive, &sandbox, limits)).await.map_err(|cause| {
+                FetchError::Extract { uri: item.uri.clone(), path: path.to_owned(), cause }
+            })?;
+            // As in Mesos, a cached archive takes no room in the sandbox. One of its entries may have its name by now.
+            if item.wants_cache && inode() == before {
+                let _ = fs::remove_file(path);
+            }
             Ok(" and extracted it")
         }
     }

@@ -5,6 +5,7 @@ use std::path::{Component, Path, PathBuf};
 use mesos_api::v1::command_info::Uri;
 
 use crate::FetchError;
+use crate::checksum::Checksum;
 
 /// Where the bytes of a URI come from.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -13,6 +14,8 @@ pub(crate) enum Source {
     Local(PathBuf),
     /// A web server.
     Web(String),
+    /// Whatever Hadoop's client makes of it.
+    Hadoop(String),
 }
 
 /// What happens to a file once it is there.
@@ -31,6 +34,8 @@ pub(crate) struct Item {
     /// Relative to the sandbox, and inside it.
     pub(crate) output: PathBuf,
     pub(crate) treatment: Treatment,
+    pub(crate) checksum: Option<Checksum>,
+    pub(crate) wants_cache: bool,
 }
 
 impl Item {
@@ -43,12 +48,13 @@ impl Item {
         if let Some(refused) = value.chars().find(|c| matches!(c, '\\' | '\'') || c.is_control()) {
             return Err(invalid(format!("the URI holds the character {refused:?}")));
         }
-        let source = source(value, frameworks_home).map_err(invalid)?;
+        let (location, checksum) = Checksum::split(value).map_err(invalid)?;
+        let source = source(location, frameworks_home).map_err(invalid)?;
         let output = match uri.output_file.as_deref() {
             Some(file) => {
                 inside(file).map_err(|problem| invalid(format!("output_file '{file}' {problem}")))?
             }
-            None => inside(base_name(value, &source).map_err(invalid)?)
+            None => inside(base_name(location, &source).map_err(invalid)?)
                 .map_err(|problem| invalid(format!("its file name {problem}")))?,
         };
         let treatment = if uri.executable.unwrap_or(false) {
@@ -58,7 +64,7 @@ impl Item {
         } else {
             Treatment::Keep
         };
-        Ok(Self { uri: value.to_owned(), source, output, treatment })
+        Ok(Self { uri: value.to_owned(), source, output, treatment, checksum, wants_cache: uri.cache() })
     }
 }
 
@@ -85,17 +91,21 @@ fn source(uri: &str, frameworks_home: Option<&Path>) -> Result<Source, String> {
             }
             _ => Err("the URI has no path".into()),
         },
-        scheme => Err(format!("the scheme '{scheme}' is not supported (file, http and https are)")),
+        "ftp" | "ftps" => {
+            Err(format!("the scheme '{scheme}' is not supported: serve the file by http or https"))
+        }
+        // Nothing that the client would take for an option.
+        _ if scheme.starts_with(|c: char| c.is_ascii_alphabetic()) => Ok(Source::Hadoop(uri.to_owned())),
+        _ => Err(format!("'{scheme}' is no scheme")),
     }
 }
 
 /// The last part of the path; a query and a fragment are not part of it.
 fn base_name<'a>(uri: &'a str, source: &Source) -> Result<&'a str, String> {
     let path = match source {
-        Source::Local(_) => uri,
+        Source::Local(_) | Source::Hadoop(_) => uri.trim_end_matches('/'),
         Source::Web(_) => uri.split(['?', '#']).next().unwrap_or(uri),
     };
-    let path = if matches!(source, Source::Local(_)) { path.trim_end_matches('/') } else { path };
     match path.rsplit('/').next() {
         Some(name) if !name.is_empty() => Ok(name),
         _ => Err("the URI names no file".into()),
@@ -152,6 +162,8 @@ mod tests {
         check("file://localhost/a/b", Ok((local("/a/b"), "b")));
         check("b/c", Ok((local("/home/frameworks/b/c"), "c")));
         check("http://h:80/x/y.zip?a=/b#c", Ok((web("http://h:80/x/y.zip?a=/b#c"), "y.zip")));
+        check("s3a://b/x/", Ok((Source::Hadoop("s3a://b/x/".into()), "x")));
+        check("/a#b=c", Ok((local("/a#b=c"), "a#b=c")));
         check("https://h/x", Ok((web("https://h/x"), "x")));
         check("HTTP://h/x", Ok((web("HTTP://h/x"), "x")));
     }
@@ -163,7 +175,9 @@ mod tests {
         check("http://h", Err("no path"));
         check("http://h/", Err("no path"));
         check("http://h/a/", Err("names no file"));
-        check("hdfs://h/a", Err("'hdfs'"));
+        check("ftp://h/a", Err("'ftp' is not supported"));
+        check("-D://h/a", Err("no scheme"));
+        check("/a#sha256=abc", Err("64 hexadecimal digits"));
         check("/a/it's", Err("character '\\''"));
         check("/a/b\\c", Err("character '\\\\'"));
         check("/a/..", Err("not within the sandbox"));

@@ -8,16 +8,19 @@ use serde_json::{Value, json};
 use super::engine::{Engine, IMAGE};
 use super::{UNTIL_GO, cluster, ends, file, name, read, running, task};
 use crate::harness::{Cluster, Executor, Framework, executor_task, get, get_json, launch, mesos, until};
+use crate::rotation;
 
 #[test]
 fn command_tasks_run_as_they_ask() {
     let Some(engine) = Engine::start() else { return };
     let resources = "--resources=cpus:2;mem:2048;disk(web):64;ports:[31000-31000]";
-    let (cluster, mut framework) = cluster(&engine.socket(), &[resources, "--docker_remove_delay=0secs"]);
+    let flags = [[resources, "--docker_remove_delay=0secs"], rotation::FLAGS].concat();
+    let (cluster, mut framework) = cluster(&engine.socket(), &flags);
     task_has_its_files_variables_and_user_and_is_removed(&engine, &cluster, &mut framework);
     server_is_checked_within_reached_from_outside_and_measured(&engine, &cluster, &mut framework);
     check_that_hangs_makes_the_task_unhealthy(&mut framework);
     memory_is_the_reason_if_it_runs_out(&engine, &cluster, &mut framework);
+    rotation::check_own_rotation(&mut framework, json!({ "type": "DOCKER", "docker": { "image": IMAGE } }));
     drop(framework);
     let mut execute = mesos(&cluster.scratch);
     execute.args([

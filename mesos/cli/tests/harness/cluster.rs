@@ -159,6 +159,12 @@ impl Cluster {
         });
     }
 
+    /// Waits until an agent has cleaned up after its containers: their mounts would outlast the test.
+    pub(crate) fn until_no_containers(&self, number: usize) {
+        let containers = self.scratch.join(&format!("runtime-{number}/containers"));
+        until("the containers to go", || (std::fs::read_dir(&containers).ok()?.count() == 0).then_some(()));
+    }
+
     fn until_master(&mut self) {
         until("the master to listen", || {
             assert!(self.daemon.is_running(), "the master ended: {}", self.daemon.log());

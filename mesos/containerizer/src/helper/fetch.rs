@@ -1,13 +1,13 @@
 //! A stage of its own that fetches URIs, with the rights of the container's user.
 
 use std::io::{self, Read, Write};
+use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::net::UnixStream;
 use std::path::Path;
 use std::process::{ExitCode, Stdio};
-use std::time::Duration;
 
-use libprocess::http::Client;
 use mesos_api::v1::CommandInfo;
-use mesos_fetcher::{FetchError, FetchPlan, fetch};
+use mesos_fetcher::{CacheLink, FetchError, FetchPlan, fetch};
 use mesos_linux::process::Identity;
 use nix::sys::signal::SigSet;
 use nix::unistd::fchdir;
@@ -20,14 +20,17 @@ use crate::sandbox::open_directory;
 /// A longer reason for a failure is cut.
 const PROBLEM_SIZE_MAX: u64 = 64 * 1024;
 
-/// Fetches in another process, which sees the files and the network of the machine, and waits for it.
-pub(super) fn fetch_apart(directory: &ContainerDir) -> Result<(), String> {
+/// Fetches in another process, which sees the files and the network of the machine, and waits for it. This one
+/// still has the agent's rights, and serves it the cache on its standard input.
+pub(super) fn fetch_apart(directory: &ContainerDir, spec: &Spec) -> Result<(), String> {
     let failed = |error: io::Error| format!("Failed to fetch: {error}");
+    let (near, far) = UnixStream::pair().map_err(failed)?;
     let mut child = stage(Path::new(PROGRAM), FETCH, directory)
-        .stdin(Stdio::null())
+        .stdin(OwnedFd::from(far))
         .stdout(Stdio::piped())
         .spawn()
         .map_err(failed)?;
+    serve_cache(spec, near);
     let mut problem = Vec::new();
     if let Some(stdout) = child.stdout.take() {
         stdout.take(PROBLEM_SIZE_MAX).read_to_end(&mut problem).map_err(failed)?;
@@ -37,6 +40,13 @@ pub(super) fn fetch_apart(directory: &ContainerDir) -> Result<(), String> {
         (true, true) => Ok(()),
         (true, false) => Err(format!("Failed to fetch: the fetcher ended with {status}")),
         (false, _) => Err(String::from_utf8_lossy(&problem).into_owned()),
+    }
+}
+
+fn serve_cache(spec: &Spec, stream: UnixStream) {
+    let Some(cache) = &spec.fetcher_cache else { return };
+    if let Err(error) = cache.serve(stream, spec.user.as_deref().unwrap_or_default()) {
+        eprintln!("Going on without the cache in {}: {error}", cache.directory.display());
     }
 }
 
@@ -75,16 +85,14 @@ pub(super) fn identity(name: &str) -> Result<Identity, String> {
 }
 
 fn fetch_uris(spec: &Spec, command: &CommandInfo) -> Result<(), String> {
-    let plan = FetchPlan {
-        frameworks_home: spec.frameworks_home.clone(),
-        stall_timeout: Duration::from_millis(spec.stall_timeout_ms),
-        ..FetchPlan::new(command.uris.clone(), Path::new("."))
-    };
+    let plan =
+        FetchPlan { options: spec.fetcher.clone(), ..FetchPlan::new(command.uris.clone(), Path::new(".")) };
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_all()
         .build()
         .map_err(|error| format!("Failed to fetch: {error}"))?;
-    runtime.block_on(fetch(&plan, &Client::new(), |line| eprintln!("{line}"))).map_err(|error| told(&error))
+    let cache = io::stdin().as_fd().try_clone_to_owned().ok().map(|input| CacheLink::new(input.into()));
+    runtime.block_on(fetch(&plan, cache, |line| eprintln!("{line}"))).map_err(|error| told(&error))
 }
 
 /// The cause before the path, which may be long.

@@ -56,7 +56,7 @@ fn run(directory: &ContainerDir, report: &mut File) -> Result<Infallible, String
     let mut stdin = Stdin::open(directory, &spec)?;
     confine::join_cgroups(isolation)?;
     if !command.uris.is_empty() {
-        fetch_apart(directory)?;
+        fetch_apart(directory, &spec)?;
     }
     // An image has users of its own.
     let user = spec.user.as_deref().filter(|_| spec.task.is_none() && !spec.stand_in);

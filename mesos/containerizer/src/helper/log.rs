@@ -1,7 +1,7 @@
 //! A sandbox file that holds the end of a stream, within a bound.
 
 use std::fs::File;
-use std::io::{self, Write};
+use std::io::{self, Read, Write};
 use std::os::fd::OwnedFd;
 use std::path::Path;
 use std::thread::{self, JoinHandle};
@@ -109,9 +109,10 @@ impl Log {
             return;
         }
         let (name, owner) = (self.older(age), self.owner);
+        let size_max = self.rotation.size_max.unwrap_or(u64::MAX);
         let Ok(directory) = self.directory.try_clone() else { return };
         // What cannot be packed stays as it is.
-        let packing = thread::Builder::new().spawn(move || drop(pack(&directory, &name, owner)));
+        let packing = thread::Builder::new().spawn(move || drop(pack(&directory, &name, owner, size_max)));
         self.packing = packing.ok();
     }
 
@@ -123,12 +124,16 @@ impl Log {
     }
 }
 
-/// Puts a packed file in the place of a file.
-fn pack(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<()> {
+/// Puts a packed file in the place of a file. One beyond the bound is the user's work, and could keep this process, which
+/// is in none of the container's bounds, busy for days.
+fn pack(directory: &OwnedFd, name: &str, owner: Owner, size_max: u64) -> io::Result<()> {
     let flags = OFlag::O_RDONLY | OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_CLOEXEC;
-    let mut file = File::from(openat(directory, name, flags, Mode::empty())?);
+    let file = File::from(openat(directory, name, flags, Mode::empty())?);
     if !file.metadata()?.is_file() {
         return Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is not a regular file")));
+    }
+    if file.metadata()?.len() > size_max {
+        return Err(io::ErrorKind::FileTooLarge.into());
     }
     let packed = format!("{name}{PACKED}");
     let removed = unlinkat(directory, packed.as_str(), UnlinkatFlags::NoRemoveDir);
@@ -136,7 +141,7 @@ fn pack(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<()> {
         removed?;
     }
     let mut encoder = GzEncoder::new(create(directory, &packed, owner)?, Compression::default());
-    if let Err(error) = io::copy(&mut file, &mut encoder).and_then(|_| encoder.finish()) {
+    if let Err(error) = io::copy(&mut file.take(size_max), &mut encoder).and_then(|_| encoder.finish()) {
         // Half of it is of no use.
         let _ = unlinkat(directory, packed.as_str(), UnlinkatFlags::NoRemoveDir);
         return Err(error);
@@ -166,7 +171,7 @@ fn create(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<File> {
 #[cfg(test)]
 mod tests {
     use std::fs;
-    use std::io::{BufReader, Read};
+    use std::io::BufReader;
     use std::os::unix::fs::symlink;
 
     use super::*;
@@ -203,6 +208,20 @@ mod tests {
                 assert_eq!(text, format!("{:04}", 8 - age), "{name}");
             }
         }
+    }
+
+    #[test]
+    fn file_that_the_user_has_blown_up_is_not_packed() {
+        let directory = tempfile::tempdir().unwrap();
+        let rotation = Rotation { compresses: true, ..bounded(4) };
+        let mut log = Log::open(directory.path(), "stdout", rotation, None).unwrap();
+        log.file.set_len(1 << 20).unwrap();
+        log.append(b"12345").unwrap();
+        log.finish_packing();
+        assert_eq!(
+            ["stdout.1", "stdout.1.gz"].map(|name| directory.path().join(name).exists()),
+            [true, false]
+        );
     }
 
     #[test]

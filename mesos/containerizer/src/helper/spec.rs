@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use mesos_api::v1::CommandInfo;
+use mesos_fetcher::{Cache, FetchOptions};
 use serde::{Deserialize, Serialize};
 
 use crate::launch_info::LaunchInfo;
@@ -23,8 +24,10 @@ pub(crate) struct Spec {
     /// The directory of `stdout` and `stderr`.
     pub(crate) log_directory: PathBuf,
     pub(crate) user: Option<String>,
-    pub(crate) frameworks_home: Option<PathBuf>,
-    pub(crate) stall_timeout_ms: u64,
+    #[serde(default)]
+    pub(crate) fetcher: FetchOptions,
+    #[serde(default)]
+    pub(crate) fetcher_cache: Option<Cache>,
     /// What happens to `stdout` and `stderr` when they are full.
     #[serde(default)]
     pub(crate) stdout: Rotation,

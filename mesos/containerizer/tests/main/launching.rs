@@ -276,10 +276,10 @@ fn what_cannot_be_done_is_refused() {
         );
         assert!(
             refusal("c", |config| {
-                config.command.uris = vec![Uri { value: "gopher://h/x".into(), ..Default::default() }];
+                config.command.uris = vec![Uri { value: "ftp://h/x".into(), ..Default::default() }];
             })
             .await
-            .contains("'gopher'")
+            .contains("'ftp'")
         );
         assert!(
             refusal("c", |config| config.user = Some("no-such-user".into())).await.contains("no-such-user")

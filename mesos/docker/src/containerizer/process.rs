@@ -104,12 +104,13 @@ impl DockerProcess {
         let plan = translate::plan(&id.value, &config, &self.options)?;
         let stand_in = Some(serde_json::to_string(&plan).map_err(|error| error.to_string())?);
         let executor = &self.options.executor;
-        // It has the agent's rights, so none of the framework's variables.
         let command = CommandInfo {
             shell: Some(false),
             value: Some(executor.program.to_string_lossy().into_owned()),
             arguments: [&["mesos-docker-executor".to_owned()], executor.arguments.as_slice()].concat(),
             uris: config.command.uris,
+            // For the logger alone: a stand-in has the agent's rights, and is given none of them.
+            environment: config.command.environment,
             ..CommandInfo::default()
         };
         Ok(ContainerConfig { command, stand_in, container: None, image_is_for_task: false, ..config })

@@ -169,6 +169,9 @@ impl DefaultExecutor {
         };
         let checks = Checks::new(task.info.check.as_ref(), task.info.health_check.as_ref(), runner);
         task.check_status = checks.first_check_status();
+        if !self.connected {
+            checks.pause();
+        }
         let (teller, id) = (driver.clone(), task_id.clone());
         let tell = move |checked| {
             let id = id.clone();

@@ -106,7 +106,7 @@ fn kinds_go_by_the_ending() {
         ("a.tgz", Some(Kind::Tar(Compression::Gzip))),
         ("a.tbz2", Some(Kind::Tar(Compression::Bzip2))),
         ("a.tar.xz", Some(Kind::Tar(Compression::Xz))),
-        ("a.gz", Some(Kind::Gzip)),
+        ("a.gz", Some(Kind::Single(Compression::Gzip))),
         ("a.zip", Some(Kind::Zip)),
         ("a.TAR", None),
         ("a.jar", None),
@@ -116,34 +116,55 @@ fn kinds_go_by_the_ending() {
     }
 }
 
+/// With each compression, and its ending.
+fn packed(plain: &[u8]) -> [(&'static str, Vec<u8>); 4] {
+    let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    gzip.write_all(plain).unwrap();
+    let mut bzip2 = bzip2::write::BzEncoder::new(Vec::new(), bzip2::Compression::fast());
+    bzip2.write_all(plain).unwrap();
+    [
+        ("gz", gzip.finish().unwrap()),
+        ("bz2", bzip2.finish().unwrap()),
+        ("xz", liblzma::encode_all(plain, 1).unwrap()),
+        ("zst", zstd::encode_all(plain, 1).unwrap()),
+    ]
+}
+
 #[test]
 fn tarballs_of_every_compression_are_unpacked() {
-    let plain = sample();
-    let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    gzip.write_all(&plain).unwrap();
-    let mut bzip2 = bzip2::write::BzEncoder::new(Vec::new(), bzip2::Compression::fast());
-    bzip2.write_all(&plain).unwrap();
-    let mut xz = liblzma::write::XzEncoder::new(Vec::new(), 1);
-    xz.write_all(&plain).unwrap();
-    for (name, content) in [
-        ("a.tar", plain),
-        ("a.tgz", gzip.finish().unwrap()),
-        ("a.tar.bz2", bzip2.finish().unwrap()),
-        ("a.txz", xz.finish().unwrap()),
-    ] {
+    let check = |name: &str, content: &[u8]| {
         let place = Place::new();
-        place.extract(name, &content).unwrap_or_else(|error| panic!("{name}: {error}"));
+        place.extract(name, content).unwrap();
         check_sample(&place);
+    };
+    check("a.tar", &sample());
+    for (ending, content) in packed(&sample()) {
+        check(&format!("a.tar.{ending}"), &content);
+        check(&format!("a.t{ending}"), &content);
     }
 }
 
 #[test]
-fn gzip_alone_gives_one_file() {
-    let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
-    gzip.write_all(b"text").unwrap();
+fn compression_alone_gives_one_file_unless_it_is_cut_off() {
+    for (ending, content) in packed(b"text") {
+        let (place, name) = (Place::new(), format!("notes.txt.{ending}"));
+        place.extract(&name, &content).unwrap();
+        assert_eq!(place.read("notes.txt"), "text");
+        assert!(place.extract(&name, &content[..content.len() - 2]).is_err(), "{name}");
+    }
+}
+
+#[test]
+fn names_in_a_zip_are_utf_8_whether_it_says_so_or_not_and_else_those_of_dos() {
+    let mut content = zip_of(&[("語", "said"), ("AAAA", "unsaid"), ("BBBB", "old")]);
+    for (from, to) in [(b"AAAA", "öß".as_bytes()), (b"BBBB", b"caf\x82")] {
+        while let Some(at) = content.windows(4).position(|bytes| bytes == from) {
+            content[at..at + 4].copy_from_slice(to);
+        }
+    }
     let place = Place::new();
-    place.extract("notes.txt.gz", &gzip.finish().unwrap()).unwrap();
-    assert_eq!(place.read("notes.txt"), "text");
+    place.extract("a.zip", &content).unwrap();
+    assert_eq!(["語", "öß", "café"].map(|name| place.read(name)), ["said", "unsaid", "old"]);
 }
 
 fn zip_of(entries: &[(&str, &str)]) -> Vec<u8> {

@@ -24,7 +24,11 @@ fn unpack_entry<R: Read>(
     mut entry: ZipFile<'_, R>,
     destination: &mut Destination,
 ) -> Result<(), ArchiveError> {
-    let name = entry.name().map_err(damaged)?.into_owned().into_bytes();
+    // Many programs write UTF-8 without saying so, and by the format that would be the code page of DOS.
+    let name = match str::from_utf8(entry.name_raw()) {
+        Ok(name) => name.as_bytes().to_vec(),
+        Err(_) => entry.name().map_err(damaged)?.into_owned().into_bytes(),
+    };
     let mode = entry.unix_mode();
     if entry.is_symlink() {
         let mut target = Vec::new();

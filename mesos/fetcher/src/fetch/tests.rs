@@ -1,12 +1,19 @@
-use std::fs;
+mod cached;
+mod hadoop;
+
 use std::io::{Read, Write};
 use std::net::{SocketAddr, TcpListener, TcpStream};
 use std::os::unix::fs::symlink;
 use std::thread;
+use std::time::Duration;
 
 use tempfile::TempDir;
 
 use super::*;
+
+const SHA256_OF_ABC: &str = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad";
+const SHA512_OF_ABC: &str = "ddaf35a193617abacc417349ae20413112e6fa4e89a97ea20a9eeee64b55d39a\
+                             2192992a274fc1a836ba3c23a3feebbd454d4423643ce80e2a9ac94fa54ca49f";
 
 /// A web server with a script: what it answers to each path.
 fn serve(answer: impl Fn(&str, &mut TcpStream) + Send + Sync + 'static) -> SocketAddr {
@@ -47,12 +54,12 @@ impl Sandbox {
     }
 
     fn plan(&self, uris: Vec<Uri>) -> FetchPlan {
-        FetchPlan { stall_timeout: Duration::from_secs(10), ..FetchPlan::new(uris, self.0.path()) }
+        FetchPlan::new(uris, self.0.path())
     }
 
     async fn fetch(&self, uris: Vec<Uri>) -> Result<(), String> {
         let plan = self.plan(uris);
-        fetch(&plan, &Client::new(), |_| {}).await.map_err(|error| error.to_string())
+        fetch(&plan, None, |_| {}).await.map_err(|error| error.to_string())
     }
 
     fn read(&self, name: &str) -> String {
@@ -97,8 +104,9 @@ async fn relative_path_is_looked_up_in_frameworks_home() {
     let home = TempDir::new().unwrap();
     fs::write(home.path().join("f"), "here").unwrap();
     let sandbox = Sandbox::new();
-    let plan = FetchPlan { frameworks_home: Some(home.path().to_owned()), ..sandbox.plan(vec![uri("f")]) };
-    fetch(&plan, &Client::new(), |_| {}).await.unwrap();
+    let mut plan = sandbox.plan(vec![uri("f")]);
+    plan.options.frameworks_home = Some(home.path().to_owned());
+    fetch(&plan, None, |_| {}).await.unwrap();
     assert_eq!(sandbox.read("f"), "here");
 }
 
@@ -203,8 +211,8 @@ async fn silent_server_is_given_up() {
     for path in ["half", "nothing"] {
         let sandbox = Sandbox::new();
         let mut plan = sandbox.plan(vec![uri(format!("http://{address}/{path}"))]);
-        plan.stall_timeout = Duration::from_millis(200);
-        let error = fetch(&plan, &Client::new(), |_| {}).await.unwrap_err();
+        plan.options.stall_timeout = Duration::from_millis(200);
+        let error = fetch(&plan, None, |_| {}).await.unwrap_err();
         assert!(matches!(error, FetchError::Stalled { .. }), "{error}");
     }
 }
@@ -212,7 +220,44 @@ async fn silent_server_is_given_up() {
 #[tokio::test]
 async fn nothing_is_fetched_when_one_uri_is_bad() {
     let sandbox = Sandbox::new();
-    let error = sandbox.fetch(vec![uri("/etc/hosts"), uri("gopher://h/x")]).await.unwrap_err();
-    assert!(error.contains("'gopher'"), "{error}");
+    let error = sandbox.fetch(vec![uri("/etc/hosts"), uri("ftp://h/x")]).await.unwrap_err();
+    assert!(error.contains("'ftp'"), "{error}");
     assert_eq!(fs::read_dir(sandbox.0.path()).unwrap().count(), 0);
+}
+
+#[tokio::test]
+async fn names_need_not_be_ascii() {
+    let address = serve(|path, stream| match path {
+        "/%41/gr%C3%BC%C3%9F%20dich.tar" => answer_with(stream, "302 Found", "Location: /é\r\n", b""),
+        "/%C3%A9" => answer_with(stream, "200 OK", "", &tarball("日本/語", "text")),
+        _ => answer_with(stream, "404 Not Found", "", b""),
+    });
+    let sandbox = Sandbox::new();
+    let local = uri(sandbox.0.path().join("日本/語").display());
+    let renamed = Uri { output_file: Some("ø/å".into()), ..local };
+    sandbox.fetch(vec![uri(format!("http://{address}/%41/grüß dich.tar")), renamed]).await.unwrap();
+    assert!(sandbox.0.path().join("grüß dich.tar").exists());
+    assert_eq!(sandbox.read("ø/å"), "text");
+}
+
+#[tokio::test]
+async fn output_file_says_whether_it_is_an_archive() {
+    let address = serve(|_, stream| answer_with(stream, "200 OK", "", &tarball("inside", "text")));
+    let sandbox = Sandbox::new();
+    let named = Uri { output_file: Some("in/a.tar".into()), ..uri(format!("http://{address}/get?id=1")) };
+    sandbox.fetch(vec![named]).await.unwrap();
+    assert_eq!(sandbox.read("inside"), "text");
+}
+
+#[tokio::test]
+async fn file_stays_only_if_it_has_its_checksum() {
+    let address = serve(|path, stream| answer_with(stream, "200 OK", "", &path.as_bytes()[1..]));
+    for checksum in [format!("sha256={SHA256_OF_ABC}"), format!("sha512={SHA512_OF_ABC}").to_uppercase()] {
+        let sandbox = Sandbox::new();
+        let uris = ["abc", "abd"].map(|name| uri(format!("http://{address}/{name}#{checksum}")));
+        let error = sandbox.fetch(uris.into()).await.unwrap_err();
+        assert!(error.contains("/abd#") && error.contains("has another checksum"), "{error}");
+        assert_eq!(sandbox.read("abc"), "abc");
+        assert!(!sandbox.0.path().join("abd").exists());
+    }
 }

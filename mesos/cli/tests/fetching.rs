@@ -1,0 +1,165 @@
+//! URIs of tasks: the cache, TLS, and Hadoop's client.
+
+use std::fs::{self, Permissions};
+use std::io::{BufRead, BufReader, Write};
+use std::net::{TcpListener, TcpStream};
+use std::os::unix::fs::{MetadataExt, PermissionsExt, symlink};
+use std::process::Command;
+
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use serde_json::{Value, json};
+
+use crate::harness::{
+    Cluster, Daemon, Framework, Scratch, command_task, framework_info, get_json, processes_of, until,
+};
+
+struct Site {
+    framework: Framework,
+    cluster: Cluster,
+}
+
+impl Site {
+    fn new(agent_flags: &[&str]) -> Self {
+        let cluster = Cluster::separate(1, &["--allocation_interval=50ms"], agent_flags);
+        Self { framework: Framework::subscribe(cluster.master(), framework_info("fetching")), cluster }
+    }
+
+    /// A task that finishes if it gets a `file` of its own that says hello.
+    fn launch(&mut self, id: &str, uri: &str, user: Option<&str>) {
+        let offer = self.framework.offer_of(0.3);
+        let mut task = command_task(id, &offer, "test -O file && grep -x hello file");
+        task["command"]["uris"] = json!([{ "value": uri, "cache": true }]);
+        if let Some(user) = user {
+            task["command"]["user"] = json!(user);
+        }
+        self.framework.launch(&offer, &[task]);
+    }
+
+    #[track_caller]
+    fn ends(&mut self, id: &str, state: &str) -> Value {
+        let last = self.framework.updates_to_end(id).pop().unwrap();
+        assert_eq!(last["state"], state, "{last}");
+        last
+    }
+
+    fn metric(&self, name: &str) -> f64 {
+        let all = get_json(self.cluster.agent(0), "/metrics/snapshot");
+        all[format!("containerizer/fetcher/{name}")].as_f64().unwrap()
+    }
+
+    /// Until the kernel says that somebody waits for the one file of the cache; gives the process that it waits for.
+    fn until_one_waits(&self) -> Pid {
+        let file = fs::read_dir(self.cluster.scratch.join("agent-0/fetch/cached")).unwrap().next().unwrap();
+        let inode = format!(":{} ", file.unwrap().metadata().unwrap().ino());
+        until("a fetch to wait for another", || {
+            let locks = fs::read_to_string("/proc/locks").unwrap();
+            let mut locks = locks.lines().filter(|line| line.contains(&inode));
+            locks.clone().find(|line| line.contains("->"))?;
+            let held = locks.find(|line| line.contains("WRITE"))?;
+            processes_of(self.cluster.scratch.path())
+                .into_iter()
+                .find(|pid| held.contains(&format!(" {pid} ")))
+        })
+    }
+}
+
+fn next_request(server: &TcpListener) -> TcpStream {
+    server.set_nonblocking(true).unwrap();
+    let (stream, _) = until("a download", || server.accept().ok());
+    BufReader::new(&stream).lines().map(Result::unwrap).find(String::is_empty).expect("a whole head");
+    stream
+}
+
+#[test]
+fn tasks_share_one_download_even_if_the_first_of_them_is_killed() {
+    let mut site = Site::new(&["--fetcher_cache_size=1KB"]);
+    let server = TcpListener::bind("127.0.0.1:0").unwrap();
+    let uri = format!("http://{}/file", server.local_addr().unwrap());
+    site.launch("killed", &uri, None);
+    let _unanswered = next_request(&server);
+    site.launch("heir", &uri, None);
+    kill(site.until_one_waits(), Signal::SIGKILL).unwrap();
+    let mut download = next_request(&server);
+    drop(server);
+    site.launch("guest", &uri, None);
+    site.until_one_waits();
+    // It need not tell its length.
+    download.write_all(b"HTTP/1.0 200 OK\r\n\r\nhello").unwrap();
+    drop(download);
+    site.ends("heir", "TASK_FINISHED");
+    site.ends("guest", "TASK_FINISHED");
+    let metrics = ["cache_size_total_bytes", "cache_size_used_bytes", "task_fetches_succeeded"];
+    assert_eq!(metrics.map(|name| site.metric(name)), [1024.0, 5.0, 2.0]);
+
+    site.cluster.agent_daemon(0).kill();
+    site.cluster.restart_agent(0);
+    let cached = site.cluster.scratch.join("agent-0/fetch/cached");
+    until("the cache to be emptied", || (fs::read_dir(&cached).unwrap().count() == 0).then_some(()));
+}
+
+#[test]
+fn cache_gives_nobody_what_another_user_has_fetched() {
+    if !nix::unistd::geteuid().is_root() {
+        return mesos_testing::skip("other users take root");
+    }
+    let mut site = Site::new(&[]);
+    let file = site.cluster.scratch.file("file", "hello");
+    fs::set_permissions(&file, Permissions::from_mode(0o600)).unwrap();
+    site.launch("owner", &file, None);
+    site.ends("owner", "TASK_FINISHED");
+    site.launch("stranger", &file, Some("nobody"));
+    let last = site.ends("stranger", "TASK_FAILED");
+    assert!(last["message"].as_str().unwrap().contains("file': Permission denied"), "{last}");
+
+    fs::set_permissions(site.cluster.scratch.path(), Permissions::from_mode(0o755)).unwrap();
+    fs::set_permissions(&file, Permissions::from_mode(0o644)).unwrap();
+    site.launch("allowed", &file, Some("nobody"));
+    // However it ends: the executor may lie where this user cannot run it.
+    site.framework.updates_to_end("allowed");
+    assert_eq!(site.metric("cache_size_used_bytes"), 10.0);
+}
+
+#[test]
+fn server_must_show_a_certificate_that_the_agent_trusts() {
+    let scratch = Scratch::new();
+    mesos_testing::make_certificate(scratch.path());
+    scratch.file("file", "HTTP/1.0 200 OK\r\nContent-Length: 5\r\n\r\nhello");
+    let port = mesos_testing::free_port();
+    let mut command = Command::new("openssl");
+    command.args(format!("s_server -HTTP -cert ca.crt -key key.pem -accept 127.0.0.1:{port}").split(' '));
+    command.current_dir(scratch.path());
+    let _server = Daemon::spawn(&scratch, "server", command);
+    until("the server", || TcpStream::connect(("127.0.0.1", port)).ok());
+    let trusting = format!("--fetcher_ca_file={}", scratch.join("ca.crt"));
+    for (flags, host, state) in [
+        (&[][..], "127.0.0.1", "TASK_FAILED"),
+        (&[trusting.as_str()], "127.0.0.1", "TASK_FINISHED"),
+        (&[trusting.as_str()], "localhost", "TASK_FAILED"),
+        (&["--no-fetcher_verify_tls"], "localhost", "TASK_FINISHED"),
+    ] {
+        let mut site = Site::new(flags);
+        site.launch("secure", &format!("https://{host}:{port}/file"), None);
+        let last = site.ends("secure", state);
+        assert_eq!(
+            last["message"].as_str().unwrap().contains("certificate"),
+            state == "TASK_FAILED",
+            "{last}"
+        );
+    }
+}
+
+#[test]
+fn flags_name_the_hadoop_client_and_how_long_a_server_may_be_silent() {
+    let home = Scratch::new();
+    fs::create_dir(home.join("bin")).unwrap();
+    symlink("/bin/false", home.join("bin/hadoop")).unwrap();
+    let mut site = Site::new(&[&format!("--hadoop_home={}", home.join("")), "--fetcher_stall_timeout=50ms"]);
+    let silent = TcpListener::bind("127.0.0.1:0").unwrap();
+    for (scheme, text) in [("hdfs", "bin/hadoop' ended with"), ("http", "nothing arrived for 50ms")] {
+        site.launch(scheme, &format!("{scheme}://{}/file", silent.local_addr().unwrap()), None);
+        let last = site.ends(scheme, "TASK_FAILED");
+        assert_eq!(last["reason"], "REASON_CONTAINER_LAUNCH_FAILED");
+        assert!(last["message"].as_str().unwrap().contains(text), "{last}");
+    }
+}

@@ -1,0 +1,68 @@
+//! The rotating logger, as an operator and a task set it.
+
+use std::fs;
+
+use mesos_testing::TestImage;
+use serde_json::{Value, json};
+
+use crate::harness::{Cluster, Framework, command_task, framework_info};
+
+/// Files of a page, of which one is kept.
+pub(crate) const FLAGS: [&str; 2] = [
+    "--container_logger=org_apache_mesos_LogrotateContainerLogger",
+    r#"--modules={"libraries": [{"modules": [{"name": "org_apache_mesos_LogrotateContainerLogger",
+        "parameters": [{"key": "max_stdout_size", "value": "4KB"}]}]}]}"#,
+];
+
+/// Runs a task that wants three files kept and packed, and is healthy once they are there.
+pub(crate) fn check_own_rotation(framework: &mut Framework, container: Value) {
+    let look = "cd $MESOS_SANDBOX && test -s stdout.1.gz -a -s stdout.3.gz -a ! -e stdout.4.gz";
+    framework.run(|offer| {
+        let mut task = command_task("noisy", offer, "printf %30000s x; exec sleep 600");
+        let variable =
+            json!({ "name": "CONTAINER_LOGGER_LOGROTATE_STDOUT_OPTIONS", "value": "rotate 3\ncompress" });
+        task["command"]["environment"] = json!({ "variables": [variable] });
+        task["container"] = container;
+        task["kill_policy"] = json!({ "grace_period": { "nanoseconds": 0 } });
+        task["health_check"] = json!({
+            "type": "COMMAND",
+            "command": { "value": look },
+            "delay_seconds": 0.0,
+            "interval_seconds": 0.1,
+            "grace_period_seconds": 50.0,
+        });
+        task
+    });
+    let status = framework.update_of("noisy");
+    framework.kill("noisy");
+    framework.updates_to_end("noisy");
+    assert_eq!(status["healthy"], true, "{status}");
+}
+
+#[test]
+fn task_says_how_its_output_is_rotated() {
+    let cluster = Cluster::separate(1, &[], &FLAGS);
+    let mut framework = Framework::subscribe(cluster.master(), framework_info("rotation"));
+    check_own_rotation(&mut framework, json!({ "type": "MESOS" }));
+}
+
+#[test]
+fn task_with_an_image_says_how_its_output_is_rotated() {
+    if !nix::unistd::geteuid().is_root() {
+        return mesos_testing::skip("images take root");
+    }
+    let Some(image) = TestImage::new() else { return };
+    let mut cluster = Cluster::separate(0, &[], &[]);
+    let images = cluster.scratch.path().join("images");
+    fs::create_dir(&images).unwrap();
+    image.save(&images.join("test:latest.tar"), "test:latest");
+    let registry = format!("--docker_registry={}", images.display());
+    let cgroups = format!("--cgroups_root={}", cluster.scratch.cgroups_root());
+    let flags =
+        ["--isolation=filesystem/linux,docker/runtime", "--image_providers=docker", &registry, &cgroups];
+    cluster.add_agent(&[&flags[..], &FLAGS].concat());
+    let mut framework = Framework::subscribe(cluster.master(), framework_info("rotation"));
+    let image = json!({ "type": "DOCKER", "docker": { "name": "test" } });
+    check_own_rotation(&mut framework, json!({ "type": "MESOS", "mesos": { "image": image } }));
+    cluster.until_no_containers(0);
+}

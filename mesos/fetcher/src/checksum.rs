@@ -1,0 +1,62 @@
+//! What a file must hash to. Mesos' message has no field for that, so it is the fragment of the URI, which no server sees.
+
+use std::fs::File;
+use std::io::{self, BufRead, BufReader};
+use std::path::Path;
+
+use sha2::{Digest, Sha256, Sha512};
+
+const BUFFER_SIZE: usize = 256 * 1024;
+
+/// A digest in lower-case hexadecimal digits.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) enum Checksum {
+    Sha256(String),
+    Sha512(String),
+}
+
+impl Checksum {
+    /// Takes the checksum off the end of a URI, if it has one.
+    pub(crate) fn split(uri: &str) -> Result<(&str, Option<Self>), String> {
+        let Some((rest, fragment)) = uri.rsplit_once('#') else { return Ok((uri, None)) };
+        match fragment.to_ascii_lowercase().split_once('=') {
+            Some(("sha256", text)) => Ok((rest, Some(Self::Sha256(digits(text, 64)?)))),
+            Some(("sha512", text)) => Ok((rest, Some(Self::Sha512(digits(text, 128)?)))),
+            _ => Ok((uri, None)),
+        }
+    }
+
+    /// Reads a file, and says what is wrong with it.
+    pub(crate) fn verify(&self, path: &Path) -> Result<(), String> {
+        let (expected, found) = match self {
+            Self::Sha256(expected) => (expected, digest::<Sha256>(path)),
+            Self::Sha512(expected) => (expected, digest::<Sha512>(path)),
+        };
+        match found {
+            Ok(found) if found == *expected => Ok(()),
+            Ok(found) => Err(format!("what arrived has another checksum, {found}")),
+            Err(error) => Err(format!("cannot work out its checksum: {error}")),
+        }
+    }
+}
+
+fn digits(text: &str, count: usize) -> Result<String, String> {
+    if text.len() != count || !text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+        return Err(format!("its checksum must be {count} hexadecimal digits"));
+    }
+    Ok(text.to_owned())
+}
+
+fn digest<D: Digest>(path: &Path) -> io::Result<String> {
+    let mut file = BufReader::with_capacity(BUFFER_SIZE, File::open(path)?);
+    let mut hasher = D::new();
+    while !file.fill_buf()?.is_empty() {
+        hasher.update(file.buffer());
+        file.consume(file.buffer().len());
+    }
+    Ok(hexadecimal(&hasher.finalize()))
+}
+
+pub(crate) fn hexadecimal(bytes: &[u8]) -> String {
+    bytes.iter().map(|byte| format!("{byte:02x}")).collect()
+}

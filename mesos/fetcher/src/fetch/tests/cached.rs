@@ -1,0 +1,86 @@
+//! Fetching with a cache.
+
+use std::os::unix::net::UnixStream;
+
+use super::*;
+use crate::Cache;
+
+/// A cache, and files to fetch.
+struct Site {
+    cache: Cache,
+    directory: TempDir,
+}
+
+impl Site {
+    fn new(size_max: u64) -> Self {
+        let directory = TempDir::new().unwrap();
+        Self { cache: Cache { directory: directory.path().join("cache"), size_max }, directory }
+    }
+
+    fn publish(&self, name: &str, content: impl AsRef<[u8]>) -> Uri {
+        let path = self.directory.path().join(name);
+        fs::write(&path, content).unwrap();
+        fs::set_permissions(&path, Permissions::from_mode(0o750)).unwrap();
+        Uri { cache: Some(true), ..uri(path.display()) }
+    }
+
+    async fn fetch(&self, user: &'static str, uris: &[&Uri]) -> Result<Sandbox, FetchError> {
+        let (near, far) = UnixStream::pair().unwrap();
+        let (cache, sandbox) = (self.cache.clone(), Sandbox::new());
+        let served = thread::spawn(move || drop(cache.serve(far, user)));
+        let plan = sandbox.plan(uris.iter().copied().cloned().collect());
+        let fetched = fetch(&plan, Some(CacheLink::new(near)), |_| {}).await;
+        served.join().unwrap();
+        fetched.map(|()| sandbox)
+    }
+}
+
+#[tokio::test]
+async fn file_is_fetched_once_for_each_user_who_asks_for_the_cache() {
+    let site = Site::new(100);
+    let file = site.publish("f", "old");
+    site.fetch("ann", &[&Uri { executable: Some(true), ..file.clone() }]).await.unwrap();
+    site.publish("f", "new");
+    let fresh = Uri { cache: None, output_file: Some("fresh".into()), ..file.clone() };
+    let again = site.fetch("ann", &[&fresh, &file]).await.unwrap();
+    assert_eq!((again.read("f"), again.mode("f"), again.read("fresh")), ("old".into(), 0o750, "new".into()));
+    assert_eq!(site.fetch("bob", &[&file]).await.unwrap().read("f"), "new");
+}
+
+#[tokio::test]
+async fn cached_archive_leaves_only_its_content() {
+    let site = Site::new(10_000);
+    let archive = site.publish("a.tar", tarball("inside", "text"));
+    let namesake = site.publish("b.tar", tarball("b.tar", "inner"));
+    for _ in 0..2 {
+        let sandbox = site.fetch("ann", &[&archive, &namesake]).await.unwrap();
+        assert_eq!([sandbox.read("inside"), sandbox.read("b.tar")], ["text", "inner"]);
+        assert!(!sandbox.0.path().join("a.tar").exists());
+    }
+}
+
+#[tokio::test]
+async fn cache_that_is_too_small_or_broken_fails_no_fetch() {
+    let (small, broken) = (Site::new(2), Site::new(100));
+    broken.publish("cache", "no directory");
+    for site in [&small, &broken] {
+        let sandbox =
+            site.fetch("ann", &[&site.publish("f", "large"), &site.publish("g", "s")]).await.unwrap();
+        assert_eq!([sandbox.read("f"), sandbox.read("g")], ["large", "s"]);
+    }
+    assert_eq!(small.cache.size().unwrap(), 1);
+}
+
+#[tokio::test]
+async fn file_with_another_checksum_is_neither_put_into_the_cache_nor_taken_from_it() {
+    let site = Site::new(100);
+    let mut file = site.publish("f", "bad");
+    file.value += &format!("#sha256={SHA256_OF_ABC}");
+    assert!(matches!(site.fetch("ann", &[&file]).await, Err(FetchError::Checksum { .. })));
+    assert_eq!(site.cache.size().unwrap(), 0);
+    site.publish("f", "abc");
+    site.fetch("ann", &[&file]).await.unwrap();
+    let entry = fs::read_dir(site.cache.directory.join("cached")).unwrap().next().unwrap();
+    fs::write(entry.unwrap().path(), "rot").unwrap();
+    assert_eq!(site.fetch("ann", &[&file]).await.unwrap().read("f"), "abc");
+}

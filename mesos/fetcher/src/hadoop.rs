@@ -1,0 +1,70 @@
+//! Files that Hadoop's client knows the way to.
+
+use std::env;
+use std::path::{Path, PathBuf};
+use std::process::Stdio;
+
+use nix::sys::signal::{Signal, killpg};
+use nix::unistd::Pid;
+use tokio::process::{Child, Command};
+use tokio::time::timeout;
+
+use crate::item::Item;
+use crate::{FetchError, FetchOptions};
+
+/// The agent's settings may hold secrets, and the task's user can read the client's environment.
+const HIDDEN_PREFIXES: [&str; 2] = ["MESOS_", "LIBPROCESS_"];
+
+/// Has the client copy a file or a directory. It complains to the standard error of this process.
+pub(crate) async fn copy(
+    item: &Item,
+    url: &str,
+    path: &Path,
+    options: &FetchOptions,
+) -> Result<(), FetchError> {
+    let program = program(options);
+    let failed = |what: String| FetchError::Download {
+        uri: item.uri.clone(),
+        cause: format!("the Hadoop client '{}' {what}", program.display()),
+    };
+    let mut client = command(&program, url, path).spawn().map(Client).map_err(|error| {
+        failed(format!("is needed for this scheme, and cannot be started (see --hadoop_home): {error}"))
+    })?;
+    match timeout(options.hadoop_timeout, client.0.wait()).await {
+        Ok(Ok(status)) if !status.success() => Err(failed(format!("ended with {status}; see stderr"))),
+        Ok(Ok(_)) if !path.exists() => Err(failed("has copied nothing".into())),
+        Ok(Ok(_)) => Ok(()),
+        Ok(Err(error)) => Err(failed(format!("cannot be waited for: {error}"))),
+        Err(_) => Err(failed(format!("took longer than {:?}", options.hadoop_timeout))),
+    }
+}
+
+fn program(options: &FetchOptions) -> PathBuf {
+    let of_environment = || env::var_os("HADOOP_HOME").filter(|home| !home.is_empty()).map(PathBuf::from);
+    let home = options.hadoop_home.clone().or_else(of_environment);
+    home.map_or_else(|| "hadoop".into(), |home| home.join("bin/hadoop"))
+}
+
+fn command(program: &Path, url: &str, path: &Path) -> Command {
+    let mut command = Command::new(program);
+    command.args(["fs", "-copyToLocal", url]).arg(path);
+    command.stdin(Stdio::null()).stdout(Stdio::null()).process_group(0);
+    for (name, _) in env::vars_os() {
+        if HIDDEN_PREFIXES.iter().any(|prefix| name.as_encoded_bytes().starts_with(prefix.as_bytes())) {
+            command.env_remove(name);
+        }
+    }
+    command
+}
+
+/// The client is a script: when it is given up, what it has started must end as well.
+struct Client(Child);
+
+impl Drop for Client {
+    fn drop(&mut self) {
+        // It has an id until it was waited for, and so long nobody else can have that.
+        if let Some(id) = self.0.id() {
+            let _ = killpg(Pid::from_raw(id.cast_signed()), Signal::SIGKILL);
+        }
+    }
+}
