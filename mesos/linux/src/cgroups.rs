@@ -3,7 +3,9 @@
 //! In version 1 each controller has a [`Hierarchy`] of its own, in version 2 all share one. A [`Cgroup`] is a
 //! directory in it; what it bounds and measures is in its files.
 
+mod bpf;
 mod destroy;
+mod devices;
 mod hierarchies;
 mod notices;
 
@@ -14,6 +16,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 pub use destroy::Stuck;
+pub use devices::{DeviceKind, DeviceRule};
 pub use hierarchies::{Hierarchies, Hierarchy, Version};
 pub use notices::{Listener, Notices};
 use serde::{Deserialize, Serialize};
