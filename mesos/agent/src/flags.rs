@@ -371,6 +371,9 @@ stout::flags! {
             /// Directories of plugins for these networks, separated by colons.
             network_cni_plugins_dir: Option<String>,
 
+            /// Directories with the sockets or .spec files of plugins for docker/volume, separated by colons.
+            docker_volume_plugins_dir: String = mesos_containerizer::IsolationOptions::default().docker_volume_plugins_dir,
+
             /// How often is looked on which ports containers listen, with network/ports.
             #[flag(check(at_least(Duration::from_millis(1))))]
             container_ports_watch_interval: Duration = Duration::from_secs(30),

@@ -66,6 +66,7 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
         agent_ports: flags.check_agent_port_range_only.then(|| ports(resources)),
         network_cni_config_dir: flags.network_cni_config_dir.clone(),
         network_cni_plugins_dir: flags.network_cni_plugins_dir.clone(),
+        docker_volume_plugins_dir: flags.docker_volume_plugins_dir.clone(),
         perf_events: flags.perf_events.clone(),
         perf_interval: flags.perf_interval,
         perf_duration: flags.perf_duration,

@@ -68,7 +68,7 @@ impl Isolation {
         modules: Vec<Extension<dyn mesos_modules::Isolator>>,
     ) -> Result<Self, IsolationError> {
         let refused = |flag| move |reason: String| IsolationError { flag, reason };
-        let names = names::resolve(&options.isolation).map_err(refused("isolation"))?;
+        let names = names::resolve(&options).map_err(refused("isolation"))?;
         options.isolation = names.join(",");
         let launcher = launcher(&options).map_err(refused("launcher"))?;
         let mut isolators = Vec::new();
@@ -242,7 +242,9 @@ fn unclaimed(volume: &v1::Volume) -> String {
     let path = &volume.container_path;
     let kind = volume.source.as_ref().map(v1::volume::Source::r#type);
     let needs = match kind {
-        Some(v1::volume::source::Type::DockerVolume) => "volumes of drivers of Docker are not provided here",
+        Some(v1::volume::source::Type::DockerVolume) => {
+            "volumes of type DOCKER_VOLUME need --isolation=docker/volume"
+        }
         Some(v1::volume::source::Type::Secret) => "volumes of type SECRET need --isolation=volume/secret",
         _ if volume.image.is_some() => "volumes with an image need --isolation=volume/image",
         _ => "volumes of type HOST_PATH need --isolation=filesystem/linux",

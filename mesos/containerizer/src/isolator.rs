@@ -1,6 +1,7 @@
 //! What keeps a container to itself, in one respect each: the trait, and the table of all there are.
 
 mod cgroups;
+mod debts;
 mod disk;
 mod docker;
 mod filesystem;
@@ -27,6 +28,7 @@ use crate::runtime::{ContainerDir, Record, RuntimeDir};
 use crate::usage::Processes;
 use crate::{ContainerConfig, Termination};
 
+pub(crate) use cgroups::built_in;
 pub(crate) use table::{Creation, ISOLATORS};
 
 /// Why an isolator could not do something.
@@ -44,19 +46,11 @@ pub(crate) struct Subject {
     /// What is kept about the root container that it is in; its own for one that is none.
     pub(crate) root: ContainerDir,
     pub(crate) record: Record,
-    /// What is kept about all containers.
-    pub(crate) runtime: RuntimeDir,
 }
 
 impl Subject {
     pub(crate) fn new(runtime: &RuntimeDir, id: &Id, record: Record) -> Self {
-        Self {
-            id: id.clone(),
-            directory: runtime.container(id),
-            root: runtime.container(&id.root()),
-            record,
-            runtime: runtime.clone(),
-        }
+        Self { id: id.clone(), directory: runtime.container(id), root: runtime.container(&id.root()), record }
     }
 }
 

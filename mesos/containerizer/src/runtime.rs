@@ -51,11 +51,6 @@ impl RuntimeDir {
         ContainerDir { path }
     }
 
-    /// A directory for what an isolator must know beyond the end of a container.
-    pub(crate) fn of_isolator(&self, name: &str) -> ContainerDir {
-        ContainerDir { path: self.path.join("isolators").join(name) }
-    }
-
     /// The ids of all containers that have a directory, parents first.
     pub(crate) fn list(&self) -> io::Result<Vec<Id>> {
         let mut found = Vec::new();
@@ -245,6 +240,11 @@ impl Record {
         given.any(|given| {
             Path::new(&given.container_path) == volume.path && given.mode() == v1::volume::Mode::Ro
         })
+    }
+
+    /// Those of its volumes that it may only read.
+    pub(crate) fn read_only_volumes(&self) -> impl Iterator<Item = &Volume> {
+        self.volumes.iter().filter(|volume| self.is_read_only(volume))
     }
 
     pub(crate) fn class(&self) -> ContainerClass {

@@ -2,8 +2,10 @@
 
 use std::fs::File;
 use std::io;
+use std::path::{Path, PathBuf};
 
 use mesos_api::v1::ContainerStatus;
+use mesos_linux::mounts::{Missing, Place, Tree, unmount};
 
 use crate::Termination;
 use crate::isolator::{Isolator, Launch, Problem, Subject};
@@ -15,6 +17,7 @@ const DIRECTORY: &str = "MESOS_STAND_IN_DIRECTORY";
 
 const INSTRUCTIONS: &str = "stand_in_instructions";
 const STATUS: &str = "stand_in_status";
+const PINNED: &str = "stand_in_pinned";
 const LIMITATION: &str = "stand_in_limitation";
 
 /// How a [stand-in](crate::ContainerConfig::stand_in) speaks with the containerizer: by files, so that the agent may
@@ -47,6 +50,26 @@ impl StandIn {
         let file = File::open(self.0.file(INSTRUCTIONS))?;
         file.lock()?;
         Ok(file)
+    }
+
+    /// Gives what is at `path` within `root` another path, which leads there until the container ends, whatever links
+    /// anybody makes in `root`. If nothing is there, a directory is made.
+    ///
+    /// # Errors
+    ///
+    /// It takes root, and Linux 5.12.
+    pub fn pin(&self, root: &Path, path: &Path) -> io::Result<PathBuf> {
+        let source = Place::within(File::open(root)?, path, Missing::MakeDirectory)?;
+        let missing = if source.is_directory()? { Missing::MakeDirectory } else { Missing::MakeFile };
+        let name = Path::new(PINNED).join(self.pinned().count().to_string());
+        let tree = Tree::of(&source)?;
+        tree.keep_to_itself()?;
+        tree.attach(&Place::within(File::open(self.0.path())?, &name, missing)?, false)?;
+        Ok(self.0.path().join(name))
+    }
+
+    fn pinned(&self) -> impl Iterator<Item = PathBuf> {
+        std::fs::read_dir(self.0.file(PINNED)).into_iter().flatten().flatten().map(|entry| entry.path())
     }
 
     /// Tells the networks of the container.
@@ -97,10 +120,36 @@ impl Isolator for Counterpart {
         Ok(())
     }
 
+    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+        Ok(StandIn(subject.directory.clone()).pinned().try_for_each(|path| unmount(&path))?)
+    }
+
     fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), Problem> {
         if let Some(text) = subject.directory.read(STATUS)? {
             status.network_infos = mesos_api::json::from_str::<ContainerStatus>(&text)?.network_infos;
         }
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn pinned_path_follows_no_link_that_is_made_before_or_after_as_root() {
+        if !nix::unistd::geteuid().is_root() {
+            return mesos_testing::skip("mounts take root");
+        }
+        let [runtime, volume] = [(); 2].map(|()| tempfile::tempdir().unwrap());
+        let (stand_in, volume) = (StandIn(ContainerDir::at(runtime.path())), volume.path());
+        let pinned = stand_in.pin(volume, Path::new("part")).unwrap();
+        std::fs::write(volume.join("part/passwd"), "own").unwrap();
+        std::fs::rename(volume.join("part"), volume.join("away")).unwrap();
+        std::os::unix::fs::symlink("/etc", volume.join("part")).unwrap();
+        let seen = std::fs::read_to_string(pinned.join("passwd"));
+        let again = stand_in.pin(volume, Path::new("part"));
+        stand_in.pinned().for_each(|path| unmount(&path).unwrap());
+        assert_eq!((seen.unwrap().as_str(), again.ok()), ("own", None));
     }
 }

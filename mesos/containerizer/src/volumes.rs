@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use crate::{ContainerError, sandbox};
-pub(crate) use mounted::has_own_root;
+pub(crate) use mounted::{has_own_root, set_modes};
 
 /// A directory that outlives the container, such as a persistent volume.
 ///

@@ -42,7 +42,7 @@ fn task_has_its_files_variables_and_user_and_is_removed(
 ) {
     let offer = framework.offer_of(1.0);
     let script = "cd $MESOS_SANDBOX; echo $GREETING $LD_PRELOAD $(id -u) $(cat fetched /host); \
-                  echo kept > data/a; cat /kept/a > /kept/b; touch /host; exit 3";
+                  echo kept > data/a; cat /kept/a > /part/b; touch /host; exit 3";
     let mut task = task("files", &offer, script);
     task["command"]["user"] = json!("nobody");
     task["command"]["uris"] = json!([{ "value": cluster.scratch.file("fetched", "one ") }]);
@@ -51,6 +51,7 @@ fn task_has_its_files_variables_and_user_and_is_removed(
     task["container"]["volumes"] = json!([
         { "container_path": "/host", "host_path": cluster.scratch.file("host", "two"), "mode": "RO" },
         { "container_path": "/kept", "host_path": "data", "mode": "RW" },
+        { "container_path": "/part", "host_path": "data/part", "mode": "RW" },
     ]);
     let disk = json!({ "persistence": { "id": "v" }, "volume": { "container_path": "data", "mode": "RW" } });
     let volume =
@@ -67,7 +68,9 @@ fn task_has_its_files_variables_and_user_and_is_removed(
         !stderr.contains("evil.so"),
         "the executor is root, and must not get the task's variables: {stderr}"
     );
-    assert_eq!(read(&cluster.scratch.join("agent-0/volumes/roles/web/v/b")), "kept\n");
+    assert_eq!(read(&cluster.scratch.join("agent-0/volumes/roles/web/v/part/b")), "kept\n");
+    let runtime = cluster.scratch.join("runtime-0");
+    until("its mounts to go", || (!read("/proc/mounts").contains(&runtime)).then_some(()));
 }
 
 fn server_is_checked_within_reached_from_outside_and_measured(

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use mesos_linux::cgroups::Hierarchies;
 
-use crate::isolator::{Creation, ISOLATORS};
+use super::IsolationOptions;
+use crate::isolator::{Creation, ISOLATORS, built_in};
 
 /// Names that stand for others.
 const SHORT: [(&str, &str); 4] = [
@@ -15,19 +16,21 @@ const SHORT: [(&str, &str); 4] = [
 ];
 
 /// Volumes that a file system isolator brings with it.
-const VOLUMES: [(&str, &str); 4] = [
+const VOLUMES: [(&str, &str); 6] = [
     ("filesystem/linux", "volume/host_path"),
     ("filesystem/linux", "volume/image"),
     ("filesystem/linux", "volume/sandbox_path"),
     ("filesystem/posix", "volume/sandbox_path"),
+    ("filesystem/shared", "volume/host_path"),
+    ("filesystem/shared", "volume/sandbox_path"),
 ];
 
 /// The isolators that a flag stands for, in the order in which they prepare a container.
-pub(super) fn resolve(flag: &str) -> Result<Vec<&'static str>, String> {
+pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, String> {
     let mut chosen = BTreeSet::new();
-    for name in flag.split(',').flat_map(|name| in_full(name.trim()).split(',')) {
+    for name in options.isolation.split(',').flat_map(|name| in_full(name.trim()).split(',')) {
         if name == "cgroups/all" {
-            chosen.extend(all_cgroups());
+            chosen.extend(all_cgroups(options));
             continue;
         }
         let row = ISOLATORS.iter().find(|row| row.name == name).ok_or_else(|| unknown(name))?;
@@ -70,8 +73,8 @@ fn unknown(name: &str) -> String {
     format!("there is no isolator '{name}'; there are {}", known.join(", "))
 }
 
-/// Those whose controllers this machine has.
-fn all_cgroups() -> Vec<&'static str> {
+/// Those whose controllers this machine has; events are counted only if some are named.
+fn all_cgroups(options: &IsolationOptions) -> Vec<&'static str> {
     let hierarchies = Hierarchies::mounted().unwrap_or_default();
     let controller = |name: &str| match name {
         "mem" => "memory".to_owned(),
@@ -79,12 +82,18 @@ fn all_cgroups() -> Vec<&'static str> {
         name => name.to_owned(),
     };
     let all = ISOLATORS.iter().filter_map(|row| Some((row.name, row.name.strip_prefix("cgroups/")?)));
-    all.filter(|(_, name)| hierarchies.find(&controller(name)).is_some()).map(|(name, _)| name).collect()
+    let is_there = |name| {
+        hierarchies.find(&controller(name)).or_else(|| built_in(options, &hierarchies, name)).is_some()
+    };
+    let all = all.filter(|(_, name)| *name != "perf_event" || options.perf_events.is_some());
+    all.filter(|&(_, name)| is_there(name)).map(|(name, _)| name).collect()
 }
 
 #[cfg(test)]
 mod tests {
-    use super::resolve;
+    fn resolve(flag: &str) -> Result<Vec<&'static str>, String> {
+        super::resolve(&super::IsolationOptions { isolation: flag.into(), ..Default::default() })
+    }
 
     #[test]
     fn flag_names_isolators_and_brings_what_they_need() {

@@ -45,7 +45,7 @@ pub struct IsolationOptions {
     pub container_disk_watch_interval: Duration,
     /// `--enforce_container_disk_quota`: whether a container ends whose sandbox takes more than it may.
     pub enforce_container_disk_quota: bool,
-    /// `--work_dir`: where sandboxes are.
+    /// `--work_dir`: where sandboxes are, and what isolators must know after a reboot.
     pub work_dir: PathBuf,
     /// `--xfs_project_range`: the projects that sandboxes and volumes may become, such as `[5000-10000]`.
     pub xfs_project_range: String,
@@ -59,6 +59,8 @@ pub struct IsolationOptions {
     pub network_cni_config_dir: Option<PathBuf>,
     /// `--network_cni_plugins_dir`: directories of plugins, with colons between them.
     pub network_cni_plugins_dir: Option<String>,
+    /// `--docker_volume_plugins_dir`: where volume plugins of Docker are found, with colons between the directories.
+    pub docker_volume_plugins_dir: String,
     /// `--perf_events`: what is counted, by the names of `perf list`, with commas between them.
     pub perf_events: Option<String>,
     /// `--perf_interval`: how often is counted.
@@ -98,6 +100,8 @@ impl Default for IsolationOptions {
             agent_ports: None,
             network_cni_config_dir: None,
             network_cni_plugins_dir: None,
+            docker_volume_plugins_dir: "/run/docker/plugins:/etc/docker/plugins:/usr/lib/docker/plugins"
+                .into(),
             perf_events: None,
             perf_interval: Duration::from_secs(60),
             perf_duration: Duration::from_secs(10),

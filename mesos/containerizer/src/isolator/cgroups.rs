@@ -36,6 +36,17 @@ pub(super) struct Controller {
     nests: bool,
 }
 
+/// Version 2, for what each of its cgroups can do without a controller, if the machine or the operator has chosen it.
+pub(crate) fn built_in(
+    options: &IsolationOptions,
+    hierarchies: &Hierarchies,
+    name: &str,
+) -> Option<Hierarchy> {
+    let unified = hierarchies.unified().filter(|_| ["devices", "perf_event"].contains(&name))?;
+    let is_usual = hierarchies.find(name).is_none() && hierarchies.find("memory").as_ref() == Some(&unified);
+    (is_usual || unified.path == options.cgroups_hierarchy).then_some(unified)
+}
+
 impl Controller {
     /// Finds a controller, which has another name in version 2, if it is there at all.
     pub(super) fn new(
@@ -47,6 +58,15 @@ impl Controller {
             return Err("cgroups take root: start the agent as root".into());
         }
         let mut hierarchies = Hierarchies::mounted()?;
+        if let Some(hierarchy) = built_in(options, &hierarchies, name) {
+            Cgroup::new(&hierarchy, &options.cgroups_root).create()?;
+            return Ok(Self {
+                hierarchy,
+                root: options.cgroups_root.clone(),
+                name: name.to_owned(),
+                nests: false,
+            });
+        }
         // Mounted in version 1, a controller that nobody uses yet would be missing in version 2.
         let found = match name_v2.and_then(|name| hierarchies.find(name)) {
             Some(found) => Some(found),

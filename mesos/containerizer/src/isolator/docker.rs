@@ -1,27 +1,5 @@
-//! `docker/runtime`: what an image says about its containers counts.
+//! Isolators for what Docker has brought about. None of them needs its engine.
 
-use super::{Isolator, Launch, Problem};
-use crate::isolation::IsolationOptions;
-use crate::launch_info::LaunchInfo;
-
-struct Runtime;
-
-pub(super) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
-    match options.uses("filesystem/linux") {
-        true => Ok(Box::new(Runtime)),
-        false => Err("it needs filesystem/linux: add that to --isolation".into()),
-    }
-}
-
-impl Isolator for Runtime {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
-        if let Some(image) = &launch.config.image {
-            // Whatever else sets one of its variables wins.
-            let others = std::mem::take(&mut info.environment);
-            info.environment = image.environment();
-            info.environment.extend(others);
-            info.image = Some(image.clone());
-        }
-        Ok(())
-    }
-}
+mod driver;
+pub(super) mod runtime;
+pub(super) mod volume;

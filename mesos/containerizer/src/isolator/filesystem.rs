@@ -2,3 +2,4 @@
 
 pub(super) mod linux;
 pub(super) mod posix;
+pub(super) mod shared;

@@ -4,12 +4,11 @@
 //! libraries, so programs and images bring their own.
 
 use std::collections::BTreeSet;
-use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
-use nix::sys::stat::{major, minor};
+use mesos_linux::cgroups::DeviceRule;
 
-use super::cgroups::Controller;
+use super::cgroups::devices::Devices;
 use super::kept::Kept;
 use super::{Isolator, Launch, Problem, Subject};
 use crate::isolation::IsolationOptions;
@@ -18,8 +17,11 @@ use crate::launch_info::{LaunchInfo, Mount, Within};
 /// Devices that every container with a graphics processor needs.
 const SHARED: [&str; 3] = ["nvidiactl", "nvidia-uvm", "nvidia-uvm-tools"];
 
+/// In a container's directory: the numbers of those that it has.
+const ASSIGNED: &str = "gpus";
+
 struct Gpu {
-    devices: Controller,
+    devices: Devices,
     /// By number.
     all: BTreeSet<u32>,
     used: Kept<BTreeSet<u32>>,
@@ -29,10 +31,10 @@ fn path(number: u32) -> PathBuf {
     PathBuf::from(format!("/dev/nvidia{number}"))
 }
 
-/// The device as the kernel writes it; `None` if it is none.
-fn entry(path: &Path) -> Option<String> {
-    let metadata = path.metadata().ok().filter(|metadata| metadata.file_type().is_char_device())?;
-    Some(format!("c {}:{} rwm", major(metadata.rdev()), minor(metadata.rdev())))
+/// The devices that it takes to use these graphics processors.
+fn paths(numbers: &BTreeSet<u32>) -> impl Iterator<Item = PathBuf> {
+    let shared = SHARED.iter().map(|name| Path::new("/dev").join(name)).filter(|_| !numbers.is_empty());
+    numbers.iter().copied().map(path).chain(shared).filter(|path| path.exists())
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
@@ -46,15 +48,15 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
             };
             list.split(',').map(number).collect::<Result<_, _>>()?
         }
-        None => (0..256).filter(|number| entry(&path(*number)).is_some()).collect(),
+        None => (0..256).filter(|number| DeviceRule::of(&path(*number)).is_ok()).collect(),
     };
     if all.is_empty() {
         return Err("there is no /dev/nvidia0: install NVIDIA's driver, or leave it out".into());
     }
-    if let Some(missing) = all.iter().find(|number| entry(&path(**number)).is_none()) {
+    if let Some(missing) = all.iter().find(|number| DeviceRule::of(&path(**number)).is_err()) {
         return Err(format!("--nvidia_gpu_devices: there is no device {}", path(*missing).display()).into());
     }
-    Ok(Box::new(Gpu { devices: Controller::new(options, "devices", None)?, all, used: Kept::default() }))
+    Ok(Box::new(Gpu { devices: Devices::new(options)?, all, used: Kept::default() }))
 }
 
 /// How many a container has.
@@ -69,9 +71,12 @@ fn count(subject: &Subject) -> Result<usize, Problem> {
 
 impl Gpu {
     /// Gives a container as many as it shall have, and takes back what it has beyond.
-    fn assign(&self, subject: &Subject) -> Result<BTreeSet<u32>, Problem> {
+    fn assign(&self, subject: &Subject) -> Result<(), Problem> {
         let wanted = count(subject)?;
         let had = self.used.get(&subject.id).map(|used| BTreeSet::clone(&used)).unwrap_or_default();
+        if wanted == 0 && had.is_empty() {
+            return Ok(());
+        }
         let now = self.used.insert_with(&subject.id, |others| {
             let others = others.iter().filter(|(id, _)| **id != subject.id);
             let taken: BTreeSet<u32> = others.flat_map(|(_, used)| used.iter().copied()).collect();
@@ -82,46 +87,30 @@ impl Gpu {
                 false => Err(format!("{wanted} gpus were asked for, but only {} are free", chosen.len())),
             }
         })?;
-        let cgroup = self.devices.cgroup(subject);
-        for number in had.difference(&now) {
-            cgroup.write("devices.deny", entry(&path(*number)).unwrap_or_default())?;
-        }
-        let shared = SHARED.iter().map(|name| Path::new("/dev").join(name)).filter(|_| !now.is_empty());
-        for device in now.iter().map(|number| path(*number)).chain(shared) {
-            if let Some(entry) = entry(&device) {
-                cgroup.write("devices.allow", entry)?;
-            }
-        }
-        Ok(BTreeSet::clone(&now))
+        // Whenever the agent dies, the next one takes none for free that the container may use.
+        subject.directory.write_json(ASSIGNED, &(&had | &*now))?;
+        let rules: Vec<_> = paths(&now).flat_map(|path| DeviceRule::of(&path)).collect();
+        self.devices.grant(subject, &rules)?;
+        Ok(subject.directory.write_json(ASSIGNED, &*now)?)
     }
 }
 
 impl Isolator for Gpu {
-    /// The kernel knows what each container may use.
     fn recover(&self, subjects: &[Subject]) -> Result<(), Problem> {
         for subject in subjects.iter().filter(|subject| subject.id.is_root()) {
-            let allowed = self.devices.cgroup(subject).read("devices.list").unwrap_or_default();
-            let may = |number: &&u32| {
-                entry(&path(**number)).is_some_and(|entry| allowed.lines().any(|line| line == entry))
-            };
-            self.used.insert(&subject.id, self.all.iter().filter(may).copied().collect());
+            self.used.insert(&subject.id, subject.directory.read_json(ASSIGNED)?.unwrap_or_default());
         }
         Ok(())
     }
 
-    /// Comes after `cgroups/devices`, which takes all devices away first.
+    /// Comes after `cgroups/devices`, which makes the cgroup. A nested container has those of its root.
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
-        if !launch.subject.id.is_root() {
-            return Ok(());
+        if launch.subject.id.is_root() {
+            self.assign(launch.subject)?;
         }
-        let numbers = self.assign(launch.subject)?;
-        if let (Some(rootfs), false) = (info.rootfs.clone(), numbers.is_empty()) {
-            let names = numbers.iter().map(|number| format!("nvidia{number}"));
-            for name in
-                names.chain(SHARED.map(str::to_owned)).filter(|name| Path::new("/dev").join(name).exists())
-            {
-                let to = Within::new(&rootfs, Path::new("dev").join(&name));
-                let from = Within::at(Path::new("/dev").join(&name));
+        if let (Some(rootfs), Some(numbers)) = (&info.rootfs, self.used.get(&launch.subject.id.root())) {
+            for path in paths(&numbers) {
+                let (from, to) = (Within::at(&path), Within::new(rootfs, &path));
                 info.mounts.push(Mount::Bind { from, to, read_only: false, make: true });
             }
         }
@@ -129,7 +118,7 @@ impl Isolator for Gpu {
     }
 
     fn update(&self, subject: &Subject) -> Result<(), Problem> {
-        self.assign(subject).map(drop)
+        self.assign(subject)
     }
 
     fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {

@@ -28,7 +28,7 @@ macro_rules! rows {
 pub(crate) const ISOLATORS: &[Row] = rows![
     "filesystem/linux" => Isolator(filesystem::linux::create),
     "filesystem/posix" => Isolator(filesystem::posix::create),
-    "filesystem/shared" => Refused("it was deprecated; volumes with a host path do the same, by filesystem/linux"),
+    "filesystem/shared" => Isolator(filesystem::shared::create),
     "posix/cpu" => Isolator(posix::cpu::create),
     "posix/mem" => Isolator(posix::mem::create),
     "posix/rlimits" => Isolator(posix::rlimits::create),
@@ -45,7 +45,8 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "cgroups/blkio" => Isolator(cgroups::blkio::create),
     "cgroups/perf_event" => Isolator(cgroups::perf_event::create),
     "gpu/nvidia" => Isolator(gpu::create),
-    "docker/runtime" => Isolator(docker::create),
+    "docker/runtime" => Isolator(docker::runtime::create),
+    "docker/volume" => Isolator(docker::volume::create),
     "volume/image" => Isolator(volumes::image::create),
     "volume/host_path" => Isolator(volumes::host_path::create),
     "volume/sandbox_path" => Isolator(volumes::sandbox_path::create),
@@ -59,6 +60,5 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "network/cni" => Isolator(network::cni::create),
     "network/ports" => Isolator(network::ports::create),
     "network/port_mapping" => Refused("network/cni gives containers a network of their own, with mapped ports"),
-    "docker/volume" => Refused("volumes with a host path, or of a CSI plugin, do the same"),
     "appc/runtime" => Refused("Appc was given up by its makers; Docker and OCI images are there instead"),
 ];

@@ -11,6 +11,7 @@ use mesos_api::v1::volume::Mode;
 
 use super::{Launch, Problem};
 use crate::launch_info::{LaunchInfo, Mount, Within};
+use crate::runtime::Record;
 
 /// The volumes of a container, each with its place among them.
 pub(super) fn volumes<'a>(launch: &Launch<'a>) -> impl Iterator<Item = (usize, &'a Volume)> {
@@ -37,10 +38,39 @@ pub(super) fn place(launch: &Launch<'_>, info: &LaunchInfo, path: &Path) -> Resu
 }
 
 /// Mounts a volume for the container alone.
-fn bind(launch: &Launch<'_>, info: &mut LaunchInfo, volume: &Volume, from: Within) -> Result<(), Problem> {
+pub(super) fn bind(
+    launch: &Launch<'_>,
+    info: &mut LaunchInfo,
+    volume: &Volume,
+    from: Within,
+) -> Result<(), Problem> {
     let (to, make) = place(launch, info, Path::new(&volume.container_path))?;
     info.mounts.push(Mount::Bind { from, to, read_only: volume.mode() == Mode::Ro, make });
     Ok(())
+}
+
+/// Where a path of a sandbox is if it lies in a persistent volume, and whether that may only be read.
+pub(super) fn persistent(owner: &Record, path: &Path) -> Option<(Within, bool)> {
+    let path = owner.directory.join(path);
+    // From the end, since one may lie in another.
+    owner.volumes.iter().rev().find_map(|volume| {
+        let rest = path.strip_prefix(owner.directory.join(&volume.path)).ok()?;
+        Some((Within::new(&volume.directory, rest), owner.is_read_only(volume)))
+    })
+}
+
+/// Mounts what `owner` sees at a path in its sandbox. No link of its user leads out of that.
+fn bind_from_sandbox(
+    launch: &Launch<'_>,
+    info: &mut LaunchInfo,
+    volume: &Volume,
+    owner: &Record,
+    path: &Path,
+) -> Result<(), Problem> {
+    let (from, read_only) =
+        persistent(owner, path).unwrap_or_else(|| (Within::new(&owner.directory, path), false));
+    let mode = if read_only { Mode::Ro } else { volume.mode() };
+    bind(launch, info, &Volume { mode: mode as i32, ..volume.clone() }, from)
 }
 
 /// Whether a path goes up nowhere and begins nowhere but here.

@@ -66,9 +66,10 @@ impl ContainerizerProcess {
         let used = self.used_besides(id);
         let Some(container) = self.containers.get_mut(id) else { return };
         let Container { record, update, helper, state, .. } = container;
-        // Until the helper is started, its sandbox is being made; until its command runs, a root of its own is.
-        let is_early = *helper == HelperState::Starting
-            || (record.rootfs.is_some() && matches!(state, State::Launching(_)));
+        // Until the helper is started, its sandbox is being made; until its command runs, its mounts are.
+        let needs_mounts = record.rootfs.is_some() || record.read_only_volumes().next().is_some();
+        let is_early =
+            *helper == HelperState::Starting || (needs_mounts && matches!(state, State::Launching(_)));
         if is_early || update.busy || update.waiting.is_empty() {
             return;
         }

@@ -1,11 +1,13 @@
-//! Volumes that come and go while a container with a root of its own runs: no link could lead to them.
+//! Volumes that come and go while a container runs, where a link is not enough: it has a root of its own, or may only read.
 
 use std::fs::File;
 use std::io;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
 use mesos_linux::mounts::{Missing, Place, Tree, unmount};
 use mesos_linux::namespaces::{Namespace, with_mounts_of};
+use nix::sys::statvfs::{FsFlags, statvfs};
 
 use super::VolumeChange;
 use crate::ContainerError;
@@ -64,13 +66,54 @@ impl Inside {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
             Err(error) => return Err(error),
         };
-        // Another process may have the pid by now; the helper's child cannot be another.
-        let helper = directory.read_number(ContainerDir::PID)?;
-        let is_command =
-            stout::proc::stat(command).ok().flatten().is_some_and(|stat| Some(stat.ppid) == helper);
+        let is_command = is_command(directory, command)?;
         let spec = directory.read_json::<Spec>(ContainerDir::LAUNCH_INFO)?.filter(|_| is_command);
         Ok(spec.and_then(|spec| spec.isolation.sandbox).map(|sandbox| Self { mounts, sandbox }))
     }
+}
+
+/// Another process may have the pid by now; the helper's child cannot be another.
+fn is_command(directory: &ContainerDir, pid: u32) -> io::Result<bool> {
+    let helper = directory.read_number(ContainerDir::PID)?;
+    Ok(stout::proc::stat(pid).ok().flatten().is_some_and(|stat| Some(stat.ppid) == helper))
+}
+
+/// Makes what the links of a container lead to read-only for it, or writable again, as its resources say.
+pub(crate) fn set_modes(subject: &Subject) -> io::Result<()> {
+    let Some(mounts) = own_mounts(&subject.directory)? else { return Ok(()) };
+    let is_read_only = |path: &Path| statvfs(path).map(|found| found.flags().contains(FsFlags::ST_RDONLY));
+    for volume in &subject.record.volumes {
+        let directory = volume.directory.as_path();
+        let wanted = subject.record.is_read_only(volume) || is_read_only(directory)?;
+        let (source, tree) = (place(directory)?, Tree::of(&place(directory)?)?);
+        with_mounts_of(&mounts, || {
+            // Whatever else the container has put in the place stays.
+            let Ok(target) = place(directory) else { return Ok(()) };
+            if !target.is_same(&source)? {
+                return Ok(());
+            }
+            target.enter()?;
+            match (is_read_only(Path::new("."))?, wanted) {
+                (false, true) => tree.keep_to_itself().and_then(|()| tree.attach(&target, true)),
+                (true, false) => unmount(Path::new(".")).map_err(|error| error.cause),
+                _ => Ok(()),
+            }
+        })?;
+    }
+    Ok(())
+}
+
+/// The mount namespace of a container, if its command runs, and in another one than the agent.
+fn own_mounts(directory: &ContainerDir) -> io::Result<Option<File>> {
+    let Some(pid) = directory.read_number(ContainerDir::COMMAND_PID)? else { return Ok(None) };
+    let opened = File::open(Namespace::Mount.of(pid));
+    let mounts = match opened {
+        _ if !is_command(directory, pid)? => return Ok(None),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
+        opened => opened?,
+    };
+    let ours = Namespace::Mount.of(std::process::id()).metadata()?;
+    Ok((mounts.metadata()?.ino() != ours.ino()).then_some(mounts))
 }
 
 /// Whether the first process of a container has left the machine's root, which it does after all its mounts.

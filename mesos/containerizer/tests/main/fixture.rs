@@ -42,7 +42,9 @@ pub(crate) fn run_with<T: Future<Output = Fixture>>(isolation: Isolation, test: 
     runtime.block_on(async {
         let fixture = Fixture::start(directory, helper(), isolation).await;
         fixture.containerizer.recover(Vec::new()).await.unwrap();
-        let fixture = tokio::time::timeout(PATIENCE, test(fixture)).await.expect("the test takes too long");
+        // An emulated machine takes seconds for each container.
+        let patience = PATIENCE * if std::env::var_os("MESOS_TEST_GUEST").is_some() { 4 } else { 1 };
+        let fixture = tokio::time::timeout(patience, test(fixture)).await.expect("the test takes too long");
         for container in fixture.containerizer.containers().await.unwrap() {
             fixture.containerizer.destroy(&container.container_id).await.unwrap();
         }

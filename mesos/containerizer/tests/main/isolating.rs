@@ -2,6 +2,8 @@
 
 mod bounds;
 pub(crate) mod crashes;
+mod devices;
+mod drivers;
 mod files;
 mod guest;
 mod images;
@@ -11,6 +13,7 @@ mod networks;
 mod rights;
 mod roots;
 mod tasks;
+mod volumes;
 
 use std::fs;
 use std::path::PathBuf;
@@ -25,6 +28,8 @@ pub(crate) fn tests() -> Vec<mesos_testing::Test> {
     [
         bounds::tests(),
         crashes::tests(),
+        devices::tests(),
+        drivers::tests(),
         files::tests(),
         guest::tests_if_there(),
         images::tests(),
@@ -34,6 +39,7 @@ pub(crate) fn tests() -> Vec<mesos_testing::Test> {
         rights::tests(),
         roots::tests(),
         tasks::tests(),
+        volumes::tests(),
     ]
     .concat()
 }

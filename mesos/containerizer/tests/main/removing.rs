@@ -13,6 +13,7 @@ fixture::tests![
     old_sandboxes_go_unless_their_containers_run,
     launch_waits_for_the_removal_of_the_sandbox_before,
     removal_crosses_no_mount,
+    mount_that_nobody_has_looked_for_is_left_alone,
 ];
 
 async fn launch(f: &Fixture, id: &ContainerId, script: &str) {
@@ -73,4 +74,19 @@ fn removal_crosses_no_mount() {
         assert!(!f.sandbox(&id).exists());
         f
     });
+}
+
+/// So it is with one that is made after the table of mounts was read.
+fn mount_that_nobody_has_looked_for_is_left_alone() {
+    for place in ["data", "a/data", "a/b/data"] {
+        let directory = tempfile::tempdir().unwrap();
+        let Some(_disk) = SmallDisk::mount(&directory.path().join(place), 1) else { return };
+        fs::write(directory.path().join(place).join("file"), "precious").unwrap();
+        let removed = stout::fs::remove_dir(directory.path());
+        // Directories above it may have been moved.
+        let mount = mesos_linux::mounts::below(directory.path()).unwrap().remove(0);
+        let kept = fs::read_to_string(mount.join("file")).ok();
+        mesos_linux::mounts::unmount(&mount).unwrap();
+        assert_eq!((removed.is_err(), kept.as_deref()), (true, Some("precious")), "{place}");
+    }
 }

@@ -7,6 +7,7 @@ use std::time::Duration;
 use bollard::models::{ContainerCreateBody, ContainerInspectResponse, MountType};
 use mesos_containerizer::StandIn;
 use nix::sys::signal::Signal;
+use nix::unistd::geteuid;
 
 use super::Problem;
 use super::member::Member;
@@ -32,11 +33,11 @@ impl Container {
     /// What a failure leaves in the engine is the agent's to remove.
     pub(super) async fn start(
         plan: &Plan,
-        body: ContainerCreateBody,
+        mut body: ContainerCreateBody,
         stand_in: StandIn,
     ) -> Result<(Arc<Self>, Output), Problem> {
         let (engine, name) = (plan.engine.clone(), plan.name.clone());
-        create_host_paths(plan, &body)?;
+        prepare_host_paths(plan, &mut body, &stand_in)?;
         engine.create(&name, body).await?;
         // Before the start, so that nothing is missed, whatever log driver the engine has.
         let output = output::copy(engine.attach(&name).await?);
@@ -122,16 +123,25 @@ impl Container {
 }
 
 /// Makes directories where something is to be mounted from that is not there, as `docker run --volume` does.
-fn create_host_paths(plan: &Plan, body: &ContainerCreateBody) -> Result<(), String> {
-    let mounts = body.host_config.iter().flat_map(|host| &host.mounts).flatten();
-    let paths = mounts.filter(|mount| mount.typ == Some(MountType::BIND)).flat_map(|mount| &mount.source);
+fn prepare_host_paths(plan: &Plan, body: &mut ContainerCreateBody, stand_in: &StandIn) -> Result<(), String> {
+    let mounts = body.host_config.iter_mut().flat_map(|host| &mut host.mounts).flatten();
+    let paths = mounts.filter(|mount| mount.typ == Some(MountType::BIND)).flat_map(|mount| &mut mount.source);
     for path in paths {
         // Containers write there, and the engine would follow a link of theirs to anywhere on the machine.
         if plan.volumes.iter().chain([&plan.sandbox]).any(|root| has_link_below(root, Path::new(path))) {
             return Err(format!("the volume {path} leads through a link"));
         }
-        if matches!(Path::new(path).try_exists(), Ok(false)) {
-            std::fs::create_dir_all(path)
+        let part = plan
+            .volumes
+            .iter()
+            .find_map(|root| Some((root, Path::new(path.as_str()).strip_prefix(root).ok()?)));
+        if let Some((root, part)) = part.filter(|(_, part)| *part != Path::new("") && geteuid().is_root()) {
+            // Another container that shares the volume can make a link before the engine looks.
+            let pinned =
+                stand_in.pin(root, part).map_err(|error| format!("failed to mount {path}: {error}"))?;
+            *path = pinned.display().to_string();
+        } else if matches!(Path::new(path).try_exists(), Ok(false)) {
+            std::fs::create_dir_all(&*path)
                 .map_err(|error| format!("failed to create the volume {path}: {error}"))?;
         }
     }

@@ -1,76 +1,86 @@
 //! `cgroups/devices`: which devices a container may use.
 
-use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::Path;
 
 use mesos_api::v1::DeviceAccess;
-use nix::sys::stat::{major, minor};
+use mesos_linux::cgroups::DeviceKind::{Block, Character};
+use mesos_linux::cgroups::{Cgroup, DeviceRule, Version};
 
 use super::Controller;
 use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::LaunchInfo;
 
-/// What every container may use, as the kernel writes it.
-const USUAL: [&str; 14] = [
-    "c *:* m", // files for devices can be made, which is not to say used
-    "b *:* m",
-    "c 5:1 rwm",    // console
-    "c 4:0 rwm",    // tty0
-    "c 4:1 rwm",    // tty1
-    "c 136:* rwm",  // pts/*
-    "c 5:2 rwm",    // ptmx
-    "c 10:200 rwm", // net/tun
-    "c 1:3 rwm",    // null
-    "c 1:5 rwm",    // zero
-    "c 1:7 rwm",    // full
-    "c 5:0 rwm",    // tty
-    "c 1:9 rwm",    // urandom
-    "c 1:8 rwm",    // random
+/// What every container may use.
+const USUAL: [DeviceRule; 14] = [
+    // Files for devices can be made, which is not to say used.
+    DeviceRule { read: false, write: false, ..DeviceRule::new(Character, None, None) },
+    DeviceRule { read: false, write: false, ..DeviceRule::new(Block, None, None) },
+    DeviceRule::new(Character, Some(5), Some(1)),    // console
+    DeviceRule::new(Character, Some(4), Some(0)),    // tty0
+    DeviceRule::new(Character, Some(4), Some(1)),    // tty1
+    DeviceRule::new(Character, Some(136), None),     // pts/*
+    DeviceRule::new(Character, Some(5), Some(2)),    // ptmx
+    DeviceRule::new(Character, Some(10), Some(200)), // net/tun
+    DeviceRule::new(Character, Some(1), Some(3)),    // null
+    DeviceRule::new(Character, Some(1), Some(5)),    // zero
+    DeviceRule::new(Character, Some(1), Some(7)),    // full
+    DeviceRule::new(Character, Some(5), Some(0)),    // tty
+    DeviceRule::new(Character, Some(1), Some(9)),    // urandom
+    DeviceRule::new(Character, Some(1), Some(8)),    // random
 ];
 
-struct Devices {
+pub(crate) struct Devices {
     devices: Controller,
-    allowed: Vec<String>,
+    allowed: Vec<DeviceRule>,
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
-    // In version 2 devices are for programs in the kernel to decide on, which nobody here writes.
-    let devices = Controller::new(options, "devices", None)?;
-    let more = options.allowed_devices.iter().flat_map(|list| &list.allowed_devices);
-    let more = more.map(entry).collect::<Result<Vec<_>, _>>()?;
-    let allowed = USUAL.iter().map(|entry| (*entry).to_owned()).chain(more).collect();
-    Ok(Box::new(Devices { devices, allowed }))
+    let isolator = Devices::new(options)?;
+    let Controller { hierarchy, root, .. } = &isolator.devices;
+    if hierarchy.version == Version::V2 {
+        // No file tells whether the kernel takes programs. No container has a name with a point.
+        let probe = Cgroup::new(hierarchy, root.join(format!("probe.{}", std::process::id())));
+        let tried = probe.create().and_then(|()| probe.allow_only(&isolator.allowed));
+        probe.destroy(super::REMOVE_WAIT_MAX)?;
+        tried.map_err(|error| {
+            format!("{error}: it takes CAP_SYS_ADMIN, and a kernel with CONFIG_CGROUP_BPF")
+        })?;
+    }
+    Ok(Box::new(isolator))
 }
 
-/// A device of the flag as the kernel writes it.
-fn entry(allowed: &DeviceAccess) -> Result<String, Problem> {
+impl Devices {
+    pub(crate) fn new(options: &IsolationOptions) -> Result<Self, Problem> {
+        let more = options.allowed_devices.iter().flat_map(|list| &list.allowed_devices);
+        let allowed = USUAL.into_iter().map(Ok).chain(more.map(entry)).collect::<Result<_, _>>()?;
+        Ok(Self { devices: Controller::new(options, "devices", None)?, allowed })
+    }
+
+    /// Lets a container use these beside what all may use, in the place of those that it was granted before.
+    pub(crate) fn grant(&self, subject: &Subject, more: &[DeviceRule]) -> Result<(), Problem> {
+        Ok(self.devices.cgroup(subject).allow_only(&[&self.allowed, more].concat())?)
+    }
+}
+
+/// The rule for a device of the flag.
+fn entry(allowed: &DeviceAccess) -> Result<DeviceRule, Problem> {
     let path = allowed.device.path.as_deref().ok_or("a device of --allowed_devices has no path")?;
-    let access = &allowed.access;
-    let rights = [(access.read, 'r'), (access.write, 'w'), (access.mknod, 'm')];
-    let rights: String =
-        rights.iter().filter(|(may, _)| *may == Some(true)).map(|(_, letter)| *letter).collect();
-    if rights.is_empty() {
+    let (read, write, mknod) = (allowed.access.read(), allowed.access.write(), allowed.access.mknod());
+    if !(read || write || mknod) {
         return Err(
             format!("--allowed_devices allows nothing with '{path}': say read, write or mknod").into()
         );
     }
-    let metadata = Path::new(path).metadata().map_err(|error| format!("device '{path}': {error}"))?;
-    let kind = match metadata.file_type() {
-        kind if kind.is_block_device() => 'b',
-        kind if kind.is_char_device() => 'c',
-        _ => return Err(format!("'{path}' of --allowed_devices is no device").into()),
-    };
-    Ok(format!("{kind} {}:{} {rights}", major(metadata.rdev()), minor(metadata.rdev())))
+    let device =
+        DeviceRule::of(Path::new(path)).map_err(|error| format!("--allowed_devices, '{path}': {error}"))?;
+    Ok(DeviceRule { read, write, mknod, ..device })
 }
 
 impl Isolator for Devices {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         if let Some(cgroup) = self.devices.prepare(launch, info)? {
-            cgroup.write("devices.deny", "a")?;
-            for entry in &self.allowed {
-                cgroup.write("devices.allow", entry)?;
-            }
+            cgroup.allow_only(&self.allowed)?;
         }
         Ok(())
     }
@@ -90,7 +100,7 @@ mod tests {
     fn devices_are_allowed_by_their_numbers() {
         let entry = |text: &str| entry(&from_str(text).unwrap()).map_err(|problem| problem.to_string());
         let null = r#"{"device":{"path":"/dev/null"},"access":{"read":true,"mknod":true}}"#;
-        assert_eq!(entry(null).unwrap(), "c 1:3 rm");
+        assert_eq!(entry(null).unwrap().to_string(), "c 1:3 rm");
         for (text, problem) in [
             (r#"{"device":{"path":"/dev/null"},"access":{}}"#, "allows nothing"),
             (r#"{"device":{"path":"/etc"},"access":{"read":true}}"#, "is no device"),

@@ -7,9 +7,9 @@ use mesos_linux::namespaces::Namespace;
 use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
 use crate::isolator::namespaces::of;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::{LaunchInfo, Mount, Within};
-use crate::volumes::has_own_root;
+use crate::volumes::{has_own_root, set_modes};
 
 /// Files of the machine that an image gets unless it brings its own.
 const DEVICES: [&str; 6] = ["null", "zero", "full", "random", "urandom", "tty"];
@@ -89,6 +89,19 @@ impl Isolator for Linux {
             info.sandbox = Some(self.sandbox_directory.clone());
             info.rootfs = Some(rootfs.clone());
             self.furnish(launch, info, rootfs);
+            return Ok(());
+        }
+        // A link has no mode, so what it leads to gets one. The links of the parent are within reach, too.
+        for volume in launch.parent.unwrap_or(launch.subject).record.read_only_volumes() {
+            let place = Within::at(&volume.directory);
+            info.mounts.push(Mount::Bind { from: place.clone(), to: place, read_only: true, make: false });
+        }
+        Ok(())
+    }
+
+    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+        if subject.record.rootfs.is_none() && !subject.record.volumes.is_empty() {
+            set_modes(subject).map_err(|error| format!("failed to set the modes of its volumes: {error}"))?;
         }
         Ok(())
     }

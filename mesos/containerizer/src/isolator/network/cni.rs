@@ -1,20 +1,21 @@
 //! `network/cni`: a network of its own for a container that names one, by plugins of the Container Network Interface.
 
 mod config;
-mod leave;
 mod plugin;
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::Mutex;
 
 use mesos_api::v1::network_info::{IpAddress, PortMapping, Protocol};
 use mesos_api::v1::{ContainerStatus, NetworkInfo};
-use mesos_linux::namespaces::{Namespace, keep_network};
+use mesos_linux::mounts::unmount;
+use mesos_linux::namespaces::{Namespace, is_namespace, keep_network};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+use crate::id::Id;
 use crate::isolation::IsolationOptions;
+use crate::isolator::debts::{Debts, Payer};
 use crate::isolator::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::{LaunchInfo, Mount, Within};
 use crate::runtime::{ContainerDir, RuntimeDir};
@@ -31,10 +32,8 @@ const HOSTNAME: &str = "hostname";
 const RESOLVER: &str = "resolv.conf";
 
 struct Cni {
-    plugins: Plugins,
+    debts: Debts<Plugins>,
     config_dir: PathBuf,
-    /// Held while networks are left for a container that has ended.
-    retrying: Mutex<()>,
 }
 
 /// A network that a container has joined.
@@ -60,7 +59,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     for network in config::read(config_dir)? {
         plugins.check(&network)?;
     }
-    Ok(Box::new(Cni { plugins, config_dir: config_dir.clone(), retrying: Mutex::default() }))
+    Ok(Box::new(Cni { debts: Debts::new(options, "cni", plugins), config_dir: config_dir.clone() }))
 }
 
 /// Whether a container has a network of its own.
@@ -72,9 +71,7 @@ impl Cni {
     fn join(&self, launch: &Launch<'_>, named: &[&NetworkInfo]) -> Result<Vec<Joined>, Problem> {
         let directory = &launch.subject.directory;
         let namespace = directory.file(NAMESPACE);
-        // Plugins know a container by its id: later they would take from this one what the one before had.
-        self.leave_again(&launch.subject.runtime, &launch.subject.id.to_string())
-            .map_err(|problem| format!("a container of this id has not left its networks: {problem}"))?;
+        self.debts.open(launch.subject)?;
         keep_network(&namespace)?;
         let networks = config::read(&self.config_dir)?;
         let mut joined = Vec::new();
@@ -97,12 +94,13 @@ impl Cni {
             };
             // Written down before, so that whatever happens it is left again.
             joined.push(entry);
-            directory.write_json(JOINED, &joined)?;
+            self.debts.note(&launch.subject.id, &joined)?;
             let Some(entry) = joined.last_mut() else { continue };
             entry.result =
-                self.plugins.add(&call(&launch.subject.id.to_string(), &namespace, entry), network)?;
-            directory.write_json(JOINED, &joined)?;
+                self.debts.payer.add(&call(&launch.subject.id.to_string(), &namespace, entry), network)?;
+            self.debts.note(&launch.subject.id, &joined)?;
         }
+        directory.write_json(JOINED, &joined)?;
         Ok(joined)
     }
 
@@ -123,6 +121,16 @@ impl Cni {
             fs::set_permissions(directory.file(name), mode)?;
         }
         Ok(())
+    }
+}
+
+impl Payer for Plugins {
+    type Debt = Joined;
+
+    fn pay(&self, id: &Id, directory: &ContainerDir, joined: &Joined) -> Result<(), Problem> {
+        // After a crash the file may be a plain one. Plugins refuse that, and do without any.
+        let namespace = Some(directory.file(NAMESPACE)).filter(|path| is_namespace(path)).unwrap_or_default();
+        self.remove(&call(&id.to_string(), &namespace, joined), &joined.network, &joined.result)
     }
 }
 
@@ -219,11 +227,13 @@ impl Isolator for Cni {
         if !subject.id.is_root() {
             return Ok(());
         }
-        self.leave(subject)
+        let left = self.debts.close(subject);
+        unmount(&subject.directory.file(NAMESPACE))?;
+        left
     }
 
     fn tidy(&self, runtime: &RuntimeDir) -> Result<(), Problem> {
-        self.leave_all_again(runtime)
+        self.debts.pay_due(runtime)
     }
 }
 

@@ -6,7 +6,7 @@ use mesos_api::v1::Volume;
 use mesos_api::v1::mount_propagation::Mode;
 use mesos_api::v1::volume::source::Type;
 
-use super::{bind, volumes};
+use super::{bind, bind_from_sandbox, volumes};
 use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem};
 use crate::launch_info::{LaunchInfo, Within};
@@ -14,7 +14,7 @@ use crate::launch_info::{LaunchInfo, Within};
 struct HostPath;
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
-    match options.uses("filesystem/linux") {
+    match options.uses("filesystem/linux") || options.uses("filesystem/shared") {
         true => Ok(Box::new(HostPath)),
         false => Err("it needs filesystem/linux: add that to --isolation".into()),
     }
@@ -41,13 +41,11 @@ impl Isolator for HostPath {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         for (index, volume) in volumes(launch).filter(|(_, volume)| volume.image.is_none()) {
             let Some(path) = host_path(volume)? else { continue };
-            // A relative one is in the sandbox, which its user may have filled with links.
-            let from = match Path::new(path).is_absolute() {
-                true if Path::new(path).exists() => Within::at(path),
+            match Path::new(path).is_absolute() {
+                true if Path::new(path).exists() => bind(launch, info, volume, Within::at(path))?,
                 true => return Err(format!("there is no '{path}' on this machine to be a volume").into()),
-                false => Within::new(&launch.subject.record.directory, path),
-            };
-            bind(launch, info, volume, from)?;
+                false => bind_from_sandbox(launch, info, volume, &launch.subject.record, Path::new(path))?,
+            }
             info.volumes.insert(index);
         }
         Ok(())

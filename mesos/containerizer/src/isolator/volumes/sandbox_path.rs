@@ -1,14 +1,15 @@
 //! `volume/sandbox_path`: a container sees a part of its own sandbox, or of its parent's, where it wants it.
 
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use mesos_api::v1::volume::Mode;
 use mesos_api::v1::volume::source::{SandboxPath, Type, sandbox_path};
 
-use super::{bind, is_below, volumes};
+use super::{bind_from_sandbox, is_below, volumes};
 use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem};
-use crate::launch_info::{LaunchInfo, Within};
+use crate::launch_info::LaunchInfo;
+use crate::runtime::Record;
 use crate::sandbox;
 
 struct Sandboxes;
@@ -17,14 +18,14 @@ pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem>
     Ok(Box::new(Sandboxes))
 }
 
-/// The sandbox that a volume is in.
-fn origin<'a>(launch: &Launch<'a>, source: &SandboxPath) -> Result<&'a PathBuf, Problem> {
+/// The container in whose sandbox a volume is.
+fn origin<'a>(launch: &Launch<'a>, source: &SandboxPath) -> Result<&'a Record, Problem> {
     if !is_below(Path::new(&source.path)) {
         return Err(format!("the source '{}' of a volume is not within a sandbox", source.path).into());
     }
     match (source.r#type(), launch.parent) {
-        (sandbox_path::Type::Self_, _) => Ok(&launch.subject.record.directory),
-        (sandbox_path::Type::Parent, Some(parent)) => Ok(&parent.record.directory),
+        (sandbox_path::Type::Self_, _) => Ok(&launch.subject.record),
+        (sandbox_path::Type::Parent, Some(parent)) => Ok(&parent.record),
         _ => Err(format!("the source '{}' of a volume is in no sandbox", source.path).into()),
     }
 }
@@ -36,21 +37,7 @@ impl Isolator for Sandboxes {
             let Some(source) = source.and_then(|source| source.sandbox_path.as_ref()) else { continue };
             let from = origin(launch, source)?;
             if info.has_mounts() {
-                // What the parent has linked there, such as a persistent volume, is not in its sandbox.
-                let mut volumes = launch.parent.iter().flat_map(|parent| &parent.record.volumes);
-                let linked = volumes.find(|volume| from.join(&volume.path) == from.join(&source.path));
-                let from = match linked {
-                    Some(volume) => Within::at(&volume.directory),
-                    None => Within::new(from, &source.path),
-                };
-                let mut volume = volume.clone();
-                if linked
-                    .zip(launch.parent)
-                    .is_some_and(|(linked, parent)| parent.record.is_read_only(linked))
-                {
-                    volume.set_mode(Mode::Ro);
-                }
-                bind(launch, info, &volume, from)?;
+                bind_from_sandbox(launch, info, volume, from, Path::new(&source.path))?;
             } else if volume.mode() == Mode::Ro {
                 let path = &volume.container_path;
                 return Err(
@@ -59,8 +46,13 @@ impl Isolator for Sandboxes {
             } else {
                 let path = Path::new(&volume.container_path);
                 let user = launch.subject.record.user.as_deref();
-                sandbox::link(&launch.subject.record.directory, path, &from.join(&source.path), user)
-                    .map_err(|error| format!("volume '{}': {error}", volume.container_path))?;
+                sandbox::link(
+                    &launch.subject.record.directory,
+                    path,
+                    &from.directory.join(&source.path),
+                    user,
+                )
+                .map_err(|error| format!("volume '{}': {error}", volume.container_path))?;
             }
             info.volumes.insert(index);
         }

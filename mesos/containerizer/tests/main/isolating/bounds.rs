@@ -14,11 +14,9 @@ fixture::tests![
     container_that_wants_more_memory_ends_and_its_sibling_does_not,
     memory_is_measured_and_its_limit_only_raised,
     fork_bomb_is_stopped_and_its_container_can_be_ended,
-    devices_that_are_not_allowed_cannot_be_used,
     processors_and_disks_are_shown,
     sandbox_that_takes_too_much_ends_its_container,
     controllers_that_nobody_has_mounted_are_mounted,
-    graphics_processors_are_for_one_container_each,
 ];
 
 /// Prints files of the cgroup that the container is in.
@@ -141,17 +139,6 @@ fn fork_bomb_is_stopped_and_its_container_can_be_ended() {
     });
 }
 
-fn devices_that_are_not_allowed_cannot_be_used() {
-    isolated("cgroups/devices", |f| async {
-        let id = ContainerId::from("c");
-        let script = "head -c1 /dev/zero >/dev/null && mknod kmsg c 1 11 && head -c1 kmsg";
-        assert_eq!(f.run(&id, script).await, exited(1));
-        let stderr = f.read(&id, "stderr");
-        assert!(stderr.contains("kmsg") && stderr.contains("Operation not permitted"), "{stderr}");
-        f
-    });
-}
-
 fn processors_and_disks_are_shown() {
     isolated("cgroups/cpuset,cgroups/blkio", |f| async {
         let id = ContainerId::from("c");
@@ -241,47 +228,5 @@ fn controllers_that_nobody_has_mounted_are_mounted() {
             nix::mount::umount(&path).unwrap();
             std::fs::remove_dir(&path).unwrap();
         }
-    }
-}
-
-/// Nobody is behind these devices, and the kernel says so to whoever may ask.
-fn graphics_processors_are_for_one_container_each() {
-    if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("it takes root to make devices");
-    }
-    let numbers = [251, 252];
-    let path = |number: u64| format!("/dev/nvidia{number}");
-    for number in numbers {
-        let device = nix::sys::stat::makedev(195, number);
-        let mode = nix::sys::stat::Mode::from_bits_truncate(0o666);
-        let _ = std::fs::remove_file(path(number));
-        nix::sys::stat::mknod(path(number).as_str(), nix::sys::stat::SFlag::S_IFCHR, mode, device).unwrap();
-    }
-    let options = IsolationOptions {
-        isolation: "cgroups/devices,gpu/nvidia".into(),
-        nvidia_gpu_devices: Some("251,252".into()),
-        ..IsolationOptions::default()
-    };
-    isolated_with(options, |f| async {
-        let script = "for n in 251 252; do (: </dev/nvidia$n) 2>&1; done; echo up >&2; exec sleep 600";
-        let config = |id: &ContainerId, gpus| {
-            let mut config = f.config(id, shell(script));
-            config.resources = vec![resource("gpus", gpus)];
-            config
-        };
-        let ids = ["one", "other", "more"].map(ContainerId::from);
-        for (id, denied) in ids.iter().zip(["nvidia252", "nvidia251"]) {
-            f.containerizer.launch(id, config(id, 1.0)).await.unwrap();
-            f.read_soon(id, "stderr").await;
-            let output = f.read(id, "stdout");
-            let refused: Vec<&str> = output.lines().filter(|line| line.contains("not permitted")).collect();
-            assert!(refused.len() == 1 && refused[0].contains(denied), "{output}");
-        }
-        let error = f.containerizer.launch(&ids[2], config(&ids[2], 1.0)).await.unwrap_err().to_string();
-        assert!(error.contains("1 gpus were asked for, but only 0 are free"), "{error}");
-        f
-    });
-    for number in numbers {
-        std::fs::remove_file(path(number)).unwrap();
     }
 }

@@ -32,7 +32,7 @@ fixture::tests![
 
 const OWN: &str = "filesystem/linux,namespaces/pid,namespaces/ipc";
 
-fn volume(path: &str, host: &Path, mode: Mode) -> Volume {
+pub(super) fn volume(path: &str, host: &Path, mode: Mode) -> Volume {
     let host_path = Some(host.display().to_string());
     Volume { container_path: path.into(), host_path, mode: mode as i32, ..Default::default() }
 }

@@ -2,6 +2,7 @@
 //! boots one.
 
 use std::fs;
+use std::time::Duration;
 
 use mesos_api::v1::{ContainerId, Resource};
 use mesos_containerizer::{ContainerConfig, IsolationOptions, Volume};
@@ -14,6 +15,7 @@ use crate::fixture::{self, Fixture, exited, nested, shell};
 fixture::tests![
     memory_of_v2_bites,
     cpus_of_v2_bite,
+    events_are_counted_in_v2,
     other_controllers_of_v2_are_there_and_disks_are_measured,
     xfs_bounds_sandbox_and_volume_each_by_itself,
     xfs_only_counts_unless_it_enforces_and_uses_projects_again,
@@ -51,6 +53,24 @@ fn cpus_of_v2_bite() {
         assert_eq!(f.read_soon(&id, "stdout").await, "20000 100000\n");
         let usage = usage_when(&f, &id, |usage| usage.cpus_nr_throttled >= Some(3)).await;
         assert!(usage.cpus_throttled_time_secs > Some(0.0), "{usage:?}");
+        f
+    });
+}
+
+fn events_are_counted_in_v2() {
+    let options = IsolationOptions {
+        isolation: "cgroups/all".into(),
+        perf_events: Some("task-clock".into()),
+        perf_interval: Duration::from_millis(200),
+        perf_duration: Duration::from_millis(200),
+        ..IsolationOptions::default()
+    };
+    isolated_with(options, |f| async {
+        let id = ContainerId::from("c");
+        f.launch(&id, "wc -l </proc/self/cgroup; while :; do :; done").await;
+        assert_eq!(f.read_soon(&id, "stdout").await, "1\n", "a hierarchy of version 1 was mounted");
+        usage_when(&f, &id, |usage| usage.perf.as_ref().is_some_and(|perf| perf.task_clock > Some(0.0)))
+            .await;
         f
     });
 }

@@ -4,6 +4,7 @@ use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpStream;
 use std::path::Path;
+use std::process::Command;
 use std::time::Duration;
 
 use mesos_api::v1::task_status::Reason;
@@ -19,6 +20,7 @@ fixture::tests![
     container_that_listens_on_a_port_that_it_does_not_have_ends,
     container_that_names_a_network_is_reached_there_and_nowhere_else,
     address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone,
+    mapped_port_leads_to_the_container_until_it_ends,
 ];
 
 /// Where Debian's package has them.
@@ -84,6 +86,7 @@ fn container_that_names_a_network_is_reached_there_and_nowhere_else() {
     fs::write(directory.path().join("networks/wire.conflist"), network.to_string()).unwrap();
     let options = IsolationOptions {
         isolation: "filesystem/linux,network/cni".into(),
+        work_dir: directory.path().to_owned(),
         network_cni_config_dir: Some(directory.path().join("networks")),
         network_cni_plugins_dir: Some(PLUGINS.into()),
         ..IsolationOptions::default()
@@ -147,15 +150,25 @@ fn flaky_network(directory: &Path) -> IsolationOptions {
         json!({ "name": "wire", "cniVersion": "0.4.0", "plugins": [{ "type": "flaky", "ipam": ipam }] });
     fs::create_dir(directory.join("networks")).unwrap();
     fs::write(directory.join("networks/wire.conflist"), network.to_string()).unwrap();
-    let script =
-        format!("#!/bin/sh\ntest -e {}/broken && kill -9 $$\nexec {PLUGINS}/ptp\n", directory.display());
-    fs::write(directory.join("script"), script).unwrap();
+    plugin(
+        directory,
+        "flaky",
+        &format!("test -e {}/broken && kill -9 $$; exec {PLUGINS}/ptp", directory.display()),
+    );
+    with_networks_of(directory)
+}
+
+fn plugin(directory: &Path, name: &str, script: &str) {
+    fs::write(directory.join("script"), format!("#!/bin/sh\n{script}\n")).unwrap();
     // A file that this process has written may still be open in a child of another test, and cannot be executed then.
-    let installed =
-        std::process::Command::new("install").args(["script", "flaky"]).current_dir(directory).status();
+    let installed = Command::new("install").args(["script", name]).current_dir(directory).status();
     assert!(installed.unwrap().success());
+}
+
+fn with_networks_of(directory: &Path) -> IsolationOptions {
     IsolationOptions {
         isolation: "filesystem/linux,network/cni".into(),
+        work_dir: directory.to_owned(),
         network_cni_config_dir: Some(directory.join("networks")),
         network_cni_plugins_dir: Some(format!("{}:{PLUGINS}", directory.display())),
         ..IsolationOptions::default()
@@ -181,17 +194,74 @@ fn address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone() {
         fs::write(&broken, "").unwrap();
         f.containerizer.destroy(&id).await.unwrap();
         let error = f.containerizer.launch(&id, config.clone()).await.unwrap_err().to_string();
-        assert!(error.contains("has not left its networks"), "{error}");
+        assert!(error.contains("has not given back what it had"), "{error}");
+        // As a reboot does.
+        fs::remove_dir_all(f.directory.path().join("run")).unwrap();
         let f = f.restarted().await;
         f.containerizer.recover(Vec::new()).await.unwrap();
         assert_eq!(taken(), 1);
         fs::remove_file(&broken).unwrap();
         until(|| taken() == 0).await;
 
+        // A reboot while it runs: nobody has seen it end.
+        f.containerizer.launch(&id, config.clone()).await.unwrap();
+        let f = f.restarted().await;
+        assert_eq!(taken(), 1);
+        mesos_linux::mounts::unmount(&f.runtime(&id).join("netns")).unwrap();
+        let mark = f.directory.path().display().to_string();
+        drop(mesos_testing::Leftovers(mark.clone()));
+        until(|| fixture::processes_with(&mark).is_empty()).await;
+        fs::remove_dir_all(f.directory.path().join("run")).unwrap();
+        f.containerizer.recover(Vec::new()).await.unwrap();
+        until(|| taken() == 0).await;
+
         f.containerizer.launch(&id, config).await.unwrap();
         mesos_linux::mounts::unmount(&f.runtime(&id).join("netns")).unwrap();
         f.containerizer.destroy(&id).await.unwrap();
         assert_eq!(taken(), 0);
+        f
+    });
+}
+
+/// The plugins take a namespace for the machine, so that they leave no rules in the real one.
+fn mapped_port_leads_to_the_container_until_it_ends() {
+    if !has_plugins() {
+        return;
+    }
+    let directory = tempfile::tempdir().unwrap();
+    let (directory, machine) = (directory.path(), directory.path().join("machine"));
+    let enter = format!("PATH=$PATH:/usr/sbin nsenter --net={}", machine.display());
+    for name in ["ptp", "portmap"] {
+        plugin(directory, name, &format!("{enter} {PLUGINS}/{name}"));
+    }
+    let ipam = json!({ "type": "host-local", "subnet": "10.1.0.0/24", "dataDir": directory });
+    let network = json!({
+        "name": "wire", "type": "mesos-cni-port-mapper", "chain": "MESOS", "excludeDevices": ["other0"],
+        "delegate": { "type": "ptp", "ipam": ipam },
+    });
+    fs::create_dir(directory.join("networks")).unwrap();
+    fs::write(directory.join("networks/wire.conf"), network.to_string()).unwrap();
+    let outside = |script: &str| {
+        let output = Command::new("sh").args(["-c", &format!("{enter} {script}")]).output().unwrap();
+        String::from_utf8(output.stdout).unwrap()
+    };
+    isolated_with(with_networks_of(directory), |f| async {
+        mesos_linux::namespaces::keep_network(&machine).unwrap();
+        let id = ContainerId::from("c");
+        let mut config = f.config(&id, shell("echo inside >page; exec busybox httpd -f -p 80"));
+        let wire = json!({ "name": "wire", "port_mappings": [{ "host_port": 31999, "container_port": 80 }] });
+        config.container =
+            container(|info| info.network_infos = vec![mesos_api::json::from_value(&wire).unwrap()]);
+        f.containerizer.launch(&id, config).await.unwrap();
+        until(|| outside("curl -sm 5 --noproxy '*' http://10.1.0.1:31999/page") == "inside\n").await;
+        let before = outside("iptables -t nat -S");
+        f.containerizer.destroy(&id).await.unwrap();
+        let after = outside("iptables -t nat -S");
+        mesos_linux::mounts::unmount(&machine).unwrap();
+        assert!(
+            before.contains("! -i other0") && before.contains("31999") && !after.contains("31999"),
+            "{before}{after}"
+        );
         f
     });
 }

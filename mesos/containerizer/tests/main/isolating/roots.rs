@@ -17,7 +17,7 @@ fixture::tests![
     volumes_come_and_go_while_a_container_with_a_root_runs,
 ];
 
-fn with_root(f: &Fixture, id: &ContainerId, script: &str) -> ContainerConfig {
+pub(super) fn with_root(f: &Fixture, id: &ContainerId, script: &str) -> ContainerConfig {
     let rootfs = f.directory.path().join("roots").join(&id.value);
     let container = container(|container| container.volumes = root(&rootfs));
     ContainerConfig { container, rootfs: Some(rootfs), ..f.config(id, shell(script)) }
@@ -65,7 +65,7 @@ fn image_cannot_write_to_the_program_of_the_agent() {
     });
 }
 
-async fn look(f: &Fixture, id: ContainerId, script: &str) -> String {
+pub(super) async fn look(f: &Fixture, id: ContainerId, script: &str) -> String {
     let config = ContainerConfig { class: ContainerClass::Debug, ..f.config(&id, shell(script)) };
     f.containerizer.launch(&id, config).await.unwrap();
     assert_eq!(f.wait(&id).await, exited(0), "{}", f.read(&id, "stderr"));

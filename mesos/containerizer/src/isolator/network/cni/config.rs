@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::isolator::Problem;
 
@@ -24,9 +24,14 @@ impl Network {
         let description: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
         let text = |key: &str| description[key].as_str().map(str::to_owned);
         let name = text("name").filter(|name| !name.is_empty()).ok_or("it has no 'name'")?;
-        let version = text("cniVersion").unwrap_or_else(|| "0.2.0".to_owned());
+        let mut version = text("cniVersion").unwrap_or_else(|| "0.2.0".to_owned());
         let plugins = match &description["plugins"] {
             Value::Array(plugins) => plugins.clone(),
+            _ if description["type"] == "mesos-cni-port-mapper" => {
+                // Older ones know no lists of plugins.
+                version = version.max("0.3.0".to_owned());
+                vec![description["delegate"].clone(), port_mapper(&description)?]
+            }
             _ => vec![description],
         };
         if plugins.is_empty() || plugins.iter().any(|plugin| !plugin["type"].is_string()) {
@@ -34,6 +39,24 @@ impl Network {
         }
         Ok(Self { name, version, plugins })
     }
+}
+
+/// The standard plugin that does what a description asks of the port mapper of Mesos.
+fn port_mapper(description: &Value) -> Result<Value, String> {
+    let mut plugin = json!({ "type": "portmap", "capabilities": { "portMappings": true } });
+    match description["excludeDevices"].as_array().map(Vec::as_slice).unwrap_or_default() {
+        [] => {}
+        [device] => {
+            plugin["conditionsV4"] = json!(["!", "-i", device]);
+            plugin["conditionsV6"] = json!(["!", "-i", device]);
+        }
+        _ => {
+            return Err(
+                "'excludeDevices' takes one name; with a + at its end it means all that begin so".into()
+            );
+        }
+    }
+    Ok(plugin)
 }
 
 /// All networks that a directory describes.

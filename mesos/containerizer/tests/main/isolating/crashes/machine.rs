@@ -49,6 +49,7 @@ impl Machine {
             isolation: "filesystem/linux,namespaces/pid,docker/runtime,network/cni,cgroups".into(),
             launcher: Some("linux".into()),
             cgroups_root: (&self.cgroups).into(),
+            work_dir: self.directory.clone(),
             network_cni_config_dir: Some(self.directory.join("networks")),
             network_cni_plugins_dir: Some(PLUGINS.into()),
             ..IsolationOptions::default()

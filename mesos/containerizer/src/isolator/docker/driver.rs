@@ -1,0 +1,82 @@
+//! Calling a volume plugin of Docker: JSON over HTTP, at a socket that is found by its name.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use reqwest::Client;
+use reqwest::header::{ACCEPT, CONTENT_TYPE};
+use serde_json::Value;
+
+use crate::isolator::Problem;
+use crate::isolator::module::wait;
+
+/// How long a plugin may take: it may have to attach a disk of a cloud.
+const WAIT_MAX: Duration = Duration::from_secs(120);
+
+const ANSWER_SIZE_MAX: usize = 64 << 10;
+const SPEC_SIZE_MAX: u64 = 4096;
+const MEDIA_TYPE: &str = "application/vnd.docker.plugins.v1.2+json";
+
+/// What a plugin has done, or why it has not.
+pub(super) type Answer = Result<Value, String>;
+
+/// A plugin that was found.
+pub(super) struct Driver {
+    name: String,
+    client: Client,
+    host: String,
+}
+
+impl Driver {
+    /// Looks for it in directories with colons between them.
+    pub(super) fn find(directories: &str, name: &str) -> Result<Self, Problem> {
+        let address = std::env::split_paths(directories)
+            .flat_map(|directory| [directory.clone(), directory.join(name)])
+            .find_map(|directory| address_in(&directory, name))
+            .ok_or_else(|| format!("there is neither {name}.sock nor {name}.spec in {directories}"))?;
+        let client =
+            Client::builder().no_proxy().redirect(reqwest::redirect::Policy::none()).timeout(WAIT_MAX);
+        let (client, host) = match address.trim().split_once("://") {
+            Some(("unix", path)) => (client.unix_socket(PathBuf::from(path)), "plugin"),
+            Some(("tcp" | "http", host)) => (client, host),
+            _ => return Err(format!("{name}.spec must hold unix://PATH or tcp://HOST:PORT").into()),
+        };
+        Ok(Self { name: name.to_owned(), client: client.build()?, host: host.to_owned() })
+    }
+
+    /// After an error nobody knows what the plugin has done.
+    pub(super) fn call(&self, method: &str, request: &Value) -> Result<Answer, Problem> {
+        let name = &self.name;
+        let answer = wait(self.post(method, request))?.map_err(|problem| {
+            let cause = std::iter::successors(problem.source(), |cause| cause.source()).last();
+            format!("driver '{name}' does not answer {method}: {}", cause.unwrap_or(&*problem))
+        })?;
+        Ok(answer.map_err(|reason| format!("driver '{name}' refuses {method}: {reason:.500}")))
+    }
+
+    async fn post(&self, method: &str, request: &Value) -> Result<Answer, Problem> {
+        let post = self.client.post(format!("http://{}/{method}", self.host)).body(request.to_string());
+        let mut response = post.header(ACCEPT, MEDIA_TYPE).header(CONTENT_TYPE, MEDIA_TYPE).send().await?;
+        let mut body = Vec::new();
+        while let Some(chunk) = response.chunk().await? {
+            body.extend_from_slice(&chunk);
+            if body.len() > ANSWER_SIZE_MAX {
+                return Err("what it sends is too long".into());
+            }
+        }
+        let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
+        Ok(match answer["Err"].as_str().filter(|reason| !reason.is_empty()) {
+            Some(reason) => Err(reason.to_owned()),
+            None if response.status().is_success() => Ok(answer),
+            None => Err(format!("{} {}", response.status(), String::from_utf8_lossy(&body))),
+        })
+    }
+}
+
+fn address_in(directory: &Path, name: &str) -> Option<String> {
+    let socket = directory.join(format!("{name}.sock"));
+    match socket.exists() {
+        true => Some(format!("unix://{}", socket.display())),
+        false => stout::fs::read_text(directory.join(format!("{name}.spec")), SPEC_SIZE_MAX).ok(),
+    }
+}

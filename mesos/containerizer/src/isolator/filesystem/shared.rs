@@ -1,0 +1,65 @@
+//! `filesystem/shared`: a container sees the files of the machine, and directories of its own in the place of some, such
+//! as `/tmp`.
+
+use std::fs::{self, Metadata};
+use std::io;
+use std::os::unix::fs::{MetadataExt, chown};
+use std::path::Path;
+
+use mesos_linux::mounts::{Missing, Place};
+
+use crate::isolation::IsolationOptions;
+use crate::isolator::volumes::{self, volumes};
+use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::launch_info::LaunchInfo;
+use crate::sandbox;
+
+/// Has `filesystem/linux` make the namespace. The volumes are mounted by their own isolators.
+struct Shared(Box<dyn Isolator>);
+
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+    Ok(Box::new(Shared(super::linux::create(options)?)))
+}
+
+/// Makes a directory in a sandbox with the owner and the mode of the one that it will hide, unless it is there.
+fn make_like(sandbox: &Path, path: &Path, hidden: &Metadata) -> io::Result<()> {
+    let sandbox = sandbox::open_directory(sandbox)?;
+    if Place::within(&sandbox, path, Missing::Refuse).is_ok() {
+        return Ok(());
+    }
+    let made = Place::within(&sandbox, path, Missing::MakeDirectory)?;
+    // The user of the sandbox may have put a file there meanwhile.
+    if !made.is_directory()? {
+        return Err(io::ErrorKind::NotADirectory.into());
+    }
+    chown(made.path(), Some(hidden.uid()), Some(hidden.gid()))?;
+    fs::set_permissions(made.path(), hidden.permissions())
+}
+
+impl Isolator for Shared {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+        if launch.config.rootfs.is_some() {
+            return Err("a container with a root of its own needs --isolation=filesystem/linux".into());
+        }
+        let record = &launch.subject.record;
+        for (_, volume) in volumes(launch).filter(|(_, volume)| volume.container_path.starts_with('/')) {
+            let failed = |error: io::Error| format!("volume '{}': {error}", volume.container_path);
+            let hidden = fs::canonicalize(&volume.container_path).map_err(failed)?;
+            if record.directory.canonicalize()?.starts_with(&hidden) {
+                return Err(failed(io::Error::other("it would hide the sandbox")).into());
+            }
+            if let Some(path) = volume.host_path.as_deref().map(Path::new)
+                && path.is_relative()
+                && hidden.is_dir()
+                && volumes::persistent(record, path).is_none()
+            {
+                make_like(&record.directory, path, &hidden.metadata()?).map_err(failed)?;
+            }
+        }
+        self.0.prepare(launch, info)
+    }
+
+    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+        self.0.update(subject)
+    }
+}
