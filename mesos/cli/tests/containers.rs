@@ -1,7 +1,10 @@
 //! `mesos containers` at an agent without a master.
 
+mod images;
+
 use std::io::Write;
-use std::process::Stdio;
+use std::os::unix::process::CommandExt;
+use std::process::{Command, Stdio};
 
 use mesos_testing::free_port;
 use nix::sys::signal::Signal;
@@ -22,9 +25,13 @@ struct Alone {
 
 impl Alone {
     fn start() -> Self {
+        Self::with(&[])
+    }
+
+    fn with(flags: &[String]) -> Self {
         let scratch = Scratch::new();
         let port = free_port();
-        let arguments = vec![
+        let mut arguments = vec![
             "agent".to_owned(),
             "--standalone".to_owned(),
             "--ip=127.0.0.1".to_owned(),
@@ -35,6 +42,7 @@ impl Alone {
             // Containers of other tests have the same names.
             format!("--cgroups_root={}", scratch.cgroups_root()),
         ];
+        arguments.extend_from_slice(flags);
         let daemon = Daemon::start(&scratch, "agent", &arguments);
         let alone = Self { daemon, arguments, address: format!("127.0.0.1:{port}"), scratch };
         alone.until_ready();
@@ -275,4 +283,59 @@ fn sandbox_of_a_container_that_has_ended_is_collected() {
     let sandboxes = alone.scratch.path().join("work/containers");
     until("the sandbox to go", || (!sandboxes.join("goes").exists()).then_some(()));
     assert!(sandboxes.join("stays").exists());
+}
+
+#[test]
+fn sandbox_with_ten_thousand_files_is_measured_listed_and_removed() {
+    let alone =
+        Alone::with(&["--isolation=disk/du", "--container_disk_watch_interval=100ms"].map(String::from));
+    let script = "for n in $(seq 10000); do echo >$n; done; echo up; exec sleep 600";
+    alone.done(&["launch", "--id=c", "--resources=disk:64", script]);
+    until("the files", || (alone.done(&["logs", "c"]) == "up\n").then_some(()));
+    until("them to be measured", || {
+        let listed: serde_json::Value = serde_json::from_str(&alone.done(&["list", "--json"])).unwrap();
+        let used = &listed["get_containers"]["containers"][0]["resource_statistics"]["disk_used_bytes"];
+        used.as_u64().filter(|used| *used >= 10_000 * 512)
+    });
+    let sandbox = alone.scratch.join("work/containers/c");
+    let files = get_json(&alone.address, &format!("/files/browse?path={sandbox}"));
+    assert_eq!(files.as_array().unwrap().len(), 10_002);
+    alone.done(&["kill", "c"]);
+    assert_eq!(alone.call(&["wait", "c"]).code, Some(137));
+    alone.done(&["remove", "c"]);
+    assert!(!std::fs::exists(sandbox).unwrap());
+}
+
+#[test]
+fn agent_without_root_runs_containers_and_says_what_takes_root() {
+    if !nix::unistd::geteuid().is_root() {
+        return mesos_testing::skip("it takes root to become another user");
+    }
+    let mut alone = Alone::start();
+    alone.daemon.kill();
+    // The program may have been built where others cannot get.
+    let script = "chown -R nobody . && { ln \"$0\" program || cp \"$0\" program; }";
+    let given = finish(
+        Command::new("sh")
+            .args(["-c", script, env!("CARGO_BIN_EXE_mesos")])
+            .current_dir(alone.scratch.path()),
+    );
+    assert_eq!(given.code, Some(0), "{given:?}");
+    let agent = |isolation: &str| {
+        let mut command = Command::new(alone.scratch.join("program"));
+        command.uid(65534).gid(65534).env_clear().env("TMPDIR", alone.scratch.temporary());
+        command
+            .current_dir(alone.scratch.path())
+            .args(&alone.arguments)
+            .arg(format!("--isolation={isolation}"));
+        command
+    };
+    for isolator in ["cgroups/mem", "cgroups/devices", "filesystem/linux", "filesystem/shared"] {
+        let Finished { code, stderr, .. } = finish(&mut agent(isolator));
+        assert!(code != Some(0) && stderr.contains(isolator) && stderr.contains("as root"), "{stderr}");
+    }
+    alone.daemon = Daemon::spawn(&alone.scratch, "agent", agent("posix,disk/du,posix/rlimits,linux/nnp"));
+    alone.until_ready();
+    alone.done(&["launch", "--id=c", "exec sleep 600"]);
+    assert_eq!(alone.done(&["exec", "c", "sh", "-c", "id -u"]), "65534\n");
 }

@@ -4,7 +4,8 @@ use std::str::FromStr;
 use std::time::Duration;
 
 use clap::{Args as ClapArgs, Subcommand};
-use mesos_api::v1::ContainerId;
+use mesos_api::v1::volume::Mode;
+use mesos_api::v1::{ContainerId, Volume};
 use mesos_resources::Resources;
 use nix::sys::signal::Signal;
 use stout::duration;
@@ -83,6 +84,20 @@ impl FromStr for ContainerName {
     }
 }
 
+fn volume(text: &str) -> Result<Volume, &'static str> {
+    let (from, to, mode) = match text.split(':').collect::<Vec<_>>()[..] {
+        [from, to] | [from, to, "rw"] => (from, to, Mode::Rw),
+        [from, to, "ro"] => (from, to, Mode::Ro),
+        _ => return Err("it is not FROM:TO or FROM:TO:ro"),
+    };
+    Ok(Volume {
+        host_path: Some(from.into()),
+        container_path: to.into(),
+        mode: mode as i32,
+        ..Volume::default()
+    })
+}
+
 #[derive(Debug, ClapArgs)]
 pub(crate) struct OneContainer {
     #[command(flatten)]
@@ -102,6 +117,12 @@ pub(crate) struct LaunchContainer {
     /// Give it a terminal, for 'mesos containers attach'
     #[arg(long, short)]
     pub(crate) tty: bool,
+    /// Image that it is made of; without a command, the image says what runs
+    #[arg(long, value_name = "NAME")]
+    pub(crate) image: Option<String>,
+    /// Path of the agent's machine, and where the container sees it; may be given again
+    #[arg(long = "volume", value_name = "FROM:TO[:ro]", value_parser = volume)]
+    pub(crate) volumes: Vec<Volume>,
     /// Resources that are told as its limits
     #[arg(long, value_name = "RESOURCES", value_parser = resources)]
     pub(crate) resources: Option<Resources>,
@@ -115,7 +136,7 @@ pub(crate) struct LaunchContainer {
     #[arg(long)]
     pub(crate) user: Option<String>,
     /// A shell command, as one word
-    #[arg(required_unless_present = "program", conflicts_with = "program", value_name = "COMMAND")]
+    #[arg(required_unless_present_any = ["program", "image"], conflicts_with = "program", value_name = "COMMAND")]
     pub(crate) command: Option<String>,
     /// A program and its arguments, run without a shell
     #[arg(last = true, value_name = "PROGRAM")]

@@ -218,6 +218,7 @@ have the status of the container's command, 128 + N when signal N ended it, or 1
 pub(super) const CONTAINERS_LAUNCH: &str = "Examples:
   mesos containers launch 'echo hello; sleep 600'
   mesos containers launch --id web --env PORT=80 -- ./server --verbose
+  mesos containers launch --image nginx --volume /srv/www:/usr/share/nginx/html:ro
   mesos containers launch --id web.logger 'tail -F log'     in the container 'web', which it ends with
   mesos containers launch --tty --id shell -- bash          then: mesos containers attach shell
 

@@ -2,7 +2,7 @@
 
 use mesos_api::v1::command_info::Uri;
 use mesos_api::v1::environment::Variable;
-use mesos_api::v1::{CommandInfo, Environment};
+use mesos_api::v1::{CommandInfo, ContainerInfo, Environment, Image, container_info, image};
 
 /// A shell command, or else a program and its arguments.
 pub(super) fn command_info(
@@ -20,6 +20,17 @@ pub(super) fn command_info(
         environment: (!variables.is_empty()).then_some(Environment { variables }),
         user,
         ..CommandInfo::default()
+    }
+}
+
+/// A container of the type MESOS with an image.
+pub(super) fn made_of(image: &str) -> ContainerInfo {
+    let docker = image::Docker { name: image.to_owned(), ..Default::default() };
+    let image = Image { r#type: image::Type::Docker as i32, docker: Some(docker), ..Default::default() };
+    ContainerInfo {
+        r#type: container_info::Type::Mesos as i32,
+        mesos: Some(container_info::MesosInfo { image: Some(image) }),
+        ..Default::default()
     }
 }
 

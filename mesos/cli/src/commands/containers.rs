@@ -17,7 +17,7 @@ use crate::args::containers::{
     Containers, KillContainer, LaunchContainer, Logs, OnAgent, OneContainer, WaitContainer,
 };
 use crate::attach::tty_info;
-use crate::commands::command_info::{command_info, uris};
+use crate::commands::command_info::{command_info, made_of, uris};
 use crate::output::{line, plain};
 
 pub(super) async fn containers(command: Containers) -> anyhow::Result<ExitCode> {
@@ -57,7 +57,12 @@ async fn launch(args: LaunchContainer) -> anyhow::Result<()> {
     let container_id = crate::args::containers::ContainerName(name.clone()).id();
     let mut command = command_info(args.command, args.program, args.environment, args.user);
     command.uris = uris(args.uris);
-    let container = args.tty.then(with_terminal);
+    let container = (args.tty || args.image.is_some() || !args.volumes.is_empty()).then(|| ContainerInfo {
+        r#type: container_info::Type::Mesos as i32,
+        tty_info: args.tty.then(|| tty_info().unwrap_or_default()),
+        volumes: args.volumes,
+        ..args.image.as_deref().map(made_of).unwrap_or_default()
+    });
     let resources = args.resources.map(|resources| resources.to_protos()).unwrap_or_default();
     let launch = call::LaunchContainer { container_id, command: Some(command), resources, container };
     let call = Call { launch_container: Some(launch), ..of(call::Type::LaunchContainer) };

@@ -16,6 +16,8 @@ use crate::fixture::{self, is_empty, run};
 
 fixture::tests![
     decent_fake_is_believed,
+    token_is_fetched_and_shown,
+    full_disk_fails_a_pull_and_not_the_next_as_root,
     silent_registry_is_given_up,
     slow_registry_is_given_up,
     redirects_in_a_circle_end,
@@ -36,6 +38,8 @@ struct Asked {
     path: String,
     /// Where the answer is to begin.
     offset: usize,
+    /// In small letters.
+    head: String,
 }
 
 /// Answers each request by a function, until the test's process ends.
@@ -56,7 +60,7 @@ fn serve(answer: impl Fn(&Asked, &mut TcpStream) + Send + Sync + 'static) -> Soc
                 let path = head.split(' ').nth(1).unwrap_or_default().to_owned();
                 let range = head.split("range: bytes=").nth(1).and_then(|range| range.split('-').next());
                 let offset = range.and_then(|offset| offset.parse().ok()).unwrap_or(0);
-                answer(&Asked { path, offset }, &mut stream);
+                answer(&Asked { path, offset, head }, &mut stream);
             });
         }
     });
@@ -171,6 +175,49 @@ fn decent_fake_is_believed() {
     let fake = Fake::new(&content, packed.clone(), packed.len());
     let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
     check(address, |_| (), Ok(()));
+}
+
+fn token_is_fetched_and_shown() {
+    let fake = Fake::of(&file("f", 10));
+    let address = serve(move |asked, stream| {
+        if asked.path.starts_with("/token") {
+            ok(stream, br#"{"token":"sesame"}"#);
+        } else if asked.head.contains("authorization: bearer sesame") {
+            fake.answer(asked, stream, |stream| ok(stream, &fake.layer));
+        } else {
+            let host = stream.local_addr().unwrap();
+            let challenge = format!("WWW-Authenticate: Bearer realm=\"http://{host}/token\"\r\n");
+            send(stream, "401 Unauthorized", &challenge, b"");
+        }
+    });
+    check(address, |_| (), Ok(()));
+}
+
+fn full_disk_fails_a_pull_and_not_the_next_as_root() {
+    let fake = Fake::of(&file("f", 200 << 10));
+    let address = serve(move |asked, stream| fake.answer(asked, stream, |stream| ok(stream, &fake.layer)));
+    let name = format!("{address}/large:1");
+    // No room at all, too little to download it, and too little to unpack it.
+    for room in [0, 100 << 10, 300 << 10] {
+        let directory = tempfile::tempdir().unwrap();
+        let Some(disk) = mesos_testing::SmallDisk::mount(directory.path(), 2) else { return };
+        run(
+            |options| options.store_dir = directory.path().join("store"),
+            |f| async {
+                std::fs::write(directory.path().join("room"), vec![1; room]).unwrap();
+                disk.fill();
+                std::fs::remove_file(directory.path().join("room")).unwrap();
+                let error = f.provision("c", &name).await.unwrap_err();
+                assert!(error.contains("No space left on device"), "{room}: {error}");
+                assert_eq!((f.layers(), f.images().await.len()), (0, 0));
+                assert!(is_empty(&f.options.store_dir.join("staging")));
+                disk.free();
+                let rootfs = f.provision("c", &name).await.unwrap().rootfs;
+                assert!(std::fs::read(rootfs.join("f")).unwrap() == vec![b'x'; 200 << 10]);
+                f
+            },
+        );
+    }
 }
 
 fn silent_registry_is_given_up() {

@@ -3,12 +3,13 @@
 use anyhow::{Context as _, bail, ensure};
 use mesos_api::json;
 use mesos_api::v1::{
-    CommandInfo, ContainerInfo, Environment, ExecutorInfo, Image, TaskGroupInfo, TaskId, TaskInfo,
-    container_info, environment, executor_info, image,
+    CommandInfo, ContainerInfo, Environment, ExecutorInfo, TaskGroupInfo, TaskId, TaskInfo, container_info,
+    environment, executor_info,
 };
 use mesos_resources::Resources;
 
 use super::ExecuteFlags;
+use crate::commands::command_info::made_of;
 use crate::commands::launcher::Plan;
 
 /// What the default executor of a task group needs beside its tasks.
@@ -102,16 +103,6 @@ fn command(flags: &ExecuteFlags) -> anyhow::Result<TaskInfo> {
 fn run_by_docker(image: &str) -> ContainerInfo {
     let docker = Some(container_info::DockerInfo { image: image.to_owned(), ..Default::default() });
     ContainerInfo { r#type: container_info::Type::Docker as i32, docker, ..Default::default() }
-}
-
-fn made_of(image: &str) -> ContainerInfo {
-    let docker = image::Docker { name: image.to_owned(), ..Default::default() };
-    let image = Image { r#type: image::Type::Docker as i32, docker: Some(docker), ..Default::default() };
-    ContainerInfo {
-        r#type: container_info::Type::Mesos as i32,
-        mesos: Some(container_info::MesosInfo { image: Some(image) }),
-        ..Default::default()
-    }
 }
 
 fn variables(text: &str) -> anyhow::Result<Environment> {

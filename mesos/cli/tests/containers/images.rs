@@ -1,0 +1,78 @@
+//! Containers of images that skopeo has pushed to real registries.
+
+use mesos_testing::{Access, Registry, TestImage};
+use serde_json::json;
+
+use super::Alone;
+use crate::harness::{Cluster, finish, get_json, mesos, until};
+
+const FLAGS: [&str; 2] = ["--image_providers=docker", "--isolation=filesystem/linux,docker/runtime"];
+
+#[test]
+fn images_of_all_registries_run_as_tasks_and_as_standalone_and_nested_containers() {
+    let Some(image) = TestImage::new() else { return };
+    let [plain, guarded, secure] = [(false, false), (false, true), (true, true)]
+        .map(|(tls, password)| Registry::start(Access { tls, password }).unwrap());
+    let login = json!({ "username": "mesos", "password": "secret" });
+    let mut cluster = Cluster::separate(0, &[], &[]);
+    let flags = [
+        format!("--cgroups_root={}", cluster.scratch.cgroups_root()),
+        format!(
+            "--docker_config={}",
+            json!({ "auths": { (guarded.host()): login, (secure.host()): login } })
+        ),
+        format!("--docker_registries={}", json!({ (secure.host()): { "ca_file": secure.ca_file() } })),
+    ];
+    cluster.add_agent(&flags.iter().map(String::as_str).chain(FLAGS).collect::<Vec<_>>());
+    cluster.until_agents(1);
+    let (master, agent) = (format!("--master={}", cluster.master()), format!("--agent={}", cluster.agent(0)));
+    let ends_with = |code, arguments: &[&str]| {
+        let done = finish(mesos(&cluster.scratch).args(arguments));
+        assert_eq!(done.code, Some(code), "{arguments:?}: {done:?}");
+    };
+    for (id, registry) in [("plain", plain), ("guarded", guarded), ("secure", secure)] {
+        registry.push(&image, "test:1", "v2s2");
+        let (name, nested) = (format!("{}/test:1", registry.host()), format!("{id}.nested"));
+        let task =
+            ["execute", &master, "--name=task", "--resources=cpus:0.1;mem:32", "--command=cat /second"];
+        ends_with(0, &[&task[..], &[&format!("--docker_image={name}")]].concat());
+        for (id, script) in [(id, "exec sleep 600"), (&nested, "cat /second && exit 7")] {
+            ends_with(0, &["containers", "launch", &agent, "--id", id, "--image", &name, script]);
+        }
+        ends_with(7, &["containers", "wait", &agent, &nested]);
+        ends_with(0, &["containers", "exec", &agent, id, "cat", "/second"]);
+        ends_with(0, &["containers", "kill", &agent, id]);
+        ends_with(137, &["containers", "wait", &agent, id]);
+    }
+    assert_eq!(
+        get_json(cluster.agent(0), "/metrics/snapshot")["containerizer/mesos/provisioner/images"],
+        3.0
+    );
+    let is_mounted = || std::fs::read_to_string("/proc/mounts").unwrap().contains(&cluster.scratch.join(""));
+    until("the root file systems to go", || (!is_mounted()).then_some(()));
+}
+
+#[test]
+fn container_of_an_image_outlives_a_killed_agent_and_is_waited_for() {
+    let (Some(image), Some(registry)) = (TestImage::new(), Registry::start(Access::default())) else {
+        return;
+    };
+    registry.push(&image, "test:1", "oci");
+    let mut alone = Alone::with(&FLAGS.map(String::from));
+    let image = format!("--image={}/test:1", registry.host());
+    let volume = format!("--volume={}:/go:ro", alone.scratch.file("go", ""));
+    let script = "until test -s /go; do sleep 0.01; done; cat /second; touch /go || exit 7";
+    alone.done(&["launch", "--id=c", &image, &volume, script]);
+    alone.crash(|_| drop(registry));
+    assert!(alone.done(&["list"]).contains("RUNNING"));
+    alone.scratch.file("go", "now");
+    assert_eq!(alone.call(&["wait", "c"]).code, Some(7));
+    assert_eq!(alone.done(&["logs", "c"]), "two\n");
+
+    alone.done(&["launch", "--id=default", &image]);
+    alone.done(&["wait", "default"]);
+    assert_eq!(alone.done(&["logs", "default"]), "hello\n");
+    alone.done(&["launch", "--id=missing", &image, "--", "/bin/bash"]);
+    let ended = alone.call(&["wait", "missing"]);
+    assert!(ended.code != Some(0) && ended.stdout.contains("'/bin/bash'"), "{ended:?}");
+}
