@@ -140,7 +140,12 @@ impl Place {
             place = match open(&so_far) {
                 Err(Errno::ENOENT) if missing != Missing::Refuse => {
                     let Component::Normal(name) = name else { return Err(Errno::ENOENT.into()) };
-                    make(&place, name, missing == Missing::MakeFile && index + 1 == names.len())?
+                    match make(&place, name, missing == Missing::MakeFile && index + 1 == names.len()) {
+                        // Somebody may have been quicker: a task and its first check prepare the same root.
+                        Err(Errno::EEXIST) => open(&so_far)
+                            .map_err(|_| io::Error::other("a link is there that leads nowhere"))?,
+                        made => made?,
+                    }
                 }
                 found => found?,
             };
@@ -185,7 +190,7 @@ impl Place {
 
 /// Makes a file or directory that belongs to whom the one above it belongs. He may put something else in its place at
 /// once, which is not given to him.
-fn make(above: &OwnedFd, name: &OsStr, is_file: bool) -> io::Result<OwnedFd> {
+fn make(above: &OwnedFd, name: &OsStr, is_file: bool) -> nix::Result<OwnedFd> {
     let made = if is_file {
         let flags = OFlag::O_CREAT | OFlag::O_EXCL | OFlag::O_WRONLY | OFlag::O_CLOEXEC;
         openat(above, name, flags, Mode::from_bits_truncate(0o644))
@@ -193,11 +198,7 @@ fn make(above: &OwnedFd, name: &OsStr, is_file: bool) -> io::Result<OwnedFd> {
         let flags = OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
         mkdirat(above, name, Mode::from_bits_truncate(0o755))
             .and_then(|()| openat(above, name, flags, Mode::empty()))
-    };
-    let made = made.map_err(|error| match error {
-        Errno::EEXIST => io::Error::other("a link is there that leads nowhere"),
-        error => error.into(),
-    })?;
+    }?;
     let owner = fstat(above)?;
     fchown(&made, Some(Uid::from_raw(owner.st_uid)), Some(Gid::from_raw(owner.st_gid)))?;
     Ok(made)
@@ -209,6 +210,21 @@ mod tests {
     use std::os::unix::fs::symlink;
 
     use super::*;
+
+    #[test]
+    fn several_may_make_the_same_place_at_once() {
+        let directory = tempfile::tempdir().unwrap();
+        let root = fs::File::open(directory.path()).unwrap();
+        let (path, start) = (PathBuf::from("d/".repeat(200)), std::sync::Barrier::new(4));
+        std::thread::scope(|scope| {
+            for _ in 0..4 {
+                scope.spawn(|| {
+                    start.wait();
+                    Place::within(&root, &path, Missing::MakeFile).unwrap();
+                });
+            }
+        });
+    }
 
     #[test]
     fn links_lead_nowhere_but_within_the_root() {
