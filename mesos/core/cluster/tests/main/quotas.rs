@@ -74,7 +74,7 @@ fn check_22_quota_is_refused_by_the_first_rule_that_it_breaks() {
     );
     let mut many = request("q", "cpus:1000");
     let one = many.guarantee[0].clone();
-    many.guarantee.extend((0..=10_000).map(|n| Resource { name: format!("e{n}"), ..one.clone() }));
+    many.guarantee.extend((0..=12_000).map(|n| Resource { name: format!("e{n}"), ..one.clone() }));
     invalid(OperatorAction::SetQuota { info: requested(many), force: false }, "invalid resource");
     invalid(set("other", "cpus:1"), "Unknown role 'other'");
     // The parent has no quota that could cover it; a nested role may not have one anyway.
