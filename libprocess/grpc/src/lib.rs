@@ -36,6 +36,7 @@
 
 #![forbid(unsafe_code)]
 
+mod authority;
 mod backoff;
 mod channel;
 mod connector;

@@ -22,6 +22,7 @@ use tonic::service::Routes;
 use tonic::transport::server::Connected;
 use tracing::{debug, warn};
 
+use crate::authority::AnyAuthority;
 use crate::error::ServerError;
 use crate::tls::Tls;
 
@@ -161,7 +162,8 @@ impl ServerBuilder {
         }
         let listener = UnixListener::bind(&path).map_err(wrong)?;
         let (stop, stopped) = watch::channel(false);
-        let served = serve(node, self.routes, UnixListenerStream::new(listener), stopped);
+        let incoming = UnixListenerStream::new(listener).map(|stream| stream.map(AnyAuthority::new));
+        let served = serve(node, self.routes, incoming, stopped);
         Ok(Server { address: None, path: Some(path), stop, served })
     }
 }

@@ -1,0 +1,155 @@
+//! Lets clients in that give the path of a unix socket for `:authority`, as grpc-go did for years (csi-sanity 5.0 is one).
+//!
+//! That is no authority, and h2 resets such calls before anybody can look at them. A unix socket needs none, so the field is
+//! renamed as it is read, to `user-agent`. That changes one byte; and as both names have ten letters, the header tables of the
+//! two sides (RFC 7541) stay in step. No pseudo-header may follow an ordinary one, so only the fourth field is renamed.
+
+use std::io::{self, IoSlice};
+use std::pin::Pin;
+use std::task::{Context, Poll, ready};
+
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::net::UnixStream;
+use tonic::transport::server::Connected;
+
+const PREFACE_BYTES: usize = 24;
+const FRAME_HEAD_BYTES: usize = 9;
+const HEADERS: u8 = 1;
+const PADDED_OR_PRIORITY: u8 = 0x28;
+
+/// How fields of these names begin that are added to the table.
+const AUTHORITY: u8 = 0x40 | 1;
+const USER_AGENT: u8 = 0x40 | 58;
+
+/// A fourth field that does not begin within so many bytes is not looked for.
+const SEEN_MAX: usize = 256;
+
+/// Follows the frames of a client, however they are cut into reads.
+struct Frames {
+    /// Bytes to come that are of no interest.
+    skip: usize,
+    /// What has come of the present frame.
+    seen: Vec<u8>,
+}
+
+impl Frames {
+    fn new() -> Self {
+        Self { skip: PREFACE_BYTES, seen: Vec::new() }
+    }
+
+    fn pass(&mut self, mut bytes: &mut [u8]) {
+        loop {
+            let skipped = self.skip.min(bytes.len());
+            self.skip -= skipped;
+            let Some((byte, rest)) = bytes[skipped..].split_first_mut() else { return };
+            self.look_at(byte);
+            bytes = rest;
+        }
+    }
+
+    fn look_at(&mut self, byte: &mut u8) {
+        let fields = self.seen.get(FRAME_HEAD_BYTES..);
+        let is_fourth = fields.and_then(after_field).and_then(after_field).and_then(after_field).is_some();
+        if is_fourth && *byte == AUTHORITY {
+            *byte = USER_AGENT;
+        }
+        self.seen.push(*byte);
+        let Some((&[high, middle, low, kind, flags, ..], fields)) =
+            self.seen.split_first_chunk::<FRAME_HEAD_BYTES>()
+        else {
+            return;
+        };
+        let left = u32::from_be_bytes([0, high, middle, low]) as usize - fields.len();
+        let is_plain = kind == HEADERS && flags & PADDED_OR_PRIORITY == 0;
+        if is_fourth || !is_plain || left == 0 || fields.len() >= SEEN_MAX {
+            self.skip = left;
+            self.seen.clear();
+        }
+    }
+}
+
+/// What follows the first field, if that is whole, and is in the table or a short value for a name in it.
+fn after_field(fields: &[u8]) -> Option<&[u8]> {
+    match fields {
+        [0x80..=0xfe, rest @ ..] | [0xff, 0..=0x7f, rest @ ..] => Some(rest),
+        [0x41..=0x7e, length, rest @ ..] if length & 0x7f != 0x7f => rest.get(usize::from(length & 0x7f)..),
+        _ => None,
+    }
+}
+
+/// The connection of a client, whose authority does not count.
+pub(crate) struct AnyAuthority(UnixStream, Frames);
+
+impl AnyAuthority {
+    pub(crate) fn new(stream: UnixStream) -> Self {
+        Self(stream, Frames::new())
+    }
+}
+
+impl Connected for AnyAuthority {
+    type ConnectInfo = <UnixStream as Connected>::ConnectInfo;
+
+    fn connect_info(&self) -> Self::ConnectInfo {
+        self.0.connect_info()
+    }
+}
+
+impl AsyncRead for AnyAuthority {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        let before = buffer.filled().len();
+        ready!(Pin::new(&mut self.0).poll_read(cx, buffer))?;
+        self.1.pass(&mut buffer.filled_mut()[before..]);
+        Poll::Ready(Ok(()))
+    }
+}
+
+impl AsyncWrite for AnyAuthority {
+    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.0).poll_write(cx, bytes)
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        parts: &[IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.0).poll_write_vectored(cx, parts)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.0.is_write_vectored()
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_flush(cx)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.0).poll_shutdown(cx)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nothing_but_an_authority_in_the_fourth_place_is_renamed_however_it_is_read() {
+        let frame = |kind, bytes: &[u8]| [&[0, 0, bytes.len() as u8, kind, 4, 0, 0, 0, 1], bytes].concat();
+        let fourth = |name| [0x83, 0x86, 0x45, 2, b'/', AUTHORITY, name, 1, b'/'];
+        let connection = |name| {
+            let third = frame(HEADERS, &[0x83, 0x86, AUTHORITY, 1, b'h', 0x84]);
+            let (data, request) = (frame(0, &fourth(AUTHORITY)), frame(HEADERS, &fourth(name)));
+            [vec![1; PREFACE_BYTES], frame(4, &[]), request.clone(), data, third, request].concat()
+        };
+        for size in 1..120 {
+            let (mut bytes, mut frames) = (connection(AUTHORITY), Frames::new());
+            bytes.chunks_mut(size).for_each(|read| frames.pass(read));
+            assert_eq!(bytes, connection(USER_AGENT), "in reads of {size}");
+        }
+    }
+}
