@@ -72,9 +72,14 @@ impl Controller for Directories {
         &self,
         _: ControllerGetCapabilitiesRequest,
     ) -> Result<ControllerGetCapabilitiesResponse, Status> {
-        let create = Type::Rpc(Rpc { r#type: rpc::Type::CreateDeleteVolume.into() });
-        let capabilities = vec![ControllerServiceCapability { r#type: Some(create) }];
+        let all = [rpc::Type::CreateDeleteVolume, rpc::Type::GetCapacity].map(|it| Rpc { r#type: it.into() });
+        let capabilities = all.map(|it| ControllerServiceCapability { r#type: Some(Type::Rpc(it)) }).into();
         Ok(ControllerGetCapabilitiesResponse { capabilities })
+    }
+
+    // What frameworks are offered.
+    async fn get_capacity(&self, _: GetCapacityRequest) -> Result<GetCapacityResponse, Status> {
+        Ok(GetCapacityResponse { available_capacity: 1 << 30, ..Default::default() })
     }
 
     async fn create_volume(&self, request: CreateVolumeRequest) -> Result<CreateVolumeResponse, Status> {

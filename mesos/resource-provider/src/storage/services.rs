@@ -78,7 +78,10 @@ impl<'a> Services<'a> {
                 // Or the next try would find the same one that hangs.
                 let _ = options.containers.destroy(&container.id).await;
             }
-            plugin.map(|plugin| Reached { container, endpoint, plugin }).map_err(|error| error.to_string())
+            plugin.map(|plugin| Reached { container, endpoint, plugin }).map_err(|error| match &error {
+                ConnectError::Probe { source, .. } => format!("{error}: {source}"),
+                _ => error.to_string(),
+            })
         };
         let endpoint = controller.start(node, &*options.containers).await?;
         let controller = reach(controller, endpoint, Service::Controller).await?;
