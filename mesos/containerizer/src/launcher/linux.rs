@@ -57,17 +57,19 @@ impl LinuxLauncher {
     ///
     /// Another agent may use the same root. Each container of it has a supervisor, which names the container.
     pub(crate) fn end_orphans(&self, known: &BTreeSet<Id>, wait_max: Duration) -> Vec<String> {
-        let children = match Cgroup::new(&self.hierarchy, &self.root).children() {
+        let mut children = match Cgroup::new(&self.hierarchy, &self.root).children() {
             Ok(children) => children,
             Err(error) => return vec![error.to_string()],
         };
+        // Before supervisors are looked for: another agent may start one right after that, and fill its cgroup.
+        children.retain(|cgroup| !is_being_made(cgroup));
         let (supervised, begun) = (supervised(), Instant::now());
         let mut problems = Vec::new();
         for cgroup in children {
             let name =
                 cgroup.path().file_name().and_then(|name| name.to_str()).unwrap_or_default().to_owned();
             let is_known = Id::from_names(vec![name.clone()]).is_none_or(|id| known.contains(&id));
-            if is_known || supervised.contains(&name) || is_being_made(&cgroup) {
+            if is_known || supervised.contains(&name) {
                 continue;
             }
             warn!(cgroup = %cgroup.path().display(), "ending a container that nobody knows");
