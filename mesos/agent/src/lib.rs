@@ -29,6 +29,7 @@ mod agent;
 mod disk;
 mod docker;
 mod extensions;
+mod fetcher;
 pub mod flags;
 mod gc;
 mod http;

@@ -8,16 +8,19 @@ use serde_json::{Value, json};
 use super::engine::{Engine, IMAGE};
 use super::{UNTIL_GO, cluster, ends, file, name, read, running, task};
 use crate::harness::{Cluster, Executor, Framework, executor_task, get, get_json, launch, mesos, until};
+use crate::rotation;
 
 #[test]
 fn command_tasks_run_as_they_ask() {
     let Some(engine) = Engine::start() else { return };
     let resources = "--resources=cpus:2;mem:2048;disk(web):64;ports:[31000-31000]";
-    let (cluster, mut framework) = cluster(&engine.socket(), &[resources, "--docker_remove_delay=0secs"]);
+    let flags = [[resources, "--docker_remove_delay=0secs"], rotation::FLAGS].concat();
+    let (cluster, mut framework) = cluster(&engine.socket(), &flags);
     task_has_its_files_variables_and_user_and_is_removed(&engine, &cluster, &mut framework);
     server_is_checked_within_reached_from_outside_and_measured(&engine, &cluster, &mut framework);
     check_that_hangs_makes_the_task_unhealthy(&mut framework);
     memory_is_the_reason_if_it_runs_out(&engine, &cluster, &mut framework);
+    rotation::check_own_rotation(&mut framework, json!({ "type": "DOCKER", "docker": { "image": IMAGE } }));
     drop(framework);
     let mut execute = mesos(&cluster.scratch);
     execute.args([
@@ -39,7 +42,7 @@ fn task_has_its_files_variables_and_user_and_is_removed(
 ) {
     let offer = framework.offer_of(1.0);
     let script = "cd $MESOS_SANDBOX; echo $GREETING $LD_PRELOAD $(id -u) $(cat fetched /host); \
-                  echo kept > data/a; cat /kept/a > /kept/b; touch /host; exit 3";
+                  echo kept > data/a; cat /kept/a > /part/b; touch /host; exit 3";
     let mut task = task("files", &offer, script);
     task["command"]["user"] = json!("nobody");
     task["command"]["uris"] = json!([{ "value": cluster.scratch.file("fetched", "one ") }]);
@@ -48,6 +51,7 @@ fn task_has_its_files_variables_and_user_and_is_removed(
     task["container"]["volumes"] = json!([
         { "container_path": "/host", "host_path": cluster.scratch.file("host", "two"), "mode": "RO" },
         { "container_path": "/kept", "host_path": "data", "mode": "RW" },
+        { "container_path": "/part", "host_path": "data/part", "mode": "RW" },
     ]);
     let disk = json!({ "persistence": { "id": "v" }, "volume": { "container_path": "data", "mode": "RW" } });
     let volume =
@@ -64,7 +68,9 @@ fn task_has_its_files_variables_and_user_and_is_removed(
         !stderr.contains("evil.so"),
         "the executor is root, and must not get the task's variables: {stderr}"
     );
-    assert_eq!(read(&cluster.scratch.join("agent-0/volumes/roles/web/v/b")), "kept\n");
+    assert_eq!(read(&cluster.scratch.join("agent-0/volumes/roles/web/v/part/b")), "kept\n");
+    let runtime = cluster.scratch.join("runtime-0");
+    until("its mounts to go", || (!read("/proc/mounts").contains(&runtime)).then_some(()));
 }
 
 fn server_is_checked_within_reached_from_outside_and_measured(
