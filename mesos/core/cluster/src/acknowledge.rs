@@ -67,7 +67,11 @@ impl Cluster {
         if !known && !completed() {
             return false;
         }
-        if known {
+        // An agent that was unreachable before it was told has brought the completed task back.
+        let is_back = |task: &Task| {
+            task.agent_id() == agent && is_terminal(task.state()) && task.state() == update.status.state()
+        };
+        if known || self.task(framework, id).is_some_and(|task| is_back(task)) {
             // The latest state may be a newer one than the update's.
             self.update_task(framework, id, update, cx);
             if is_terminal(update.status.state()) {

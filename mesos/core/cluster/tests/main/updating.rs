@@ -271,6 +271,26 @@ fn acknowledged_update_that_comes_again_is_acknowledged_by_the_master() {
     }
 }
 
+#[test]
+fn completed_task_that_an_unreachable_agent_brings_back_is_completed_again() {
+    let mut world = World::new();
+    let (agent, link) = world.agent("cpus:4;mem:1024");
+    let (id, connection) = world.framework(plain());
+    world.launch(connection, &id, &["t"]);
+    let (uuid, state) = (world.uuid(), TaskState::TaskFailed);
+    let update = status_update(&id, &agent, "t", state, Some(state), &uuid);
+    send(&mut world, link, &update);
+    let message = world.memory_of(&agent);
+    world.acknowledge(connection, &id, &agent, "t", &uuid);
+    world.input(Input::PingsTimedOut(agent.clone()));
+    world.reregister(peer(link), message);
+    let is_known = |world: &World| world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some();
+    assert!(is_known(&world));
+    send(&mut world, link, &update);
+    assert!(!is_known(&world));
+    world.check();
+}
+
 /// Agents send what is in flight when they come back, and again when they hear of the framework.
 #[test]
 fn update_that_comes_again_at_once_is_passed_on_only_as_a_retry_or_to_another_connection() {
