@@ -9,6 +9,7 @@ use std::process::Stdio;
 
 use mesos_api::v1;
 use mesos_api::v1::environment::variable;
+use mesos_linux::namespaces::Children;
 use mesos_linux::program::Sealed;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::process::{Child, ChildStdin, ChildStdout, Command};
@@ -135,6 +136,12 @@ fn spec(
         }
         None => plan.config.command.clone(),
     };
+    // Those around it would get at the machine's files through `/proc/<client>/root`.
+    if matches!(isolation.children, Children::In(_)) && mesos_fetcher::needs_hadoop(&command.uris) {
+        return Err(refused(
+            "a container that shares its parent's processes cannot fetch with Hadoop".into(),
+        ));
+    }
     let mut environment = environment(plan, &isolation, task.is_some() || plan.subject.record.stand_in)?;
     if task.is_some() {
         environment.insert(LAUNCHER.into(), task_launcher(plan, options));
@@ -157,6 +164,7 @@ fn spec(
         user: plan.config.user.clone(),
         fetcher: options.fetcher.clone(),
         fetcher_cache: options.fetcher_cache.clone(),
+        cache_owner: cache_owner(plan),
         stdout: logs.stdout,
         stderr: logs.stderr,
         copies,
@@ -165,6 +173,13 @@ fn spec(
         task,
         stand_in: plan.subject.record.stand_in,
     })
+}
+
+/// Whose files of the cache a container reads and adds. What a nested one downloads can be exchanged meanwhile by those
+/// around it, and so is for nobody outside.
+fn cache_owner(plan: &Plan) -> String {
+    let user = plan.config.user.clone().unwrap_or_default();
+    if plan.id.is_root() { user } else { format!("{user}\0{}", plan.id.root()) }
 }
 
 /// What a container needs whose input or output is more than files.

@@ -76,6 +76,20 @@ pub async fn fetch(
     Ok(())
 }
 
+/// Whether Hadoop's client would be started for one of these URIs.
+///
+/// ```
+/// use mesos_api::v1::command_info::Uri;
+///
+/// let uri = |value: &str| Uri { value: value.to_owned(), ..Uri::default() };
+/// assert!(mesos_fetcher::needs_hadoop(&[uri("/a"), uri("hdfs://name/b")]));
+/// assert!(!mesos_fetcher::needs_hadoop(&[uri("/a"), uri("https://example.org/b")]));
+/// ```
+#[must_use]
+pub fn needs_hadoop(uris: &[Uri]) -> bool {
+    uris.iter().any(|uri| Item::new(uri, None).is_ok_and(|item| matches!(item.source, Source::Hadoop(_))))
+}
+
 /// Where files come from.
 struct Sources<'a> {
     plan: &'a FetchPlan,

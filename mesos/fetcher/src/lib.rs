@@ -49,5 +49,5 @@ mod redirect;
 pub use archive::{ArchiveError, ArchiveLimits};
 pub use cache::{Cache, CacheLink};
 pub use error::FetchError;
-pub use fetch::{FetchPlan, fetch, validate};
+pub use fetch::{FetchPlan, fetch, needs_hadoop, validate};
 pub use options::FetchOptions;

@@ -45,7 +45,7 @@ pub(super) fn fetch_apart(directory: &ContainerDir, spec: &Spec) -> Result<(), S
 
 fn serve_cache(spec: &Spec, stream: UnixStream) {
     let Some(cache) = &spec.fetcher_cache else { return };
-    if let Err(error) = cache.serve(stream, spec.user.as_deref().unwrap_or_default()) {
+    if let Err(error) = cache.serve(stream, &spec.cache_owner) {
         eprintln!("Going on without the cache in {}: {error}", cache.directory.display());
     }
 }

@@ -28,6 +28,9 @@ pub(crate) struct Spec {
     pub(crate) fetcher: FetchOptions,
     #[serde(default)]
     pub(crate) fetcher_cache: Option<Cache>,
+    /// Whose files of the cache it uses.
+    #[serde(default)]
+    pub(crate) cache_owner: String,
     /// What happens to `stdout` and `stderr` when they are full.
     #[serde(default)]
     pub(crate) stdout: Rotation,
