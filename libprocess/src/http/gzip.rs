@@ -47,7 +47,8 @@ pub(super) async fn unpack(body: Bytes, bytes_max: usize) -> Result<Bytes, Unpac
 }
 
 pub(super) fn pack_now(body: &[u8]) -> Option<Bytes> {
-    let mut encoder = GzEncoder::new(Vec::with_capacity(body.len() / 4), Compression::fast());
+    // The quickest level whose codes are fitted to the text.
+    let mut encoder = GzEncoder::new(Vec::with_capacity(body.len() / 4), Compression::new(2));
     encoder.write_all(body).ok()?;
     encoder.finish().ok().map(Bytes::from)
 }

@@ -92,7 +92,8 @@ fn copied(text: &[u8]) -> Vec<u8> {
 
 fn deflated(text: &[u8]) -> Vec<u8> {
     let mut blocks = Vec::with_capacity(text.len() / 4 + 64);
-    let mut deflate = Compress::new(Compression::fast(), false);
+    // The quickest level whose codes are fitted to the text.
+    let mut deflate = Compress::new(Compression::new(2), false);
     loop {
         let rest =
             usize::try_from(deflate.total_in()).ok().and_then(|read| text.get(read..)).unwrap_or_default();
