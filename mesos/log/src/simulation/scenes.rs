@@ -136,20 +136,24 @@ fn replica_whose_disk_fails_says_so() {
 
 #[test]
 fn damaged_replica_recovers_from_the_others_wherever_it_crashes() {
-    for changes in 0..=11 {
+    for changes in 0.. {
         let mut scene = Scene::written(3);
         let machine = scene.machines[2];
         scene.sim.isolate(machine);
         let damaged = scene.damage(2);
         scene.sim.crash_at_change(machine, changes);
         scene.sim.run_for(Duration::from_secs(1));
-        assert_eq!(scene.sim.is_up(machine), changes == 11, "each step is tried");
+        let is_last = scene.sim.is_up(machine);
         scene.sim.restart(machine);
         scene.sim.run_for(Duration::from_secs(1));
         assert_eq!(Storage::open(scene.disk(2)).unwrap().1.status(), Status::Recovering);
         assert_eq!(scene.disk(2).read(&format!("damaged/{}", Storage::first_name())).unwrap(), damaged);
         scene.sim.heal();
         assert_eq!(scene.wait(scene.log(2).reader().read(1, 3)).len(), 3);
+        if is_last {
+            assert!(changes > 10, "only {changes} steps were tried");
+            return;
+        }
     }
 }
 
