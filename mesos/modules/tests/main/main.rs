@@ -96,6 +96,8 @@ async fn module_in_python_is_started_asked_and_started_again() {
     let first = processes_with(&mark);
     assert_eq!(first.len(), 1, "one program for all services");
     drop(Leftovers(mark.clone()));
+    // This question may still go to the one that is dying.
+    let _ = resolved(&extensions, "db").await;
     assert_eq!(resolved(&extensions, "db").await.unwrap(), b"12345");
     assert_ne!(processes_with(&mark), first);
 
