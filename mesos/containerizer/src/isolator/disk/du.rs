@@ -2,13 +2,17 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::os::fd::{AsRawFd, OwnedFd};
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 use std::sync::Arc;
 use std::time::Duration;
 
 use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{ResourceStatistics, TaskState};
+use nix::fcntl::{OFlag, open};
+use nix::sys::stat::Mode;
 use stout::Bytes;
 
 use super::{Quota, quotas};
@@ -18,6 +22,9 @@ use crate::isolator::kept::Kept;
 use crate::isolator::{Isolator, Launch, Limited, Problem, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
+
+/// Half of what the kernel takes. A container can make directories that lie deeper than any path reaches.
+const PATH_LENGTH_MAX: usize = 2048;
 
 struct Disk {
     interval: Duration,
@@ -51,9 +58,17 @@ impl Quota {
 /// What the files below a directory take on the disk, each counted once. Links are not followed, so volumes that are
 /// linked into a sandbox count for themselves. Files that vanish meanwhile take nothing.
 fn measure(directory: &Path) -> io::Result<u64> {
-    let (mut sum, mut linked, mut waiting) = (0u64, BTreeSet::new(), vec![directory.to_owned()]);
+    let (mut sum, mut linked) = (0u64, BTreeSet::new());
+    // Each with the open directory at which its path begins, if it is that deep.
+    let mut waiting = vec![(directory.to_owned(), None::<Rc<OwnedFd>>)];
     let device = directory.metadata()?.dev();
-    while let Some(path) = waiting.pop() {
+    while let Some((mut path, mut held)) = waiting.pop() {
+        if path.as_os_str().len() > PATH_LENGTH_MAX {
+            let flags = OFlag::O_DIRECTORY | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
+            let Ok(opened) = open(&path, flags, Mode::empty()) else { continue };
+            path = format!("/proc/self/fd/{}", opened.as_raw_fd()).into();
+            held = Some(Rc::new(opened));
+        }
         let Ok(entries) = std::fs::read_dir(&path) else { continue };
         for entry in entries.flatten() {
             let Ok(metadata) = entry.metadata() else { continue };
@@ -64,7 +79,7 @@ fn measure(directory: &Path) -> io::Result<u64> {
             }
             sum = sum.saturating_add(metadata.blocks().saturating_mul(512));
             if metadata.is_dir() {
-                waiting.push(entry.path());
+                waiting.push((entry.path(), held.clone()));
             }
         }
     }
@@ -139,6 +154,20 @@ impl Isolator for Disk {
 #[cfg(test)]
 mod tests {
     use super::measure;
+
+    #[test]
+    fn files_count_that_lie_deeper_than_a_path_reaches() {
+        let directory = tempfile::tempdir().unwrap();
+        let [top, above] = ["top", "above"].map(|name| directory.path().join(name));
+        std::fs::create_dir(&top).unwrap();
+        std::fs::write(top.join("file"), vec![1; 1 << 20]).unwrap();
+        for _ in 0..40 {
+            std::fs::create_dir(&above).unwrap();
+            std::fs::rename(&top, above.join("d".repeat(250))).unwrap();
+            std::fs::rename(&above, &top).unwrap();
+        }
+        assert!(measure(directory.path()).unwrap() >= 1 << 20);
+    }
 
     #[test]
     fn files_count_once_and_links_lead_nowhere() {
