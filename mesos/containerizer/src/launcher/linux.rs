@@ -17,6 +17,12 @@ use crate::launch_info::LaunchInfo;
 /// An empty cgroup that is younger may belong to a container that another agent is just making.
 const ORPHAN_AGE_MIN: Duration = Duration::from_secs(60);
 
+/// The files in each cgroup of version 1 whose names are also good for containers.
+const TAKEN: [&str; 2] = ["tasks", "notify_on_release"];
+
+/// Stands behind such a name in that of a cgroup. No container has a name with a point.
+const SUFFIX: &str = ".container";
+
 /// Gives each container a cgroup in which all its processes are, wherever they hide, and by which they end.
 #[derive(Debug)]
 pub(crate) struct LinuxLauncher {
@@ -66,8 +72,8 @@ impl LinuxLauncher {
         let (supervised, begun) = (supervised(), Instant::now());
         let mut problems = Vec::new();
         for cgroup in children {
-            let name =
-                cgroup.path().file_name().and_then(|name| name.to_str()).unwrap_or_default().to_owned();
+            let name = cgroup.path().file_name().and_then(|name| name.to_str()).unwrap_or_default();
+            let name = name.strip_suffix(SUFFIX).unwrap_or(name).to_owned();
             let is_known = Id::from_names(vec![name.clone()]).is_none_or(|id| known.contains(&id));
             if is_known || supervised.contains(&name) {
                 continue;
@@ -82,7 +88,8 @@ impl LinuxLauncher {
 
 /// Where the cgroup of a container is below the root of all: those nested in it are in `mesos` there.
 pub(crate) fn cgroup_of(names: &[String]) -> PathBuf {
-    names.join("/mesos/").into()
+    let free = |name: &String| format!("{name}{}", if TAKEN.contains(&name.as_str()) { SUFFIX } else { "" });
+    names.iter().map(free).collect::<Vec<_>>().join("/mesos/").into()
 }
 
 fn is_being_made(cgroup: &Cgroup) -> bool {

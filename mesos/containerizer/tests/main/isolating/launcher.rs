@@ -12,6 +12,7 @@ use crate::fixture::{self, nested, run_with, shell, signalled};
 fixture::tests![
     processes_that_hide_end_with_their_container,
     containers_are_nested_to_any_depth,
+    container_may_have_the_name_of_a_file_of_cgroups,
     containers_survive_a_restart_and_orphans_do_not,
     nothing_stays_open_after_many_containers,
     what_the_machine_lacks_is_refused_with_the_reason,
@@ -25,6 +26,15 @@ fn processes_that_hide_end_with_their_container() {
         f.launch(&id, script).await;
         f.read_soon(&id, "stdout").await;
         assert_eq!(f.containerizer.destroy(&id).await, Ok(Some(signalled(9))));
+        f
+    });
+}
+
+fn container_may_have_the_name_of_a_file_of_cgroups() {
+    isolated("cgroups/cpu", |f| async {
+        let id = ContainerId::from("tasks");
+        f.launch(&id, "exec sleep 600").await;
+        assert_eq!(f.run(&nested(&id, "notify_on_release"), "true").await, fixture::exited(0));
         f
     });
 }
