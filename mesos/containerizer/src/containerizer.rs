@@ -71,7 +71,7 @@ pub trait Containerizer: Send + Sync + 'static {
     fn destroy_because(&self, id: &v1::ContainerId, cause: Termination) -> Future<Option<Termination>>;
 
     /// Sends a signal to the container's command; false if there is no such container, or it has
-    /// ended.
+    /// ended. One that is still being launched is destroyed, whatever the signal.
     fn kill(&self, id: &v1::ContainerId, signal: Signal) -> Future<bool>;
 
     /// Forgets a nested or standalone container that has ended, with its sandbox. Ready for an unknown

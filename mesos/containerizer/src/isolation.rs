@@ -145,6 +145,15 @@ impl Isolation {
             isolator,
             problem: problem.to_string(),
         };
+        // It would run in the machine's network, which is what it asks to be kept from.
+        let mut networks = launch.config.container.iter().flat_map(|container| &container.network_infos);
+        if let Some(name) = networks.find_map(|network| network.name.as_ref())
+            && !self.0.names.contains(&"network/cni")
+            && !self.has_modules()
+        {
+            let what = format!("network '{name}': this agent has none, it needs --network_cni_config_dir");
+            return Err(ContainerError::Unsupported { id, what });
+        }
         let mut info = LaunchInfo::default();
         for &(name, ref isolator) in self.of(launch.subject) {
             isolator.prepare(launch, &mut info).map_err(|problem| failed(name, problem))?;

@@ -396,11 +396,15 @@ impl ContainerizerProcess {
         id: &v1::ContainerId,
         signal: Signal,
     ) -> Future<bool> {
-        let found = Id::new(id).ok().and_then(|id| {
-            let helper = self.containers.get(&id)?.process()?;
-            Some((self.runtime.container(&id), helper))
-        });
-        let Some((directory, helper)) = found else { return Future::ready(false) };
+        let found = Id::new(id).ok().and_then(|id| Some((self.containers.get(&id)?, id)));
+        let Some((container, id)) = found else { return Future::ready(false) };
+        if matches!(container.state, State::Launching(_)) {
+            // No command is there to take the signal, and a pull or a fetch may go on for hours.
+            self.begin_destroy(cx, &id);
+            return Future::ready(true);
+        }
+        let Some(helper) = container.process() else { return Future::ready(false) };
+        let directory = self.runtime.container(&id);
         cx.node().run_blocking(move || kill_command(&directory, helper, signal))
     }
 

@@ -118,11 +118,20 @@ impl FakeAgentProcess {
                 return Response::bad_request("no such thing").into();
             }
             let exit_status = command.parse().ok();
-            let (signals, waiting) = (Vec::new(), Vec::new());
+            let (signals, mut waiting) = (Vec::new(), Vec::new());
+            let mut reply = Response::ok().into();
+            if command == "pulling" {
+                let (promise, ended) = Promise::pair();
+                waiting.push(promise);
+                reply = Reply::later(async move {
+                    let _ = ended.await;
+                    Response::bad_request("destroyed")
+                });
+            }
             let id = launch.container_id;
             let (session, removed) = (None, false);
             self.nested.push(Nested { id, command, signals, exit_status, waiting, session, removed });
-            return Response::ok().into();
+            return reply;
         }
         let of = |id: &ContainerId| self.nested.iter().position(|nested| nested.id == *id);
         if let Some(wait) = call.wait_nested_container {

@@ -11,8 +11,9 @@ use mesos_linux::process::{Forked, fork};
 use mesos_linux::program::Sealed;
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal, kill};
-use nix::sys::wait::{WaitPidFlag, WaitStatus, waitpid};
-use nix::unistd::{Pid, User, dup2_stdout, setsid};
+use nix::sys::wait::waitpid;
+use nix::unistd::{Pid, User, dup2_stdout, fchown, setsid};
+use rustix::process::{WaitOptions, wait};
 use stout::proc;
 
 use super::init::{Pipes, init};
@@ -74,7 +75,8 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     let spec = Spec::read(directory)?;
     let owner = owner(&spec)?;
     // Before there are threads, and open directories of the machine, which it would take into the container.
-    let mut started = start(directory, &spec).map_err(|error| said("start the second stage")(&error))?;
+    let mut started =
+        start(directory, &spec, owner).map_err(|error| said("start the second stage")(&error))?;
     let mut output = match get_ready(directory, &spec, owner) {
         Ok(Some(output)) => output,
         given_up => {
@@ -154,7 +156,7 @@ struct Started {
 }
 
 /// Starts the second stage, as a copy of this process: to load the program again would take longer than all that it does.
-fn start(directory: &ContainerDir, spec: &Spec) -> io::Result<Started> {
+fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Started> {
     if spec.isolation.leaves_machine() {
         if !Sealed::is_running()? {
             return Err(io::Error::other("the container could write to this program"));
@@ -164,6 +166,10 @@ fn start(directory: &ContainerDir, spec: &Spec) -> io::Result<Started> {
     }
     let ((go_reader, go), (report, report_writer)) = (io::pipe()?, io::pipe()?);
     let ((stdout, stdout_writer), (stderr, stderr_writer)) = (io::pipe()?, io::pipe()?);
+    if let Some((user, group)) = owner {
+        // Else the user could not open `/dev/stdout`, where many programs are told to write.
+        [&stdout, &stderr].into_iter().try_for_each(|pipe| fchown(pipe, Some(user), Some(group)))?;
+    }
     let theirs = Pipes { go: go_reader, report: report_writer, stdout: stdout_writer, stderr: stderr_writer };
     start_in(&spec.isolation.children, move || match fork()? {
         Forked::Parent(pid) => Ok(Started { pid, go, stdout, stderr, report }),
@@ -255,12 +261,14 @@ struct Reaped {
 fn reap(command: Option<Pid>) -> Reaped {
     let mut reaped = Reaped::default();
     loop {
-        let (pid, status) = match waitpid(Pid::from_raw(-1), Some(WaitPidFlag::WNOHANG)) {
-            Ok(WaitStatus::Exited(pid, code)) => (pid, (code & 0xff) << 8),
-            Ok(WaitStatus::Signaled(pid, signal, core)) => (pid, signal as i32 | if core { 0x80 } else { 0 }),
-            Ok(WaitStatus::StillAlive) => return reaped,
-            Err(nix::errno::Errno::ECHILD) => return Reaped { none_left: true, ..reaped },
-            Ok(_) | Err(_) => continue,
+        // Not by nix, which has no names for real-time signals, and loses the end of a child that one has killed.
+        let (pid, status) = match wait(WaitOptions::NOHANG) {
+            // A child that has made this process its tracer is also told of when it stops.
+            Ok(Some((_, status))) if status.stopped() => continue,
+            Ok(Some((pid, status))) => (Pid::from_raw(pid.as_raw_nonzero().get()), status.as_raw()),
+            Ok(None) => return reaped,
+            Err(rustix::io::Errno::CHILD) => return Reaped { none_left: true, ..reaped },
+            Err(_) => continue,
         };
         if Some(pid) == command {
             reaped.status = Some(status);

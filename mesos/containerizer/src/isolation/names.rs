@@ -54,6 +54,10 @@ pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, S
         chosen.insert("filesystem/posix");
     }
     chosen.insert("environment_secret");
+    // Mesos always has it, so the flags of its agents do not name it.
+    if options.network_cni_config_dir.is_some() {
+        chosen.insert("network/cni");
+    }
     for (file_system, volume) in VOLUMES {
         if chosen.contains(file_system) {
             chosen.insert(volume);
@@ -106,6 +110,13 @@ mod tests {
             names("cgroups, filesystem/linux"),
             "filesystem/linux,cgroups/cpu,cgroups/mem,volume/image,volume/host_path,volume/sandbox_path,environment_secret"
         );
+    }
+
+    #[test]
+    fn directory_of_networks_brings_their_isolator() {
+        let network_cni_config_dir = Some("/etc/networks".into());
+        let options = super::IsolationOptions { network_cni_config_dir, ..Default::default() };
+        assert!(super::resolve(&options).unwrap().contains(&"network/cni"));
     }
 
     #[test]

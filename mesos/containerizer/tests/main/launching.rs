@@ -17,6 +17,9 @@ use crate::fixture::{self, container_error, exited, processes_with, run, shell, 
 fixture::tests![
     exit_code_and_output_are_kept,
     signal_reaches_the_command,
+    end_by_a_real_time_signal_is_seen,
+    kill_ends_a_launch_that_is_under_way,
+    named_network_is_refused_where_nothing_joins_it,
     argv_is_run_without_a_shell,
     environment_is_what_was_given,
     what_the_agent_holds_open_is_not_for_the_command,
@@ -69,6 +72,42 @@ fn signal_reaches_the_command() {
             assert_eq!(f.wait(&id).await, signalled(signal as i32));
             assert_eq!(f.containerizer.kill(&id, signal).await, Ok(false));
         }
+        f
+    });
+}
+
+fn end_by_a_real_time_signal_is_seen() {
+    run(|f| async {
+        assert_eq!(f.run(&ContainerId::from("c"), "kill -40 $$").await, signalled(40));
+        f
+    });
+}
+
+fn kill_ends_a_launch_that_is_under_way() {
+    run(|f| async {
+        let (id, server) = (ContainerId::from("c"), TcpListener::bind("127.0.0.1:0").unwrap());
+        let uri = Uri { value: format!("http://{}/never", server.local_addr().unwrap()), ..Uri::default() };
+        let config = f.config(&id, CommandInfo { uris: vec![uri], ..shell("true") });
+        // While it fetches, and so early that there may be no process yet.
+        for fetches in [true, false] {
+            let launch = f.containerizer.launch(&id, config.clone());
+            let _client = fetches.then(|| server.accept().unwrap());
+            assert_eq!(f.containerizer.kill(&id, Signal::SIGTERM).await, Ok(true));
+            let error = launch.await.unwrap_err();
+            assert!(matches!(container_error(&error), ContainerError::Destroyed { .. }), "{error}");
+        }
+        f
+    });
+}
+
+fn named_network_is_refused_where_nothing_joins_it() {
+    run(|f| async {
+        let id = ContainerId::from("c");
+        let container = serde_json::json!({ "type": "MESOS", "network_infos": [{ "name": "private" }] });
+        let container = Some(mesos_api::json::from_value(&container).unwrap());
+        let config = ContainerConfig { container, ..f.config(&id, shell("true")) };
+        let error = f.containerizer.launch(&id, config).await.unwrap_err().to_string();
+        assert!(error.contains("network 'private'") && error.contains("--network_cni_config_dir"), "{error}");
         f
     });
 }

@@ -158,7 +158,7 @@ impl DefaultExecutor {
             executor.ended(driver, &id, ended);
         });
         if let Some(kill) = task.kill {
-            // It came while the container was being launched.
+            // It came while the container was being launched, perhaps before the agent knew of that.
             self.send_kill(driver, task_id, kill);
             return;
         }
@@ -235,18 +235,18 @@ impl DefaultExecutor {
         });
         self.tasks.remove(task_id);
         if state != TaskState::TaskFinished {
-            let others: Vec<TaskId> = self
-                .tasks
-                .iter()
-                .filter(|(_, other)| other.group == group && other.kill.is_none())
-                .map(|(id, _)| id.clone())
-                .collect();
-            for other in others {
-                say(&format!("Killing task {other}, which is in one group with {task_id}"));
-                self.kill_task(driver, &other, None);
-            }
+            self.kill_group(driver, group, task_id);
         }
         self.stop_if_done(driver);
+    }
+
+    /// Kills what is left of the group of a task.
+    fn kill_group(&mut self, driver: &Driver<Self>, group: u64, task_id: &TaskId) {
+        let others = self.tasks.iter().filter(|(_, other)| other.group == group && other.kill.is_none());
+        for other in others.map(|(id, _)| id.clone()).collect::<Vec<_>>() {
+            say(&format!("Killing task {other}, which is in one group with {task_id}"));
+            self.kill_task(driver, &other, None);
+        }
     }
 
     /// SIGTERM now, SIGKILL after the grace period. A kill under way is not changed by another one.
@@ -254,15 +254,18 @@ impl DefaultExecutor {
         let Some(task) = self.tasks.get_mut(task_id).filter(|task| task.kill.is_none()) else { return };
         let kill = Kill { grace: tasks::grace_period(policy, task.info.kill_policy.as_ref()) };
         task.kill = Some(kill);
-        let launched = task.launched;
+        let (launched, group) = (task.launched, task.group);
         if let Some(checks) = &task.checks {
             checks.stop();
         }
         if self.wants_killing {
             self.update_state(driver, task_id, TaskState::TaskKilling);
         }
-        if launched {
-            self.send_kill(driver, task_id, kill);
+        // A signal also ends the launch of a container, which may be waiting for an image.
+        self.send_kill(driver, task_id, kill);
+        if !launched {
+            // Its end is not told before all launches of the group are over.
+            self.kill_group(driver, group, task_id);
         }
     }
 

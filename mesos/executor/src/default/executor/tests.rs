@@ -75,6 +75,19 @@ async fn stubborn_task_is_killed_by_force_and_a_second_kill_is_ignored() {
 }
 
 #[tokio::test]
+async fn kill_does_not_wait_for_the_images_of_a_group() {
+    let mut f = Fixture::start(DefaultExecutor::new).await;
+    f.agent.launch_group(vec![task("a", "quick"), task("b", "pulling")]).await;
+    f.expect_all(&[("a", TaskState::TaskStarting), ("b", TaskState::TaskStarting)]).await;
+    while f.agent.nested("pulling").await.is_empty() {
+        tokio::time::sleep(Duration::from_millis(5)).await;
+    }
+    f.agent.kill("a", None).await;
+    f.expect_all(&[("a", TaskState::TaskKilled), ("b", TaskState::TaskKilled)]).await;
+    assert_eq!(ended(f.running).await, Ok(()));
+}
+
+#[tokio::test]
 async fn shutdown_kills_all_tasks() {
     let mut f = Fixture::start(DefaultExecutor::new).await;
     f.launch_group(&[("a", "one"), ("b", "two")]).await;
