@@ -21,6 +21,7 @@ use std::pin::Pin;
 
 use mesos_api::v1::{ContainerStatus, ResourceStatistics};
 
+use crate::helper::Spec;
 use crate::id::Id;
 use crate::isolation::IsolationOptions;
 use crate::launch_info::LaunchInfo;
@@ -60,6 +61,16 @@ pub(crate) struct Launch<'a> {
     pub(crate) config: &'a ContainerConfig,
     /// The container that it is in.
     pub(crate) parent: Option<&'a Subject>,
+}
+
+impl Launch<'_> {
+    /// How the container was started that this one looks into, if it is a debug container.
+    pub(crate) fn looked_into(&self) -> std::io::Result<Option<Spec>> {
+        match self.parent.filter(|_| self.subject.record.debug) {
+            Some(parent) => parent.directory.read_json(ContainerDir::LAUNCH_INFO),
+            None => Ok(None),
+        }
+    }
 }
 
 /// Keeps containers within their bounds in one respect, and measures them in it.

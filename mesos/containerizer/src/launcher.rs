@@ -27,6 +27,9 @@ use crate::{ContainerClass, ContainerConfig, ContainerError, Options, WindowSize
 /// A longer answer of a helper is cut.
 const ANSWER_SIZE_MAX: u64 = 128 * 1024;
 
+/// What an executor shows to its agent is not for the programs of its task's image.
+const EXECUTOR_TOKEN: &str = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
+
 const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /// All that is needed to start a container.
@@ -197,7 +200,12 @@ fn environment_around(directory: &ContainerDir) -> BTreeMap<String, String> {
     // `<parent's>/containers/<id>`
     let parent = directory.path().parent().and_then(Path::parent).map(ContainerDir::at);
     let spec = parent.and_then(|parent| parent.read_json::<Spec>(ContainerDir::LAUNCH_INFO).ok()?);
-    spec.map(|spec| spec.environment).unwrap_or_default()
+    let Some(Spec { mut environment, task, .. }) = spec else { return BTreeMap::new() };
+    if let Some(task) = task {
+        environment.retain(|name, _| ![LAUNCHER, EXECUTOR_TOKEN].contains(&name.as_str()));
+        environment.extend(task.environment);
+    }
+    environment
 }
 
 /// How the command starts a task in an image: words, one a line.

@@ -20,6 +20,10 @@ pub use tree::Tree;
 
 const NONE: Option<&str> = None;
 
+/// The kernel gives up on a path with `..` in it, or in a link on it, if anything on the machine is renamed or mounted
+/// meanwhile. So often it is asked.
+const TRIES_MAX: usize = 10_000;
+
 /// Shows a file or directory, with all that is mounted below it, in a second place.
 ///
 /// # Errors
@@ -98,7 +102,7 @@ pub enum Missing {
     Refuse,
     /// Directories all the way, which belong to whom the one above them belongs.
     MakeDirectory,
-    /// The same, but for a file at the end.
+    /// The same, but for a file at the end. A link there that leads nowhere is as good: a file can be mounted on it.
     MakeFile,
 }
 
@@ -127,7 +131,8 @@ impl Place {
             let how = OpenHow::new()
                 .flags(OFlag::O_PATH | OFlag::O_CLOEXEC)
                 .resolve(ResolveFlag::RESOLVE_IN_ROOT | ResolveFlag::RESOLVE_NO_MAGICLINKS);
-            openat2(&root, path, how)
+            let mut tries = std::iter::repeat_with(|| openat2(&root, path, how)).take(TRIES_MAX);
+            tries.find(|found| !matches!(found, Err(Errno::EAGAIN))).unwrap_or(Err(Errno::EAGAIN))
         };
         let mut so_far = PathBuf::from(".");
         let mut place = open(&so_far)?;
@@ -140,7 +145,10 @@ impl Place {
             place = match open(&so_far) {
                 Err(Errno::ENOENT) if missing != Missing::Refuse => {
                     let Component::Normal(name) = name else { return Err(Errno::ENOENT.into()) };
-                    match make(&place, name, missing == Missing::MakeFile && index + 1 == names.len()) {
+                    let is_file = missing == Missing::MakeFile && index + 1 == names.len();
+                    let link = OFlag::O_PATH | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;
+                    match make(&place, name, is_file) {
+                        Err(Errno::EEXIST) if is_file => openat(&place, *name, link, Mode::empty())?,
                         // Somebody may have been quicker: a task and its first check prepare the same root.
                         Err(Errno::EEXIST) => open(&so_far)
                             .map_err(|_| io::Error::other("a link is there that leads nowhere"))?,
@@ -224,6 +232,22 @@ mod tests {
                 });
             }
         });
+    }
+
+    #[test]
+    fn link_that_goes_up_is_followed_while_others_rename_files() {
+        let directory = tempfile::tempdir().unwrap();
+        let [run, var, one, other] = ["run", "var", "one", "other"].map(|name| directory.path().join(name));
+        [&run, &var, &one].into_iter().try_for_each(fs::create_dir).unwrap();
+        symlink("../run", var.join("run")).unwrap();
+        let root = fs::File::open(directory.path()).unwrap();
+        let renaming = std::thread::spawn(move || {
+            (0..2000).try_for_each(|_| fs::rename(&one, &other).and_then(|()| fs::rename(&other, &one)))
+        });
+        while !renaming.is_finished() {
+            Place::within(&root, Path::new("var/run"), Missing::Refuse).unwrap();
+        }
+        renaming.join().unwrap().unwrap();
     }
 
     #[test]

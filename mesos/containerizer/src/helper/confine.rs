@@ -9,6 +9,8 @@ use mesos_linux::mounts::{self, Missing, Place, Tree};
 use mesos_linux::namespaces::Namespace;
 use mesos_linux::process::Identity;
 use mesos_linux::{KernelError, cgroups, limits};
+use nix::fcntl::{OFlag, open};
+use nix::sys::stat::Mode;
 
 use crate::launch_info::{LaunchInfo, Mount, Within};
 use crate::sandbox;
@@ -55,10 +57,16 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
         }
         if let Some(directory) = info.working_directory() {
             // If it cannot be made, that shows when the command is to start there.
-            let _ = std::fs::create_dir_all(directory);
+            let _ = in_root(&directory, Missing::MakeDirectory);
         }
     }
     Ok(())
+}
+
+/// Finds a path that an image has chosen, in the root that this process has by now. It still has rights by which
+/// `/proc/<pid>/root` would lead to the machine's files.
+pub(super) fn in_root(path: &Path, missing: Missing) -> io::Result<Place> {
+    Place::within(open("/", OFlag::O_PATH | OFlag::O_CLOEXEC, Mode::empty())?, path, missing)
 }
 
 /// No link leads out of the directory in which it is looked up, and none into that if it is a nested sandbox.

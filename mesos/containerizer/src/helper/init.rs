@@ -11,6 +11,7 @@ use std::process::Command;
 
 use mesos_api::v1::CommandInfo;
 use mesos_linux::capabilities::Capabilities;
+use mesos_linux::mounts::Missing;
 use mesos_linux::namespaces::Children;
 use mesos_linux::process::Identity;
 use nix::errno::Errno;
@@ -99,7 +100,11 @@ pub(super) fn change_directory(isolation: &LaunchInfo, sandbox: &Path) -> Result
         Some(directory) => ("the image's directory", directory),
         None => ("the sandbox", sandbox.to_owned()),
     };
-    std::env::set_current_dir(&path).map_err(|error| {
+    let entered = match isolation.leaves_machine() {
+        true => confine::in_root(&path, Missing::Refuse).and_then(|place| place.enter()),
+        false => std::env::set_current_dir(&path),
+    };
+    entered.map_err(|error| {
         let (cause, path) = (described(&error), path.display());
         format!("{cause} (while changing into {what} {path})")
     })

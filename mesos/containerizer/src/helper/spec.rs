@@ -55,6 +55,11 @@ pub(crate) struct Spec {
 }
 
 impl Spec {
+    /// What holds for the work of the container: its task, if that has an image, or else its command.
+    pub(crate) fn into_work(self) -> LaunchInfo {
+        self.task.unwrap_or(self.isolation)
+    }
+
     pub(super) fn read(directory: &ContainerDir) -> Result<Self, String> {
         let path = directory.file(ContainerDir::LAUNCH_INFO);
         let spec = directory.read_json(ContainerDir::LAUNCH_INFO).map_err(|error| error.to_string())?;

@@ -1,5 +1,7 @@
 //! `docker/runtime`: what an image says about its containers counts.
 
+use mesos_provisioner::RuntimeConfig;
+
 use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem};
 use crate::launch_info::LaunchInfo;
@@ -21,6 +23,10 @@ impl Isolator for Runtime {
             info.environment = image.environment();
             info.environment.extend(others);
             info.image = Some(image.clone());
+        }
+        // The check of a task names its program as the task would.
+        if let Some(image) = launch.looked_into()?.and_then(|spec| spec.into_work().image) {
+            info.image = Some(RuntimeConfig { working_dir: image.working_dir, ..RuntimeConfig::default() });
         }
         Ok(())
     }

@@ -52,8 +52,10 @@ impl Linux {
             info.mounts.push(bind(Within::new("/dev", device), inside(&format!("dev/{device}")), false));
         }
         for file in ["hosts", "hostname", "resolv.conf"] {
-            if Path::new("/etc").join(file).exists() {
-                info.mounts.push(bind(Within::new("/etc", file), inside(&format!("etc/{file}")), true));
+            // It may be a link that leads out of `/etc`, as with systemd-resolved.
+            let path = Path::new("/etc").join(file);
+            if path.exists() {
+                info.mounts.push(bind(Within::at(path), inside(&format!("etc/{file}")), true));
             }
         }
         let sandbox = launch.subject.record.directory.clone();
@@ -74,6 +76,13 @@ impl Isolator for Linux {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         if let (ContainerClass::Debug, Some(parent)) = (launch.config.class, launch.parent) {
             let mounts = of(Namespace::Mount, parent)?;
+            // The executor of a task with an image sees the machine's files, which that task must not get at through
+            // a process beside it. So this one gets the task's root as its checks do.
+            if let Some(task) = launch.looked_into()?.and_then(|spec| spec.task) {
+                info.create.push(Namespace::Mount);
+                (info.mounts, info.rootfs, info.sandbox) = (task.mounts, task.rootfs, task.sandbox);
+                return Ok(());
+            }
             if parent.record.rootfs.is_some() {
                 // Until then its first process sees the machine's files.
                 if !has_own_root(parent)? {

@@ -73,7 +73,14 @@ impl Isolator for LinuxCapabilities {
             return Err("only one of 'capability_info' and 'effective_capabilities' can be set".into());
         }
         let bounding = linux.and_then(|linux| linux.bounding_capabilities.as_ref());
-        let decided = self.decide(new.or(old).map(set), bounding.map(set))?;
+        let decided = match (new.or(old).map(set), bounding.map(set), launch.looked_into()?) {
+            // It runs programs that the container around it has chosen, which must not gain anything by that.
+            (None, None, Some(spec)) => {
+                let around = spec.into_work();
+                (around.effective_capabilities, around.bounding_capabilities)
+            }
+            (effective, bounding, _) => self.decide(effective, bounding)?,
+        };
         (info.effective_capabilities, info.bounding_capabilities) = decided;
         Ok(())
     }

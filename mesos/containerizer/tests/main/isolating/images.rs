@@ -6,6 +6,7 @@ use mesos_api::v1::volume::Mode;
 use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Image, Volume, container_info, image};
 use mesos_testing::TestImage;
 
+use super::roots::look;
 use super::{container, isolated};
 use crate::fixture::{self, Fixture, exited, nested, shell};
 
@@ -14,6 +15,7 @@ fixture::tests![
     image_says_what_runs_without_a_command,
     containers_in_containers_have_images_of_their_own,
     images_are_volumes,
+    debug_container_starts_in_the_image_of_its_parent_or_of_the_task_there,
     container_with_an_image_outlives_the_agent,
     missing_image_is_told,
 ];
@@ -80,6 +82,24 @@ fn containers_in_containers_have_images_of_their_own() {
         let child = nested(&root, "child");
         launch(&f, &child, shell("cat /etc/os-release")).await;
         assert_eq!((f.wait(&child).await, f.read(&child, "stdout").as_str()), (exited(0), "ID=mesos-test\n"));
+        f
+    });
+}
+
+fn debug_container_starts_in_the_image_of_its_parent_or_of_the_task_there() {
+    with_image(|f| async {
+        for (name, image_is_for_task) in [("own", false), ("task", true)] {
+            let id = ContainerId::from(name);
+            let mut config = f.config(&id, shell("exec sleep 600"));
+            (config.container, config.image_is_for_task) = (made_of("test"), image_is_for_task);
+            if image_is_for_task {
+                config.environment.insert("MESOS_EXECUTOR_AUTHENTICATION_TOKEN".into(), "secret".into());
+            }
+            f.containerizer.launch(&id, config).await.unwrap();
+            let script = "cat /second; pwd; echo $GREETING$MESOS_EXECUTOR_AUTHENTICATION_TOKEN; \
+                          test -e $MESOS_SANDBOX/stdout && test ! -e /usr";
+            assert_eq!(look(&f, nested(&id, "look"), script).await, "two\n/tmp\nhi\n", "{name}");
+        }
         f
     });
 }

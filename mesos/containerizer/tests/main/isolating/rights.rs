@@ -10,6 +10,8 @@ use crate::fixture::{self, exited, shell};
 fixture::tests![
     capabilities_are_those_that_were_asked_for_and_no_others,
     user_keeps_the_capabilities_that_it_gets,
+    debug_container_has_the_capabilities_of_its_parent,
+    user_may_open_its_output_by_name,
     programs_give_no_new_rights,
     resource_limits_are_set,
     system_calls_are_refused_by_the_profile,
@@ -70,6 +72,33 @@ fn user_keeps_the_capabilities_that_it_gets() {
         let expected =
             format!("CapPrm:\t{bits}\nCapEff:\t{bits}\nCapBnd:\t{bits}\nCapAmb:\t{bits}\nnobody\n");
         assert_eq!(f.read(&id, "stdout"), expected);
+        f
+    });
+}
+
+fn debug_container_has_the_capabilities_of_its_parent() {
+    isolated("linux/capabilities", |f| async {
+        let id = ContainerId::from("c");
+        let linux_info = serde_json::json!({ "effective_capabilities": { "capabilities": ["CHOWN"] } });
+        let linux_info = mesos_api::json::from_value(&linux_info).unwrap();
+        let mut config = f.config(&id, shell("exec sleep 600"));
+        config.container = container(|container| container.linux_info = Some(linux_info));
+        f.containerizer.launch(&id, config).await.unwrap();
+        let script = "grep -E 'Cap(Eff|Bnd)' /proc/self/status | cut -f 2";
+        let seen = super::roots::look(&f, fixture::nested(&id, "look"), script).await;
+        assert_eq!(seen, "0000000000000001\n".repeat(2));
+        f
+    });
+}
+
+fn user_may_open_its_output_by_name() {
+    isolated("posix/cpu", |f| async {
+        let id = ContainerId::from("c");
+        let mut config = f.config(&id, shell("echo out >/dev/stdout && echo err >/dev/stderr"));
+        config.user = Some("nobody".into());
+        f.containerizer.launch(&id, config).await.unwrap();
+        assert_eq!(f.wait(&id).await, exited(0), "{}", f.read(&id, "stderr"));
+        assert_eq!([f.read(&id, "stdout"), f.read(&id, "stderr")], ["out\n", "err\n"]);
         f
     });
 }

@@ -2,10 +2,12 @@
 
 use std::fs::{self, File};
 use std::os::fd::AsRawFd;
+use std::os::unix::fs::symlink;
 use std::process::Command;
 
 use mesos_api::v1::{self, ContainerId};
 use mesos_containerizer::{ContainerClass, ContainerConfig, Helper, PULL, Volume};
+use mesos_provisioner::RuntimeConfig;
 use serde_json::json;
 
 use super::files::root;
@@ -14,7 +16,9 @@ use crate::fixture::{self, Fixture, LAUNCH, exited, nested, shell, until};
 
 fixture::tests![
     image_cannot_write_to_the_program_of_the_agent,
+    working_directory_of_an_image_does_not_lead_to_the_machine,
     volumes_come_and_go_while_a_container_with_a_root_runs,
+    name_servers_reach_a_root_although_machine_and_image_have_links_for_them,
 ];
 
 pub(super) fn with_root(f: &Fixture, id: &ContainerId, script: &str) -> ContainerConfig {
@@ -65,6 +69,24 @@ fn image_cannot_write_to_the_program_of_the_agent() {
     });
 }
 
+fn working_directory_of_an_image_does_not_lead_to_the_machine() {
+    isolated("filesystem/linux,docker/runtime", |f| async {
+        let outside = f.directory.path().join("outside");
+        fs::create_dir(&outside).unwrap();
+        let way = format!("/proc/{}/root{}", std::process::id(), outside.display());
+        let directories = [("there", way.clone()), ("new", format!("{way}/new")), ("decent", "/a/b".into())];
+        for (name, directory) in directories {
+            let id = ContainerId::from(name);
+            let image = Some(RuntimeConfig { working_dir: Some(directory), ..RuntimeConfig::default() });
+            let config = ContainerConfig { image, ..with_root(&f, &id, "touch file") };
+            f.containerizer.launch(&id, config).await.unwrap();
+            assert_eq!(f.wait(&id).await == exited(0), name == "decent", "{}", f.read(&id, "stderr"));
+        }
+        assert_eq!(fs::read_dir(outside).unwrap().count(), 0);
+        f
+    });
+}
+
 pub(super) async fn look(f: &Fixture, id: ContainerId, script: &str) -> String {
     let config = ContainerConfig { class: ContainerClass::Debug, ..f.config(&id, shell(script)) };
     f.containerizer.launch(&id, config).await.unwrap();
@@ -102,10 +124,37 @@ fn volumes_come_and_go_while_a_container_with_a_root_runs() {
         assert_eq!(look(&f, nested(&id, "2"), "cat data/*/name && ! touch data/c/new").await, "c");
 
         // A link to a directory of the machine leads nowhere.
-        std::os::unix::fs::symlink(&a.directory, f.sandbox(&id).join("out")).unwrap();
+        symlink(&a.directory, f.sandbox(&id).join("out")).unwrap();
         let misled = Volume { path: "out/b".into(), ..b };
         assert!(f.containerizer.update(&id, Vec::new(), [misled].into()).await.is_err());
         assert!(a.directory.join("name").exists() && !a.directory.join("b").exists());
+        f
+    });
+}
+
+/// So it is with systemd-resolved, which runs on the machine and not in the image.
+fn name_servers_reach_a_root_although_machine_and_image_have_links_for_them() {
+    const WITHIN: &str = "MESOS_TEST_OWN_ETC";
+    if !nix::unistd::geteuid().is_root() {
+        return mesos_testing::skip("it takes root to keep containers apart");
+    }
+    if std::env::var_os(WITHIN).is_none() {
+        // Once more, in a process whose `/etc` may be changed.
+        let mut again = Command::new("unshare");
+        again.args(["--mount", "sh", "-c", "mount -t tmpfs tmpfs /etc && exec \"$0\" name_servers_reach"]);
+        let output = again.arg(std::env::current_exe().unwrap()).env(WITHIN, "1").output().unwrap();
+        return assert!(String::from_utf8_lossy(&output.stdout).contains("ok. 1 passed"), "{output:?}");
+    }
+    isolated("filesystem/linux", |f| async {
+        let resolver = f.directory.path().join("stub-resolv.conf");
+        fs::write(&resolver, "nameserver 127.0.0.53\n").unwrap();
+        symlink(resolver, "/etc/resolv.conf").unwrap();
+        let id = ContainerId::from("c");
+        let config = with_root(&f, &id, "cat /etc/resolv.conf");
+        symlink("../run/nowhere", config.rootfs.as_ref().unwrap().join("etc/resolv.conf")).unwrap();
+        f.containerizer.launch(&id, config).await.unwrap();
+        assert_eq!(f.wait(&id).await, exited(0), "{}", f.read(&id, "stderr"));
+        assert_eq!(f.read(&id, "stdout"), "nameserver 127.0.0.53\n");
         f
     });
 }
