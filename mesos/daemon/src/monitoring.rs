@@ -283,6 +283,57 @@ pub const METRICS: &[Described] = &[
         "mesos_fetcher_cache_bytes",
         "Room in the cache of URIs: total, and used.",
     ),
+    // Images.
+    gauge(
+        "containerizer/mesos/filesystem/containers_new_rootfs",
+        "mesos_images_containers",
+        "Containers that have a file system which is made of an image.",
+    ),
+    counter(
+        "containerizer/mesos/provisioner/remove_container_errors",
+        "mesos_images_rootfs_removal_errors_total",
+        "Containers whose root file systems could not be removed.",
+    ),
+    // A part of these.
+    counter("containerizer/mesos/provisioner/bind/remove_rootfs_errors", "", ""),
+    Described::timer(
+        "containerizer/mesos/provisioner/docker_store/image_pull_ms",
+        "mesos_images_pull_seconds",
+        "How long it takes to pull an image.",
+    ),
+    gauge("containerizer/mesos/provisioner/images", "mesos_images_stored", "Images that the agent keeps."),
+    gauge("containerizer/mesos/provisioner/layers", "mesos_images_layers", "Layers that the agent keeps."),
+    gauge(
+        "containerizer/mesos/provisioner/store_bytes",
+        "mesos_images_store_bytes",
+        "Room that all layers take.",
+    ),
+    counter(
+        "containerizer/mesos/provisioner/gc_freed_bytes",
+        "mesos_images_freed_bytes_total",
+        "Room that was made by removing images.",
+    ),
+    counter(
+        "containerizer/mesos/provisioner/gc_errors",
+        "mesos_images_removal_errors_total",
+        "Removals of images that have failed.",
+    ),
+    // Storage.
+    counter(
+        "resource_providers/{provider}/csi_plugin/container_terminations",
+        "mesos_csi_plugin_ends_total",
+        "How often the container of a provider's plugin has ended.",
+    ),
+    gauge(
+        "resource_providers/{provider}/csi_plugin/rpcs/{call}/pending",
+        "mesos_csi_pending_calls",
+        "Calls to a provider's plugin that are under way.",
+    ),
+    counter(
+        "resource_providers/{provider}/csi_plugin/rpcs/{call}/{result}",
+        "mesos_csi_calls_total",
+        "Calls to a provider's plugin that are over, by result.",
+    ),
     // The machine.
     gauge("system/cpus_total", "mesos_system_cpus", "Processors of the machine."),
     gauge("system/load_{time}", "mesos_system_load", "Average load of the machine."),

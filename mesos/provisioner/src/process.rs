@@ -66,7 +66,7 @@ impl Process for ProvisionerProcess {
     const ID_PREFIX: &'static str = "provisioner";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        self.metrics = Metrics::register(cx.node().metrics());
+        self.metrics = Metrics::register(cx.node().metrics(), cx.pid());
         self.measure();
         self.watch_disk(cx);
     }
@@ -251,6 +251,10 @@ impl ProvisionerProcess {
                     // It is still there, and its layers stay. It can be tried again.
                     Some(problem) => {
                         warn!(%container, %problem, "root file systems stay");
+                        if let Some(metrics) = &p.metrics {
+                            metrics.remove_errors.inc();
+                            metrics.bind_errors.add(u64::from(matches!(p.backend, Backend::Bind)));
+                        }
                         p.containers.get_mut(&container).and_then(|state| state.destroying.take())
                     }
                 };

@@ -4,7 +4,7 @@ use mesos_testing::TestImage;
 use serde_json::{Value, json};
 
 use super::call;
-use crate::harness::{Cluster, Scratch, resources, task_id};
+use crate::harness::{Cluster, Scratch, get, get_json, resources, task_id};
 
 #[test]
 fn tasks_run_in_images_which_are_listed_and_removed() {
@@ -31,6 +31,16 @@ fn tasks_run_in_images_which_are_listed_and_removed() {
         &[&task[..], &["--name=command", "--env={\"A\":\"b\"}", &format!("--command={script}")]].concat(),
     );
     assert_eq!(done.code, Some(0), "{}\n{}", done.stdout, done.stderr);
+    let numbers = get_json(cluster.agent(0), "/metrics/snapshot");
+    for name in [
+        "filesystem/containers_new_rootfs",
+        "provisioner/remove_container_errors",
+        "provisioner/bind/remove_rootfs_errors",
+    ] {
+        assert!(numbers[format!("containerizer/mesos/{name}")].is_number(), "{name}: {numbers}");
+    }
+    let page = get(cluster.agent(0), "/metrics").text();
+    assert!(!page.contains("in /metrics/snapshot"), "nobody has described one of these:\n{page}");
     let printed = mesos(&["cat", "command"]);
     assert_eq!(
         printed.stdout,

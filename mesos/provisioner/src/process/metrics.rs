@@ -1,7 +1,9 @@
 //! What is counted.
 
-use libprocess::metrics::{self, Counter, Gauge, Timer};
+use libprocess::Pid;
+use libprocess::metrics::{self, Counter, Gauge, PullGauge, Timer};
 
+use super::ProvisionerProcess;
 use crate::store::Contents;
 
 /// The provisioner's metrics.
@@ -12,22 +14,38 @@ pub(super) struct Metrics {
     pub(super) freed_bytes: Counter,
     /// Removals that have failed.
     pub(super) prune_errors: Counter,
+    /// Containers whose root file systems could not be removed.
+    pub(super) remove_errors: Counter,
+    /// Those of them that the backend `bind` has made.
+    pub(super) bind_errors: Counter,
     images: Gauge,
     layers: Gauge,
     bytes: Gauge,
+    _rooted: PullGauge,
 }
 
 impl Metrics {
     /// `None` if another provisioner of this node has them.
-    pub(super) fn register(metrics: &metrics::Metrics) -> Option<Self> {
+    pub(super) fn register(metrics: &metrics::Metrics, provisioner: Pid<ProvisionerProcess>) -> Option<Self> {
+        let rooted = move || {
+            let count = provisioner.ask(|p, _cx| {
+                p.containers.values().filter(|state| !state.provisions.is_empty()).count() as f64
+            });
+            async move { count.await.ok() }
+        };
         let name = |name: &str| format!("containerizer/mesos/provisioner/{name}");
         Some(Self {
             pull: metrics.timer(name("docker_store/image_pull"), None).ok()?,
             freed_bytes: metrics.counter(name("gc_freed_bytes")).ok()?,
             prune_errors: metrics.counter(name("gc_errors")).ok()?,
+            remove_errors: metrics.counter(name("remove_container_errors")).ok()?,
+            bind_errors: metrics.counter(name("bind/remove_rootfs_errors")).ok()?,
             images: metrics.gauge(name("images")).ok()?,
             layers: metrics.gauge(name("layers")).ok()?,
             bytes: metrics.gauge(name("store_bytes")).ok()?,
+            _rooted: metrics
+                .pull_later("containerizer/mesos/filesystem/containers_new_rootfs", rooted)
+                .ok()?,
         })
     }
 

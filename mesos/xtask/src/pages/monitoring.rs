@@ -21,7 +21,8 @@ pub(super) fn page() -> String {
          * [dashboard.json](monitoring/dashboard.json) for Grafana: *Dashboards*, *New*, *Import*;\n\
          * [alerts.yml](monitoring/alerts.yml) for Prometheus, named under `rule_files`. What to do about each alert is in\n\
          \x20 [operating](operating.md#alerts).\n\n\
-         Tests hold both to the metrics that there are.\n\n\
+         Tests hold both to the metrics that there are. Of those that Mesos 1.5 has, `log_storage/diff_ms`, `port_mapping/...`\n\
+         and `scheduler/...` are not here; those of images are where `--image_providers` is set.\n\n\
          This table is made from the code. What stands in braces in a name of Mesos is a label for Prometheus.\n\n\
          | `/metrics/snapshot` | `/metrics` | |\n|---|---|---|\n",
     );
