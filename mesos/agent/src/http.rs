@@ -12,12 +12,15 @@ mod gate;
 mod state_json;
 mod view;
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use libprocess::http::{Reply, Request, Response, Route};
 use libprocess::{Context, Pid};
 use mesos_access::Action;
 use mesos_api::media::RECORDIO;
+use mesos_daemon::logging::levels;
+use mesos_daemon::requests;
 
 use crate::access::{EXECUTOR, READONLY, READWRITE};
 use crate::process::AgentProcess;
@@ -63,7 +66,16 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
     for path in ["/monitor/statistics", "/monitor/statistics.json"] {
         route(cx, READONLY, path, "What executors use.", endpoints::statistics);
     }
-    cx.serve("/health", "Whether the agent is up.", |_request: Request| Response::ok());
+    cx.serve("/health", "Whether the agent is up.", |request: Request| {
+        requests::logged(request, |_| Response::ok().into())
+    });
+    route(cx, READWRITE, "/log-levels", levels::HELP, log_levels);
+}
+
+async fn log_levels(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
+    let (node, authorizer) =
+        gate::ask(&agent, |agent, cx| (cx.node().clone(), Arc::clone(&agent.setup.authorizer))).await?;
+    levels::answer(&node, &*authorizer, &request).await
 }
 
 /// The manager of the providers answers those who may say what the agent has.
@@ -102,7 +114,9 @@ fn route_with<F>(
 {
     let agent = cx.pid();
     cx.serve_with(route, move |request: Request| {
-        let answer = handler(agent.clone(), request);
-        Reply::later(async move { answer.await.unwrap_or_else(|refused| refused) })
+        requests::logged(request, |request| {
+            let answer = handler(agent.clone(), request);
+            Reply::later(async move { answer.await.unwrap_or_else(|refused| refused) })
+        })
     });
 }

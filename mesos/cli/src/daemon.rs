@@ -1,6 +1,7 @@
 //! The commands whose flags are those of the daemons: `master`, `agent`, `local`, `execute`.
 
 use std::future::Future;
+use std::net::SocketAddr;
 use std::process::ExitCode;
 
 use anyhow::Context as _;
@@ -126,6 +127,11 @@ fn finish(outcome: anyhow::Result<()>, code: ExitCode) -> ExitCode {
     outcome.map_or_else(|error| output::failure(&error), |()| code)
 }
 
+/// Says where a daemon listens; where the standard error is read as JSON, in the log.
+fn announce(program: &str, address: SocketAddr, is_json: bool) {
+    if is_json { logging::listening(program, address) } else { note(&format!("{program} at {address}")) }
+}
+
 async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     if let Err(missing) = flags.check_registry() {
         note(&format!("mesos master: {missing}"));
@@ -133,11 +139,12 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     }
     let mut interrupts = Interrupts::listen()?;
     let verbosity = logging::init(&flags.logging, "mesos-master")?;
+    let is_json = flags.logging.is_json();
     let node = Master::prepare(flags.network.node(flags.port)?).start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     let components = Components::load(&node, &flags, verbosity).await?;
     let mut master = Master::start_with(&node, flags, components)?;
-    note(&format!("mesos master at {}", node.address()));
+    announce("mesos master", node.address(), is_json);
     let ended = tokio::select! {
         () = interrupts.next() => Ok(()),
         ended = master.wait() => ended,
@@ -158,6 +165,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     let mut leave = tokio::signal::unix::signal(tokio::signal::unix::SignalKind::user_defined1())
         .context("cannot listen for SIGUSR1")?;
     let verbosity = logging::init(&flags.logging, "mesos-agent")?;
+    let is_json = flags.logging.is_json();
     let node = Agent::prepare(flags.network.node(flags.port)?).start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
     // Others must be able to name the files, wherever this was started.
@@ -165,7 +173,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     let _lock = crate::work_dir::lock(&flags.work_dir)?;
     let parts = Parts { verbosity, ..mesos_local::helpers::parts() };
     let agent = Agent::start(&node, flags, parts).await?;
-    note(&format!("mesos agent at {}", node.address()));
+    announce("mesos agent", node.address(), is_json);
     tokio::select! {
         () = interrupts.next() => agent.stop().await,
         _ = leave.recv() => agent.leave().await,

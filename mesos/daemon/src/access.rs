@@ -10,6 +10,7 @@ use mesos_access::{Acls, InvalidAcls};
 use mesos_auth::{Authorizer, Credentials, CredentialsError, JwtAuthenticator, LocalAuthorizer};
 
 use crate::flags::AccessFlags;
+use crate::requests::Logged;
 
 /// The authenticator that there is without a module.
 const BASIC: &str = "basic";
@@ -113,7 +114,7 @@ impl Guards {
         if ways.is_empty() {
             return Err(AccessError::Nobody { flag, needs });
         }
-        node.set_authenticator(realm, Arc::new(CombinedAuthenticator::new(ways)));
+        node.set_authenticator(realm, Arc::new(Logged(CombinedAuthenticator::new(ways))));
         Ok(())
     }
 }

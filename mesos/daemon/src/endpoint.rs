@@ -7,6 +7,8 @@ use libprocess::http::{Request, Response};
 use mesos_access::{Action, Object};
 use mesos_auth::{Authorizer, subject_of};
 
+use crate::requests::checked;
+
 /// The endpoint whose readers may read the metrics, in whatever form.
 pub const METRICS: &str = "/metrics/snapshot";
 
@@ -38,6 +40,6 @@ pub fn authorize<A: Authorizer + ?Sized>(
 pub fn guard_metrics(node: &Node, authorizer: &Arc<dyn Authorizer>) {
     for path in ["/metrics", METRICS] {
         let authorizer = Arc::clone(authorizer);
-        node.authorize(path, move |request| authorize(&*authorizer, request, METRICS));
+        node.authorize(path, move |request| checked(request, authorize(&*authorizer, request, METRICS)));
     }
 }

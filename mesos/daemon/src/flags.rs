@@ -14,6 +14,13 @@ stout::flags! {
             #[flag(check(one_of(&["INFO", "WARNING", "ERROR"])))]
             logging_level: String = String::from("INFO"),
 
+            /// What a line of the log is: text, or json for an object with timestamp, level, target and fields.
+            #[flag(check(one_of(&["text", "json"])))]
+            log_format: String = String::from("text"),
+
+            /// Log each HTTP request, with who has sent it and how it was answered.
+            log_requests: bool,
+
             /// Directory to put log files in. Without it nothing is written to disk, only to the standard
             /// error.
             log_dir: Option<PathBuf>,
@@ -32,6 +39,14 @@ stout::flags! {
             /// in the place of the daemon's own log file.
             external_log_file: Option<PathBuf>,
         }
+    }
+}
+
+impl LoggingFlags {
+    /// Whether the log is for programs to read.
+    #[must_use]
+    pub fn is_json(&self) -> bool {
+        self.log_format == "json"
     }
 }
 

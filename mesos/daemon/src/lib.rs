@@ -5,7 +5,7 @@
 //! - [`check_call!`] says what a call lacks;
 //! - [`model`] is the JSON of the older endpoints (`/state` and the like);
 //! - [`files`] serves logs and sandboxes at `/files`, [`version`] tells what runs;
-//! - [`logging`] sets the log up and lets operators turn it up for a while;
+//! - [`logging`] sets the log up and lets operators turn it up for a while; [`requests`] says there who asks for what;
 //! - [`monitoring`] says what the metrics mean, and what Prometheus reads of them; [`history`] remembers some;
 //! - [`flags`] are those that both daemons have, [`network`] makes a node from them;
 //! - [`background`] does long work without holding anybody up;
@@ -28,6 +28,7 @@ pub mod model;
 pub mod monitoring;
 pub mod network;
 mod os;
+pub mod requests;
 pub mod stream;
 pub mod streaming;
 pub mod version;

@@ -2,25 +2,54 @@
 //!
 //! [`init`] sets the log up once for the whole program. [`serve`] answers `/logging/toggle`: an operator
 //! raises the level for some time, after which it goes back by itself. Level 0 is what the flags say, 1
-//! adds what helps to find out, 2 and more add everything.
+//! adds what helps to find out, 2 and more add everything. [`levels`] does so for single modules.
 
 mod file;
+mod filter;
+pub(crate) mod format;
+pub mod levels;
 
 use std::io::IsTerminal;
 use std::path::PathBuf;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
+use libprocess::http::{Method, Request, Response};
 use libprocess::{Logging, Node, SpawnError};
 use mesos_auth::Authorizer;
 use tracing_subscriber::layer::SubscriberExt;
 use tracing_subscriber::util::SubscriberInitExt;
-use tracing_subscriber::{EnvFilter, Layer, Registry, fmt, reload};
+use tracing_subscriber::{EnvFilter, Registry, reload};
 
 use crate::endpoint;
 use crate::flags::LoggingFlags;
+use crate::requests::{self, Audit};
 use file::LogFile;
+use filter::Filter;
 
 const TOGGLE: &str = "/logging/toggle";
+
+/// The log of this program, once [`init`] has set it up.
+static LOG: OnceLock<Log> = OnceLock::new();
+
+struct Log {
+    filter: Mutex<Filter>,
+    handle: reload::Handle<EnvFilter, Registry>,
+}
+
+impl Log {
+    fn filter(&self) -> MutexGuard<'_, Filter> {
+        self.filter.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Changes what gets into it.
+    fn change<T>(&self, change: impl FnOnce(&mut Filter) -> T) -> T {
+        let mut filter = self.filter();
+        let changed = change(&mut filter);
+        // It fails only when the program's log is gone.
+        let _ = self.handle.reload(EnvFilter::new(filter.text()));
+        changed
+    }
+}
 
 /// Why the log cannot be set up.
 #[derive(Debug, thiserror::Error)]
@@ -36,7 +65,7 @@ pub enum LoggingError {
     },
 }
 
-/// Sets how much is logged.
+/// Sets how much is logged; by default in the log that [`init`] has set up, if it has.
 #[derive(Clone, Default)]
 pub struct Verbosity {
     set: Option<Arc<dyn Fn(u32) + Send + Sync>>,
@@ -52,6 +81,8 @@ impl Verbosity {
     pub fn set(&self, level: u32) {
         if let Some(set) = &self.set {
             set(level);
+        } else if let Some(log) = LOG.get() {
+            log.change(|filter| filter.level = level);
         }
     }
 }
@@ -73,8 +104,45 @@ pub fn serve(
     authorizer: Arc<dyn Authorizer>,
 ) -> Result<Logging, SpawnError> {
     let logging = Logging::start(node, move |level| verbosity.set(level))?;
-    node.authorize(TOGGLE, move |request| endpoint::authorize(&*authorizer, request, TOGGLE));
+    node.authorize(TOGGLE, move |request| requests::checked(request, may_toggle(&authorizer, request)));
     Ok(logging)
+}
+
+fn may_toggle(
+    authorizer: &Arc<dyn Authorizer>,
+    request: &Request,
+) -> impl Future<Output = Result<(), Response>> + Send + use<> {
+    let level = request.query.get("level");
+    let audit = level.map(|level| Audit::new(request, "SET_LOGGING_LEVEL", format!("level {level}")));
+    let is_forged = level.is_some() && may_be_of_another_site(request);
+    let allowed = endpoint::authorize(&**authorizer, request, TOGGLE);
+    async move {
+        let text =
+            "a page of another site may be behind this request: from a browser the level is set by POST";
+        let allowed = if is_forged { Err(Response::forbidden(text)) } else { allowed.await };
+        match (audit, allowed) {
+            (Some(audit), Ok(())) => {
+                audit.begun();
+                Ok(())
+            }
+            (Some(audit), refused) => audit.of(std::future::ready(refused)).await,
+            (None, allowed) => allowed,
+        }
+    }
+}
+
+/// Mesos has the level set by GET, which any page can make a browser send, as for a picture. Without TLS a browser does
+/// not say whose page that is. Other methods the server has looked at.
+fn may_be_of_another_site(request: &Request) -> bool {
+    let is_browser = request.header("user-agent").is_some_and(|agent| agent.starts_with("Mozilla/"));
+    let site = request.header("sec-fetch-site");
+    matches!(request.method, Method::GET | Method::HEAD | Method::OPTIONS)
+        && site.map_or(is_browser, |site| site != "same-origin" && site != "none")
+}
+
+/// Logs where a daemon listens, for a log in which no other lines may be.
+pub fn listening(program: &str, address: std::net::SocketAddr) {
+    tracing::info!(program, %address, "listening");
 }
 
 /// The file that the log of the program goes to, for [`files`](crate::files) to show.
@@ -93,9 +161,8 @@ pub fn file_of(flags: &LoggingFlags, program: &str) -> Option<PathBuf> {
 ///
 /// The log file cannot be opened.
 pub fn init(flags: &LoggingFlags, program: &str) -> Result<Verbosity, LoggingError> {
-    static VERBOSITY: OnceLock<Verbosity> = OnceLock::new();
-    if let Some(verbosity) = VERBOSITY.get() {
-        return Ok(verbosity.clone());
+    if LOG.get().is_some() {
+        return Ok(Verbosity::default());
     }
     let file = match &flags.log_dir {
         Some(dir) => {
@@ -106,22 +173,17 @@ pub fn init(flags: &LoggingFlags, program: &str) -> Result<Verbosity, LoggingErr
         None => None,
     };
     let base = std::env::var("RUST_LOG").unwrap_or_else(|_| base_filter(&flags.logging_level).to_owned());
-    let (filter, handle) = reload::Layer::<EnvFilter, Registry>::new(EnvFilter::new(&base));
-    let colour = std::io::stderr().is_terminal();
-    let terminal =
-        (!flags.quiet).then(|| fmt::layer().with_ansi(colour).with_writer(std::io::stderr).boxed());
-    let file = file.map(|file| fmt::layer().with_ansi(false).with_writer(file).boxed());
-    let layers: Vec<Box<dyn Layer<_> + Send + Sync>> = terminal.into_iter().chain(file).collect();
-    let initialized = tracing_subscriber::registry().with(filter).with(layers).try_init();
-    let verbosity = match initialized {
-        Ok(()) => Verbosity::new(move |level| {
-            // It fails only when the program's log is gone.
-            let _ = handle.reload(EnvFilter::new(filter_at(&base, level)));
-        }),
-        // Somebody else's log.
-        Err(_) => Verbosity::default(),
-    };
-    Ok(VERBOSITY.get_or_init(|| verbosity).clone())
+    let filter = Filter::new(base, flags.log_requests);
+    let (layer, handle) = reload::Layer::<EnvFilter, Registry>::new(EnvFilter::new(filter.text()));
+    let (json, colour) = (flags.is_json(), std::io::stderr().is_terminal());
+    let terminal = (!flags.quiet).then(|| format::layer(json, colour, std::io::stderr));
+    let file = file.map(|file| format::layer(json, false, file));
+    let layers: Vec<_> = terminal.into_iter().chain(file).collect();
+    // Else it is somebody else's log.
+    if tracing_subscriber::registry().with(layer).with(layers).try_init().is_ok() {
+        LOG.get_or_init(|| Log { filter: Mutex::new(filter), handle });
+    }
+    Ok(Verbosity::default())
 }
 
 fn base_filter(level: &str) -> &'static str {
@@ -132,29 +194,9 @@ fn base_filter(level: &str) -> &'static str {
     }
 }
 
-/// The base, with more of what our own crates say.
-fn filter_at(base: &str, level: u32) -> String {
-    let more = match level {
-        0 => return base.to_owned(),
-        1 => "debug",
-        _ => "trace",
-    };
-    format!("{base},mesos={more},libprocess={more},stout={more}")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn higher_levels_add_what_our_crates_say() {
-        assert_eq!(filter_at("warn", 0), "warn");
-        assert_eq!(filter_at("info", 1), "info,mesos=debug,libprocess=debug,stout=debug");
-        assert_eq!(filter_at("info", 7), "info,mesos=trace,libprocess=trace,stout=trace");
-        for level in 0..3 {
-            EnvFilter::try_new(filter_at("info", level)).unwrap();
-        }
-    }
 
     /// The only test that sets up the log of this program.
     #[test]

@@ -154,6 +154,13 @@ pub(crate) async fn flags(master: Pid<MasterProcess>, request: Request) -> Resul
     Ok(Response::jsonp(json, request.query.get("jsonp")))
 }
 
+/// Every master has a log of its own.
+pub(crate) async fn log_levels(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+    let (node, authorizer) =
+        gate::ask(&master, |master, cx| (cx.node().clone(), Arc::clone(&master.authorizer))).await?;
+    mesos_daemon::logging::levels::answer(&node, &*authorizer, &request).await
+}
+
 /// A master that answers is healthy.
 pub(crate) async fn health(_master: Pid<MasterProcess>, _request: Request) -> Result<Response, Refused> {
     Ok(Response::ok())

@@ -2,13 +2,26 @@
 
 use libprocess::Pid;
 use libprocess::http::{Request, Response, StatusCode};
+use mesos_api::json;
+use mesos_api::v1::{AgentId, MachineId, Resource};
 use mesos_cluster::{OperatorAction, OperatorError};
+use mesos_daemon::requests::Audit;
+use mesos_resources::Resources;
 
 use crate::gate::{self, Refused};
 use crate::process::MasterProcess;
 
 /// Has the model carry out an action for the sender of a request.
 pub(crate) async fn run(
+    master: &Pid<MasterProcess>,
+    request: &Request,
+    action: OperatorAction,
+) -> Result<(), Refused> {
+    let (call, object) = describe(&action);
+    Audit::new(request, call, object).of(carry_out(master, request, action)).await
+}
+
+async fn carry_out(
     master: &Pid<MasterProcess>,
     request: &Request,
     action: OperatorAction,
@@ -32,4 +45,56 @@ fn refusal(error: &OperatorError) -> Refused {
         OperatorError::Unavailable(_) => StatusCode::SERVICE_UNAVAILABLE,
     };
     Response::new(status).with_text(error.to_string())
+}
+
+/// The call of the v1 API that an action is, and what it is about.
+fn describe(action: &OperatorAction) -> (&'static str, String) {
+    use OperatorAction as Action;
+    match action {
+        Action::Teardown(framework) => ("TEARDOWN", format!("framework {framework}")),
+        Action::MarkAgentGone(agent) => ("MARK_AGENT_GONE", format!("agent {agent}")),
+        Action::DrainAgent { agent, config } => {
+            ("DRAIN_AGENT", format!("agent {agent}: {}", json::to_string(config)))
+        }
+        Action::DeactivateAgent(agent) => ("DEACTIVATE_AGENT", format!("agent {agent}")),
+        Action::ReactivateAgent(agent) => ("REACTIVATE_AGENT", format!("agent {agent}")),
+        Action::Reserve { agent, resources } => ("RESERVE_RESOURCES", on_agent(agent, resources)),
+        Action::Unreserve { agent, resources } => ("UNRESERVE_RESOURCES", on_agent(agent, resources)),
+        Action::CreateVolumes { agent, volumes } => ("CREATE_VOLUMES", on_agent(agent, volumes)),
+        Action::DestroyVolumes { agent, volumes } => ("DESTROY_VOLUMES", on_agent(agent, volumes)),
+        Action::SetQuota { info, .. } => {
+            ("SET_QUOTA", format!("role {}: {}", info.role(), some(&info.guarantee, resource)))
+        }
+        Action::RemoveQuota(role) => ("REMOVE_QUOTA", format!("role {role}")),
+        Action::UpdateQuota { configs, .. } => ("UPDATE_QUOTA", some(configs, json::to_string)),
+        Action::UpdateWeights(weights) => {
+            ("UPDATE_WEIGHTS", some(weights, |one| format!("{}={}", one.role(), one.weight)))
+        }
+        Action::UpdateMaintenanceSchedule(schedule) => {
+            ("UPDATE_MAINTENANCE_SCHEDULE", some(&schedule.windows, |window| machines(&window.machine_ids)))
+        }
+        Action::StartMaintenance(ids) => ("START_MAINTENANCE", machines(ids)),
+        Action::StopMaintenance(ids) => ("STOP_MAINTENANCE", machines(ids)),
+    }
+}
+
+fn on_agent(agent: &AgentId, resources: &[Resource]) -> String {
+    format!("agent {agent}: {}", some(resources, resource))
+}
+
+/// It was not checked yet.
+fn resource(resource: &Resource) -> String {
+    Resources::from_protos(vec![resource.clone()]).map_or_else(|_| resource.name.clone(), |it| it.to_string())
+}
+
+fn machines(ids: &[MachineId]) -> String {
+    some(ids, |id| format!("{}/{}", id.hostname(), id.ip()))
+}
+
+/// The first ones of a list: a line of the log has no room for more.
+fn some<T>(all: &[T], text: impl Fn(&T) -> String) -> String {
+    const NAMED_MAX: usize = 20;
+    let mut named: Vec<String> = all.iter().take(NAMED_MAX).map(text).collect();
+    named.extend((all.len() > NAMED_MAX).then(|| format!("{} more", all.len() - NAMED_MAX)));
+    named.join(", ")
 }

@@ -4,6 +4,8 @@ use std::future::Future;
 
 use libprocess::http::{Reply, Request, Response, Route};
 use libprocess::{Context, Pid};
+use mesos_daemon::logging::levels;
+use mesos_daemon::requests;
 
 use crate::access::{READONLY, READWRITE, SCHEDULER};
 use crate::endpoints::changes;
@@ -74,6 +76,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
 }
 
 fn install_changes(cx: &mut Context<MasterProcess>) {
+    add(cx, READWRITE, &["log-levels"], levels::HELP, endpoints::log_levels);
     add(cx, READWRITE, &["teardown"], "Tears the framework frameworkId down (POST).", changes::teardown);
     add(cx, READWRITE, &["reserve"], "Reserves resources of the agent slaveId (POST).", changes::reserve);
     add(
@@ -146,8 +149,10 @@ where
         let route = Route::new(path).help(help);
         let route = if realm == OPEN { route } else { route.realm(realm) };
         cx.serve_with(route, move |request| {
-            let answer = handler(master.clone(), request);
-            Reply::later(async move { answer.await.unwrap_or_else(|refused| refused) })
+            requests::logged(request, |request| {
+                let answer = handler(master.clone(), request);
+                Reply::later(async move { answer.await.unwrap_or_else(|refused| refused) })
+            })
         });
     }
 }

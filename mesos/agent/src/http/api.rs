@@ -12,6 +12,7 @@ use mesos_api::ext::v1 as ext;
 use mesos_api::v1::agent::Call;
 use mesos_api::v1::agent::call::{PruneImages, Type};
 use mesos_daemon::media::answer;
+use mesos_daemon::requests::Audit;
 use mesos_daemon::streaming::Media;
 
 use super::view::View;
@@ -45,10 +46,67 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
         .map_err(|error| Response::bad_request(format!("Failed to validate agent::Call: {error}")))?;
     let kind = call.r#type();
     media.check_call(kind.as_str_name(), kind == Type::AttachContainerInput)?;
+    let audit = changed_by(&call).map(|object| Audit::new(&request, kind.as_str_name(), object));
     let incoming = Incoming { agent, request, media, view };
-    match records {
-        Some(records) => attach::input(incoming, call, records).await,
-        None => dispatch(incoming, call).await,
+    match (records, audit) {
+        (Some(records), audit) => {
+            // Somebody may type for days before this is answered.
+            audit.into_iter().for_each(Audit::begun);
+            attach::input(incoming, call, records).await
+        }
+        (None, Some(audit)) => {
+            let done = async {
+                let answer = dispatch(incoming, call).await?;
+                if answer.status.is_success() { Ok(answer) } else { Err(answer) }
+            };
+            audit.of(done).await
+        }
+        (None, None) => dispatch(incoming, call).await,
+    }
+}
+
+/// What a call is to change, if anything. Commands and configurations may hold secrets, and are left out.
+fn changed_by(call: &Call) -> Option<String> {
+    let provider = |kind: &str, name: &str| format!("provider {kind}.{name}");
+    match call.r#type() {
+        Type::Unknown
+        | Type::GetHealth
+        | Type::GetFlags
+        | Type::GetVersion
+        | Type::GetMetrics
+        | Type::GetLoggingLevel
+        | Type::ListFiles
+        | Type::ReadFile
+        | Type::GetState
+        | Type::GetContainers
+        | Type::GetFrameworks
+        | Type::GetExecutors
+        | Type::GetTasks
+        | Type::GetOperations
+        | Type::GetAgent
+        | Type::GetResourceProviders
+        | Type::WaitNestedContainer
+        | Type::WaitContainer
+        | Type::AttachContainerOutput => None,
+        Type::SetLoggingLevel => call.set_logging_level.as_ref().map(|it| format!("level {}", it.level)),
+        Type::LaunchNestedContainer
+        | Type::LaunchNestedContainerSession
+        | Type::LaunchContainer
+        | Type::KillNestedContainer
+        | Type::KillContainer
+        | Type::RemoveNestedContainer
+        | Type::RemoveContainer
+        | Type::AttachContainerInput => validation::container_id(call).map(|id| format!("container {id}")),
+        Type::AddResourceProviderConfig => {
+            call.add_resource_provider_config.as_ref().map(|it| provider(&it.info.r#type, &it.info.name))
+        }
+        Type::UpdateResourceProviderConfig => {
+            call.update_resource_provider_config.as_ref().map(|it| provider(&it.info.r#type, &it.info.name))
+        }
+        Type::RemoveResourceProviderConfig => {
+            call.remove_resource_provider_config.as_ref().map(|it| provider(&it.r#type, &it.name))
+        }
+        Type::PruneImages => Some("images".to_owned()),
     }
 }
 

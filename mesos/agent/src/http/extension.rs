@@ -9,6 +9,7 @@ use mesos_api::ext::v1::agent_call::{PruneImages, Type};
 use mesos_api::ext::v1::agent_response::{self, ListImages, Type as Answer};
 use mesos_api::ext::v1::{AgentCall, AgentResponse, HeldLayer, StoredImage};
 use mesos_daemon::media;
+use mesos_daemon::requests::Audit;
 use mesos_images::gc::{Keeper, names};
 use mesos_images::{ImageName, Source};
 use mesos_provisioner::{ImageSummary, Provisioner, Prune, PruneReport};
@@ -34,7 +35,11 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
         Type::ListImages => list(&view, &request).await?,
         Type::PruneImages => {
             let wanted = call.prune_images.unwrap_or_default();
-            let report = prune(&view, &request, &wanted).await?;
+            let pruned = prune(&view, &request, &wanted);
+            let report = match wanted.dry_run() {
+                true => pruned.await?,
+                false => Audit::new(&request, "PRUNE_IMAGES", "images".to_owned()).of(pruned).await?,
+            };
             AgentResponse {
                 r#type: Some(Answer::PruneImages as i32),
                 prune_images: Some(told(report)),

@@ -15,7 +15,7 @@ use tracing::debug;
 use super::content::{self, READ_BYTES_MAX};
 use super::listing::mode_text;
 use super::process::FilesProcess;
-use crate::endpoint;
+use crate::{endpoint, requests};
 
 type Handler = fn(&mut FilesProcess, &mut Context<FilesProcess>, Request) -> Reply;
 
@@ -30,7 +30,9 @@ pub(super) fn install(cx: &mut Context<FilesProcess>) {
     for (path, old_path, help, handler) in rows {
         for path in [path, old_path] {
             let route = cx.node().in_pages_realm(Route::new(path).help(help));
-            cx.route_with(route, handler);
+            cx.route_with(route, move |process, cx, request| {
+                requests::logged(request, |request| handler(process, cx, request))
+            });
         }
     }
 }

@@ -8,6 +8,7 @@ use mesos_api::v1::DrainConfig;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::{DrainAgent, SetLoggingLevel};
 use mesos_cluster::OperatorAction;
+use mesos_daemon::requests::Audit;
 
 use super::Incoming;
 use crate::gate::{self, Refused};
@@ -101,6 +102,11 @@ pub(super) async fn set_logging_level(
     incoming: Incoming,
     call: SetLoggingLevel,
 ) -> Result<Response, Refused> {
+    let audit = Audit::new(&incoming.request, "SET_LOGGING_LEVEL", format!("level {}", call.level));
+    audit.of(turn_up(incoming, call)).await
+}
+
+async fn turn_up(incoming: Incoming, call: SetLoggingLevel) -> Result<Response, Refused> {
     let approvers = gate::approvers(&incoming.master, &incoming.request, &[Action::SetLogLevel]).await?;
     if !approvers.allow(Action::SetLogLevel, Object::any) {
         return Err(Response::forbidden("Not authorized to set the logging level"));
