@@ -236,6 +236,12 @@ impl Api {
         self.accepted(response).await
     }
 
+    /// All that an endpoint answers to a request without a body.
+    pub(crate) async fn endpoint(&self, method: Method, path: &str) -> anyhow::Result<Vec<u8>> {
+        let response = self.request(method, path, HeaderMap::new(), Vec::new()).await?;
+        self.read(self.accepted(response).await?).await
+    }
+
     /// The next piece of an answer, unless it has ended.
     pub(crate) async fn chunk(&self, response: &mut ClientResponse) -> anyhow::Result<Option<Vec<u8>>> {
         let Ok(chunk) = timeout(self.wait_max, response.chunk()).await else {

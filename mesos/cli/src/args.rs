@@ -7,6 +7,7 @@ mod images;
 pub(crate) mod log;
 mod login;
 pub(crate) mod maintenance;
+pub(crate) mod operations;
 #[cfg(test)]
 mod printed;
 mod program;
@@ -23,7 +24,7 @@ use stout::duration;
 
 pub(crate) use crate::args::images::{Images, ListImages, PruneImages};
 pub(crate) use crate::args::login::Login;
-pub(crate) use crate::args::program::{Api, ApiCall, Completion, Man, Resolve, Version};
+pub(crate) use crate::args::program::{Api, ApiCall, Completion, LogLevels, Man, Resolve, Version};
 pub(crate) use crate::args::quota::{Amounts, Quota, RemoveQuota, SetQuota};
 pub(crate) use crate::args::weights::{SetWeights, Weights};
 use crate::config::Config;
@@ -40,6 +41,7 @@ pub(crate) struct Args {
 }
 
 #[derive(Debug, Subcommand)]
+#[allow(clippy::large_enum_variant, reason = "there is one of it")]
 pub(crate) enum Command {
     /// Run a command as a task, print its output, and exit with its status
     #[command(after_help = examples::RUN)]
@@ -56,18 +58,18 @@ pub(crate) enum Command {
     /// Launch a task or a task group and follow it (its flags: mesos execute --help)
     #[command(disable_help_flag = true)]
     Execute(Rest),
-    /// List the agents of a cluster
+    /// List the agents of a cluster, or say that some are gone
     #[command(after_help = examples::AGENTS)]
-    Agents(Watched<List>),
-    /// List the frameworks of a cluster
+    Agents(operations::Agents),
+    /// List the frameworks of a cluster, or tear one down
     #[command(after_help = examples::FRAMEWORKS)]
-    Frameworks(Watched<ListAll>),
+    Frameworks(operations::Frameworks),
     /// List the tasks of a cluster
     #[command(after_help = examples::TASKS)]
     Tasks(Watched<ListAll>),
     /// List what runs, with the memory and the processor time that it takes
     #[command(after_help = examples::PS)]
-    Ps(Watched<Master>),
+    Ps(Watched<List>),
     /// List the roles that are in use, with their weights and resources
     #[command(after_help = examples::ROLES)]
     Roles(Watched<List>),
@@ -83,9 +85,12 @@ pub(crate) enum Command {
     /// Machines that are to be away for a while
     #[command(subcommand, after_help = examples::MAINTENANCE)]
     Maintenance(maintenance::Maintenance),
+    /// List the operations on resources that are under way; reserve resources, and make volumes of them
+    #[command(after_help = examples::OPERATIONS)]
+    Operations(operations::Operations),
     /// Print all that a master knows of its cluster, as JSON
     #[command(after_help = examples::STATE)]
-    State(Master),
+    State(Watched<List>),
     /// Print what happens in a cluster, as it happens, until Ctrl-C
     #[command(after_help = examples::EVENTS)]
     Events(List),
@@ -110,6 +115,9 @@ pub(crate) enum Command {
     /// Look into a replicated log, such as a master keeps its registry in, or run a replica
     #[command(subcommand, after_help = examples::LOG)]
     Log(log::Log),
+    /// Have single modules of a running master or agent log more, or less, for a while
+    #[command(after_help = examples::LOG_LEVELS)]
+    LogLevels(LogLevels),
     /// Serve the disks of this machine as volumes, to whoever speaks CSI
     #[command(after_help = examples::CSI_PLUGIN)]
     CsiPlugin(csi::CsiPlugin),

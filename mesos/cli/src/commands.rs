@@ -14,8 +14,10 @@ mod launcher;
 mod list;
 mod local;
 mod log;
+mod log_levels;
 mod maintenance;
 mod manual;
+mod operations;
 mod ps;
 mod quota;
 mod run;
@@ -29,6 +31,7 @@ pub(crate) use local::{LocalFlags, local};
 use std::process::ExitCode;
 use std::time::Duration;
 
+use crate::args::operations::{Agents, ChangeAgents, ChangeFrameworks, Frameworks, Operations};
 use crate::args::{Api, Command, Explain, Files, Images, Quota, Weights};
 use crate::interrupt::Interrupts;
 use crate::output;
@@ -38,18 +41,30 @@ use crate::temporary::Temporary;
 pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>) -> anyhow::Result<ExitCode> {
     match command {
         Command::Run(args) => return run::run(args, directory).await,
-        Command::Agents(args) => show(args.watch, || list::agents(&args.what)).await?,
-        Command::Frameworks(args) => show(args.watch, || list::frameworks(&args.what)).await?,
+        Command::Agents(Agents { change: Some(ChangeAgents::Gone(args)), .. }) => {
+            operations::gone(args).await?
+        }
+        Command::Agents(Agents { list: args, .. }) => show(args.watch, || list::agents(&args.what)).await?,
+        Command::Frameworks(Frameworks { change: Some(ChangeFrameworks::Teardown(args)), .. }) => {
+            operations::teardown(args).await?;
+        }
+        Command::Frameworks(Frameworks { list: args, .. }) => {
+            show(args.watch, || list::frameworks(&args.what)).await?;
+        }
+        Command::Operations(Operations { change: Some(change), .. }) => operations::operate(change).await?,
+        Command::Operations(Operations { list: args, .. }) => {
+            show(args.watch, || operations::list(&args.what)).await?;
+        }
         Command::Tasks(args) => show(args.watch, || list::tasks(&args.what)).await?,
         Command::Roles(args) => show(args.watch, || list::roles(&args.what)).await?,
         Command::Ps(args) => show(args.watch, || ps::ps(&args.what)).await?,
-        Command::State(args) => output::print(&list::state(&args).await?)?,
+        Command::State(args) => show(args.watch, || list::state(&args.what.master)).await?,
         Command::Events(args) => events::events(args).await?,
         Command::Explain(Explain::Role(args)) => explain::role(args).await?,
-        Command::Quota(Quota::List(args)) => quota::list(args).await?,
+        Command::Quota(Quota::List(args)) => show(args.watch, || quota::list(&args.what)).await?,
         Command::Quota(Quota::Set(args)) => quota::set(args).await?,
         Command::Quota(Quota::Remove(args)) => quota::remove(args).await?,
-        Command::Weights(Weights::List(args)) => weights::list(&args).await?,
+        Command::Weights(Weights::List(args)) => show(args.watch, || weights::list(&args.what)).await?,
         Command::Weights(Weights::Set(args)) => weights::set(args).await?,
         Command::Maintenance(command) => maintenance::maintenance(command).await?,
         Command::Containers(command) => return containers::containers(command).await,
@@ -59,6 +74,7 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Cat(args) | Command::Files(Files::Cat(args)) => files::cat(args).await?,
         Command::Tail(args) | Command::Files(Files::Tail(args)) => files::tail(args).await?,
         Command::Log(command) => log::log(command).await?,
+        Command::LogLevels(args) => log_levels::log_levels(args).await?,
         Command::CsiPlugin(args) => csi_plugin::csi_plugin(args).await?,
         Command::Version(args) => version::version(args).await?,
         Command::Resolve(args) => output::line(&args.master.address(args.timeout).await?.to_string())?,

@@ -27,10 +27,11 @@ const ALL: &str = "4294967295";
 fn list(mut arguments: Vec<String>) -> Vec<String> {
     if arguments.get(2).is_some_and(|verb| verb == "list") {
         let plural = match arguments[1].as_str() {
-            "agent" => "agents",
-            "framework" => "frameworks",
-            "task" => "tasks",
-            "role" => "roles",
+            "agent" | "agents" => "agents",
+            "framework" | "frameworks" => "frameworks",
+            "task" | "tasks" => "tasks",
+            "role" | "roles" => "roles",
+            "operation" | "operations" => "operations",
             _ => return arguments,
         };
         drop(arguments.splice(1..3, [plural.to_owned()]));
@@ -99,6 +100,7 @@ mod tests {
     fn lists_have_a_name_in_the_singular() {
         check("mesos agent list --json", "agents --json");
         check("mesos task list", "tasks");
+        check("mesos tasks list --all", "tasks --all");
         check("mesos agent --work_dir list", "agent --work_dir list");
         check("mesos quota list", "quota list");
     }

@@ -93,6 +93,39 @@ pub(crate) async fn write(stream: Stream, bytes: Vec<u8>) -> anyhow::Result<()> 
     written.await?
 }
 
+/// The standard output, for a file that somebody else has written. A terminal is shown the codes in there, and does not
+/// obey them; all others get the bytes as they are.
+#[derive(Debug, Default)]
+pub(crate) struct Screen {
+    /// The byte before: a character may be cut in two.
+    last: u8,
+}
+
+impl Screen {
+    /// Writes the next piece of the file.
+    ///
+    /// # Errors
+    ///
+    /// As [`write()`].
+    pub(crate) async fn write(&mut self, bytes: Vec<u8>) -> anyhow::Result<()> {
+        write(Stream::Out, if io::stdout().is_terminal() { self.harmless(&bytes) } else { bytes }).await
+    }
+
+    fn harmless(&mut self, bytes: &[u8]) -> Vec<u8> {
+        let mut shown = Vec::with_capacity(bytes.len());
+        for &byte in bytes {
+            match (std::mem::replace(&mut self.last, byte), byte) {
+                (_, b'\n' | b'\r' | b'\t') => shown.push(byte),
+                (_, ..0x20 | 0x7f) => shown.extend([b'^', byte ^ 0x40]),
+                // The controls from U+0080 on, of which the first byte may be out already: they become U+00BF.
+                (0xc2, 0x80..0xa0) => shown.push(0xbf),
+                _ => shown.push(byte),
+            }
+        }
+        shown
+    }
+}
+
 fn put(stream: &mut impl Write, bytes: &[u8]) -> anyhow::Result<()> {
     stream.write_all(bytes).and_then(|()| stream.flush()).map_err(|error| match error.kind() {
         io::ErrorKind::BrokenPipe => Closed.into(),
@@ -190,6 +223,16 @@ mod tests {
             (u64::MAX, "16777216 TB"),
         ] {
             assert_eq!(size(bytes), text);
+        }
+    }
+
+    #[test]
+    fn codes_in_a_file_are_shown_wherever_it_is_cut() {
+        let text = "é\t\x1b]0;x\x07\u{9b}2J\r\n".as_bytes();
+        for at in 0..text.len() {
+            let mut screen = Screen::default();
+            let shown = [screen.harmless(&text[..at]), screen.harmless(&text[at..])].concat();
+            assert_eq!(String::from_utf8_lossy(&shown), "é\t^[]0;x^G¿2J\r\n");
         }
     }
 

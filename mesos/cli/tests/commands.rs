@@ -9,6 +9,7 @@ mod log;
 mod look;
 mod names;
 mod operate;
+mod operations;
 mod output;
 mod quota;
 mod run;

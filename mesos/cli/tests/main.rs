@@ -15,6 +15,7 @@ mod fetching;
 mod harness;
 mod hostile;
 mod lifecycle;
+mod logs;
 mod modules;
 mod observed;
 mod partitions;

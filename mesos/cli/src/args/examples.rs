@@ -47,9 +47,37 @@ pub(super) const AGENTS: &str = "Examples:
 
 'mesos agent list' is the same; any other 'mesos agent' is the daemon.";
 
+pub(super) const AGENTS_GONE: &str = "Examples:
+  mesos agents gone agent7.example
+
+An agent that is not registered is named by its whole id. One that still runs is shut down with its tasks.
+To take one out for a while, see 'mesos maintenance'.";
+
+pub(super) const FRAMEWORKS_TEARDOWN: &str = "Examples:
+  mesos frameworks teardown 4e1c2a90-7d1f-4c55-9d0e-6a3b8f1c2d47-0007";
+
+pub(super) const OPERATIONS: &str = "Examples:
+  mesos operations --watch                             those that are under way, or whose end is not acknowledged
+  mesos operations reserve agent7.example db 'cpus:2;disk:4096'
+  mesos operations create-volume agent7.example db data --size 4096
+  mesos operations destroy-volume agent7.example db data
+  mesos operations unreserve agent7.example db 'cpus:2;disk:4096'
+
+Each change prints all that the agent has then.";
+
+pub(super) const LOG_LEVELS: &str = "Examples:
+  mesos log-levels mesos_allocator=debug --for 1hrs
+  mesos log-levels request=info --agent 10.0.0.2:5051  a line for each HTTP request
+  mesos log-levels                                     the modules that have a level of their own
+  mesos log-levels mesos_allocator=default
+
+A module is what lines of the log name after their level, or the beginning of that. Each master has a
+log of its own: this is about the one that is named, or about the leader of those at zk://.";
+
 pub(super) const FRAMEWORKS: &str = "Examples:
   mesos frameworks --master 10.0.0.1:5050
   mesos frameworks --all                               those that are completed, too
+  mesos frameworks teardown FRAMEWORK                  end one for good
   mesos frameworks --json | jq '.get_frameworks.frameworks[].framework_info.name'";
 
 pub(super) const TASKS: &str = "Examples:
@@ -287,14 +315,18 @@ pub(super) const CAT: &str = "Examples:
   mesos cat web-1                                      what it has printed
   mesos cat web-1 stderr
   mesos cat web-1 stdout.1                             what it printed before stdout was full
-  mesos cat web-1 logs/access.log > access.log";
+  mesos cat web-1 logs/access.log > access.log
+
+On a terminal escape codes are shown as text, as in ^[[31m; '| cat' lets them through.";
 
 pub(super) const TAIL: &str = "Examples:
   mesos tail web-1                                     the last ten lines that it has printed
   mesos tail -f web-1 stderr                           go on as more comes, until Ctrl-C
   mesos tail -n 100 web-1 logs/access.log
 
-A file that is full and begun anew is followed. Exit status of tail -f: 0 after Ctrl-C.";
+A file that is full and begun anew is followed. Exit status of tail -f: 0 after Ctrl-C.
+
+On a terminal escape codes are shown as text, as in ^[[31m; '| cat' lets them through.";
 
 pub(super) const CSI_PLUGIN: &str = "Examples:
   mesos csi-plugin --endpoint unix:///run/csi.sock --root /var/lib/volumes

@@ -5,17 +5,17 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use stout::duration;
 
-use super::{List, Master, Name, examples};
+use super::{List, Master, Name, Watched, examples};
 
 /// What can be done about machines that are to go away.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Maintenance {
     /// List the machines that are down or are to go down, and what frameworks say to that
     #[command(after_help = examples::MAINTENANCE_STATUS)]
-    Status(List),
+    Status(Watched<List>),
     /// List which machines are planned to be away, and when
     #[command(after_help = examples::MAINTENANCE_SCHEDULE)]
-    Schedule(List),
+    Schedule(Watched<List>),
     /// Plan for machines to be away, beside those that are planned already
     #[command(after_help = examples::MAINTENANCE_PLAN)]
     Plan(Plan),

@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use stout::duration;
 
-use super::{Login, Master, examples};
+use super::{List, Login, Master, examples};
 use crate::address::Address;
 use crate::leader::Leader;
 
@@ -62,6 +62,27 @@ pub(crate) struct ApiCall {
     pub(crate) agent: Option<Address>,
     #[command(flatten)]
     pub(crate) master: Master,
+}
+
+#[derive(Debug, Args)]
+pub(crate) struct LogLevels {
+    /// Modules with their levels: off, error, warn, info, debug, trace, or default
+    #[arg(value_name = "MODULE=LEVEL", value_parser = level)]
+    pub(crate) levels: Vec<(String, String)>,
+    /// For how long
+    #[arg(long = "for", value_name = "DURATION", default_value = "10mins", value_parser = duration::parse)]
+    pub(crate) lasts: Duration,
+    /// Of the agent that listens here, and no master
+    #[arg(long, value_name = "HOST:PORT")]
+    pub(crate) agent: Option<Address>,
+    #[command(flatten)]
+    pub(crate) list: List,
+}
+
+fn level(text: &str) -> Result<(String, String), &'static str> {
+    let (module, level) =
+        text.split_once('=').ok_or("it is not MODULE=LEVEL, as in mesos_allocator=debug")?;
+    Ok((module.to_owned(), level.to_owned()))
 }
 
 #[derive(Debug, Args)]

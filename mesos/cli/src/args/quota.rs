@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use clap::{Args, Subcommand};
 
-use super::{List, Master, Name, examples};
+use super::{List, Master, Name, Watched, examples};
 
 /// By the name of the resource.
 pub(crate) type Amounts = BTreeMap<String, f64>;
@@ -14,7 +14,7 @@ pub(crate) type Amounts = BTreeMap<String, f64>;
 pub(crate) enum Quota {
     /// List what roles are guaranteed and limited to
     #[command(after_help = examples::QUOTA_LIST)]
-    List(List),
+    List(Watched<List>),
     /// Set the quota of roles, in place of the one that they have
     #[command(after_help = examples::QUOTA_SET)]
     Set(SetQuota),

@@ -2,14 +2,14 @@
 
 use clap::{Args, Subcommand};
 
-use super::{List, examples};
+use super::{List, Watched, examples};
 
 /// What can be done to the weights of roles.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Weights {
     /// List the roles that have a weight of their own
     #[command(after_help = examples::WEIGHTS_LIST)]
-    List(List),
+    List(Watched<List>),
     /// Set the weights of roles
     #[command(after_help = examples::WEIGHTS_SET)]
     Set(SetWeights),

@@ -1,6 +1,8 @@
 //! Which agents are meant by what people type.
 
+use anyhow::bail;
 use libprocess::Upid;
+use mesos_api::v1::AgentId;
 use mesos_api::v1::master::response::get_agents::Agent;
 
 /// Whether an agent has this host name, address or id, or an id that begins so.
@@ -11,6 +13,21 @@ pub(super) fn is_called(agent: &Agent, name: &str) -> bool {
     agent.agent_info.hostname.eq_ignore_ascii_case(name)
         || ip(agent).as_deref() == Some(name)
         || if is_whole { id == name } else { id.starts_with(name) }
+}
+
+/// The agent that is called so. One that is not registered has its whole id.
+pub(super) fn find(name: &str, agents: &[Agent]) -> anyhow::Result<AgentId> {
+    let found = agents.iter().filter(|agent| is_called(agent, name));
+    let found: Vec<AgentId> = found.filter_map(|agent| agent.agent_info.id.clone()).collect();
+    match found.as_slice() {
+        [id] => Ok(id.clone()),
+        // The master may know it from before.
+        [] => Ok(name.into()),
+        several => {
+            let several: Vec<_> = several.iter().map(ToString::to_string).collect();
+            bail!("'{name}' means several agents: {}", several.join(", "))
+        }
+    }
 }
 
 /// The address in the PID of an agent, as the master has it.

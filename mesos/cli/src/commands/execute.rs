@@ -1,6 +1,8 @@
 //! `mesos execute`: what Mesos calls `mesos-execute`.
 
+mod container;
 mod flags;
+mod package;
 mod plan;
 
 use std::process::ExitCode;
@@ -14,6 +16,7 @@ use mesos_scheduler::{Config, Credential, Running};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 
+use super::command_info::uris;
 use super::launcher::{KILL_INTERVAL, Launcher, News, goodbye, no_room};
 use super::run::{framework, user};
 use super::status::{describe, is_terminal};
@@ -29,13 +32,22 @@ const GOODBYE_MAX: Duration = Duration::from_secs(5);
 /// Launches what the flags say and prints each update; success means that every task finished.
 pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
     let mut interrupts = Interrupts::listen()?;
-    let plan = match plan::plan(&flags) {
+    let mut plan = match plan::plan(&flags) {
         Ok(plan) => plan,
         Err(wrong) => {
             crate::output::failure(&wrong);
             return Ok(ExitCode::from(USAGE));
         }
     };
+    if let Some(package) = &flags.package {
+        let uri = tokio::select! {
+            () = interrupts.next() => return Ok(ExitCode::from(130)),
+            uploaded = package::upload(&flags, package) => uploaded?,
+        };
+        for command in plan.tasks.iter_mut().filter_map(|task| task.command.as_mut()) {
+            command.uris = uris(vec![uri.clone()]);
+        }
+    }
     let mut open: Vec<TaskId> = plan.tasks.iter().map(|task| task.task_id.clone()).collect();
     let node = Node::builder().start().await.context("cannot listen on the loopback address")?;
     let (launcher, news) = Launcher::new(plan);

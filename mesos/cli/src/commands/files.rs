@@ -8,7 +8,7 @@ use crate::api::NotFound;
 use crate::args::{Cat, Ls, Tail};
 use crate::follow::{Follower, Piece};
 use crate::interrupt::Interrupts;
-use crate::output::{Stream, line, note, plain, print, table, write};
+use crate::output::{Screen, line, note, plain, print, table};
 use crate::sandbox::{Sandbox, is_directory};
 
 /// So much of a file is read at a time to find its last lines in.
@@ -53,8 +53,9 @@ fn list_answer(file: FileInfo) -> agent::Response {
 pub(super) async fn cat(args: Cat) -> anyhow::Result<()> {
     let sandbox = Sandbox::find(&args.place).await?;
     let mut file = sandbox.download(&args.path).await.map_err(|error| named(error, &args.path))?;
+    let mut screen = Screen::default();
     while let Some(data) = sandbox.agent().chunk(&mut file).await? {
-        write(Stream::Out, data).await?;
+        screen.write(data).await?;
     }
     Ok(())
 }
@@ -73,13 +74,14 @@ pub(super) async fn end_of(
     if !follows {
         let sandbox = sandbox.await?;
         let (mut offset, end) = last_lines_of(&sandbox, path, lines).await?;
+        let mut screen = Screen::default();
         while offset < end {
             let (data, _) = sandbox.read_ahead(path, offset, BLOCK_BYTES.min(end - offset)).await?;
             if data.is_empty() {
                 break;
             }
             offset += data.len() as u64;
-            write(Stream::Out, data).await?;
+            screen.write(data).await?;
         }
         return Ok(());
     }
@@ -102,9 +104,10 @@ async fn follow(
     let mut follower = Follower::start(sandbox.clone(), path, false, over).await?;
     let (offset, _) = last_lines_of(&sandbox, path, lines).await?;
     follower.seek(offset);
+    let mut screen = Screen::default();
     while let Some(piece) = follower.next().await? {
         match piece {
-            Piece::Data(data) => write(Stream::Out, data).await?,
+            Piece::Data(data) => screen.write(data).await?,
             Piece::Lost(loss) => note(&loss.warning(path)),
         }
     }

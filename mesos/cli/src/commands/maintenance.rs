@@ -14,6 +14,7 @@ use mesos_api::v1::{DurationInfo, MachineId, TimeInfo, Unavailability};
 use stout::duration::rough;
 
 use super::list::list;
+use super::show;
 use crate::api::Api;
 use crate::args::maintenance::{Machines, Maintenance, Plan};
 use crate::args::{List, Master};
@@ -22,14 +23,14 @@ use machines::{find, without};
 
 pub(super) async fn maintenance(command: Maintenance) -> anyhow::Result<()> {
     match command {
-        Maintenance::Status(args) => status(&args).await,
-        Maintenance::Schedule(args) => schedule(&args).await,
+        Maintenance::Status(args) => show(args.watch, || status(&args.what)).await,
+        Maintenance::Schedule(args) => show(args.watch, || schedule(&args.what)).await,
         Maintenance::Plan(args) => plan(args).await,
         Maintenance::Cancel(args) => {
             let (master, old) = planned(&args.master).await?;
             let machines = meant(&master, &args.machines, &old).await?;
             update(&master, without(old, &machines)).await?;
-            schedule(&List { master: args.master, json: false }).await
+            print(&schedule(&List { master: args.master, json: false }).await?)
         }
         Maintenance::Start(args) => {
             change(args, Type::StartMaintenance, |machines, call| {
@@ -49,7 +50,7 @@ pub(super) async fn maintenance(command: Maintenance) -> anyhow::Result<()> {
     }
 }
 
-async fn status(args: &List) -> anyhow::Result<()> {
+async fn status(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["HOSTNAME", "IP", "STATE", "FRAMEWORKS"];
     let text = list(args, Type::GetMaintenanceStatus, header, |answer: Response| {
         let status = answer.get_maintenance_status.unwrap_or_default().status;
@@ -68,10 +69,10 @@ async fn status(args: &List) -> anyhow::Result<()> {
         let down = status.down_machines.iter().map(|machine| row(machine, "down", NONE.to_owned()));
         draining.chain(down).collect()
     });
-    print(&text.await?)
+    text.await
 }
 
-async fn schedule(args: &List) -> anyhow::Result<()> {
+async fn schedule(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["HOSTNAME", "IP", "BEGINS", "FOR"];
     let text = list(args, Type::GetMaintenanceSchedule, header, |answer: Response| {
         let windows = answer.get_maintenance_schedule.unwrap_or_default().schedule.windows;
@@ -87,7 +88,7 @@ async fn schedule(args: &List) -> anyhow::Result<()> {
         });
         rows.collect()
     });
-    print(&text.await?)
+    text.await
 }
 
 async fn plan(args: Plan) -> anyhow::Result<()> {
@@ -98,7 +99,7 @@ async fn plan(args: Plan) -> anyhow::Result<()> {
     let mut new = without(old, &machine_ids);
     new.windows.push(Window { machine_ids, unavailability: Unavailability { start, duration } });
     update(&master, new).await?;
-    schedule(&List { master: args.what.master, json: false }).await
+    print(&schedule(&List { master: args.what.master, json: false }).await?)
 }
 
 /// The master, and what is planned there.
@@ -131,7 +132,7 @@ async fn change(
     let mut call = Call { r#type: Some(kind as i32), ..Default::default() };
     say(machines, &mut call);
     master.raw(&call, ContentType::Protobuf).await?;
-    status(&List { master: args.master, json: false }).await
+    print(&status(&List { master: args.master, json: false }).await?)
 }
 
 /// Nanoseconds since 1970, as the API counts.

@@ -8,9 +8,10 @@ use mesos_api::v1::agent::{self, call::GetContainers};
 use mesos_api::v1::master::call::Type;
 use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::{ResourceStatistics, Task};
+use serde_json::{Value, json};
 
 use crate::api::Api;
-use crate::args::Master;
+use crate::args::List;
 use crate::output::{plain, size, table};
 
 /// So many agents are asked at a time.
@@ -19,8 +20,8 @@ const AGENTS_MAX: usize = 32;
 /// What executors use, by framework and executor.
 type Used = HashMap<(String, String), ResourceStatistics>;
 
-pub(super) async fn ps(args: &Master) -> anyhow::Result<Vec<u8>> {
-    let master = Api::master(args).await?;
+pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
+    let master = Api::master(&args.master).await?;
     let tasks = master.call_master(Type::GetTasks).await?.get_tasks.unwrap_or_default().tasks;
     let frameworks = master.call_master(Type::GetFrameworks).await?.get_frameworks.unwrap_or_default();
     let frameworks = frameworks.frameworks.into_iter().map(|one| one.framework_info);
@@ -32,7 +33,7 @@ pub(super) async fn ps(args: &Master) -> anyhow::Result<Vec<u8>> {
     let busy: HashSet<&String> = tasks.iter().map(|task| &task.agent_id.value).collect();
     agents.retain(|id, _| busy.contains(id));
     let used = used(&master, agents.values()).await;
-    let row = |task: &Task| {
+    let facts = |task: &Task| {
         let framework = frameworks.get(&task.framework_id.value);
         let agent = agents.get(&task.agent_id.value);
         // A task without an executor of its own has one by its name.
@@ -40,6 +41,26 @@ pub(super) async fn ps(args: &Master) -> anyhow::Result<Vec<u8>> {
         let used = used.get(&(task.framework_id.value.clone(), executor.clone()));
         let memory = used.and_then(|used| used.mem_rss_bytes.or(used.mem_total_bytes));
         let time = used.map(|used| used.cpus_user_time_secs() + used.cpus_system_time_secs());
+        (framework, agent, memory, time)
+    };
+    if args.json {
+        let object = |task: &Task| {
+            let (framework, agent, memory, time) = facts(task);
+            json!({
+                "task_id": task.task_id.value,
+                "framework_id": task.framework_id.value,
+                "agent_id": task.agent_id.value,
+                "user": framework.map(|info| &info.user),
+                "framework": framework.map(|info| &info.name),
+                "hostname": agent.map(|agent| &agent.agent_info.hostname),
+                "memory_bytes": memory,
+                "cpu_time_secs": time,
+            })
+        };
+        return Ok(format!("{}\n", tasks.iter().map(object).collect::<Value>()).into_bytes());
+    }
+    let row = |task: &Task| {
+        let (framework, agent, memory, time) = facts(task);
         let unknown = || "-".to_owned();
         [
             framework.map_or_else(unknown, |info| plain(&info.user)),

@@ -8,8 +8,8 @@ use crate::api::Api;
 use crate::args::{Amounts, List, RemoveQuota, SetQuota};
 use crate::output::{self, amounts, plain, table};
 
-pub(super) async fn list(args: List) -> anyhow::Result<()> {
-    show(&Api::master(&args.master).await?, args.json, |_| true).await
+pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
+    text(&Api::master(&args.master).await?, args.json, |_| true).await
 }
 
 pub(super) async fn set(args: SetQuota) -> anyhow::Result<()> {
@@ -24,7 +24,7 @@ pub(super) async fn set(args: SetQuota) -> anyhow::Result<()> {
     };
     let api = Api::master(&args.list.master).await?;
     update(&api, args.roles.iter().map(config).collect(), args.force).await?;
-    show(&api, args.list.json, |role| args.roles.iter().any(|set| set == role)).await
+    output::print(&text(&api, args.list.json, |role| args.roles.iter().any(|set| set == role)).await?)
 }
 
 pub(super) async fn remove(args: RemoveQuota) -> anyhow::Result<()> {
@@ -39,15 +39,15 @@ async fn update(api: &Api, quota_configs: Vec<QuotaConfig>, force: bool) -> anyh
     Ok(())
 }
 
-/// Prints the quotas of the roles that are `wanted`; as JSON those of all.
-async fn show(api: &Api, json: bool, wanted: impl Fn(&str) -> bool) -> anyhow::Result<()> {
+/// The quotas of the roles that are `wanted`; as JSON those of all.
+async fn text(api: &Api, json: bool, wanted: impl Fn(&str) -> bool) -> anyhow::Result<Vec<u8>> {
     let call = Call { r#type: Some(Type::GetQuota as i32), ..Call::default() };
     if json {
-        return output::line(&api.raw_extension(&call, ContentType::Json).await?);
+        return Ok([api.raw_extension(&call, ContentType::Json).await?, b"\n".to_vec()].concat());
     }
     let configs = api.call_extension(&call).await?.get_quota.unwrap_or_default().quota_configs;
     let rows: Vec<_> = configs.iter().filter(|config| wanted(&config.role)).map(row).collect();
-    output::print(table(["ROLE", "GUARANTEE", "LIMIT", "SET BY"], &rows).as_bytes())
+    Ok(table(["ROLE", "GUARANTEE", "LIMIT", "SET BY"], &rows).into_bytes())
 }
 
 fn row(config: &QuotaConfig) -> [String; 4] {

@@ -9,12 +9,12 @@ use crate::api::Api;
 use crate::args::{List, SetWeights};
 use crate::output::{plain, print};
 
-pub(super) async fn list(args: &List) -> anyhow::Result<()> {
+pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
     let text = listed(args, Type::GetWeights, ["ROLE", "WEIGHT"], |answer| {
         let weights = answer.get_weights.unwrap_or_default().weight_infos;
         weights.iter().map(|one| [plain(one.role()), one.weight.to_string()]).collect()
     });
-    print(&text.await?)
+    text.await
 }
 
 pub(super) async fn set(args: SetWeights) -> anyhow::Result<()> {
@@ -25,5 +25,5 @@ pub(super) async fn set(args: SetWeights) -> anyhow::Result<()> {
     let master = Api::master(&args.list.master).await?;
     master.require_master().await?;
     master.raw(&call, ContentType::Protobuf).await?;
-    list(&args.list).await
+    print(&list(&args.list).await?)
 }

@@ -1,9 +1,11 @@
 //! `mesos execute`.
 
+use std::process::Command;
+
 use serde_json::json;
 
 use super::call;
-use crate::harness::{Cluster, resources, task_id};
+use crate::harness::{Cluster, Scratch, finish, mesos, resources, task_id};
 
 #[test]
 fn execute_prints_each_update() {
@@ -86,4 +88,37 @@ fn task_is_killed_after_its_time() {
     let killed = call(&cluster.scratch, &arguments);
     assert!(killed.code.is_some_and(|code| code != 0), "{killed:?}");
     assert!(killed.stdout.contains("TASK_KILLED"), "{}", killed.stdout);
+}
+
+#[test]
+fn command_has_its_limits_and_its_package() {
+    let hdfs = Scratch::new();
+    std::fs::create_dir(hdfs.path().join("bin")).expect("a directory");
+    // It has room for one file.
+    let script = format!(
+        "#!/bin/sh\nf={}\ncase $2 in -test) test -e $f;; -rm) rm $f;; -copyFromLocal) cp -n $3 $f;; *) cp $f $4;; esac\n",
+        hdfs.join("stored")
+    );
+    // By another program: one that is forked here meanwhile would have it open for writing, and nobody could run it.
+    let (source, hadoop) = (hdfs.file("script", &script), hdfs.join("bin/hadoop"));
+    assert_eq!(finish(Command::new("install").args([&source, &hadoop])).code, Some(0));
+    let home = format!("--hadoop_home={}", hdfs.path().display());
+    let cluster = Cluster::separate(1, &[], &[&home, "--isolation=posix/rlimits"]);
+    let execute = |content: &str, more: &[&str]| {
+        let flags = [
+            format!("--master={}", cluster.master()),
+            format!("--hadoop={hadoop}"),
+            format!("--package={}", hdfs.file("package", content)),
+            format!("--command=test $(cat package) = {content} && test $(ulimit -n) = 321"),
+            r#"--rlimits={"rlimits": [{"type": "RLMT_NOFILE", "soft": 321, "hard": 321}]}"#.to_owned(),
+        ];
+        finish(
+            mesos(&cluster.scratch).args(["execute", "--name=n", "--partition_aware"]).args(flags).args(more),
+        )
+    };
+    let first = execute("first", &[]);
+    assert_eq!(first.code, Some(0), "{first:?}");
+    assert!(execute("second", &[]).stderr.contains("--overwrite replaces it"));
+    let second = execute("second", &["--overwrite"]);
+    assert_eq!(second.code, Some(0), "{second:?}");
 }

@@ -3,7 +3,7 @@
 use super::call;
 use crate::harness::Scratch;
 
-const COMMANDS: [&str; 28] = [
+const COMMANDS: [&str; 30] = [
     "run",
     "local",
     "master",
@@ -17,6 +17,8 @@ const COMMANDS: [&str; 28] = [
     "weights",
     "quota",
     "maintenance",
+    "operations",
+    "log-levels",
     "state",
     "events",
     "containers",

@@ -4,7 +4,10 @@ use nix::sys::signal::Signal;
 use serde_json::Value;
 
 use super::call;
-use crate::harness::{Cluster, Daemon, Framework, command_task, framework_info, mesos, shared, until};
+use crate::harness::{
+    Cluster, Daemon, Framework, Terminal, command_task, framework_info, mesos, mesos_in_a_session, shared,
+    until,
+};
 
 #[test]
 fn agents_are_listed_as_text_and_as_the_master_gives_them() {
@@ -106,4 +109,23 @@ fn what_is_not_there_is_named() {
     let master = call(&cluster.scratch, &["agents", "--master", "127.0.0.1:1"]);
     assert_eq!(master.code, Some(1));
     assert!(master.stderr.contains("127.0.0.1:1"), "{}", master.stderr);
+}
+
+#[test]
+fn terminal_is_shown_the_escape_codes_of_a_task_and_a_pipe_gets_them() {
+    let cluster = Cluster::local(1);
+    let mut framework = Framework::subscribe(cluster.master(), framework_info("codes"));
+    framework.run(|offer| command_task("codes", offer, r"printf '\033]0;title\007\n'; sleep 1000"));
+    let arguments = ["codes", "--master", cluster.master()];
+    until("the task to write", || {
+        (call(&cluster.scratch, &[&["cat"][..], &arguments].concat()).stdout == "\x1b]0;title\x07\n")
+            .then_some(())
+    });
+    for verb in ["cat", "tail"] {
+        let mut command = mesos_in_a_session(&cluster.scratch);
+        command.arg(verb).args(arguments);
+        let mut terminal = Terminal::start(command, 30, 100);
+        terminal.until_shown("^[]0;title^G");
+        assert!(terminal.wait().success());
+    }
 }

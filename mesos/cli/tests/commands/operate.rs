@@ -89,12 +89,20 @@ fn events_are_printed_as_they_happen() {
 #[test]
 fn list_is_printed_again_and_again() {
     let cluster = shared();
-    let mut command = mesos(&cluster.scratch);
-    command.args(["agent", "list", "--watch=10ms", "--master", cluster.master()]);
-    let mut agents = Daemon::spawn(&cluster.scratch, "watch", command);
-    agents.until_printed("three lists", |output| (output.matches("HOSTNAME").count() >= 3).then_some(()));
-    agents.signal(Signal::SIGINT);
-    assert_eq!(agents.wait().code(), Some(0), "{}", agents.log());
+    for (words, header) in [
+        (["agent", "list"], "HOSTNAME"),
+        (["quota", "list"], "GUARANTEE"),
+        (["weights", "list"], "WEIGHT"),
+        (["maintenance", "status"], "HOSTNAME"),
+        (["state", "--json"], "GET_STATE"),
+    ] {
+        let mut command = mesos(&cluster.scratch);
+        command.args(words).args(["--watch=10ms", "--master", cluster.master()]);
+        let mut watch = Daemon::spawn(&cluster.scratch, "watch", command);
+        watch.until_printed("three lists", |output| (output.matches(header).count() >= 3).then_some(()));
+        watch.signal(Signal::SIGINT);
+        assert_eq!(watch.wait().code(), Some(0), "{}", watch.log());
+    }
 }
 
 #[test]

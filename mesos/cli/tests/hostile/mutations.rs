@@ -179,6 +179,12 @@ fn mutated_calls_of_operators_and_executors_are_answered() {
         call("DESTROY_VOLUMES", json!({ "agent_id": agent_id, "volumes": volume })),
         call("TEARDOWN", json!({ "framework_id": task_id("x") })),
         call("MARK_AGENT_GONE", json!({ "agent_id": task_id("x") })),
+        call(
+            "DRAIN_AGENT",
+            json!({ "agent_id": task_id("x"), "max_grace_period": { "nanoseconds": 1 }, "mark_gone": false }),
+        ),
+        call("DEACTIVATE_AGENT", json!({ "agent_id": task_id("x") })),
+        call("REACTIVATE_AGENT", json!({ "agent_id": task_id("x") })),
         call("UPDATE_WEIGHTS", json!({ "weight_infos": [{ "role": "r", "weight": 2.0 }] })),
         call("UPDATE_MAINTENANCE_SCHEDULE", json!({ "schedule": { "windows": windows } })),
         call("START_MAINTENANCE", json!({ "machines": [machine] })),

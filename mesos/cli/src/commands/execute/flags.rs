@@ -35,6 +35,9 @@ stout::flags! {
             /// Capabilities of the framework, comma separated, beside those that it always has.
             framework_capabilities: Option<String>,
 
+            /// Accepted for the sake of existing scripts: the framework is always PARTITION_AWARE.
+            partition_aware: bool,
+
             /// Whether tasks survive a restart of their agent.
             checkpoint: bool,
         }
@@ -74,6 +77,42 @@ stout::flags! {
 
             /// Kill the tasks so long after they run.
             kill_after: Option<Duration>,
+        }
+        "The container of --command" {
+            /// Image of the type APPC, instead of --docker_image. Only agents of Apache Mesos run these.
+            appc_image: Option<String>,
+
+            /// Names of the networks to join, comma separated.
+            networks: Option<String>,
+
+            /// Volumes, as a JSON array of Volume.
+            #[flag(file)]
+            volumes: Option<String>,
+
+            /// Capabilities that the command has, as JSON: {"capabilities": ["NET_RAW"]}.
+            #[flag(file)]
+            effective_capabilities: Option<String>,
+
+            /// Capabilities that it can have at most, in the same form.
+            #[flag(file)]
+            bounding_capabilities: Option<String>,
+
+            /// Limits, as JSON: {"rlimits": [{"type": "RLMT_NOFILE", "soft": 1024, "hard": 4096}]}.
+            #[flag(file)]
+            rlimits: Option<String>,
+        }
+        "A file for --command" {
+            /// File that is copied into HDFS, below the name of the user, and fetched from there into the sandbox.
+            package: Option<String>,
+
+            /// Whether it replaces one that is there.
+            overwrite: bool,
+
+            /// Hadoop's client.
+            hadoop: String = "hadoop".to_owned(),
+
+            /// Where the name node of HDFS listens.
+            hdfs: String = "localhost:9000".to_owned(),
         }
     }
 }

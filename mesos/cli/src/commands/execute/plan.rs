@@ -3,19 +3,24 @@
 use anyhow::{Context as _, bail, ensure};
 use mesos_api::json;
 use mesos_api::v1::{
-    CommandInfo, ContainerInfo, Environment, ExecutorInfo, TaskGroupInfo, TaskId, TaskInfo, container_info,
-    environment, executor_info,
+    CommandInfo, Environment, ExecutorInfo, TaskGroupInfo, TaskId, TaskInfo, environment, executor_info,
 };
 use mesos_resources::Resources;
 
 use super::ExecuteFlags;
-use crate::commands::command_info::made_of;
+use super::container::container;
 use crate::commands::launcher::Plan;
 
 /// What the default executor of a task group needs beside its tasks.
 const EXECUTOR_RESOURCES: &str = "cpus:0.1;mem:32;disk:32";
 
 pub(super) fn plan(flags: &ExecuteFlags) -> anyhow::Result<Plan> {
+    // Who asks for a limit must not get a task without it.
+    ensure!(
+        flags.task.is_none() && flags.task_group.is_none()
+            || container(flags)?.is_none() && flags.package.is_none(),
+        "--task and --task_group say all of their tasks: flags for an image, a container or a package go with --command"
+    );
     match (&flags.task, &flags.task_group) {
         (Some(_), Some(_)) => bail!("--task and --task_group exclude each other"),
         (Some(text), None) => {
@@ -71,9 +76,11 @@ fn group(text: &str) -> anyhow::Result<Plan> {
 fn command(flags: &ExecuteFlags) -> anyhow::Result<TaskInfo> {
     let name = flags.name.as_ref().context("--name is missing (or --task, or --task_group)")?;
     let line = flags.command.as_ref();
-    ensure!(line.is_some() || flags.docker_image.is_some(), "--command is missing");
+    ensure!(
+        line.is_some() || flags.docker_image.is_some() || flags.appc_image.is_some(),
+        "--command is missing"
+    );
     let by_docker = flags.containerizer == "docker";
-    ensure!(!by_docker || flags.docker_image.is_some(), "--containerizer=docker needs --docker_image");
     // Only without a shell an image says what runs.
     let shell = flags.shell && line.is_some();
     let mut command = CommandInfo {
@@ -95,14 +102,9 @@ fn command(flags: &ExecuteFlags) -> anyhow::Result<TaskInfo> {
         task_id: TaskId { value: name.clone() },
         resources: Resources::parse(&flags.resources, "*").context("--resources cannot be read")?.to_protos(),
         command: Some(command),
-        container: flags.docker_image.as_deref().map(if by_docker { run_by_docker } else { made_of }),
+        container: container(flags)?,
         ..Default::default()
     })
-}
-
-fn run_by_docker(image: &str) -> ContainerInfo {
-    let docker = Some(container_info::DockerInfo { image: image.to_owned(), ..Default::default() });
-    ContainerInfo { r#type: container_info::Type::Docker as i32, docker, ..Default::default() }
 }
 
 fn variables(text: &str) -> anyhow::Result<Environment> {
@@ -169,5 +171,9 @@ mod tests {
         check(ExecuteFlags { task: Some("{".into()), ..flags() }, "--task is not JSON");
         check(ExecuteFlags { task: Some("{}".into()), ..flags() }, "name");
         check(ExecuteFlags { task: Some("{}".into()), task_group: Some("{}".into()), ..flags() }, "exclude");
+        check(
+            ExecuteFlags { task: Some("{}".into()), networks: Some("a".into()), ..flags() },
+            "go with --command",
+        );
     }
 }

@@ -14,7 +14,7 @@ use super::nanoseconds;
 use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::{Agents, Drain};
-use crate::commands::agent_name::is_called;
+use crate::commands::agent_name::find;
 use crate::commands::list;
 use crate::output::print;
 
@@ -74,21 +74,6 @@ async fn show(args: Agents) -> anyhow::Result<()> {
 
 async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
     Ok(master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents)
-}
-
-/// The agent that is called so. One that is not registered has its whole id.
-fn find(name: &str, agents: &[Agent]) -> anyhow::Result<AgentId> {
-    let found = agents.iter().filter(|agent| is_called(agent, name));
-    let found: Vec<AgentId> = found.filter_map(|agent| agent.agent_info.id.clone()).collect();
-    match found.as_slice() {
-        [id] => Ok(id.clone()),
-        // The master may know it from before.
-        [] => Ok(name.into()),
-        several => {
-            let several: Vec<_> = several.iter().map(ToString::to_string).collect();
-            bail!("'{name}' means several agents: {}", several.join(", "))
-        }
-    }
 }
 
 /// Whether nothing is left on these agents.

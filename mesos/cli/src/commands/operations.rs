@@ -1,0 +1,185 @@
+//! `mesos operations`, `mesos agents gone` and `mesos frameworks teardown`.
+
+use anyhow::{Context as _, bail};
+use mesos_api::ContentType;
+use mesos_api::v1::master::Call;
+use mesos_api::v1::master::call::{
+    CreateVolumes, DestroyVolumes, MarkAgentGone, ReserveResources, Teardown, Type, UnreserveResources,
+};
+use mesos_api::v1::master::response::get_agents::Agent;
+use mesos_api::v1::resource::disk_info::Persistence;
+use mesos_api::v1::resource::{ReservationInfo, reservation_info};
+use mesos_api::v1::{AgentId, Operation, Resource, Volume, volume};
+use mesos_resources::Resources;
+
+use super::agent_name::find;
+use super::list::list as listed;
+use crate::api::Api;
+use crate::args::List;
+use crate::args::maintenance::Agents;
+use crate::args::operations::{self, CreateVolume, Operate, Owner, Reservation};
+use crate::output::{line, plain};
+
+pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
+    let header = ["UUID", "ID", "TYPE", "STATE", "FRAMEWORK", "AGENT", "MESSAGE"];
+    listed(args, Type::GetOperations, header, |answer| {
+        answer.get_operations.unwrap_or_default().operations.iter().map(row).collect()
+    })
+    .await
+}
+
+fn row(operation: &Operation) -> [String; 7] {
+    let known = |text: Option<&String>| text.map_or_else(|| "-".to_owned(), |text| plain(text));
+    [
+        operation.uuid.to_string(),
+        known(operation.info.id.as_ref().map(|id| &id.value)),
+        operation.info.r#type().as_str_name().to_owned(),
+        operation.latest_status.state().as_str_name().to_owned(),
+        known(operation.framework_id.as_ref().map(|id| &id.value)),
+        known(operation.agent_id.as_ref().map(|id| &id.value)),
+        plain(operation.latest_status.message()),
+    ]
+}
+
+pub(super) async fn teardown(args: operations::Teardown) -> anyhow::Result<()> {
+    let master = Api::master(&args.master).await?;
+    master.require_master().await?;
+    let teardown = Some(Teardown { framework_id: args.framework.into() });
+    master.raw(&Call { teardown, ..of(Type::Teardown) }, ContentType::Protobuf).await.map(drop)
+}
+
+pub(super) async fn gone(args: Agents) -> anyhow::Result<()> {
+    let master = Api::master(&args.master).await?;
+    let known = agents(&master).await?;
+    let meant: Vec<AgentId> = args.agents.iter().map(|name| find(name, &known)).collect::<Result<_, _>>()?;
+    for agent_id in meant {
+        let call = Call { mark_agent_gone: Some(MarkAgentGone { agent_id }), ..of(Type::MarkAgentGone) };
+        master.raw(&call, ContentType::Protobuf).await?;
+    }
+    Ok(())
+}
+
+/// Carries an operation out, and prints what the agent has then.
+pub(super) async fn operate(command: Operate) -> anyhow::Result<()> {
+    let owner = match &command {
+        Operate::Reserve(args) | Operate::Unreserve(args) => &args.owner,
+        Operate::CreateVolume(args) => &args.volume.owner,
+        Operate::DestroyVolume(args) => &args.owner,
+    };
+    let master = Api::master(&owner.master).await?;
+    let (agent_id, had) = resources_of(&master, &owner.agent).await?;
+    let reserved = had.to_protos().into_iter();
+    let reserved: Vec<Resource> = reserved
+        .filter(|one| one.reservations.last().is_some_and(|last| last.role() == owner.role))
+        .collect();
+    let id = agent_id.value.clone();
+    let call = match &command {
+        Operate::Reserve(args) => {
+            let reserve_resources = Some(ReserveResources { agent_id, resources: to_reserve(args) });
+            Call { reserve_resources, ..of(Type::ReserveResources) }
+        }
+        Operate::Unreserve(args) => {
+            let wanted = args.resources.to_protos().into_iter();
+            let resources = wanted.map(|one| part_of(&reserved, one, owner)).collect::<Result<_, _>>()?;
+            let unreserve_resources = Some(UnreserveResources { agent_id, resources });
+            Call { unreserve_resources, ..of(Type::UnreserveResources) }
+        }
+        Operate::CreateVolume(args) => {
+            let create_volumes = Some(CreateVolumes { agent_id, volumes: vec![to_create(args, &reserved)?] });
+            Call { create_volumes, ..of(Type::CreateVolumes) }
+        }
+        Operate::DestroyVolume(args) => {
+            let found = reserved.iter().find(|one| volume_id(one) == Some(args.id.as_str())).cloned();
+            let found =
+                found.with_context(|| format!("role '{}' has no volume '{}' there", owner.role, args.id))?;
+            Call {
+                destroy_volumes: Some(DestroyVolumes { agent_id, volumes: vec![found] }),
+                ..of(Type::DestroyVolumes)
+            }
+        }
+    };
+    master.raw(&call, ContentType::Protobuf).await?;
+    line(&plain(&resources_of(&master, &id).await?.1.to_string()))
+}
+
+fn to_reserve(args: &Reservation) -> Vec<Resource> {
+    let reservation = ReservationInfo {
+        r#type: Some(reservation_info::Type::Dynamic as i32),
+        role: Some(args.owner.role.clone()),
+        principal: principal(&args.owner),
+        labels: None,
+    };
+    let mut resources = args.resources.to_protos();
+    resources.iter_mut().for_each(|resource| resource.reservations.push(reservation.clone()));
+    resources
+}
+
+fn to_create(args: &CreateVolume, reserved: &[Resource]) -> anyhow::Result<Resource> {
+    let operations::Volume { owner, id } = &args.volume;
+    let disk = Resources::parse(&format!("disk:{}", args.size), "*")?.to_protos().pop();
+    let mut resource = part_of(reserved, disk.context("--size is 0")?, owner)?;
+    let disk = resource.disk.get_or_insert_default();
+    disk.persistence = Some(Persistence { id: id.clone(), principal: principal(owner) });
+    let container_path = args.path.as_ref().unwrap_or(id).clone();
+    disk.volume = Some(Volume { mode: volume::Mode::Rw as i32, container_path, ..Volume::default() });
+    Ok(resource)
+}
+
+/// So much of what is reserved: a master wants to hear exactly by whom and with which labels that was done.
+fn part_of(reserved: &[Resource], wanted: Resource, owner: &Owner) -> anyhow::Result<Resource> {
+    let name = wanted.name.clone();
+    for whole in reserved.iter().filter(|one| one.name == name && volume_id(one).is_none()) {
+        let Resource { scalar, ranges, set, .. } = wanted.clone();
+        let part = Resource { scalar, ranges, set, ..whole.clone() };
+        if Resources::from_protos([whole.clone()])?.contains(&Resources::from_protos([part.clone()])?) {
+            return Ok(part);
+        }
+    }
+    bail!(
+        "role '{}' has no reservation there with so much '{name}': 'mesos agents' tells what there is",
+        owner.role
+    )
+}
+
+fn volume_id(resource: &Resource) -> Option<&str> {
+    Some(&resource.disk.as_ref()?.persistence.as_ref()?.id)
+}
+
+fn principal(owner: &Owner) -> Option<String> {
+    owner.master.login.credential().map(|credential| credential.principal)
+}
+
+/// The id of the agent that is called so, and all that it has.
+async fn resources_of(master: &Api, name: &str) -> anyhow::Result<(AgentId, Resources)> {
+    let known = agents(master).await?;
+    let id = find(name, &known)?;
+    let agent = known.into_iter().find(|agent| agent.agent_info.id.as_ref() == Some(&id));
+    let agent =
+        agent.with_context(|| format!("no agent '{name}' is registered: 'mesos agents' lists them"))?;
+    Ok((id, Resources::from_protos(agent.total_resources)?))
+}
+
+async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
+    Ok(master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents)
+}
+
+fn of(kind: Type) -> Call {
+    Call { r#type: Some(kind as i32), ..Call::default() }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn operation_is_a_row() {
+        let operation = serde_json::json!({
+            "agent_id": { "value": "a" },
+            "info": { "type": "CREATE_DISK", "id": { "value": "o\u{1b}" } },
+            "latest_status": { "state": "OPERATION_FAILED", "message": "no room" },
+            "uuid": { "value": "AAAAAAAAAAAAAAAAAAAAAA==" },
+        });
+        let row = row(&mesos_api::json::from_value(&operation).unwrap());
+        assert_eq!(row[1..], ["o\u{fffd}", "CREATE_DISK", "OPERATION_FAILED", "-", "a", "no room"]);
+    }
+}
