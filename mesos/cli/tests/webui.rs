@@ -2,6 +2,8 @@
 //!
 //! Pictures of the pages are left in `target/tmp/webui`.
 
+mod load;
+
 use std::path::PathBuf;
 
 use serde_json::{Value, json};
@@ -40,19 +42,6 @@ impl Scene {
         Some(Self { browser, cluster, framework, agent })
     }
 
-    /// Opens a page and waits until it shows a text, and nothing that is still to come.
-    #[track_caller]
-    fn show(&self, path: &str, text: &str) {
-        self.browser.run(&format!("location.hash = {}", Value::from(path)));
-        self.browser.until(&format!(
-            "const page = document.querySelector('.page'); return page && page.dataset.path === {} && \
-             page.querySelector('h1') && \
-             ![...page.querySelectorAll('.loading')].some((it) => it.checkVisibility()) && page.innerText.includes({})",
-            Value::from(path.split('?').next()),
-            Value::from(text),
-        ));
-    }
-
     fn pages(&self) -> Vec<(String, &'static str)> {
         let (framework, agent) = (self.framework.id(), &self.agent);
         let sandbox = format!("/framework/{framework}/executor/talker/latest");
@@ -74,6 +63,19 @@ impl Scene {
             ("/master".to_owned(), "allocation_interval"),
         ]
     }
+}
+
+/// Opens a page and waits until it shows a text, and nothing that is still to come.
+#[track_caller]
+fn show(browser: &Browser, path: &str, text: &str) {
+    browser.run(&format!("location.hash = {}", Value::from(path)));
+    browser.until(&format!(
+        "const page = document.querySelector('.page'); return page && page.dataset.path === {} && \
+         page.querySelector('h1') && \
+         ![...page.querySelectorAll('.loading')].some((it) => it.checkVisibility()) && page.innerText.includes({})",
+        Value::from(path.split('?').next()),
+        Value::from(text),
+    ));
 }
 
 fn pictures() -> PathBuf {
@@ -103,15 +105,16 @@ const FAULTS: &str = r"
 fn every_page_shows_what_it_is_about_in_every_size() {
     let Some(scene) = Scene::start() else { return };
     scene.browser.open(&format!("http://{}/", scene.cluster.master()));
-    let sizes = [("laptop", 1366, 768, "light"), ("phone", 390, 844, "dark"), ("wide", 1920, 1080, "dark")];
+    let sizes = [("laptop", 1366, 768), ("phone", 390, 844), ("wide", 1920, 1080)];
+    let looks = ["light", "dark"].map(|colours| sizes.map(|size| (size, colours))).concat();
     for (number, (path, text)) in scene.pages().into_iter().enumerate() {
-        scene.show(&path, text);
-        for (name, width, height, colours) in sizes {
+        show(&scene.browser, &path, text);
+        for &((name, width, height), colours) in &looks {
             scene.browser.look(width, height, colours);
             let faults = scene.browser.run(FAULTS);
             assert_eq!(faults, json!([]), "{path} on {name}");
             let part = path.trim_matches('/').split(['/', '?']).next().unwrap_or_default();
-            scene.browser.picture(&pictures().join(format!("{number:02}-{part}-{name}.png")));
+            scene.browser.picture(&pictures().join(format!("{number:02}-{part}-{name}-{colours}.png")));
         }
     }
     assert_eq!(scene.browser.complaints(), Vec::<String>::new());
@@ -124,11 +127,11 @@ fn page_is_used_by_keyboard_and_changes_what_it_says() {
     browser.open(&format!("http://{}/master", scene.cluster.master()));
     browser.until("return document.querySelector('h1')");
     browser.keys("gt");
-    scene.show("/tasks", NAME);
+    show(&scene.browser, "/tasks", NAME);
     // What does not fit the filter goes; the field keeps the focus while the list is brought up to date.
     browser.keys("/nobody");
     browser.until("return document.activeElement.value === 'nobody' && document.body.innerText.includes('No task is like this')");
-    scene.show(&format!("/frameworks/{}", scene.framework.id()), "Tear down");
+    show(&scene.browser, &format!("/frameworks/{}", scene.framework.id()), "Tear down");
     browser.run(
         "[...document.querySelectorAll('button')].find((it) => it.innerText.startsWith('Tear down')).click()",
     );
@@ -182,6 +185,14 @@ fn page_of_another_site_changes_nothing() {
     // There is no such framework: it was looked for.
     assert_eq!(post(&[("Origin", "http://test")]), 400);
     assert_eq!(post(&[]), 400);
+    // As for a picture: with TLS, without, and typed by the user.
+    let toggle = |headers: &[(&str, &str)]| {
+        request(cluster.master(), "GET", "/logging/toggle?level=0&duration=1secs", headers, b"").status
+    };
+    let browser = ("User-Agent", "Mozilla/5.0");
+    assert_eq!(toggle(&[browser, ("Sec-Fetch-Site", "cross-site")]), 403);
+    assert_eq!(toggle(&[browser]), 403);
+    assert_eq!(toggle(&[browser, ("Sec-Fetch-Site", "none")]), 200);
     let page = get(cluster.master(), "/");
     let policy = page.header("content-security-policy").expect("a policy");
     assert!(policy.contains("default-src 'none'") && policy.contains("frame-ancestors 'none'"), "{policy}");
