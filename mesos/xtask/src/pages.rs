@@ -3,6 +3,7 @@
 mod coverage;
 mod monitoring;
 mod reconfiguration;
+mod reference;
 
 #[cfg(test)]
 pub(crate) use coverage::until_ready;
@@ -17,6 +18,7 @@ pub fn pages() -> Vec<(&'static str, String)> {
         ("mesos/docs/agent-reconfiguration.md", reconfiguration::page()),
         ("mesos/docs/monitoring.md", monitoring::page()),
         ("mesos/docs/api-coverage.md", coverage::page()),
+        ("mesos/docs/api-reference.md", reference::page()),
     ]
 }
 

@@ -2,14 +2,17 @@
 
 mod rows;
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
 use libprocess::http::header::{CONTENT_TYPE, HeaderValue};
 use libprocess::http::{Client, HeaderMap, Method};
 use mesos_local::{Cluster, Options};
 
 use crate::workspace::{read, root};
-use rows::{AGENT_CALLS, AGENT_PATHS, Call, Endpoint, MASTER_CALLS, MASTER_PATHS, NODE_PATHS};
+use rows::{
+    AGENT_CALLS, AGENT_PATHS, Call, Endpoint, LATER_AGENT_CALLS, LATER_MASTER_CALLS, MASTER_CALLS,
+    MASTER_PATHS, NODE_PATHS,
+};
 
 /// How much an answer may have.
 const ANSWER_BYTES_MAX: usize = 16 << 20;
@@ -20,6 +23,11 @@ const ANSWER_BYTES_MAX: usize = 16 << 20;
 ///
 /// Panics when no cluster can be started, or the rows are not those of Mesos.
 pub(super) fn page() -> String {
+    on_cluster(tables)
+}
+
+/// What is written of a cluster that runs.
+pub(super) fn on_cluster(write: impl AsyncFnOnce(&Cluster) -> String) -> String {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(async {
         let work_dir = tempfile::tempdir().expect("a directory");
@@ -29,7 +37,11 @@ pub(super) fn page() -> String {
         std::fs::create_dir(&providers).expect("a directory");
         options.agent.resource_provider_config_dir = Some(providers);
         let cluster = Cluster::start(options).await.expect("a cluster");
-        let page = tables(&cluster).await;
+        let client = Client::new();
+        for daemon in [cluster.master(), cluster.agents()[0]] {
+            until_ready(&client, &format!("http://{daemon}")).await;
+        }
+        let page = write(&cluster).await;
         cluster.shutdown().await;
         page
     })
@@ -39,8 +51,6 @@ async fn tables(cluster: &Cluster) -> String {
     let master = format!("http://{}", cluster.master());
     let agent = format!("http://{}", cluster.agents()[0]);
     let client = Client::new();
-    until_ready(&client, &master).await;
-    until_ready(&client, &agent).await;
     let mut page = String::from(
         "# HTTP APIs of Mesos 1.5, and what is answered here\n\n\
          Made from the tables of the wire and from the routes of a running cluster, which was asked each of these. A row names\n\
@@ -49,6 +59,8 @@ async fn tables(cluster: &Cluster) -> String {
     );
     page += &calls(&client, "Master", &master, "mesos.v1.master", MASTER_CALLS).await;
     page += &calls(&client, "Agent", &agent, "mesos.v1.agent", AGENT_CALLS).await;
+    page += &table(&client, "Master: calls of later versions", &master, LATER_MASTER_CALLS).await;
+    page += &table(&client, "Agent: calls of later versions", &agent, LATER_AGENT_CALLS).await;
     page += &endpoints(&client, "Master", &master, "master", MASTER_PATHS).await;
     page += &endpoints(&client, "Agent", &agent, "slave(1)", AGENT_PATHS).await;
     page += &endpoints(&client, "Each of them", &master, "", NODE_PATHS).await;
@@ -59,8 +71,11 @@ async fn calls(client: &Client, daemon: &str, url: &str, package: &str, rows: &[
     let wire = types(package);
     let named: Vec<&str> = rows.iter().map(|(name, ..)| *name).collect();
     assert_eq!(named, wire, "left: the rows, right: {package}");
-    let mut text =
-        format!("\n## {daemon}: calls of `/api/v1`\n\n| Call | Answered | Test |\n|---|---|---|\n");
+    table(client, &format!("{daemon}: calls of `/api/v1`"), url, rows).await
+}
+
+async fn table(client: &Client, title: &str, url: &str, rows: &[Call]) -> String {
+    let mut text = format!("\n## {title}\n\n| Call | Answered | Test |\n|---|---|---|\n");
     for (name, content, test) in rows {
         let body = match *content {
             "" => format!(r#"{{"type":"{name}"}}"#),
@@ -89,8 +104,8 @@ async fn endpoints(client: &Client, daemon: &str, url: &str, process: &str, rows
     let routes = routes(client, url).await;
     let mut text = format!("\n## {daemon}: endpoints\n\n| Endpoint | Answered | Test |\n|---|---|---|\n");
     for (path, test) in rows {
-        let full = if process.is_empty() { (*path).to_owned() } else { format!("/{process}{path}") };
-        let answered = if !test.is_empty() && routes.contains(&full) { "yes" } else { "not yet" };
+        let is_routed = routes.contains_key(*path) || routes.contains_key(&format!("/{process}{path}"));
+        let answered = if !test.is_empty() && is_routed { "yes" } else { "not yet" };
         text += &format!("| `{path}` | {answered} | {} |\n", shown(test));
     }
     text
@@ -115,8 +130,8 @@ fn has_test(path: &std::path::Path, text: &str) -> bool {
         && std::fs::read_to_string(path).is_ok_and(|source| source.contains(text))
 }
 
-/// All paths that a node answers, as its help tells them.
-async fn routes(client: &Client, url: &str) -> BTreeSet<String> {
+/// All paths that a node answers, with what its help says of each.
+pub(super) async fn routes(client: &Client, url: &str) -> BTreeMap<String, String> {
     let answer = client.request(Method::GET, &format!("{url}/help?format=json"), HeaderMap::new(), "").await;
     let help = answer.expect("help").bytes(ANSWER_BYTES_MAX).await.expect("all of it");
     let help: serde_json::Value = serde_json::from_slice(&help).expect("JSON");
@@ -125,7 +140,8 @@ async fn routes(client: &Client, url: &str) -> BTreeSet<String> {
         let endpoints = process["endpoints"].as_array().into_iter().flatten();
         endpoints.map(|endpoint| {
             let name = endpoint["name"].as_str().unwrap_or_default().trim_end_matches('/');
-            format!("/{}{name}", process["id"].as_str().unwrap_or_default())
+            let path = format!("/{}{name}", process["id"].as_str().unwrap_or_default());
+            (path, endpoint["text"].as_str().unwrap_or_default().to_owned())
         })
     });
     paths.collect()

@@ -55,6 +55,16 @@ pub(super) const MASTER_CALLS: &[Call] = &[
     ),
 ];
 
+pub(super) const LATER_MASTER_CALLS: &[Call] = &[
+    ("GET_OPERATIONS", "", "mesos/cli resources_are_reserved_made_a_volume_and_given_back"),
+    ("DRAIN_AGENT", NOBODY, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
+    ("DEACTIVATE_AGENT", NOBODY, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
+    ("REACTIVATE_AGENT", NOBODY, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
+];
+
+pub(super) const LATER_AGENT_CALLS: &[Call] =
+    &[("GET_OPERATIONS", "", "mesos/cli data_is_kept_by_our_plugin")];
+
 const CONTAINER: &str = r#"{"container_id":{"value":"none"}}"#;
 const NESTED: &str = r#"{"container_id":{"value":"none","parent":{"value":"none"}}}"#;
 
@@ -129,6 +139,7 @@ pub(super) const MASTER_PATHS: &[Endpoint] = &[
     ("/maintenance/status", "mesos/master machines_go_down_for_maintenance_and_come_up_again"),
     ("/quota", "mesos/master quota_endpoint_takes_the_older_form"),
     ("/redirect", "mesos/master leader_redirects_to_itself"),
+    ("/registrar(1)/registry", "mesos/cli agent_that_becomes_too_small_for_its_tasks_keeps_them"),
     ("/reserve", "mesos/master forms_change_what_they_say"),
     ("/roles", "mesos/master quota_endpoint_takes_the_older_form"),
     ("/roles.json", "mesos/master paths_work_with_and_without_the_name_and_the_ending"),
