@@ -405,7 +405,19 @@ impl ContainerizerProcess {
         }
         let Some(helper) = container.process() else { return Future::ready(false) };
         let directory = self.runtime.container(&id);
-        cx.node().run_blocking(move || kill_command(&directory, helper, signal))
+        let (promise, told) = Promise::pair();
+        cx.run_blocking(
+            move || kill_command(&directory, helper, signal),
+            move |p, cx, sent| {
+                // Processes that the freezer of cgroups v1 holds die only when they are thawed.
+                let is_there = p.containers.get(&id).and_then(Container::process) == Some(helper);
+                if sent && signal == Signal::SIGKILL && is_there {
+                    p.begin_destroy(cx, &id);
+                }
+                promise.set(sent);
+            },
+        );
+        told
     }
 
     pub(crate) fn limitation(

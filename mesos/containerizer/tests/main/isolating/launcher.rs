@@ -12,6 +12,7 @@ use crate::fixture::{self, nested, run_with, shell, signalled};
 fixture::tests![
     processes_that_hide_end_with_their_container,
     containers_are_nested_to_any_depth,
+    frozen_container_can_be_killed,
     container_may_have_the_name_of_a_file_of_cgroups,
     containers_survive_a_restart_and_orphans_do_not,
     nothing_stays_open_after_many_containers,
@@ -35,6 +36,20 @@ fn container_may_have_the_name_of_a_file_of_cgroups() {
         let id = ContainerId::from("tasks");
         f.launch(&id, "exec sleep 600").await;
         assert_eq!(f.run(&nested(&id, "notify_on_release"), "true").await, fixture::exited(0));
+        f
+    });
+}
+
+fn frozen_container_can_be_killed() {
+    isolated("posix/cpu", |f| async {
+        let id = ContainerId::from("c");
+        f.launch(&id, "sed -n 's/^[0-9]*:freezer://p' /proc/self/cgroup; exec sleep 600").await;
+        let cgroup = f.read_soon(&id, "stdout").await;
+        let state = format!("/sys/fs/cgroup/freezer{}/freezer.state", cgroup.trim());
+        fs::write(&state, "FROZEN").unwrap();
+        fixture::until(|| fs::read_to_string(&state).unwrap() == "FROZEN\n").await;
+        assert_eq!(f.containerizer.kill(&id, nix::sys::signal::SIGKILL).await, Ok(true));
+        assert_eq!(f.wait(&id).await, signalled(9));
         f
     });
 }
