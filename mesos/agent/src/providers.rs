@@ -77,13 +77,19 @@ struct PluginContainers {
 }
 
 impl Containers for PluginContainers {
-    fn launch(&self, id: &ContainerId, info: CsiPluginContainerInfo) -> Future<Result<(), String>> {
+    fn launch(
+        &self,
+        id: &ContainerId,
+        info: CsiPluginContainerInfo,
+        shared: &[PathBuf],
+    ) -> Future<Result<(), String>> {
         let command = info.command.unwrap_or_default();
         let config = ContainerConfig {
             user: command.user.clone(),
             resources: info.resources,
             container: info.container,
             standalone: true,
+            shared_directories: shared.to_vec(),
             // What an operator's shell would find, too.
             environment: std::env::var("PATH").map(|path| ("PATH".to_owned(), path)).into_iter().collect(),
             ..ContainerConfig::new(command, self.layout.container(&id.value))

@@ -2,6 +2,8 @@
 
 mod crashes;
 
+use std::path::PathBuf;
+use std::process::Command;
 use std::time::Instant;
 
 use serde_json::{Value, json};
@@ -24,7 +26,11 @@ struct Storage {
 
 impl Storage {
     fn new() -> Self {
-        let mut cluster = Cluster::separate(0, &[], &[]);
+        Self::on(Cluster::separate(0, &[], &[]), &[])
+    }
+
+    /// With a master that has no agent yet, and more flags for that.
+    fn on(mut cluster: Cluster, more: &[&str]) -> Self {
         let root = cluster.scratch.join("storage");
         let path = |name: &str| cluster.scratch.join(name);
         std::fs::create_dir_all(path("providers")).unwrap();
@@ -39,7 +45,7 @@ impl Storage {
             "--disk_profile_adaptor=org_apache_mesos_UriDiskProfileAdaptor".to_owned(),
             format!("--modules={}", json!({ "libraries": [{ "modules": [module] }] })),
         ];
-        cluster.add_agent(&flags.iter().map(String::as_str).collect::<Vec<_>>());
+        cluster.add_agent(&flags.iter().map(String::as_str).chain(more.iter().copied()).collect::<Vec<_>>());
         cluster.until_agents(1);
         let mut info = framework_info("storage");
         info["role"] = "storage".into();
@@ -228,6 +234,8 @@ fn data_outlives_its_task_and_the_agent(storage: &mut Storage, provider: &Value,
     assert_eq!(status["state"], "OPERATION_FINISHED", "{status}");
     let end = storage.framework.updates_to_end("write").pop().unwrap();
     assert_eq!(end["state"], "TASK_FINISHED", "{end}");
+    let found = Command::new("find").args([&storage.root, "-name", "file"]).output().unwrap();
+    assert!(!found.stdout.is_empty(), "the task has written elsewhere than on the volume");
 
     storage.cluster.agent_daemon(0).kill();
     storage.cluster.restart_agent(0);
@@ -289,6 +297,31 @@ fn provider_shows_a_token_where_everybody_must_show_who_he_is() {
 fn data_is_kept_by_our_plugin() {
     let mut storage = Storage::new();
     let provider = storage.provider();
+    data_outlives_its_task_and_the_agent(&mut storage, &provider, [100.0; 2]);
+}
+
+/// Takes away what is mounted below a directory, also after a failure.
+struct Mounts(PathBuf);
+
+impl Drop for Mounts {
+    fn drop(&mut self) {
+        for point in mesos_linux::mounts::below(&self.0).unwrap_or_default().iter().rev() {
+            let _ = mesos_linux::mounts::unmount(point);
+        }
+    }
+}
+
+#[test]
+fn data_is_kept_by_a_plugin_that_mounts_in_a_namespace_of_its_own() {
+    if !nix::unistd::geteuid().is_root() {
+        return mesos_testing::skip("mounts take root");
+    }
+    let cluster = Cluster::separate(0, &[], &[]);
+    let cgroups = format!("--cgroups_root={}", cluster.scratch.cgroups_root());
+    let mut storage = Storage::on(cluster, &["--isolation=filesystem/linux", &cgroups]);
+    let _mounts = Mounts(storage.cluster.scratch.path().to_owned());
+    let (mesos, root) = (env!("CARGO_BIN_EXE_mesos"), &storage.root);
+    let provider = storage.provider_on(&format!("exec {mesos} csi-plugin --root {root} --capacity 100MB"));
     data_outlives_its_task_and_the_agent(&mut storage, &provider, [100.0; 2]);
 }
 

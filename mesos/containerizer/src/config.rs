@@ -62,6 +62,9 @@ pub struct ContainerConfig {
     pub container: Option<v1::ContainerInfo>,
     /// Directories that outlive it, such as persistent volumes.
     pub volumes: BTreeSet<Volume>,
+    /// Directories that it sees where the machine has them, and below which the machine sees what it mounts. They are made if
+    /// they are missing. This is for plugins of the agent: no framework can ask for it.
+    pub shared_directories: Vec<PathBuf>,
     /// The directory that becomes the root of the container, such as an image that was unpacked. The machine's own if
     /// unset. It takes the isolator `filesystem/linux`.
     pub rootfs: Option<PathBuf>,

@@ -31,6 +31,9 @@ pub(crate) struct LaunchInfo {
     pub(crate) hostname: Option<String>,
     /// What it mounts. Takes a mount namespace of its own.
     pub(crate) mounts: Vec<Mount>,
+    /// Directories below which the machine sees what it mounts, all the same.
+    #[serde(default)]
+    pub(crate) shared: Vec<PathBuf>,
     /// The directory that becomes its root.
     pub(crate) rootfs: Option<PathBuf>,
     /// The sandbox as it sees it, if that is not where the machine has it.

@@ -67,6 +67,21 @@ pub fn keep_to_ourselves() -> Result<(), KernelError> {
         .map_err(KernelError::at("keep to this container what is mounted below", root))
 }
 
+/// Sees to it that mounts below a directory show in its copies, and theirs here. Where that is not so already, the directory
+/// becomes a mount, and stays one.
+///
+/// # Errors
+///
+/// It is not there, or it takes root.
+pub fn share(directory: &Path) -> Result<(), KernelError> {
+    if table::is_shared(directory).map_err(KernelError::at("find the mount of", directory))? {
+        return Ok(());
+    }
+    bind(directory, directory)?;
+    mount(NONE, directory, NONE, MsFlags::MS_SHARED, NONE)
+        .map_err(KernelError::at("share what is mounted below", directory))
+}
+
 /// Takes away what is mounted at a place, be it in use or not. Nothing there is as good.
 ///
 /// # Errors

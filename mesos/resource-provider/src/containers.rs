@@ -6,14 +6,22 @@ use std::{fs, io};
 
 use libprocess::{Future, Node};
 use mesos_api::v1::environment::Variable;
-use mesos_api::v1::{CommandInfo, ContainerId, CsiPluginContainerInfo, Environment};
+use mesos_api::v1::{
+    CommandInfo, ContainerId, ContainerInfo, CsiPluginContainerInfo, Environment, Volume, volume,
+};
 use tokio::net::UnixStream;
 use tracing::{info, warn};
 
 /// Runs containers that belong to no executor: an agent does.
 pub trait Containers: Send + Sync + 'static {
-    /// Starts a container, or finds that one of this id runs.
-    fn launch(&self, id: &ContainerId, info: CsiPluginContainerInfo) -> Future<Result<(), String>>;
+    /// Starts a container, or finds that one of this id runs. What it mounts below the directories `shared` must show on the
+    /// machine.
+    fn launch(
+        &self,
+        id: &ContainerId,
+        info: CsiPluginContainerInfo,
+        shared: &[PathBuf],
+    ) -> Future<Result<(), String>>;
 
     /// Ready when no container of this id runs (any more).
     fn ended(&self, id: &ContainerId) -> Future<()>;
@@ -40,6 +48,8 @@ pub(crate) struct PluginContainer {
     pub(crate) directory: PathBuf,
     /// Where the agent's plugins listen, if that has a short name.
     pub(crate) sockets: PathBuf,
+    /// Where it mounts volumes.
+    pub(crate) shared: Vec<PathBuf>,
 }
 
 impl PluginContainer {
@@ -119,6 +129,16 @@ impl PluginContainer {
         environment.variables.retain(|variable| variable.name != "CSI_ENDPOINT");
         let (name, value) = ("CSI_ENDPOINT".to_owned(), Some(endpoint.to_owned()));
         environment.variables.push(Variable { name, value, ..Variable::default() });
+        let has_image =
+            |it: &&mut ContainerInfo| it.mesos.as_ref().is_some_and(|mesos| mesos.image.is_some());
+        if let Some(container) = info.container.as_mut().filter(has_image) {
+            // Or it would listen where nobody else can see.
+            let directory =
+                endpoint.trim_start_matches("unix://").trim_end_matches(SOCKET).trim_end_matches('/');
+            let (container_path, host_path) = (directory.to_owned(), Some(directory.to_owned()));
+            let mode = volume::Mode::Rw.into();
+            container.volumes.push(Volume { mode, container_path, host_path, ..Volume::default() });
+        }
         info
     }
 
@@ -151,7 +171,8 @@ impl PluginContainer {
     /// Starts the container, if it does not run.
     pub(crate) async fn launch(&self, containers: &dyn Containers, endpoint: &str) -> Result<(), String> {
         remove_stale(Path::new(endpoint.trim_start_matches("unix://"))).await;
-        containers.launch(&self.id, self.with_endpoint(endpoint)).await.map_err(|error| error.to_string())?
+        let launched = containers.launch(&self.id, self.with_endpoint(endpoint), &self.shared);
+        launched.await.map_err(|error| error.to_string())?
     }
 
     /// Ends the container, and removes what was for it.
@@ -203,6 +224,7 @@ mod tests {
             info: CsiPluginContainerInfo::default(),
             directory: directory.path().join("containers/a"),
             sockets: directory.path().join("sockets"),
+            shared: Vec::new(),
         };
         assert!(!container.is_as_recorded());
         container.remember().unwrap();
@@ -222,6 +244,21 @@ mod tests {
         assert_eq!(recorded(&containers).first(), Some(&container.id));
         forget(&container.directory).unwrap();
         assert!(!socket.parent().unwrap().exists() && recorded(&containers).is_empty());
+    }
+
+    #[test]
+    fn plugin_with_an_image_sees_the_directory_of_its_socket() {
+        let info =
+            r#"{"container":{"type":"MESOS","mesos":{"image":{"type":"DOCKER","docker":{"name":"a"}}}}}"#;
+        let container = PluginContainer {
+            id: ContainerId { value: "a".into(), parent: None },
+            info: mesos_api::json::from_str(info).unwrap(),
+            directory: PathBuf::new(),
+            sockets: PathBuf::new(),
+            shared: Vec::new(),
+        };
+        let volumes = container.with_endpoint("unix:///x/endpoint.sock").container.unwrap().volumes;
+        assert_eq!((volumes[0].host_path(), volumes[0].container_path.as_str()), ("/x", "/x"));
     }
 
     #[tokio::test]
@@ -244,6 +281,7 @@ mod tests {
             info: CsiPluginContainerInfo::default(),
             directory: directory.path().join("a"),
             sockets: directory.path().join("long".repeat(SOCKET_PATH_MAX / 4)),
+            shared: Vec::new(),
         };
         container.remember().unwrap();
         let socket = container.socket().unwrap();

@@ -44,10 +44,18 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
         if !info.has_mounts() {
             return Ok(());
         }
+        // Copied while this namespace still passes its mounts on.
+        let shared: Vec<Tree> = info.shared.iter().map(|path| copy(path)).collect::<Result<_, _>>()?;
         mounts::keep_to_ourselves()?;
         info.mounts.iter().try_for_each(mount)?;
-        let Some(rootfs) = &info.rootfs else { return Ok(()) };
-        mounts::change_root(rootfs)
+        info.rootfs.as_deref().map_or(Ok(()), mounts::change_root)?;
+        // Not before the old root is taken away: what is mounted in them would go with it, on the machine, too.
+        info.shared.iter().zip(shared).try_for_each(|(path, tree)| {
+            let target =
+                std::fs::create_dir_all(path).and_then(|()| Place::at(path).map_err(|error| error.cause));
+            let attached = target.and_then(|target| tree.attach(&target, false));
+            attached.map_err(|cause| KernelError::new("mount on", path, cause))
+        })
     };
     entered().map_err(|error: KernelError| error.to_string())?;
     if info.rootfs.is_some() {
@@ -61,6 +69,10 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+fn copy(directory: &Path) -> Result<Tree, KernelError> {
+    Tree::of(&Place::at(directory)?).map_err(|cause| KernelError::new("copy the mounts of", directory, cause))
 }
 
 /// Finds a path that an image has chosen, in the root that this process has by now. It still has rights by which

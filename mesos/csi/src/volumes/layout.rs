@@ -41,10 +41,16 @@ impl Layout {
         self.mounts().join(encode(id))
     }
 
+    /// Where all volumes are staged: plugins must be able to mount there, too.
+    #[must_use]
+    pub fn stages(&self) -> PathBuf {
+        self.root.join("staging")
+    }
+
     /// Where a volume is staged.
     #[must_use]
     pub fn staging(&self, id: &str) -> PathBuf {
-        self.root.join("staging").join(encode(id))
+        self.stages().join(encode(id))
     }
 
     fn record(&self, id: &str) -> PathBuf {

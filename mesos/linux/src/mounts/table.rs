@@ -21,6 +21,18 @@ pub fn below(directory: &Path) -> io::Result<Vec<PathBuf>> {
     Ok(points.map(unescaped).filter(|point| point.starts_with(&directory)).collect())
 }
 
+/// Whether the mount that a directory lies in passes on what is mounted in it.
+pub(super) fn is_shared(directory: &Path) -> io::Result<bool> {
+    let (directory, table) = (directory.canonicalize()?, std::fs::read("/proc/self/mountinfo")?);
+    let around = table.split(|byte| *byte == b'\n').filter_map(|line| {
+        let mut fields = line.split(|byte| *byte == b' ').take_while(|field| *field != b"-");
+        let point = fields.nth(4).map(unescaped).filter(|point| directory.starts_with(point))?;
+        Some((point.as_os_str().len(), fields.any(|field| field.starts_with(b"shared:"))))
+    });
+    // Of several at one place, the last lies on top.
+    Ok(around.max_by_key(|(length, _)| *length).is_some_and(|(_, is_shared)| is_shared))
+}
+
 /// The table writes blanks, tabs, line ends and backslashes as three octal digits.
 fn unescaped(text: &[u8]) -> PathBuf {
     let mut path = Vec::with_capacity(text.len());

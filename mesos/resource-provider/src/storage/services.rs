@@ -53,12 +53,14 @@ impl<'a> Services<'a> {
     ) -> Result<Self, String> {
         let csi = options.work_dir.join("csi");
         let root = csi.join(&plugin.r#type).join(&plugin.name);
+        let layout = Layout::new(&root);
         let [controller, on_node] =
             [ContainerService::ControllerService, ContainerService::NodeService].map(|service| {
                 let info = container_of(plugin, service).cloned().unwrap_or_default();
                 let id = container_id(&options.info, plugin, &info);
                 let directory = root.join("containers").join(&id.value);
-                PluginContainer { id, info, directory, sockets: csi.join(".endpoints") }
+                let shared = vec![layout.mounts(), layout.stages()];
+                PluginContainer { id, info, directory, sockets: csi.join(".endpoints"), shared }
             });
         remove_others(node, options, &root, [&controller.id, &on_node.id]).await;
         let secrets = secrets(node, controller.variable(SECRETS_VARIABLE)).await?;
@@ -94,7 +96,7 @@ impl<'a> Services<'a> {
             controller: controller.plugin.clone(),
             node_service: on_node.plugin.clone(),
             capabilities: capabilities(&controller, &on_node).await?,
-            layout: Layout::new(&root),
+            layout,
             boot_id: boot_id(),
             secrets,
         };
@@ -175,7 +177,7 @@ async fn remove_others(node: &Node, options: &StorageOptions, root: &Path, wante
     for id in there.into_iter().filter(|id| id.value.starts_with(&prefix) && !wanted.contains(&id)) {
         let directory = directory.join(&id.value);
         let info = CsiPluginContainerInfo::default();
-        let container = PluginContainer { id, info, directory, sockets: PathBuf::new() };
+        let container = PluginContainer { id, info, directory, sockets: PathBuf::new(), shared: Vec::new() };
         container.remove(node, &*options.containers).await;
     }
 }

@@ -164,7 +164,12 @@ impl InProcess {
 }
 
 impl Containers for InProcess {
-    fn launch(&self, id: &ContainerId, info: CsiPluginContainerInfo) -> Future<Result<(), String>> {
+    fn launch(
+        &self,
+        id: &ContainerId,
+        info: CsiPluginContainerInfo,
+        _: &[PathBuf],
+    ) -> Future<Result<(), String>> {
         if self.running.lock().unwrap().contains_key(&id.value) {
             return Future::ready(Ok(()));
         }

@@ -94,6 +94,12 @@ impl Isolator for Linux {
             return Ok(());
         }
         info.create.push(Namespace::Mount);
+        for directory in &launch.config.shared_directories {
+            let made = std::fs::create_dir_all(directory);
+            made.map_err(|error| format!("failed to create {}: {error}", directory.display()))?;
+            mesos_linux::mounts::share(directory)?;
+            info.shared.push(directory.clone());
+        }
         if let Some(rootfs) = &launch.config.rootfs {
             info.sandbox = Some(self.sandbox_directory.clone());
             info.rootfs = Some(rootfs.clone());
