@@ -136,6 +136,13 @@ pub(crate) fn grow(device: &str, fs_type: Option<&str>, mounted_at: Option<&Path
     }
 }
 
+/// Makes a file system of the ext family, which is not mounted, as large as its device.
+pub(crate) fn grow_unmounted(device: &str) -> Result<(), Status> {
+    // It fails when it has mended something, too. What is still damaged, the next program refuses.
+    let _ = run("e2fsck", ["-fp", device]);
+    run("resize2fs", [device]).map(drop)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

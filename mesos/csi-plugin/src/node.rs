@@ -2,7 +2,7 @@
 
 use std::fs::{self, File};
 use std::io::ErrorKind;
-use std::os::unix::fs::symlink;
+use std::os::unix::fs::{MetadataExt, symlink};
 use std::path::Path;
 
 use libprocess_grpc::Status;
@@ -23,13 +23,16 @@ use crate::controller::change;
 use crate::mounts;
 use crate::options::{Backing, PublishBy};
 use crate::plugin::Local;
-use crate::record::{Access, Attached, Staged, Volume};
+use crate::record::{Access, Attached, FILE_SYSTEMS, Staged, Volume};
 use crate::request::{self, Range};
 use crate::store::Store;
 use crate::usage;
 
 /// The file system that an image gets when nobody asks for one.
 const FILE_SYSTEM: &str = "ext4";
+
+/// Stands for the file system of an image that somebody has had as a device: he may have written anything.
+const UNKNOWN: &str = "unknown";
 
 #[mesos_csi::async_trait]
 impl Node for Local {
@@ -61,8 +64,15 @@ impl Node for Local {
         request::path("staging_target_path", &request.staging_target_path)?;
         let usage = request::usage(request.volume_capability.as_ref())?;
         self.work(move |local, catalog, store| {
+            let taken = catalog.volumes.values().any(|other| {
+                let staged = other.staged.as_ref().filter(|_| other.id != request.volume_id);
+                staged.is_some_and(|staged| staged.path == request.staging_target_path)
+            });
             let volume = catalog.volume(&request.volume_id)?;
             usage.fits(volume.backing).map_err(Status::failed_precondition)?;
+            if taken {
+                return Err(Status::already_exists("another volume is staged at 'staging_target_path'"));
+            }
             let wanted = Staged { path: request.staging_target_path, usage };
             if volume.staged.as_ref().is_some_and(|staged| *staged != wanted) {
                 let text = format!("the volume '{}' is staged elsewhere, or in another way", volume.id);
@@ -125,7 +135,12 @@ impl Node for Local {
             if taken {
                 return Err(Status::already_exists("another volume is published at 'target_path'"));
             }
-            let wanted = Attached { usage, readonly: request.readonly };
+            let readonly = request.readonly || volume.attached.as_ref().is_some_and(|it| it.readonly);
+            if readonly && usage.access.is_block() {
+                // A mount that is read-only keeps nobody from writing to the device on it.
+                return Err(Status::failed_precondition("a block device cannot be published read-only"));
+            }
+            let wanted = Attached { usage, readonly };
             match volume.published.get(&request.target_path) {
                 Some(published) if *published == wanted => {}
                 Some(_) => {
@@ -231,6 +246,21 @@ fn access_at(volume: &Volume, path: &str) -> Result<Access, Status> {
     })
 }
 
+/// What the user of a device has left on its image: nothing, or a file system. All else would be lost by making one.
+fn file_system_on(image: &Path) -> Result<Option<String>, Status> {
+    if fs::metadata(image).is_ok_and(|found| found.blocks() == 0) {
+        return Ok(None);
+    }
+    let options = ["--probe", "--match-tag=TYPE", "--output=value"].map(Path::new);
+    match run("blkid", options.into_iter().chain([image])) {
+        Ok(found) if FILE_SYSTEMS.contains(&found.as_str()) => Ok(Some(found)),
+        _ => Err(Status::failed_precondition(format!(
+            "the volume was written to as a block device, and blkid finds none of {} on it: use it as a device",
+            FILE_SYSTEMS.join(", ")
+        ))),
+    }
+}
+
 /// Undoes what was done at a path for a container.
 fn unpublish(target: &Path) -> Result<(), Status> {
     mounts::unmount(target)?;
@@ -250,6 +280,7 @@ impl Local {
             return Ok(());
         }
         let Access::Mount { fs_type, flags } = &staged.usage.access else {
+            change(volume, store, |volume| volume.fs_type = Some(UNKNOWN.to_owned()))?;
             return mounts::attach(&content).map(drop);
         };
         create_directory(path)?;
@@ -258,6 +289,10 @@ impl Local {
         }
         if volume.backing == Backing::Directory {
             return mounts::bind(&content, path, &[], false);
+        }
+        if volume.fs_type.as_deref() == Some(UNKNOWN) {
+            let found = file_system_on(&content)?;
+            change(volume, store, |volume| volume.fs_type = found)?;
         }
         let device = mounts::attach(&content)?;
         let fs_type = if fs_type.is_empty() { None } else { Some(fs_type.clone()) };
@@ -269,15 +304,23 @@ impl Local {
             (Some(there), _) => there.clone(),
             (None, wanted) => {
                 let wanted = wanted.unwrap_or_else(|| FILE_SYSTEM.to_owned());
-                let quiet = if wanted == "xfs" { "-q" } else { "-qF" };
-                run(&format!("mkfs.{wanted}"), [quiet, &device])?;
+                // All that can be on it is a file system that was being made.
+                let anyway = if wanted == "xfs" { "-qf" } else { "-qF" };
+                run(&format!("mkfs.{wanted}"), [anyway, &device])?;
                 change(volume, store, |volume| volume.fs_type = Some(wanted.clone()))?;
                 wanted
             }
         };
         mounts::mount(&device, path, &fs_type, flags)?;
         // A copy may be larger than what it was copied from, and the volume may have grown while it was nowhere.
-        mounts::grow(&device, Some(&fs_type), Some(path))
+        let grown = mounts::grow(&device, Some(&fs_type), Some(path));
+        if grown.is_ok() || fs_type == "xfs" {
+            return grown;
+        }
+        // What is mounted grows only for who has CAP_SYS_RESOURCE.
+        mounts::unmount(path)?;
+        mounts::grow_unmounted(&device)?;
+        mounts::mount(&device, path, &fs_type, flags)
     }
 
     fn unstage(&self, volume: &Volume, store: &Store, path: &Path) -> Result<(), Status> {

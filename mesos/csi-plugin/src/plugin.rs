@@ -1,6 +1,7 @@
 //! Starting and ending the plugin.
 
 use std::collections::BTreeMap;
+use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -19,6 +20,7 @@ use crate::store::Store;
 #[derive(Debug)]
 pub struct LocalPlugin {
     server: Server,
+    lock: Arc<File>,
 }
 
 /// Why the plugin does not start.
@@ -46,6 +48,8 @@ pub(crate) struct Local {
     store: Store,
     /// One call at a time works with volumes: nobody sees one that is half made.
     catalog: Mutex<Catalog>,
+    /// Held for as long as anything answers.
+    _lock: Arc<File>,
 }
 
 impl LocalPlugin {
@@ -53,33 +57,35 @@ impl LocalPlugin {
     ///
     /// # Errors
     ///
-    /// When what is kept in [`Options::root`] cannot be read, or nobody can listen at the socket.
+    /// When what is kept in [`Options::root`] cannot be read, another plugin serves it, or nobody can listen at the socket.
     pub async fn start(node: &Node, options: Options, socket: &Path) -> Result<Self, StartError> {
         let store = Store::new(options.root.clone());
         let wrong = |reason: String| StartError::Root { root: options.root.clone(), reason };
         let read = node.run_blocking({
             let store = store.clone();
-            move || store.load()
+            move || Ok((Arc::new(store.lock()?), store.load()?))
         });
-        let catalog = read.await.map_err(|error| wrong(error.to_string()))?.map_err(wrong)?;
+        let (lock, catalog) = read.await.map_err(|error| wrong(error.to_string()))?.map_err(wrong)?;
         info!(
             root = %options.root.display(), volumes = catalog.volumes.len(), snapshots = catalog.snapshots.len(),
             "serving volumes"
         );
-        let local =
-            Local { options: Arc::new(options), node: node.clone(), store, catalog: Mutex::new(catalog) };
+        let (options, catalog) = (Arc::new(options), Mutex::new(catalog));
+        let local = Local { options, node: node.clone(), store, catalog, _lock: Arc::clone(&lock) };
         let server = Server::builder()
             .add_service(IdentityServer::new(local.clone()))
             .add_service(ControllerServer::new(local.clone()))
             .add_service(NodeServer::new(local))
             .bind_unix(socket, node)
             .await?;
-        Ok(Self { server })
+        Ok(Self { server, lock })
     }
 
     /// Ends it after the calls that are under way. Volumes stay as they are, mounted ones as well.
     pub async fn stop(self) {
         self.server.shutdown().await;
+        // If that fails, the lock goes with the process.
+        let _ = self.lock.unlock();
     }
 }
 

@@ -93,7 +93,7 @@ impl Access {
 }
 
 /// The file systems that images get.
-const FILE_SYSTEMS: [&str; 3] = ["ext4", "ext3", "xfs"];
+pub(crate) const FILE_SYSTEMS: [&str; 3] = ["ext4", "ext3", "xfs"];
 
 impl Usage {
     /// Reads a capability.

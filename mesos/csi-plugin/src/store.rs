@@ -1,7 +1,7 @@
 //! Volumes and snapshots on disk.
 
 use std::ffi::OsStr;
-use std::fs::{self, File};
+use std::fs::{self, File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -9,6 +9,7 @@ use libprocess_grpc::Status;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tracing::warn;
+use uuid::Uuid;
 
 use crate::catalog::Catalog;
 use crate::commands::run;
@@ -59,6 +60,19 @@ impl Store {
         self.directory(Kind::Volumes, &volume.id).join(name_of(volume.backing))
     }
 
+    /// Keeps other plugins out: one would not know of the other's volumes, and remove those that are being made.
+    pub(crate) fn lock(&self) -> Result<File, String> {
+        let root = fs::create_dir_all(&self.root).and_then(|()| File::open(&self.root));
+        let root = root.map_err(|error| error.to_string())?;
+        match root.try_lock() {
+            Err(TryLockError::WouldBlock) => {
+                Err("another plugin serves them: end that one, or take another directory".to_owned())
+            }
+            // Not every file system has locks.
+            Ok(()) | Err(TryLockError::Error(_)) => Ok(root),
+        }
+    }
+
     /// Reads what there is.
     pub(crate) fn load(&self) -> Result<Catalog, String> {
         let mut catalog = Catalog::default();
@@ -83,6 +97,12 @@ impl Store {
             let record = path.join("record.json");
             // What cannot be looked at is not known to be missing.
             if !record.try_exists().map_err(|error| wrong(&record, &error))? {
+                // Others have a directory `volumes`, too: an agent does, and Docker.
+                if path.file_name().and_then(OsStr::to_str).is_none_or(|name| Uuid::try_parse(name).is_err())
+                {
+                    warn!(path = %path.display(), "leaving alone what this plugin has not made");
+                    continue;
+                }
                 warn!(path = %path.display(), "removing what is left of a volume or snapshot that has no record");
                 if let Err(error) = stout::fs::remove_dir(&path) {
                     warn!(path = %path.display(), %error, "it cannot be removed");

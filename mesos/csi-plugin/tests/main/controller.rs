@@ -343,10 +343,31 @@ async fn controller_expand_volume_grows_and_never_shrinks() {
 async fn volumes_are_there_after_a_restart_and_what_was_half_made_is_not() {
     let mut world = World::new().await;
     let volume = world.create("a").await;
-    std::fs::create_dir_all(world.path("volumes/volumes/half/data")).unwrap();
+    let half = world.path("volumes/volumes/8b0e5f3c-2f0a-4c55-9d4e-0f6a1b2c3d4e");
+    std::fs::create_dir_all(half.join("data")).unwrap();
     world.restart(|options| options.publish_by = PublishBy::Link).await;
     assert_eq!(world.create("a").await, volume);
-    assert!(!world.path("volumes/volumes/half").exists());
+    assert!(!half.exists());
     assert_eq!(world.ok(ListVolumesRequest::default()).await.entries.len(), 1);
+    world.end().await;
+}
+
+#[tokio::test]
+async fn what_others_have_in_the_root_stays() {
+    let mut world = World::new().await;
+    let of_an_agent = world.path("volumes/volumes/roles/db/data");
+    std::fs::create_dir_all(&of_an_agent).unwrap();
+    world.restart(|_| {}).await;
+    assert!(of_an_agent.exists());
+    world.end().await;
+}
+
+#[tokio::test]
+async fn root_is_served_by_one_plugin_at_a_time() {
+    let world = World::new().await;
+    let options = mesos_csi_plugin::Options::new(world.path("volumes"), "second");
+    let second = mesos_csi_plugin::LocalPlugin::start(&world.node, options, &world.path("second.sock")).await;
+    let error = second.unwrap_err().to_string();
+    assert!(error.contains("another plugin serves them"), "{error}");
     world.end().await;
 }

@@ -7,7 +7,7 @@ use libprocess_grpc::Code;
 use mesos_api::csi::v1::*;
 use mesos_csi_plugin::{Backing, PublishBy};
 
-use crate::world::{MB, World, block, create, delete, detach, parameters, range};
+use crate::world::{MB, World, attach, block, create, delete, detach, parameters, range};
 
 /// Takes away, also after a failure, what is mounted below a directory, and its loop devices.
 struct Mounts(String);
@@ -152,6 +152,67 @@ async fn block_volumes_are_devices() {
     let mut text = [0; 3];
     std::fs::File::open(world.path("target")).unwrap().read_exact(&mut text).unwrap();
     assert_eq!(&text, b"raw");
+    take_away(&world, &id).await;
+    world.end().await;
+}
+
+/// Lets somebody have a volume as a device.
+async fn use_as_device(world: &World, id: &str, user: impl FnOnce(&std::path::Path)) {
+    world.ok(NodeStageVolumeRequest { volume_capability: Some(block()), ..world.stage(id) }).await;
+    world.ok(NodePublishVolumeRequest { volume_capability: Some(block()), ..world.publishing(id) }).await;
+    user(&world.path("target"));
+    std::fs::File::open(world.path("target")).unwrap().sync_all().unwrap();
+    world.ok(world.unpublish(id)).await;
+    world.ok(world.unstage(id)).await;
+}
+
+#[tokio::test]
+async fn node_stage_volume_formats_nothing_that_was_written_to_a_device() {
+    let Some((world, _mounts)) = world(Backing::Image).await else { return };
+    let id = world.create("a").await.volume_id;
+    use_as_device(&world, &id, |device| std::fs::write(device, "raw").unwrap()).await;
+    assert_eq!(world.code(world.stage(&id)).await, Code::FailedPrecondition);
+
+    std::fs::create_dir(world.path("content")).unwrap();
+    std::fs::write(world.path("content/file"), "text").unwrap();
+    use_as_device(&world, &id, |device| {
+        assert!(std::fs::read(device).unwrap().starts_with(b"raw"));
+        let made = Command::new("mkfs.ext4").args(["-qF", "-d", &world.text("content")]).arg(device).output();
+        assert!(made.unwrap().status.success());
+    })
+    .await;
+    world.publish(&id).await;
+    assert_eq!(std::fs::read_to_string(world.path("target/file")).unwrap(), "text");
+    take_away(&world, &id).await;
+    world.end().await;
+}
+
+#[tokio::test]
+async fn node_stage_volume_grows_what_was_expanded_while_it_was_nowhere() {
+    let Some((world, _mounts)) = world(Backing::Image).await else { return };
+    let id = world.create("a").await.volume_id;
+    world.ok(world.stage(&id)).await;
+    world.ok(world.unstage(&id)).await;
+    let (volume_id, capacity_range) = (id.clone(), range(30 * MB, 0));
+    world.ok(ControllerExpandVolumeRequest { volume_id, capacity_range, ..Default::default() }).await;
+    world.publish(&id).await;
+    std::fs::write(world.path("target/large"), vec![0; 11 * MB as usize]).unwrap();
+    take_away(&world, &id).await;
+    world.end().await;
+}
+
+#[tokio::test]
+async fn node_publish_volume_lets_nobody_write_to_what_is_read_only() {
+    let Some((world, _mounts)) = world(Backing::Image).await else { return };
+    let id = world.create("a").await.volume_id;
+    world.ok(ControllerPublishVolumeRequest { readonly: true, ..attach(&id) }).await;
+    world.ok(NodeStageVolumeRequest { volume_capability: Some(block()), ..world.stage(&id) }).await;
+    let device = NodePublishVolumeRequest { volume_capability: Some(block()), ..world.publishing(&id) };
+    assert_eq!(world.code(device).await, Code::FailedPrecondition);
+    world.ok(world.unstage(&id)).await;
+    world.ok(world.stage(&id)).await;
+    world.ok(world.publishing(&id)).await;
+    assert!(std::fs::write(world.path("target/file"), "text").is_err());
     take_away(&world, &id).await;
     world.end().await;
 }

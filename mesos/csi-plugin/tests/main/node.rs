@@ -133,21 +133,25 @@ async fn node_publish_volume_is_for_one_place_unless_several_may_write() {
 
     let several = capability(Mode::SingleNodeMultiWriter, AccessType::Mount(MountVolume::default()));
     let shared = world.create("b").await.volume_id;
-    let stage = NodeStageVolumeRequest { volume_capability: Some(several.clone()), ..world.stage(&shared) };
+    let stage = NodeStageVolumeRequest {
+        staging_target_path: world.text("second"),
+        volume_capability: Some(several.clone()),
+        ..world.stage(&shared)
+    };
     world.ok(stage).await;
+    let at = |target| NodePublishVolumeRequest {
+        staging_target_path: world.text("second"),
+        target_path: world.text(target),
+        volume_capability: Some(several.clone()),
+        ..world.publishing(&shared)
+    };
     for target in ["one", "two"] {
-        let request = NodePublishVolumeRequest {
-            target_path: world.text(target),
-            volume_capability: Some(several.clone()),
-            ..world.publishing(&shared)
-        };
-        world.ok(request).await;
+        world.ok(at(target)).await;
     }
     std::fs::write(world.path("one/file"), "shared").unwrap();
     assert_eq!(std::fs::read_to_string(world.path("two/file")).unwrap(), "shared");
     // A place has one volume.
-    let taken = NodePublishVolumeRequest { volume_capability: Some(several), ..world.publishing(&shared) };
-    assert_eq!(world.code(taken).await, Code::AlreadyExists);
+    assert_eq!(world.code(at("target")).await, Code::AlreadyExists);
     assert_eq!(std::fs::read_to_string(world.path("target/file")).unwrap(), "text");
     world.end().await;
 }
@@ -234,5 +238,14 @@ async fn node_expand_volume_follows_the_controller() {
     for (request, code) in rows {
         assert_eq!(world.code(request.clone()).await, code, "{request:?}");
     }
+    world.end().await;
+}
+
+#[tokio::test]
+async fn node_stage_volume_refuses_the_place_of_another_volume() {
+    let world = World::new().await;
+    let (first, second) = (world.create("a").await, world.create("b").await);
+    world.ok(world.stage(&first.volume_id)).await;
+    assert_eq!(world.code(world.stage(&second.volume_id)).await, Code::AlreadyExists);
     world.end().await;
 }

@@ -15,7 +15,7 @@ pub(crate) const NODE: &str = "node-1";
 pub(crate) const MB: i64 = 1 << 20;
 
 pub(crate) struct World {
-    node: Node,
+    pub(crate) node: Node,
     pub(crate) directory: tempfile::TempDir,
     plugin: Option<LocalPlugin>,
     client: Plugin,
