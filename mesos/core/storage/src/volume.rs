@@ -108,7 +108,7 @@ impl Volume {
             Ok(Created | NodeReady | ControllerPublish | ControllerUnpublish) => {}
             Ok(Published | NodePublish | NodeUnpublish | VolReady | NodeStage | NodeUnstage) => {
                 if !record.boot_id.is_empty() && record.boot_id != boot_id {
-                    record.boot_id.clear();
+                    // The old boot id stays, and says that the plugin may remember the volume on the node.
                     record.set_state(NodeReady);
                 }
             }
@@ -168,6 +168,8 @@ impl Volume {
             (Goal::Published, Created | ControllerPublish | Unknown) => Some(Action::ControllerPublish),
             (Goal::Published, NodeReady | NodeStage) => Some(Action::NodeStage),
             (Goal::Published, VolReady | NodePublish) => Some(Action::NodePublish),
+            // It was here before the machine was started anew.
+            (Goal::Created, NodeReady) if !self.record.boot_id.is_empty() => Some(Action::NodeUnpublish),
             // What was begun is undone in full before it is done anew.
             (_, NodeUnpublish) | (Goal::Created, Published | NodePublish) => Some(Action::NodeUnpublish),
             (_, NodeUnstage) | (Goal::Created, VolReady | NodeStage) => Some(Action::NodeUnstage),
@@ -260,6 +262,15 @@ mod tests {
         assert_eq!(other.next(Goal::Published, ALL, "later"), Some(Action::NodeStage));
         let unknown = Volume::recover(VolumeState::default(), "boot");
         assert_eq!(unknown, Err(UnknownState(0)));
+    }
+
+    #[test]
+    fn after_another_boot_the_plugin_is_told_of_all_that_is_undone() {
+        let mut published = volume();
+        walk(&mut published, Goal::Published, ALL);
+        let mut other = Volume::recover(published.record().clone(), "later").unwrap();
+        let all = [Action::NodeUnpublish, Action::NodeUnstage, Action::ControllerUnpublish];
+        assert_eq!(walk(&mut other, Goal::Created, ALL), all);
     }
 
     proptest! {
