@@ -3,13 +3,14 @@
 mod layout;
 mod process;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use libprocess::{Node, Pid};
 use libprocess_grpc::Code;
+use mesos_api::csi::v1::volume_capability::AccessType;
 use mesos_api::csi::v1::{
     self, CapacityRange, ControllerPublishVolumeRequest, ControllerUnpublishVolumeRequest,
     CreateVolumeRequest, DeleteVolumeRequest, GetCapacityRequest, ListVolumesRequest,
@@ -170,6 +171,7 @@ impl Volumes {
                 return Err(nonsense(format!("it has more than {VOLUMES_MAX} volumes")).into());
             }
             if page.next_token.is_empty() {
+                self.spare(volumes.keys().cloned().collect());
                 return Ok(volumes.into_values().collect());
             }
             if page.next_token == starting_token {
@@ -180,7 +182,8 @@ impl Volumes {
         Err(nonsense(format!("its pages do not end after {} volumes", volumes.len())).into())
     }
 
-    /// How many bytes can still be made into volumes of this kind here; 0 if the plugin does not tell.
+    /// How many bytes can still be made into volumes of this kind here; 0 if the plugin does not tell, or knows
+    /// no such kind.
     ///
     /// # Errors
     ///
@@ -198,7 +201,14 @@ impl Volumes {
             parameters: parameters.clone(),
             accessible_topology: self.options.capabilities.topology.clone(),
         };
-        let answer = self.options.controller.call(request).await?;
+        let answer = match self.options.controller.call(request).await {
+            // Profiles are never taken back, and one may be meant for another plugin.
+            Err(error) if error.code() == Some(Code::InvalidArgument) => {
+                warn!(%error, "the plugin has no room for a kind of volume that it does not understand");
+                return Ok(0);
+            }
+            answer => answer?,
+        };
         // The answer was checked: it is not negative.
         Ok(u64::try_from(answer.available_capacity).unwrap_or_default())
     }
@@ -238,8 +248,10 @@ impl Volumes {
         if info.capacity != 0 && info.capacity < bytes {
             let reason =
                 format!("'volume.capacity_bytes' is {}, although {bytes} were asked for", info.capacity);
-            // It is of no use to anybody, unless the plugin has named one that is in use.
-            if self.find(&info.id).await?.is_none() {
+            // It is of no use to anybody, unless the plugin has named one that was there before.
+            let id = info.id.clone();
+            let is_old = self.pid.ask(move |process, _cx| process.is_old(&id));
+            if !is_old.await.map_err(|_| VolumesError::Ended)? {
                 self.delete_in_storage(&info.id).await?;
             }
             return Err(CallError::Answer { call: "CreateVolume", reason }.into());
@@ -265,7 +277,8 @@ impl Volumes {
         if let Some(entry) = self.find(&info.id).await? {
             let volume = entry.lock().await.map_err(|_| VolumesError::Ended)?;
             return match volume.as_ref().and_then(Volume::capability) {
-                Some(known) if known == capability => Ok(()),
+                // One that was made by a profile, for an agent of another id, is used as that profile said.
+                Some(known) if is_block(known) == is_block(capability) => Ok(()),
                 _ => Err(unusable("it is in use in another way")),
             };
         }
@@ -288,6 +301,11 @@ impl Volumes {
     pub fn recall(&self, id: &str, volume: Volume) {
         let id = id.to_owned();
         self.pid.tell(move |process, _cx| process.add(id, volume));
+    }
+
+    /// Says which volumes are there, in use or not. None of them is deleted because the plugin gives it for a new one.
+    pub fn spare(&self, ids: BTreeSet<String>) {
+        self.pid.tell(move |process, _cx| process.spare(ids));
     }
 
     /// Brings a volume to where a container finds it, and says where that is.
@@ -383,8 +401,7 @@ impl Volumes {
 
     async fn delete_in_storage(&self, id: &str) -> Result<(), VolumesError> {
         let request = DeleteVolumeRequest { volume_id: id.to_owned(), secrets: self.options.secrets.clone() };
-        self.options.controller.call_with(request, Retry::UNTIL_ANSWERED).await?;
-        Ok(())
+        undone(self.options.controller.call_with(request, Retry::UNTIL_ANSWERED).await)
     }
 
     async fn find(&self, id: &str) -> Result<Option<Entry>, VolumesError> {
@@ -483,22 +500,34 @@ impl Volumes {
             }
             Action::NodeUnpublish => {
                 let request = NodeUnpublishVolumeRequest { volume_id, target_path: path(target.clone())? };
-                node_service.call(request).await?;
+                undone(node_service.call(request).await)?;
                 self.on_disk(move || layout::remove_empty(&target)).await?;
             }
             Action::NodeUnstage => {
                 let request = NodeUnstageVolumeRequest { volume_id, staging_target_path };
-                node_service.call(request).await?;
+                undone(node_service.call(request).await)?;
                 let directory = layout.staging(id);
                 self.on_disk(move || layout::remove_empty(&directory)).await?;
             }
             Action::ControllerUnpublish => {
                 let request = ControllerUnpublishVolumeRequest { volume_id, node_id, secrets };
-                controller.call(request).await?;
+                undone(controller.call(request).await)?;
             }
         }
         Ok(())
     }
+}
+
+/// Of a volume that has vanished, nothing is left to undo. Its disk could never be destroyed otherwise.
+fn undone<T>(answer: Result<T, CallError>) -> Result<(), VolumesError> {
+    match answer {
+        Err(error) if error.code() != Some(Code::NotFound) => Err(error.into()),
+        _ => Ok(()),
+    }
+}
+
+fn is_block(capability: &VolumeCapability) -> bool {
+    matches!(capability.access_type, Some(AccessType::Block(_)))
 }
 
 fn parent(path: &Path) -> PathBuf {

@@ -1,6 +1,6 @@
 //! Which volumes there are.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use libprocess::Process;
 use libprocess::sync::Mutex;
@@ -13,6 +13,8 @@ pub(super) type Entry = Mutex<Option<Volume>>;
 #[derive(Debug)]
 pub(super) struct VolumesProcess {
     volumes: BTreeMap<String, Entry>,
+    /// Those that were there when somebody last looked.
+    spared: BTreeSet<String>,
 }
 
 impl Process for VolumesProcess {}
@@ -20,7 +22,15 @@ impl Process for VolumesProcess {}
 impl VolumesProcess {
     pub(super) fn new(volumes: Vec<(String, Volume)>) -> Self {
         let volumes = volumes.into_iter().map(|(id, volume)| (id, Mutex::new(Some(volume)))).collect();
-        Self { volumes }
+        Self { volumes, spared: BTreeSet::new() }
+    }
+
+    pub(super) fn spare(&mut self, ids: BTreeSet<String>) {
+        self.spared = ids;
+    }
+
+    pub(super) fn is_old(&self, id: &str) -> bool {
+        self.spared.contains(id) || self.volumes.contains_key(id)
     }
 
     pub(super) fn ids(&self) -> Vec<String> {

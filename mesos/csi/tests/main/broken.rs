@@ -95,6 +95,19 @@ async fn volume_that_is_too_small_is_deleted() {
 }
 
 #[tokio::test]
+async fn volume_that_was_there_is_not_deleted_when_it_is_given_for_a_larger_one() {
+    let world = World::new().await;
+    let volumes = world.volumes().await;
+    let old = volumes.create("a", 99, &mount(), &Default::default()).await.unwrap().id;
+    volumes.delete(&old, false).await.unwrap();
+    volumes.list().await.unwrap();
+    world.script.then("CreateVolume", Fault::Size(99));
+    volumes.create("a", 100, &mount(), &Default::default()).await.unwrap_err();
+    assert_eq!(world.script.volumes(), [old]);
+    world.end().await;
+}
+
+#[tokio::test]
 async fn pages_that_do_not_end_are_given_up() {
     let world = World::new().await;
     let volumes = world.volumes().await;

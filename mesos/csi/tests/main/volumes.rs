@@ -1,6 +1,7 @@
 //! The way of volumes to containers and back.
 
 use libprocess_grpc::Code;
+use mesos_api::csi::v1::volume_capability::{AccessType, BlockVolume, MountVolume};
 use mesos_csi::VolumesError;
 
 use crate::world::{Fault, World, mount, quick, volumes};
@@ -89,5 +90,33 @@ async fn volume_that_was_there_is_adopted_and_not_deleted() {
     volumes.publish("old").await.unwrap();
     volumes.delete("old", false).await.unwrap();
     assert_eq!(world.script.volumes(), ["old"]);
+    world.end().await;
+}
+
+/// So it is offered to an agent that has got another id.
+#[tokio::test]
+async fn volume_of_a_profile_is_adopted_without_one() {
+    let world = World::new().await;
+    let volumes = world.volumes().await;
+    let (mut ext4, mut block) = (mount(), mount());
+    ext4.access_type = Some(AccessType::Mount(MountVolume { fs_type: "ext4".into(), ..Default::default() }));
+    block.access_type = Some(AccessType::Block(BlockVolume {}));
+    let volume = volumes.create("a", 100, &ext4, &Default::default()).await.unwrap();
+    volumes.adopt(&volume, &mount(), &Default::default()).await.unwrap();
+    volumes.adopt(&volume, &block, &Default::default()).await.unwrap_err();
+    world.end().await;
+}
+
+#[tokio::test]
+async fn volume_that_has_vanished_can_be_deleted() {
+    let world = World::new().await;
+    let volumes = world.volumes().await;
+    let id = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap().id;
+    volumes.publish(&id).await.unwrap();
+    for call in ["NodeUnpublishVolume", "NodeUnstageVolume", "ControllerUnpublishVolume", "DeleteVolume"] {
+        world.script.then(call, Fault::Code(Code::NotFound));
+    }
+    volumes.delete(&id, true).await.unwrap();
+    assert_eq!(volumes.known().await.unwrap(), [""; 0]);
     world.end().await;
 }

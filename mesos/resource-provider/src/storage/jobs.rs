@@ -8,7 +8,7 @@ use mesos_api::v1::{Resource, Uuid};
 use mesos_csi::{VolumeInfo, Volumes, VolumesError};
 use mesos_resources::Resources;
 use mesos_storage::conversion::{Create, Wanted, origin};
-use mesos_storage::disks::{Found, FoundVolume};
+use mesos_storage::disks::{Found, FoundVolume, volume_id};
 use mesos_storage::profiles::Mapping;
 use mesos_storage::provider::{Job, Made};
 use mesos_storage::volume::Volume;
@@ -39,6 +39,7 @@ pub(super) async fn perform(
 
 /// Of volumes that no container has used yet, there is no record but the disks that they are.
 pub(super) fn recall(volumes: &Volumes, disks: &Resources, profiles: &Mapping) {
+    volumes.spare(disks.iter().filter_map(volume_id).map(str::to_owned).collect());
     for create in disks.iter().filter_map(|disk| origin(disk, profiles)) {
         if let Wanted::Existing(there) = create.volume {
             volumes.recall(&there.id, Volume::created(create.capability, there.context, create.parameters));

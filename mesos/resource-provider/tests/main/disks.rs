@@ -227,6 +227,20 @@ async fn new_profile_is_a_new_pool() {
 }
 
 #[tokio::test]
+async fn profile_that_the_plugin_does_not_understand_leaves_the_others_their_pools() {
+    let mut world = World::new().await;
+    let storage = Storage::new(&world);
+    let (provider, _) = storage.start(&mut world).await;
+    let how = r#""volume_capabilities":{"mount":{},"access_mode":{"mode":"SINGLE_NODE_WRITER"}}"#;
+    let more = format!(r#""more":{{{how}}},"strange":{{{how},"create_parameters":{{"kind":"fast"}}}},"fs":"#);
+    std::fs::write(world.directory.path().join("profiles.json"), PROFILES.replace(r#""fs":"#, &more))
+        .unwrap();
+    assert_eq!(world.state().await.resources.len(), 2);
+    provider.stop().await;
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
 async fn plugin_that_hangs_is_killed_counted_and_started_again() {
     let mut world = World::new().await;
     let mut storage = Storage::new(&world);
