@@ -194,6 +194,11 @@ impl Workload {
         update: UpdateOperationStatus,
         out: &mut Vec<Effect>,
     ) {
+        let mut others = self.providers.iter().filter(|(other, _)| **other != id.value);
+        if others.any(|(_, other)| other.operations.contains_key(&update.operation_uuid.value)) {
+            return out
+                .push(Effect::Note(format!("ignoring what provider {id} says of another's operation")));
+        }
         if let Some(provider) = self.providers.get_mut(&id.value).map(Arc::make_mut)
             && let Some(operation) = provider.operations.get_mut(&update.operation_uuid.value)
             && !is_over(operation.latest_status.state())

@@ -27,8 +27,12 @@ pub(super) fn call(call: &Call) -> Result<(), String> {
         }
     }
     expect(call.resource_provider_id.is_some(), "resource_provider_id")?;
-    match (&call.update_state, &call.resource_provider_id) {
-        (Some(update), Some(id)) if call.r#type() == Type::UpdateState => state(update, id),
+    match (&call.update_state, &call.update_operation_status, &call.resource_provider_id) {
+        (Some(update), _, Some(id)) if call.r#type() == Type::UpdateState => state(update, id),
+        // What it made would pass for the agent's own, and stay when the provider is gone.
+        (_, Some(update), Some(id)) if call.r#type() == Type::UpdateOperationStatus => {
+            own("update_operation_status.status.converted_resources", &update.status.converted_resources, id)
+        }
         _ => Ok(()),
     }
 }
@@ -62,14 +66,14 @@ fn state(update: &UpdateState, id: &ResourceProviderId) -> Result<(), String> {
     for operation in &update.operations {
         is_uuid("update_state.operations.uuid", &operation.uuid)?;
     }
-    let foreign = |resource: &&Resource| resource.provider_id.as_ref() != Some(id);
-    if let Some(resource) = update.resources.iter().find(foreign) {
-        return Err(format!(
-            "'update_state.resources' has '{}' without the 'provider_id' {id}",
-            resource.name
-        ));
+    own("update_state.resources", &update.resources, id)
+}
+
+fn own(field: &str, resources: &[Resource], id: &ResourceProviderId) -> Result<(), String> {
+    match resources.iter().find(|resource| resource.provider_id.as_ref() != Some(id)) {
+        Some(resource) => Err(format!("'{field}' has '{}' without the 'provider_id' {id}", resource.name)),
+        None => Ok(()),
     }
-    Ok(())
 }
 
 fn is_uuid(field: &str, uuid: &Uuid) -> Result<(), String> {
@@ -98,6 +102,13 @@ mod tests {
             )
         };
         let uuid = "AAAAAAAAAAAAAAAAAAAAAA==";
+        let made = |owner: &str| {
+            format!(
+                r#"{{"type":"UPDATE_OPERATION_STATUS","resource_provider_id":{{"value":"a"}},"update_operation_status":
+                {{"operation_uuid":{{"value":"{uuid}"}},"status":{{"state":"OPERATION_FINISHED","converted_resources":[{}]}}}}}}"#,
+                disk(owner)
+            )
+        };
         let subscribe = |info: &str| {
             format!(r#"{{"type":"SUBSCRIBE","subscribe":{{"resource_provider_info":{{{info}}}}}}}"#)
         };
@@ -112,6 +123,8 @@ mod tests {
             (update("b", uuid), "without the 'provider_id' a"),
             (update("a", "AAAA"), "it has 3 bytes"),
             (update("a", uuid), ""),
+            (made("b"), "converted_resources' has 'disk' without the 'provider_id' a"),
+            (made("a"), ""),
         ];
         for (json, expected) in rows {
             let error =

@@ -127,6 +127,16 @@ fn disk_stays_what_it_is_when_the_operation_fails() {
 }
 
 #[test]
+fn no_provider_ends_the_operation_of_another() {
+    let mut world = provided();
+    create(&mut world);
+    let Input::ProviderStatus(_, update) = ended(OperationState::OperationFailed) else { panic!() };
+    let status = OperationStatus { uuid: None, ..update.status.clone() };
+    world.apply(Input::ProviderStatus("other".into(), Box::new(UpdateOperationStatus { status, ..*update })));
+    assert!(!world.effects.iter().any(|effect| matches!(effect, Effect::OperationStatus(_))));
+}
+
+#[test]
 fn operations_that_nobody_knows_are_dropped_by_whoever_had_them() {
     let mut world = provided();
     let asked = |operation_id: Option<&str>, resource_provider_id| reconcile::Operation {
