@@ -25,30 +25,42 @@ use tokio::sync::oneshot;
 
 struct Licenses {
     count: f64,
+    id: Option<ResourceProviderId>,
+    version: u128,
 }
 
-impl Provider for Licenses {
-    fn subscribed(&mut self, driver: &Driver<Self>, id: ResourceProviderId) {
-        println!("subscribed as {id}");
+impl Licenses {
+    /// Says what there is, in another version each time.
+    fn tell(&mut self, driver: &Driver<Self>) {
         let licenses = Resource {
-            provider_id: Some(id),
+            provider_id: self.id.clone(),
             name: "licenses".into(),
             r#type: Type::Scalar.into(),
             scalar: Some(Scalar { value: self.count }),
             ..Resource::default()
         };
-        // Another version whenever the number changes by itself.
-        let resource_version_uuid = [1; 16].into();
+        self.version += 1;
+        let resource_version_uuid = self.version.to_be_bytes().into();
         driver.update_state(UpdateState {
             resources: vec![licenses],
             resource_version_uuid,
             ..UpdateState::default()
         });
     }
+}
+
+impl Provider for Licenses {
+    fn subscribed(&mut self, driver: &Driver<Self>, id: ResourceProviderId) {
+        println!("subscribed as {id}");
+        self.id = Some(id);
+        self.tell(driver);
+    }
 
     /// Licenses cannot be turned into anything else, or reserved.
     fn apply(&mut self, driver: &Driver<Self>, operation: ApplyOperation) {
         refuse(driver, operation.operation_uuid, OperationState::OperationFailed);
+        // Master and agent take a reservation for made until they hear otherwise.
+        self.tell(driver);
     }
 
     fn reconcile(&mut self, driver: &Driver<Self>, request: ReconcileOperations) {
@@ -115,7 +127,8 @@ async fn run() -> Result<(), Box<dyn Error>> {
     let (r#type, name) = ("com.example.licenses".to_owned(), "editor".to_owned());
     let info = ResourceProviderInfo { r#type, name, ..ResourceProviderInfo::default() };
     let agent = format!("http://{}", cluster.agents()[0]);
-    let provider = mesos_resource_provider::start(&node, Config::new(agent, info), Licenses { count: 3.0 });
+    let licenses = Licenses { count: 3.0, id: None, version: 0 };
+    let provider = mesos_resource_provider::start(&node, Config::new(agent, info), licenses);
 
     let (found, offered) = oneshot::channel();
     let framework =
