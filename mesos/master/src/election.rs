@@ -73,6 +73,9 @@ impl MasterProcess {
             Ok(leader) => leader.and_then(|leader| leader.info),
             Err(error) => return self.exit(cx, error.to_string()),
         };
+        // ZooKeeper keeps a master that has crashed until its session ends. To send clients there is to send them in a circle.
+        let own = &self.identity.info;
+        let leader = leader.filter(|leader| leader.id == own.id || leader.pid != own.pid);
         let led = self.leads();
         self.leader = leader.map(Arc::new);
         self.view = None;

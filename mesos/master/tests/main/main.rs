@@ -4,6 +4,7 @@ mod access;
 mod agents;
 mod agents_of_mesos;
 mod calls;
+mod election;
 mod endpoints;
 mod events;
 mod forms;
