@@ -393,5 +393,6 @@ pub(super) const LOG_REPLICA: &str = "Examples:
 pub(super) const LOG_BENCHMARK: &str = "Examples:
   seq -f '%.0fB' 100 100 10000 > sizes
   mesos log benchmark --path /tmp/log --quorum 1 --input sizes --output times
+  mesos log benchmark --path /tmp/log --quorum 1 --input sizes --keep 10
 
 Each line of the output has the size of an entry, and how long it took until it was safe.";

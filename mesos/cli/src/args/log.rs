@@ -1,6 +1,7 @@
 //! What can be typed after `mesos log`.
 
 use std::net::IpAddr;
+use std::num::NonZeroUsize;
 use std::path::PathBuf;
 use std::time::Duration;
 
@@ -130,6 +131,9 @@ pub(crate) struct Benchmark {
     /// What the entries are made of
     #[arg(long, value_name = "KIND", value_enum, default_value = "random")]
     pub(crate) r#type: Contents,
+    /// Truncate the log after every so many entries, so that these are all that it keeps
+    #[arg(long, value_name = "COUNT")]
+    pub(crate) keep: Option<NonZeroUsize>,
 }
 
 /// What the entries of a benchmark are made of.

@@ -258,14 +258,22 @@ async fn benchmark(args: Benchmark) -> anyhow::Result<()> {
     let writer = log.writer();
     while writer.start().await.context("the log cannot be written")?.is_none() {}
     let mut total = Duration::ZERO;
+    // The entries since the last truncation.
+    let mut newest = Vec::new();
     for size in &sizes {
         let data = contents(args.r#type, usize::try_from(size.bytes())?);
         let started = Instant::now();
         let appended = writer.append(data).await.context("the log cannot be written")?;
         let took = started.elapsed();
-        anyhow::ensure!(appended.is_some(), "another writer has started");
+        let position = appended.context("another writer has started")?;
         total += took;
         writeln!(output, "{size} {}", duration::format(took)).context("cannot write the output")?;
+        newest.push(position);
+        if args.keep.is_some_and(|keep| newest.len() == keep.get()) {
+            let truncated = writer.truncate(newest[0]).await.context("the log cannot be truncated")?;
+            truncated.context("another writer has started")?;
+            newest.clear();
+        }
     }
     note(&format!("{} appends in {}", sizes.len(), duration::format(total)));
     stop(node, &log).await;

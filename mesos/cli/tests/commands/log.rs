@@ -46,6 +46,17 @@ fn log_is_written_looked_at_and_checked() {
 }
 
 #[test]
+fn benchmark_truncates_to_the_entries_that_it_is_to_keep() {
+    let scratch = Scratch::new();
+    let path = format!("--path={}", scratch.join("log"));
+    let input = format!("--input={}", scratch.file("sizes", "1B\n2B\n3B\n4B\n5B\n"));
+    let written = call(&scratch, &["log", "benchmark", &path, "--quorum=1", &input, "--keep=2"]);
+    assert_eq!(written.code, Some(0), "{}", written.stderr);
+    let text = call(&scratch, &["log", "read", &path]).stdout;
+    assert_eq!(text, "4 append 3B\n5 append 4B\n6 truncate to 4\n7 append 5B\n");
+}
+
+#[test]
 fn directory_that_is_not_there_is_no_log() {
     let scratch = Scratch::new();
     let path = format!("--path={}", scratch.join("typo"));
