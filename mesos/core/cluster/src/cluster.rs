@@ -18,6 +18,7 @@ use crate::ids::Ids;
 use crate::input::{FromAgent, Input, Timer};
 use crate::options::Options;
 use crate::pending::{AllocatorAnswer, Question, Write};
+use crate::removal::Shelved;
 use crate::snapshot::Snapshot;
 use crate::step::Step;
 use crate::task::Task;
@@ -49,6 +50,8 @@ pub struct Cluster {
     /// What is under way with agents.
     pub(crate) transitions: HashMap<AgentId, Transition>,
     pub(crate) removals: RemovalQueue,
+    /// The tasks that agents had when they became unreachable.
+    pub(crate) shelved: BTreeMap<AgentId, Shelved>,
     pub(crate) draining: Draining,
     pub(crate) questions: BTreeMap<Token, Question>,
     pub(crate) writes: BTreeMap<Token, Write>,
@@ -76,6 +79,7 @@ impl Cluster {
             registering: BTreeSet::new(),
             transitions: HashMap::new(),
             removals: RemovalQueue::new(options.agent_removal_rate),
+            shelved: BTreeMap::new(),
             draining: Draining::default(),
             questions: BTreeMap::new(),
             writes: BTreeMap::new(),

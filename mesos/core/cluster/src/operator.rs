@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use mesos_access::{Action, Object, Subject};
 use mesos_api::internal::ShutdownMessage;
-use mesos_api::v1::{AgentId, FrameworkId, MachineId};
+use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::{AgentId, FrameworkId, MachineId, TaskState};
 use mesos_registry::Operation;
 use stout::Time;
 
@@ -223,7 +224,8 @@ impl Cluster {
         self.state.gone_agents.insert(id.clone(), when);
         self.state.recovered_agents.remove(id);
         if self.state.unreachable_agents.remove(id).is_some() {
-            self.end_unreachable_tasks(id, MARKED_GONE, cx);
+            let end = (TaskState::TaskGoneByOperator, Reason::AgentRemovedByOperator);
+            self.end_unreachable_tasks(id, end, MARKED_GONE, cx);
         }
         if let Some(agent) = self.agent(id) {
             let to = agent.peer.connection;

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use mesos_allocation::Input as Allocate;
-use mesos_api::internal::{ShutdownFrameworkMessage, SlaveReregisteredMessage};
+use mesos_api::internal::{ReconcileTasksMessage, ShutdownFrameworkMessage, SlaveReregisteredMessage};
 use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{AgentId, ExecutorInfo, FrameworkId, FrameworkInfo};
+use mesos_api::v1::{AgentId, ExecutorInfo, FrameworkId, FrameworkInfo, TaskState};
 use mesos_resources::Resources;
 use stout::Time;
 
@@ -58,15 +58,20 @@ impl Cluster {
         let recovered = self.recover_frameworks(&frameworks);
         self.take_in_executors(&id, executors);
         self.take_in_tasks(&tasks, news, cx);
+        let launching = self.shelved.get(&id).map(|it| it.launching.clone()).unwrap_or_default();
+        let reconciliations = self.await_launches(&id, &launching, cx);
+        let end = (TaskState::TaskGone, Reason::AgentReregistered);
+        self.end_unreachable_tasks(&id, end, "Unreachable agent re-registered without the task", cx);
         self.take_in_completed(&completed);
         self.announce_agent(&id, cx);
         let message = SlaveReregisteredMessage {
             slave_id: id.clone(),
-            reconciliations: Vec::new(),
+            reconciliations,
             connection: self.ping_promise(),
         };
         cx.send(to, ToAgent::Reregistered(message));
-        self.shut_down_completed(&id, frameworks.iter().filter_map(|info| info.id.as_ref()), cx);
+        let reported = frameworks.iter().filter_map(|info| info.id.as_ref());
+        self.shut_down_completed(&id, reported.chain(launching.iter().map(|task| task.framework_id())), cx);
         self.tell_agent_of_frameworks(&id, &frameworks, &recovered, cx);
         self.end_tasks(&id, cx);
     }
@@ -90,7 +95,7 @@ impl Cluster {
         recovered
     }
 
-    fn take_in_executors(&mut self, id: &AgentId, executors: Vec<ExecutorInfo>) {
+    pub(crate) fn take_in_executors(&mut self, id: &AgentId, executors: Vec<ExecutorInfo>) {
         for executor in executors {
             let Some(framework) = executor.framework_id.clone() else { continue };
             // They were valid when they came.
@@ -100,7 +105,7 @@ impl Cluster {
     }
 
     /// Adds the agent's tasks, except those of frameworks that are over, and tells their schedulers.
-    fn take_in_tasks(&mut self, tasks: &[Arc<Task>], news: Option<&str>, cx: &mut Step<'_>) {
+    pub(crate) fn take_in_tasks(&mut self, tasks: &[Arc<Task>], news: Option<&str>, cx: &mut Step<'_>) {
         for together in tasks.chunk_by(|one, next| one.framework_id() == next.framework_id()) {
             let Some(framework) = together.first().map(|task| task.framework_id()) else { continue };
             if let Some(message) = news.filter(|_| self.connected_framework(framework).is_some()) {
@@ -112,6 +117,27 @@ impl Cluster {
             }
             self.adopt_tasks(together, cx);
         }
+    }
+
+    /// A launch that was sent into a cut network can arrive after the agent has said what it has, and before our answer. So
+    /// such tasks count again, until the agent tells what has become of them.
+    fn await_launches(
+        &mut self,
+        id: &AgentId,
+        launching: &[Arc<Task>],
+        cx: &mut Step<'_>,
+    ) -> Vec<ReconcileTasksMessage> {
+        let is_missing = |task: &&Arc<Task>| {
+            let framework = self.framework(task.framework_id());
+            framework.and_then(|it| it.unreachable_tasks.get(task.id())).is_some_and(|it| it.agent_id() == id)
+        };
+        let missing: Vec<_> = launching.iter().filter(is_missing).cloned().collect();
+        self.take_in_tasks(&missing, None, cx);
+        let ask = |together: &[Arc<Task>]| {
+            let framework = together.first()?.framework_id();
+            self.reconcile_missing(id, framework, together.iter().map(|task| task.id()), cx)
+        };
+        missing.chunk_by(|one, next| one.framework_id() == next.framework_id()).filter_map(ask).collect()
     }
 
     fn take_in_completed(&mut self, completed: &[CompletedFramework]) {

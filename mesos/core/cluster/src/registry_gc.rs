@@ -55,7 +55,10 @@ impl Cluster {
         for id in gone {
             self.state.gone_agents.remove(id);
         }
-        forgotten.iter().for_each(|id| self.forget_deactivation(id));
+        for id in &forgotten {
+            self.forget_deactivation(id);
+            self.shelved.remove(id);
+        }
         if !forgotten.is_empty() {
             self.forget_unreachable_tasks(&forgotten);
         }

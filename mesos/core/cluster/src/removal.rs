@@ -5,7 +5,7 @@ use std::sync::Arc;
 use mesos_allocation::Input as Allocate;
 use mesos_api::internal::UnregisterSlaveMessage;
 use mesos_api::v1::task_status::Reason;
-use mesos_api::v1::{AgentId, FrameworkId, TaskState};
+use mesos_api::v1::{AgentId, FrameworkId, TaskId, TaskState};
 use mesos_registry::Operation;
 use stout::Time;
 
@@ -13,6 +13,7 @@ use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::effect::Effect;
 use crate::event::SchedulerEvent;
+use crate::id_map::{IdMap, IdSet};
 use crate::observation::Observation;
 use crate::pending::Write;
 use crate::status;
@@ -41,6 +42,14 @@ pub(crate) enum RemovalReason {
     Registered,
     /// Its machine goes down.
     MachineDown,
+}
+
+/// The tasks that an agent had when it became unreachable.
+#[derive(Debug)]
+pub(crate) struct Shelved {
+    tasks: IdMap<FrameworkId, IdSet<TaskId>>,
+    /// Those of which it had said nothing yet, as they were.
+    pub(crate) launching: Vec<Arc<Task>>,
 }
 
 /// What becomes of a task on an agent that goes.
@@ -124,6 +133,12 @@ impl Cluster {
     /// all frameworks are told.
     pub(crate) fn take_down(&mut self, id: &AgentId, departure: Departure, message: &str, cx: &mut Step<'_>) {
         let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
+        if matches!(departure, Departure::Unreachable { .. }) && !agent.tasks.is_empty() {
+            let frameworks = agent.tasks.iter().filter_map(|(id, tasks)| Some((self.framework(id)?, tasks)));
+            let all = frameworks.flat_map(|(it, tasks)| tasks.keys().filter_map(|id| it.tasks.get(id)));
+            let launching = all.filter(|task| task.state() == TaskState::TaskStaging).cloned().collect();
+            self.shelved.insert(id.clone(), Shelved { tasks: agent.tasks.clone(), launching });
+        }
         // First, so that nothing that is recovered below is offered again.
         cx.allocate(Allocate::RemoveAgent(id.clone()));
         for (framework, tasks) in agent.tasks.iter() {
@@ -159,7 +174,7 @@ impl Cluster {
     fn depart(
         &mut self,
         id: &FrameworkId,
-        task: &mesos_api::v1::TaskId,
+        task: &TaskId,
         departure: Departure,
         message: &str,
         cx: &mut Step<'_>,
@@ -182,15 +197,25 @@ impl Cluster {
         }
     }
 
-    /// Ends the tasks that were waited for on an unreachable agent, which is gone now.
-    pub(crate) fn end_unreachable_tasks(&mut self, agent: &AgentId, message: &str, cx: &mut Step<'_>) {
-        let all = self.state.frameworks.values().flat_map(|framework| framework.unreachable_tasks.values());
+    /// Ends the tasks that are still waited for on an agent that was unreachable: it is gone now, or back without them.
+    /// `end` is what frameworks are told that know of partitions.
+    pub(crate) fn end_unreachable_tasks(
+        &mut self,
+        agent: &AgentId,
+        end: (TaskState, Reason),
+        message: &str,
+        cx: &mut Step<'_>,
+    ) {
+        let Some(shelved) = self.shelved.remove(agent) else { return };
+        let frameworks = shelved.tasks.iter().filter_map(|(id, tasks)| Some((self.framework(id)?, tasks)));
+        let all =
+            frameworks.flat_map(|(it, tasks)| tasks.keys().filter_map(|id| it.unreachable_tasks.get(id)));
         let tasks: Vec<_> = all.filter(|task| task.agent_id() == agent).cloned().collect();
         for mut task in tasks {
             // Who was told TASK_LOST, or the task's own end, waits for nothing.
             let last = task.info().statuses.last().map(|status| status.state());
             if last == Some(TaskState::TaskUnreachable) && !task.end_was_reported() {
-                self.tell_gone(&mut task, message, cx);
+                self.tell_gone(&mut task, end, message, cx);
             }
             if let Some(framework) = self.framework_mut(task.framework_id()) {
                 framework.unreachable_tasks.remove(task.id());
@@ -199,9 +224,18 @@ impl Cluster {
         }
     }
 
-    fn tell_gone(&mut self, task: &mut Arc<Task>, message: &str, cx: &mut Step<'_>) {
+    fn tell_gone(
+        &mut self,
+        task: &mut Arc<Task>,
+        end: (TaskState, Reason),
+        message: &str,
+        cx: &mut Step<'_>,
+    ) {
         let Some(framework) = self.framework(task.framework_id()) else { return };
-        let Fate { state, reason, .. } = fate(Departure::Gone, framework.capabilities.partition_aware);
+        let (state, reason) = match framework.capabilities.partition_aware {
+            true => end,
+            false => (TaskState::TaskLost, Reason::AgentRemoved),
+        };
         let update = status::about(task, state, reason, message, cx);
         let entry = Arc::make_mut(task);
         entry.record(update.status.clone());

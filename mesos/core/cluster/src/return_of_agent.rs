@@ -1,13 +1,14 @@
 //! Agents that this master knows come back: what they have is compared with what it thinks they have.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use imbl::OrdMap;
 use mesos_allocation::Input as Allocate;
 use mesos_api::internal::{KillTaskMessage, ReconcileTasksMessage, SlaveReregisteredMessage};
 use mesos_api::v1::task_status::{Reason, Source};
-use mesos_api::v1::{AgentId, ExecutorId, ExecutorInfo, FrameworkId, TaskId, TaskStatus};
+use mesos_api::v1::{AgentId, ExecutorId, ExecutorInfo, FrameworkId, TaskId, TaskState, TaskStatus};
+use mesos_resources::Resources;
 
 use crate::agent::{Agent, AgentState};
 use crate::cluster::Cluster;
@@ -64,7 +65,11 @@ impl Cluster {
             capabilities: Some(agent.capabilities.to_proto()),
             total: Some(agent.total.clone()),
         });
+        let has_survivors = !was_connected && self.take_back_given_up(&id, &report, cx);
         self.reconcile_agent(&id, &report, cx);
+        if has_survivors {
+            self.end_tasks(&id, cx);
+        }
         if !was_connected && self.agent(&id).is_some_and(Agent::is_active) {
             cx.allocate(Allocate::ActivateAgent(id.clone()));
         }
@@ -78,6 +83,44 @@ impl Cluster {
         if self.agent(&id).is_some_and(|agent| !agent.capabilities.resource_provider) {
             self.send_checkpoint(&id, cx);
         }
+    }
+
+    /// Frameworks that do not checkpoint lost what they had when the link broke. If the agent has lived on, so has that:
+    /// left out of the books, it could not be killed, and its resources would be offered again. Says whether there was any.
+    fn take_back_given_up(&mut self, id: &AgentId, report: &AgentReport, cx: &mut Step<'_>) -> bool {
+        let mut used = BTreeMap::new();
+        for framework in report.frameworks.iter().filter_map(|info| info.id.as_ref()) {
+            let Some(entry) = self.framework_mut(framework).filter(|it| !it.info.checkpoint()) else {
+                continue;
+            };
+            // The end of a task is passed on whether the task is known or not.
+            let alive =
+                report.tasks.iter().filter(|it| it.framework_id() == framework && it.holds_resources());
+            let tasks: Vec<_> = alive.cloned().collect();
+            for task in &tasks {
+                let given_up = entry.completed_tasks.get(task.id());
+                if given_up.is_some_and(|it| it.agent_id() == id && it.state() == TaskState::TaskLost) {
+                    entry.completed_tasks.remove(task.id());
+                }
+            }
+            let executors = report.executors.iter().filter(|it| it.framework_id.as_ref() == Some(framework));
+            let before = self.used_on(id, framework);
+            self.take_in_executors(id, executors.cloned().collect());
+            self.take_in_tasks(&tasks, Some("Disconnected agent re-registered"), cx);
+            let more = &self.used_on(id, framework) - &before;
+            if !more.is_empty() {
+                used.insert(framework.clone(), more);
+            }
+        }
+        if used.is_empty() {
+            return false;
+        }
+        cx.allocate(Allocate::AddResourceProvider { agent: id.clone(), total: Resources::new(), used });
+        true
+    }
+
+    fn used_on(&self, agent: &AgentId, framework: &FrameworkId) -> Resources {
+        self.agent(agent).and_then(|agent| agent.used.get(framework)).cloned().unwrap_or_default()
     }
 
     /// Compares what the agent has with what we think it has.
@@ -118,7 +161,7 @@ impl Cluster {
 
     /// Tasks that we know and the agent does not: a launch was lost, or crosses with this message. The
     /// agent finds out which.
-    fn reconcile_missing<'a>(
+    pub(crate) fn reconcile_missing<'a>(
         &self,
         id: &AgentId,
         framework: &FrameworkId,

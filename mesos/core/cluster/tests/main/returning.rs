@@ -57,6 +57,48 @@ fn other_frameworks_lose_theirs_at_once() {
     world.check();
 }
 
+#[test]
+fn what_has_outlived_a_broken_link_is_counted_again_and_ends_with_its_framework() {
+    let mut world = World::new();
+    let (agent, link) = world.agent("cpus:4;mem:1024");
+    let (id, connection) = world.framework(plain());
+    let offer = world.one_offer(&id);
+    let tasks = vec![executor_task("t", &agent, "e"), task("over", &agent)];
+    world.accept(connection, &id, &[offer.id], vec![launch(tasks)]);
+    world.update(link, &id, &agent, "t", TaskState::TaskRunning);
+    let mut message = world.memory_of(&agent);
+    message.tasks.retain(|task| task.task_id.value == "t");
+    world.input(Input::AgentDisconnected(link));
+    // An impatient agent says it twice.
+    world.reregister(peer(link), message.clone());
+    world.reregister(peer(link), message);
+    let told = [TaskState::TaskRunning, TaskState::TaskLost, TaskState::TaskRunning];
+    assert_eq!(world.states(connection, "t"), told);
+    assert_eq!(world.last_status(connection).reason(), Reason::AgentReregistered);
+    assert_eq!(world.completed(&id).into_keys().collect::<Vec<_>>(), ["over".into()]);
+    assert_eq!(world.allocator.free(&agent), resources("cpus:2.9;mem:960"));
+    world.check();
+    check_allocated(&world.cluster, &world.allocator);
+
+    world.call(connection, &id, typed(call::Type::Teardown));
+    assert!(world.messages(link).iter().any(|it| matches!(it, ToAgent::ShutdownFramework(_))));
+    assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"));
+}
+
+#[test]
+fn what_has_outlived_a_broken_link_is_ended_by_a_drain() {
+    let mut world = World::new();
+    let (agent, link) = world.agent("cpus:4;mem:1024");
+    let (id, connection) = world.framework(plain());
+    world.launch(connection, &id, &["t"]);
+    let message = world.memory_of(&agent);
+    world.input(Input::AgentDisconnected(link));
+    world.operate(OperatorAction::DrainAgent { agent, config: Default::default() });
+    world.reregister(peer(link), message);
+    assert_eq!(world.messages(link).iter().filter(|it| matches!(it, ToAgent::KillTask(_))).count(), 1);
+    world.check();
+}
+
 /// MESOS-675: the link of an agent may break twice.
 #[test]
 fn mesos_675() {
@@ -238,6 +280,57 @@ fn unreachable_agent_returns_with_its_tasks() {
         world.check();
         check_allocated(&world.cluster, &world.allocator);
     }
+}
+
+/// As after a reboot, for frameworks that do not checkpoint.
+#[test]
+fn task_that_an_unreachable_agent_returns_without_is_over_and_its_id_free() {
+    use TaskState::{TaskGone, TaskLost, TaskRunning, TaskStaging, TaskUnreachable};
+    for (info, told) in [(plain(), vec![TaskLost]), (partition_aware(), vec![TaskUnreachable, TaskGone])] {
+        let mut world = World::new();
+        let (agent, link) = world.agent("cpus:4;mem:1024");
+        let (id, connection) = world.framework(info);
+        world.launch(connection, &id, &["t", "kept"]);
+        world.update(link, &id, &agent, "t", TaskRunning);
+        let mut message = world.memory_of(&agent);
+        message.tasks.retain(|task| task.task_id.value == "kept");
+        world.input(Input::PingsTimedOut(agent.clone()));
+        world.reregister(peer(link), message);
+        assert_eq!(world.states(connection, "t")[1..], told);
+        assert_eq!(world.states(connection, "kept"), [told[0], TaskStaging]);
+        assert_eq!(world.completed(&id), [("t".into(), *told.last().unwrap())].into());
+        world.launch(connection, &id, &["t"]);
+        assert!(world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some());
+        world.check();
+        check_allocated(&world.cluster, &world.allocator);
+    }
+}
+
+#[test]
+fn launch_that_may_still_reach_an_agent_that_was_unreachable_is_reconciled_with_it() {
+    let mut world = World::new();
+    let (agent, link) = world.agent("cpus:4;mem:1024");
+    let message = world.memory_of(&agent);
+    let (id, connection) = world.framework(partition_aware());
+    world.launch(connection, &id, &["late"]);
+    let (ended, its_connection) = world.framework(plain());
+    world.launch(its_connection, &ended, &["unwanted"]);
+    world.input(Input::PingsTimedOut(agent.clone()));
+    world.call(its_connection, &ended, typed(call::Type::Teardown));
+    world.said.clear();
+    world.reregister(peer(link), message);
+    let [ToAgent::Reregistered(answer), ToAgent::ShutdownFramework(shutdown)] = &world.messages(link)[..]
+    else {
+        panic!("{:?}", world.messages(link))
+    };
+    let asked: Vec<_> =
+        answer.reconciliations.iter().flat_map(|it| &it.statuses).map(|it| &it.task_id).collect();
+    assert_eq!((asked, &shutdown.framework_id), (vec![&"late".into()], &ended));
+    world.update(link, &id, &agent, "late", TaskState::TaskRunning);
+    assert_eq!(world.states(connection, "late"), [TaskState::TaskRunning]);
+    assert_eq!(world.allocator.free(&agent), resources("cpus:3;mem:992"));
+    world.check();
+    check_allocated(&world.cluster, &world.allocator);
 }
 
 #[test]
