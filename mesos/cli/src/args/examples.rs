@@ -67,7 +67,7 @@ Each change prints all that the agent has then.";
 
 pub(super) const LOG_LEVELS: &str = "Examples:
   mesos log-levels mesos_allocator=debug --for 1hrs
-  mesos log-levels request=info --agent 10.0.0.2:5051  a line for each HTTP request
+  mesos log-levels request=info --agent 10.0.0.2:5051   a line for each HTTP request
   mesos log-levels                                     the modules that have a level of their own
   mesos log-levels mesos_allocator=default
 
