@@ -72,6 +72,8 @@ struct State {
     reading: Reading,
     timers: Timers,
     driven: bool,
+    /// When the thread that fires timers looks at them again by itself, while it sleeps until then.
+    wakes_at: Option<Time>,
     closed: bool,
 }
 
@@ -131,6 +133,7 @@ impl Clock {
             reading,
             timers: if tracks { Timers::exact() } else { Timers::wheel(began_at) },
             driven: false,
+            wakes_at: None,
             closed: false,
         };
         let shared = Arc::new(Shared {
@@ -276,12 +279,11 @@ impl Clock {
     pub(crate) fn after(&self, duration: Duration, f: impl FnOnce() + Send + 'static) -> Timer {
         let mut state = self.shared.state.lock();
         let due = self.shared.now(state.reading) + duration;
-        let next = state.timers.next_due();
         let key = state.timers.insert(due, Box::new(f));
-        let earliest = state.timers.next_due() != next;
         if !state.driven {
             self.drive(&mut state);
-        } else if earliest {
+        } else if state.wakes_at.is_none_or(|wakes_at| due < wakes_at) {
+            // Not for each of many deadlines that are set and cancelled one after the other.
             self.shared.changed.notify_all();
         }
         Timer { shared: Arc::downgrade(&self.shared), key }

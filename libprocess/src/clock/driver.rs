@@ -21,7 +21,9 @@ fn drive(shared: &Shared) {
             (Reading::Running(..), Some(due)) => {
                 let now = shared.now(state.reading);
                 if due > now {
+                    state.wakes_at = Some(due);
                     shared.changed.wait_for(&mut state, due - now);
+                    state.wakes_at = None;
                     continue;
                 }
                 let callbacks = state.timers.take_due(now);

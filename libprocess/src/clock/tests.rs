@@ -123,3 +123,14 @@ async fn nothing_is_due_once_all_has_settled() {
     assert!(done.state().has_ended());
     assert_eq!(clock.next_timer(), None);
 }
+
+#[tokio::test]
+async fn timer_fires_before_the_cancelled_one_for_which_the_clock_sleeps() {
+    let clock = Clock::system();
+    let far = clock.after(secs(100_000), || {});
+    while clock.shared.state.lock().wakes_at.is_none() {
+        tokio::task::yield_now().await;
+    }
+    far.cancel();
+    clock.sleep(Duration::from_millis(1)).await.unwrap();
+}
