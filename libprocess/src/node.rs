@@ -18,6 +18,7 @@ pub use builder::NodeBuilder;
 use std::fmt;
 use std::future::Future as StdFuture;
 use std::net::SocketAddr;
+use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 
@@ -244,6 +245,26 @@ impl Node {
             Some(origin) => self.run_task(origin.carry(Box::pin(work))),
         }
         result
+    }
+
+    /// Runs a future that mostly waits for sockets, or for tasks of tokio, where these are: on the threads of tokio. That
+    /// spares it a change of threads each time that it goes on. As with [`Node::run`], it ends with the node, a test
+    /// clock waits for it to settle, and a [scheduler of the node's own](NodeBuilder::scheduler) runs it.
+    pub fn run_io(&self, future: impl StdFuture<Output = ()> + Send + 'static) {
+        let Inner { tasks, runtime, clock, tracks, .. } = &*self.inner;
+        let origin = trace::origin();
+        if origin.is_none() && !tracks {
+            return tasks.spawn_io(runtime, future);
+        }
+        let future: Pin<Box<dyn StdFuture<Output = ()> + Send>> = match origin {
+            None => Box::pin(future),
+            Some(origin) => Box::pin(origin.carry(Box::pin(future))),
+        };
+        if *tracks {
+            tasks.spawn_io(runtime, Tracked::new(clock.clone(), future));
+        } else {
+            tasks.spawn_io(runtime, future);
+        }
     }
 
     fn run_task(&self, work: impl StdFuture<Output = ()> + Send + 'static) {

@@ -2,7 +2,7 @@
 
 use std::error::Error;
 use std::fmt;
-use std::future::Future as StdFuture;
+use std::future::{Future as StdFuture, pending};
 use std::sync::Arc;
 
 use libprocess::{Future, Node, Promise};
@@ -166,32 +166,28 @@ impl Runtime {
         let cancel = Arc::clone(&cancelled);
         promise.on_discard(move || cancel.notify_one());
         let (channel, clock) = (channel.clone(), self.node.clock().clone());
-        self.node.run(async move {
+        self.node.run_io(async move {
             let CallOptions { deadline, wait_for_ready, metadata } = options;
             let told = CallOptions { deadline: deadline.filter(|_| tell_deadline), wait_for_ready, metadata };
-            let call = async {
-                let failing = channel.readiness().clone();
-                let transport = channel.transport(told);
-                tokio::select! {
-                    result = f(transport) => result.map_err(connection_lost),
-                    reason = failing.failure(), if !wait_for_ready => Err(Status::unavailable(reason)),
-                }
-            };
-            let limited = async {
+            // A call of tonic is kilobytes, which each future around it would hold and copy once more.
+            let call = Box::pin(f(channel.transport(told)));
+            let late = async {
                 match deadline {
-                    None => call.await,
-                    Some(deadline) => match clock.timeout(deadline, call).await {
-                        Some(result) => result,
-                        None => Err(Status::deadline_exceeded("the deadline has passed")),
-                    },
+                    Some(deadline) => clock.timeout(deadline, pending::<()>()).await,
+                    None => pending().await,
                 }
             };
-            // Before whoever waits for the answer, or for the end of all calls, goes on.
             let outcome = tokio::select! {
                 biased;
                 () = cancelled.notified() => None,
-                result = limited => Some(result),
+                // It listens before the call has anything connect.
+                reason = channel.readiness().failure(), if !wait_for_ready => {
+                    Some(Err(Status::unavailable(reason)))
+                }
+                result = call => Some(result.map_err(connection_lost)),
+                _ = late => Some(Err(Status::deadline_exceeded("the deadline has passed"))),
             };
+            // Before whoever waits for the end of all calls goes on.
             match outcome {
                 // Also when the answer came before the wish to discard it was seen.
                 Some(result) if !promise.discard_requested() => promise.set(result),

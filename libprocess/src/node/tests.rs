@@ -251,3 +251,23 @@ async fn who_waits_for_an_end_may_stop_waiting() {
     exit.discard();
     assert_eq!((wait.await, exit.await), (Err(FutureError::Discarded), Err(FutureError::Discarded)));
 }
+
+#[tokio::test]
+async fn future_beside_the_sockets_runs_on_tokio_is_waited_for_and_ends_with_the_node() {
+    let (clock, node) = paused_node().await;
+    let ((begun, thread), (kept, dropped)) = (crate::Promise::pair(), crate::Promise::<()>::pair());
+    node.run_io(async move {
+        let _kept = kept;
+        begun.set(std::thread::current().id());
+        std::future::pending::<()>().await;
+    });
+    clock.settle().await;
+    assert!(thread.state().has_ended());
+    assert_eq!(thread.await, Ok(std::thread::current().id()));
+    node.shutdown().await;
+    assert_eq!(dropped.await, Err(FutureError::Abandoned));
+
+    let (late, never) = crate::Promise::pair();
+    node.run_io(async move { late.set(()) });
+    assert_eq!(never.await, Err(FutureError::Abandoned));
+}

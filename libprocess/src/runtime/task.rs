@@ -1,12 +1,13 @@
-//! Futures that run on the workers.
+//! Futures that run in the background: on the workers, or beside the sockets.
 
 use std::collections::HashMap;
-use std::future::Future;
-use std::pin::Pin;
+use std::future::{Future, poll_fn};
+use std::pin::{Pin, pin};
 use std::sync::{Arc, Weak};
 use std::task::{Context, Poll};
 
 use parking_lot::Mutex;
+use tokio::sync::Notify;
 use tracing::error;
 
 use super::{Queue, Runtime, Work, worker};
@@ -16,6 +17,8 @@ use crate::panic;
 #[derive(Default)]
 pub(crate) struct Tasks {
     running: Arc<Mutex<Running>>,
+    /// Tells those that run on tokio of the end.
+    closing: Arc<Notify>,
 }
 
 #[derive(Default)]
@@ -48,6 +51,27 @@ impl Tasks {
         runnable.schedule();
     }
 
+    /// Like [`Tasks::spawn`], but on the threads of tokio, unless a scheduler decides what runs when.
+    pub(crate) fn spawn_io(&self, runtime: &Arc<Runtime>, future: impl Future<Output = ()> + Send + 'static) {
+        if runtime.is_own() {
+            return self.spawn(runtime, future);
+        }
+        // It hears of every close from now on, also before it is polled.
+        let closing = Arc::clone(&self.closing).notified_owned();
+        if self.running.lock().closed {
+            return;
+        }
+        let mut future = Box::pin(future);
+        runtime.tokio.spawn(async move {
+            let mut closing = pin!(closing);
+            poll_fn(|cx| match closing.as_mut().poll(cx) {
+                Poll::Ready(()) => Poll::Ready(()),
+                Poll::Pending => future.as_mut().poll(cx),
+            })
+            .await;
+        });
+    }
+
     /// Drops all futures, as soon as none of them is being polled.
     pub(crate) fn close(&self) {
         let tasks = {
@@ -55,6 +79,7 @@ impl Tasks {
             running.closed = true;
             std::mem::take(&mut running.tasks)
         };
+        self.closing.notify_waiters();
         // After the lock: each takes itself off the list. In the order in which they began, so that what
         // that sets off is the same in every run.
         let mut tasks: Vec<_> = tasks.into_iter().collect();
