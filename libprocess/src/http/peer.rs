@@ -27,6 +27,11 @@ use super::pipe::{PipeError, Watch};
 /// How much is read in advance while nobody wants it, to see behind it the end of the connection.
 const AHEAD_BYTES_MAX: usize = 16 << 10;
 
+/// How much of a stream the kernel keeps that it cannot send yet. Left alone it takes megabytes for each peer that does
+/// not read, which no bound of ours counts.
+#[cfg(target_os = "linux")]
+const UNSENT_BYTES_MAX: u32 = 32 << 10;
+
 /// What a connection runs over.
 pub(super) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
     /// Makes the close that follows drop what is still to be sent.
@@ -37,6 +42,9 @@ pub(super) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
 
     /// How many bytes may have come that were not read; none only if that is certain.
     fn unread_bytes_max(&self) -> usize;
+
+    /// From now on it takes little more than the other side has room for.
+    fn hold_little(&self) {}
 }
 
 #[cfg(feature = "tls")]
@@ -51,6 +59,10 @@ impl Transport for tokio_openssl::SslStream<TcpStream> {
 
     fn unread_bytes_max(&self) -> usize {
         self.get_ref().unread_bytes_max() // They are not more when they are decrypted.
+    }
+
+    fn hold_little(&self) {
+        self.get_ref().hold_little();
     }
 }
 
@@ -71,6 +83,12 @@ impl Transport for TcpStream {
             Ok(1..) => socket.recv_buffer_size().unwrap_or(usize::MAX),
             _ => 0,
         }
+    }
+
+    #[cfg(target_os = "linux")]
+    fn hold_little(&self) {
+        // One that holds more works, too.
+        let _ = socket2::SockRef::from(self).set_tcp_notsent_lowat(UNSENT_BYTES_MAX);
     }
 }
 
@@ -351,7 +369,9 @@ impl Exchange {
 
     /// The answer is this stream.
     pub(super) fn streams(&self, stream: Watch) {
-        self.0.0.lock().stream = Some(stream);
+        let mut state = self.0.0.lock();
+        state.transport.hold_little();
+        state.stream = Some(stream);
     }
 }
 

@@ -25,7 +25,8 @@ async fn client_that_does_not_read_is_cut_off_at_the_bound() {
         written += event.len();
         tokio::task::yield_now().await;
         // The bound, and what the sockets of the two sides may hold.
-        assert!(written < STREAM_BYTES_MAX + (16 << 20), "the pipe takes everything");
+        let sockets_bytes_max = if cfg!(target_os = "linux") { 1 << 20 } else { 16 << 20 };
+        assert!(written < STREAM_BYTES_MAX + sockets_bytes_max, "the pipe takes everything");
     }
     timeout(PATIENCE, writer.closed()).await.unwrap();
     let read = raw.rest().await;
