@@ -21,8 +21,8 @@ const AGENTS: usize = 10;
 const FEW: usize = 50;
 const MANY: usize = 500;
 
-/// So many note how late events are.
-const WATCHFUL: usize = 10;
+/// One of so many who read notes how late events are; a prime, so that they are of every shift that the master may have.
+const WATCHFUL_ONE_IN: usize = 23;
 
 /// Microseconds of processor time.
 const MICROS_PER_SUBSCRIBER_MAX: f64 = 3.0;
@@ -93,7 +93,7 @@ impl<'a> Subscribers<'a> {
             self.count += 1;
             if !read {
                 self.silent.push(stream);
-            } else if self.count <= WATCHFUL {
+            } else if self.count % WATCHFUL_ONE_IN == 1 {
                 tokio::spawn(watch(stream, self.note.clone(), Arc::clone(&self.watches)));
             } else {
                 tokio::spawn(read_on(stream));

@@ -163,17 +163,20 @@ impl Writer {
         }
     }
 
+    /// Whether all that was written is read, or writing is of no use any more.
+    pub fn is_drained(&self) -> bool {
+        let state = self.shared.state.lock();
+        state.pending.is_empty() || !matches!(state.end, End::Open)
+    }
+
     /// Waits until all that was written is read, or writing is of no use any more: so that a long
     /// body is written no faster than it is read.
     pub async fn drained(&self) {
         loop {
             let mut drained = std::pin::pin!(self.shared.drained.notified());
             drained.as_mut().enable();
-            {
-                let state = self.shared.state.lock();
-                if state.pending.is_empty() || !matches!(state.end, End::Open) {
-                    return;
-                }
+            if self.is_drained() {
+                return;
             }
             drained.await;
         }

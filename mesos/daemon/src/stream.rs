@@ -49,6 +49,12 @@ impl EventStream {
         self.writer.write(record)
     }
 
+    /// Whether the client has taken all that was sent, or is gone.
+    #[must_use]
+    pub fn is_drained(&self) -> bool {
+        self.writer.is_drained()
+    }
+
     /// Waits until the client has taken all that was sent, or is gone: for what must go no faster than it
     /// reads.
     pub async fn drained(&self) {

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use bytes::Bytes;
-use futures::FutureExt;
 use libprocess::metrics::{Counter, Gauge, Metrics};
 use libprocess::{Context, FutureError, Pid, Process};
 use mesos_api::media::ContentType;
@@ -27,11 +26,15 @@ use crate::view::View;
 /// A connection is given about so much at a time, and then more once it has taken that.
 const PORTION_BYTES: usize = 1 << 20;
 
-/// So many subscribers hear of everything at once. With more of them, what happens within [`PACE`] is told together:
-/// writing to so many connections costs more than what is written.
+/// So many subscribers hear of everything at once. More of them take turns, and each hears together what has happened
+/// since its last one: writing to so many connections costs more than what is written.
 const PROMPT_MAX: usize = 16;
 
-const PACE: Duration = Duration::from_millis(5);
+/// They do so in shifts, one after the other. If all had their turn at once, the last would wait for all others, too.
+const SHIFTS: u64 = 7;
+
+/// How long a shift lasts: a tick of the clock.
+const SHIFT: Duration = Duration::from_millis(1);
 
 /// Tells subscribers what happens.
 pub(super) struct Herald {
@@ -40,9 +43,11 @@ pub(super) struct Herald {
     /// How many bytes of events are kept for those who have not read them yet.
     bytes_max: usize,
     last_id: u64,
-    told: Time,
-    /// Whether it will tell what has happened since.
-    due: bool,
+    /// The shift that comes next, and when it may begin.
+    shift: u64,
+    shift_at: Time,
+    /// How many shifts are to come until all have heard everything. While there are any, a timer is set for the next one.
+    shifts_owed: u64,
     subscribed: Option<Gauge>,
     cut_off: Option<Counter>,
 }
@@ -116,13 +121,9 @@ impl Subscriber {
         }
     }
 
-    fn has_taken_all(&self) -> bool {
-        self.stream.drained().now_or_never().is_some()
-    }
-
     /// Sends what there is, as far as it takes that. Says whether there may be more for it.
     fn feed(&mut self, tape: &Tape) -> bool {
-        if !self.has_taken_all() {
+        if !self.stream.is_drained() {
             return true;
         }
         let mut bytes = 0;
@@ -155,8 +156,9 @@ impl Herald {
             channels: Vec::new(),
             bytes_max,
             last_id: 0,
-            told: Time::EPOCH,
-            due: false,
+            shift: 0,
+            shift_at: Time::EPOCH,
+            shifts_owed: 0,
             subscribed: subscribed.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
             cut_off: cut_off.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
         }
@@ -224,7 +226,7 @@ impl Herald {
     /// A heartbeat for who has heard everything; others know that the stream lives.
     fn beat(&mut self, cx: &mut Context<Self>, id: u64) {
         let Some((_, subscriber)) = self.find(id) else { return };
-        if !subscriber.behind && subscriber.has_taken_all() {
+        if !subscriber.behind && subscriber.stream.is_drained() {
             subscriber.stream.send_record(heartbeat(subscriber.stream.content_type()));
         }
         cx.delay(HEARTBEAT_INTERVAL, move |herald, cx| herald.beat(cx, id));
@@ -266,28 +268,34 @@ impl Herald {
         if let Some(counter) = self.cut_off.as_ref().filter(|_| cut_off > 0) {
             counter.add(cut_off);
         }
-        if self.due {
-            return;
-        }
-        let since = cx.now() - self.told;
-        if since >= PACE || self.len() <= PROMPT_MAX {
-            self.tell(cx);
-        } else {
-            self.due = true;
-            cx.delay(PACE - since, |herald, cx| {
-                herald.due = false;
-                herald.tell(cx);
-            });
+        if self.len() <= PROMPT_MAX {
+            self.tell(cx, |_| true);
+        } else if std::mem::replace(&mut self.shifts_owed, SHIFTS) == 0 {
+            self.shift_at = self.shift_at.max(cx.now());
+            self.await_shift(cx);
         }
     }
 
-    /// Tells everybody what is new.
-    fn tell(&mut self, cx: &mut Context<Self>) {
-        self.told = cx.now();
+    fn await_shift(&self, cx: &Context<Self>) {
+        cx.delay(self.shift_at.checked_duration_since(cx.now()).unwrap_or_default(), |herald, cx| {
+            let shift = herald.shift;
+            herald.tell(cx, |id| id % SHIFTS == shift);
+            // From when it was due: timers are a little late, which is not to add up.
+            herald.shift_at = (herald.shift_at + SHIFT).max(cx.now());
+            herald.shift = (shift + 1) % SHIFTS;
+            herald.shifts_owed -= 1;
+            if herald.shifts_owed > 0 {
+                herald.await_shift(cx);
+            }
+        });
+    }
+
+    /// Tells those whose turn it is what is new.
+    fn tell(&mut self, cx: &mut Context<Self>, has_turn: impl Fn(u64) -> bool) {
         for Channel { tape, subscribers, .. } in &mut self.channels {
             let mut read_by_all = tape.end();
             for (id, subscriber) in subscribers {
-                if !subscriber.behind {
+                if has_turn(*id) && !subscriber.behind {
                     subscriber.behind = subscriber.feed(tape);
                     if subscriber.behind {
                         wait_for(cx, *id, &subscriber.stream);
