@@ -56,6 +56,11 @@ impl Site {
 
     /// Makes what those need who know no images.
     pub(crate) fn furnish(&self, image: &TestImage) -> Result<()> {
+        // crun refuses a machine that has controllers in both versions of cgroups. The mount goes in this namespace alone.
+        let second = Path::new("/sys/fs/cgroup/unified");
+        if second.join("cgroup.controllers").exists() {
+            mounts::unmount(second)?;
+        }
         fs::create_dir(self.run())?;
         mounts::virtual_file_system("tmpfs", &self.run(), "")?;
         let image = format!("{}:test", image.layout().display());
