@@ -8,6 +8,7 @@ use openssl::ssl::{
     SslAcceptor, SslConnector, SslContextBuilder, SslMethod, SslOptions, SslVerifyMode, SslVersion,
 };
 use openssl::x509::X509;
+use openssl::x509::store::X509StoreBuilder;
 
 use super::{Settings, TlsError};
 
@@ -48,6 +49,8 @@ fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), Tl
     match (&settings.ca_file, &settings.ca_dir) {
         (None, None) => builder.set_default_verify_paths().map_err(refused)?,
         (file, directory) => {
+            // A connector begins with those of the system, who vouch for anybody who has a name.
+            builder.set_cert_store(X509StoreBuilder::new().map_err(refused)?.build());
             if let Some(file) = file {
                 trust(builder, file)?;
             }
@@ -65,8 +68,12 @@ fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), Tl
         let pem = std::fs::read(file).map_err(|error| wrong_file("key", file, &error.to_string()))?;
         let key = PKey::private_key_from_pem(&pem);
         let key = key.map_err(|error| wrong_file("key", file, &error.to_string()))?;
-        // OpenSSL looks whether it fits the certificate.
-        builder.set_private_key(&key).map_err(|_| wrong_file("key", file, "it is not the certificate's"))?;
+        let foreign = |_| wrong_file("key", file, "it is not the certificate's");
+        builder.set_private_key(&key).map_err(foreign)?;
+        // So far OpenSSL has looked only whether it fits a certificate of its own kind.
+        if settings.cert_file.is_some() {
+            builder.check_private_key().map_err(foreign)?;
+        }
     }
     Ok(())
 }

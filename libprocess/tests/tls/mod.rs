@@ -344,3 +344,37 @@ fn files_and_settings_that_cannot_be_used_are_named() {
         assert!(error.to_string().contains(expected), "{error}");
     }
 }
+
+/// OpenSSL takes whom the system trusts from the environment, so the test runs once more as a program of its own.
+#[tokio::test]
+async fn named_authority_is_trusted_in_place_of_those_of_the_system() {
+    let Some(dir) = std::env::var_os("AUTHORITIES_OF_TEST").map(std::path::PathBuf::from) else {
+        let dir = tempfile::tempdir().unwrap();
+        let mut test = std::process::Command::new(std::env::current_exe().unwrap());
+        test.arg("named_authority_is_trusted_in_place").env("AUTHORITIES_OF_TEST", dir.path());
+        let output = test.env("SSL_CERT_FILE", dir.path().join("system/ca.pem")).output().unwrap();
+        let said = String::from_utf8_lossy(&output.stdout);
+        return assert!(said.contains("ok. 1 passed"), "{said}");
+    };
+    let (ours, system) = (Authority::new(&dir, "ours"), Authority::new(&dir, "system"));
+    let stranger = system.node(LOCALHOST);
+    let mut settings = verifying(ours.node(LOCALHOST));
+    let peer = Peer::start(Some(stranger.clone()), None).await;
+    let refused = peer.get("https", &client(settings.clone())).await.unwrap_err();
+    assert!(refused.contains("its certificate is refused"), "{refused}");
+    assert_eq!(talk(Some(stranger), Some(settings.clone())).await, Err("echo exited".to_owned()));
+    settings.ca_file = None;
+    assert_eq!(peer.get("https", &client(settings)).await.unwrap(), "hello");
+    peer.node.shutdown().await;
+}
+
+#[test]
+fn key_of_another_kind_than_the_certificate_is_refused() {
+    let dir = tempfile::tempdir().unwrap();
+    let ours = Authority::new(dir.path(), "ours");
+    let settings = ours.node(LOCALHOST);
+    let key = openssl::pkey::PKey::generate_ed25519().unwrap();
+    std::fs::write(ours.path("node.key"), key.private_key_to_pem_pkcs8().unwrap()).unwrap();
+    let error = Tls::new(settings).unwrap_err().to_string();
+    assert!(error.contains("node.key: it is not the certificate's"), "{error}");
+}
