@@ -4,7 +4,7 @@ use std::time::Duration;
 
 /// The wait after the first failure; gRPC's own clients wait a second, but ours talk mostly to plugins on the
 /// same machine that are just starting.
-const WAIT_MIN: Duration = Duration::from_millis(50);
+pub(crate) const WAIT_MIN: Duration = Duration::from_millis(50);
 
 /// The longest wait.
 const WAIT_MAX: Duration = Duration::from_secs(10);

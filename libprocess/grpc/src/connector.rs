@@ -11,7 +11,7 @@ use tokio::net::{TcpStream, UnixStream};
 use tokio_openssl::SslStream;
 use tracing::debug;
 
-use crate::backoff::Backoff;
+use crate::backoff::{Backoff, WAIT_MIN};
 use crate::readiness::Readiness;
 use crate::target::Target;
 use crate::tls::Tls;
@@ -41,7 +41,9 @@ impl Connector {
                 Err(reason) => {
                     debug!(target = ?self.target, reason, "failed to connect to a gRPC server");
                     self.readiness.failed(reason);
-                    tokio::time::sleep(backoff.next()).await;
+                    tokio::time::sleep(WAIT_MIN).await;
+                    // A call that is to fail fast has a try made for it: the wait may be longer than its deadline.
+                    let _ = tokio::time::timeout(backoff.next() - WAIT_MIN, self.readiness.asked()).await;
                 }
             }
         }

@@ -1,11 +1,14 @@
 //! Whether a channel's last try to connect failed.
 
-use tokio::sync::watch;
+use std::sync::Arc;
+
+use tokio::sync::{Notify, watch};
 
 /// Shared by the connector of a channel, which tells, and its calls, which may want to fail.
 #[derive(Debug, Clone)]
 pub(crate) struct Readiness {
     failures: watch::Sender<Failures>,
+    asked: Arc<Notify>,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -18,7 +21,7 @@ struct Failures {
 
 impl Readiness {
     pub(crate) fn new() -> Self {
-        Self { failures: watch::Sender::new(Failures::default()) }
+        Self { failures: watch::Sender::new(Failures::default()), asked: Arc::default() }
     }
 
     pub(crate) fn connected(&self) {
@@ -32,10 +35,16 @@ impl Readiness {
         });
     }
 
+    /// Waits until a call wants to know whether connecting fails now.
+    pub(crate) async fn asked(&self) {
+        self.asked.notified().await;
+    }
+
     /// Waits for a try to connect that fails after now, and says why it did.
     pub(crate) async fn failure(&self) -> String {
         let mut failures = self.failures.subscribe();
         let before = failures.borrow_and_update().count;
+        self.asked.notify_one();
         let next = failures.wait_for(|failures| failures.count > before && failures.last.is_some()).await;
         let reason = next.ok().and_then(|failures| failures.last.clone());
         match reason {

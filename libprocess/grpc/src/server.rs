@@ -4,6 +4,7 @@ use std::convert::Infallible;
 use std::fmt;
 use std::io;
 use std::net::SocketAddr;
+use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
 use std::pin::Pin;
 use std::time::Duration;
@@ -31,6 +32,9 @@ const HANDSHAKE_MAX: Duration = Duration::from_secs(10);
 
 /// So many handshakes may be under way.
 const HANDSHAKES_MAX: usize = 256;
+
+/// How long to wait when a connection cannot be accepted, as when no more files may be opened.
+const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
 
 /// How long calls that are under way may take when the server shuts down.
 const SHUTDOWN_MAX: Duration = Duration::from_secs(5);
@@ -147,16 +151,17 @@ impl ServerBuilder {
     ///
     /// # Errors
     ///
-    /// Fails when the socket cannot be made, or somebody listens there.
+    /// Fails when the socket cannot be made, or somebody listens there, or another kind of file has the path.
     pub async fn bind_unix(self, path: impl AsRef<Path>, node: &Node) -> Result<Server, ServerError> {
         let path = path.as_ref().to_owned();
         let wrong = |error| ServerError::Bind { address: path.display().to_string(), error };
         if self.tls.is_some() {
             return Err(ServerError::Tls("a unix socket has no TLS".to_owned()));
         }
-        // Nobody answers at what a killed server leaves.
-        if std::os::unix::net::UnixStream::connect(&path)
-            .is_err_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
+        // Nobody answers at what a killed server leaves; nor at any other file, which is not ours to remove.
+        if std::fs::symlink_metadata(&path).is_ok_and(|file| file.file_type().is_socket())
+            && std::os::unix::net::UnixStream::connect(&path)
+                .is_err_and(|error| error.kind() == io::ErrorKind::ConnectionRefused)
         {
             remove_socket(&path);
         }
@@ -172,7 +177,7 @@ fn serve<I, C>(
     node: &Node,
     routes: Routes,
     incoming: I,
-    mut stopped: watch::Receiver<bool>,
+    stopped: watch::Receiver<bool>,
 ) -> watch::Receiver<()>
 where
     I: tokio_stream::Stream<Item = io::Result<C>> + Send + 'static,
@@ -180,14 +185,10 @@ where
 {
     let (serving, served) = watch::channel(());
     node.run(async move {
-        let stop = async move {
-            // An error when the `Server` was dropped: it serves on.
-            if stopped.wait_for(|stopped| *stopped).await.is_err() {
-                std::future::pending::<()>().await;
-            }
-        };
+        // tonic tries again at once, and would keep a worker for as long as the error lasts.
+        let incoming = incoming.then(pause_after_error);
         let server = tonic::transport::Server::builder().add_routes(routes);
-        if let Err(error) = server.serve_with_incoming_shutdown(incoming, stop).await {
+        if let Err(error) = server.serve_with_incoming_shutdown(incoming, stop(stopped)).await {
             warn!(%error, "a gRPC server ended");
         }
         drop(serving);
@@ -195,28 +196,38 @@ where
     served
 }
 
+/// Waits until the server is told to shut down.
+async fn stop(mut stopped: watch::Receiver<bool>) {
+    // An error when the `Server` was dropped: it serves on.
+    if stopped.wait_for(|stopped| *stopped).await.is_err() {
+        std::future::pending::<()>().await;
+    }
+}
+
+async fn pause_after_error<C>(accepted: io::Result<C>) -> io::Result<C> {
+    if let Err(error) = &accepted {
+        warn!(%error, "failed to accept a gRPC connection");
+        tokio::time::sleep(ACCEPT_RETRY_WAIT).await;
+    }
+    accepted
+}
+
 /// Takes in connections, and passes on those whose handshake succeeds.
 async fn accept(
     listener: TcpListener,
     acceptor: SslAcceptor,
     connections: mpsc::Sender<io::Result<TlsConnection>>,
-    mut stopped: watch::Receiver<bool>,
+    stopped: watch::Receiver<bool>,
 ) {
+    let mut stop = std::pin::pin!(stop(stopped));
     let mut handshakes = tokio::task::JoinSet::new();
     loop {
         let accepted = tokio::select! {
             accepted = listener.accept(), if handshakes.len() < HANDSHAKES_MAX => accepted,
             Some(_) = handshakes.join_next() => continue,
-            _ = stopped.wait_for(|stopped| *stopped) => return,
+            () = &mut stop => return,
         };
-        let stream = match accepted {
-            Ok((stream, _)) => stream,
-            Err(error) => {
-                warn!(%error, "failed to accept a gRPC connection");
-                tokio::time::sleep(Duration::from_millis(100)).await;
-                continue;
-            }
-        };
+        let Ok((stream, _)) = pause_after_error(accepted).await else { continue };
         let (acceptor, connections) = (acceptor.clone(), connections.clone());
         handshakes.spawn(async move {
             match tokio::time::timeout(HANDSHAKE_MAX, handshake(&acceptor, stream)).await {
@@ -286,5 +297,25 @@ impl tokio::io::AsyncWrite for TlsConnection {
 fn remove_socket(path: &Path) {
     if let Err(error) = std::fs::remove_file(path) {
         debug!(path = %path.display(), %error, "failed to remove a unix socket");
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test]
+    async fn connection_that_cannot_be_accepted_is_not_tried_again_at_once() {
+        let node = Node::builder().start().await.unwrap();
+        let (tries, mut tried) = mpsc::unbounded_channel();
+        let incoming = tokio_stream::iter(0..2).map(move |_| {
+            let _ = tries.send(std::time::Instant::now());
+            Err::<TcpStream, _>(io::Error::other("too many open files"))
+        });
+        let (_stop, stopped) = watch::channel(false);
+        serve(&node, Routes::default(), incoming, stopped);
+        let (first, second) = (tried.recv().await.unwrap(), tried.recv().await.unwrap());
+        assert!(second - first >= ACCEPT_RETRY_WAIT);
+        node.shutdown().await;
     }
 }

@@ -6,6 +6,7 @@ use openssl::ssl::{
     AlpnError, SslAcceptor, SslAcceptorBuilder, SslConnector, SslFiletype, SslMethod, SslVerifyMode,
     SslVersion, select_next_proto,
 };
+use openssl::x509::store::X509StoreBuilder;
 
 /// What TLS needs beside an address: whom to trust, and who one is.
 ///
@@ -60,6 +61,8 @@ impl Tls {
         builder.set_min_proto_version(Some(SslVersion::TLS1_2)).map_err(set)?;
         builder.set_alpn_protos(H2).map_err(set)?;
         if let Some(file) = &self.authorities {
+            // A connector begins with those of the system.
+            builder.set_cert_store(X509StoreBuilder::new().map_err(set)?.build());
             builder.set_ca_file(file).map_err(|error| cannot_read("authorities", file, &error))?;
         }
         if let Some((certificate, key)) = &self.identity {
@@ -88,6 +91,8 @@ impl Tls {
         if let Some(file) = &self.authorities {
             builder.set_ca_file(file).map_err(|error| cannot_read("authorities", file, &error))?;
             builder.set_verify(SslVerifyMode::PEER | SslVerifyMode::FAIL_IF_NO_PEER_CERT);
+            // Without it OpenSSL fails the handshake of who resumes a session.
+            builder.set_session_id_context(b"libprocess-grpc").map_err(set)?;
         }
         select_h2(&mut builder);
         Ok(builder.build())

@@ -58,3 +58,25 @@ async fn address_in_use_is_told() {
     server.shutdown().await;
     world.node.shutdown().await;
 }
+
+#[tokio::test]
+async fn file_that_is_no_socket_is_not_replaced() {
+    let world = World::new().await;
+    std::fs::write(world.socket(), "precious").unwrap();
+    let error = world.server().bind_unix(world.socket(), &world.node).await.unwrap_err().to_string();
+    assert!(error.contains("grpc.sock: Address"), "{error}");
+    assert_eq!(std::fs::read(world.socket()).unwrap(), b"precious");
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn call_that_is_to_fail_fast_does_not_wait_out_the_backoff() {
+    let world = World::new().await;
+    let (runtime, channel) = (Runtime::new(&world.node), Channel::unix(world.socket()));
+    // By then the wait between two tries is longer than the deadline.
+    for _ in 0..10 {
+        let failed = runtime.healthy(&channel, "", CallOptions::default().fail_fast()).await.unwrap();
+        assert_eq!(failed.unwrap_err().code(), Code::Unavailable);
+    }
+    world.node.shutdown().await;
+}

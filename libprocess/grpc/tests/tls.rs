@@ -1,5 +1,6 @@
 //! Certificates, good and bad.
 
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 
 use libprocess_grpc::{CallOptions, Channel, Code, Runtime, Server, Status, Tls};
@@ -8,6 +9,7 @@ use openssl::bn::BigNum;
 use openssl::hash::MessageDigest;
 use openssl::pkey::{PKey, Private};
 use openssl::rsa::Rsa;
+use openssl::ssl::{SslConnector, SslFiletype, SslMethod, SslVersion};
 use openssl::x509::extension::{BasicConstraints, SubjectAlternativeName};
 use openssl::x509::{X509, X509NameBuilder};
 
@@ -130,5 +132,65 @@ async fn files_that_cannot_be_used_are_named() {
     assert!(error.contains("without TLS"), "{error}");
     let bound = world.server().tls(Tls::new()).bind("127.0.0.1:0".parse().unwrap(), &world.node).await;
     assert!(bound.unwrap_err().to_string().contains("needs a certificate"));
+    world.node.shutdown().await;
+}
+
+/// OpenSSL takes whom the system trusts from the environment, so the test runs once more as a program of its own.
+#[tokio::test]
+async fn named_authority_is_trusted_in_place_of_those_of_the_system() {
+    let Some(dir) = std::env::var_os("AUTHORITIES_OF_TEST").map(PathBuf::from) else {
+        let dir = tempfile::tempdir().unwrap();
+        let mut test = std::process::Command::new(std::env::current_exe().unwrap());
+        test.arg("named_authority_is_trusted_in_place").env("AUTHORITIES_OF_TEST", dir.path());
+        let output = test.env("SSL_CERT_FILE", dir.path().join("system/ca.pem")).output().unwrap();
+        let said = String::from_utf8_lossy(&output.stdout);
+        return assert!(said.contains("ok. 1 passed"), "{said}");
+    };
+    let (ours, system) = (Authority::new(&dir, "ours"), Authority::new(&dir, "system"));
+    let world = World::new().await;
+    let (certificate, key) = system.issue("localhost");
+    let server = serve(&world, Tls::new().identity(certificate, key)).await;
+    assert!(check(&world, &server, Tls::new()).await.unwrap());
+    let status = check(&world, &server, Tls::new().authorities(ours.file())).await.unwrap_err();
+    assert!(status.message().contains("certificate is refused"), "{status}");
+    server.shutdown().await;
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn server_goes_on_when_its_handle_is_dropped() {
+    let world = World::new().await;
+    let ours = Authority::new(world.dir.path(), "ours");
+    let (certificate, key) = ours.issue("localhost");
+    let port = serve(&world, Tls::new().identity(certificate, key)).await.address().unwrap().port();
+    let channel = Channel::secure(&format!("localhost:{port}"), Tls::new().authorities(ours.file())).unwrap();
+    let asked = Runtime::new(&world.node).healthy(&channel, "", CallOptions::default().fail_fast());
+    assert!(asked.await.unwrap().unwrap());
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn client_with_a_certificate_may_resume_its_session() {
+    let world = World::new().await;
+    let ours = Authority::new(world.dir.path(), "ours");
+    let (certificate, key) = ours.issue("localhost");
+    let server = serve(&world, Tls::new().identity(&certificate, &key).authorities(ours.file())).await;
+    let address = server.address().unwrap();
+    let client = tokio::task::spawn_blocking(move || {
+        let mut builder = SslConnector::builder(SslMethod::tls_client()).unwrap();
+        // Its sessions are known when the handshake is done.
+        builder.set_max_proto_version(Some(SslVersion::TLS1_2)).unwrap();
+        builder.set_ca_file(ours.file()).unwrap();
+        builder.set_certificate_chain_file(certificate).unwrap();
+        builder.set_private_key_file(key, SslFiletype::PEM).unwrap();
+        let connector = builder.build();
+        let first = connector.connect("localhost", TcpStream::connect(address).unwrap()).unwrap();
+        let mut again = connector.configure().unwrap();
+        // SAFETY: the session is one of this context.
+        unsafe { again.set_session(first.ssl().session().unwrap()) }.unwrap();
+        again.connect("localhost", TcpStream::connect(address).unwrap()).unwrap().ssl().session_reused()
+    });
+    assert!(client.await.unwrap());
+    server.shutdown().await;
     world.node.shutdown().await;
 }
