@@ -107,7 +107,8 @@ impl<K: Eq + Hash> Limiter<K> {
         self
     }
 
-    /// Ready when the principal may go on. Who discards it, or drops it, leaves the place to the next one.
+    /// Ready when the principal may go on. Who discards it, or drops it, leaves the place to the next one;
+    /// where more than a hundred wait, that of a dropped one may be found only after some were refused.
     ///
     /// # Errors
     ///
@@ -122,7 +123,7 @@ impl<K: Eq + Hash> Limiter<K> {
             return Ok(Future::ready(()));
         };
         match limited.waiting_max {
-            Some(max) if limited.limiter.waiting() >= max => {
+            Some(max) if limited.limiter.is_full(max) => {
                 // Nobody waits where one may go on at once.
                 let admitted = limited.limiter.try_acquire();
                 if admitted { Ok(Future::ready(())) } else { Err(OverCapacity { waiting_max: max }) }
@@ -190,5 +191,16 @@ mod tests {
             drop(limiter.acquire("batch").unwrap());
         }
         assert!(limiter.acquire("batch").unwrap().is_pending());
+    }
+
+    #[test]
+    fn hundred_thousand_may_wait_and_are_not_all_looked_at_for_each() {
+        const MANY: usize = 100_000;
+        let limit = Limit::new(Rate::new(1, SECOND)).waiting_max(MANY);
+        let limiter = Limiter::new(Clock::paused(Time::EPOCH)).limit("batch", limit);
+        let mut all: Vec<_> = (0..=MANY).map(|_| limiter.acquire("batch").unwrap()).collect();
+        assert!((0..MANY / 10).all(|_| limiter.acquire("batch").is_err()));
+        drop(all.swap_remove(MANY / 2));
+        assert!((0..MANY / 10).any(|_| limiter.acquire("batch").is_ok()), "a dropped one is found");
     }
 }

@@ -14,7 +14,8 @@ use crate::{Clock, Future, Promise, Timer};
 /// Lets through so many in a time, in the order in which they came. Clones share the limit.
 ///
 /// They are spaced evenly: at two a second, half a second lies between one and the next. A limiter
-/// with a [burst](RateLimiter::with_burst) lets some through together when it has been quiet.
+/// with a [burst](RateLimiter::with_burst) lets some through together when it has been quiet. The timers of the
+/// system come a little late; that is made up for, so that at more than a thousand a second some go together.
 ///
 /// When the last handle is dropped, the futures of those who wait are abandoned.
 ///
@@ -52,7 +53,17 @@ struct State {
     due: Time,
     waiters: Waiters<Promise<()>>,
     timer: Option<Timer>,
+    /// How much too late the latest timer came: so much of the past may still be used.
+    late: Duration,
+    /// How often it was found full since those who wait were last looked at.
+    found_full: usize,
 }
+
+/// What was lost in a longer pause is not made up for: that would be a burst.
+const LATE_MAX: Duration = Duration::from_millis(10);
+
+/// So many of those who wait are looked at, on the whole, for each who finds no place.
+const LOOKS_PER_REFUSAL: usize = 64;
 
 /// A century of quiet is enough for any burst: times that are later than there are cannot be told apart.
 const QUIET_MAX: Duration = Duration::from_hours(100 * 365 * 24);
@@ -69,7 +80,13 @@ impl RateLimiter {
         let interval = rate.interval().min(QUIET_MAX / burst.max(1));
         let slack = interval.saturating_mul(burst.max(1) - 1);
         let due = clock.now();
-        let state = Mutex::new(State { due, waiters: Waiters::default(), timer: None });
+        let state = Mutex::new(State {
+            due,
+            waiters: Waiters::default(),
+            timer: None,
+            late: Duration::ZERO,
+            found_full: 0,
+        });
         Self { shared: Arc::new(Shared { clock, interval, slack, state }) }
     }
 
@@ -106,6 +123,22 @@ impl RateLimiter {
         gone.into_iter().for_each(Promise::discard);
         waiting
     }
+
+    /// Whether so many wait. It takes a look at all to find one whose future was dropped, so that among many it is
+    /// found some refusals later.
+    pub(super) fn is_full(&self, waiting_max: usize) -> bool {
+        let mut state = self.shared.state.lock();
+        if state.waiters.len() < waiting_max {
+            return false;
+        }
+        state.found_full += 1;
+        if state.found_full < state.waiters.len() / LOOKS_PER_REFUSAL {
+            return true;
+        }
+        state.found_full = 0;
+        drop(state);
+        self.waiting() >= waiting_max
+    }
 }
 
 fn leave(limiter: &Weak<Shared>, ticket: Ticket) {
@@ -132,7 +165,7 @@ impl Shared {
         let now = self.clock.now();
         let admits = self.opens(state) <= now;
         if admits {
-            state.due = state.due.max(now) + self.interval;
+            state.due = state.due.max(now - state.late) + self.interval;
         }
         admits
     }
@@ -155,6 +188,8 @@ impl Shared {
         let (mut admitted, mut gone) = (Vec::new(), Vec::new());
         let mut state = self.state.lock();
         state.timer = None;
+        let late = self.clock.now().checked_duration_since(self.opens(&state));
+        state.late = late.unwrap_or_default().min(LATE_MAX);
         while let Some(front) = state.waiters.front() {
             if !front.is_wanted() {
                 gone.extend(state.waiters.pop());
@@ -237,6 +272,20 @@ mod tests {
         clock.advance(SECOND / 2).await;
         assert_eq!(wanted.await, Ok(()));
         assert_eq!(limiter.waiting(), 0);
+    }
+
+    #[tokio::test]
+    async fn timer_that_comes_late_does_not_lower_the_rate() {
+        let clock = Clock::paused(Time::EPOCH);
+        let limiter = RateLimiter::new(clock.clone(), Rate::new(10_000, SECOND));
+        let _all: Vec<_> = (0..=1000).map(|_| limiter.acquire()).collect();
+        // That of the system always does, by up to a millisecond. What was lost in a long pause is not made up for.
+        for (after, waiting) in [(SECOND / 1000, 990), (SECOND / 1000, 980), (SECOND, 879)] {
+            assert!(limiter.shared.state.lock().timer.take().unwrap().cancel());
+            clock.advance(after).await;
+            Arc::clone(&limiter.shared).admit();
+            assert_eq!(limiter.waiting(), waiting);
+        }
     }
 
     #[test]
