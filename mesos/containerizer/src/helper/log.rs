@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::io::{self, Read, Write};
 use std::os::fd::OwnedFd;
+use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::thread::{self, JoinHandle};
 
@@ -129,7 +130,8 @@ impl Log {
 fn pack(directory: &OwnedFd, name: &str, owner: Owner, size_max: u64) -> io::Result<()> {
     let flags = OFlag::O_RDONLY | OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_CLOEXEC;
     let file = File::from(openat(directory, name, flags, Mode::empty())?);
-    if !file.metadata()?.is_file() {
+    let metadata = file.metadata()?;
+    if !metadata.is_file() {
         return Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is not a regular file")));
     }
     if file.metadata()?.len() > size_max {
@@ -163,6 +165,11 @@ fn create(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<File> {
         return Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is not a regular file")));
     }
     if let Some((user, group)) = owner {
+        // Without `fs.protected_hardlinks` the user can give any file of the machine this name.
+        if metadata.nlink() > 1 && metadata.uid() != user.as_raw() {
+            let reason = format!("'{name}' is a link to a file of another user");
+            return Err(io::Error::new(io::ErrorKind::InvalidInput, reason));
+        }
         fchown(&file, Some(user), Some(group))?;
     }
     Ok(file)
@@ -247,6 +254,17 @@ mod tests {
         log.append(b"longer than the bound").unwrap();
         assert_eq!((read("stdout").as_str(), read("stdout.1").as_str()), ("d", "n the boun"));
         assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 2);
+    }
+
+    #[test]
+    fn hard_link_to_the_file_of_another_is_not_given_to_the_user() {
+        let directory = tempfile::tempdir().unwrap();
+        let foreign = directory.path().join("foreign");
+        fs::write(&foreign, "").unwrap();
+        fs::hard_link(&foreign, directory.path().join("stdout")).unwrap();
+        let user = (Uid::from_raw(Uid::effective().as_raw() + 1), Gid::effective());
+        let error = Log::open(directory.path(), "stdout", bounded(4), Some(user)).err().unwrap();
+        assert!(error.to_string().contains("a file of another user"), "{error}");
     }
 
     #[test]
