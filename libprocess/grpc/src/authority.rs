@@ -3,8 +3,12 @@
 //! That is no authority, and h2 resets such calls before anybody can look at them. A unix socket needs none, so the field is
 //! renamed as it is read, to `user-agent`. That changes one byte; and as both names have ten letters, the header tables of the
 //! two sides (RFC 7541) stay in step. No pseudo-header may follow an ordinary one, so only the fourth field is renamed.
+//!
+//! The C core of gRPC, on which grpcio stands, gives the path in the second field, with `%2F` for its slashes and not packed.
+//! There each `%` becomes a dash, which makes a name of it.
 
 use std::io::{self, IoSlice};
+use std::iter::successors;
 use std::pin::Pin;
 use std::task::{Context, Poll, ready};
 
@@ -21,8 +25,11 @@ const PADDED_OR_PRIORITY: u8 = 0x28;
 const AUTHORITY: u8 = 0x40 | 1;
 const USER_AGENT: u8 = 0x40 | 58;
 
+/// How it begins where the name is written out.
+const SPELLED_AUTHORITY: &[u8] = b"\x40\x0a:authority";
+
 /// A fourth field that does not begin within so many bytes is not looked for.
-const SEEN_MAX: usize = 256;
+const SEEN_MAX: usize = 512;
 
 /// Follows the frames of a client, however they are cut into reads.
 struct Frames {
@@ -49,9 +56,12 @@ impl Frames {
 
     fn look_at(&mut self, byte: &mut u8) {
         let fields = self.seen.get(FRAME_HEAD_BYTES..);
-        let is_fourth = fields.and_then(after_field).and_then(after_field).and_then(after_field).is_some();
+        let (before, begun) = successors(fields, |fields| after_field(fields)).enumerate().last().unzip();
+        let is_fourth = before == Some(3);
         if is_fourth && *byte == AUTHORITY {
             *byte = USER_AGENT;
+        } else if *byte == b'%' && begun.is_some_and(is_in_plain_authority) {
+            *byte = b'-';
         }
         self.seen.push(*byte);
         let Some((&[high, middle, low, kind, flags, ..], fields)) =
@@ -68,13 +78,28 @@ impl Frames {
     }
 }
 
-/// What follows the first field, if that is whole, and is in the table or a short value for a name in it.
+/// What follows the first field, if that is whole, and is in the table or added to it.
 fn after_field(fields: &[u8]) -> Option<&[u8]> {
     match fields {
         [0x80..=0xfe, rest @ ..] | [0xff, 0..=0x7f, rest @ ..] => Some(rest),
-        [0x41..=0x7e, length, rest @ ..] if length & 0x7f != 0x7f => rest.get(usize::from(length & 0x7f)..),
+        [0x41..=0x7e, value @ ..] => after_text(value),
+        [0x40, name @ ..] => after_text(after_text(name)?),
         _ => None,
     }
+}
+
+/// What follows a name or a value, if that is whole and not very long.
+fn after_text(bytes: &[u8]) -> Option<&[u8]> {
+    match bytes {
+        [0x7f | 0xff, more @ 0..=0x7f, rest @ ..] => rest.get(0x7f + usize::from(*more)..),
+        [] | [0x7f | 0xff, ..] => None,
+        [length, rest @ ..] => rest.get(usize::from(length & 0x7f)..),
+    }
+}
+
+/// Whether what comes next of this field is a letter of an authority.
+fn is_in_plain_authority(begun: &[u8]) -> bool {
+    matches!(begun.strip_prefix(SPELLED_AUTHORITY), Some([0..=0x7e, ..] | [0x7f, 0..=0x7f, ..]))
 }
 
 /// The connection of a client, whose authority does not count.
@@ -150,6 +175,22 @@ mod tests {
             let (mut bytes, mut frames) = (connection(AUTHORITY), Frames::new());
             bytes.chunks_mut(size).for_each(|read| frames.pass(read));
             assert_eq!(bytes, connection(USER_AGENT), "in reads of {size}");
+        }
+    }
+
+    #[test]
+    fn escaped_path_becomes_a_name_and_nothing_else_changes() {
+        // Of the length that is written as the same byte, and one whose length takes two.
+        for (length, letters) in [(&b"%"[..], 37), (b"\x7f%", 127 + 37)] {
+            let connection = |sign: u8| {
+                let path = [&b"\x40\x05:path\x02/%"[..], SPELLED_AUTHORITY, length, &vec![sign; letters]];
+                let fields = [&path.concat()[..], b"\x83\x86\x40\x01%\x01%"].concat();
+                let head = vec![0, 0, fields.len() as u8, HEADERS, 4, 0, 0, 0, 1];
+                [vec![1; PREFACE_BYTES], head, fields].concat()
+            };
+            let mut bytes = connection(b'%');
+            Frames::new().pass(&mut bytes);
+            assert_eq!(bytes, connection(b'-'));
         }
     }
 }
