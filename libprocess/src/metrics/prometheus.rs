@@ -10,6 +10,9 @@ use crate::http::{Reply, Request, Response};
 /// The text format that every Prometheus reads.
 const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
+/// OpenMetrics, for those who ask for it by name.
+const OPEN_METRICS: &str = "application/openmetrics-text";
+
 /// What the statistics of a timer are called in a snapshot, and the shares of samples below them.
 const QUANTILES: [(&str, &str); 8] = [
     ("min", "0"),
@@ -22,7 +25,7 @@ const QUANTILES: [(&str, &str); 8] = [
     ("max", "1"),
 ];
 
-/// Answers a request for all metrics with text in the format of Prometheus.
+/// Answers a request for all metrics with text in the format of Prometheus, or in OpenMetrics if `Accept` names that.
 ///
 /// Names, units, labels and help are those that [`Metrics::describe`] was given. A metric that nobody has described
 /// has the name of the [snapshot](super::snapshot), with `_` for what Prometheus does not allow in it, such as
@@ -37,8 +40,38 @@ pub fn text(metrics: &Metrics, request: Request) -> Reply {
     let metrics = metrics.clone();
     Reply::later(async move {
         let (kinds, numbers) = metrics.page(timeout).await;
-        Response::ok().with_body(CONTENT_TYPE, to_text(&numbers, &kinds, &metrics.described()))
+        let text = to_text(&numbers, &kinds, &metrics.described());
+        let is_named = request.header("accept").is_some_and(|accept| accept.contains(OPEN_METRICS));
+        if is_named && request.accepts(OPEN_METRICS) {
+            let content_type = format!("{OPEN_METRICS}; version=1.0.0; charset=utf-8");
+            return Response::ok().with_body(&content_type, to_open_metrics(&text));
+        }
+        Response::ok().with_body(CONTENT_TYPE, text)
     })
+}
+
+/// The same samples. A family of counters is named without `_total`, units are told, and so is the end.
+fn to_open_metrics(text: &str) -> String {
+    let (mut open, mut help) = (String::new(), "");
+    for line in text.split_terminator('\n') {
+        if let Some(rest) = line.strip_prefix("# HELP ") {
+            help = rest.split_once(' ').map_or("", |(_, help)| help);
+        } else if let Some((name, kind)) = line.strip_prefix("# TYPE ").and_then(|it| it.split_once(' ')) {
+            let (name, kind) = match (kind, name.strip_suffix("_total")) {
+                ("counter", Some(family)) if !text.contains(&format!("# TYPE {family} ")) => (family, kind),
+                // Its samples could not have the name that they have for everybody else.
+                ("counter", _) => (name, "unknown"),
+                _ => (name, kind),
+            };
+            let _ = writeln!(open, "# HELP {name} {}\n# TYPE {name} {kind}", help.replace('"', "\\\""));
+            if let Some((_, unit @ ("seconds" | "bytes" | "ratio"))) = name.rsplit_once('_') {
+                let _ = writeln!(open, "# UNIT {name} {unit}");
+            }
+        } else {
+            let _ = writeln!(open, "{line}");
+        }
+    }
+    open + "# EOF\n"
 }
 
 fn to_text(
@@ -273,6 +306,19 @@ mod tests {
             ],
         );
         assert!(!page.contains("old"), "{page}");
+    }
+
+    #[tokio::test]
+    async fn who_names_open_metrics_gets_it() {
+        let metrics = Metrics::with_rate(Clock::paused(Time::EPOCH), None);
+        let _sent = metrics.counter("sent_bytes").unwrap();
+        let mut request = Request::get("/metrics");
+        request.headers.insert("accept", format!("{OPEN_METRICS};version=1.0.0,*/*;q=0.1").parse().unwrap());
+        let response = text(&metrics, request).response().await;
+        assert!(response.headers["content-type"].to_str().unwrap().starts_with(OPEN_METRICS));
+        let page = String::from_utf8(response.body.full().unwrap().to_vec()).unwrap();
+        contains(&page, &["# TYPE sent_bytes counter\n# UNIT sent_bytes bytes\nsent_bytes_total 0\n"]);
+        assert!(page.ends_with("\n# EOF\n"), "{page}");
     }
 
     #[tokio::test]
