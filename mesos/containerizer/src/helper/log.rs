@@ -161,7 +161,8 @@ fn create(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<File> {
         | OFlag::O_CLOEXEC;
     let mode = Mode::S_IRUSR | Mode::S_IWUSR | Mode::S_IRGRP | Mode::S_IROTH;
     let file = File::from(openat(directory, name, flags, mode)?);
-    if !file.metadata()?.is_file() {
+    let metadata = file.metadata()?;
+    if !metadata.is_file() {
         return Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is not a regular file")));
     }
     if let Some((user, group)) = owner {
