@@ -6,11 +6,13 @@ use std::time::Duration;
 
 use libprocess::Node;
 use libprocess::subprocess::{KILL, Subprocess, TERMINATE};
+use stout::Time;
 use tempfile::TempDir;
 use tokio::process::ChildStdin;
 use tokio::sync::watch;
 use tracing::warn;
 
+use crate::remote::START_MAX;
 use crate::{ENDPOINT_VARIABLE, PARAMETERS_VARIABLE};
 
 /// The wait before a program that has ended is started again; it doubles while that keeps happening.
@@ -20,9 +22,63 @@ const RESTART_WAIT_MAX: Duration = Duration::from_mins(1);
 /// How long a program may take to end when it is told to.
 const END_MAX: Duration = Duration::from_secs(5);
 
-/// The program of a module, which is started again whenever it ends. It ends when this is dropped.
+/// A program hangs when so many questions have passed their deadline one after the other, and none was answered meanwhile.
+const MISSES_MAX: u32 = 3;
+
+/// Whether a program answers. Clones speak of the same program.
+#[derive(Clone)]
+pub(crate) struct Health {
+    node: Node,
+    silence: watch::Sender<Silence>,
+}
+
+struct Silence {
+    misses: u32,
+    /// Questions that were asked earlier do not count: the program was starting, or they waited beside one that has counted.
+    counts_from: Time,
+}
+
+impl Silence {
+    fn of_start(now: Time) -> Self {
+        Self { misses: 0, counts_from: now + START_MAX }
+    }
+}
+
+impl Health {
+    /// The time, for [`missed`](Self::missed).
+    pub(crate) fn now(&self) -> Time {
+        self.node.now()
+    }
+
+    /// A question has got an answer, good or bad.
+    pub(crate) fn answered(&self) {
+        let now = self.now();
+        // Nobody has to wake up for this.
+        self.silence.send_if_modified(|silence| {
+            *silence = Silence { misses: 0, counts_from: silence.counts_from.min(now) };
+            false
+        });
+    }
+
+    /// A question that was asked then has passed its deadline.
+    pub(crate) fn missed(&self, asked: Time) {
+        let now = self.now();
+        self.silence.send_modify(|silence| {
+            if asked >= silence.counts_from {
+                *silence = Silence { misses: silence.misses.saturating_add(1), counts_from: now };
+            }
+        });
+    }
+
+    async fn hangs(&self) {
+        let _ = self.silence.subscribe().wait_for(|silence| silence.misses >= MISSES_MAX).await;
+    }
+}
+
+/// The program of a module, which is started again whenever it ends or hangs. It ends when this is dropped.
 pub(crate) struct Program {
     endpoint: String,
+    pub(crate) health: Health,
     _stop: watch::Sender<()>,
     /// Where its socket is. It goes at once: the daemon may end before the program does.
     _directory: TempDir,
@@ -54,9 +110,11 @@ impl Program {
         let recipe = Recipe { command, endpoint: endpoint.clone(), parameters };
         let first = Running::start(&recipe)?;
         let (stop, stopped) = watch::channel(());
-        let (on, module) = (node.clone(), module.to_owned());
-        node.run(async move { keep_running(&on, &module, &recipe, first, stopped).await });
-        Ok(Self { endpoint, _stop: stop, _directory: directory })
+        let health =
+            Health { node: node.clone(), silence: watch::Sender::new(Silence::of_start(node.now())) };
+        let (watched, module) = (health.clone(), module.to_owned());
+        node.run(async move { keep_running(&watched, &module, &recipe, first, stopped).await });
+        Ok(Self { endpoint, health, _stop: stop, _directory: directory })
     }
 
     /// Where it listens, once it does.
@@ -66,24 +124,26 @@ impl Program {
 }
 
 async fn keep_running(
-    node: &Node,
+    health: &Health,
     module: &str,
     recipe: &Recipe,
     first: Running,
     mut stopped: watch::Receiver<()>,
 ) {
+    let node = &health.node;
     let (mut running, mut wait) = (Ok(first), RESTART_WAIT);
     loop {
         let since = node.now();
         let reason = match running {
             Err(reason) => reason,
-            Ok(running) => {
-                let status = tokio::select! {
-                    status = running.program.status() => status,
-                    _ = stopped.changed() => return running.end(node).await,
-                };
-                status.map_or_else(|error| error.to_string(), |status| status.to_string())
-            }
+            Ok(running) => tokio::select! {
+                status = running.program.status() => {
+                    status.map_or_else(|error| error.to_string(), |status| status.to_string())
+                }
+                // It is killed when it is dropped.
+                () = health.hangs() => format!("it was killed: {MISSES_MAX} questions in a row got no answer"),
+                _ = stopped.changed() => return running.end(node).await,
+            },
         };
         if node.now() - since > RESTART_WAIT_MAX {
             wait = RESTART_WAIT;
@@ -94,6 +154,7 @@ async fn keep_running(
             _ = stopped.changed() => return,
         }
         wait = (wait * 2).min(RESTART_WAIT_MAX);
+        health.silence.send_replace(Silence::of_start(node.now()));
         running = Running::start(recipe);
     }
 }

@@ -9,7 +9,7 @@ use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime, Transport};
 use tonic::{Code, Request, Response, Status};
 use tracing::{info, warn};
 
-use crate::program::Program;
+use crate::program::{Health, Program};
 use crate::wire::allocator_client::AllocatorClient;
 use crate::wire::authenticator_client::AuthenticatorClient;
 use crate::wire::authorizer_client::AuthorizerClient;
@@ -49,6 +49,8 @@ struct Way {
     runtime: Runtime,
     channel: Channel,
     deadline: Duration,
+    /// Is told what becomes of questions, if the daemon has started the module.
+    health: Option<Health>,
 }
 
 /// What the parameters of a module say to the daemon.
@@ -130,8 +132,8 @@ impl Remote {
             parameter: "endpoint".to_owned(),
             reason: error.to_string(),
         })?;
-        let way =
-            Way { module: module.to_owned(), runtime: Runtime::new(node), channel, deadline: reach.deadline };
+        let (runtime, health) = (Runtime::new(node), program.as_ref().map(|program| program.health.clone()));
+        let way = Way { module: module.to_owned(), runtime, channel, deadline: reach.deadline, health };
         let services = match way.introduce().await {
             Ok(answer) => {
                 info!(module, name = answer.name, version = answer.version, "a module has answered");
@@ -190,10 +192,20 @@ impl Way {
             let answer = self.runtime.run(&self.channel, options, move |transport| ask(transport, question));
             answer.await.unwrap_or_else(|error| Err(Status::internal(error.to_string())))
         };
-        match once(question.clone()).await {
+        let watched = self.health.as_ref().map(|health| (health, health.now()));
+        let answer = match once(question.clone()).await {
             Err(status) if status.code() == Code::Unavailable => once(question).await,
             answer => answer,
+        };
+        if let Some((health, asked)) = watched {
+            match answer.as_ref().map_err(Status::code) {
+                // A server that keeps the deadline itself may cancel the call.
+                Err(Code::DeadlineExceeded | Code::Cancelled) => health.missed(asked),
+                Err(Code::Unavailable) => {}
+                _ => health.answered(),
+            }
         }
+        answer
     }
 }
 

@@ -106,6 +106,38 @@ async fn module_in_python_is_started_asked_and_started_again() {
     node.shutdown().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn program_that_hangs_is_killed_and_started_again() {
+    let Some(python) = std::env::var("MESOS_TEST_PYTHON").ok().filter(|path| !path.is_empty()) else {
+        return mesos_testing::skip("MESOS_TEST_PYTHON is not set");
+    };
+    let directory = tempfile::tempdir().unwrap();
+    let descriptors = directory.path().join("mesos.pb");
+    std::fs::write(&descriptors, [mesos_api::descriptors(), mesos_modules::descriptors()].concat()).unwrap();
+    let mark = descriptors.display().to_string();
+    let _guard = Leftovers(mark.clone());
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/module.py");
+    let command = format!("exec {python} -B {} {mark}", script.display());
+    let listed = all(listed("example", &[("command", &command), ("deadline", "500ms"), ("secret.db", "1")]));
+    let flags = ModuleFlags { listed, secret_resolver: Some("example".into()), ..ModuleFlags::default() };
+    let node = Node::builder().start().await.unwrap();
+    let extensions = load(&node, &flags).await.unwrap();
+
+    let first = processes_with(&mark);
+    let stop = format!("kill -STOP {}", first[0]);
+    assert!(std::process::Command::new("/bin/sh").args(["-c", &stop]).status().unwrap().success());
+    let replaced = async {
+        while resolved(&extensions, "db").await.is_err() || processes_with(&mark) == first {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    };
+    tokio::time::timeout(2 * PATIENCE, replaced).await.expect("another program answers");
+    assert_eq!(processes_with(&mark).len(), 1);
+    drop(extensions);
+    until_gone(&mark).await;
+    node.shutdown().await;
+}
+
 struct Safe;
 
 #[mesos_modules::async_trait]
