@@ -321,7 +321,8 @@ impl Volumes {
         Ok(self.options.layout.target(id))
     }
 
-    /// Removes what is in a volume, or in a directory of it: whoever gets it next must not see it.
+    /// Removes what is in a volume, or in a directory of it: whoever gets it next must not see it. Nothing is in one
+    /// that has vanished.
     ///
     /// # Errors
     ///
@@ -331,7 +332,10 @@ impl Volumes {
         // Held to the end: nobody is given the volume meanwhile.
         let mut slot = entry.lock().await.map_err(|_| VolumesError::Ended)?;
         let volume = slot.as_mut().ok_or_else(|| VolumesError::Unknown(id.to_owned()))?;
-        self.bring(id, volume, Goal::Published).await?;
+        if let Err(error) = self.bring(id, volume, Goal::Published).await {
+            let is_missed = matches!(&error, VolumesError::Call(call) if call.code() == Some(Code::NotFound));
+            return if is_missed && self.has_vanished(id, volume).await { Ok(()) } else { Err(error) };
+        }
         let target = self.options.layout.target(id);
         let path = directory.map_or_else(|| target.clone(), |directory| target.join(directory));
         self.on_disk(move || stout::fs::empty_dir(path).map_err(|error| error.to_string())).await
@@ -397,6 +401,19 @@ impl Volumes {
     /// When the volumes are no longer looked after.
     pub async fn known(&self) -> Result<Vec<String>, VolumesError> {
         self.pid.ask(|process, _cx| process.ids()).await.map_err(|_| VolumesError::Ended)
+    }
+
+    /// Other calls say NOT_FOUND of a node, too, and the data would be there for the next one then. This one says it of
+    /// the volume only.
+    async fn has_vanished(&self, id: &str, volume: &Volume) -> bool {
+        let request = ValidateVolumeCapabilitiesRequest {
+            volume_id: id.to_owned(),
+            volume_context: volume.record().volume_attributes.clone(),
+            volume_capabilities: volume.capability().cloned().into_iter().collect(),
+            parameters: volume.record().parameters.clone(),
+            secrets: self.options.secrets.clone(),
+        };
+        self.options.controller.call(request).await.is_err_and(|error| error.code() == Some(Code::NotFound))
     }
 
     async fn delete_in_storage(&self, id: &str) -> Result<(), VolumesError> {

@@ -162,3 +162,17 @@ async fn list_that_is_too_long_for_a_message_is_asked_for_again() {
     assert_eq!(volumes.list().await.unwrap().len(), 1);
     world.end().await;
 }
+
+#[tokio::test]
+async fn volume_that_has_vanished_needs_no_wiping_but_one_whose_node_is_not_found_does() {
+    let world = World::new().await;
+    let volumes = world.volumes().await;
+    let id = volumes.create("a", 100, &mount(), &Default::default()).await.unwrap().id;
+    let missed = || Fault::Code(Code::NotFound);
+    world.script.then("ControllerPublishVolume", missed());
+    volumes.wipe(&id, None).await.unwrap_err();
+    world.script.then("ControllerPublishVolume", missed()).then("ValidateVolumeCapabilities", missed());
+    volumes.wipe(&id, None).await.unwrap();
+    volumes.delete(&id, true).await.unwrap();
+    world.end().await;
+}
