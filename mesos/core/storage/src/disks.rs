@@ -19,6 +19,8 @@ pub struct Found {
     pub pools: BTreeMap<String, u64>,
     /// The volumes that there are; `None` when the plugin does not tell, or was not asked.
     pub volumes: Option<Vec<FoundVolume>>,
+    /// Whether an answer made no sense, and was left out: the plugin is to be asked again.
+    pub is_doubtful: bool,
 }
 
 /// A volume that a plugin has.
@@ -172,7 +174,7 @@ mod tests {
             context: BTreeMap::new(),
         };
         let pools = pools.iter().map(|(profile, bytes)| ((*profile).to_owned(), *bytes)).collect();
-        Found { pools, volumes: Some(volumes.iter().map(volume).collect()) }
+        Found { pools, volumes: Some(volumes.iter().map(volume).collect()), is_doubtful: false }
     }
 
     fn sizes(resources: &Resources) -> Vec<(String, f64)> {
@@ -241,7 +243,7 @@ mod tests {
     fn what_the_plugin_was_not_asked_about_stays() {
         let owner = owner();
         let had = owner.reconcile(&Resources::new(), &found(&[("a", 100 * MB)], &[("v", MB)]));
-        let only_b = Found { pools: [("b".to_owned(), MB)].into(), volumes: None };
+        let only_b = Found { pools: [("b".to_owned(), MB)].into(), ..Found::default() };
         let expected = [("a", 100.0), ("b", 1.0), ("v", 1.0)].map(|(name, size)| (name.to_owned(), size));
         assert_eq!(sizes(&owner.reconcile(&had, &only_b)), expected);
     }

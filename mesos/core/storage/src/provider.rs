@@ -34,13 +34,16 @@ const RETRY_WAIT_MAX: Duration = Duration::from_mins(10);
 /// The wait before a plugin that does not say what it has is asked again.
 const LOOK_AGAIN_WAIT: Duration = Duration::from_secs(5);
 
+/// The wait before one is asked again that has answered nonsense in part. Operations that come while it is asked are dropped.
+const DOUBT_WAIT: Duration = Duration::from_secs(30);
+
 /// Where the provider is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Phase {
     Disconnected,
     /// Earlier operations are being finished, then the plugin is asked what it has.
     Recovering,
-    /// There are new profiles, and the plugin is asked about its room for them.
+    /// There are new profiles, or doubts, and the plugin is asked about its room.
     Resizing,
     Ready,
 }
@@ -67,6 +70,8 @@ pub struct Model {
     subscription: u64,
     /// The question to the plugin whose answer counts.
     look: Option<Uuid>,
+    /// The last question that was answered, if that made no sense in part.
+    doubt: Option<Uuid>,
     last_uuid: u128,
     outbox: Outbox,
 }
@@ -88,6 +93,7 @@ impl Model {
             is_wiping: false,
             subscription: 0,
             look: None,
+            doubt: None,
             last_uuid: seed,
             outbox: Outbox::default(),
         }
@@ -135,6 +141,13 @@ impl Model {
                 self.tell_status(&operation, (wait * 2).min(RETRY_WAIT_MAX));
             }
             Timer::Status { .. } => {}
+            Timer::Look(look) if self.doubt.as_ref() == Some(&look) => {
+                if self.phase == Phase::Ready && self.running.is_empty() {
+                    self.enter(Phase::Resizing);
+                } else {
+                    self.outbox.push(Effect::After(DOUBT_WAIT, Timer::Look(look)));
+                }
+            }
             Timer::Look(failed) => drop(self.look.take_if(|look| *look == failed)),
         }
     }
@@ -221,7 +234,8 @@ impl Model {
         if is_wanted && self.running.is_empty() {
             let (look, profiles) = (self.new_uuid(), Arc::clone(&self.profiles));
             self.look = Some(look.clone());
-            self.outbox.push(Effect::Look { look, profiles, with_volumes: self.phase == Phase::Recovering });
+            let with_volumes = self.phase == Phase::Recovering || self.doubt.is_some();
+            self.outbox.push(Effect::Look { look, profiles, with_volumes });
         }
     }
 
@@ -232,6 +246,10 @@ impl Model {
         let Some(found) = found else {
             return self.outbox.push(Effect::After(LOOK_AGAIN_WAIT, Timer::Look(look)));
         };
+        self.doubt = found.is_doubtful.then(|| look.clone());
+        if found.is_doubtful {
+            self.outbox.push(Effect::After(DOUBT_WAIT, Timer::Look(look)));
+        }
         let total = self.owner.reconcile(&self.stored.total, &found);
         self.owes_state |= self.phase == Phase::Recovering;
         if total != self.stored.total {
@@ -239,5 +257,42 @@ impl Model {
             self.outbox.record_all();
         }
         self.enter(Phase::Ready);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// What comes of an input, with all that waits for the disk.
+    fn step(model: &mut Model, input: Input) -> Vec<Effect> {
+        let mut effects = model.apply(input);
+        if effects.iter().any(|effect| matches!(effect, Effect::Write(_))) {
+            effects.extend(step(model, Input::Written));
+        }
+        effects
+    }
+
+    #[test]
+    fn plugin_that_has_answered_nonsense_is_asked_again_until_it_does_not() {
+        let owner = Owner { id: "p".into(), reservations: Vec::new() };
+        let mut model = Model::new(owner, Stored::default(), Mapping::default(), 1);
+        let mut effects = step(&mut model, Input::Subscribed("p".into()));
+        for (is_doubtful, megabytes) in [(true, 1), (true, 2), (false, 3)] {
+            let look = effects.into_iter().find_map(|effect| match effect {
+                Effect::Look { look, with_volumes: true, .. } => Some(look),
+                _ => None,
+            });
+            let found =
+                Found { pools: [("a".to_owned(), megabytes << 20)].into(), volumes: None, is_doubtful };
+            let told = step(&mut model, Input::Looked(look.unwrap(), Some(found)));
+            assert!(told.iter().any(|effect| matches!(effect, Effect::State(_))));
+            let timer = told.into_iter().find_map(|effect| match effect {
+                Effect::After(_, timer) => Some(timer),
+                _ => None,
+            });
+            assert_eq!(timer.is_some(), is_doubtful);
+            effects = timer.map(|timer| step(&mut model, Input::Timer(timer))).unwrap_or_default();
+        }
     }
 }

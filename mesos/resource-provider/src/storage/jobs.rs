@@ -5,13 +5,14 @@ use std::path::Path;
 
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{Resource, Uuid};
-use mesos_csi::{VolumeInfo, Volumes, VolumesError};
+use mesos_csi::{CallError, VolumeInfo, Volumes, VolumesError};
 use mesos_resources::Resources;
 use mesos_storage::conversion::{Create, Wanted, origin};
 use mesos_storage::disks::{Found, FoundVolume, volume_id};
 use mesos_storage::profiles::Mapping;
 use mesos_storage::provider::{Job, Made};
 use mesos_storage::volume::Volume;
+use tracing::warn;
 
 pub(super) async fn perform(
     volumes: &Volumes,
@@ -72,14 +73,27 @@ pub(super) async fn look(
 ) -> Result<Found, VolumesError> {
     let mut found = Found::default();
     if with_volumes && volumes.capabilities().list_volumes {
-        let listed = volumes.list().await?;
-        found.volumes = Some(listed.into_iter().map(of_plugin).collect());
+        let listed = sensible(volumes.list().await, &mut found)?;
+        found.volumes = listed.map(|listed| listed.into_iter().map(of_plugin).collect());
     }
     for (name, profile) in profiles {
         let room = volumes.capacity(&profile.capability, &profile.parameters).await;
-        found.pools.insert(name.clone(), room?);
+        let room = sensible(room, &mut found)?;
+        found.pools.insert(name.clone(), room.unwrap_or(0));
     }
     Ok(found)
+}
+
+/// A plugin may answer the same nonsense for ever, such as less than no room: its other disks do not wait for that to end.
+fn sensible<T>(answer: Result<T, VolumesError>, found: &mut Found) -> Result<Option<T>, VolumesError> {
+    match answer {
+        Err(VolumesError::Call(error @ CallError::Answer { .. })) => {
+            warn!(%error, "going on without an answer of the plugin, which is asked again later");
+            found.is_doubtful = true;
+            Ok(None)
+        }
+        answer => answer.map(Some),
+    }
 }
 
 fn of_plugin(info: VolumeInfo) -> FoundVolume {

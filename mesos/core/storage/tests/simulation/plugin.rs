@@ -39,7 +39,7 @@ impl Plugin {
             Effect::Look { look, with_volumes, .. } => {
                 let room = (MEGABYTES << 20) - self.volumes.values().map(|it| it.bytes).sum::<u64>();
                 let volumes = with_volumes.then(|| self.volumes.values().cloned().collect());
-                let found = Found { pools: [("fs".into(), room)].into(), volumes };
+                let found = Found { pools: [("fs".into(), room)].into(), volumes, is_doubtful: false };
                 Input::Looked(look.clone(), (!std::mem::take(&mut self.refuses)).then_some(found))
             }
             other => panic!("the plugin does not expect {other:?}"),
