@@ -114,6 +114,23 @@ impl AgentProcess {
         self.providers = Some(Manager::start(cx.node(), move |report| {
             pid.tell(move |agent, cx| agent.provider_reports(cx, report));
         }));
+        if let Some(id) = self.workload.info().id.clone() {
+            self.open_registry(cx, &id, true);
+        }
+    }
+
+    /// Providers can subscribe once the agent has an id: theirs are good for as long as that is.
+    pub(crate) fn open_registry(&self, cx: &mut Context<Self>, id: &AgentId, has_run_before: bool) {
+        let Some(manager) = self.providers.as_ref().filter(|_| self.workload.options().resource_providers)
+        else {
+            return;
+        };
+        let opened = manager.open(self.workload.layout().agent_meta(&id.value), has_run_before);
+        cx.run(async move { opened.await }, |agent, cx, opened| {
+            if let Ok(Err(reason)) = opened {
+                agent.exit(cx, reason);
+            }
+        });
     }
 
     fn provider_reports(&mut self, cx: &mut Context<Self>, report: Report) {
@@ -131,6 +148,7 @@ impl AgentProcess {
             }
             Report::Status(id, update) => Input::ProviderStatus(id, update),
             Report::Disconnected(id) => Input::ProviderGone(id),
+            Report::Removed(ids) => Input::ProvidersRemoved(ids),
         };
         self.step(cx, input);
     }

@@ -215,13 +215,16 @@ impl AgentProcess {
     fn confirmed(&mut self, cx: &mut Context<Self>) {
         let Some(confirmed) = self.registration.confirmed.take() else { return };
         let waiting = std::mem::take(&mut self.registration.waiting);
-        let before = self.workload.phase();
+        let (before, is_new) = (self.workload.phase(), self.workload.info().id.is_none());
         self.registration.ping_timeout = confirmed.ping_timeout;
         self.step(cx, Input::Registered(confirmed.id.clone()));
         if self.workload.phase() == Phase::Running {
             if before != Phase::Running {
                 info!(id = %confirmed.id, "registered with the master");
                 self.updates.resume();
+                if is_new {
+                    self.open_registry(cx, &confirmed.id, false);
+                }
                 self.start_local_providers(cx, &confirmed.id);
             }
             self.expect_ping(cx);

@@ -1,6 +1,7 @@
 //! Disks of a CSI plugin, from the agent's configuration to a task that writes on them.
 
 mod crashes;
+mod removal;
 
 use std::path::PathBuf;
 use std::process::Command;
@@ -190,6 +191,8 @@ fn provider_is_configured_while_the_agent_runs() {
             .cloned()
     });
     assert_eq!(providers[0]["resource_provider_info"]["name"], storage.name());
+    let gone = json!({ "resource_provider_id": providers[0]["resource_provider_info"]["id"] });
+    assert_eq!(storage.configure("MARK_RESOURCE_PROVIDER_GONE", gone), 409);
     let name = json!({ "type": info["type"], "name": info["name"] });
     assert_eq!(storage.configure("REMOVE_RESOURCE_PROVIDER_CONFIG", name), 200);
     until("its disks to go", || {

@@ -16,7 +16,7 @@ use tokio::sync::{mpsc, oneshot};
 use tracing::{info, warn};
 
 use crate::Provider;
-use connection::{Connection, Events};
+use connection::{Connection, Events, Refused};
 
 /// How a provider connects.
 #[derive(Debug, Clone)]
@@ -52,7 +52,7 @@ impl<P: Provider> Clone for Driver<P> {
     }
 }
 
-/// Starts a provider on `node`; it goes on until it is [stopped](Driver::stop).
+/// Starts a provider on `node`; it goes on until it is [stopped](Driver::stop), or [disowned](Provider::disowned).
 pub fn start<P: Provider>(node: &Node, config: Config, provider: P) -> Driver<P> {
     let process = ProviderProcess {
         config,
@@ -180,7 +180,12 @@ impl<P: Provider> ProviderProcess<P> {
         cx.run(subscribe, move |process, cx, (outcome, connection)| match outcome {
             _ if subscription != process.subscriptions => {}
             Ok(events) => process.listen(cx, connection, events),
-            Err(reason) => process.try_again(cx, &reason),
+            Err(Refused::ForNow(reason)) => process.try_again(cx, &reason),
+            Err(Refused::ForGood(reason)) => {
+                warn!(name = %process.config.info.name, reason, "the resource provider ends: its id is refused");
+                process.provider.disowned();
+                cx.terminate();
+            }
         });
     }
 

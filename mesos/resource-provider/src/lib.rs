@@ -48,6 +48,6 @@ pub mod storage;
 pub use containers::Containers;
 pub use driver::{Config, Driver, start};
 pub use local::{ConfigError, LocalOptions, LocalProviders};
-pub use manager::{Manager, ProviderState, Report};
+pub use manager::{Manager, ProviderState, RemovalError, Report};
 pub use profiles::{DiskProfiles, ProfileSource};
 pub use provider::Provider;

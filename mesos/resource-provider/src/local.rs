@@ -175,6 +175,12 @@ impl LocalProviders {
         Ok(())
     }
 
+    /// Whether there is a provider of this type and name, running or not.
+    pub async fn has(&self, kind: &str, name: &str) -> bool {
+        let key = (kind.to_owned(), name.to_owned());
+        self.table.lock().await.is_ok_and(|table| table.known.contains_key(&key))
+    }
+
     /// Removes a provider, if there is one. Its plugin runs on for those who use volumes of it.
     ///
     /// # Errors

@@ -1,9 +1,13 @@
 //! Who provides resources to an agent, and what the two say to each other.
 
 mod process;
+mod registry;
 mod validation;
 
+use std::path::PathBuf;
+
 use libprocess::http::{Method, Request, Response};
+use libprocess::sync::Mutex;
 use libprocess::{Future, Node, Pid};
 use mesos_api::v1::resource_provider::call::{Type, UpdateOperationStatus};
 use mesos_api::v1::resource_provider::event::{AcknowledgeOperationStatus, ApplyOperation};
@@ -13,6 +17,8 @@ use mesos_daemon::media::{acceptable, decode_call};
 use mesos_resources::Resources;
 
 use process::ManagerProcess;
+use registry::Registry;
+pub use registry::RemovalError;
 
 /// The header that ties calls to the subscription they belong to.
 pub(crate) const STREAM_ID: &str = "Mesos-Stream-Id";
@@ -26,6 +32,8 @@ pub enum Report {
     Status(ResourceProviderId, Box<UpdateOperationStatus>),
     /// A provider is gone; it may come back.
     Disconnected(ResourceProviderId),
+    /// These providers never come back: an operator has said so, now or before the agent was started.
+    Removed(Vec<ResourceProviderId>),
 }
 
 /// All that a provider has.
@@ -46,12 +54,62 @@ pub struct ProviderState {
 #[derive(Clone, Debug)]
 pub struct Manager {
     pid: Pid<ManagerProcess>,
+    /// Held from the look at it until the actor knows the outcome: nobody subscribes while he is being removed.
+    registry: Mutex<Option<Registry>>,
 }
 
 impl Manager {
-    /// Starts a manager without providers; `report` is called with what they say, in order.
+    /// Starts a manager without providers; `report` is called with what they say, in order. It takes none before
+    /// it is [opened](Self::open).
     pub fn start(node: &Node, report: impl Fn(Report) + Send + 'static) -> Self {
-        Self { pid: node.spawn(ManagerProcess::new(Box::new(report))) }
+        Self { pid: node.spawn(ManagerProcess::new(Box::new(report))), registry: Mutex::new(None) }
+    }
+
+    /// Takes up the registry in `meta`, the directory of the agent's id, and takes providers from then on. Later calls
+    /// change nothing.
+    ///
+    /// If the agent `has_run_before` under this id and there is no registry, providers are believed the ids that they
+    /// bring, for as long as this manager runs.
+    ///
+    /// The future is ready with the reason when the registry cannot be read or written.
+    pub fn open(&self, meta: PathBuf, has_run_before: bool) -> Future<Result<(), String>> {
+        let this = self.clone();
+        self.pid.node().run(async move {
+            let mut slot = this.registry.lock().await.map_err(|error| error.to_string())?;
+            if slot.is_none() {
+                let opened = this.pid.node().run_blocking(move || Registry::open(&meta, has_run_before));
+                let registry = slot.insert(opened.await.map_err(|error| error.to_string())??);
+                let removed: Vec<_> = registry.removed().cloned().collect();
+                if !removed.is_empty() {
+                    this.pid.tell(move |manager, _cx| manager.removed(removed));
+                }
+            }
+            Ok(())
+        })
+    }
+
+    /// Removes a provider that is away, for good. That is on disk, and reported, when the future is ready.
+    pub fn remove(&self, id: ResourceProviderId) -> Future<Result<(), RemovalError>> {
+        let this = self.clone();
+        self.pid.node().run(async move {
+            let mut slot = this.registry.lock().await.map_err(|_| RemovalError::Closed)?;
+            let registry = slot.as_mut().ok_or(RemovalError::Closed)?;
+            let connected = this.providers().await.map_err(|_| RemovalError::Closed)?;
+            if connected.iter().any(|info| info.id.as_ref() == Some(&id)) {
+                return Err(RemovalError::Connected(id));
+            }
+            registry.remove(this.pid.node(), &id).await?;
+            this.pid
+                .ask(move |manager, _cx| manager.removed(vec![id]))
+                .await
+                .map_err(|_| RemovalError::Closed)
+        })
+    }
+
+    /// The type and the name of a provider that has subscribed at any time, and is not removed.
+    pub async fn name_of(&self, id: &ResourceProviderId) -> Option<(String, String)> {
+        let slot = self.registry.lock().await.ok()?;
+        slot.as_ref()?.find(id).map(|entry| (entry.r#type().to_owned(), entry.name().to_owned()))
     }
 
     /// Ends it: all providers are disconnected.
@@ -83,8 +141,15 @@ impl Manager {
             let text = format!("Subscribe calls should not include the '{STREAM_ID}' header");
             return Err(Response::bad_request(text));
         }
-        let info = call.subscribe.unwrap_or_default().resource_provider_info;
-        self.pid.ask(move |manager, cx| manager.subscribe(cx, info, media)).await.map_err(ending)?
+        let (this, info) = (self.clone(), call.subscribe.unwrap_or_default().resource_provider_info);
+        // On the node: a client that goes must not end it between the file and what is known of that.
+        let subscribed = self.pid.node().run(async move {
+            let mut slot = this.registry.lock().await.map_err(ending)?;
+            let closed = || Response::service_unavailable(RemovalError::Closed.to_string());
+            let id = slot.as_mut().ok_or_else(closed)?.admit(this.pid.node(), &info).await?;
+            this.pid.ask(move |manager, cx| manager.subscribe(cx, id, info, media)).await.map_err(ending)
+        });
+        subscribed.await.map_err(ending)?
     }
 
     /// Passes an operation on. One whose provider is not there is dropped: the master asks about it when the

@@ -34,4 +34,8 @@ pub trait Provider: Sized + Send + 'static {
     /// The master knows operations that the agent does not: those that the provider does not know either have been
     /// dropped, and it must say so.
     fn reconcile(&mut self, driver: &Driver<Self>, request: ReconcileOperations);
+
+    /// The agent refuses the provider's id for good: an operator has marked it gone, or the agent has another id itself.
+    /// The provider ends after this. One that is started without an id is taken for a new one.
+    fn disowned(&mut self) {}
 }

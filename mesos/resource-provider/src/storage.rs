@@ -11,6 +11,7 @@ mod state;
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use libprocess::Node;
@@ -116,9 +117,12 @@ impl StorageProvider {
 async fn keep_running(node: &Node, options: &StorageOptions) {
     let mut wait = START_WAIT;
     loop {
-        let Err(reason) = run(node, options, wait).await else {
-            info!(name = %options.info.name, "a storage provider starts anew: its plugin has other capabilities");
-            continue;
+        let reason = match run(node, options, wait).await {
+            Ok(reason) => {
+                info!(name = %options.info.name, reason, "a storage provider starts anew");
+                continue;
+            }
+            Err(reason) => reason,
         };
         warn!(name = %options.info.name, reason, ?wait, "a storage provider cannot go on, and tries again");
         let _ = node.clock().sleep(wait).await;
@@ -139,8 +143,9 @@ impl Drop for Running {
     }
 }
 
-/// Brings the plugin up, and serves until it has other capabilities, or something breaks that cannot be mended beside it.
-async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Result<(), String> {
+/// Brings the plugin up, and serves until there is a reason to start anew at once, or something breaks that cannot be mended
+/// beside it.
+async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Result<&'static str, String> {
     check(&options.info)?;
     let info = &options.info;
     let plugin = info.storage.as_ref().map(|storage| storage.plugin.clone()).unwrap_or_default();
@@ -164,14 +169,29 @@ async fn run(node: &Node, options: &StorageOptions, start_max: Duration) -> Resu
     let seed = uuid::Uuid::new_v4().as_u128();
     let model = Model::new(owner, stored, own_profiles(&profiles, info, &plugin), seed);
     let work_dir = options.work_dir.clone();
-    let process = StorageProcess { model, volumes: volumes.clone(), directory, tail: None, work_dir };
+    let is_disowned = Arc::new(AtomicBool::new(false));
+    let process = StorageProcess {
+        model,
+        volumes: volumes.clone(),
+        directory: directory.clone(),
+        tail: None,
+        work_dir,
+        is_disowned: Arc::clone(&is_disowned),
+    };
     let mut config = Config::new(&options.agent, ResourceProviderInfo { id, ..info.clone() });
     config.token.clone_from(&options.token);
     let running = Running { volumes, driver: driver::start(node, config, process) };
     tokio::select! {
-        () = services.supervise() => return Ok(()),
+        () = services.supervise() => return Ok("its plugin has other capabilities"),
         () = pass_profiles(profiles, info, &plugin, &running.driver) => {}
         () = running.driver.ended() => {}
+    }
+    if is_disowned.load(Ordering::SeqCst) {
+        let forgotten =
+            node.run_blocking(move || directory.forget()).await.map_err(|error| error.to_string())?;
+        return forgotten
+            .map(|()| "it was marked gone, and gets another id")
+            .map_err(|error| error.to_string());
     }
     Err("the provider has ended by itself".to_owned())
 }

@@ -106,6 +106,10 @@ fn changed_by(call: &Call) -> Option<String> {
         Type::RemoveResourceProviderConfig => {
             call.remove_resource_provider_config.as_ref().map(|it| provider(&it.r#type, &it.name))
         }
+        Type::MarkResourceProviderGone => call
+            .mark_resource_provider_gone
+            .as_ref()
+            .map(|it| format!("provider {}", it.resource_provider_id)),
         Type::PruneImages => Some("images".to_owned()),
     }
 }
@@ -140,6 +144,10 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
         // One that is no stream was refused before.
         Type::AttachContainerInput => Err(Response::unsupported_media_type("")),
         Type::PruneImages => prune_images(incoming, call.prune_images.unwrap_or_default()).await,
+        Type::MarkResourceProviderGone => {
+            reads::mark_resource_provider_gone(incoming, call.mark_resource_provider_gone.unwrap_or_default())
+                .await
+        }
         Type::AddResourceProviderConfig
         | Type::UpdateResourceProviderConfig
         | Type::RemoveResourceProviderConfig => reads::resource_provider_config(incoming, call).await,

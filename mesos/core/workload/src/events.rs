@@ -54,6 +54,8 @@ pub enum Input {
     Provider(Box<Provided>),
     /// A resource provider has gone; it may come back.
     ProviderGone(ResourceProviderId),
+    /// These resource providers never come back.
+    ProvidersRemoved(Vec<ResourceProviderId>),
     /// A resource provider says what became of an operation.
     ProviderStatus(ResourceProviderId, Box<UpdateOperationStatus>),
     /// Carry out an operation on resources.

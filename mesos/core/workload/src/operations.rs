@@ -15,12 +15,15 @@ use mesos_api::internal::{
     AcknowledgeOperationStatusMessage, ApplyOperationMessage, UpdateOperationStatusMessage,
 };
 use mesos_api::v1::{Operation, OperationState, OperationStatus, Uuid, offer};
-use mesos_resources::{Resources, apply_checkpointed, format};
+use mesos_resources::{Resources, apply_checkpointed, format, is_over};
 use mesos_updates::{RETRY_WAIT_MAX, RETRY_WAIT_MIN};
 
 use crate::events::{Effect, Input};
 use crate::sync::Change;
 use crate::{File, Phase, Workload, records};
+
+/// Why the operations of a provider end without it.
+pub(crate) const PROVIDER_REMOVED: &str = "the resource provider was marked gone";
 
 /// An operation that has ended here, until everybody knows who is to know.
 #[derive(Debug, Clone, PartialEq)]
@@ -150,15 +153,38 @@ impl Workload {
         operation.info.id.is_some().then(|| Uuid { value: self.ids.uuid().to_vec() })
     }
 
-    /// The master asks about an operation that never got here.
-    pub(crate) fn drop_unknown(&mut self, asked: Asked, out: &mut Vec<Effect>) {
+    /// Takes over an operation of a provider that was removed. One that is under way ends; of one that has ended, which
+    /// stays as it is, the UUID is given: it can be told at once.
+    pub(crate) fn inherit(&mut self, operation: Operation) -> Option<Vec<u8>> {
+        let uuid = operation.uuid.value.clone();
+        if self.ended.contains_key(&uuid) {
+            return None;
+        }
+        if !is_over(operation.latest_status.state()) {
+            let reason = Some(PROVIDER_REMOVED.to_owned());
+            self.end_operation(operation, OperationState::OperationGoneByOperator, reason);
+            return None;
+        }
+        let ended = Ended::new(operation, true);
+        self.ended_changed |= ended.is_kept();
+        self.ended.insert(uuid.clone(), ended);
+        Some(uuid)
+    }
+
+    /// The master asks about an operation that never got here, or whose provider is no more.
+    pub(crate) fn end_unknown(
+        &mut self,
+        asked: Asked,
+        state: OperationState,
+        reason: &str,
+        out: &mut Vec<Effect>,
+    ) {
         let key = asked.operation_uuid.value.clone();
         if !self.ended.contains_key(&key) {
             let info = offer::Operation { id: asked.operation_id, ..offer::Operation::default() };
             let mut operation = Operation { uuid: asked.operation_uuid, info, ..Operation::default() };
-            let (state, uuid) = (OperationState::OperationDropped, self.status_uuid(&operation));
-            let reason = Some("the agent does not know the operation".to_owned());
-            operation.latest_status = status(&operation, state, reason, uuid);
+            let uuid = self.status_uuid(&operation);
+            operation.latest_status = status(&operation, state, Some(reason.to_owned()), uuid);
             self.ended.insert(key.clone(), Ended::new(operation, true));
         }
         self.tell_end(&key, RETRY_WAIT_MIN, out);

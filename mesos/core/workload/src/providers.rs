@@ -17,9 +17,10 @@ use mesos_api::v1::{
     Operation, OperationState, Resource, ResourceProviderId, ResourceProviderInfo, Uuid, offer,
 };
 use mesos_resources::{Conversion, Resources, consumed, format, is_over, operation_provider_id};
+use mesos_updates::RETRY_WAIT_MIN;
 
 use crate::events::Effect;
-use crate::operations::pending;
+use crate::operations::{PROVIDER_REMOVED, pending};
 use crate::{Phase, Workload};
 
 /// A resource provider, as its agent knows it.
@@ -79,6 +80,11 @@ impl Workload {
         })
     }
 
+    /// Whether tasks or executors have resources of this provider.
+    pub fn uses_resources_of(&self, id: &ResourceProviderId) -> bool {
+        self.used().iter().any(|resource| resource.provider_id() == Some(id.value.as_str()))
+    }
+
     /// All resources: the agent's own, and those of its providers.
     pub fn total_with_providers(&self) -> Resources {
         self.providers.values().fold(self.total.clone(), |total, provider| total + &provider.total)
@@ -130,6 +136,21 @@ impl Workload {
             provider.total = Resources::new();
             self.tell_resources(out);
         }
+    }
+
+    /// Nobody else will end the operations of these providers, or say again how they have ended.
+    pub(crate) fn providers_removed(&mut self, ids: Vec<ResourceProviderId>, out: &mut Vec<Effect>) {
+        let mut left = Vec::new();
+        for id in ids {
+            let provider = self.providers.remove(&id.value).map(Arc::unwrap_or_clone);
+            left.extend(provider.into_iter().flat_map(|provider| provider.operations.into_values()));
+            Arc::make_mut(&mut self.removed_providers).insert(id.value);
+        }
+        let over: Vec<_> = left.into_iter().filter_map(|operation| self.inherit(operation)).collect();
+        // The master asks then about the operations that only it knows, since the agent was started anew.
+        self.tell_resources(out);
+        over.iter().for_each(|uuid| self.tell_end(uuid, RETRY_WAIT_MIN, out));
+        self.put_in_force(out);
     }
 
     /// The master wants resources changed.
@@ -292,11 +313,22 @@ impl Workload {
         }
         let mut of_provider: BTreeMap<ResourceProviderId, Vec<Uuid>> = BTreeMap::new();
         for operation in message.operations {
-            match operation.resource_provider_id {
+            match operation.resource_provider_id.clone() {
+                Some(id) if self.removed_providers.contains(&id.value) => {
+                    self.end_unknown(
+                        operation,
+                        OperationState::OperationGoneByOperator,
+                        PROVIDER_REMOVED,
+                        out,
+                    );
+                }
                 Some(id) if !self.ended.contains_key(&operation.operation_uuid.value) => {
                     of_provider.entry(id).or_default().push(operation.operation_uuid);
                 }
-                _ => self.drop_unknown(operation, out),
+                _ => {
+                    let reason = "the agent does not know the operation";
+                    self.end_unknown(operation, OperationState::OperationDropped, reason, out);
+                }
             }
         }
         let asked =

@@ -1,4 +1,4 @@
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 
 use mesos_api::v1::{AgentId, AgentInfo, ExecutorId, FrameworkId, TaskId, framework_info::capability::Type};
@@ -48,6 +48,8 @@ pub struct Workload {
     pub(crate) ids: Ids,
     pub(crate) launches: u64,
     pub(crate) providers: BTreeMap<String, Arc<Provided>>,
+    /// The ids of providers that never come back.
+    pub(crate) removed_providers: Arc<BTreeSet<String>>,
     /// What is lent and can be lent, if anybody has said so.
     pub(crate) oversubscribed: Option<Resources>,
     /// Operations that have ended here, by UUID, until that is acknowledged.
@@ -77,6 +79,7 @@ impl Workload {
             ids,
             launches: 0,
             providers: BTreeMap::new(),
+            removed_providers: Arc::default(),
             oversubscribed: None,
             ended: BTreeMap::new(),
             ended_changed: false,
@@ -193,6 +196,7 @@ impl Workload {
             Input::CheckpointResources(resources) => self.checkpoint_resources(resources, out),
             Input::Provider(provided) => self.provider_says(*provided, out),
             Input::ProviderGone(id) => self.provider_gone(&id, out),
+            Input::ProvidersRemoved(ids) => self.providers_removed(ids, out),
             Input::ProviderStatus(id, update) => self.provider_status(&id, *update, out),
             Input::ApplyOperation(message) => self.apply_operation(*message, out),
             Input::AcknowledgeOperation(message) => self.acknowledge_operation(message, out),

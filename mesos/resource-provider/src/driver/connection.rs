@@ -38,6 +38,14 @@ pub(super) struct Events {
     pub(super) stream_id: String,
 }
 
+/// Why there is no subscription.
+pub(super) enum Refused {
+    /// The next try may have more luck.
+    ForNow(String),
+    /// The agent will never take this id.
+    ForGood(String),
+}
+
 impl Connection {
     pub(super) fn new(client: Client, config: &Config) -> Self {
         let mut headers = HeaderMap::new();
@@ -60,10 +68,12 @@ impl Connection {
         }
     }
 
-    pub(super) async fn subscribe(&self, call: &Call) -> Result<Events, String> {
-        let response = self.post(self.headers.clone(), call).await?;
-        if response.status != StatusCode::OK {
-            return Err(refusal(response).await);
+    pub(super) async fn subscribe(&self, call: &Call) -> Result<Events, Refused> {
+        let response = self.post(self.headers.clone(), call).await.map_err(Refused::ForNow)?;
+        match response.status {
+            StatusCode::OK => {}
+            StatusCode::GONE => return Err(Refused::ForGood(refusal(response).await)),
+            _ => return Err(Refused::ForNow(refusal(response).await)),
         }
         let stream_id = response.header(STREAM_ID).unwrap_or_default().to_owned();
         Ok(Events { response, decoder: Decoder::new(EVENT_BYTES_MAX), ready: VecDeque::new(), stream_id })

@@ -22,8 +22,6 @@ const STREAM_BYTES_MAX: usize = 64 << 20;
 pub(crate) struct ManagerProcess {
     report: Reporter,
     providers: BTreeMap<ResourceProviderId, Connected>,
-    /// Type and name of all that have subscribed: nobody else gets the id of one that is away.
-    admitted: BTreeMap<ResourceProviderId, (String, String)>,
 }
 
 struct Connected {
@@ -44,7 +42,7 @@ impl Process for ManagerProcess {
 
 impl ManagerProcess {
     pub(super) fn new(report: Reporter) -> Self {
-        Self { report, providers: BTreeMap::new(), admitted: BTreeMap::new() }
+        Self { report, providers: BTreeMap::new() }
     }
 
     pub(super) fn providers(&self) -> Vec<ResourceProviderInfo> {
@@ -55,21 +53,11 @@ impl ManagerProcess {
     pub(super) fn subscribe(
         &mut self,
         cx: &mut Context<Self>,
+        id: ResourceProviderId,
         mut info: ResourceProviderInfo,
         media: ContentType,
-    ) -> Result<Response, Response> {
-        let id =
-            info.id.get_or_insert_with(|| ResourceProviderId { value: uuid::Uuid::new_v4().to_string() });
-        let id = id.clone();
-        let (kind, name) =
-            self.admitted.entry(id.clone()).or_insert_with(|| (info.r#type.clone(), info.name.clone()));
-        if *kind != info.r#type || *name != info.name {
-            let text = format!(
-                "The resource provider {id} is '{name}' of type '{kind}', and not '{}' of type '{}'",
-                info.name, info.r#type
-            );
-            return Err(Response::bad_request(text));
-        }
+    ) -> Response {
+        info.id = Some(id.clone());
         if let Some(earlier) = self.providers.get(&id) {
             earlier.stream.close();
         }
@@ -87,7 +75,12 @@ impl ManagerProcess {
         if let Some(earlier) = self.providers.insert(id, connected) {
             earlier.fail("the resource provider has subscribed anew");
         }
-        Ok(response)
+        response
+    }
+
+    /// Tells the agent, after all that these providers have said.
+    pub(super) fn removed(&self, ids: Vec<ResourceProviderId>) {
+        (self.report)(Report::Removed(ids));
     }
 
     fn disconnected(&mut self, id: &ResourceProviderId, stream_id: &str) {

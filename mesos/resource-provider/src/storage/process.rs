@@ -2,6 +2,7 @@
 
 use std::path::PathBuf;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use libprocess::Node;
@@ -27,6 +28,8 @@ pub(super) struct StorageProcess {
     /// Where the last write has ended.
     pub(super) tail: Option<Tail>,
     pub(super) work_dir: PathBuf,
+    /// Says, once the provider has ended, that its id is of no use any more.
+    pub(super) is_disowned: Arc<AtomicBool>,
 }
 
 impl Provider for StorageProcess {
@@ -36,6 +39,10 @@ impl Provider for StorageProcess {
 
     fn disconnected(&mut self, driver: &Driver<Self>) {
         self.step(driver, Input::Disconnected);
+    }
+
+    fn disowned(&mut self) {
+        self.is_disowned.store(true, Ordering::SeqCst);
     }
 
     fn apply(&mut self, driver: &Driver<Self>, apply: ApplyOperation) {

@@ -49,6 +49,11 @@ impl StateDirectory {
         Ok((Some(ResourceProviderId { value }), stored))
     }
 
+    /// The provider is nobody again, and has nothing. The journal of its id stays, for who wants to look into it.
+    pub(super) fn forget(&self) -> io::Result<()> {
+        stout::fs::remove_file(self.root.join("latest"))
+    }
+
     pub(super) fn write(&self, tail: Option<&Tail>, write: &Write) -> io::Result<Tail> {
         match write {
             Write::All(id, record) => self.begin(id, &frame(record)),

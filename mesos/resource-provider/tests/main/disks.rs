@@ -3,11 +3,14 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use libprocess_grpc::{Server, Status};
+use mesos_api::csi::v1 as csi;
 use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::{Create, CreateVolume, Destroy, DestroyVolume, Reserve, Type};
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::resource_provider::event::ApplyOperation;
 use mesos_api::v1::{OperationState, Resource};
+use mesos_csi::service::{Controller, ControllerServer, Identity, IdentityServer, NodeServer};
 use mesos_resource_provider::storage::{StorageOptions, StorageProvider};
 use mesos_resource_provider::{DiskProfiles, ProfileSource, ProviderState, Report};
 
@@ -266,6 +269,120 @@ async fn plugin_is_not_asked_to_delete_a_disk_that_is_another_by_now() {
     let refused = world.apply(&state, destroy(piece(&volume, 30.0))).await;
     assert_eq!(refused.state(), OperationState::OperationFailed);
     world.manager.publish(vec![volume]).await.unwrap().unwrap();
+    provider.stop().await;
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn provider_that_was_marked_gone_begins_anew_and_finds_the_volumes() {
+    let mut world = World::new().await;
+    let storage = Storage::new(&world);
+    let (provider, state) = storage.start(&mut world).await;
+    world.apply(&state, create(piece(&state.resources.to_protos()[0], 40.0))).await;
+    provider.stop().await;
+    let Report::Disconnected(id) = world.next().await else { panic!() };
+    world.manager.remove(id.clone()).await.unwrap().unwrap();
+    assert_eq!(world.next().await, Report::Removed(vec![id]));
+    let (provider, again) = storage.start(&mut world).await;
+    assert_ne!(again.info.id, state.info.id);
+    assert_eq!((again.resources.len(), again.resources.disk()), (2, Some(100.0)));
+    provider.stop().await;
+    world.node.shutdown().await;
+}
+
+/// Has 100 MB for a profile without parameters, and less than nothing for others and in its one volume.
+struct Overdrawn;
+
+#[mesos_csi::async_trait]
+impl Identity for Overdrawn {
+    async fn get_plugin_info(
+        &self,
+        _: csi::GetPluginInfoRequest,
+    ) -> Result<csi::GetPluginInfoResponse, Status> {
+        Ok(csi::GetPluginInfoResponse { name: "overdrawn.example.com".into(), ..Default::default() })
+    }
+
+    async fn get_plugin_capabilities(
+        &self,
+        _: csi::GetPluginCapabilitiesRequest,
+    ) -> Result<csi::GetPluginCapabilitiesResponse, Status> {
+        use csi::plugin_capability::{Service, Type, service};
+        let service = Service { r#type: service::Type::ControllerService.into() };
+        let capabilities = vec![csi::PluginCapability { r#type: Some(Type::Service(service)) }];
+        Ok(csi::GetPluginCapabilitiesResponse { capabilities })
+    }
+
+    async fn probe(&self, _: csi::ProbeRequest) -> Result<csi::ProbeResponse, Status> {
+        Ok(csi::ProbeResponse::default())
+    }
+}
+
+#[mesos_csi::async_trait]
+impl Controller for Overdrawn {
+    async fn controller_get_capabilities(
+        &self,
+        _: csi::ControllerGetCapabilitiesRequest,
+    ) -> Result<csi::ControllerGetCapabilitiesResponse, Status> {
+        use csi::controller_service_capability::{Rpc, Type, rpc};
+        let capability = |kind: rpc::Type| csi::ControllerServiceCapability {
+            r#type: Some(Type::Rpc(Rpc { r#type: kind.into() })),
+        };
+        let capabilities = [rpc::Type::ListVolumes, rpc::Type::GetCapacity].map(capability).to_vec();
+        Ok(csi::ControllerGetCapabilitiesResponse { capabilities })
+    }
+
+    async fn list_volumes(&self, _: csi::ListVolumesRequest) -> Result<csi::ListVolumesResponse, Status> {
+        let volume = csi::Volume { volume_id: "v".into(), capacity_bytes: -1, ..Default::default() };
+        let mut entry = csi::list_volumes_response::Entry::default();
+        entry.volume.replace(volume);
+        Ok(csi::ListVolumesResponse { entries: vec![entry], ..Default::default() })
+    }
+
+    async fn get_capacity(
+        &self,
+        request: csi::GetCapacityRequest,
+    ) -> Result<csi::GetCapacityResponse, Status> {
+        let available_capacity = if request.parameters.is_empty() { 100 << 20 } else { -1 };
+        Ok(csi::GetCapacityResponse { available_capacity, ..Default::default() })
+    }
+}
+
+#[mesos_csi::async_trait]
+impl mesos_csi::service::Node for Overdrawn {
+    async fn node_get_capabilities(
+        &self,
+        _: csi::NodeGetCapabilitiesRequest,
+    ) -> Result<csi::NodeGetCapabilitiesResponse, Status> {
+        Ok(csi::NodeGetCapabilitiesResponse::default())
+    }
+
+    async fn node_get_info(&self, _: csi::NodeGetInfoRequest) -> Result<csi::NodeGetInfoResponse, Status> {
+        Ok(csi::NodeGetInfoResponse { node_id: "here".into(), ..Default::default() })
+    }
+}
+
+#[tokio::test]
+async fn negative_capacities_leave_the_provider_its_other_disks() {
+    let mut world = World::new().await;
+    let mut storage = Storage::new(&world);
+    let how = r#""volume_capabilities":{"mount":{},"access_mode":{"mode":"SINGLE_NODE_WRITER"}}"#;
+    let more = format!(r#""full":{{{how},"create_parameters":{{"kind":"full"}}}},"fs":"#);
+    let profiles = PROFILES.replace(r#""fs":"#, &more);
+    std::fs::write(world.directory.path().join("profiles.json"), profiles).unwrap();
+    while storage.options.profiles.known().len() < 2 {
+        storage.options.profiles.changed().await;
+    }
+    let socket = world.directory.path().join("csi.sock");
+    let server = Server::builder()
+        .add_service(IdentityServer::new(Overdrawn))
+        .add_service(ControllerServer::new(Overdrawn))
+        .add_service(NodeServer::new(Overdrawn));
+    let _server = server.bind_unix(&socket, &world.node).await.unwrap();
+    let variable = format!(r#"{{"name":"CSI_ENDPOINT","value":"unix://{}"}}"#, socket.display());
+    let elsewhere = format!(r#""environment":{{"variables":[{variable}]}}"#);
+    storage.options.info = info(&INFO.replace(r#""value":"mesos csi-plugin""#, &elsewhere));
+    let (provider, state) = storage.start(&mut world).await;
+    assert_eq!((state.resources.len(), state.resources.disk()), (1, Some(100.0)));
     provider.stop().await;
     world.node.shutdown().await;
 }

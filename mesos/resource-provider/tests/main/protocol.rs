@@ -8,7 +8,7 @@ use mesos_api::v1::resource_provider::call::UpdateState;
 use mesos_api::v1::resource_provider::event::{
     AcknowledgeOperationStatus, ApplyOperation, PublishResources, ReconcileOperations,
 };
-use mesos_resource_provider::{Config, Driver, Provider, Report};
+use mesos_resource_provider::{Config, Driver, Manager, Provider, RemovalError, Report};
 
 use crate::world::{World, info, uuid};
 
@@ -100,5 +100,90 @@ async fn provider_keeps_its_id_when_it_comes_back() {
     first.stop();
     let _second = mesos_resource_provider::start(&world.node, config, Tape { ids });
     assert_eq!(seen.recv().await.unwrap(), id);
+    world.node.shutdown().await;
+}
+
+/// Has a provider subscribe, and leaves it connected.
+async fn tape(world: &mut World) -> (Driver<Tape>, ResourceProviderId) {
+    let (ids, mut seen) = tokio::sync::mpsc::unbounded_channel();
+    let config = Config::new(&world.agent, info(r#"{"type":"a.b","name":"c"}"#));
+    let provider = mesos_resource_provider::start(&world.node, config, Tape { ids });
+    let id = seen.recv().await.unwrap();
+    world.state().await;
+    (provider, id)
+}
+
+/// What one is answered who says that he has this id.
+async fn claim(world: &World, id: &str, name: &str) -> u16 {
+    let body = SUBSCRIBE.replace(r#""c""#, &format!(r#""{name}","id":{{"value":"{id}"}}"#));
+    status(world, Method::POST, &[("content-type", "application/json")], &body).await
+}
+
+const STRANGER: &str = "00000000-0000-4000-8000-000000000001";
+
+#[tokio::test]
+async fn id_is_good_for_its_provider_alone_also_after_a_restart() {
+    let mut world = World::new().await;
+    let (_provider, id) = tape(&mut world).await;
+    let world = world.restart().await;
+    assert_eq!(claim(&world, &id.value, "other").await, 400);
+    assert_eq!(claim(&world, STRANGER, "c").await, 410);
+    assert_eq!(claim(&world, &id.value, "c").await, 200);
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn provider_that_is_away_is_removed_for_good() {
+    let mut world = World::new().await;
+    let (provider, id) = tape(&mut world).await;
+    let remove =
+        async |world: &World, id: &ResourceProviderId| world.manager.remove(id.clone()).await.unwrap();
+    assert_eq!(remove(&world, &id).await, Err(RemovalError::Connected(id.clone())));
+    assert_eq!(remove(&world, &STRANGER.into()).await, Err(RemovalError::Unknown(STRANGER.into())));
+    provider.stop();
+    assert_eq!(world.next().await, Report::Disconnected(id.clone()));
+    assert_eq!(remove(&world, &id).await, Ok(()));
+    assert_eq!(world.next().await, Report::Removed(vec![id.clone()]));
+
+    let mut world = world.restart().await;
+    assert_eq!(world.next().await, Report::Removed(vec![id.clone()]));
+    assert_eq!(remove(&world, &id).await, Ok(()));
+    assert_eq!(claim(&world, &id.value, "c").await, 410);
+    // The library does not try for ever.
+    let mut config = Config::new(&world.agent, info(r#"{"type":"a.b","name":"c"}"#));
+    config.info.id = Some(id);
+    let (ids, _seen) = tokio::sync::mpsc::unbounded_channel();
+    mesos_resource_provider::start(&world.node, config, Tape { ids }).ended().await;
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn agent_that_had_no_registry_knows_its_own_providers_and_believes_others_once() {
+    let world = World::new().await;
+    let [own, late] = ["2", "3"].map(|last| STRANGER.replace('1', last));
+    let directory = world.meta().join("resource_providers/a.b/own");
+    std::fs::create_dir_all(&directory).unwrap();
+    std::os::unix::fs::symlink(&own, directory.join("latest")).unwrap();
+    std::fs::remove_file(world.meta().join("resource_provider_registry.json")).unwrap();
+    let world = world.restart().await;
+    assert_eq!([claim(&world, &own, "c").await, claim(&world, STRANGER, "c").await], [400, 200]);
+    let world = world.restart().await;
+    for (id, name, expected) in [(&*own, "own", 200), (STRANGER, "c", 200), (&*late, "c", 410)] {
+        assert_eq!(claim(&world, id, name).await, expected, "{id}");
+    }
+    world.node.shutdown().await;
+}
+
+#[tokio::test]
+async fn nobody_is_told_an_id_that_is_not_on_disk() {
+    let world = World::new().await;
+    let file = world.meta().join("resource_provider_registry.json");
+    std::fs::write(&file, "{").unwrap();
+    let damaged = Manager::start(&world.node, drop).open(world.meta(), true).await.unwrap();
+    assert!(damaged.unwrap_err().contains("resource_provider_registry.json"));
+    std::fs::remove_file(&file).unwrap();
+    std::fs::create_dir(&file).unwrap();
+    assert_eq!(status(&world, Method::POST, &[("content-type", "application/json")], SUBSCRIBE).await, 500);
+    assert_eq!(world.manager.providers().await.unwrap(), []);
     world.node.shutdown().await;
 }

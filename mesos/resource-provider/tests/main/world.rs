@@ -41,12 +41,30 @@ pub(crate) struct World {
 
 impl World {
     pub(crate) async fn new() -> Self {
+        Self::start(tempfile::tempdir().unwrap(), false).await
+    }
+
+    /// The agent is started anew, under the same id.
+    pub(crate) async fn restart(self) -> Self {
+        self.node.shutdown().await;
+        Self::start(self.directory, true).await
+    }
+
+    /// Where the agent keeps what belongs to its id.
+    pub(crate) fn meta(&self) -> PathBuf {
+        self.directory.path().join("work/meta")
+    }
+
+    async fn start(directory: tempfile::TempDir, has_run_before: bool) -> Self {
         let node = Node::builder().bind(([127, 0, 0, 1], 0).into()).start().await.unwrap();
         let (tell, reports) = mpsc::unbounded_channel();
         let manager = Manager::start(&node, move |report| drop(tell.send(report)));
         node.spawn_as("agent", Agent(manager.clone())).unwrap();
         let agent = format!("http://{}/agent", node.address());
-        Self { node, manager, agent, directory: tempfile::tempdir().unwrap(), reports }
+        let world = Self { node, manager, agent, directory, reports };
+        std::fs::create_dir_all(world.meta()).unwrap();
+        world.manager.open(world.meta(), has_run_before).await.unwrap().unwrap();
+        world
     }
 
     pub(crate) async fn next(&mut self) -> Report {

@@ -6,7 +6,9 @@ use std::time::Duration;
 use libprocess::http::Response;
 use mesos_access::Action;
 use mesos_api::v1::agent::call::Type as CallType;
-use mesos_api::v1::agent::call::{GetMetrics, ListFiles, ReadFile, SetLoggingLevel};
+use mesos_api::v1::agent::call::{
+    GetMetrics, ListFiles, MarkResourceProviderGone, ReadFile, SetLoggingLevel,
+};
 use mesos_api::v1::agent::response::{
     self, GetAgent, GetFlags, GetHealth, GetLoggingLevel, GetResourceProviders, GetVersion, Type,
     get_resource_providers,
@@ -15,7 +17,7 @@ use mesos_api::v1::agent::{Call, Response as Message};
 use mesos_api::v1::{Flag, Metric};
 use mesos_daemon::endpoint;
 use mesos_daemon::version::version_info;
-use mesos_resource_provider::ConfigError;
+use mesos_resource_provider::{ConfigError, RemovalError};
 use mesos_workload::Provided;
 
 use super::Incoming;
@@ -136,6 +138,42 @@ pub(super) async fn resource_provider_config(incoming: Incoming, call: Call) -> 
         Err(error @ ConfigError::HasId) => Err(Response::bad_request(error.to_string())),
         Err(error @ ConfigError::Exists { .. }) => Err(Response::conflict(error.to_string())),
         Err(error @ ConfigError::Missing { .. }) => Err(Response::not_found().with_text(error.to_string())),
+        Err(error) => Err(Response::internal_server_error(error.to_string())),
+    }
+}
+
+/// Removes a provider that is away, for good.
+pub(super) async fn mark_resource_provider_gone(
+    incoming: Incoming,
+    call: MarkResourceProviderGone,
+) -> Result<Response, Refused> {
+    gate::allowed(&incoming.view, &incoming.request, Action::ModifyResourceProviderConfig).await?;
+    let id = call.resource_provider_id;
+    // The authorizer may have taken its time.
+    let (manager, is_used) = gate::ask(&incoming.agent, {
+        let id = id.clone();
+        move |agent, _cx| (agent.providers.clone(), agent.workload.uses_resources_of(&id))
+    })
+    .await?;
+    let manager = manager.ok_or_else(|| Response::service_unavailable("The agent is starting"))?;
+    if is_used {
+        return Err(Response::conflict(format!(
+            "The resource provider {id} is in use by a task or an executor"
+        )));
+    }
+    // It would be back at once as a new one, and offer the volumes that it had to anybody.
+    if let Some(local) = &incoming.view.setup.local_providers
+        && let Some((kind, name)) = manager.name_of(&id).await
+        && local.has(&kind, &name).await
+    {
+        let text = format!("The agent runs the resource provider '{name}': remove its configuration first");
+        return Err(Response::conflict(text));
+    }
+    match manager.remove(id).await.map_err(|error| gate::failed(&error))? {
+        Ok(()) => Ok(Response::ok()),
+        Err(error @ RemovalError::Unknown(_)) => Err(Response::not_found().with_text(error.to_string())),
+        Err(error @ RemovalError::Connected(_)) => Err(Response::conflict(error.to_string())),
+        Err(error @ RemovalError::Closed) => Err(Response::service_unavailable(error.to_string())),
         Err(error) => Err(Response::internal_server_error(error.to_string())),
     }
 }

@@ -68,6 +68,7 @@ fn parts(call: &Call) -> Result<(), String> {
         AddResourceProviderConfig: add_resource_provider_config,
         UpdateResourceProviderConfig: update_resource_provider_config,
         RemoveResourceProviderConfig: remove_resource_provider_config,
+        MarkResourceProviderGone: mark_resource_provider_gone,
     )
 }
 

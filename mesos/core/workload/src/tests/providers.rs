@@ -168,3 +168,37 @@ fn operation_on_a_disk_that_is_not_there_any_more_never_gets_to_the_provider() {
         create(world);
     });
 }
+
+#[test]
+fn operation_of_a_provider_that_is_removed_ends_with_it() {
+    let mut world = provided();
+    create(&mut world);
+    world.apply(Input::ProviderGone(id()));
+    world.apply(Input::ProvidersRemoved(vec![id()]));
+    assert_eq!(world.words(), ["update resources", "operation OPERATION_GONE_BY_OPERATOR"]);
+    assert!(world.workload.providers().is_empty() && world.workload.operations().count() == 0);
+    // So does one that only the master knows.
+    let asked = reconcile::Operation {
+        operation_uuid: Uuid::from([9; 16]),
+        resource_provider_id: Some(id()),
+        operation_id: Some("o".into()),
+    };
+    world.apply(Input::ReconcileOperations(ReconcileOperationsMessage { operations: vec![asked] }));
+    assert_eq!(world.words(), ["operation OPERATION_GONE_BY_OPERATOR", "after 10"]);
+}
+
+#[test]
+fn end_that_a_removed_provider_has_told_is_told_until_it_is_acknowledged() {
+    let mut world = provided();
+    create(&mut world);
+    world.apply(ended(OperationState::OperationFinished));
+    world.apply(Input::ProvidersRemoved(vec![id()]));
+    assert_eq!(world.words()[..3], ["update resources", "operation OPERATION_FINISHED", "after 10"]);
+    assert_eq!(world.workload.operations().count(), 1);
+    world.apply(Input::AcknowledgeOperation(AcknowledgeOperationStatusMessage {
+        resource_provider_id: Some(id()),
+        operation_uuid: Uuid::from([2; 16]),
+        status_uuid: Uuid::from([3; 16]),
+    }));
+    assert_eq!(world.workload.operations().count(), 0);
+}

@@ -62,8 +62,14 @@ pub(super) const LATER_MASTER_CALLS: &[Call] = &[
     ("REACTIVATE_AGENT", NOBODY, "mesos/cli agent_is_deactivated_drained_reactivated_and_gone"),
 ];
 
-pub(super) const LATER_AGENT_CALLS: &[Call] =
-    &[("GET_OPERATIONS", "", "mesos/cli data_is_kept_by_our_plugin")];
+pub(super) const LATER_AGENT_CALLS: &[Call] = &[
+    ("GET_OPERATIONS", "", "mesos/cli data_is_kept_by_our_plugin"),
+    (
+        "MARK_RESOURCE_PROVIDER_GONE",
+        r#"{"resource_provider_id":{"value":"none"}}"#,
+        "mesos/cli provider_that_is_marked_gone_takes_its_operations_with_it",
+    ),
+];
 
 const CONTAINER: &str = r#"{"container_id":{"value":"none"}}"#;
 const NESTED: &str = r#"{"container_id":{"value":"none","parent":{"value":"none"}}}"#;

@@ -82,6 +82,11 @@ pub(super) const AGENT: &[Call] = &[
     ("ADD_RESOURCE_PROVIDER_CONFIG", Changes, "Starts a [resource provider](csi.md), also after restarts."),
     ("UPDATE_RESOURCE_PROVIDER_CONFIG", Changes, "Gives a resource provider another configuration."),
     ("REMOVE_RESOURCE_PROVIDER_CONFIG", Changes, "Ends a resource provider; 409 if it is in use."),
+    (
+        "MARK_RESOURCE_PROVIDER_GONE",
+        Changes,
+        "Removes a resource provider for good; 409 if it is connected, configured or in use.",
+    ),
     ("PRUNE_IMAGES", Changes, "Removes the images that no container needs."),
 ];
 
