@@ -38,7 +38,7 @@ use std::sync::Arc;
 use node::Node;
 use sync::{AtomicBool, AtomicPtr, AtomicU32, AtomicU64, Ordering, UnsafeCell};
 
-pub(crate) use ready::{Drive, Ready};
+pub(crate) use ready::{Drive, Host, Ready};
 pub(crate) use turn::{Own, Turn};
 
 const _: () = assert!(usize::BITS == 64, "the mailbox keeps a count in the upper bits of an address");
@@ -120,6 +120,7 @@ impl<S, B> Deref for Cell<S, B> {
 
 impl<S, B> Cell<S, B> {
     /// An actor without a body, together with its turn: it is idle once that rests.
+    #[inline(always)] // Else it is put together on the stack, and copied twice.
     pub(crate) fn with_turn(shared: S) -> Turn<S, B> {
         let owned = Owned { batch: ptr::null_mut(), last: ptr::null_mut(), body: None };
         let cell = Arc::new(Self {

@@ -152,11 +152,13 @@ impl Node {
     ///
     /// On a node that is shutting down the process is dropped, and the handle is that of one that
     /// has ended.
+    #[inline]
     pub fn spawn<P: Process>(&self, process: P) -> Pid<P> {
         Pid { shared: self.spawn_generated(process, Arc::clone) }
     }
 
     /// Starts a process that stands in the table of processes as `entry` says.
+    #[inline]
     pub(crate) fn spawn_generated<P: Process, E: AnyProcess>(
         &self,
         process: P,
@@ -211,11 +213,12 @@ impl Node {
     }
 
     /// Has a process initialized, and handle what came since it was entered in the table.
+    #[inline(always)]
     fn start<P: Process>(&self, mut turn: Turn<Shared, Body<P>>, process: P) {
         turn.embody(|own| Body::new(process, Context::new(own)));
         self.inner.clock.begin(); // Until the process is initialized.
         turn.cell().note_ready();
-        self.inner.runtime.schedule_last(Work::Actor(turn.into()));
+        self.inner.runtime.schedule_last(Work::from(turn));
     }
 
     /// An id that was not generated on this node before: `prefix(1)`, `prefix(2)` and so on.

@@ -36,7 +36,7 @@ enum Then {
 }
 
 impl<P: Process> Drive<Body<P>> for Shared {
-    type Place = Arc<Runtime>;
+    type Place = Runtime;
 
     fn run(mut turn: Turn<Self, Body<P>>) -> Option<Turn<Self, Body<P>>> {
         let began = ticks();

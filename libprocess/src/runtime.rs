@@ -53,7 +53,7 @@ pub(crate) use slice::Slice;
 pub(crate) use task::Tasks;
 
 use crate::Upid;
-use crate::mailbox::Ready;
+use crate::mailbox::{Host, Ready};
 use pool::Pool;
 
 /// Runs a program to its end, in a tokio runtime made for it: for a `main` that has no other use for tokio.
@@ -99,10 +99,7 @@ enum Queue {
 const FUTURE: usize = 1;
 
 /// What a run queue holds.
-pub(crate) enum Work {
-    Actor(Ready<Arc<Runtime>>),
-    Task(async_task::Runnable<Arc<Runtime>>),
-}
+pub(crate) type Work = Ready<Runtime>;
 
 impl Runtime {
     /// # Errors
@@ -199,35 +196,17 @@ impl Runtime {
     }
 }
 
+impl Host for Runtime {
+    fn poll(&self, future: async_task::Runnable<Arc<Self>>) {
+        task::run(future, self);
+    }
+}
+
 impl Work {
-    #[inline]
-    fn runtime(&self) -> &Arc<Runtime> {
-        match self {
-            Self::Actor(actor) => actor.place(),
-            Self::Task(task) => task.metadata(),
-        }
-    }
-
-    /// Runs it, where its runtime was entered; what comes back goes to the end of the line. The caller holds the
-    /// runtime: all that runs would else write to the one count of its handles.
-    #[inline]
-    fn run(self, runtime: &Runtime) -> Option<Self> {
-        match self {
-            Self::Actor(actor) => actor.run().map(Self::Actor),
-            Self::Task(task) => {
-                task::run(task, runtime);
-                None
-            }
-        }
-    }
-
     /// What distinguishes an actor from all others while it lives; [`FUTURE`] for a future.
     #[inline]
     fn identity(&self) -> usize {
-        match self {
-            Self::Actor(actor) => actor.identity(),
-            Self::Task(_) => FUTURE,
-        }
+        self.actor().unwrap_or(FUTURE)
     }
 }
 

@@ -76,27 +76,7 @@ impl<T> Owner<T> {
         self.slot.state.compare_exchange(FULL, EMPTY, Ordering::Acquire, Ordering::Relaxed).ok()?;
         // SAFETY: FULL said that there is a value, which is ours with the exchange; only the owner itself,
         // which is here, could write another one.
-        Some(self.slot.value.with_mut(|place| unsafe { read_by_words(place) }))
-    }
-}
-
-/// Reads a value word by word, as it was written a moment ago: the processor is slow to read in one piece
-/// what it still holds in several.
-///
-/// # Safety
-///
-/// There is a value, which nobody else reads or writes.
-#[inline]
-unsafe fn read_by_words<T>(place: *const MaybeUninit<T>) -> T {
-    if size_of::<T>() != size_of::<[MaybeUninit<usize>; 2]>() || align_of::<T>() != align_of::<usize>() {
-        // SAFETY: as the caller says.
-        return unsafe { (*place).assume_init_read() };
-    }
-    let words = place.cast::<MaybeUninit<*const ()>>();
-    // SAFETY: the value is two aligned words long. What is copied is the value, whatever it consists of.
-    unsafe {
-        let words = [words.read_volatile(), words.add(1).read_volatile()];
-        std::mem::transmute_copy(&words)
+        Some(self.slot.value.with_mut(|place| unsafe { (*place).assume_init_read() }))
     }
 }
 

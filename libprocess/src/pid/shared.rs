@@ -323,7 +323,7 @@ where
         Ok(None) => Ok(()),
         Ok(Some(turn)) => {
             cell.note_ready();
-            run(node.runtime(), Work::Actor(turn.into()));
+            run(node.runtime(), Work::from(turn));
             Ok(())
         }
         Err(f) => {

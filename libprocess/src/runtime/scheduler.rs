@@ -79,7 +79,7 @@ impl Runnable {
     /// Has the process handle events, up to a bound, or polls the future. When there is more to do, the
     /// scheduler gets it again.
     pub fn run(self) {
-        let runtime = Arc::clone(self.0.runtime());
+        let runtime = Arc::clone(self.0.place());
         let _entered = runtime.tokio.enter();
         if let Some(more) = self.0.run(&runtime) {
             runtime.schedule(more);

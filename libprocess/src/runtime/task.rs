@@ -129,10 +129,10 @@ impl Drop for Entry {
 
 fn schedule(runnable: async_task::Runnable<Arc<Runtime>>) {
     match &runnable.metadata().queue {
-        Queue::Pool(pool) => worker::schedule(pool, Work::Task(runnable)),
+        Queue::Pool(pool) => worker::schedule(pool, Work::from(runnable)),
         Queue::Own(scheduler) => {
             let scheduler = Arc::clone(scheduler);
-            scheduler.schedule(super::Runnable::new(Work::Task(runnable)));
+            scheduler.schedule(super::Runnable::new(Work::from(runnable)));
         }
     }
 }

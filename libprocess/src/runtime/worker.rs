@@ -122,7 +122,7 @@ impl Worker {
     /// Runs one thing after the other while they belong to one tokio runtime; gives the first one of
     /// another.
     fn run_in_runtime(&self, pool: &Pool, remote: &Remote, first: Work) -> Option<Work> {
-        let runtime = Arc::clone(first.runtime());
+        let runtime = Arc::clone(first.place());
         let _entered = runtime.tokio.enter();
         let mut work = first;
         loop {
@@ -141,7 +141,7 @@ impl Worker {
                 self.enqueue_last(pool, more);
             }
             match self.next_ready(pool, remote, runs) {
-                Some(next) if Arc::ptr_eq(next.runtime(), &runtime) => work = next,
+                Some(next) if Arc::ptr_eq(next.place(), &runtime) => work = next,
                 other => return other,
             }
         }
