@@ -31,6 +31,7 @@ mod models;
 #[cfg(all(test, not(libprocess_loom)))]
 mod tests;
 
+use std::mem::MaybeUninit;
 use std::ops::Deref;
 use std::ptr;
 use std::sync::Arc;
@@ -91,6 +92,22 @@ fn will_write(address: usize) {
         std::arch::asm!("prefetchw [{}]", in(reg) address, options(nomem, nostack, preserves_flags));
     }
     let _ = address;
+}
+
+/// Has the kernel put pages behind memory that has none yet.
+pub(crate) fn will_use(memory: &mut [MaybeUninit<u8>]) {
+    #[cfg(target_os = "linux")]
+    {
+        use nix::sys::mman::{MmapAdvise, madvise};
+        // Where pages are larger the kernel may refuse, as one before 5.14 does: then they come one by one.
+        const PAGE_BYTES: usize = 4096;
+        let Some(pages) = memory.get_mut(memory.as_ptr().align_offset(PAGE_BYTES)..) else { return };
+        let bytes = pages.len() / PAGE_BYTES * PAGE_BYTES;
+        // SAFETY: the pages are borrowed, and what is in them stays as it is.
+        let _ = unsafe { madvise(ptr::NonNull::from(pages).cast(), bytes, MmapAdvise::MADV_POPULATE_WRITE) };
+    }
+    #[cfg(not(target_os = "linux"))]
+    let _ = memory;
 }
 
 fn address<B>(word: *mut Node<B>) -> usize {
