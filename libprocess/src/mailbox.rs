@@ -23,6 +23,7 @@ mod node;
 mod ready;
 mod slab;
 pub(crate) mod slot;
+mod spare;
 mod sync;
 mod turn;
 
@@ -40,6 +41,7 @@ use node::Node;
 use sync::{AtomicBool, AtomicPtr, AtomicU32, AtomicU64, Ordering, UnsafeCell};
 
 pub(crate) use ready::{Drive, Host, Ready};
+pub(crate) use spare::give_back;
 pub(crate) use turn::{Own, Turn};
 
 const _: () = assert!(usize::BITS == 64, "the mailbox keeps a count in the upper bits of an address");
@@ -140,7 +142,7 @@ impl<S, B> Cell<S, B> {
     #[inline(always)] // Else it is put together on the stack, and copied twice.
     pub(crate) fn with_turn(shared: S) -> Turn<S, B> {
         let owned = Owned { batch: ptr::null_mut(), last: ptr::null_mut(), body: None };
-        let cell = Arc::new(Self {
+        let cell = spare::make(Self {
             word: AtomicPtr::new(ptr::null_mut()),
             counts: AtomicU32::new(0),
             ends_at_once: AtomicBool::new(false),
@@ -148,9 +150,6 @@ impl<S, B> Cell<S, B> {
             owned: UnsafeCell::new(owned),
             shared,
         });
-        // Where many are started, allocators put one behind the other.
-        let ahead = Arc::as_ptr(&cell).wrapping_add(4).addr();
-        (0..3).for_each(|line| will_write(ahead + line * slab::NODE_BYTES));
         Turn(cell)
     }
 

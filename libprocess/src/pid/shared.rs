@@ -13,7 +13,7 @@ use once_cell::race::OnceBox;
 use parking_lot::{Mutex, MutexGuard};
 use tracing::error;
 
-use crate::mailbox::Cell;
+use crate::mailbox::{self, Cell};
 use crate::node::Number;
 use crate::routes::Routes;
 use crate::runner::Body;
@@ -86,6 +86,8 @@ pub(crate) trait AnyProcess: Any + Send + Sync {
     fn handled(&self) -> u64;
     /// What distinguishes the process from others while it lives.
     fn identity(&self) -> usize;
+    /// Drops a handle on a process that has ended.
+    fn release(self: Arc<Self>) {}
 }
 
 /// How many events of each kind wait.
@@ -382,6 +384,10 @@ pub(crate) fn push_message<P: Process, H: Send + 'static>(
 impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
     fn shared(&self) -> &Shared {
         self
+    }
+
+    fn release(self: Arc<Self>) {
+        mailbox::give_back(self);
     }
 
     fn message(&self, from: Upid, name: String, bytes: Bytes) -> bool {

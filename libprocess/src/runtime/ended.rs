@@ -56,7 +56,7 @@ pub(super) fn free_all() {
     kept.chunk_by(|one, next| one.shared().node.is(&next.shared().node)).for_each(Node::clear);
     for process in kept.drain(..) {
         // It may be the last that held a node, with all that others have given to that.
-        if let Err(panic) = panic::catch(|| drop(process)) {
+        if let Err(panic) = panic::catch(|| process.release()) {
             error!(panic = panic.text(), "something that an ended node held panicked when it was dropped");
         }
     }
