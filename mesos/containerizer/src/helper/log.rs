@@ -130,10 +130,7 @@ impl Log {
 fn pack(directory: &OwnedFd, name: &str, owner: Owner, size_max: u64) -> io::Result<()> {
     let flags = OFlag::O_RDONLY | OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_CLOEXEC;
     let file = File::from(openat(directory, name, flags, Mode::empty())?);
-    let metadata = file.metadata()?;
-    if !metadata.is_file() {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is not a regular file")));
-    }
+    check(&file, name, owner)?;
     if file.metadata()?.len() > size_max {
         return Err(io::ErrorKind::FileTooLarge.into());
     }
@@ -151,6 +148,20 @@ fn pack(directory: &OwnedFd, name: &str, owner: Owner, size_max: u64) -> io::Res
     Ok(unlinkat(directory, name, UnlinkatFlags::NoRemoveDir)?)
 }
 
+/// Refuses what the user has put in the place of a file of ours.
+fn check(file: &File, name: &str, owner: Owner) -> io::Result<()> {
+    let metadata = file.metadata()?;
+    let refuse = |what| Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is {what}")));
+    if !metadata.is_file() {
+        return refuse("not a regular file");
+    }
+    // Without `fs.protected_hardlinks` the user can give any file of the machine this name.
+    if metadata.nlink() > 1 && owner.is_some_and(|(user, _)| metadata.uid() != user.as_raw()) {
+        return refuse("a link to a file of another user");
+    }
+    Ok(())
+}
+
 fn create(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<File> {
     // O_NONBLOCK: a pipe in the place of the file must not hold us up. It means nothing to a file.
     let flags = OFlag::O_WRONLY
@@ -161,16 +172,8 @@ fn create(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<File> {
         | OFlag::O_CLOEXEC;
     let mode = Mode::S_IRUSR | Mode::S_IWUSR | Mode::S_IRGRP | Mode::S_IROTH;
     let file = File::from(openat(directory, name, flags, mode)?);
-    let metadata = file.metadata()?;
-    if !metadata.is_file() {
-        return Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is not a regular file")));
-    }
+    check(&file, name, owner)?;
     if let Some((user, group)) = owner {
-        // Without `fs.protected_hardlinks` the user can give any file of the machine this name.
-        if metadata.nlink() > 1 && metadata.uid() != user.as_raw() {
-            let reason = format!("'{name}' is a link to a file of another user");
-            return Err(io::Error::new(io::ErrorKind::InvalidInput, reason));
-        }
         fchown(&file, Some(user), Some(group))?;
     }
     Ok(file)
