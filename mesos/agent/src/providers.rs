@@ -126,7 +126,7 @@ impl AgentProcess {
             return;
         };
         let opened = manager.open(self.workload.layout().agent_meta(&id.value), has_run_before);
-        cx.run(async move { opened.await }, |agent, cx, opened| {
+        cx.run(opened, |agent, cx, opened| {
             if let Ok(Err(reason)) = opened {
                 agent.exit(cx, reason);
             }
