@@ -80,11 +80,11 @@ impl Peers {
     }
 
     /// Lets go of a process that has exited, unless the model may still name it.
-    pub(crate) fn exited(&mut self, id: ConnectionId) {
+    pub(crate) fn exited(&mut self, id: ConnectionId, is_registering: impl Fn(ConnectionId) -> bool) {
         if matches!(self.by_id.get(&id), Some(Peer::Process { driver: false, watched, .. }) if watched.is_empty())
         {
             self.release(id);
-            self.forget_released();
+            self.forget_released(is_registering);
         }
     }
 
@@ -126,9 +126,10 @@ impl Peers {
         self.released.push(id);
     }
 
-    /// Forgets what was released and not taken up again.
-    pub(crate) fn forget_released(&mut self) {
-        for id in std::mem::take(&mut self.released) {
+    /// Forgets what was released and not taken up again. An agent that is being admitted keeps its number until that is
+    /// over: under another one, the registration that it repeats would be that of a second agent.
+    pub(crate) fn forget_released(&mut self, is_registering: impl Fn(ConnectionId) -> bool) {
+        for id in self.released.extract_if(.., |id| !is_registering(*id)) {
             if matches!(self.by_id.get(&id), Some(Peer::Process { watched, .. }) if !watched.is_empty()) {
                 continue;
             }
@@ -190,7 +191,7 @@ mod tests {
         assert_eq!(peers.of_process(&agent), id);
         peers.release(id);
         assert_eq!(peers.find(&agent), Some(id));
-        peers.forget_released();
+        peers.forget_released(|_| false);
         assert_eq!(peers.find(&agent), None);
         assert_ne!(peers.of_process(&agent), id);
     }
@@ -204,11 +205,11 @@ mod tests {
         peers.watch(id, &old, || None);
         peers.unwatch(id, &old);
         peers.watch(id, &new, || None);
-        peers.forget_released();
+        peers.forget_released(|_| false);
         assert_eq!(peers.find(&agent), Some(id));
         assert_eq!(peers.watched(id).collect::<Vec<_>>(), [&new]);
         peers.unwatch(id, &new);
-        peers.forget_released();
+        peers.forget_released(|_| false);
         assert_eq!(peers.find(&agent), None);
     }
 
@@ -219,11 +220,26 @@ mod tests {
         let ids = [peers.of_process(&driver), peers.of_process(&agent), peers.of_process(&other)];
         assert_eq!(peers.watch_driver(ids[0]), Some(driver.clone()));
         peers.watch(ids[1], &AgentId::from("a"), || None);
-        ids.iter().for_each(|id| peers.exited(*id));
+        ids.iter().for_each(|id| peers.exited(*id, |_| false));
         assert_eq!(
             [peers.find(&driver), peers.find(&agent), peers.find(&other)],
             [Some(ids[0]), Some(ids[1]), None]
         );
+    }
+
+    #[test]
+    fn agent_keeps_its_number_while_it_is_admitted_in_the_place_of_another() {
+        let mut peers = Peers::new();
+        let (agent, old) = (pid("slave(1)@127.0.0.1:1"), AgentId::from("old"));
+        let id = peers.of_process(&agent);
+        peers.watch(id, &old, || None);
+        peers.unwatch(id, &old);
+        peers.forget_released(|_| true);
+        peers.exited(id, |_| true);
+        assert_eq!(peers.of_process(&agent), id);
+        // It is refused.
+        peers.forget_released(|_| false);
+        assert_eq!(peers.find(&agent), None);
     }
 
     #[test]
@@ -233,7 +249,7 @@ mod tests {
         let agent = AgentId::from("a");
         let id = peers.of_process(&pid);
         peers.release(id);
-        peers.forget_released();
+        peers.forget_released(|_| false);
         assert_eq!(peers.watch(id, &agent, || None), None);
         assert_eq!(peers.watch(id, &agent, || Some(pid.clone())), Some(pid));
     }

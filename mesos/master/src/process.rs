@@ -125,7 +125,7 @@ impl Process for MasterProcess {
         self.step(cx, Input::SchedulerDisconnected(connection));
         self.step(cx, Input::AgentDisconnected(connection));
         self.tell_observers(connection);
-        self.peers.exited(connection);
+        self.peers.exited(connection, |it| self.cluster.is_registering(it));
     }
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
@@ -175,7 +175,7 @@ impl MasterProcess {
         effects.shrink_to(EFFECTS_KEPT);
         self.effects = effects;
         self.stepping = false;
-        self.peers.forget_released();
+        self.peers.forget_released(|it| self.cluster.is_registering(it));
         self.metrics.count(self.cluster.counters());
     }
 

@@ -97,7 +97,7 @@ impl MasterProcess {
             if master.peers.subscription(connection).is_some() {
                 master.step(cx, Input::SchedulerDisconnected(connection));
                 master.peers.release(connection);
-                master.peers.forget_released();
+                master.peers.forget_released(|it| master.cluster.is_registering(it));
             }
         });
         let peer = SchedulerPeer::Http(connection);

@@ -151,6 +151,12 @@ impl Cluster {
         &self.counters
     }
 
+    /// Whether a new agent at this connection waits for the authorizer or the registry.
+    #[must_use]
+    pub fn is_registering(&self, connection: ConnectionId) -> bool {
+        self.registering.contains(&connection)
+    }
+
     /// What the operator decided.
     #[must_use]
     pub fn options(&self) -> &Options {
