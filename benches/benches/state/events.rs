@@ -139,7 +139,8 @@ async fn read_on(mut stream: TcpStream) {
 /// Notes how much later than it was sent each update comes.
 async fn watch(mut stream: TcpStream, note: mpsc::UnboundedSender<f64>, watches: Arc<AtomicBool>) {
     const KEY: &[u8] = br#""timestamp":"#;
-    let mut text = Vec::new();
+    // The state that comes first has the times of earlier ones.
+    let (mut text, subscribed) = (Vec::new(), cluster::now());
     while !matches!(stream.read_buf(&mut text).await, Ok(0) | Err(_)) {
         let now = cluster::now();
         let mut read = 0;
@@ -152,7 +153,7 @@ async fn watch(mut stream: TcpStream, note: mpsc::UnboundedSender<f64>, watches:
                 .ok()
                 .and_then(|text| text.parse::<f64>().ok());
             read = begin + length;
-            if let Some(sent) = sent.filter(|_| watches.load(Ordering::Relaxed)) {
+            if let Some(sent) = sent.filter(|sent| *sent >= subscribed && watches.load(Ordering::Relaxed)) {
                 // The end of the benchmark.
                 let _ = note.send(now - sent);
             }
