@@ -249,6 +249,19 @@ impl Cluster {
         }
     }
 
+    /// An agent is back: frameworks hear again of the ends that they could not acknowledge while it was away. Its providers
+    /// do not repeat one that a report of theirs has brought back after they had their acknowledgement.
+    pub(crate) fn tell_of_ended_operations(&mut self, agent: &AgentId, cx: &mut Step<'_>) {
+        let all = self.agent(agent).into_iter().flat_map(|agent| agent.operations.iter());
+        let ended: Vec<_> = all
+            .map(|(uuid, operation)| (uuid.clone(), operation.latest_status.clone()))
+            .filter(|(_, status)| status.uuid.is_some() && is_over(status.state()))
+            .collect();
+        for (uuid, status) in ended {
+            self.pass_on_operation_status(agent, &uuid, &status, cx);
+        }
+    }
+
     /// RECONCILE_OPERATIONS: what is known comes as events, none of which is to be acknowledged.
     pub(crate) fn reconcile_operations(
         &self,

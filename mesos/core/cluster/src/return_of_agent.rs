@@ -67,6 +67,7 @@ impl Cluster {
         });
         let has_survivors = !was_connected && self.take_back_given_up(&id, &report, cx);
         self.reconcile_agent(&id, &report, cx);
+        self.tell_of_ended_operations(&id, cx);
         if has_survivors {
             self.end_tasks(&id, cx);
         }

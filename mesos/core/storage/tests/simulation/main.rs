@@ -10,6 +10,8 @@ mod parties;
 mod plugin;
 mod world;
 
+use std::ops::Range;
+
 use checks::Findings;
 use faults::Fault;
 use rand::RngExt;
@@ -31,9 +33,9 @@ fn crash_of_anybody_before_any_step_neither_leaks_nor_doubles_a_volume() {
     all.conclude(&format!("points tried {points}"));
 }
 
-fn run_seeds(count: u64) {
+fn run_seeds(seeds: Range<u64>) {
     let only = std::env::var("MESOS_TEST_SEED").ok().map(|seed| seed.parse::<u64>().expect("a number"));
-    let seeds = only.map_or(0..count, |seed| seed..seed + 1);
+    let seeds = only.map_or(seeds, |seed| seed..seed + 1);
     let mut all = Findings::default();
     for seed in seeds.clone() {
         let mut world = World::new(seed, 5);
@@ -52,11 +54,17 @@ fn run_seeds(count: u64) {
 
 #[test]
 fn all_agree_after_messages_were_lost_and_doubled() {
-    run_seeds(30);
+    run_seeds(0..30);
+}
+
+/// An acknowledgement came while the agent was away, of an end that the provider repeated no more.
+#[test]
+fn no_operation_stays_with_the_seeds_with_which_one_did() {
+    [3919, 4713].into_iter().for_each(|seed| run_seeds(seed..seed + 1));
 }
 
 #[test]
 #[ignore = "takes minutes, unless MESOS_TEST_SEEDS names fewer than 10,000"]
 fn all_agree_with_many_seeds() {
-    run_seeds(std::env::var("MESOS_TEST_SEEDS").map_or(10_000, |count| count.parse().expect("a number")));
+    run_seeds(0..std::env::var("MESOS_TEST_SEEDS").map_or(10_000, |count| count.parse().expect("a number")));
 }
