@@ -203,8 +203,7 @@ impl<P: Process> Context<P> {
     #[inline]
     pub(crate) fn assert_of(&self, cell: &Cell<Shared, Body<P>>) {
         if !std::ptr::eq(Arc::as_ptr(&self.own), cell) {
-            error!(pid = %cell.upid(), "a handler has exchanged its context for another one: ending the program");
-            std::process::abort();
+            abort_for_exchange(cell.upid());
         }
     }
 
@@ -276,4 +275,13 @@ impl<P: Process> fmt::Debug for Context<P> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Context").field("pid", &self.pid()).finish_non_exhaustive()
     }
+}
+
+#[cold]
+fn abort_for_exchange(pid: &Upid) -> ! {
+    // A subscriber that panics must not lead past the abort.
+    let _ = panic::catch(
+        || error!(%pid, "a handler has exchanged its context for another one: ending the program"),
+    );
+    std::process::abort()
 }

@@ -25,7 +25,8 @@
 //!   [thread of its own](crate::Context::run_blocking).
 //!
 //! The handle of the node's tokio runtime is entered wherever its processes and futures run, so that they
-//! may use tokio as they would on one of its threads.
+//! may use tokio as they would on one of its threads. A future that mostly waits for sockets is quicker on those threads
+//! themselves: [`Node::run_io`](crate::Node::run_io).
 
 mod distance;
 pub(crate) mod ended;
