@@ -13,35 +13,38 @@ use nix::unistd::{UnlinkatFlags, unlinkat};
 
 const DIRECTORY: OFlag = OFlag::O_DIRECTORY.union(OFlag::O_NOFOLLOW).union(OFlag::O_CLOEXEC);
 
+/// So many levels are gone down to.
+const DEPTH_MAX: usize = 8;
+
 /// Removes all that is in the directory. No link is followed, also none that takes the place of a directory meanwhile.
 ///
 /// Who fills a directory may nest others in it without end: going down to them would take the stack of the thread, or all
-/// open files of the process. What is two levels down comes up by a level instead, until nothing is left.
+/// open files of the process. What is too far down comes up to the top instead, until nothing is left.
 pub(crate) fn empty_dir(path: &Path) -> io::Result<()> {
     let top = open(path, OFlag::O_DIRECTORY | OFlag::O_CLOEXEC, Mode::empty())?;
     let mut names = 0_u64;
-    loop {
-        let found = each(&top, |name, is_directory| {
-            if !is_directory {
-                return remove(&top, name, UnlinkatFlags::NoRemoveDir);
-            }
-            // Also finds out whether something is mounted there, before anything in it is touched.
-            match unlinkat(&top, name, UnlinkatFlags::RemoveDir) {
-                Ok(()) | Err(Errno::ENOENT) => return Ok(()),
-                Err(Errno::ENOTEMPTY | Errno::EEXIST) => {}
-                Err(error) => return Err(error),
-            }
-            let directory = openat(&top, name, DIRECTORY, Mode::empty())?;
-            each(&directory, |below, is_directory| match is_directory {
-                true => bring_up(&directory, below, &top, &mut names),
-                false => remove(&directory, below, UnlinkatFlags::NoRemoveDir),
-            })?;
-            remove(&top, name, UnlinkatFlags::RemoveDir)
-        })?;
-        if !found {
-            return Ok(());
+    while clear(&top, 0, &top, &mut names)? {}
+    Ok(())
+}
+
+/// Takes away the entries of a directory that is so many levels below `top`. Says whether there was any.
+fn clear(directory: &OwnedFd, depth: usize, top: &OwnedFd, names: &mut u64) -> nix::Result<bool> {
+    each(directory, |name, is_directory| {
+        if !is_directory {
+            return remove(directory, name, UnlinkatFlags::NoRemoveDir);
         }
-    }
+        // Also finds out whether something is mounted there, before anything in it is touched.
+        match unlinkat(directory, name, UnlinkatFlags::RemoveDir) {
+            Ok(()) | Err(Errno::ENOENT) => return Ok(()),
+            Err(Errno::ENOTEMPTY | Errno::EEXIST) => {}
+            Err(error) => return Err(error),
+        }
+        if depth == DEPTH_MAX {
+            return bring_up(directory, name, top, names);
+        }
+        clear(&openat(directory, name, DIRECTORY, Mode::empty())?, depth + 1, top, names)?;
+        remove(directory, name, UnlinkatFlags::RemoveDir)
+    })
 }
 
 /// Does something with each entry of a directory, of which it is told whether it is one, too. Says whether there was any.
