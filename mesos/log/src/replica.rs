@@ -1,7 +1,7 @@
 //! The process of one replica: it hands requests to the rules, and what they want kept to the disk.
 
 use std::ops::RangeInclusive;
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use libprocess::{Context, Future, FutureError, Node, Pid, Process, Promise, Upid};
 use mesos_api::internal::log as proto;
@@ -25,6 +25,14 @@ const ENDED: &str = "the replica has ended";
 
 /// So long what was learned waits for something else to go to the disk with.
 const LINGER: Duration = Duration::from_millis(20);
+
+/// While a trip to the disk takes less, the process makes small ones itself: to wake another thread and to be woken by it
+/// would take half as long again, and nobody misses a worker for so long.
+const QUICK: Duration = Duration::from_millis(1);
+
+/// So many jobs, each with so many bytes, make a small trip at most.
+const SMALL_JOBS_MAX: usize = 8;
+const SMALL_BYTES_MAX: usize = 16 << 10;
 
 /// What a replica has, in numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,8 +62,11 @@ enum Asker {
 /// What is done once all is durable.
 type Answer = Box<dyn FnOnce(&Node, &Upid) + Send>;
 
+/// The replica back from its disk, and whether that counts as quick; or why not, with the answers that cannot be given.
+type Trip = Result<(Box<Engine>, bool), (StorageError, Vec<Answer>)>;
+
 enum Stage {
-    /// The replica and its disk are at work, on another thread.
+    /// The replica and its disk are at work.
     Busy,
     Idle(Box<Engine>),
     /// The disk failed; nothing is promised any more.
@@ -70,6 +81,8 @@ pub(crate) struct ReplicaProcess {
     urgent: bool,
     /// Whether a timer is set for what can.
     lingering: bool,
+    /// Whether the disk is a real one, and was [`QUICK`] since the last sync began.
+    quick: bool,
     /// Who wants to hear when it fails.
     watching: Vec<Promise<String>>,
     /// It ends as soon as its disk is at rest.
@@ -148,6 +161,7 @@ impl ReplicaProcess {
             queued: Vec::new(),
             urgent: false,
             lingering: false,
+            quick: false,
             watching: Vec::new(),
             ending: false,
             waiting: Some(Vec::new()),
@@ -233,26 +247,50 @@ impl ReplicaProcess {
         if !std::mem::take(&mut self.urgent) && !self.ending {
             return self.linger(cx);
         }
-        let Stage::Idle(mut engine) = std::mem::replace(&mut self.stage, Stage::Busy) else { return };
+        let Stage::Idle(engine) = std::mem::replace(&mut self.stage, Stage::Busy) else { return };
+        match self.quick {
+            // Behind the requests that are in the mailbox already, which go along.
+            true => cx.pid().tell(move |replica, cx| replica.go_to_disk(cx, engine)),
+            false => self.go_to_disk(cx, engine),
+        }
+    }
+
+    fn go_to_disk(&mut self, cx: &mut Context<Self>, mut engine: Box<Engine>) {
         let jobs = std::mem::take(&mut self.queued);
+        self.urgent = false;
+        let is_small =
+            jobs.len() <= SMALL_JOBS_MAX && jobs.iter().all(Job::is_small) && engine.storage.has_room();
+        let (was_quick, is_real) = (self.quick, matches!(self.location, Location::Directory(_)));
         let (node, pid) = (cx.node().clone(), cx.upid().clone());
-        let work = move || {
-            let mut answers = Vec::with_capacity(jobs.len());
+        let trip = move || {
+            let (begun, mut answers) = (Instant::now(), Vec::with_capacity(jobs.len()));
             match engine.run(jobs, &mut answers) {
-                Ok(()) => {
+                Ok(has_synced) => {
+                    // A trip without a sync does not show that a disk is quick.
+                    let quick = is_real && (was_quick || has_synced) && begun.elapsed() < QUICK;
                     answers.into_iter().for_each(|answer| answer(&node, &pid));
-                    Ok(engine)
+                    Ok((engine, quick))
                 }
                 // Who waits for an answer learns why there is none once that is known.
                 Err(error) => Err((error, answers)),
             }
         };
-        cx.run_blocking(work, |replica, cx, done| match done {
-            Ok(engine) => replica.idle(cx, engine),
-            Err((error, _answers)) => {
-                replica.fail(cx, format!("the replica of the log has ended: {}", describe(&error)));
+        match self.quick && is_small {
+            true => self.back_from_disk(cx, trip()),
+            false => cx.run_blocking(trip, Self::back_from_disk),
+        }
+    }
+
+    fn back_from_disk(&mut self, cx: &mut Context<Self>, trip: Trip) {
+        match trip {
+            Ok((engine, quick)) => {
+                self.quick = quick;
+                self.idle(cx, engine);
             }
-        });
+            Err((error, _answers)) => {
+                self.fail(cx, format!("the replica of the log has ended: {}", describe(&error)));
+            }
+        }
     }
 
     /// A trip to the disk for what nobody waits for would hold up the next write, which can take it along.
@@ -338,6 +376,18 @@ impl Job {
         Self::Ask { request, reply: Asker::There { pid: from.clone(), proposal } }
     }
 
+    /// Whether it is known to take little beside the sync.
+    fn is_small(&self) -> bool {
+        let is_small = |value: &Value| !matches!(value, Value::Append(data) if data.len() > SMALL_BYTES_MAX);
+        match self {
+            Self::Ask { request: Request::Write { value, .. }, .. } => is_small(value),
+            Self::Ask { request: Request::Learned(action), .. } => {
+                action.performed.as_ref().is_none_or(|performed| is_small(&performed.value))
+            }
+            _ => false,
+        }
+    }
+
     fn fail(self, reason: &str) {
         let reason = reason.to_owned();
         match self {
@@ -351,8 +401,8 @@ impl Job {
 }
 
 impl Engine {
-    /// Does the jobs; their answers may go if that succeeds.
-    fn run(&mut self, jobs: Vec<Job>, answers: &mut Vec<Answer>) -> Result<(), StorageError> {
+    /// Does the jobs; their answers may go if that succeeds. Says whether that took a sync.
+    fn run(&mut self, jobs: Vec<Job>, answers: &mut Vec<Answer>) -> Result<bool, StorageError> {
         let (mut changes, mut promised) = (Vec::new(), false);
         for job in jobs {
             match job {
@@ -399,7 +449,8 @@ impl Engine {
         }
         if promised { self.storage.sync() } else { self.storage.flush() }?;
         // The last of a row of writes is followed by the news that it was learned.
-        self.storage.mark(promised)
+        self.storage.mark(promised)?;
+        Ok(promised)
     }
 
     /// The entries of a range, or why there are none.

@@ -271,7 +271,7 @@ impl Storage {
         if changes.is_empty() {
             return Ok(());
         }
-        if !self.open || self.length >= self.segment_bytes {
+        if !self.has_room() {
             self.begin_segment()?;
         }
         let segment = self.last();
@@ -281,6 +281,11 @@ impl Storage {
             self.note(change, segment, offset, length);
         }
         Ok(())
+    }
+
+    /// Whether the next changes go into the last segment; to begin another one takes several syncs.
+    pub(crate) fn has_room(&self) -> bool {
+        self.open && self.length < self.segment_bytes
     }
 
     /// Writes what is staged.
