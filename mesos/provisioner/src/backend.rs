@@ -67,8 +67,20 @@ impl FlagValue for Backend {
 pub(crate) struct Rootfs {
     /// Where it is to be seen.
     pub(crate) path: PathBuf,
-    /// Where a backend keeps what belongs to it.
-    pub(crate) scratch: PathBuf,
+}
+
+impl Rootfs {
+    const EXTENSION: &str = "rootfs";
+
+    /// The one whose directories have this path, each with an extension of its own.
+    pub(crate) fn named(stem: &Path) -> Self {
+        Self { path: stem.with_extension(Self::EXTENSION) }
+    }
+
+    /// Whether one is to be seen at a path.
+    pub(crate) fn is_one(path: &Path) -> bool {
+        path.extension().is_some_and(|extension| extension == Self::EXTENSION)
+    }
 }
 
 impl Backend {
@@ -80,7 +92,7 @@ impl Backend {
         remove()?;
         let lower = trial.join("lower");
         fs::create_dir_all(&lower)?;
-        let rootfs = Rootfs { path: trial.join("rootfs"), scratch: trial.join("scratch") };
+        let rootfs = Rootfs::named(&trial.join("overlay"));
         let works = Backend::Overlay.provision(&[lower], &rootfs).is_ok();
         remove()?;
         Ok(if works { Backend::Overlay } else { Backend::Copy })
@@ -91,7 +103,7 @@ impl Backend {
         fs::create_dir_all(&rootfs.path)?;
         match self {
             Backend::Overlay => {
-                let (upper, work) = (rootfs.scratch.join("upper"), rootfs.scratch.join("work"));
+                let (upper, work) = (rootfs.path.with_extension("upper"), rootfs.path.with_extension("work"));
                 fs::create_dir_all(&upper)?;
                 fs::create_dir_all(&work)?;
                 if let Some(top) = layers.first() {

@@ -4,8 +4,11 @@
 //! |---|---|
 //! | `containers/<id>/` | a container; `containers/<child>/` in it those nested in it |
 //! | `.../<id>.json` | of which image a root file system of it is, and of which layers |
-//! | `.../backends/<backend>/rootfses/<id>` | that root file system |
-//! | `.../backends/<backend>/scratch/<id>` | what the backend needs for it |
+//! | `.../<id>.rootfs` | that root file system |
+//! | `.../<id>.upper`, `.../<id>.work` | what an overlay needs for it |
+//!
+//! Mesos has these three below `backends/<backend>/`, in five more directories; to make and remove those would be a
+//! good part of what a short container costs.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -19,7 +22,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Backend;
 use crate::backend::Rootfs;
-use crate::mounts::unmount_all;
+use crate::mounts::{unmount, unmount_all};
 use crate::store::private_directory;
 
 const RECORD_SIZE_MAX: u64 = 16 << 20;
@@ -105,11 +108,7 @@ impl Containers {
     }
 
     pub(crate) fn rootfs(&self, container: &Container, provision: &Provision) -> Rootfs {
-        let backend = self.directory(container).join("backends").join(provision.backend.to_string());
-        Rootfs {
-            path: backend.join("rootfses").join(&provision.id),
-            scratch: backend.join("scratch").join(&provision.id),
-        }
+        Rootfs::named(&self.directory(container).join(&provision.id))
     }
 
     /// Writes down a root file system of a container before it is made. Each has a file of its own, since several may be
@@ -127,9 +126,18 @@ impl Containers {
     /// Removes all root file systems of a container, and of those nested in it.
     pub(crate) fn remove(&self, container: &Container) -> io::Result<()> {
         let directory = self.directory(container);
-        // What is mounted is no part of the directory: were it removed with it, images would lose files.
-        unmount_all(&directory)?;
-        stout::fs::remove_dir(directory)
+        // The table of mounts grows with the containers of the machine, and mostly has nothing else of this one.
+        for entry in fs::read_dir(&directory).into_iter().flatten().flatten() {
+            let path = entry.path();
+            if Rootfs::is_one(&path) {
+                let _ = unmount(&path);
+            }
+        }
+        // It touches nothing that is mounted, by which images would lose files.
+        stout::fs::remove_dir(&directory).or_else(|_| {
+            unmount_all(&directory)?;
+            stout::fs::remove_dir(&directory)
+        })
     }
 
     /// All containers that have root file systems, parents first.
@@ -159,16 +167,15 @@ impl Containers {
 
     fn holds(&self, container: &Container) -> io::Result<Holds> {
         let directory = self.directory(container);
-        let paths: io::Result<Vec<PathBuf>> =
-            fs::read_dir(&directory)?.map(|entry| Ok(entry?.path())).collect();
-        let records = paths?.into_iter().filter(|path| path.extension().is_some_and(|kind| kind == "json"));
+        let paths = fs::read_dir(&directory)?.map(|entry| Ok(entry?.path()));
+        let paths = paths.collect::<io::Result<Vec<PathBuf>>>()?;
+        let has_rootfs = paths.iter().any(|path| Rootfs::is_one(path) || path.ends_with("backends"));
+        let records = paths.into_iter().filter(|path| path.extension().is_some_and(|kind| kind == "json"));
         let read = |path| serde_json::from_str(&stout::fs::read_text(path, RECORD_SIZE_MAX).ok()?).ok();
         let provisions: Option<Vec<Provision>> = records.map(read).collect();
         match provisions {
             // Without any, it is a directory that only leads to that of a nested container.
-            Some(provisions) if !provisions.is_empty() || !directory.join("backends").exists() => {
-                Ok(Holds::These(provisions))
-            }
+            Some(provisions) if !provisions.is_empty() || !has_rootfs => Ok(Holds::These(provisions)),
             _ => Ok(Holds::AllBefore(directory.metadata()?.modified()?)),
         }
     }

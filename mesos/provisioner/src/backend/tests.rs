@@ -56,7 +56,7 @@ fn backends_show_the_same_image_as_root() {
     let layers = layers(directory);
     for backend in [Backend::Overlay, Backend::Copy] {
         let own = directory.join(backend.to_string());
-        let rootfs = Rootfs { path: own.join("rootfs"), scratch: own.join("scratch") };
+        let rootfs = Rootfs::named(&own.join("own"));
         backend.provision(&layers, &rootfs).unwrap();
         assert_eq!(files(&rootfs.path), ["again", "d/new", "keep/f", "link"], "{backend}");
         let new = rootfs.path.join("d/new").metadata().unwrap();
@@ -80,7 +80,7 @@ fn bind_shows_one_layer_that_nobody_can_change_as_root() {
     let held = Mounts(tempfile::tempdir().unwrap());
     let directory = held.0.path();
     let layers = layers(directory);
-    let rootfs = Rootfs { path: directory.join("rootfs"), scratch: directory.join("scratch") };
+    let rootfs = Rootfs::named(&directory.join("own"));
     let error = Backend::Bind.provision(&layers, &rootfs).unwrap_err().to_string();
     assert_eq!(error, "the image has 2 layers, and the backend bind shows one: use overlay");
     Backend::Bind.provision(&layers[1..], &rootfs).unwrap();
