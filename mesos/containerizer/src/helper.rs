@@ -1,6 +1,7 @@
 //! The parent process of each container.
 //!
-//! An agent starts no command by itself. It starts the helper, in two stages:
+//! An agent starts no command by itself. It starts the helper once, as a *zygote*, and has that copy itself for each
+//! container. The copy goes on in two stages:
 //!
 //! * the *supervisor* leads a session of its own, outlives the agent, pumps the container's output
 //!   into the sandbox, passes signals on, waits for the command, ends whatever the command leaves
@@ -14,7 +15,7 @@
 //! the byte it writes down that the command begins. So wherever an agent is killed, the next one knows
 //! whether anything of the command can have run, and how it ended.
 //!
-//! On its standard output the supervisor tells how the launch went: `fetched`, or `failed` and why.
+//! On its standard output the supervisor tells its pid, and then how the launch went: `fetched`, or `failed` and why.
 //! After the byte it makes no difference whether anybody is there to be told.
 
 mod confine;
@@ -25,11 +26,13 @@ mod init;
 mod log;
 mod output;
 mod reaper;
+mod report;
 mod spec;
 mod stdin;
 mod supervisor;
 mod switchboard;
 mod task;
+pub(crate) mod zygote;
 
 use std::ffi::OsString;
 use std::os::unix::process::CommandExt;
@@ -41,7 +44,7 @@ pub(crate) use task::LAUNCHER;
 
 use crate::runtime::ContainerDir;
 
-/// The first argument of the supervisor, before the container's runtime directory.
+/// What stands in the command line of a supervisor before the container's runtime directory.
 pub(crate) const SUPERVISE: &str = "supervise";
 
 /// The first argument of the stage that fetches.
@@ -79,10 +82,10 @@ pub(crate) const FAILED: &str = "failed ";
 /// It must run before the program starts a thread.
 pub fn launch_main(arguments: Vec<OsString>) -> ExitCode {
     match arguments.as_slice() {
+        [stage, _room] if stage == zygote::STAGE => zygote::main(),
         [stage, directory] if Path::new(directory).is_absolute() => {
             let directory = ContainerDir::at(directory);
             match stage.to_str() {
-                Some(SUPERVISE) => supervisor::supervise(&directory),
                 Some(FETCH) => fetch::main(&directory),
                 Some(TASK) => task::seal(&directory),
                 Some(TASK_SEALED) => task::main(&directory),
@@ -95,7 +98,7 @@ pub fn launch_main(arguments: Vec<OsString>) -> ExitCode {
 }
 
 fn usage() -> ExitCode {
-    eprintln!("usage: {SUPERVISE}|{FETCH} DIRECTORY (started by the agent, for no one else to use)");
+    eprintln!("this is started by the agent, and for no one else to use");
     ExitCode::FAILURE
 }
 

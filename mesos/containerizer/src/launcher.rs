@@ -1,20 +1,19 @@
 //! Starting the helper of a container, and speaking to it.
 
 pub(crate) mod linux;
+mod zygotes;
 
 use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::Stdio;
 
 use mesos_api::v1;
 use mesos_api::v1::environment::variable;
 use mesos_linux::namespaces::Children;
-use mesos_linux::program::Sealed;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::process::{Child, ChildStdin, ChildStdout, Command};
+use tokio::net::unix::pipe;
 
-use crate::helper::{FETCHED, LAUNCHER, SUPERVISE, Spec, SwitchboardSpec, TASK};
+use crate::helper::{FETCHED, LAUNCHER, Spec, SwitchboardSpec, TASK};
 use crate::id::Id;
 use crate::isolator::{Launch, Limited, Subject};
 use crate::launch_info::LaunchInfo;
@@ -23,6 +22,8 @@ use crate::runtime::ContainerDir;
 use crate::volumes::VolumeChange;
 use crate::watch::Identity;
 use crate::{ContainerClass, ContainerConfig, ContainerError, Options, WindowSize, sandbox};
+use zygotes::Supervisor;
+pub(crate) use zygotes::Zygotes;
 
 /// A longer answer of a helper is cut.
 const ANSWER_SIZE_MAX: u64 = 128 * 1024;
@@ -51,7 +52,6 @@ pub(crate) struct Plan {
 
 /// A helper that waits for the byte that lets it go on.
 pub(crate) struct Spawned {
-    pub(crate) child: Child,
     pub(crate) process: Identity,
     pub(crate) dialogue: Dialogue,
     /// What tells that the container goes beyond its bounds.
@@ -60,8 +60,8 @@ pub(crate) struct Spawned {
 
 /// The pipes to and from a helper that was just started.
 pub(crate) struct Dialogue {
-    go: ChildStdin,
-    answer: ChildStdout,
+    go: pipe::Sender,
+    answer: pipe::Receiver,
 }
 
 impl Dialogue {
@@ -83,10 +83,10 @@ impl Dialogue {
 }
 
 /// Makes the directories and files of a container, starts its helper, and writes its pid down.
-/// Blocks; must run within a runtime all the same, which watches over the helper.
-pub(crate) fn spawn(plan: &Plan, options: &Options) -> Result<Spawned, ContainerError> {
+/// Blocks; must run within a runtime all the same, which watches over the pipes to the helper.
+pub(crate) fn spawn(plan: &Plan, options: &Options, zygotes: &Zygotes) -> Result<Spawned, ContainerError> {
     let spec = prepare(plan, options)?;
-    let spawned = start(plan, options, &spec)?;
+    let spawned = start(plan, options, zygotes, &spec)?;
     checkpoint(plan, spawned.process)?;
     // Nothing of the command runs yet.
     Ok(Spawned { bounds: options.isolation.watch(&plan.subject), ..spawned })
@@ -258,31 +258,20 @@ fn own_variables(plan: &Plan) -> BTreeMap<String, String> {
     plain.map(|variable| (variable.name.clone(), variable.value().to_owned())).collect()
 }
 
-fn start(plan: &Plan, options: &Options, spec: &Spec) -> Result<Spawned, ContainerError> {
-    let program = &options.helper.program;
-    let failed = |cause| ContainerError::Helper { id: plan.id.to_string(), program: program.clone(), cause };
-    // A copy of the helper's process goes into the container.
-    let sealed = spec.isolation.leaves_machine().then(|| Sealed::of(program)).transpose().map_err(failed)?;
-    let mut command = Command::new(sealed.as_ref().map_or_else(|| program.clone(), Sealed::path));
-    if let Some(name) = std::env::args_os().next() {
-        command.arg0(name);
-    }
-    let mut child = command
-        .args(&options.helper.arguments)
-        .arg(SUPERVISE)
-        .arg(plan.subject.directory.path())
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::null())
-        .spawn()
-        .map_err(failed)?;
-    let pipes = (child.stdin.take(), child.stdout.take(), child.id().and_then(Identity::of));
-    match pipes {
-        (Some(go), Some(answer), Some(process)) => {
-            Ok(Spawned { child, process, dialogue: Dialogue { go, answer }, bounds: Vec::new() })
-        }
-        _ => Err(failed(io::Error::other("it ended at once"))),
-    }
+fn start(plan: &Plan, options: &Options, zygotes: &Zygotes, spec: &Spec) -> Result<Spawned, ContainerError> {
+    let helper = &options.helper;
+    let start = || {
+        let Supervisor { process, go, answer } =
+            zygotes.supervisor(helper, spec.isolation.leaves_machine(), &plan.subject.directory)?;
+        let (go, answer) =
+            (pipe::Sender::from_owned_fd(go.into())?, pipe::Receiver::from_owned_fd(answer.into())?);
+        io::Result::Ok(Spawned { process, dialogue: Dialogue { go, answer }, bounds: Vec::new() })
+    };
+    start().map_err(|cause| ContainerError::Helper {
+        id: plan.id.to_string(),
+        program: helper.program.clone(),
+        cause,
+    })
 }
 
 /// The helper goes away by itself if this fails, since its input ends.

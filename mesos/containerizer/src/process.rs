@@ -22,11 +22,11 @@ use crate::containerizer::ContainerSummary;
 use crate::id::Id;
 use crate::images::{self, Images};
 use crate::isolator::{Limited, Subject};
-use crate::launcher::{self, Plan, Spawned};
+use crate::launcher::{self, Plan, Spawned, Zygotes};
 use crate::runtime::{ContainerDir, Record, RuntimeDir};
 use crate::timeline::Timeline;
 use crate::volumes::VolumeChange;
-use crate::watch::Identity;
+use crate::watch::{self, Identity};
 use crate::{
     Attachment, ContainerClass, ContainerConfig, ContainerError, ContainerState, Launched, Options,
     Termination,
@@ -38,6 +38,7 @@ use update::Update;
 pub(crate) struct ContainerizerProcess {
     options: Arc<Options>,
     runtime: RuntimeDir,
+    zygotes: Arc<Zygotes>,
     /// Every container that lives or is coming to its end.
     containers: BTreeMap<Id, Container>,
     /// Containers that have ended and can still be asked about.
@@ -130,6 +131,7 @@ impl ContainerizerProcess {
         Self {
             runtime: RuntimeDir::new(&options.runtime_dir),
             options: Arc::new(options),
+            zygotes: Arc::default(),
             containers: BTreeMap::new(),
             ended: BTreeMap::new(),
             standalone_ended: VecDeque::new(),
@@ -300,9 +302,9 @@ impl ContainerizerProcess {
 
     fn spawn(&mut self, cx: &mut Context<Self>, plan: Plan) {
         self.enter(cx, &plan.id, ContainerState::Preparing);
-        let (id, options) = (plan.id.clone(), Arc::clone(&self.options));
+        let (id, options, zygotes) = (plan.id.clone(), Arc::clone(&self.options), Arc::clone(&self.zygotes));
         cx.run_blocking(
-            move || launcher::spawn(&plan, &options),
+            move || launcher::spawn(&plan, &options, &zygotes),
             move |p, cx, result| p.spawned(cx, id, result),
         );
     }
@@ -310,14 +312,14 @@ impl ContainerizerProcess {
     fn spawned(&mut self, cx: &mut Context<Self>, id: Id, result: Result<Spawned, ContainerError>) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         match result {
-            Ok(Spawned { mut child, process, dialogue, bounds }) => {
+            Ok(Spawned { process, dialogue, bounds }) => {
                 container.helper = HelperState::Alive(process);
                 if container.fetches && !container.is_destroying() {
                     container.timeline.enter(ContainerState::Fetching, cx.now());
                 }
                 let exited = id.clone();
                 // How the command ended is in a file; how the helper did matters to no one.
-                cx.run(async move { child.wait().await }, move |p, cx, _| p.exited(cx, &exited));
+                cx.run(watch::ended(process), move |p, cx, ()| p.exited(cx, &exited));
                 if container.is_destroying() {
                     // Without its byte the helper gives up.
                     drop(dialogue);

@@ -2,9 +2,11 @@
 
 use std::time::Duration;
 
+use rustix::process::{Pid, PidfdFlags, pidfd_open};
 use stout::proc;
+use tokio::net::unix::pipe::Receiver;
 
-/// How often `/proc` is looked at: at first, and after a while.
+/// How often `/proc` is looked at where the kernel gives no descriptor for a process: at first, and after a while.
 const POLL_INTERVAL_MIN: Duration = Duration::from_millis(5);
 const POLL_INTERVAL_MAX: Duration = Duration::from_millis(100);
 
@@ -25,15 +27,35 @@ impl Identity {
     pub(crate) fn lives(self) -> bool {
         Self::of(self.pid) == Some(self)
     }
+
+    /// Not the opposite: who can open no more files finds out neither.
+    fn has_ended(self) -> bool {
+        let is_over = |stat: proc::Stat| stat.has_ended() || stat.start_ticks != self.start_ticks;
+        proc::stat(self.pid).is_ok_and(|stat| stat.is_none_or(is_over))
+    }
 }
 
 /// Ready when the process has ended.
 pub(crate) async fn ended(process: Identity) {
+    if told_of_end(process).await.is_some() {
+        return;
+    }
     let mut interval = POLL_INTERVAL_MIN;
-    while process.lives() {
+    while !process.has_ended() {
         tokio::time::sleep(interval).await;
         interval = (interval * 2).min(POLL_INTERVAL_MAX);
     }
+}
+
+/// `None` if the kernel cannot tell, or there is nothing to tell any more.
+async fn told_of_end(process: Identity) -> Option<()> {
+    let descriptor = pidfd_open(Pid::from_raw(process.pid as i32)?, PidfdFlags::empty()).ok()?;
+    // Only now is it certain which process that is.
+    if !process.lives() {
+        return None;
+    }
+    // It is no pipe, but nothing is read: this is how tokio waits for any descriptor without `unsafe`.
+    Receiver::from_owned_fd_unchecked(descriptor).ok()?.readable().await.ok()
 }
 
 #[cfg(test)]

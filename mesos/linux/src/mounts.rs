@@ -149,16 +149,22 @@ impl Place {
             let mut tries = std::iter::repeat_with(|| openat2(&root, path, how)).take(TRIES_MAX);
             tries.find(|found| !matches!(found, Err(Errno::EAGAIN))).unwrap_or(Err(Errno::EAGAIN))
         };
-        let mut so_far = PathBuf::from(".");
-        let mut place = open(&so_far)?;
-        let names: Vec<Component<'_>> = path
-            .components()
-            .filter(|part| !matches!(part, Component::RootDir | Component::CurDir))
-            .collect();
-        for (index, name) in names.iter().enumerate() {
-            so_far.push(name);
-            place = match open(&so_far) {
-                Err(Errno::ENOENT) if missing != Missing::Refuse => {
+        let names = path.components().filter(|part| !matches!(part, Component::RootDir | Component::CurDir));
+        let names: Vec<Component<'_>> = names.collect();
+        let first =
+            |count: usize| [Component::CurDir].iter().chain(names.iter().take(count)).collect::<PathBuf>();
+        // Mostly all of it is there, or all but its end.
+        let mut there = names.len();
+        let mut place = loop {
+            match open(&first(there)) {
+                Err(Errno::ENOENT) if missing != Missing::Refuse && there > 0 => there -= 1,
+                found => break found?,
+            }
+        };
+        for (index, name) in names.iter().enumerate().skip(there) {
+            let so_far = first(index + 1);
+            place = match if index == there { Err(Errno::ENOENT) } else { open(&so_far) } {
+                Err(Errno::ENOENT) => {
                     let Component::Normal(name) = name else { return Err(Errno::ENOENT.into()) };
                     let is_file = missing == Missing::MakeFile && index + 1 == names.len();
                     let link = OFlag::O_PATH | OFlag::O_NOFOLLOW | OFlag::O_CLOEXEC;

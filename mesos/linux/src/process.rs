@@ -1,8 +1,9 @@
 //! What a process does to itself.
 
-use std::ffi::CString;
+use std::ffi::{CString, OsStr};
 use std::io;
 use std::os::fd::AsRawFd;
+use std::os::unix::fs::MetadataExt;
 
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, socket};
 use nix::unistd::{ForkResult, Gid, Pid, Uid, User};
@@ -22,15 +23,78 @@ pub enum Forked {
 ///
 /// The process has more than one thread: the others would be missing in the copy, with whatever they held.
 pub fn fork() -> io::Result<Forked> {
-    let threads = std::fs::read_dir("/proc/self/task")?.count();
-    if threads != 1 {
-        return Err(io::Error::other(format!("a process with {threads} threads cannot be copied")));
-    }
+    require_one_thread()?;
     // SAFETY: there is no other thread that could hold a lock or be in the middle of something, and none can have
     // been started since, as only this one could do that.
     match unsafe { nix::unistd::fork() }? {
         ForkResult::Parent { child } => Ok(Forked::Parent(child)),
         ForkResult::Child => Ok(Forked::Child),
+    }
+}
+
+/// Ends a [copy](fork) of a process, without what libraries do at the end of a program: that is the original's to do, and
+/// would write to pages that both share. What a buffer holds is lost.
+pub fn exit(code: i32) -> ! {
+    // SAFETY: it takes a number, and does not return.
+    unsafe { libc::_exit(code) }
+}
+
+fn require_one_thread() -> io::Result<()> {
+    // As to any directory there are two links, and one more for each directory in it.
+    match std::fs::metadata("/proc/self/task")?.nlink().saturating_sub(2) {
+        1 => Ok(()),
+        threads => {
+            Err(io::Error::other(format!("this takes a process with one thread, and it has {threads}")))
+        }
+    }
+}
+
+/// The last arguments of this process, and of its copies, where `ps` and `/proc/<pid>/cmdline` find them.
+#[derive(Debug, Clone, Copy)]
+pub struct Title {
+    address: usize,
+    length: usize,
+}
+
+impl Title {
+    /// The place of so many of them. It must be looked for before one was replaced.
+    ///
+    /// # Errors
+    ///
+    /// `/proc` does not tell.
+    pub fn of_last(count: usize) -> io::Result<Self> {
+        /// `arg_start` in proc_pid_stat(5), counted from behind the name; `arg_end` follows.
+        const START: usize = 48 - 3;
+        let length: usize = std::env::args_os().rev().take(count).map(|argument| argument.len() + 1).sum();
+        let stat = std::fs::read("/proc/self/stat")?;
+        let fields = String::from_utf8_lossy(stat.rsplit(|byte| *byte == b')').next().unwrap_or_default());
+        let mut bounds = fields.split_whitespace().skip(START).map_while(|bound| bound.parse::<usize>().ok());
+        let bounds = bounds.next().zip(bounds.next());
+        let address =
+            bounds.and_then(|(start, end)| end.checked_sub(length).filter(|address| *address >= start));
+        let address =
+            address.ok_or_else(|| io::Error::other("/proc does not tell where the arguments are"))?;
+        Ok(Self { address, length })
+    }
+
+    /// Puts others in their place, with empty ones behind them. [`std::env::args`] has as many as before, of which those
+    /// that were replaced mean nothing.
+    ///
+    /// # Errors
+    ///
+    /// They are longer than the first ones were, or the process has more than one thread.
+    pub fn set(self, arguments: &[&OsStr]) -> io::Result<()> {
+        let mut bytes = arguments.join(OsStr::new("\0")).into_encoded_bytes();
+        if bytes.len() >= self.length {
+            return Err(io::ErrorKind::ArgumentListTooLong.into());
+        }
+        bytes.resize(self.length, 0);
+        require_one_thread()?;
+        let place = std::ptr::with_exposed_provenance_mut(self.address);
+        // SAFETY: the kernel has put the arguments there, above the stack, for as long as the program runs. Nobody holds a
+        // reference to them: std copies them when asked, up to a zero byte, and no other thread can be doing that.
+        unsafe { std::ptr::copy_nonoverlapping(bytes.as_ptr(), place, self.length) };
+        Ok(())
     }
 }
 

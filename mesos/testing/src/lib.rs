@@ -25,6 +25,7 @@
 
 mod certificate;
 mod disk;
+mod held;
 mod lan;
 mod registry;
 pub mod wire;
@@ -41,6 +42,7 @@ use nix::unistd::Pid;
 
 pub use certificate::make_certificate;
 pub use disk::SmallDisk;
+pub use held::HeldLaunch;
 pub use lan::Lan;
 pub use registry::{Access, Registry, TestImage};
 pub use zookeeper::ZooKeeper;

@@ -2,8 +2,9 @@
 
 use mesos_agent::{AgentFlags, Helper};
 use mesos_api::v1::{TaskState, task_status::Reason};
+use mesos_testing::HeldLaunch;
 
-use crate::fixture::{agent_pid, framework, run, run_task, task, tests, until};
+use crate::fixture::{agent_pid, framework, run, run_task, task, tests};
 use crate::restarting::reregistered;
 
 tests![task_that_the_agent_did_not_live_to_start_has_not_run, cause_of_a_failed_launch_comes_first];
@@ -22,24 +23,23 @@ enum Killed {
 fn task_that_the_agent_did_not_live_to_start_has_not_run() {
     for killed in [Killed::WithoutContainer, Killed::WithoutPid, Killed::BeforeTheGo] {
         run(|mut fixture| async move {
-            // A helper that does nothing, for as long as the agent is to live.
-            let gate = fixture.directory.path().join("gate");
-            let script = format!("while [ ! -e {} ]; do sleep 0.01; done", gate.display());
-            let helper = Helper { program: "/bin/sh".into(), arguments: vec!["-c".into(), script] };
+            let runtime_dir = fixture.directory.path().join("run");
+            let helper =
+                Helper { program: "/bin/sh".into(), arguments: HeldLaunch::helper_arguments(&runtime_dir) };
             let agent = fixture.agent_with(fixture.flags(), helper).await.unwrap();
             fixture.master.register().await;
             fixture.master.say(&agent_pid(&agent), run_task(framework(true), task("t", "e")));
             let runs = fixture.work_dir().join("meta/slaves/S0/frameworks/F/executors/e/runs/latest");
             let forked = runs.join("pids/forked.pid");
-            until(|| forked.exists()).await;
+            let held = HeldLaunch::wait(&runtime_dir, false);
             fixture.crash().await;
             if killed != Killed::BeforeTheGo {
                 std::fs::remove_file(&forked).unwrap();
             }
             if killed == Killed::WithoutContainer {
-                std::fs::remove_dir_all(fixture.directory.path().join("run")).unwrap();
+                std::fs::remove_dir_all(&runtime_dir).unwrap();
             }
-            std::fs::write(&gate, "").unwrap();
+            held.release();
             let agent = fixture.agent(fixture.flags()).await;
             reregistered(&mut fixture).await;
             let update = fixture.master.update().await;

@@ -13,7 +13,7 @@ use mesos_api::v1::CommandInfo;
 use mesos_linux::capabilities::Capabilities;
 use mesos_linux::mounts::Missing;
 use mesos_linux::namespaces::Children;
-use mesos_linux::process::Identity;
+use mesos_linux::process::{Identity, exit};
 use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
@@ -43,7 +43,7 @@ pub(super) fn init(directory: &ContainerDir, spec: &Spec, pipes: Pipes) -> ! {
         let _ = writeln!(io::stderr(), "{problem}");
         let _ = report.write_all(problem.as_bytes());
     }
-    std::process::exit(1)
+    exit(1)
 }
 
 /// Lets go of the supervisor's pipes to the agent, waits until the command may run, and returns where to report.

@@ -1,12 +1,14 @@
 //! Where the output of a container goes: to files in its sandbox, and to whoever reads along.
 
 use std::fs::File;
-use std::io::{self, Read};
-use std::os::fd::OwnedFd;
+use std::io::{self, PipeReader, Read};
+use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
+
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 use super::Spec;
 use super::copy::Copy;
@@ -23,6 +25,9 @@ const IDLE_MAX: Duration = Duration::from_secs(10);
 /// How often it is looked whether it does.
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 
+/// So much is read of a stream that has no thread.
+const GLIMPSE_BYTES: usize = 1024;
+
 /// The output of one container.
 pub(super) struct Output {
     stdout: Arc<Outlet>,
@@ -36,6 +41,8 @@ pub(super) struct Output {
     stdin: Option<OwnedFd>,
     /// The threads that take what is printed. Each ends with the drop of its sender.
     pumps: Vec<mpsc::Receiver<()>>,
+    /// The streams that have no thread, since nothing was printed to them yet.
+    silent: Vec<Stream>,
 }
 
 impl Output {
@@ -64,16 +71,50 @@ impl Output {
         };
         let stdout = outlet(stdout, &spec.copies.stdout, Frame::Stdout);
         let stderr = outlet(stderr, &spec.copies.stderr, Frame::Stderr);
-        Ok(Self { stdout, stderr, readers, shown, terminal, stdin, pumps: Vec::new() })
+        Ok(Self { stdout, stderr, readers, shown, terminal, stdin, pumps: Vec::new(), silent: Vec::new() })
     }
 
     /// Takes what the command prints from now on.
-    pub(super) fn begin(&mut self, stdout: impl Read + Send + 'static, stderr: impl Read + Send + 'static) {
-        if let Some(shown) = self.shown.take() {
-            self.pumps.push(pump(&self.stdout, shown));
+    pub(super) fn begin(&mut self, stdout: PipeReader, stderr: PipeReader) {
+        let file = |pipe: PipeReader| File::from(OwnedFd::from(pipe));
+        let shown = self.shown.take().map(|shown| (&self.stdout, shown));
+        for (outlet, file) in
+            shown.into_iter().chain([(&self.stdout, file(stdout)), (&self.stderr, file(stderr))])
+        {
+            let stream = Stream { outlet: Arc::clone(outlet), file: Arc::new(file) };
+            // A session waits for its reader, even if it has nothing for it.
+            match self.readers.as_ref().and_then(|_| stream.start_pump()) {
+                Some(pump) => self.pumps.push(pump),
+                None => self.silent.push(stream),
+            }
         }
-        self.pumps.push(pump(&self.stdout, stdout));
-        self.pumps.push(pump(&self.stderr, stderr));
+    }
+
+    /// The streams for which it is to [`listen`](Self::listen) when they can be read.
+    pub(super) fn silent(&self) -> impl Iterator<Item = BorrowedFd<'_>> {
+        self.silent.iter().map(|stream| stream.file.as_fd())
+    }
+
+    /// Starts a thread for each stream that has begun, and forgets those that have ended without a word. Says whether it
+    /// has taken something itself, after which there may be more.
+    pub(super) fn listen(&mut self) -> bool {
+        let mut has_taken = false;
+        self.silent.retain(|stream| {
+            let mut polled = [PollFd::new(stream.file.as_fd(), PollFlags::POLLIN)];
+            if !poll(&mut polled, PollTimeout::ZERO).is_ok_and(|ready| ready > 0) {
+                return true;
+            }
+            let has_begun = polled[0].all() == Some(true);
+            let Some(pump) = has_begun.then(|| stream.start_pump()).flatten() else {
+                // It has ended, which only a read can be trusted to tell; or the machine gives no thread just now.
+                let goes_on = stream.outlet.take(&*stream.file, &mut [0; GLIMPSE_BYTES]);
+                has_taken |= goes_on;
+                return goes_on;
+            };
+            self.pumps.push(pump);
+            false
+        });
+        has_taken
     }
 
     /// What is to be dropped when the command has its own end of the standard input.
@@ -83,7 +124,8 @@ impl Output {
 
     /// Waits until all that was printed has gone where it goes, unless nothing moves for too long. The
     /// command, and all that it has left behind, has ended.
-    pub(super) fn finish(self) {
+    pub(super) fn finish(mut self) {
+        while self.listen() {}
         drop(self.terminal);
         let ended = Instant::now();
         if let Some(readers) = &self.readers {
@@ -109,14 +151,23 @@ impl Output {
     }
 }
 
-fn pump(outlet: &Arc<Outlet>, stream: impl Read + Send + 'static) -> mpsc::Receiver<()> {
-    let (running, over) = mpsc::sync_channel(0);
-    let outlet = Arc::clone(outlet);
-    thread::spawn(move || {
-        outlet.pump(stream);
-        drop(running);
-    });
-    over
+/// Where something is printed, and where that goes.
+#[derive(Clone)]
+struct Stream {
+    outlet: Arc<Outlet>,
+    file: Arc<File>,
+}
+
+impl Stream {
+    fn start_pump(&self) -> Option<mpsc::Receiver<()>> {
+        let (running, over) = mpsc::sync_channel(0);
+        let Self { outlet, file } = self.clone();
+        let pump = move || {
+            outlet.pump(&*file);
+            drop(running);
+        };
+        thread::Builder::new().spawn(pump).ok().map(|_| over)
+    }
 }
 
 /// One stream of a container.
@@ -145,22 +196,25 @@ impl Outlet {
             readers.wait_for_reader();
         }
         let mut buffer = vec![0; DATA_SIZE_MAX];
-        loop {
-            let bytes = match stream.read(&mut buffer) {
-                Ok(0) => return,
-                Ok(count) => buffer.get(..count).unwrap_or_default(),
-                Err(error) if error.kind() == io::ErrorKind::Interrupted => continue,
-                // So ends a terminal.
-                Err(_) => return,
-            };
-            let _ = self.log().append(bytes);
-            if let Some(copy) = &*self.copy() {
-                copy.send(bytes);
-            }
-            if let Some(readers) = &self.readers {
-                readers.publish(&(self.frame)(bytes.to_vec()));
-            }
+        while self.take(&mut stream, &mut buffer) {}
+    }
+
+    /// Takes what one read brings; false at the end of the stream.
+    fn take(&self, mut stream: impl Read, buffer: &mut [u8]) -> bool {
+        let bytes = match stream.read(buffer) {
+            Ok(0) => return false,
+            Ok(count) => buffer.get(..count).unwrap_or_default(),
+            // A terminal ends with an error.
+            Err(error) => return error.kind() == io::ErrorKind::Interrupted,
+        };
+        let _ = self.log().append(bytes);
+        if let Some(copy) = &*self.copy() {
+            copy.send(bytes);
         }
+        if let Some(readers) = &self.readers {
+            readers.publish(&(self.frame)(bytes.to_vec()));
+        }
+        true
     }
 }
 

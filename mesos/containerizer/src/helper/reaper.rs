@@ -5,11 +5,11 @@
 use std::fs::File;
 use std::io::Write;
 
-use mesos_linux::process::{Forked, fork};
+use mesos_linux::process::{Forked, exit, fork};
 
 use super::ENDED;
 use super::stdin::Stdin;
-use super::supervisor::{block_signals, wait_for_command};
+use super::supervisor::{block_signals, take_signal};
 
 /// Goes on as another process, while this one waits for it and then reports how it ended. Only the other has `stdin`
 /// from then on: who writes it must notice when the command reads no more.
@@ -18,8 +18,12 @@ pub(super) fn split(report: &mut File, stdin: Stdin) -> Result<Stdin, String> {
     let forked = fork().map_err(|error| format!("failed to leave process 1 to itself: {error}"))?;
     let Forked::Parent(command) = forked else { return Ok(stdin) };
     drop(stdin);
-    let status = wait_for_command(command, &signals);
+    let status = loop {
+        if let Some(status) = signals.wait().ok().and_then(|signal| take_signal(command, signal)) {
+            break status;
+        }
+    };
     let _ = report.write_all(format!("{ENDED}{status}").as_bytes());
     // Whatever else this process holds belongs to its other half.
-    std::process::exit(0)
+    exit(0)
 }

@@ -1,25 +1,27 @@
 //! The first stage: stays beside the container until it has ended.
 
-use std::io::{self, BufRead, BufReader, PipeReader, PipeWriter, Read, Write};
-use std::process::ExitCode;
-use std::sync::mpsc;
+use std::io::{self, PipeReader, PipeWriter, Read, Write};
+use std::os::fd::AsFd;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use mesos_linux::namespaces::start_in;
-use mesos_linux::process::{Forked, fork};
+use mesos_linux::process::{Forked, exit, fork};
 use mesos_linux::program::Sealed;
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal, kill};
+use nix::sys::signalfd::{SfdFlags, SignalFd};
 use nix::sys::wait::waitpid;
-use nix::unistd::{Pid, User, dup2_stdout, fchown, setsid};
+use nix::unistd::{Pid, User, fchown, setsid};
 use rustix::process::{WaitOptions, wait};
 use stout::proc;
 
 use super::init::{Pipes, init};
 use super::log::Owner;
 use super::output::Output;
-use super::{ENDED, FAILED, FETCHED, Spec};
+use super::report::{Report, tell_agent};
+use super::{FAILED, Spec};
 use crate::runtime::ContainerDir;
 
 /// How long what the command leaves behind may take to end.
@@ -27,12 +29,6 @@ const CLEANUP_WAIT_MAX: Duration = Duration::from_secs(10);
 
 /// How often it is looked after.
 const CLEANUP_INTERVAL: Duration = Duration::from_millis(5);
-
-/// A longer reason for a failed launch is cut.
-const REPORT_SIZE_MAX: u64 = 64 * 1024;
-
-/// All file descriptors from this one on are other people's.
-const FIRST_UNWANTED: i32 = 3;
 
 /// Passed on to the command. Whoever wants to end the container must not end its supervisor.
 const FORWARDED: [Signal; 8] = [
@@ -47,27 +43,22 @@ const FORWARDED: [Signal; 8] = [
 ];
 
 /// Runs the container of `directory`.
-pub(super) fn supervise(directory: &ContainerDir) -> ExitCode {
+pub(super) fn supervise(directory: &ContainerDir) -> ! {
     match run(directory) {
-        Ok(()) => ExitCode::SUCCESS,
+        Ok(()) => exit(0),
         Err(problem) => {
             tell_agent(&format!("{FAILED}{problem}"));
             // Read by an agent that was not there to be told, unless it has given the container up and removes its files.
             if directory.file(ContainerDir::LAUNCH_INFO).exists() {
                 let _ = directory.write(ContainerDir::MESSAGE, &problem);
             }
-            ExitCode::FAILURE
+            exit(1)
         }
     }
 }
 
 fn run(directory: &ContainerDir) -> Result<(), String> {
     let said = |what: &'static str| move |error: &dyn std::fmt::Display| format!("failed to {what}: {error}");
-    // What the agent was started with, such as a lock or a secret of who started it, is not for the container.
-    for inherited in close_fds::iter_open_fds(FIRST_UNWANTED).collect::<Vec<_>>() {
-        let _ = nix::unistd::close(inherited);
-    }
-    std::env::set_current_dir("/").map_err(|error| said("leave the agent's directory")(&error))?;
     setsid().map_err(|error| said("begin a session")(&error))?;
     // Before there are threads: they inherit it.
     let signals = block_signals().map_err(|error| said("block signals")(&error))?;
@@ -77,8 +68,8 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     // Before there are threads, and open directories of the machine, which it would take into the container.
     let mut started =
         start(directory, &spec, owner).map_err(|error| said("start the second stage")(&error))?;
-    let mut output = match get_ready(directory, &spec, owner) {
-        Ok(Some(output)) => output,
+    let (mut output, signals) = match get_ready(directory, &spec, owner, &signals) {
+        Ok(Some(ready)) => ready,
         given_up => {
             drop(started.go);
             let _ = waitpid(started.pid, None);
@@ -91,18 +82,13 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     let _ = started.go.write_all(b"g");
 
     output.begin(started.stdout, started.stderr);
-    let (reported, report) = mpsc::channel();
-    let (relay, stdin) = (started.report, output.take_stdin());
-    thread::spawn(move || reported.send(relay_report(relay, || drop(stdin))));
-
-    let mut status = wait_for_command(started.pid, &signals);
-    // The report ends with the second stage, at the latest when that has ended.
-    if let Ok(report) = report.recv_timeout(CLEANUP_WAIT_MAX) {
-        status = report.status.unwrap_or(status);
-        if let Some(problem) = report.problem {
-            let _ = directory.write(ContainerDir::MESSAGE, &problem);
-        }
+    let mut report = Report::new(started.report, output.take_stdin());
+    let status = attend(started.pid, &signals, &mut report, &mut output);
+    let outcome = report.outcome();
+    if let Some(problem) = outcome.problem {
+        let _ = directory.write(ContainerDir::MESSAGE, &problem);
     }
+    let status = outcome.status.unwrap_or(status);
     let written = directory.end(status).map_err(|error| said("write down how the command ended")(&error));
     if let Some(cgroup) = &spec.isolation.launcher
         && cgroup.is_empty().is_ok_and(|empty| !empty)
@@ -116,14 +102,21 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
 }
 
 /// Does all that comes before the command may run; `None` if the agent has gone, or has changed its mind.
-fn get_ready(directory: &ContainerDir, spec: &Spec, owner: Owner) -> Result<Option<Output>, String> {
+fn get_ready(
+    directory: &ContainerDir,
+    spec: &Spec,
+    owner: Owner,
+    signals: &SigSet,
+) -> Result<Option<(Output, SignalFd)>, String> {
+    let signals = SignalFd::with_flags(signals, SfdFlags::SFD_CLOEXEC | SfdFlags::SFD_NONBLOCK)
+        .map_err(|error| format!("failed to listen for signals: {error}"))?;
     let output = Output::open(directory, spec, owner)?;
     if io::stdin().read_exact(&mut [0]).is_err() {
         return Ok(None);
     }
     // From here on the command may run, and whoever finds the container must know.
     directory.begin().map_err(|error| format!("failed to write down that the command begins: {error}"))?;
-    Ok(Some(output))
+    Ok(Some((output, signals)))
 }
 
 pub(super) fn block_signals() -> nix::Result<SigSet> {
@@ -157,12 +150,8 @@ struct Started {
 
 /// Starts the second stage, as a copy of this process: to load the program again would take longer than all that it does.
 fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Started> {
-    if spec.isolation.leaves_machine() {
-        if !Sealed::is_running()? {
-            return Err(io::Error::other("the container could write to this program"));
-        }
-        // It was started by a descriptor, and is named after the number.
-        prctl::set_name(c"mesos")?;
+    if spec.isolation.leaves_machine() && !Sealed::is_running()? {
+        return Err(io::Error::other("the container could write to this program"));
     }
     let ((go_reader, go), (report, report_writer)) = (io::pipe()?, io::pipe()?);
     let ((stdout, stdout_writer), (stderr, stderr_writer)) = (io::pipe()?, io::pipe()?);
@@ -180,77 +169,54 @@ fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Star
     })
 }
 
-/// What the second stage had to say.
-#[derive(Default)]
-struct Report {
-    /// Why the launch failed.
-    problem: Option<String>,
-    /// How the command ended, if the second stage is not the command itself.
-    status: Option<i32>,
-}
-
-impl Report {
-    fn parse(text: &[u8]) -> Self {
-        let text = String::from_utf8_lossy(text);
-        let (problem, status) = match text.rsplit_once(ENDED) {
-            Some((problem, status)) => (problem, status.parse().ok()),
-            None => (&*text, None),
-        };
-        Self { problem: (!problem.is_empty()).then(|| problem.to_owned()), status }
-    }
-}
-
-/// Tells the agent how the launch went, and returns all that was said. Ends when the command runs, or with the second
-/// stage. Calls `begun` as soon as that has all that it needs of this one.
-fn relay_report(report: PipeReader, begun: impl FnOnce()) -> Report {
-    let mut report = BufReader::new(report.take(REPORT_SIZE_MAX));
-    let mut text = Vec::new();
-    let _ = report.read_until(b'\n', &mut text);
-    begun();
-    if text == FETCHED.as_bytes() {
-        tell_agent(FETCHED);
-        text.clear();
-        let _ = report.read_to_end(&mut text);
-        return Report::parse(&text);
-    }
-    let _ = report.read_to_end(&mut text);
-    let mut report = Report::parse(&text);
-    let problem =
-        report.problem.get_or_insert_with(|| "it was ended before its command could start".to_owned());
-    tell_agent(&format!("{FAILED}{problem}"));
-    report
-}
-
-/// Says the one thing that an agent is told, which may have gone meanwhile.
-fn tell_agent(text: &str) {
-    let mut stdout = io::stdout();
-    let _ = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
-    if let Ok(null) = std::fs::OpenOptions::new().write(true).open("/dev/null") {
-        let _ = dup2_stdout(&null);
-    }
-}
-
-/// Waits until the command has ended, passing signals on and reaping orphans, and returns the wait
-/// status.
-pub(super) fn wait_for_command(command: Pid, signals: &SigSet) -> i32 {
+/// Does all that there is to do while the command runs, and returns the wait status of the second stage.
+fn attend(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Output) -> i32 {
+    let mut ended: Option<(i32, Instant)> = None;
     loop {
-        match signals.wait() {
-            Ok(Signal::SIGCHLD) => {
-                if let Some(status) = reap(Some(command)).status {
-                    return status;
-                }
-            }
-            Ok(signal) => {
-                let _ = kill(command, signal);
-            }
-            Err(_) => {}
+        let timeout = match ended {
+            None => PollTimeout::NONE,
+            // The report ends with the second stage, unless somebody else has got hold of it.
+            Some((status, at)) => match report.pipe().and(CLEANUP_WAIT_MAX.checked_sub(at.elapsed())) {
+                Some(left) => left.try_into().unwrap_or(PollTimeout::ZERO),
+                None => return status,
+            },
+        };
+        let files = [signals.as_fd()].into_iter().chain(report.pipe()).chain(output.silent());
+        let mut polled: Vec<_> = files.map(|file| PollFd::new(file, PollFlags::POLLIN)).collect();
+        // If it was interrupted, nothing is ready.
+        let _ = poll(&mut polled, timeout);
+        let mut ready = polled.iter().map(|file| file.any() == Some(true));
+        let is_signalled = ready.next() == Some(true);
+        let is_reported = report.pipe().is_some() && ready.next() == Some(true);
+        if ready.any(|is_ready| is_ready) {
+            output.listen();
+        }
+        if is_reported {
+            report.read();
+        }
+        if is_signalled
+            && let Ok(Some(signal)) = signals.read_signal()
+            && let Ok(signal) = Signal::try_from(signal.ssi_signo as i32)
+            // Another process may have its pid by now.
+            && ended.is_none()
+        {
+            ended = take_signal(command, signal).map(|status| (status, Instant::now()));
         }
     }
 }
 
+/// Passes a signal on, or reaps children; returns the wait status of the command if that is among them.
+pub(super) fn take_signal(command: Pid, signal: Signal) -> Option<i32> {
+    if signal == Signal::SIGCHLD {
+        return reap(Some(command)).status;
+    }
+    let _ = kill(command, signal);
+    None
+}
+
 /// What a round of waiting has found.
 #[derive(Default)]
-struct Reaped {
+pub(super) struct Reaped {
     /// The wait status of the command, if it is among those that have ended.
     status: Option<i32>,
     /// No child is left, whether it runs or not.
@@ -258,7 +224,7 @@ struct Reaped {
 }
 
 /// Waits for all children that have ended.
-fn reap(command: Option<Pid>) -> Reaped {
+pub(super) fn reap(command: Option<Pid>) -> Reaped {
     let mut reaped = Reaped::default();
     loop {
         // Not by nix, which has no names for real-time signals, and loses the end of a child that one has killed.

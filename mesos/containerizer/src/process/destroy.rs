@@ -156,7 +156,7 @@ impl ContainerizerProcess {
             return;
         };
         if ended {
-            // A child of ours is reaped in its own good time; somebody else's is gone.
+            // Who has watched it from its start tells of that.
             return;
         }
         warn!(container = %id, "its processes cannot be killed");

@@ -12,6 +12,7 @@ mod limits;
 mod nesting;
 mod recovering;
 mod removing;
+mod zygote;
 
 use std::process::ExitCode;
 
@@ -26,6 +27,7 @@ fn main() -> ExitCode {
             recovering::tests(),
             removing::tests(),
             interrupted::tests(),
+            zygote::tests(),
             limits::tests(),
             attaching::tests(),
             isolating::tests(),

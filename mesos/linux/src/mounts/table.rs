@@ -5,12 +5,21 @@ use std::io;
 use std::os::unix::ffi::OsStringExt;
 use std::path::{Path, PathBuf};
 
+use rustix::fs::{AtFlags, CWD, FileType, StatxAttributes, StatxFlags, statx};
+
+/// To look at so many files takes as long as to read a short table.
+const FEW: usize = 16;
+
 /// The mounts at a directory and below it.
 ///
 /// # Errors
 ///
 /// `/proc` or the way to the directory cannot be read.
 pub fn below(directory: &Path) -> io::Result<Vec<PathBuf>> {
+    // The table grows with the containers of the machine.
+    if is_small_and_plain(directory, &mut { FEW }) {
+        return Ok(Vec::new());
+    }
     let directory = match directory.canonicalize() {
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
         path => path?,
@@ -19,6 +28,23 @@ pub fn below(directory: &Path) -> io::Result<Vec<PathBuf>> {
     let points =
         table.split(|byte| *byte == b'\n').filter_map(|line| line.split(|byte| *byte == b' ').nth(4));
     Ok(points.map(unescaped).filter(|point| point.starts_with(&directory)).collect())
+}
+
+/// Whether there are at most `left` files at a path and below it, and each is known to be no mount and no link.
+fn is_small_and_plain(path: &Path, left: &mut usize) -> bool {
+    let Some(fewer) = left.checked_sub(1) else { return false };
+    *left = fewer;
+    let Ok(file) = statx(CWD, path, AtFlags::SYMLINK_NOFOLLOW, StatxFlags::TYPE) else { return false };
+    // Linux tells since 5.8.
+    if !(file.stx_attributes_mask - file.stx_attributes).contains(StatxAttributes::MOUNT_ROOT) {
+        return false;
+    }
+    match FileType::from_raw_mode(file.stx_mode.into()) {
+        FileType::Directory => std::fs::read_dir(path).is_ok_and(|mut entries| {
+            entries.all(|entry| entry.is_ok_and(|entry| is_small_and_plain(&entry.path(), left)))
+        }),
+        kind => kind != FileType::Symlink,
+    }
 }
 
 /// Whether the mount that a directory lies in passes on what is mounted in it.
@@ -62,6 +88,20 @@ mod tests {
     fn escaped_names_are_read() {
         assert_eq!(unescaped(b"/a\\040b\\134\\"), Path::new("/a b\\\\"));
         assert_eq!(unescaped(b"/plain"), Path::new("/plain"));
+    }
+
+    #[test]
+    fn table_is_spared_only_for_a_few_files_that_are_no_mounts() {
+        let directory = tempfile::tempdir().unwrap();
+        let inner = directory.path().join("inner");
+        std::fs::create_dir(&inner).unwrap();
+        std::fs::write(inner.join("file"), "").unwrap();
+        assert!(
+            is_small_and_plain(directory.path(), &mut 3) && !is_small_and_plain(directory.path(), &mut 2)
+        );
+        assert!(!is_small_and_plain(Path::new("/proc"), &mut { usize::MAX }));
+        std::os::unix::fs::symlink("/proc", inner.join("link")).unwrap();
+        assert!(below(&inner.join("link")).unwrap().contains(&PathBuf::from("/proc")));
     }
 
     #[test]

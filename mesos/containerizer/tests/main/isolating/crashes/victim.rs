@@ -20,7 +20,7 @@ pub(super) const DESTROYING: &str = "destroy";
 const DONE: &str = "done";
 
 /// How the names of those system calls begin that change something, whatever their arguments are.
-const CHANGING: [&str; 13] = [
+const CHANGING: [&str; 14] = [
     "mkdir",
     "rmdir",
     "rename",
@@ -33,6 +33,7 @@ const CHANGING: [&str; 13] = [
     "umount",
     "syncfs",
     "execve",
+    "sendmsg",
     "kill",
 ];
 

@@ -1,0 +1,140 @@
+//! The agent's side of the [processes of which supervisors are copies](crate::helper::zygote).
+
+use std::io::{self, PipeReader, PipeWriter, Read};
+use std::os::fd::{AsFd, OwnedFd};
+use std::os::unix::process::CommandExt;
+use std::process::{Child, Command, Stdio};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
+
+use mesos_linux::program::Sealed;
+use nix::errno::Errno;
+use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use rustix::net::{AddressFamily, SocketFlags, SocketType, socketpair};
+use stout::proc;
+use tracing::warn;
+
+use super::ANSWER_SIZE_MAX;
+use crate::Helper;
+use crate::helper::zygote::{self, NO_PID, Order};
+use crate::runtime::ContainerDir;
+use crate::watch::Identity;
+
+/// One that takes longer to answer is taken for stopped. The first answer waits until the program is loaded.
+const ANSWER_WAIT_MAX: Duration = Duration::from_secs(30);
+
+/// Those of one containerizer. Each starts when it is needed first, and ends with this.
+#[derive(Default)]
+pub(crate) struct Zygotes {
+    plain: Slot,
+    /// Runs from a file that nobody can write to, which takes root or a copy of the program.
+    sealed: Slot,
+}
+
+type Slot = Mutex<Option<Arc<Zygote>>>;
+
+/// A supervisor that was just started, with its standard input and output.
+pub(super) struct Supervisor {
+    pub(super) process: Identity,
+    pub(super) go: PipeWriter,
+    pub(super) answer: PipeReader,
+}
+
+impl Zygotes {
+    /// Starts the supervisor of a container; `sealed` if a copy of that goes into an image. Blocks.
+    pub(super) fn supervisor(
+        &self,
+        helper: &Helper,
+        sealed: bool,
+        directory: &ContainerDir,
+    ) -> io::Result<Supervisor> {
+        let slot = if sealed { &self.sealed } else { &self.plain };
+        let mut is_last_try = false;
+        loop {
+            let zygote = match &mut *lock(slot) {
+                Some(zygote) => Arc::clone(zygote),
+                none => Arc::clone(none.insert(Arc::new(Zygote::start(helper, sealed)?))),
+            };
+            // Too many open files are no fault of the zygote.
+            let ((go_reader, go), (mut answer, answer_writer)) = (io::pipe()?, io::pipe()?);
+            let order = Order { directory: directory.clone(), go: go_reader, answer: answer_writer };
+            let error = match order.send(zygote.socket.as_fd()).and_then(|()| read_pid(&mut answer)) {
+                Ok(NO_PID) => return Err(refusal(answer)),
+                Ok(pid) => {
+                    // One that has failed already says why as any other does.
+                    let start_ticks = proc::stat(pid)?.map_or(0, |stat| stat.start_ticks);
+                    return Ok(Supervisor { process: Identity { pid, start_ticks }, go, answer });
+                }
+                Err(error) => error,
+            };
+            // Others may wait for it, too.
+            zygote.kill();
+            if lock(slot).take_if(|current| Arc::ptr_eq(current, &zygote)).is_some() {
+                warn!(%error, "replacing the process that starts containers");
+            }
+            if std::mem::replace(&mut is_last_try, true) {
+                return Err(error);
+            }
+        }
+    }
+}
+
+fn lock(slot: &Slot) -> MutexGuard<'_, Option<Arc<Zygote>>> {
+    slot.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn read_pid(answer: &mut PipeReader) -> io::Result<u32> {
+    let deadline = Instant::now() + ANSWER_WAIT_MAX;
+    loop {
+        let left = deadline.saturating_duration_since(Instant::now());
+        let mut polled = [PollFd::new(answer.as_fd(), PollFlags::POLLIN)];
+        match poll(&mut polled, left.try_into().unwrap_or(PollTimeout::ZERO)) {
+            Ok(0) => return Err(io::Error::new(io::ErrorKind::TimedOut, "it does not answer")),
+            Ok(_) => break,
+            Err(Errno::EINTR) => {}
+            Err(error) => return Err(error.into()),
+        }
+    }
+    let mut pid = [0; 4];
+    answer.read_exact(&mut pid).map_err(|_| io::Error::other("it ended at once"))?;
+    Ok(u32::from_ne_bytes(pid))
+}
+
+/// Why there is no supervisor.
+fn refusal(answer: PipeReader) -> io::Error {
+    io::read_to_string(answer.take(ANSWER_SIZE_MAX)).map_or_else(|error| error, io::Error::other)
+}
+
+struct Zygote {
+    socket: OwnedFd,
+    process: Child,
+}
+
+impl Zygote {
+    fn start(helper: &Helper, sealed: bool) -> io::Result<Self> {
+        let (socket, theirs) =
+            socketpair(AddressFamily::UNIX, SocketType::SEQPACKET, SocketFlags::CLOEXEC, None)?;
+        let sealed = sealed.then(|| Sealed::of(&helper.program)).transpose()?;
+        let mut command = Command::new(sealed.as_ref().map_or_else(|| helper.program.clone(), Sealed::path));
+        if let Some(name) = std::env::args_os().next() {
+            command.arg0(name);
+        }
+        command.args(&helper.arguments).args(zygote::arguments());
+        let process = command.stdin(theirs).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
+        Ok(Self { socket, process })
+    }
+
+    fn kill(&self) {
+        // The pid stays its own until it was waited for.
+        let _ = kill(Pid::from_raw(self.process.id() as i32), Signal::SIGKILL);
+    }
+}
+
+impl Drop for Zygote {
+    fn drop(&mut self) {
+        self.kill();
+        let _ = self.process.wait();
+    }
+}

@@ -1,0 +1,81 @@
+//! The process of which the parents of containers are copies.
+
+use std::fs;
+use std::path::Path;
+
+use mesos_api::v1::ContainerId;
+use mesos_containerizer::Helper;
+use nix::sys::signal::{SIGKILL, SIGTERM, kill};
+use nix::unistd::Pid;
+use stout::proc;
+
+use crate::fixture::{self, Fixture, LAUNCH, exited, run, shell, signalled, until};
+
+fixture::tests![
+    parents_are_copies_of_one_process_and_name_their_containers,
+    zygote_that_is_killed_takes_nothing_along_and_is_replaced,
+    helper_that_is_none_fails_the_launch_by_its_name,
+];
+
+/// The parent of a new container, and the parent of that.
+async fn launch(f: &Fixture, id: &ContainerId) -> (u32, u32) {
+    f.launch(id, "exec sleep 600").await;
+    let parent = fs::read_to_string(f.runtime(id).join("pid")).unwrap().parse().unwrap();
+    (parent, proc::stat(parent).unwrap().unwrap().ppid)
+}
+
+fn arguments(pid: u32) -> String {
+    let line = fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap();
+    line.trim_end_matches('\0').split('\0').skip(1).collect::<Vec<_>>().join(" ")
+}
+
+fn is_gone(pid: u32) -> bool {
+    !Path::new(&format!("/proc/{pid}")).exists()
+}
+
+fn parents_are_copies_of_one_process_and_name_their_containers() {
+    run(|f| async {
+        let [one, other] = ["one", "other"].map(ContainerId::from);
+        let (parent, zygote) = launch(&f, &one).await;
+        assert_eq!(launch(&f, &other).await.1, zygote);
+        assert_eq!(arguments(zygote), format!("{LAUNCH} zygote"));
+        assert_eq!(arguments(parent), format!("{LAUNCH} supervise {}", f.runtime(&one).display()));
+        // Whoever has the socket has processes started with the agent's rights.
+        let files = fs::read_dir(format!("/proc/{parent}/fd")).unwrap().flatten();
+        let mut files = files.flat_map(|file| fs::read_link(file.path()));
+        assert_eq!(files.find(|file| file.to_string_lossy().starts_with("socket:")), None);
+        for id in [&one, &other] {
+            f.containerizer.destroy(id).await.unwrap();
+        }
+        until(|| is_gone(parent)).await;
+        let f = f.restarted().await;
+        until(|| is_gone(zygote)).await;
+        f
+    });
+}
+
+fn zygote_that_is_killed_takes_nothing_along_and_is_replaced() {
+    run(|f| async {
+        let [before, after] = ["before", "after"].map(ContainerId::from);
+        let (_, zygote) = launch(&f, &before).await;
+        kill(Pid::from_raw(zygote as i32), SIGKILL).unwrap();
+        until(|| proc::stat(zygote).unwrap().is_none_or(|stat| stat.has_ended())).await;
+        assert_eq!(f.run(&after, "exit 3").await, exited(3));
+        assert!(is_gone(zygote));
+        assert_eq!(f.containerizer.kill(&before, SIGTERM).await, Ok(true));
+        assert_eq!(f.wait(&before).await, signalled(15));
+        f
+    });
+}
+
+fn helper_that_is_none_fails_the_launch_by_its_name() {
+    run(|f| async {
+        let f = f.restarted_with(Helper { program: "/bin/false".into(), arguments: Vec::new() }).await;
+        f.containerizer.recover(Vec::new()).await.unwrap();
+        let id = ContainerId::from("c");
+        let error = f.containerizer.launch(&id, f.config(&id, shell("true"))).await.unwrap_err().to_string();
+        assert!(error.contains("/bin/false"), "{error}");
+        assert!(!f.runtime(&id).exists());
+        f
+    });
+}
