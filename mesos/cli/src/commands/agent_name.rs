@@ -3,7 +3,15 @@
 use anyhow::bail;
 use libprocess::Upid;
 use mesos_api::v1::AgentId;
+use mesos_api::v1::master::call::Type;
 use mesos_api::v1::master::response::get_agents::Agent;
+
+use crate::api::Api;
+
+/// Those that are registered.
+pub(super) async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
+    Ok(master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents)
+}
 
 /// Whether an agent has this host name, address or id, or an id that begins so.
 pub(super) fn is_called(agent: &Agent, name: &str) -> bool {

@@ -6,13 +6,12 @@ use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::{
     CreateVolumes, DestroyVolumes, MarkAgentGone, ReserveResources, Teardown, Type, UnreserveResources,
 };
-use mesos_api::v1::master::response::get_agents::Agent;
 use mesos_api::v1::resource::disk_info::Persistence;
 use mesos_api::v1::resource::{ReservationInfo, reservation_info};
 use mesos_api::v1::{AgentId, Operation, Resource, Volume, volume};
 use mesos_resources::Resources;
 
-use super::agent_name::find;
+use super::agent_name::{agents, find};
 use super::list::list as listed;
 use crate::api::Api;
 use crate::args::List;
@@ -157,10 +156,6 @@ async fn resources_of(master: &Api, name: &str) -> anyhow::Result<(AgentId, Reso
     let agent =
         agent.with_context(|| format!("no agent '{name}' is registered: 'mesos agents' lists them"))?;
     Ok((id, Resources::from_protos(agent.total_resources)?))
-}
-
-async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
-    Ok(master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents)
 }
 
 fn of(kind: Type) -> Call {

@@ -14,7 +14,7 @@ use super::nanoseconds;
 use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::{Agents, Drain};
-use crate::commands::agent_name::find;
+use crate::commands::agent_name::{agents, find};
 use crate::commands::list;
 use crate::output::print;
 
@@ -70,10 +70,6 @@ async fn each(args: &Agents, call: impl Fn(AgentId) -> Call) -> anyhow::Result<(
 /// All agents, as they are then.
 async fn show(args: Agents) -> anyhow::Result<()> {
     print(&list::agents(&List { master: args.master, json: false }).await?)
-}
-
-async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
-    Ok(master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents)
 }
 
 /// Whether nothing is left on these agents.
