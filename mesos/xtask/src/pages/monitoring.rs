@@ -8,7 +8,7 @@ pub(super) fn page() -> String {
         "# Monitoring\n\n\
          Each master and each agent tells its numbers at two places, to whoever may read `/metrics/snapshot`:\n\n\
          * `/metrics/snapshot`: JSON, with the names and units of Mesos. `?timeout=DURATION` leaves out what takes longer.\n\
-         * `/metrics`: text for Prometheus, with labels, base units and an explanation of each name.\n\n\
+         * `/metrics`: text for Prometheus (OpenMetrics if `Accept` asks for it), with labels, base units and an explanation of each name.\n\n\
          Both are answered twice a second at most; others wait. The environment variable\n\
          `LIBPROCESS_METRICS_SNAPSHOT_ENDPOINT_RATE_LIMIT` changes that, as in `10/1secs`.\n\n\
          ```yaml\n\
