@@ -5,6 +5,7 @@ use std::io::{BufRead, BufReader, Read};
 use std::process::{ChildStdout, Command, ExitCode, Stdio};
 use std::time::Duration;
 
+use nix::sys::signal::{Signal, kill};
 use nix::time::ClockId;
 use nix::unistd::Pid;
 
@@ -44,6 +45,15 @@ impl Child {
         let length = self.output.read_line(&mut line).expect("the other process prints text");
         assert_ne!(length, 0, "the other process has ended early");
         line.trim().to_owned()
+    }
+
+    /// Sends it a signal.
+    ///
+    /// # Panics
+    ///
+    /// It has ended.
+    pub fn signal(&self, signal: Signal) {
+        kill(Pid::from_raw(self.process.id() as i32), signal).expect("the other process lives");
     }
 
     /// The processor time that it took so far, of all threads and in the kernel too.

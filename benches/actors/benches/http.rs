@@ -9,20 +9,23 @@ mod server;
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdin, ChildStdout, ExitCode, Stdio};
 
-use bars::Limit;
+use bars::{Limit, median};
 
 use crate::local::runtime;
 use crate::measure::{Sample, Stopwatch};
-use crate::report::{median, number};
+use crate::report::number;
 use crate::{Plan, child};
 
 pub(crate) use server::serve;
 
 const CONNECTIONS: u64 = 50;
-const REQUESTS: u64 = 40_000;
+const REQUESTS: u64 = 20_000;
 
 /// They are short, and one differs from the next by more than the libraries do.
-const ROUNDS_PER_ROUND: usize = 5;
+const ROUNDS_PER_ROUND: usize = 20;
+
+/// The servers that no limit is about take part in one of so many rounds.
+const ROUNDS_PER_OTHER: usize = 4;
 
 /// So many times the processor time of bare hyper a request may take.
 const HYPER_RATIO_MAX: f64 = 1.15;
@@ -38,7 +41,10 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     let rounds = ROUNDS_PER_ROUND * plan.rounds();
     for round in 0..rounds {
         eprintln!("http: round {} of {rounds}", round + 1);
-        for (server, samples) in servers.iter_mut().zip(&mut samples) {
+        // The two that are compared come first, each of them before the other in turns.
+        let others = (2..servers.len()).filter(|_| round % ROUNDS_PER_OTHER == 0);
+        for who in [round % 2, 1 - round % 2].into_iter().chain(others) {
+            let (server, samples) = (&mut servers[who], &mut samples[who]);
             let address = server.address.clone();
             let ask = |requests| runtime.block_on(load::run(&address, CONNECTIONS, requests / CONNECTIONS));
             ask(requests / 10);
@@ -59,7 +65,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
         server::NAMES.iter().zip(&samples).filter(move |(other, _)| **other == name).flat_map(|(_, all)| all)
     };
     let ratios = of(server::OURS).zip(of(server::HYPER)).map(|(ours, hyper)| ours.cpu / hyper.cpu);
-    vec![Limit::AtMost(HYPER_RATIO_MAX).bar("actors/http", median(ratios.collect()))]
+    vec![Limit::AtMost(HYPER_RATIO_MAX).bar("actors/http", median(ratios))]
 }
 
 /// A server in a process of its own, which ends with this handle.

@@ -1,6 +1,6 @@
 //! Each row as a table of the best, and as bars.
 
-use bars::Limit;
+use bars::{Limit, median};
 
 use crate::measure::Sample;
 
@@ -107,8 +107,7 @@ impl Results {
             of_role.map(|(_, rounds)| rounds.iter().map(|sample| row.figure.of(*sample)).collect::<Vec<_>>())
         };
         let ours = figures(Role::Ours).next().unwrap_or_default();
-        let ratio =
-            |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other).collect());
+        let ratio = |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other));
         // `max` prefers a number to what is none.
         let worst = |role: Role| figures(role).map(ratio).fold(f64::NAN, f64::max);
         let mut bars = Vec::new();
@@ -118,13 +117,6 @@ impl Results {
         bars.push(Limit::AtMost(1.0).bar(&format!("actors/{}/ahead", row.name), worst(Role::Crate)));
         bars
     }
-}
-
-/// The median of what was measured.
-pub(crate) fn median(mut numbers: Vec<f64>) -> f64 {
-    numbers.retain(|number| !number.is_nan());
-    numbers.sort_unstable_by(f64::total_cmp);
-    numbers.get(numbers.len() / 2).copied().unwrap_or(f64::NAN)
 }
 
 /// As many digits as can be told apart.

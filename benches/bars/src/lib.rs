@@ -91,3 +91,10 @@ fn turn<T>(f: &mut impl FnMut() -> T, iterations: u32) -> Duration {
     }
     begun.elapsed()
 }
+
+/// The middle one of some figures, or the higher of two that are; what is no number does not count.
+pub fn median(figures: impl IntoIterator<Item = f64>) -> f64 {
+    let mut figures: Vec<f64> = figures.into_iter().filter(|figure| !figure.is_nan()).collect();
+    figures.sort_by(f64::total_cmp);
+    figures.get(figures.len() / 2).copied().unwrap_or(f64::NAN)
+}

@@ -39,6 +39,9 @@ const SHAPES: [(Shape, Option<f64>, Option<f64>); 14] = [
     (Shape::new(40_000, 5, 2).after(5, 20), Some(12.0), None),
 ];
 
+/// The median of so many is held against a limit in seconds.
+const ROUNDS: usize = 3;
+
 /// How many times the processor time of one thread that only decodes and keeps.
 const TIMES_THE_LIMIT_MAX: f64 = 4.0;
 
@@ -76,8 +79,12 @@ fn measure_together(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<S
         "in one process", "seconds", "tasks/second", "MiB", "seconds if known"
     );
     for (shape, seconds_max) in shapes {
+        // What is over takes long to make up, and its limit is far.
+        let rounds = if seconds_max.is_some() && !shape.has_completed() { ROUNDS } else { 1 };
+        let mut samples: Vec<f64> = (1..rounds).map(|_| Master::start_with_agents(shape).seconds()).collect();
         let mut master = Master::start_with_agents(shape);
-        let seconds = master.seconds();
+        samples.push(master.seconds());
+        let seconds = bars::median(samples);
         let rate = shape.live_tasks() as f64 / seconds;
         print!("{shape:<22}{seconds:>10.2}{rate:>14.0}{:>10.0}", master.memory_max());
         // The registry has nothing to do with what is over, which takes long to make up.

@@ -3,8 +3,9 @@
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-/// How much is read at a time.
-const BUFFER_BYTES: usize = 1 << 20;
+/// How much is read at a time: about what curl does. A kernel may let nobody else have the core until a read is over,
+/// however nice the reader is.
+const BUFFER_BYTES: usize = 128 << 10;
 
 /// A connection to the master.
 pub(crate) struct Client {

@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 
 use crate::cluster;
 use crate::master::{Master, allow_connections};
-use crate::updates::RATE;
+use crate::updates::{RATE, WINDOW};
 
 /// Few agents: what counts is what happens.
 const AGENTS: usize = 10;
@@ -37,12 +37,13 @@ pub(crate) fn measure(quick: bool) -> Vec<String> {
     allow_connections();
     let scaled = |count: usize| if quick { count / 25 } else { count };
     let seconds = if quick { 1 } else { 10 };
-    let master = Master::start(AGENTS);
+    let mut master = Master::start(AGENTS);
     let memory = master.memory_max();
     let runtime = Runtime::new().expect("threads can be started");
     runtime.block_on(async {
-        println!("{:<14}{:>12}{:>14}{:>12}", "subscribers", "CPU us/event", "delay p99, ms", "more MiB");
-        let mut subscribers = Subscribers::new(&master);
+        let columns = ["CPU us/event", "update p99, ms", "event p99, ms", "more MiB"];
+        println!("{:<14}{}", "subscribers", columns.map(|column| format!("{column:>16}")).concat());
+        let mut subscribers = Subscribers::new(&mut master);
         subscribers.add(scaled(FEW), true).await;
         let few = subscribers.figures(seconds).await;
         subscribers.add(scaled(MANY) - scaled(FEW), true).await;
@@ -53,8 +54,9 @@ pub(crate) fn measure(quick: bool) -> Vec<String> {
         println!("Each further subscriber costs {each:.2} us for an event.");
         vec![
             Limit::AtMost(MICROS_PER_SUBSCRIBER_MAX).bar("state/events/us_per_subscriber", each),
+            Limit::AtMost(DELAY_P99_MAX).bar("state/events/update_p99_ms", all.update),
             Limit::AtMost(DELAY_P99_MAX).bar("state/events/delay_p99_ms", all.delay),
-            Limit::AtMost(MIB_MAX).bar("state/events/mib", master.memory_max() - memory),
+            Limit::AtMost(MIB_MAX).bar("state/events/mib", subscribers.master.memory_max() - memory),
         ]
     })
 }
@@ -62,12 +64,14 @@ pub(crate) fn measure(quick: bool) -> Vec<String> {
 struct Figures {
     /// Processor time of the master for an event.
     micros: f64,
-    /// The 99th percentile, in milliseconds.
+    /// Until an update is on its way to its scheduler: the 99th percentile, in milliseconds.
+    update: f64,
+    /// The same until a subscriber has read of it.
     delay: f64,
 }
 
 struct Subscribers<'a> {
-    master: &'a Master,
+    master: &'a mut Master,
     memory: f64,
     count: usize,
     /// Those who never read; a connection lasts as long as its end.
@@ -79,7 +83,7 @@ struct Subscribers<'a> {
 }
 
 impl<'a> Subscribers<'a> {
-    fn new(master: &'a Master) -> Self {
+    fn new(master: &'a mut Master) -> Self {
         let (note, noted) = mpsc::unbounded_channel();
         let memory = master.memory_max();
         Self { master, memory, count: 0, silent: Vec::new(), noted, note, watches: Arc::default() }
@@ -103,7 +107,7 @@ impl<'a> Subscribers<'a> {
 
     async fn figures(&mut self, seconds: u32) -> Figures {
         self.watches.store(true, Ordering::Relaxed);
-        let cpu = self.master.cpu();
+        let (cpu, begun) = (self.master.cpu(), cluster::now());
         tokio::time::sleep(Duration::from_secs(seconds.into())).await;
         let cpu = self.master.cpu() - cpu;
         self.watches.store(false, Ordering::Relaxed);
@@ -115,8 +119,11 @@ impl<'a> Subscribers<'a> {
         let delay = delays.get(delays.len() * 99 / 100).copied().unwrap_or(f64::NAN);
         let micros = cpu.as_secs_f64() * 1e6 / f64::from(RATE * seconds);
         let memory = self.master.memory_max() - self.memory;
-        println!("{:<14}{micros:>12.1}{delay:>14.2}{memory:>12.1}", self.count);
-        Figures { micros, delay }
+        // The first window may begin late.
+        let windows = ((RATE * seconds) as usize / WINDOW).saturating_sub(1).max(1);
+        let update = (0..windows).map(|_| self.master.handling(begun).p99 / 1e3).fold(0.0, f64::max);
+        println!("{:<14}{micros:>16.1}{update:>16.2}{delay:>16.2}{memory:>16.1}", self.count);
+        Figures { micros, update, delay }
     }
 }
 

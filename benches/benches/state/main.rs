@@ -39,7 +39,7 @@ fn main() -> ExitCode {
     {
         let mut master = Master::start(agents);
         bars.extend(documents::measure(&master));
-        bars.extend(pollers::measure(&mut master));
+        bars.extend(pollers::measure(&mut master, quick));
     }
     bars.extend(events::measure(quick));
     println!();

@@ -3,6 +3,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
+use bars::median;
 use libprocess::Upid;
 use mesos_benches::child::{self, Child};
 use mesos_benches::returning::Agents;
@@ -26,6 +27,13 @@ pub(crate) struct Handling {
     pub(crate) p99: f64,
 }
 
+impl Handling {
+    /// The median of each figure.
+    pub(crate) fn median_of(all: &[Self]) -> Self {
+        Self { median: median(all.iter().map(|one| one.median)), p99: median(all.iter().map(|one| one.p99)) }
+    }
+}
+
 impl Master {
     pub(crate) fn start(agents: usize) -> Self {
         let mut child = Child::start([FLAG, &agents.to_string()]);
@@ -43,15 +51,14 @@ impl Master {
         self.child.memory_max()
     }
 
-    /// Waits until it has handled some updates from now on.
-    pub(crate) fn handling(&mut self) -> Handling {
-        let now = cluster::now();
+    /// How it has handled the next updates from a [time](cluster::now) on; waits for them.
+    pub(crate) fn handling(&mut self, since: f64) -> Handling {
         loop {
             let line = self.child.line();
             let mut numbers = line.split(' ').map(|number| number.parse::<f64>().expect("it prints numbers"));
             let mut next = || numbers.next().expect("it prints three of them");
             let (begun, median, p99) = (next(), next(), next());
-            if begun >= now {
+            if begun >= since {
                 return Handling { median, p99 };
             }
         }

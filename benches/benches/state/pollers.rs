@@ -5,12 +5,14 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-use bars::Limit;
+use bars::{Limit, median};
 use mesos_benches::child::{self, Child};
 use nix::sched::{CpuSet, sched_setaffinity};
+use nix::sys::signal::Signal;
 use nix::unistd::Pid;
 
 use crate::client::{Client, Question};
+use crate::cluster;
 use crate::master::{Handling, Master};
 
 /// What this program is called with to be the readers; the address of the master follows.
@@ -19,7 +21,7 @@ pub(crate) const FLAG: &str = "--pollers";
 const POLLERS: usize = 16;
 
 /// `/health` is asked so often, with such pauses.
-const CHECKS: usize = 500;
+const CHECKS: usize = 200;
 const PAUSE: Duration = Duration::from_millis(4);
 
 /// In milliseconds.
@@ -28,42 +30,46 @@ const HEALTH_MEDIAN_MAX: f64 = 1.0;
 /// How many times as long updates may take.
 const HANDLING_P99_TIMES_MAX: f64 = 1.5;
 
-pub(crate) fn measure(master: &mut Master) -> Vec<String> {
-    println!("{:<14}{:>12}{:>12}{:>12}", "readers", "update, us", "its p99", "/health, ms");
-    let alone = figures(master, 0);
+/// With and without them takes turns so often: what else the machine does shows in the slowest of a hundred first.
+const ROUNDS: usize = 7;
+
+pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
     let mut pollers = Child::start([FLAG, &master.address]);
     // All of them have read the state once.
     pollers.line();
-    let polled = figures(master, POLLERS);
-    drop(pollers);
+    let mut turn = |signal| {
+        pollers.signal(signal);
+        (health(master), master.handling(cluster::now()))
+    };
+    let rounds = (0..if quick { 1 } else { ROUNDS }).map(|_| (turn(Signal::SIGSTOP), turn(Signal::SIGCONT)));
+    let (alone, polled): (Vec<_>, Vec<_>) = rounds.unzip();
+    println!("{:<14}{:>12}{:>12}{:>12}", "readers", "update, us", "its p99", "/health, ms");
+    let [(_, alone), (health, polled)] = [(0, alone), (POLLERS, polled)].map(|(readers, rounds)| {
+        let (health, handling): (Vec<f64>, Vec<Handling>) = rounds.into_iter().unzip();
+        let (health, Handling { median, p99 }) = (median(health), Handling::median_of(&handling));
+        let each: Vec<String> = handling.iter().map(|round| format!("{:.0}", round.p99)).collect();
+        println!(
+            "{readers:<14}{median:>12.0}{p99:>12.0}{health:>12.3}   p99 of each round: {}",
+            each.join(" ")
+        );
+        (health, p99)
+    });
     println!();
     vec![
-        Limit::AtMost(HEALTH_MEDIAN_MAX).bar("state/polled/health_median_ms", polled.health),
-        Limit::AtMost(HANDLING_P99_TIMES_MAX)
-            .bar("state/polled/update_p99_times", polled.handling.p99 / alone.handling.p99),
+        Limit::AtMost(HEALTH_MEDIAN_MAX).bar("state/polled/health_median_ms", health),
+        Limit::AtMost(HANDLING_P99_TIMES_MAX).bar("state/polled/update_p99_times", polled / alone),
     ]
 }
 
-struct Figures {
-    handling: Handling,
-    health: f64,
-}
-
-fn figures(master: &mut Master, readers: usize) -> Figures {
-    let handling = master.handling();
+/// The median of the milliseconds that `/health` takes.
+fn health(master: &Master) -> f64 {
     let mut client = Client::connect(&master.address);
-    let mut took: Vec<f64> = (0..CHECKS)
-        .map(|_| {
-            thread::sleep(PAUSE);
-            let begun = Instant::now();
-            client.ask(&Question::get("/health"));
-            begun.elapsed().as_secs_f64() * 1e3
-        })
-        .collect();
-    took.sort_by(f64::total_cmp);
-    let health = took[CHECKS / 2];
-    println!("{readers:<14}{:>12.0}{:>12.0}{health:>12.3}", handling.median, handling.p99);
-    Figures { handling, health }
+    median((0..CHECKS).map(|_| {
+        thread::sleep(PAUSE);
+        let begun = Instant::now();
+        client.ask(&Question::get("/health"));
+        begun.elapsed().as_secs_f64() * 1e3
+    }))
 }
 
 /// Reads the state again and again, on one core and behind everybody else, until standard input ends.

@@ -12,7 +12,7 @@ use crate::cluster;
 pub(crate) const RATE: u32 = 500;
 
 /// After so many it is told how long they took.
-const WINDOW: usize = 2_000;
+pub(crate) const WINDOW: usize = 1_000;
 
 /// Has agents of the master's node send updates for ever. Both sides are in the process of the master: what is measured is
 /// the time from the moment in which an update is there for the master to the moment in which it is on its way to the

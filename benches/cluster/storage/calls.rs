@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use bars::Limit;
+use bars::{Limit, median};
 use libprocess_grpc::{CallOptions, Channel, Runtime, Status};
 use mesos_api::csi::v1::{CreateVolumeRequest, CreateVolumeResponse};
 use tokio::task::JoinSet;
@@ -12,7 +12,7 @@ use tonic::transport::Endpoint;
 use tonic_prost::ProstCodec;
 
 use crate::plugin::Served;
-use crate::{median, scaled};
+use crate::scaled;
 
 const PATH: &str = "/csi.v1.Controller/CreateVolume";
 const DEADLINE: Duration = Duration::from_mins(1);
@@ -75,7 +75,7 @@ pub(crate) async fn measure() -> crate::Result<Vec<String>> {
             let (ours, bare) = (ours.rate(at_once).await?, bare.rate(at_once).await?);
             turns.push([ours, bare, bare / ours]);
         }
-        let [ours, bare, ratio] = [0, 1, 2].map(|at| median(turns.iter().map(|turn| turn[at]).collect()));
+        let [ours, bare, ratio] = [0, 1, 2].map(|at| median(turns.iter().map(|turn| turn[at])));
         println!("{at_once:>9} {ours:>10.0} {bare:>10.0} {ratio:>14.2}");
         bars.push(Limit::AtMost(1.2).bar(&format!("storage/grpc/{at_once}_at_once/tonic_to_ours"), ratio));
     }

@@ -2,11 +2,11 @@
 
 use std::time::{Duration, Instant};
 
-use bars::Limit;
+use bars::{Limit, median};
 
 use crate::plugin::volume_id;
 use crate::world::World;
-use crate::{Result, counting, median, milliseconds_since, scaled};
+use crate::{Result, counting, milliseconds_since, scaled};
 
 const SIZES: [usize; 3] = [1_000, 3_000, 10_000];
 
@@ -23,7 +23,7 @@ pub(crate) async fn measure() -> Result<Vec<String>> {
         for _ in 0..scaled(3) {
             samples.push(sample(count).await?);
         }
-        let [first, again, bytes] = [0, 1, 2].map(|at| median(samples.iter().map(|it| it[at]).collect()));
+        let [first, again, bytes] = [0, 1, 2].map(|at| median(samples.iter().map(|it| it[at])));
         println!("{count:>9} {first:>10.1} {again:>10.1} {:>12.0}", bytes / count as f64);
         rows.push([first, again, bytes].map(|figure| figure / count as f64));
     }

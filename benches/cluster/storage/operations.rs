@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::Write;
 use std::time::{Duration, Instant};
 
-use bars::Limit;
+use bars::{Limit, median};
 use mesos_api::csi::v1::CreateVolumeRequest;
 use mesos_api::v1::offer::Operation;
 use mesos_api::v1::offer::operation::{CreateVolume, Type};
@@ -15,7 +15,7 @@ use mesos_csi::{Plugin, PluginOptions, Service};
 
 use crate::framework::Framework;
 use crate::world::World;
-use crate::{Result, median, milliseconds_since, scaled};
+use crate::{Result, milliseconds_since, scaled};
 
 /// What Mesos may add to the plugin and two fsyncs.
 const OWN_MILLISECONDS_MAX: f64 = 5.0;

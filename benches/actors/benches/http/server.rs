@@ -26,7 +26,7 @@ pub(super) const HYPER: &str = "hyper";
 pub(super) const HYPER_AND_OURS: &str = "hyper, our actor";
 pub(super) const OURS: &str = "libprocess";
 const HYPER_AND_TASK: &str = "hyper, a task";
-pub(super) const NAMES: [&str; 4] = [HYPER, HYPER_AND_TASK, HYPER_AND_OURS, OURS];
+pub(super) const NAMES: [&str; 4] = [HYPER, OURS, HYPER_AND_TASK, HYPER_AND_OURS];
 
 /// Serves until standard input ends.
 pub(crate) fn serve(name: &str) -> ExitCode {

@@ -3,14 +3,14 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
-use bars::Limit;
+use bars::{Limit, median};
 use nix::time::ClockId;
 use nix::unistd::Pid;
 use serde_json::{Value, json};
 use stout::proc;
 
 use crate::agent::{Agent, for_each_id};
-use crate::{AT_ONCE, median, scaled};
+use crate::{AT_ONCE, scaled};
 
 /// As long as the longest interval at which an agent looks after a container.
 const WATCHED: Duration = Duration::from_secs(10);

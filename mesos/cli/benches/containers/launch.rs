@@ -5,13 +5,13 @@ use std::process::{Command, Stdio};
 use std::time::Instant;
 
 use anyhow::{Result, ensure};
-use bars::Limit;
+use bars::{Limit, median};
 
 use crate::agent::{Agent, for_each_id};
-use crate::{AT_ONCE, bare, crun, median, scaled};
+use crate::{AT_ONCE, bare, crun, scaled};
 
 /// The three take turns, so that what else the machine does hits all. All rounds together have over 1,000 containers.
-const ROUNDS: usize = 7;
+const ROUNDS: usize = 15;
 const EACH_IN_A_ROUND: usize = 9;
 
 pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<[String; 2]> {

@@ -90,12 +90,6 @@ fn scaled(count: usize) -> usize {
     if bars::is_quick() { count.div_ceil(20) } else { count }
 }
 
-fn median(figures: impl IntoIterator<Item = f64>) -> f64 {
-    let mut figures: Vec<f64> = figures.into_iter().collect();
-    figures.sort_by(f64::total_cmp);
-    figures[figures.len() / 2]
-}
-
 /// Runs a program to its end.
 fn succeed(command: &mut std::process::Command) -> Result<()> {
     let status = command.status().with_context(|| format!("{command:?} does not start"))?;

@@ -8,13 +8,13 @@ use std::process::Command;
 use std::time::Instant;
 
 use anyhow::{Result, ensure};
-use bars::Limit;
+use bars::{Limit, median};
 use mesos_testing::{Registry, TestImage};
 use serde_json::json;
 
 use crate::agent::Agent;
 use crate::site::Site;
-use crate::{median, scaled, succeed};
+use crate::{scaled, succeed};
 
 const ROUNDS: usize = 3;
 const LAYERS: usize = 5;
