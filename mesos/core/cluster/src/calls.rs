@@ -14,6 +14,7 @@ use mesos_resources::validate;
 
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
+use crate::disconnect::DISCONNECTED;
 use crate::effect::ToAgent;
 use crate::event::SchedulerEvent;
 use crate::step::{Step, time_info};
@@ -34,7 +35,7 @@ impl Cluster {
         }
         if self.connected_framework(&id) != Some(from) {
             // The link broke and the driver does not know: it must stop.
-            cx.tell(Some(from), SchedulerEvent::Error("Framework disconnected".to_owned()));
+            cx.tell(Some(from), SchedulerEvent::Error(DISCONNECTED.to_owned()));
             return;
         }
         self.dispatch(&id, call, cx);

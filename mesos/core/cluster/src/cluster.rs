@@ -235,6 +235,7 @@ impl Cluster {
         match timer {
             Timer::OfferExpired(offer) => self.offer_expired(&offer, cx),
             Timer::FrameworkFailover { framework, epoch } => self.failover_expired(&framework, epoch, cx),
+            Timer::DisconnectedDriver { framework, epoch } => self.tell_disconnected(framework, epoch, cx),
             Timer::AgentReregistration { agent, epoch } => self.reregistration_expired(agent, epoch, cx),
             Timer::RecoveredAgents => self.recovered_agents_expired(cx),
             Timer::RemovalPermit => self.removal_permit(cx),

@@ -13,6 +13,12 @@ use crate::framework::FrameworkState;
 use crate::input::Timer;
 use crate::step::Step;
 
+/// What a driver is told whose link has broken, perhaps on our side only: one that still hears us must stop.
+pub(crate) const DISCONNECTED: &str = "Framework disconnected";
+
+/// So often it is told: the news is lost with the network, and a driver without tasks has no reason to call.
+const REMINDER_INTERVAL: Duration = Duration::from_secs(60);
+
 impl Cluster {
     pub(crate) fn scheduler_disconnected(&mut self, connection: ConnectionId, cx: &mut Step<'_>) {
         self.subscribing.remove(&connection);
@@ -27,10 +33,7 @@ impl Cluster {
             "framework {id} disconnected; it has {} to come back",
             stout::duration::format(timeout)
         ));
-        if peer.pid().is_some() {
-            // The link may have broken on our side only: a driver that still hears us must stop.
-            cx.tell(Some(connection), SchedulerEvent::Error("Framework disconnected".to_owned()));
-        } else {
+        if peer.pid().is_none() {
             self.schedulers.remove(&connection);
             cx.push(Effect::CloseScheduler(connection));
         }
@@ -39,8 +42,24 @@ impl Cluster {
             framework.state = FrameworkState::Disconnected { last: peer, since: cx.now };
             framework.epoch += 1;
             let epoch = framework.epoch;
-            cx.after(timeout, Timer::FrameworkFailover { framework: id, epoch });
+            cx.after(timeout, Timer::FrameworkFailover { framework: id.clone(), epoch });
+            self.tell_disconnected(id, epoch, cx);
         }
+    }
+
+    /// Tells the driver of a framework that it is disconnected, now and from time to time while that lasts.
+    pub(crate) fn tell_disconnected(&self, id: FrameworkId, epoch: u64, cx: &mut Step<'_>) {
+        let framework = self.framework(&id).filter(|framework| framework.epoch == epoch);
+        let Some(FrameworkState::Disconnected { last, .. }) = framework.map(|it| &it.state) else { return };
+        if last.pid().is_none() {
+            return;
+        }
+        // It may be on its way back, or another framework may have its address by now.
+        let connection = last.connection();
+        if self.schedulers.get(&connection) == Some(&id) && !self.subscribing.contains(&connection) {
+            cx.tell(Some(connection), SchedulerEvent::Error(DISCONNECTED.to_owned()));
+        }
+        cx.after(REMINDER_INTERVAL, Timer::DisconnectedDriver { framework: id, epoch });
     }
 
     pub(crate) fn failover_expired(&mut self, id: &FrameworkId, epoch: u64, cx: &mut Step<'_>) {

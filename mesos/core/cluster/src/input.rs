@@ -150,6 +150,14 @@ pub enum Timer {
         /// Which disconnection started this timer.
         epoch: u64,
     },
+    /// The driver of a disconnected framework is told so again, unless it
+    /// subscribed since.
+    DisconnectedDriver {
+        /// The framework.
+        framework: FrameworkId,
+        /// Which disconnection started this timer.
+        epoch: u64,
+    },
     /// A disconnected agent is away for `--agent_reregister_timeout`, unless it
     /// came back since.
     AgentReregistration {

@@ -395,6 +395,23 @@ fn driver_that_does_not_know_it_is_disconnected_is_told() {
 }
 
 #[test]
+fn disconnected_driver_that_never_calls_is_told_again_until_it_is_back() {
+    let minute = std::time::Duration::from_secs(60);
+    let mut world = World::new();
+    let connection = world.connection();
+    let info = FrameworkInfo { failover_timeout: Some(3600.0), ..plain() };
+    world.subscribe_as(driver(connection), info.clone(), false);
+    let id = world.subscribed(connection).unwrap();
+    world.input(Input::SchedulerDisconnected(connection));
+    world.advance(2 * minute);
+    assert_eq!(world.errors(connection), ["Framework disconnected"; 3]);
+    world.subscribe_as(driver(connection), FrameworkInfo { id: Some(id), ..info }, false);
+    world.said.clear();
+    world.advance(2 * minute);
+    assert!(world.errors(connection).is_empty());
+}
+
+#[test]
 fn deactivated_driver_gets_no_offers_until_it_returns() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
