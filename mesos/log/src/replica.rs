@@ -27,7 +27,7 @@ const ENDED: &str = "the replica has ended";
 const LINGER: Duration = Duration::from_millis(20);
 
 /// While a trip to the disk takes less, the process makes small ones itself: to wake another thread and to be woken by it
-/// would take half as long again, and nobody misses a worker for so long.
+/// would add a good part to it, and nobody misses a worker for so long.
 const QUICK: Duration = Duration::from_millis(1);
 
 /// So many jobs, each with so many bytes, make a small trip at most.
