@@ -13,7 +13,7 @@
 //!   turn in the order in which it came, and a process that many ask handles many questions a turn.
 //! * Who has nothing to do takes half of another worker's queue. Only one searches at a time, and
 //!   wakes the next one when it has found something and there is more, so that a burst does not wake everybody. Who
-//!   gets only crumbs leaves the other worker alone for as long as that is quicker so.
+//!   gets only crumbs leaves the other worker alone for as long as that is nearly as quick so.
 //! * A process has 128 messages handled, more if they take less than 50 µs, fewer if they take 10 to 20 ms; then it
 //!   goes to the end of the line.
 //! * A connection's thread runs the process that it has a request for itself, where the route says that

@@ -12,14 +12,15 @@ use super::worker;
 
 /// Who is done sooner than this with what it took, and all that came of it, got crumbs.
 const CRUMB_MAX: Duration = Duration::from_micros(100);
-/// After so long of nothing but crumbs it tries whether the other one is quicker alone; after twice as long each
+/// After so long of nothing but crumbs it tries whether the other one is as quick alone; after twice as long each
 /// time that it is not, up to a bound.
 const TRIAL_AFTER: Duration = Duration::from_micros(300);
 const TRIAL_AFTER_MAX: Duration = Duration::from_millis(5);
 /// So many leads at the beginning of a trial do not count: the other one fetches what the helper had in its cache.
 const LEADS_TO_SETTLE: u32 = 3;
-/// It stays away if that is so many times as quick, which is more than chance; and for so long at most.
-const GAIN_MIN: f64 = 1.1;
+/// It stays away while the other one alone keeps this share of the pace of both, and for so long at most. Help that brings
+/// less is not worth that some messages wait twice as long, for a worker that fetches them from afar.
+const PACE_MIN: f64 = 0.85;
 const AWAY_MAX: Duration = Duration::from_millis(30);
 /// How long another core is left undisturbed.
 const LEAD: Duration = Duration::from_micros(20);
@@ -113,7 +114,7 @@ impl Help {
                 moved = now;
             }
             if now.at - moved.at >= CRUMB_MAX
-                || now.runs_per_second(settled) <= together * GAIN_MIN
+                || now.runs_per_second(settled) <= together * PACE_MIN
                 || now.at - left.at >= AWAY_MAX
             {
                 return;
