@@ -5,7 +5,8 @@
 //! sandbox, knows how the command ended, and leaves nothing of the container behind. So an agent can
 //! restart, [recover](Containerizer::recover) its containers, and still learn how each of them ended.
 //!
-//! The helper is the agent's own program, started anew once and copied for each container; its `main` must begin with [`launch_main`].
+//! The helper is the agent's own program, started anew once and copied for each container; its `main` must begin
+//! with [`launch_main`].
 //!
 //! ```no_run
 //! use libprocess::Node;

@@ -1,5 +1,5 @@
-//! The process of which each supervisor is a copy: to load and link the program for each would take as long as all else
-//! that a launch does, and two megabytes that a copy shares.
+//! The process of which each supervisor is a copy: to load and link the program for each would take a quarter of what a
+//! short container costs, and two megabytes that a copy shares.
 //!
 //! Its standard input is a socket, on which an agent sends [`Order`]s; it ends when that is closed. It knows nothing of the
 //! containers, and they do not need it: one that dies is replaced at the next launch.
