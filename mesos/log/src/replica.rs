@@ -1,12 +1,13 @@
 //! The process of one replica: it hands requests to the rules, and what they want kept to the disk.
 
+mod job;
+
 use std::ops::RangeInclusive;
 use std::time::{Duration, Instant};
 
-use libprocess::{Context, Future, FutureError, Node, Pid, Process, Promise, Upid};
+use libprocess::{Context, Future, FutureError, Pid, Process, Promise, Upid};
 use mesos_api::internal::log as proto;
-use mesos_paxos::wire::{self, Reply};
-use mesos_paxos::{Action, Actions, Metadata, Performed, Request, Response, Status, Value};
+use mesos_paxos::{Action, Metadata, Request, Response, Status, wire};
 use stout::WireMessage;
 use stout::interval::IntervalSet;
 use tracing::{error, info, warn};
@@ -14,6 +15,7 @@ use tracing::{error, info, warn};
 use crate::location::{Engine, Location};
 use crate::storage::StorageError;
 use crate::{Entry, Network, Options};
+use job::{Answer, Asker, Job};
 
 /// So long it can take until a new member of the group is known here.
 const MEMBER_WAIT: Duration = Duration::from_secs(1);
@@ -30,9 +32,8 @@ const LINGER: Duration = Duration::from_millis(20);
 /// would add a good part to it, and nobody misses a worker for so long.
 const QUICK: Duration = Duration::from_millis(1);
 
-/// So many jobs, each with so many bytes, make a small trip at most.
+/// So many [small](Job::is_small) jobs make a small trip at most.
 const SMALL_JOBS_MAX: usize = 8;
-const SMALL_BYTES_MAX: usize = 16 << 10;
 
 /// What a replica has, in numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -42,25 +43,6 @@ pub(crate) struct Standing {
     pub(crate) begin: u64,
     pub(crate) end: u64,
 }
-
-/// Something to do with the replica and its disk. Answers leave when all that came together is durable.
-enum Job {
-    Ask { request: Request, reply: Asker },
-    Update(Metadata),
-    Missing { to: u64, found: Promise<IntervalSet> },
-    Look { told: Promise<Standing> },
-    Read { range: RangeInclusive<u64>, entries: Promise<Vec<Entry>> },
-}
-
-/// Who wants the answer to a request.
-enum Asker {
-    Here(Promise<Option<Response>>),
-    There { pid: Upid, proposal: u64 },
-    Nobody,
-}
-
-/// What is done once all is durable.
-type Answer = Box<dyn FnOnce(&Node, &Upid) + Send>;
 
 /// The replica back from its disk, and whether that counts as quick; or why not, with the answers that cannot be given.
 type Trip = Result<(Box<Engine>, bool), (StorageError, Vec<Answer>)>;
@@ -369,128 +351,6 @@ impl ReplicaProcess {
 pub(crate) fn describe(error: &dyn std::error::Error) -> String {
     let causes = std::iter::successors(error.source(), |cause| cause.source());
     causes.fold(error.to_string(), |text, cause| format!("{text}: {cause}"))
-}
-
-impl Job {
-    fn from_node(from: &Upid, proposal: u64, request: Request) -> Self {
-        Self::Ask { request, reply: Asker::There { pid: from.clone(), proposal } }
-    }
-
-    /// Whether it is known to take little beside the sync.
-    fn is_small(&self) -> bool {
-        let is_small = |value: &Value| !matches!(value, Value::Append(data) if data.len() > SMALL_BYTES_MAX);
-        match self {
-            Self::Ask { request: Request::Write { value, .. }, .. } => is_small(value),
-            Self::Ask { request: Request::Learned(action), .. } => {
-                action.performed.as_ref().is_none_or(|performed| is_small(&performed.value))
-            }
-            _ => false,
-        }
-    }
-
-    fn fail(self, reason: &str) {
-        let reason = reason.to_owned();
-        match self {
-            Self::Ask { reply: Asker::Here(promise), .. } => promise.fail(reason),
-            Self::Ask { .. } | Self::Update(_) => {}
-            Self::Missing { found, .. } => found.fail(reason),
-            Self::Look { told } => told.fail(reason),
-            Self::Read { entries, .. } => entries.fail(reason),
-        }
-    }
-}
-
-impl Engine {
-    /// Does the jobs; their answers may go if that succeeds. Says whether that took a sync.
-    fn run(&mut self, jobs: Vec<Job>, answers: &mut Vec<Answer>) -> Result<bool, StorageError> {
-        let (mut changes, mut promised) = (Vec::new(), false);
-        for job in jobs {
-            match job {
-                Job::Ask { request, reply } => {
-                    let handled = self.replica.handle(request, &self.storage, &mut changes);
-                    let (response, failed) =
-                        handled.map_or_else(|error| (None, Some(error)), |it| (it, None));
-                    answers.push(answer(reply, response));
-                    failed.map_or(Ok(()), Err)?;
-                }
-                Job::Update(metadata) => {
-                    changes.push(self.replica.update(metadata.status, metadata.promised));
-                }
-                Job::Missing { to, found } => {
-                    let missing = self.replica.missing(0..=to);
-                    answers.push(Box::new(|_, _| found.set(missing)));
-                }
-                Job::Look { told } => {
-                    let (begin, end) = (self.replica.begin(), self.replica.end());
-                    let standing = Standing {
-                        status: self.replica.status(),
-                        promised: self.replica.promised(),
-                        begin,
-                        end,
-                    };
-                    answers.push(Box::new(move |_, _| told.set(standing)));
-                }
-                Job::Read { range, entries } => {
-                    let (read, failed) = match self.read(range) {
-                        Ok(read) => (read, None),
-                        Err(error) => (Err(error.to_string()), Some(error)),
-                    };
-                    answers.push(Box::new(|_, _| match read {
-                        Ok(read) => entries.set(read),
-                        Err(reason) => entries.fail(reason),
-                    }));
-                    failed.map_or(Ok(()), Err)?;
-                }
-            }
-            // What comes next must find it.
-            promised |= changes.iter().any(mesos_paxos::Change::is_promise);
-            self.storage.stage(&changes)?;
-            changes.clear();
-        }
-        if promised { self.storage.sync() } else { self.storage.flush() }?;
-        // The last of a row of writes is followed by the news that it was learned.
-        self.storage.mark(promised)?;
-        Ok(promised)
-    }
-
-    /// The entries of a range, or why there are none.
-    fn read(&self, range: RangeInclusive<u64>) -> Result<Result<Vec<Entry>, String>, StorageError> {
-        let (from, to) = (*range.start(), *range.end());
-        let (begin, end) = (self.replica.begin(), self.replica.end());
-        if from > to || from < begin || to > end {
-            let reason = format!("bad read range {from} to {to}: the log has positions {begin} to {end}");
-            return Ok(Err(reason));
-        }
-        let missing = self.replica.missing(range.clone());
-        if !missing.is_empty() {
-            return Ok(Err(format!(
-                "the range {from} to {to} has positions that are not learned: {missing}"
-            )));
-        }
-        let mut entries = Vec::new();
-        for position in range {
-            if let Some(Performed { value: Value::Append(data), .. }) = self.storage.read(position)?.performed
-            {
-                entries.push(Entry { position, data });
-            }
-        }
-        Ok(Ok(entries))
-    }
-}
-
-/// What is done with the answer to a request.
-fn answer(asker: Asker, response: Option<Response>) -> Answer {
-    match (asker, response) {
-        (Asker::Here(promise), response) => Box::new(|_, _| promise.set(response)),
-        (Asker::There { pid, proposal }, Some(response)) => {
-            Box::new(move |node, own| match wire::reply(response, proposal) {
-                Reply::Promise(message) => node.send(own, &pid, &message),
-                Reply::Write(message) => node.send(own, &pid, &message),
-                Reply::Recover(message) => node.send(own, &pid, &message),
-            })
-        }
-        (Asker::There { .. } | Asker::Nobody, _) => Box::new(|_, _| {}),
-    }
 }
 
 /// A handle on the own replica. What is asked through it is handled in order.

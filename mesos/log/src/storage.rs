@@ -32,6 +32,8 @@ use room::Room;
 const SEGMENT_BYTES: u64 = 16 << 20;
 /// So much room for what is staged is kept from one write to the next.
 const STAGED_BYTES: usize = 4 << 20;
+/// The data of a larger entry is written from where it is: to copy it would take longer than another write.
+const COPIED_BYTES_MAX: usize = 128 << 10;
 /// So many records has the [`beginning`] of a segment.
 const BEGINNING_RECORDS: usize = 3;
 /// A store that never rests moves its mark after so many syncs.
@@ -266,7 +268,7 @@ impl Storage {
         self.flush()
     }
 
-    /// Takes changes, which can be read at once, and are written together by the next [`Storage::flush`].
+    /// Takes changes, which can be read at once, and are written by the next [`Storage::flush`] at the latest.
     pub(crate) fn stage(&mut self, changes: &[Change]) -> Result<(), StorageError> {
         if changes.is_empty() {
             return Ok(());
@@ -277,7 +279,14 @@ impl Storage {
         let segment = self.last();
         for change in changes {
             let (offset, entry) = (self.length + self.staged.len() as u64, Entry::Change(change.clone()));
-            let length = frame::put(&mut self.staged, segment, offset, self.synced, &entry);
+            let data = frame::put_but_data(&mut self.staged, segment, offset, self.synced, &entry);
+            if data.len() > COPIED_BYTES_MAX {
+                self.flush()?;
+                self.write(&data)?;
+            } else {
+                self.staged.extend_from_slice(&data);
+            }
+            let length = (self.length + self.staged.len() as u64 - offset) as usize;
             self.note(change, segment, offset, length);
         }
         Ok(())
@@ -291,14 +300,25 @@ impl Storage {
     /// Writes what is staged.
     pub(crate) fn flush(&mut self) -> Result<(), StorageError> {
         if !self.staged.is_empty() {
-            let segment = self.last();
-            self.room
-                .write(&*self.disk, &name(segment), self.length, &self.staged, self.segment_bytes)
-                .map_err(failed("append to", segment))?;
-            self.length += self.staged.len() as u64;
-            self.staged.clear();
-            self.staged.shrink_to(STAGED_BYTES);
+            let mut staged = std::mem::take(&mut self.staged);
+            let written = self.write(&staged);
+            if written.is_ok() {
+                staged.clear();
+                staged.shrink_to(STAGED_BYTES);
+            }
+            self.staged = staged;
+            written?;
         }
+        Ok(())
+    }
+
+    /// Writes behind what counts of the last segment.
+    fn write(&mut self, bytes: &[u8]) -> Result<(), StorageError> {
+        let segment = self.last();
+        self.room
+            .write(&*self.disk, &name(segment), self.length, bytes, self.segment_bytes)
+            .map_err(failed("append to", segment))?;
+        self.length += bytes.len() as u64;
         Ok(())
     }
 

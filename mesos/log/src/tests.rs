@@ -59,6 +59,31 @@ async fn entries_of_one_replica_survive_a_restart() {
     node.shutdown().await;
 }
 
+/// Small ones on a quick disk are written by the process itself, others by a thread, and large ones without a copy.
+#[tokio::test]
+async fn entries_of_all_sizes_keep_their_order_and_survive_a_restart() {
+    let directory = tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).unwrap();
+    let node = node().await;
+    let start = || Log::start(&node, directory.path(), Network::default(), Options::default());
+    let log = start();
+    let writer = log.writer();
+    elect(&writer).await;
+    let sizes = [0, 1, 100, 300_000, 100, 100, 20_000, 300_000, 300_000, 5];
+    let written: Vec<_> = sizes.into_iter().zip(1..).map(|(size, byte)| vec![byte; size]).collect();
+    let appends: Vec<_> = written.iter().map(|data| writer.append(data.clone())).collect();
+    for (append, position) in appends.into_iter().zip(1..) {
+        assert_eq!(append.await, Ok(Some(position)));
+    }
+    let has_all = async |log: &Log| {
+        let entries = log.reader().read(1, written.len() as u64).await.unwrap();
+        entries.iter().map(|entry| &entry.data).eq(&written)
+    };
+    assert!(has_all(&log).await);
+    log.stop().await.unwrap();
+    assert!(has_all(&start()).await);
+    node.shutdown().await;
+}
+
 #[tokio::test]
 async fn directory_belongs_to_one_replica() {
     let directory = tempfile::tempdir().unwrap();

@@ -6,11 +6,15 @@ use libprocess::disk::Disk;
 use libprocess_test::{DiskLoss, NodeId, Simulation, check};
 use mesos_paxos::{Action, Actions, Change, Value};
 
-use super::{Storage, StorageError, name};
+use super::{COPIED_BYTES_MAX, Storage, StorageError, name};
 
 /// Those of different lives are equally long, so that one fits exactly into the hole that another has left.
 fn entry(position: u64, life: u8) -> Change {
-    let length = if position % 50 == 49 { 40_000 } else { 100 + position as usize % 3 * 300 };
+    let length = match position % 50 {
+        24 => COPIED_BYTES_MAX + 1,
+        49 => 40_000,
+        _ => 100 + position as usize % 3 * 300,
+    };
     Change::Action(Action::learned(position, 1, Value::Append(vec![life; length].into())))
 }
 

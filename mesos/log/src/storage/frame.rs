@@ -1,5 +1,6 @@
 //! Records in a segment, so that one which is not whole is noticed.
 
+use bytes::Bytes;
 use mesos_api::internal::log as proto;
 use mesos_api::protobuf;
 use mesos_paxos::{Action, Change, Metadata, Performed, Value};
@@ -42,15 +43,29 @@ impl Frame<'_> {
 /// Appends a record that will be at this offset of a segment; gives its length.
 pub(super) fn put(out: &mut Vec<u8>, segment: u64, offset: u64, synced: u64, entry: &Entry) -> usize {
     let start = out.len();
+    let data = put_but_data(out, segment, offset, synced, entry);
+    out.extend_from_slice(&data);
+    out.len() - start
+}
+
+/// The same but for the data of an entry, with which its record ends; gives that.
+pub(super) fn put_but_data(
+    out: &mut Vec<u8>,
+    segment: u64,
+    offset: u64,
+    synced: u64,
+    entry: &Entry,
+) -> Bytes {
+    let start = out.len();
     out.extend_from_slice(&MAGIC);
     out.extend_from_slice(&[0; HEAD - MAGIC.len()]);
-    put_body(out, entry);
-    let length = u32::try_from(out.len() - start - HEAD).expect("an entry is smaller than 4 GB");
+    let data = put_body(out, entry);
+    let length = u32::try_from(out.len() - start - HEAD + data.len()).expect("an entry is smaller than 4 GB");
     out[start + 8..start + 12].copy_from_slice(&length.to_le_bytes());
     out[start + 12..start + HEAD].copy_from_slice(&synced.to_le_bytes());
-    let sum = checksum(segment, offset, &out[start + 8..]);
+    let sum = checksum(segment, offset, &[&out[start + 8..], &data]);
     out[start + 4..start + 8].copy_from_slice(&sum.to_le_bytes());
-    out.len() - start
+    data
 }
 
 /// The record that begins with these bytes, which are at this offset of a segment, if there is a whole one.
@@ -59,7 +74,7 @@ pub(super) fn get(bytes: &[u8], segment: u64, offset: u64) -> Option<Frame<'_>> 
     let number = |at: usize| u32::from_le_bytes(head[at..at + 4].try_into().expect("four bytes"));
     let end = HEAD.checked_add(number(8) as usize)?;
     let record = bytes.get(..end)?;
-    let whole = head.starts_with(&MAGIC) && number(4) == checksum(segment, offset, &record[8..]);
+    let whole = head.starts_with(&MAGIC) && number(4) == checksum(segment, offset, &[&record[8..]]);
     let synced = u64::from_le_bytes(head[12..HEAD].try_into().expect("eight bytes"));
     whole.then(|| Frame { body: &record[HEAD..], synced })
 }
@@ -74,15 +89,16 @@ pub(super) fn was_synced(contents: &[u8], segment: u64, offset: usize) -> bool {
 }
 
 /// Counts in where the record is, so that old bytes which turn up elsewhere are none.
-fn checksum(segment: u64, offset: u64, bytes: &[u8]) -> u32 {
+fn checksum(segment: u64, offset: u64, parts: &[&[u8]]) -> u32 {
     let mut hasher = crc32fast::Hasher::new();
     hasher.update(&segment.to_le_bytes());
     hasher.update(&offset.to_le_bytes());
-    hasher.update(bytes);
+    parts.iter().for_each(|part| hasher.update(part));
     hasher.finalize()
 }
 
-fn put_body(out: &mut Vec<u8>, entry: &Entry) {
+/// Gives the data that is to follow.
+fn put_body(out: &mut Vec<u8>, entry: &Entry) -> Bytes {
     match entry {
         Entry::Head { first, previous_length } => {
             out.push(0);
@@ -95,7 +111,7 @@ fn put_body(out: &mut Vec<u8>, entry: &Entry) {
         }
         Entry::Change(Change::Action(action)) => {
             out.push(2);
-            put_action(out, action.clone());
+            return put_action(out, action.clone());
         }
         Entry::Change(Change::Learned { position }) => {
             out.push(3);
@@ -106,10 +122,11 @@ fn put_body(out: &mut Vec<u8>, entry: &Entry) {
             out.extend_from_slice(&to.to_le_bytes());
         }
     }
+    Bytes::new()
 }
 
-/// The data of an entry goes straight to its place: by way of the message it would be copied three times.
-fn put_action(out: &mut Vec<u8>, mut action: Action) {
+/// Leaves out the data of an entry, and gives it: by way of the message it would be copied three times.
+fn put_action(out: &mut Vec<u8>, mut action: Action) -> Bytes {
     // The numbers of `Action.append` and of `Append.bytes`.
     const APPEND: u32 = 7;
     const BYTES: u32 = 1;
@@ -118,11 +135,12 @@ fn put_action(out: &mut Vec<u8>, mut action: Action) {
         _ => None,
     };
     out.extend_from_slice(&protobuf::encode(&proto::Action { append: None, ..action.into() }));
-    if let Some(data) = data {
-        encoding::encode_key(APPEND, WireType::LengthDelimited, out);
-        encoding::encode_varint(encoding::bytes::encoded_len(BYTES, &data) as u64, out);
-        encoding::bytes::encode(BYTES, &data, out);
+    let Some(data) = data else { return Bytes::new() };
+    for (number, length) in [(APPEND, encoding::bytes::encoded_len(BYTES, &data)), (BYTES, data.len())] {
+        encoding::encode_key(number, WireType::LengthDelimited, out);
+        encoding::encode_varint(length as u64, out);
     }
+    data
 }
 
 /// What a body says, if it says something.
@@ -154,7 +172,7 @@ pub(super) fn put_unknown(contents: &mut Vec<u8>, segment: u64) {
     let at = contents.len();
     put(contents, segment, at as u64, 0, &Entry::Change(Change::Learned { position: 0 }));
     contents[at + HEAD] = u8::MAX;
-    let sum = checksum(segment, at as u64, &contents[at + 8..]);
+    let sum = checksum(segment, at as u64, &[&contents[at + 8..]]);
     contents[at + 4..at + 8].copy_from_slice(&sum.to_le_bytes());
 }
 

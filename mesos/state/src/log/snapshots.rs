@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use mesos_api::internal::state::{Entry, Operation, operation};
 use mesos_api::protobuf;
+use prost::encoding::{self, WireType};
 
 use crate::svndiff::{self, BadDiff};
 use crate::{Variable, Version};
@@ -120,18 +121,31 @@ impl Change {
     }
 }
 
-/// The entry that stores a variable.
+/// The entry that stores a variable. The value goes straight to its place: by way of the message it would be copied twice,
+/// and a registry has megabytes.
 fn snapshot(variable: &Variable) -> Vec<u8> {
-    let entry = Entry {
-        name: variable.name.clone(),
-        uuid: variable.version.as_bytes().to_vec(),
-        value: variable.value.to_vec(),
+    // The numbers of `Operation.snapshot`, of `Snapshot.entry`, and of the fields of that.
+    const SNAPSHOT: u32 = 2;
+    const ENTRY: u32 = 1;
+    let fields = [(1, variable.name.as_bytes()), (2, variable.version.as_bytes()), (3, &variable.value[..])];
+    let field_length =
+        |number, length| encoding::key_len(number) + encoding::encoded_len_varint(length as u64) + length;
+    let entry_length = fields.iter().map(|(number, bytes)| field_length(*number, bytes.len())).sum();
+    let snapshot_length = field_length(ENTRY, entry_length);
+    let kind = Operation { r#type: operation::Type::Snapshot as i32, ..Operation::default() };
+    let mut out = protobuf::encode(&kind);
+    out.reserve_exact(field_length(SNAPSHOT, snapshot_length));
+    let open = |out: &mut Vec<u8>, number, length| {
+        encoding::encode_key(number, WireType::LengthDelimited, out);
+        encoding::encode_varint(length as u64, out);
     };
-    protobuf::encode(&Operation {
-        r#type: operation::Type::Snapshot as i32,
-        snapshot: Some(operation::Snapshot { entry }),
-        ..Operation::default()
-    })
+    open(&mut out, SNAPSHOT, snapshot_length);
+    open(&mut out, ENTRY, entry_length);
+    for (number, bytes) in fields {
+        open(&mut out, number, bytes.len());
+        out.extend_from_slice(bytes);
+    }
+    out
 }
 
 /// The entry that removes a variable.
@@ -150,6 +164,23 @@ mod tests {
     fn set(name: &str, value: &str) -> Vec<u8> {
         let version = Version::new_v4();
         snapshot(&Variable { name: name.to_owned(), version, value: value.to_owned().into() })
+    }
+
+    #[test]
+    fn snapshot_has_the_bytes_of_its_message() {
+        for length in [0, 1, 100, 127, 128, 20_000] {
+            let (name, version, value) = ("registry".to_owned(), Version::new_v4(), vec![7; length]);
+            let entry = Entry { name: name.clone(), uuid: version.as_bytes().to_vec(), value: value.clone() };
+            let message = Operation {
+                r#type: operation::Type::Snapshot as i32,
+                snapshot: Some(operation::Snapshot { entry }),
+                ..Operation::default()
+            };
+            assert_eq!(
+                snapshot(&Variable { name, version, value: value.into() }),
+                protobuf::encode(&message)
+            );
+        }
     }
 
     #[test]
