@@ -187,9 +187,11 @@ impl RegistrarProcess {
             promise.set(registry.clone());
         }
         self.phase = Phase::Idle(registry);
+        // Several that came together are followed by more, of which the first would have a write to itself.
+        let keep_coming = answers.len() > 1 || !self.queued.is_empty();
         answer(answers);
         let rest = REST * u32::try_from(self.stored.len() / LARGE).unwrap_or(u32::MAX);
-        if rest.is_zero() || self.queued.is_empty() {
+        if rest.is_zero() || !keep_coming {
             return self.write_queued(cx);
         }
         self.resting = true;

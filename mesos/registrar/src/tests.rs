@@ -125,7 +125,15 @@ async fn large_registry_is_written_after_a_rest_only_while_operations_keep_comin
     node.clock().settle().await;
     assert_eq!(storage.end_store(Ok(Stored::Written)).agent_count(), 3);
     assert_eq!((during_the_write.await, during_the_rest.await), (Ok(Ok(true)), Ok(Ok(true))));
-    let _afterwards = registrar.apply(admit("d"));
+    // Two came together, so more may follow.
+    let after_several = registrar.apply(admit("d"));
+    node.clock().settle().await;
+    assert_eq!(storage.in_flight(), 0);
+    node.clock().advance(Duration::from_millis(12)).await;
+    node.clock().settle().await;
+    storage.end_store(Ok(Stored::Written));
+    assert_eq!(after_several.await, Ok(Ok(true)));
+    let _after_one = registrar.apply(admit("e"));
     node.clock().settle().await;
     assert_eq!(storage.in_flight(), 1);
     node.shutdown().await;
