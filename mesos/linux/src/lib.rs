@@ -29,7 +29,9 @@ pub mod namespaces;
 pub mod perf;
 pub mod process;
 pub mod program;
+pub mod reaper;
 pub mod seccomp;
+pub mod slices;
 pub mod trace;
 pub mod xfs;
 

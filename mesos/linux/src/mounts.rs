@@ -82,13 +82,13 @@ pub fn share(directory: &Path) -> Result<(), KernelError> {
         .map_err(KernelError::at("share what is mounted below", directory))
 }
 
-/// Takes away what is mounted at a place, be it in use or not. Nothing there is as good.
+/// Takes away what is mounted at a place, be it in use or not. Nothing there is as good, and so is a link.
 ///
 /// # Errors
 ///
 /// It takes root.
 pub fn unmount(target: &Path) -> Result<(), KernelError> {
-    match umount2(target, MntFlags::MNT_DETACH) {
+    match umount2(target, MntFlags::MNT_DETACH | MntFlags::UMOUNT_NOFOLLOW) {
         Ok(()) | Err(Errno::EINVAL | Errno::ENOENT) => Ok(()),
         Err(error) => Err(KernelError::at("unmount", target)(error)),
     }

@@ -39,7 +39,7 @@ pub fn exit(code: i32) -> ! {
     unsafe { libc::_exit(code) }
 }
 
-fn require_one_thread() -> io::Result<()> {
+pub(crate) fn require_one_thread() -> io::Result<()> {
     // As to any directory there are two links, and one more for each directory in it.
     match std::fs::metadata("/proc/self/task")?.nlink().saturating_sub(2) {
         1 => Ok(()),

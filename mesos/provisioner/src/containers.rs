@@ -18,11 +18,12 @@ use std::time::SystemTime;
 
 use mesos_api::v1::ContainerId;
 use mesos_images::{ImageName, LayerId};
+use mesos_linux::mounts::unmount;
 use serde::{Deserialize, Serialize};
 
 use crate::Backend;
 use crate::backend::Rootfs;
-use crate::mounts::{unmount, unmount_all};
+use crate::mounts::unmount_all;
 use crate::store::private_directory;
 
 const RECORD_SIZE_MAX: u64 = 16 << 20;

@@ -3,9 +3,9 @@
 use std::io;
 use std::path::{Path, PathBuf};
 
-use mesos_linux::mounts::{Place, Tree, below};
+use mesos_linux::mounts::{Place, Tree, below, unmount};
 use nix::errno::Errno;
-use nix::mount::{MntFlags, MsFlags, mount, umount2};
+use nix::mount::{MsFlags, mount};
 
 /// The kernel takes a page of options.
 const OPTIONS_LENGTH_MAX: usize = 4095;
@@ -49,17 +49,6 @@ pub(crate) fn bind_read_only(source: &Path, target: &Path) -> io::Result<()> {
     Tree::of(&place(source)?)?.attach(&place(target)?, true)
 }
 
-/// Takes away the last mount at a place, with those in it. None is as good.
-pub(crate) fn unmount(path: &Path) -> io::Result<()> {
-    match umount2(path, MntFlags::MNT_DETACH | MntFlags::UMOUNT_NOFOLLOW) {
-        Ok(()) | Err(Errno::EINVAL | Errno::ENOENT) => Ok(()),
-        Err(error) => {
-            let text = format!("failed to unmount {}: {}", path.display(), error.desc());
-            Err(io::Error::new(io::Error::from(error).kind(), text))
-        }
-    }
-}
-
 /// Unmounts all that is mounted at a directory or below it. Whoever still uses one of the mounts keeps it.
 pub(crate) fn unmount_all(directory: &Path) -> io::Result<()> {
     // Of mounts on top of each other only the last one goes.
@@ -69,7 +58,7 @@ pub(crate) fn unmount_all(directory: &Path) -> io::Result<()> {
             return Ok(());
         }
         mounts.sort_by_key(|path| std::cmp::Reverse(path.components().count()));
-        mounts.iter().try_for_each(|path| unmount(path))?;
+        mounts.iter().try_for_each(|path| unmount(path)).map_err(io::Error::other)?;
     }
     Err(io::Error::other(format!("{} has mounts that do not go away", directory.display())))
 }

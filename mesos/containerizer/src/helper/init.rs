@@ -14,6 +14,7 @@ use mesos_linux::capabilities::Capabilities;
 use mesos_linux::mounts::Missing;
 use mesos_linux::namespaces::Children;
 use mesos_linux::process::{Identity, exit};
+use mesos_linux::reaper::Memory;
 use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
@@ -38,11 +39,16 @@ pub(super) struct Pipes {
 
 /// Runs the command of `directory`, unless the supervisor gives up first.
 pub(super) fn init(directory: &ContainerDir, spec: &Spec, pipes: Pipes) -> ! {
-    if let Ok(mut report) = connect(pipes) {
-        let Err(problem) = run(directory, spec, &mut report);
-        let _ = writeln!(io::stderr(), "{problem}");
-        let _ = report.write_all(problem.as_bytes());
+    match connect(pipes) {
+        Ok(report) => give_up(&report, run(directory, spec, &report)),
+        Err(_) => exit(1),
     }
+}
+
+/// Says why the command does not run.
+fn give_up(mut report: &File, Err(problem): Result<Infallible, String>) -> ! {
+    let _ = writeln!(io::stderr(), "{problem}");
+    let _ = report.write_all(problem.as_bytes());
     exit(1)
 }
 
@@ -55,12 +61,12 @@ fn connect(Pipes { mut go, report, stdout, stderr }: Pipes) -> io::Result<File> 
     Ok(OwnedFd::from(report).into())
 }
 
-fn run(directory: &ContainerDir, spec: &Spec, report: &mut File) -> Result<Infallible, String> {
+fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallible, String> {
     let command = spec.command()?;
     let isolation = &spec.isolation;
     tie_to_parent()?;
     // Where it is, cannot be seen from within.
-    let mut stdin = Stdin::open(directory, spec)?;
+    let stdin = Stdin::open(directory, spec)?;
     confine::join_cgroups(isolation)?;
     if !command.uris.is_empty() {
         fetch_apart(directory, spec)?;
@@ -68,10 +74,24 @@ fn run(directory: &ContainerDir, spec: &Spec, report: &mut File) -> Result<Infal
     // An image has users of its own.
     let user = spec.user.as_deref().filter(|_| spec.task.is_none() && !spec.stand_in);
     let user = user.map(|name| Ok::<_, String>((name, identity(name)?))).transpose()?;
+    let split = (isolation.children == Children::New).then(Memory::cheapest);
     confine::enter(isolation)?;
-    if isolation.children == Children::New {
-        stdin = reaper::split(report, stdin)?;
+    let go_on = |stdin| become_command(spec, &command, user, stdin, report);
+    match split {
+        Some(memory) => Err(reaper::split(report, stdin, memory, |stdin| give_up(report, go_on(stdin)))),
+        None => go_on(stdin),
     }
+}
+
+/// What is left to do within the container.
+fn become_command(
+    spec: &Spec,
+    command: &CommandInfo,
+    user: Option<(&str, Identity)>,
+    stdin: Stdin,
+    mut report: &File,
+) -> Result<Infallible, String> {
+    let isolation = &spec.isolation;
     // The supervisor has blocked signals, and blocked they would stay for the command.
     SigSet::all().thread_unblock().map_err(|error| format!("failed to unblock signals: {}", error.desc()))?;
     setsid().map_err(|error| format!("failed to begin a session: {}", error.desc()))?;
@@ -90,7 +110,7 @@ fn run(directory: &ContainerDir, spec: &Spec, report: &mut File) -> Result<Infal
     change_directory(isolation, &spec.sandbox)?;
     stdin.connect()?;
     confine::give_up_rights(isolation)?;
-    Err(exec(&spec.environment, &command))
+    Err(exec(&spec.environment, command))
 }
 
 /// Goes where the command starts: the sandbox, unless an image says something else.

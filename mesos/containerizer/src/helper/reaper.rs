@@ -2,28 +2,29 @@
 //!
 //! A command could not be that itself: the kernel ignores most signals to process 1, and orphans would come to it.
 
+use std::convert::Infallible;
 use std::fs::File;
-use std::io::Write;
+use std::os::fd::AsFd;
 
-use mesos_linux::process::{Forked, exit, fork};
+use mesos_linux::reaper::{Memory, Reaper};
 
 use super::ENDED;
 use super::stdin::Stdin;
-use super::supervisor::{block_signals, take_signal};
+use super::supervisor::block_signals;
 
-/// Goes on as another process, while this one waits for it and then reports how it ended. Only the other has `stdin`
-/// from then on: who writes it must notice when the command reads no more.
-pub(super) fn split(report: &mut File, stdin: Stdin) -> Result<Stdin, String> {
-    let signals = block_signals().map_err(|error| format!("failed to block signals: {}", error.desc()))?;
-    let forked = fork().map_err(|error| format!("failed to leave process 1 to itself: {error}"))?;
-    let Forked::Parent(command) = forked else { return Ok(stdin) };
-    drop(stdin);
-    let status = loop {
-        if let Some(status) = signals.wait().ok().and_then(|signal| take_signal(command, signal)) {
-            break status;
-        }
+/// Has another process go on, while this one waits for it and then reports how it ended; returns why there is none. Only the
+/// other has `stdin` from then on: who writes it must notice when the command reads no more.
+pub(super) fn split(
+    report: &File,
+    stdin: Stdin,
+    memory: Memory,
+    go_on: impl FnOnce(Stdin) -> Infallible,
+) -> String {
+    let signals = match block_signals() {
+        Ok(signals) => signals,
+        Err(error) => return format!("failed to block signals: {}", error.desc()),
     };
-    let _ = report.write_all(format!("{ENDED}{status}").as_bytes());
-    // Whatever else this process holds belongs to its other half.
-    exit(0)
+    let reaper =
+        Reaper { signals, report: report.as_fd(), prefix: ENDED, given_away: stdin.descriptor(), memory };
+    format!("failed to leave process 1 to itself: {}", reaper.start(|| go_on(stdin)))
 }

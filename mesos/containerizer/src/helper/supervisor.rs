@@ -8,13 +8,13 @@ use std::time::{Duration, Instant};
 use mesos_linux::namespaces::start_in;
 use mesos_linux::process::{Forked, exit, fork};
 use mesos_linux::program::Sealed;
+use mesos_linux::reaper::{reap, take_signal};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
-use nix::sys::signal::{SigSet, Signal, kill};
+use nix::sys::signal::{SigSet, Signal};
 use nix::sys::signalfd::{SfdFlags, SignalFd};
 use nix::sys::wait::waitpid;
 use nix::unistd::{Pid, User, fchown, setsid};
-use rustix::process::{WaitOptions, wait};
 use stout::proc;
 
 use super::init::{Pipes, init};
@@ -201,43 +201,6 @@ fn attend(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Ou
             && ended.is_none()
         {
             ended = take_signal(command, signal).map(|status| (status, Instant::now()));
-        }
-    }
-}
-
-/// Passes a signal on, or reaps children; returns the wait status of the command if that is among them.
-pub(super) fn take_signal(command: Pid, signal: Signal) -> Option<i32> {
-    if signal == Signal::SIGCHLD {
-        return reap(Some(command)).status;
-    }
-    let _ = kill(command, signal);
-    None
-}
-
-/// What a round of waiting has found.
-#[derive(Default)]
-pub(super) struct Reaped {
-    /// The wait status of the command, if it is among those that have ended.
-    status: Option<i32>,
-    /// No child is left, whether it runs or not.
-    none_left: bool,
-}
-
-/// Waits for all children that have ended.
-pub(super) fn reap(command: Option<Pid>) -> Reaped {
-    let mut reaped = Reaped::default();
-    loop {
-        // Not by nix, which has no names for real-time signals, and loses the end of a child that one has killed.
-        let (pid, status) = match wait(WaitOptions::NOHANG) {
-            // A child that has made this process its tracer is also told of when it stops.
-            Ok(Some((_, status))) if status.stopped() => continue,
-            Ok(Some((pid, status))) => (Pid::from_raw(pid.as_raw_nonzero().get()), status.as_raw()),
-            Ok(None) => return reaped,
-            Err(rustix::io::Errno::CHILD) => return Reaped { none_left: true, ..reaped },
-            Err(_) => continue,
-        };
-        if Some(pid) == command {
-            reaped.status = Some(status);
         }
     }
 }

@@ -12,6 +12,7 @@ use std::os::unix::ffi::OsStrExt;
 use std::process::ExitCode;
 
 use mesos_linux::process::{Forked, Title, fork};
+use mesos_linux::reaper::reap;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
@@ -119,7 +120,7 @@ fn serve() -> io::Result<Option<ContainerDir>> {
         let [is_ordered, has_ended] = polled.map(|file| file.any() == Some(true));
         if has_ended {
             ended.read_signal()?;
-            supervisor::reap(None);
+            reap(None);
         }
         if !is_ordered {
             continue;

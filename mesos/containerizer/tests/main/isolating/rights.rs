@@ -14,6 +14,7 @@ fixture::tests![
     user_may_open_its_output_by_name,
     programs_give_no_new_rights,
     resource_limits_are_set,
+    process_1_keeps_its_rights_and_limits_when_the_command_gives_up_its_own,
     system_calls_are_refused_by_the_profile,
 ];
 
@@ -127,6 +128,26 @@ fn resource_limits_are_set() {
         config.container = with(vec![limit(r_limit::Type::RlmtNofile, Some(2), Some(1))]);
         let error = f.containerizer.launch(&id, config).await.unwrap_err().to_string();
         assert!(error.contains("the soft limit 2 of RLMT_NOFILE is above the hard one, 1"), "{error}");
+        f
+    });
+}
+
+/// The two have the same memory meanwhile, and the command still needs some for its environment.
+fn process_1_keeps_its_rights_and_limits_when_the_command_gives_up_its_own() {
+    isolated("filesystem/linux,namespaces/pid,posix/rlimits", |f| async {
+        let id = ContainerId::from("c");
+        std::fs::set_permissions(f.directory.path(), std::os::unix::fs::PermissionsExt::from_mode(0o755))
+            .unwrap();
+        let script = "for pid in 1 $$; do grep ^Uid /proc/$pid/status | cut -f 2; grep -c 'data.*8388608' /proc/$pid/limits; done";
+        let mut config = f.config(&id, shell(&format!("{script}; test ! -r /proc/1/mem")));
+        config.user = Some("nobody".into());
+        config.environment.extend((0..300).map(|number| (format!("V{number}"), "x".repeat(1000))));
+        let data = Some(8 << 20);
+        let rlimits = vec![RLimit { r#type: Some(r_limit::Type::RlmtData as i32), soft: data, hard: data }];
+        config.container = container(|container| container.rlimit_info = Some(RLimitInfo { rlimits }));
+        f.containerizer.launch(&id, config).await.unwrap();
+        assert_eq!(f.wait(&id).await, exited(0), "{}", f.read(&id, "stderr"));
+        assert_eq!(f.read(&id, "stdout"), "0\n0\n65534\n1\n");
         f
     });
 }
