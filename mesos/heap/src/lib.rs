@@ -1,9 +1,9 @@
-//! Where a program that may be a master has its memory from.
+//! Where a program that may be a daemon has its memory from.
 //!
-//! A master frees on one thread what another one has allocated, and grows by a gigabyte in a few seconds after a failover:
-//! mimalloc, with its large pages, does both far sooner than the system's allocator. But the same binary is the parent of
-//! each container, each executor, and the process that pulls an image within a bound on its memory. These are many, and are
-//! to reserve nothing.
+//! Master and agent free on one thread what another one has allocated, and a master grows by a gigabyte in a few seconds
+//! after a failover: mimalloc, with its large pages, does both far sooner than the system's allocator. But the same binary is
+//! the parent of each container, each executor, and the process that pulls an image within a bound on its memory. These are
+//! many, and are to reserve nothing.
 //!
 //! ```
 //! #[global_allocator]
@@ -12,13 +12,14 @@
 //! ```
 
 use std::alloc::{GlobalAlloc, Layout, System};
+use std::ffi::{c_int, c_long};
 use std::io::Read;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 use mimalloc::MiMalloc;
 
-/// mimalloc in a program that was started as `PROGRAM master` or as `mesos-master`; the system's allocator in any other,
-/// and where there is no `/proc` that tells.
+/// mimalloc in a program that was started as `PROGRAM master`, `PROGRAM agent`, or by one of Mesos' names for these; the
+/// system's allocator in any other, and where there is no `/proc` that tells.
 #[derive(Debug, Default)]
 pub struct Heap {
     /// Once it is [`SYSTEM`] or [`MIMALLOC`] it stays so, and nothing is allocated before.
@@ -29,6 +30,18 @@ const OPEN: u8 = 0;
 const CHOOSING: u8 = 1;
 const SYSTEM: u8 = 2;
 const MIMALLOC: u8 = 3;
+
+/// `mi_option_purge_delay`, which the crate has no name for.
+const PURGE_DELAY: c_int = 15;
+
+/// For so many milliseconds what is free stays with the process, unless `MIMALLOC_PURGE_DELAY` says otherwise. To give it
+/// back holds up whichever thread allocates next, and with mimalloc's one second a master whose state is polled does so all
+/// the time, only to have the same pages cleared again.
+const PURGE_DELAY_MILLIS: c_long = 30_000;
+
+unsafe extern "C" {
+    fn mi_option_set_default(option: c_int, value: c_long);
+}
 
 impl Heap {
     /// One that chooses when it is first asked for memory, which is before `main`.
@@ -42,30 +55,39 @@ impl Heap {
         match self.choice.load(Ordering::Relaxed) {
             MIMALLOC => true,
             SYSTEM => false,
-            _ => self.choose(was_started_as_master),
+            _ => self.choose(prepare_for_daemon),
         }
     }
 
     /// Should somebody need memory meanwhile, even to find out, it is the system's for all.
     #[cold]
-    fn choose(&self, is_master: impl FnOnce() -> bool) -> bool {
+    fn choose(&self, is_daemon: impl FnOnce() -> bool) -> bool {
         let pass = |from, to| self.choice.compare_exchange(from, to, Ordering::Relaxed, Ordering::Relaxed);
-        let choice = if pass(OPEN, CHOOSING).is_ok() && is_master() { MIMALLOC } else { SYSTEM };
+        let choice = if pass(OPEN, CHOOSING).is_ok() && is_daemon() { MIMALLOC } else { SYSTEM };
         pass(CHOOSING, choice).err().unwrap_or(choice) == MIMALLOC
     }
 }
 
-/// Without `std::env::args`, which needs memory.
-fn was_started_as_master() -> bool {
+/// Says whether the program is a daemon, and sets mimalloc up if so.
+fn prepare_for_daemon() -> bool {
+    // Not `std::env::args`, which needs memory.
     let mut line = [0; 4096];
     let read = std::fs::File::open("/proc/self/cmdline").and_then(|mut file| file.read(&mut line));
-    read.is_ok_and(|length| names_master(&line[..length]))
+    let is_daemon = read.is_ok_and(|length| names_daemon(&line[..length]));
+    if is_daemon {
+        // SAFETY: it takes two numbers. Nobody uses mimalloc before this has returned.
+        unsafe { mi_option_set_default(PURGE_DELAY, PURGE_DELAY_MILLIS) };
+    }
+    is_daemon
 }
 
-fn names_master(command_line: &[u8]) -> bool {
+fn names_daemon(command_line: &[u8]) -> bool {
     let mut arguments = command_line.split(|byte| *byte == 0);
-    arguments.next().is_some_and(|program| program.ends_with(b"mesos-master"))
-        || arguments.next() == Some(b"master")
+    let name = arguments.next().and_then(|program| program.rsplit(|byte| *byte == b'/').next());
+    // A helper has the name of the agent that has started it, and a command.
+    let command = arguments.next().filter(|first| !first.is_empty() && !first.starts_with(b"-"));
+    let command = command.or_else(|| name?.strip_prefix(b"mesos-"));
+    matches!(command, Some(b"master" | b"agent" | b"slave"))
 }
 
 // SAFETY: all calls go to one and the same allocator, unchanged.
@@ -108,16 +130,29 @@ mod tests {
     use super::*;
 
     #[test]
-    fn master_is_known_by_its_command_line() {
-        for (line, is_master) in [
+    fn daemon_is_known_by_its_command_line() {
+        for (line, is_daemon) in [
             ("/usr/bin/mesos\0master\0--port=1\0", true),
             ("/usr/sbin/mesos-master\0", true),
-            ("mesos\0agent\0master\0", false),
+            ("mesos-slave\0", true),
+            ("mesos\0agent\0", true),
+            ("mesos\0run\0master\0", false),
+            ("mesos-master\0containerizer\0zygote\0", false),
             ("mesos\0--master\0", false),
             ("", false),
         ] {
-            assert_eq!(names_master(line.as_bytes()), is_master, "{line:?}");
+            assert_eq!(names_daemon(line.as_bytes()), is_daemon, "{line:?}");
         }
+    }
+
+    /// No other option has this default.
+    #[test]
+    fn number_of_the_option_is_that_of_the_delay() {
+        unsafe extern "C" {
+            fn mi_option_get(option: c_int) -> c_long;
+        }
+        // SAFETY: it takes a number, and no test changes an option.
+        assert_eq!(unsafe { mi_option_get(PURGE_DELAY) }, 1000);
     }
 
     #[test]
