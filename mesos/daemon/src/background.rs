@@ -26,6 +26,16 @@ pub fn run<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
     })
 }
 
+/// Lets the threads that the program has by now, which are those of its node, have a processor as soon as they wake up. To be
+/// nice makes the work of [`run`] get less of one, but the kernel would let it go on for a millisecond or more. It takes
+/// Linux 6.12, and changes nothing elsewhere.
+pub fn interrupt_at_once() {
+    #[cfg(target_os = "linux")]
+    if let Err(error) = mesos_linux::slices::shorten(std::time::Duration::from_micros(400)) {
+        tracing::debug!(%error, "threads keep the usual time slice");
+    }
+}
+
 /// Does the same with each of many things, on several cores, and gives the results in their order. Within [`run`] all of
 /// these threads let others go first.
 ///

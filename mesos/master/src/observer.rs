@@ -23,7 +23,19 @@ pub(crate) struct Pinging {
 /// takes far longer than the ping.
 const BEATS: u32 = 15;
 
+/// So many agents are pinged in one go at most, as long as the [`SLOTS`] last. All come at once after a failover, and to ping
+/// them as they came would hold up everything else for a long moment, again and again.
+const TOGETHER: usize = 16;
+
+/// Into so many parts the time between two pings is cut for that.
+const SLOTS: u32 = 1500;
+
 impl Pinging {
+    /// How much sooner than its beat an agent is pinged that comes when so many are watched.
+    pub(crate) fn lead(self, watched: usize) -> Duration {
+        self.timeout / SLOTS * (watched / TOGETHER % SLOTS as usize) as u32
+    }
+
     /// When the answer is due to a ping that is sent now, and was due then: at a beat.
     fn next(self, due: Option<Time>, now: Time) -> Time {
         let beat = (self.timeout / BEATS).max(Duration::from_nanos(1));
@@ -46,6 +58,8 @@ pub(crate) struct Observer {
     pid: Upid,
     master: Pid<MasterProcess>,
     pinging: Pinging,
+    /// By how much its pings are still to be moved forward.
+    lead: Duration,
     /// Whether the master takes the agent for connected. An agent that hears
     /// otherwise registers again.
     connected: bool,
@@ -59,12 +73,19 @@ pub(crate) struct Observer {
 }
 
 impl Observer {
-    pub(crate) fn new(agent: AgentId, pid: Upid, master: Pid<MasterProcess>, pinging: Pinging) -> Self {
+    pub(crate) fn new(
+        agent: AgentId,
+        pid: Upid,
+        master: Pid<MasterProcess>,
+        pinging: Pinging,
+        lead: Duration,
+    ) -> Self {
         Self {
             agent,
             pid,
             master,
             pinging,
+            lead,
             connected: true,
             waiting: false,
             due: None,
@@ -83,7 +104,23 @@ impl Observer {
         self.waiting = true;
         let now = cx.now();
         let due = *self.due.insert(self.pinging.next(self.due, now));
-        cx.delay(due - now, Self::timed_out);
+        if self.lead.is_zero() {
+            cx.delay(due - now, Self::timed_out);
+        } else {
+            cx.delay((due - now).saturating_sub(self.lead), Self::move_forward);
+        }
+    }
+
+    /// Only an agent that has answered is pinged sooner: no other has less time for it.
+    fn move_forward(&mut self, cx: &mut Context<Self>) {
+        if self.waiting {
+            let left = self.due.and_then(|due| due.checked_duration_since(cx.now()));
+            cx.delay(left.unwrap_or_default(), Self::timed_out);
+        } else {
+            let lead = std::mem::take(&mut self.lead);
+            self.due = self.due.map(|due| due - lead);
+            self.ping(cx);
+        }
     }
 
     fn timed_out(&mut self, cx: &mut Context<Self>) {
@@ -123,6 +160,13 @@ impl Process for Observer {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn many_agents_are_spread_over_the_time_between_two_pings() {
+        let pinging = Pinging { timeout: Duration::from_secs(15), timeouts_max: 5 };
+        let leads = [0, 15, 16, 23_999, 24_000].map(|watched| pinging.lead(watched).as_millis());
+        assert_eq!(leads, [0, 0, 10, 14_990, 0]);
+    }
 
     #[test]
     fn pings_come_at_beats_and_leave_an_agent_its_time() {

@@ -1,6 +1,6 @@
 //! Who is at the other end of the model's connections.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use libprocess::Upid;
 use mesos_api::v1::AgentId;
@@ -38,7 +38,7 @@ pub(crate) enum Peer {
 /// The connections by number and by PID.
 #[derive(Debug)]
 pub(crate) struct Peers {
-    by_id: HashMap<ConnectionId, Peer>,
+    by_id: BTreeMap<ConnectionId, Peer>,
     by_pid: HashMap<Upid, ConnectionId>,
     next: u64,
     /// Connections that the model let go of in this step. One that it takes up
@@ -48,7 +48,7 @@ pub(crate) struct Peers {
 
 impl Peers {
     pub(crate) fn new() -> Self {
-        Self { by_id: HashMap::new(), by_pid: HashMap::new(), next: NOBODY.0 + 1, released: Vec::new() }
+        Self { by_id: BTreeMap::new(), by_pid: HashMap::new(), next: NOBODY.0 + 1, released: Vec::new() }
     }
 
     /// Numbers a new event stream.

@@ -174,7 +174,8 @@ impl MasterProcess {
             let old = watched.connection;
             self.peers.unwatch(old, &agent);
         }
-        let observer = Observer::new(agent.clone(), pid, cx.pid(), self.pinging);
+        let lead = self.pinging.lead(self.observers.len());
+        let observer = Observer::new(agent.clone(), pid, cx.pid(), self.pinging, lead);
         self.observers.insert(agent, Watched { observer: cx.node().spawn(observer), connection });
     }
 

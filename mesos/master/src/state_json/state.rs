@@ -86,7 +86,7 @@ impl Head<'_> {
         map.serialize_entry("hostname", info.hostname())?;
         map.serialize_entry("capabilities", &MasterCapabilities(&info.capabilities))?;
         let agents = view.snapshot.agents.len();
-        let active = view.totals().agents_active;
+        let active = view.snapshot.agents.values().filter(|agent| agent.is_active()).count();
         // Numbers with a point, as Mesos writes them.
         map.serialize_entry("activated_slaves", &(active as f64))?;
         map.serialize_entry("deactivated_slaves", &(agents.saturating_sub(active) as f64))?;

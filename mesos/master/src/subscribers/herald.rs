@@ -31,7 +31,7 @@ const PORTION_BYTES: usize = 1 << 20;
 const PROMPT_MAX: usize = 16;
 
 /// They do so in shifts, one after the other. If all had their turn at once, the last would wait for all others, too.
-const SHIFTS: u64 = 7;
+const SHIFTS: u64 = 9;
 
 /// How long a shift lasts: a tick of the clock.
 const SHIFT: Duration = Duration::from_millis(1);

@@ -78,6 +78,30 @@ async fn agent_that_answers_stays() {
 }
 
 #[tokio::test]
+async fn of_many_agents_one_that_answers_is_pinged_sooner_and_a_silent_one_keeps_its_time() {
+    const LEAD: Duration = Duration::from_millis(10);
+    let rig = Rig::paused(Flags::default()).await;
+    let mut first = Vec::new();
+    for _ in 0..16 {
+        first.push(Peer::agent(&rig, "cpus:1").await);
+    }
+    let (mut answering, _) = Peer::agent(&rig, "cpus:1").await;
+    let mut silent = Peer::start(&rig, "slave(1)").await;
+    silent.ignore_pings();
+    silent.send(register("cpus:1"));
+    let _: SlaveRegisteredMessage = silent.expect().await;
+    assert!(ping(&mut answering).await && ping(&mut silent).await);
+    answering.round_trip(&rig).await;
+    rig.node.clock().advance(PING_TIMEOUT - LEAD).await;
+    assert!(ping(&mut answering).await);
+    silent.round_trip(&rig).await;
+    assert!(silent.pings.is_empty());
+    rig.node.clock().advance(LEAD).await;
+    assert!(ping(&mut silent).await);
+    rig.node.shutdown().await;
+}
+
+#[tokio::test]
 async fn agent_whose_connection_broke_is_inactive_until_it_comes_back() {
     let rig = Rig::start().await;
     rig.recovered().await;
