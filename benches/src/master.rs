@@ -26,13 +26,13 @@ pub async fn start(flags: Flags) -> (Node, Master) {
     (node, master)
 }
 
-/// Until then it has no answer to this.
+/// Until it has read its registry it drops what agents say, and its API is unavailable before it minds the method.
 async fn until_it_leads(node: &Node) {
-    let url = format!("http://{}/master/slaves", node.address());
+    let url = format!("http://{}/master/api/v1", node.address());
     let client = Client::new();
     loop {
         match client.request(Method::GET, &url, HeaderMap::new(), "").await {
-            Ok(answer) if answer.status == StatusCode::OK => return,
+            Ok(answer) if answer.status == StatusCode::METHOD_NOT_ALLOWED => return,
             _ => tokio::time::sleep(Duration::from_millis(10)).await,
         }
     }
