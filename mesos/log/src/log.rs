@@ -189,10 +189,20 @@ impl Writer {
         self.own.explain(elected)
     }
 
-    /// Appends an entry; returns its position once a quorum has it on disk.
+    /// Appends an entry; returns its position once a quorum has it on disk. Fails for more than 1 GiB, and the writer
+    /// stays what it was.
     #[must_use]
     pub fn append(&self, data: impl Into<Bytes>) -> Future<Option<u64>> {
-        self.order(Order::Write(Value::Append(data.into())))
+        /// A record on disk tells its length in 32 bits.
+        const ENTRY_BYTES_MAX: usize = 1 << 30;
+        let data = data.into();
+        if data.len() > ENTRY_BYTES_MAX {
+            let length = data.len();
+            return Future::failed(format!(
+                "the data of an entry has {length} bytes, and may have {ENTRY_BYTES_MAX}"
+            ));
+        }
+        self.order(Order::Write(Value::Append(data)))
     }
 
     /// Removes all positions before this one; returns the position that says so.

@@ -85,6 +85,19 @@ async fn entries_of_all_sizes_keep_their_order_and_survive_a_restart() {
 }
 
 #[tokio::test]
+async fn entry_that_is_too_long_is_refused_and_the_writer_goes_on() {
+    let directory = tempfile::tempdir().unwrap();
+    let node = node().await;
+    let log = Log::start(&node, directory.path(), Network::default(), Options::default());
+    let writer = log.writer();
+    elect(&writer).await;
+    let error = writer.append(vec![0; (1 << 30) + 1]).await.unwrap_err().to_string();
+    assert!(error.contains("has 1073741825 bytes"), "{error}");
+    assert_eq!(writer.append("next").await, Ok(Some(1)));
+    node.shutdown().await;
+}
+
+#[tokio::test]
 async fn directory_belongs_to_one_replica() {
     let directory = tempfile::tempdir().unwrap();
     let node = node().await;
