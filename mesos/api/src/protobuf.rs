@@ -157,9 +157,21 @@ pub fn put<M: Message>(bytes: &mut Vec<u8>, number: u32, message: &M) {
 pub fn put_message<'a>(bytes: &mut Vec<u8>, number: u32, parts: impl Iterator<Item = &'a [u8]> + Clone) {
     let length = parts.clone().map(<[u8]>::len).sum::<usize>();
     bytes.reserve(length + 16);
+    put_head(bytes, number, length);
+    parts.for_each(|part| bytes.extend_from_slice(part));
+}
+
+/// Appends what stands before `length` bytes of a field that holds bytes, text or a message.
+///
+/// ```
+/// let mut bytes = Vec::new();
+/// mesos_api::protobuf::put_head(&mut bytes, 2, 300);
+/// assert_eq!(bytes, [0x12, 0xac, 0x02]);
+/// ```
+#[inline]
+pub fn put_head(bytes: &mut Vec<u8>, number: u32, length: usize) {
     prost::encoding::encode_key(number, prost::encoding::WireType::LengthDelimited, bytes);
     prost::encoding::encode_varint(length as u64, bytes);
-    parts.for_each(|part| bytes.extend_from_slice(part));
 }
 
 /// Checks a message in which there may be something to find.

@@ -148,8 +148,7 @@ pub(super) fn put_number(number: u32, value: u64, out: &mut Vec<u8>) {
 
 /// Appends a field that holds bytes, text or a message.
 pub(super) fn put_bytes(number: u32, value: &[u8], out: &mut Vec<u8>) {
-    put_varint(u64::from(number) << 3 | 2, out);
-    put_varint(value.len() as u64, out);
+    super::put_head(out, number, value.len());
     out.extend_from_slice(value);
 }
 

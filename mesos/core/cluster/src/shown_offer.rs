@@ -7,7 +7,6 @@ use mesos_api::v1::scheduler::{Event, event};
 use mesos_api::{protobuf, v1};
 use mesos_resources::encode::{self, Form};
 use mesos_resources::format;
-use prost::encoding::{WireType, encode_key, encode_varint};
 
 use crate::capabilities::FrameworkCapabilities;
 use crate::offer::Offer;
@@ -96,8 +95,7 @@ pub(crate) fn record(offers: &[Arc<Offer>], capabilities: FrameworkCapabilities)
 /// What comes before a list of offers of this length in its record.
 fn head(list: usize) -> Vec<u8> {
     let mut event = protobuf::encode(&Event { r#type: Some(event::Type::Offers as i32), ..Event::default() });
-    encode_key(EVENT_OFFERS, WireType::LengthDelimited, &mut event);
-    encode_varint(list as u64, &mut event);
+    protobuf::put_head(&mut event, EVENT_OFFERS, list);
     [itoa::Buffer::new().format(event.len() + list).as_bytes(), b"\n", &event].concat()
 }
 

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use mesos_api::internal::log as proto;
 use mesos_api::protobuf;
 use mesos_paxos::{Action, Change, Metadata, Performed, Value};
-use prost::encoding::{self, WireType};
+use prost::encoding;
 
 /// Where a record may begin.
 const MAGIC: [u8; 4] = [0xab, b'M', b'L', 1];
@@ -136,10 +136,8 @@ fn put_action(out: &mut Vec<u8>, mut action: Action) -> Bytes {
     };
     out.extend_from_slice(&protobuf::encode(&proto::Action { append: None, ..action.into() }));
     let Some(data) = data else { return Bytes::new() };
-    for (number, length) in [(APPEND, encoding::bytes::encoded_len(BYTES, &data)), (BYTES, data.len())] {
-        encoding::encode_key(number, WireType::LengthDelimited, out);
-        encoding::encode_varint(length as u64, out);
-    }
+    protobuf::put_head(out, APPEND, encoding::bytes::encoded_len(BYTES, &data));
+    protobuf::put_head(out, BYTES, data.len());
     data
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use mesos_api::internal::state::{Entry, Operation, operation};
 use mesos_api::protobuf;
-use prost::encoding::{self, WireType};
+use prost::encoding;
 
 use crate::svndiff::{self, BadDiff};
 use crate::{Variable, Version};
@@ -135,14 +135,10 @@ fn snapshot(variable: &Variable) -> Vec<u8> {
     let kind = Operation { r#type: operation::Type::Snapshot as i32, ..Operation::default() };
     let mut out = protobuf::encode(&kind);
     out.reserve_exact(field_length(SNAPSHOT, snapshot_length));
-    let open = |out: &mut Vec<u8>, number, length| {
-        encoding::encode_key(number, WireType::LengthDelimited, out);
-        encoding::encode_varint(length as u64, out);
-    };
-    open(&mut out, SNAPSHOT, snapshot_length);
-    open(&mut out, ENTRY, entry_length);
+    protobuf::put_head(&mut out, SNAPSHOT, snapshot_length);
+    protobuf::put_head(&mut out, ENTRY, entry_length);
     for (number, bytes) in fields {
-        open(&mut out, number, bytes.len());
+        protobuf::put_head(&mut out, number, bytes.len());
         out.extend_from_slice(bytes);
     }
     out
