@@ -23,11 +23,13 @@
 //!   When such handlers have held up all
 //!   workers for a fifth of a second, it starts another one; what blocks for long belongs on a
 //!   [thread of its own](crate::Context::run_blocking).
+//! * Long work that has time belongs on a thread that [gives way](give_way), and [steps aside](step_aside) for the workers.
 //!
 //! The handle of the node's tokio runtime is entered wherever its processes and futures run, so that they
 //! may use tokio as they would on one of its threads. A future that mostly waits for sockets is quicker on those threads
 //! themselves: [`Node::run_io`](crate::Node::run_io).
 
+mod background;
 mod distance;
 pub(crate) mod ended;
 mod guest;
@@ -45,10 +47,9 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use background::{give_way, step_aside};
 pub use scheduler::{Runnable, Scheduler};
 
-#[cfg(feature = "http")]
-pub(crate) use guest::leave_processes_to_others;
 pub(crate) use monitor::{TICK, ticks};
 pub(crate) use slice::Slice;
 pub(crate) use task::Tasks;

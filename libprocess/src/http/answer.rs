@@ -8,13 +8,16 @@ use bytes::Bytes;
 use hyper::StatusCode;
 use hyper::body::{Body as _, Frame, SizeHint};
 use hyper::header::{
-    CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, ETAG, HeaderValue, TRANSFER_ENCODING,
+    CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, ETAG, HeaderValue, TRANSFER_ENCODING, VARY,
 };
 
 use super::body_reader::Shared as Streamed;
 use super::peer::Exchange;
 use super::pipe::PipeError;
 use super::{Body, Response, gzip};
+
+/// Whether the peer has left a stream is looked at whenever that pauses, and once in so many chunks while it does not.
+const CHUNKS_PER_LOOK: u64 = 32;
 
 /// Packs it if that is worth it, for who accepts that.
 pub(super) async fn pack(mut response: Response) -> Response {
@@ -28,6 +31,7 @@ pub(super) async fn pack(mut response: Response) -> Response {
     if let Some(packed) = gzip::pack(body.clone()).await {
         response.body = Body::Full(packed);
         response.headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+        response.headers.append(VARY, HeaderValue::from_static("Accept-Encoding"));
         weaken_tag(&mut response);
     }
     response
@@ -64,7 +68,7 @@ pub(super) fn finish(
         Body::Parts(parts) if parts.is_long() => exchange.is_long(),
         _ => {}
     }
-    let mut answer = hyper::Response::new(Answer { body, exchange, streamed });
+    let mut answer = hyper::Response::new(Answer { body, exchange, streamed, chunks: 0 });
     *answer.status_mut() = status;
     *answer.headers_mut() = headers;
     answer
@@ -76,6 +80,8 @@ pub(super) struct Answer {
     exchange: Exchange,
     /// The body of the request, where that may still be coming.
     streamed: Option<Arc<Streamed>>,
+    /// How many chunks of a stream were given.
+    chunks: u64,
 }
 
 impl Answer {
@@ -104,11 +110,20 @@ impl hyper::body::Body for Answer {
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, PipeError>>> {
-        if matches!(self.body, Body::Stream(_)) && self.poll_gone(context).is_ready() {
+        let frame = Pin::new(&mut self.body).poll_frame(context);
+        let looks = match frame {
+            _ if !matches!(self.body, Body::Stream(_)) => false,
+            Poll::Ready(Some(Ok(_))) => {
+                self.chunks += 1;
+                self.chunks % CHUNKS_PER_LOOK == 1
+            }
+            Poll::Ready(_) | Poll::Pending => true,
+        };
+        if looks && self.poll_gone(context).is_ready() {
             self.body = Body::Empty;
             return Poll::Ready(Some(Err(PipeError::peer_left())));
         }
-        Pin::new(&mut self.body).poll_frame(context)
+        frame
     }
 
     fn is_end_stream(&self) -> bool {

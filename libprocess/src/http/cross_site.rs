@@ -3,7 +3,7 @@
 use hyper::header::{HOST, HeaderValue, ORIGIN};
 use hyper::{HeaderMap, Method};
 
-use super::Response;
+use super::{Request, Response};
 
 /// Refuses what a page of another site makes a browser send, with whatever the browser has on its user, if it
 /// may change something. Such a page can send forms and texts without asking, and what stands between
@@ -18,6 +18,13 @@ pub(super) fn refusal(method: &Method, headers: &HeaderMap) -> Option<Response> 
             "a page of another site must not change anything here: the browser says that it sends this request",
         )
     })
+}
+
+/// Refuses an answer in the form of a script to a page of another site, which could read it so. A browser says that only by
+/// TLS and on its own machine. Other hosts of the same site get it: the web page of Mesos reads agents in this way.
+pub(super) fn script_refusal(request: &Request) -> Option<Response> {
+    (request.query.get("jsonp").is_some() && request.header("sec-fetch-site") == Some("cross-site"))
+        .then(|| Response::forbidden("a page of another site must not read anything here by 'jsonp'"))
 }
 
 /// Whether a browser says that a page of another site is behind a request.
@@ -49,6 +56,20 @@ mod tests {
             map.collect::<Vec<(hyper::header::HeaderName, HeaderValue)>>().into_iter().collect();
         let status = refusal(&method, &map).map(|response| response.status.as_u16());
         assert_eq!(status, refused.then_some(403), "{method} {headers:?}");
+    }
+
+    #[test]
+    fn pages_of_other_sites_get_no_scripts() {
+        for (target, site, refused) in [
+            ("/state?jsonp=f", "cross-site", true),
+            ("/state?json%70=f", "cross-site", true),
+            ("/state?jsonp=f", "same-site", false),
+            ("/state", "cross-site", false),
+        ] {
+            let mut request = Request::get(target);
+            request.headers.insert("sec-fetch-site", HeaderValue::from_static(site));
+            assert_eq!(script_refusal(&request).is_some(), refused, "{target} {site}");
+        }
     }
 
     #[test]

@@ -5,6 +5,7 @@
 //! head that trickles in must not take for ever although an idle connection may, and a node that
 //! sends messages and closes without reading the answers must have all its messages read.
 
+use std::cell::RefCell;
 use std::future::poll_fn;
 use std::io;
 use std::mem::MaybeUninit;
@@ -23,6 +24,7 @@ use tokio::time::{Instant, Sleep, sleep_until};
 
 use super::Limits;
 use super::pipe::{PipeError, Watch};
+use crate::runtime::step_aside;
 
 /// How much is read in advance while nobody wants it, to see behind it the end of the connection.
 const AHEAD_BYTES_MAX: usize = 16 << 10;
@@ -31,6 +33,14 @@ const AHEAD_BYTES_MAX: usize = 16 << 10;
 /// not read, which no bound of ours counts.
 #[cfg(target_os = "linux")]
 const UNSENT_BYTES_MAX: u32 = 32 << 10;
+
+/// Pieces that have no more than this together, as some chunks with their heads do, are joined here: the kernel takes longer
+/// to go through them.
+const JOINED_BYTES_MAX: usize = 8 << 10;
+
+thread_local! {
+    static JOINED: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
+}
 
 /// What a connection runs over.
 pub(super) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
@@ -297,12 +307,12 @@ impl State {
 
     /// Ready once the peer has closed its side, as far as can be seen past what it sent before.
     fn poll_ended(&mut self, context: &mut Context<'_>) -> Poll<()> {
-        let mut bytes = [0; 4096];
+        let mut bytes = [MaybeUninit::uninit(); 4096];
         while self.receiving == Receiving::Open {
             if self.ahead.len() >= AHEAD_BYTES_MAX {
                 return Poll::Pending;
             }
-            let mut buffer = ReadBuf::new(&mut bytes);
+            let mut buffer = ReadBuf::uninit(&mut bytes);
             match Pin::new(&mut self.transport).poll_read(context, &mut buffer) {
                 Poll::Ready(Ok(())) if !buffer.filled().is_empty() => {
                     self.ahead.extend_from_slice(buffer.filled());
@@ -467,6 +477,7 @@ impl AsyncRead for Peer {
 
 impl AsyncWrite for Peer {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        step_aside();
         let state = &mut *self.0.lock();
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(bytes.len()));
@@ -484,8 +495,16 @@ impl AsyncWrite for Peer {
         context: &mut Context<'_>,
         slices: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        let state = &mut *self.0.lock();
         let length = slices.iter().map(|slice| slice.len()).sum();
+        if length <= JOINED_BYTES_MAX {
+            return JOINED.with_borrow_mut(|joined| {
+                joined.clear();
+                slices.iter().for_each(|slice| joined.extend_from_slice(slice));
+                self.poll_write(context, joined)
+            });
+        }
+        step_aside();
+        let state = &mut *self.0.lock();
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(length));
         }

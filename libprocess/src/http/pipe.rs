@@ -106,23 +106,30 @@ impl Writer {
     /// Returns false when it is of no use to write any more: the pipe was closed, its reader is
     /// gone, or this write would have taken it over its bound, which fails it.
     pub fn write(&self, chunk: impl Into<Bytes>) -> bool {
-        let chunk = chunk.into();
+        self.write_all([chunk.into()])
+    }
+
+    /// [Writes](Self::write) several chunks, and wakes the reader once, when all of them are there: a connection then sends them
+    /// together. The pipe is locked while they are taken, so the iterator must not use it.
+    pub fn write_all(&self, chunks: impl IntoIterator<Item = Bytes>) -> bool {
         let mut state = self.shared.state.lock();
         if !matches!(state.end, End::Open) {
             return false;
         }
-        if chunk.is_empty() {
+        for chunk in chunks.into_iter().filter(|chunk| !chunk.is_empty()) {
+            let bytes = state.pending_bytes.saturating_add(chunk.len());
+            if state.pending_bytes > 0 && bytes > self.shared.bytes_max {
+                drop(state);
+                let reason = format!("more than {} bytes were written and not read", self.shared.bytes_max);
+                self.shared.end(End::Failed(PipeError(reason)));
+                return false;
+            }
+            state.pending.push_back(chunk);
+            state.pending_bytes = bytes;
+        }
+        if state.pending.is_empty() {
             return true;
         }
-        let bytes = state.pending_bytes.saturating_add(chunk.len());
-        if state.pending_bytes > 0 && bytes > self.shared.bytes_max {
-            drop(state);
-            let reason = format!("more than {} bytes were written and not read", self.shared.bytes_max);
-            self.shared.end(End::Failed(PipeError(reason)));
-            return false;
-        }
-        state.pending.push_back(chunk);
-        state.pending_bytes = bytes;
         let reader = state.read_by.take();
         drop(state);
         if let Some(reader) = reader {
@@ -333,6 +340,16 @@ mod tests {
         let error = reader.read().await.unwrap().unwrap_err();
         assert_eq!(error.to_string(), "stream failed: more than 8 bytes were written and not read");
         writer.closed().await;
+    }
+
+    #[tokio::test]
+    async fn chunks_that_are_written_together_stay_apart_and_count_towards_the_bound() {
+        let (writer, mut reader) = pipe(6);
+        assert!(writer.write_all(["one", "", "two"].map(Bytes::from)));
+        assert_eq!(reader.read().await, Some(Ok(Bytes::from("one"))));
+        assert_eq!(reader.read().await, Some(Ok(Bytes::from("two"))));
+        assert!(!writer.write_all(["three", "four"].map(Bytes::from)));
+        assert!(reader.read().await.unwrap().is_err());
     }
 
     #[tokio::test]

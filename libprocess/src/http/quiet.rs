@@ -14,7 +14,7 @@ use tokio::task::JoinSet;
 use tracing::warn;
 
 use super::peer::Peer;
-use crate::runtime;
+use crate::runtime::give_way;
 
 /// Serves a connection to its end.
 pub(super) async fn serve(peer: Peer, connection: impl Future<Output = ()> + Send + 'static) {
@@ -54,10 +54,4 @@ fn quiet_runtime() -> Option<&'static Runtime> {
         builder.build().inspect_err(|error| warn!(%error, "sending long answers as any others")).ok()
     };
     RUNTIME.get_or_init(start).as_ref()
-}
-
-fn give_way() {
-    stout::give_way();
-    // Processes that it ran would be late, and so would all who wait for them.
-    runtime::leave_processes_to_others();
 }

@@ -184,7 +184,7 @@ impl Receiver {
             Ok(request) => Box::new(request),
             Err(text) => return Step::Refused(Response::bad_request(text)),
         };
-        self.admit(request)
+        cross_site::script_refusal(&request).map_or_else(|| self.admit(request), Step::Refused)
     }
 
     fn admit(&self, mut request: Box<Request>) -> Step {

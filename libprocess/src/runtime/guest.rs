@@ -1,11 +1,11 @@
 //! Threads that are no workers, and run a process themselves instead of handing it to one.
 
-use std::cell::{Cell, OnceCell};
+use std::cell::OnceCell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
 use super::pool::Pool;
-use super::{Runtime, Work, worker};
+use super::{Runtime, Work, background, worker};
 
 /// A thread as the monitor sees it.
 #[derive(Default)]
@@ -18,19 +18,12 @@ pub(super) struct Guest {
 
 thread_local! {
     static GUEST: OnceCell<Arc<Guest>> = const { OnceCell::new() };
-    static DECLINES: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Has this thread run no process from now on.
-#[cfg(feature = "http")]
-pub(crate) fn leave_processes_to_others() {
-    DECLINES.set(true);
-}
-
-/// Has something run at once on this thread; gives it back where that cannot be: on a worker, or while
-/// the thread runs something already.
+/// Has something run at once on this thread; gives it back where that cannot be: on a worker, while
+/// the thread runs something already, or if it gives way, by which all would be late who wait for the process.
 pub(super) fn run(pool: &Pool, runtime: &Runtime, work: Work) -> Result<(), Work> {
-    if worker::is_one() || DECLINES.get() {
+    if worker::is_one() || background::gives_way() {
         return Err(work);
     }
     let Some(visit) = Visit::begin(pool, work.identity()) else { return Err(work) };

@@ -47,6 +47,14 @@ pub(super) struct Remote {
     pub(super) running: AtomicUsize,
 }
 
+static POOL: OnceLock<&'static Pool> = OnceLock::new();
+
+/// The pool, if somebody has asked for it.
+#[inline]
+pub(super) fn started() -> Option<&'static Pool> {
+    POOL.get().copied()
+}
+
 /// The pool; its threads start when it is asked for first.
 ///
 /// # Errors
@@ -54,7 +62,6 @@ pub(super) struct Remote {
 /// The system refuses to start a single worker, or the monitor; or the environment asks for a number of workers that
 /// is none. A later call tries again.
 pub(super) fn get() -> io::Result<&'static Pool> {
-    static POOL: OnceLock<&'static Pool> = OnceLock::new();
     static STARTING: Mutex<()> = Mutex::new(());
     let _one_at_a_time = STARTING.lock();
     if let Some(pool) = POOL.get() {
