@@ -4,6 +4,8 @@ use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread;
 
+use libprocess::runtime::{give_way, step_aside};
+
 /// How many cores one piece of work takes at most.
 const SHARES_MAX: usize = 4;
 
@@ -19,7 +21,7 @@ const SHARE_MIN: usize = 8;
 pub fn run<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
     thread::scope(|scope| {
         let working = thread::Builder::new().name("background".to_owned()).spawn_scoped(scope, || {
-            stout::give_way();
+            give_way();
             work()
         });
         working.ok()?.join().ok()
@@ -36,8 +38,8 @@ pub fn interrupt_at_once() {
     }
 }
 
-/// Does the same with each of many things, on several cores, and gives the results in their order. Within [`run`] all of
-/// these threads let others go first.
+/// Does the same with each of many things, on several cores, and gives the results in their order. The threads that it
+/// starts for that let others go first, as this one does within [`run`].
 ///
 /// ```
 /// let doubled = mesos_daemon::background::each(&[1, 2, 3], |number| number * 2);
@@ -51,13 +53,22 @@ pub fn each<T: Sync, R: Send>(things: &[T], work: impl Fn(&T) -> R + Sync) -> Ve
 }
 
 fn each_on<T: Sync, R: Send>(cores: usize, things: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    let work = |thing| {
+        step_aside();
+        work(thing)
+    };
     if cores < 2 {
         return things.iter().map(work).collect();
     }
     let share = |first: usize| things.iter().skip(first).step_by(cores).map(&work).collect::<Vec<R>>();
     let shares = thread::scope(|scope| {
         let share = &share;
-        let start = |first| thread::Builder::new().spawn_scoped(scope, move || share(first));
+        let start = |first| {
+            thread::Builder::new().spawn_scoped(scope, move || {
+                give_way();
+                share(first)
+            })
+        };
         let others: Vec<_> = (1..cores).map(|first| (first, start(first))).collect();
         let mut shares = vec![share(0)];
         shares.extend(others.into_iter().map(|(first, other)| match other {

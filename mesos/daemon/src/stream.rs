@@ -49,6 +49,11 @@ impl EventStream {
         self.writer.write(record)
     }
 
+    /// [Sends](Self::send_record) several records, which leave together.
+    pub fn send_records(&self, records: impl IntoIterator<Item = Bytes>) -> bool {
+        self.writer.write_all(records)
+    }
+
     /// Whether the client has taken all that was sent, or is gone.
     #[must_use]
     pub fn is_drained(&self) -> bool {

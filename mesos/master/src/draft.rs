@@ -14,6 +14,8 @@ use std::sync::Arc;
 use bytes::Bytes;
 use libprocess::http::header::{CONTENT_ENCODING, VARY};
 use libprocess::http::{Body, Parts, Response};
+use libprocess::runtime::step_aside;
+use mesos_api::protobuf::put_head;
 use mesos_daemon::background;
 
 pub(crate) use piece::{Form, Item};
@@ -62,6 +64,7 @@ impl<'a> Draft<'a> {
     }
 
     fn push(&mut self, part: Part<'a>) {
+        step_aside();
         if !self.text.is_empty() {
             self.parts.push(Part::Text(std::mem::take(&mut self.text)));
         }
@@ -104,6 +107,7 @@ impl<'a> Draft<'a> {
         let mut missing = Vec::new();
         let mut pieces: Vec<Option<Arc<Piece>>> = Vec::new();
         for group in groups {
+            step_aside();
             let found = shelf.find(group);
             if found.is_none() {
                 missing.push(group);
@@ -124,6 +128,7 @@ fn assemble(parts: Vec<Part<'_>>, mut pieces: Vec<Arc<Piece>>) -> Vec<Section> {
     // How long the messages are so far whose beginning is still to come, the innermost last.
     let mut lengths = Vec::new();
     for part in parts.into_iter().rev() {
+        step_aside();
         let section = match part {
             Part::Text(text) => Section::Text(text.into()),
             Part::Group(_, first) => match pieces.pop() {
@@ -135,8 +140,9 @@ fn assemble(parts: Vec<Part<'_>>, mut pieces: Vec<Arc<Piece>>) -> Vec<Section> {
                 continue;
             }
             Part::Opens(number) => {
-                let length = lengths.pop().unwrap_or_default();
-                Section::Text(head(number, length).into())
+                let mut head = Vec::new();
+                put_head(&mut head, number, lengths.pop().unwrap_or_default());
+                Section::Text(head.into())
             }
         };
         // What is in a message is in those around it, too.
@@ -145,20 +151,6 @@ fn assemble(parts: Vec<Part<'_>>, mut pieces: Vec<Arc<Piece>>) -> Vec<Section> {
     }
     sections.reverse();
     sections
-}
-
-/// What stands before a message in a field of protobuf.
-fn head(number: u32, length: usize) -> Vec<u8> {
-    const LENGTH_DELIMITED: u64 = 2;
-    let mut head = Vec::new();
-    for mut value in [u64::from(number) << 3 | LENGTH_DELIMITED, length as u64] {
-        while value >= 0x80 {
-            head.push(value as u8 | 0x80);
-            value >>= 7;
-        }
-        head.push(value as u8);
-    }
-    head
 }
 
 /// The pieces of the last document of a kind.
@@ -317,7 +309,7 @@ mod tests {
     #[test]
     fn messages_know_their_length() {
         fn write_field(text: &Arc<String>, number: u32, out: &mut Vec<u8>) {
-            out.extend_from_slice(&head(number, text.len()));
+            put_head(out, number, text.len());
             out.extend_from_slice(text.as_bytes());
         }
         let texts = texts(3);

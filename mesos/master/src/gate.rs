@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use libprocess::http::{Method, Request, Response, accepts_encoding};
-use libprocess::{Context, Future, FutureError, Pid, Promise};
+use libprocess::{Context, Future, FutureError, Pid};
 use mesos_access::{Action, Subject};
 use mesos_api::v1::MasterInfo;
 use mesos_auth::{Approvers, subject_of};
@@ -163,8 +163,7 @@ pub(crate) async fn work(
     scribe: &Pid<Scribe>,
     work: impl FnOnce() -> Response + Send + 'static,
 ) -> Result<Response, Refused> {
-    let (promise, done) = Promise::pair();
-    scribe.tell(|scribe, cx| scribe.work(cx, Box::new(move || promise.set(work()))));
+    let done = crate::scribe::work(scribe, work);
     done.await.map_err(|_| Response::internal_server_error("the answer could not be put together"))
 }
 

@@ -1,8 +1,10 @@
 //! The metrics of a master.
 
 mod principals;
+mod totals;
 
 use std::collections::BTreeMap;
+use std::future::ready;
 use std::sync::Arc;
 
 use libprocess::metrics::{Counter, Metrics as Registry, PullGauge};
@@ -12,9 +14,11 @@ use mesos_cluster::{Counters, TaskEnd};
 use tracing::warn;
 
 use crate::process::MasterProcess;
-use crate::view::{Amounts, SUMMED, View};
+use crate::view::View;
 use principals::Principals;
 pub(crate) use principals::Received;
+pub(crate) use totals::Totals;
+use totals::{Amounts, SUMMED};
 
 /// What the master counts and measures.
 ///
@@ -138,14 +142,6 @@ type Reading = fn(&View) -> f64;
 /// The gauges with their paths.
 const GAUGES: &[(&str, Reading)] = &[
     ("master/elected", |view| flag(view.leads())),
-    ("master/slaves_connected", |view| count(view.totals().agents_connected)),
-    ("master/slaves_disconnected", |view| {
-        count(view.snapshot.agents.len().saturating_sub(view.totals().agents_connected))
-    }),
-    ("master/slaves_active", |view| count(view.totals().agents_active)),
-    ("master/slaves_inactive", |view| {
-        count(view.snapshot.agents.len().saturating_sub(view.totals().agents_active))
-    }),
     ("master/slaves_unreachable", |view| count(view.snapshot.unreachable_agents.len())),
     ("master/frameworks_connected", |view| frameworks(view, |framework| framework.is_connected())),
     ("master/frameworks_disconnected", |view| frameworks(view, |framework| !framework.is_connected())),
@@ -165,6 +161,17 @@ const GAUGES: &[(&str, Reading)] = &[
     ("master/tasks_killing", |view| tasks(view, TaskState::TaskKilling)),
 ];
 
+/// How many agents a gauge counts.
+type Agents = fn(&Totals) -> usize;
+
+/// The gauges that count agents, with their paths.
+const AGENTS: &[(&str, Agents)] = &[
+    ("master/slaves_connected", |totals| totals.agents_connected),
+    ("master/slaves_disconnected", |totals| totals.agents - totals.agents_connected),
+    ("master/slaves_active", |totals| totals.agents_active),
+    ("master/slaves_inactive", |totals| totals.agents - totals.agents_active),
+];
+
 /// What a gauge shows of one resource.
 type Share = fn(Amounts) -> f64;
 
@@ -180,28 +187,38 @@ const SUMS: &[(&str, Share)] = &[
 
 fn gauges(registry: &Registry, master: &Pid<MasterProcess>) -> Vec<PullGauge> {
     let mut gauges = Vec::new();
-    let mut add = |path: String, reading: Arc<dyn Fn(&View) -> f64 + Send + Sync>| {
-        let master = master.clone();
-        let gauge = registry.pull_later(path, move || {
-            let (view, reading) = (master.ask(|master, _cx| master.view()), Arc::clone(&reading));
-            async move { view.await.ok().map(|view| reading(&view)) }
-        });
-        gauges.extend(gauge.inspect_err(|error| warn!(%error, "leaving out a metric")).ok());
-    };
     for (path, reading) in GAUGES {
-        add((*path).to_owned(), Arc::new(reading));
+        gauges.extend(gauge(registry, master, path, move |view| ready(Some(reading(&view)))));
     }
     let clock = master.node().clock().clone();
-    add(
-        "master/uptime_secs".to_owned(),
-        Arc::new(move |view| (clock.now() - view.identity.start_time).as_secs_f64()),
-    );
+    let uptime = move |view: Arc<View>| ready(Some((clock.now() - view.identity.start_time).as_secs_f64()));
+    gauges.extend(gauge(registry, master, "master/uptime_secs", uptime));
+    for (path, agents) in AGENTS {
+        let reading = move |view| async move { Some(count(agents(Totals::of(&view).await?))) };
+        gauges.extend(gauge(registry, master, path, reading));
+    }
     for (index, name) in SUMMED.into_iter().enumerate() {
         for (kind, sum) in SUMS {
-            add(format!("master/{name}_{kind}"), Arc::new(move |view| sum(view.totals().amounts[index])));
+            let reading = move |view| async move { Some(sum(Totals::of(&view).await?.amounts[index])) };
+            gauges.extend(gauge(registry, master, &format!("master/{name}_{kind}"), reading));
         }
     }
     gauges
+}
+
+/// A gauge that is worked out from the view of the moment.
+fn gauge<F: Future<Output = Option<f64>> + Send + 'static>(
+    registry: &Registry,
+    master: &Pid<MasterProcess>,
+    path: &str,
+    reading: impl Fn(Arc<View>) -> F + Clone + Send + Sync + 'static,
+) -> Option<PullGauge> {
+    let master = master.clone();
+    let gauge = registry.pull_later(path, move || {
+        let (view, reading) = (master.ask(|master, _cx| master.view()), reading.clone());
+        async move { reading(view.await.ok()?).await }
+    });
+    gauge.inspect_err(|error| warn!(%error, "leaving out a metric")).ok()
 }
 
 /// How much waits for the master itself, which it need not be asked for.

@@ -212,12 +212,6 @@ impl Scribe {
         });
     }
 
-    /// Does other work that takes a while when its turn has come.
-    pub(crate) fn work(&mut self, cx: &mut Context<Self>, work: Work) {
-        self.works.push_back(work);
-        self.work_on(cx);
-    }
-
     fn work_on(&mut self, cx: &mut Context<Self>) {
         while self.working < WORKS_MAX {
             let Some(work) = self.works.pop_front() else { return };
@@ -232,6 +226,19 @@ impl Scribe {
             });
         }
     }
+}
+
+/// Has other work done that takes a while, when its turn has come. The future is abandoned if it panics.
+pub(crate) fn work<T: Send + 'static>(
+    scribe: &Pid<Scribe>,
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Future<T> {
+    let (promise, done) = Promise::pair();
+    scribe.tell(|scribe, cx| {
+        scribe.works.push_back(Box::new(move || promise.set(work())));
+        scribe.work_on(cx);
+    });
+    done
 }
 
 /// Drops things that have so many parts that it may take a while.

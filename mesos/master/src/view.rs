@@ -1,15 +1,16 @@
 //! The master at one moment, for those who only read.
 
 use std::collections::BTreeSet;
-use std::sync::{Arc, OnceLock};
+use std::sync::Arc;
 
 use libprocess::Pid;
 use mesos_api::v1::MasterInfo;
-use mesos_cluster::{Agent, Snapshot};
-use mesos_resources::Resources;
+use mesos_cluster::Snapshot;
 use stout::Time;
+use tokio::sync::OnceCell;
 
 use crate::flags::Flags;
+use crate::metrics::Totals;
 use crate::scribe::Scribe;
 
 /// What a master is from its start to its end.
@@ -42,7 +43,7 @@ pub(crate) struct View {
     /// Since when this master leads; `None` until its registry is read.
     pub(crate) elected_time: Option<Time>,
     pub(crate) snapshot: Arc<Snapshot>,
-    totals: OnceLock<Totals>,
+    pub(crate) totals: OnceCell<Totals>,
 }
 
 impl View {
@@ -53,7 +54,7 @@ impl View {
         elected_time: Option<Time>,
         snapshot: Arc<Snapshot>,
     ) -> Self {
-        Self { identity, version, leader, elected_time, snapshot, totals: OnceLock::new() }
+        Self { identity, version, leader, elected_time, snapshot, totals: OnceCell::new() }
     }
 
     /// Whether the registry was read.
@@ -70,64 +71,4 @@ impl View {
     pub(crate) fn leads(&self) -> bool {
         self.leader().is_some_and(|leader| leader.id == self.identity.info.id)
     }
-
-    /// The sums over all agents, worked out once.
-    pub(crate) fn totals(&self) -> &Totals {
-        self.totals.get_or_init(|| Totals::of(self.snapshot.agents.values().map(|agent| &**agent)))
-    }
-}
-
-/// The names of the resources that are summed up.
-pub(crate) const SUMMED: [&str; 4] = ["cpus", "gpus", "mem", "disk"];
-
-/// What the agents have and what of it is in use, of one resource.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(crate) struct Amounts {
-    pub(crate) total: f64,
-    pub(crate) used: f64,
-    pub(crate) revocable_total: f64,
-    pub(crate) revocable_used: f64,
-}
-
-/// Sums over the registered agents.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Totals {
-    /// In the order of [`SUMMED`].
-    pub(crate) amounts: [Amounts; SUMMED.len()],
-    pub(crate) agents_connected: usize,
-    pub(crate) agents_active: usize,
-}
-
-impl Totals {
-    fn of<'a>(agents: impl Iterator<Item = &'a Agent>) -> Self {
-        let mut totals = Self::default();
-        for agent in agents {
-            totals.agents_connected += usize::from(agent.is_connected());
-            totals.agents_active += usize::from(agent.is_active());
-            let used = agent.allocated();
-            for (amounts, name) in totals.amounts.iter_mut().zip(SUMMED) {
-                let (total, revocable_total) = scalar(&agent.total, name);
-                let (used, revocable_used) = scalar(&used, name);
-                amounts.total += total;
-                amounts.used += used;
-                amounts.revocable_total += revocable_total;
-                amounts.revocable_used += revocable_used;
-            }
-        }
-        totals
-    }
-}
-
-/// How much there is of a resource for good, and how much that may be revoked.
-fn scalar(resources: &Resources, name: &str) -> (f64, f64) {
-    let mut amounts = (0.0, 0.0);
-    for resource in resources.iter().filter(|resource| resource.name().as_str() == name) {
-        let amount = resource.scalar().map_or(0.0, |scalar| scalar.as_f64());
-        if resource.is_revocable() {
-            amounts.1 += amount;
-        } else {
-            amounts.0 += amount;
-        }
-    }
-    amounts
 }

@@ -108,33 +108,25 @@ impl Beginning {
 }
 
 impl Subscriber {
-    /// What it is to be sent next, if that is there.
-    fn next(&mut self, tape: &Tape) -> Option<Bytes> {
-        match self.beginning {
-            Beginning::Awaited => None,
-            Beginning::Sent { .. } => self.beginning.next(self.stream.content_type()),
-            Beginning::Over => {
-                let record = tape.at(self.next)?.clone();
-                self.next += 1;
-                Some(record)
-            }
-        }
-    }
-
     /// Sends what there is, as far as it takes that. Says whether there may be more for it.
     fn feed(&mut self, tape: &Tape) -> bool {
         if !self.stream.is_drained() {
             return true;
         }
+        let Self { stream, beginning, next, .. } = self;
         let mut bytes = 0;
-        while bytes < PORTION_BYTES {
-            let Some(record) = self.next(tape) else { return false };
+        let portion = std::iter::from_fn(|| {
+            let record = match beginning {
+                _ if bytes >= PORTION_BYTES => return None,
+                Beginning::Awaited => return None,
+                Beginning::Sent { .. } => beginning.next(stream.content_type())?,
+                Beginning::Over => tape.at(*next).inspect(|_| *next += 1)?.clone(),
+            };
             bytes += record.len();
-            if !self.stream.send_record(record) {
-                return false; // It is gone, which is noticed elsewhere.
-            }
-        }
-        true
+            Some(record)
+        });
+        // That it is gone is noticed elsewhere.
+        stream.send_records(portion) && bytes >= PORTION_BYTES
     }
 }
 

@@ -1,0 +1,82 @@
+//! What all agents have together.
+
+use std::sync::Arc;
+
+use libprocess::runtime::step_aside;
+use mesos_cluster::Snapshot;
+use mesos_resources::Resources;
+
+use crate::scribe;
+use crate::view::View;
+
+/// So many are summed up sooner than a thread is started.
+const AGENTS_AT_ONCE_MAX: usize = 64;
+
+/// The names of the resources that are summed up.
+pub(super) const SUMMED: [&str; 4] = ["cpus", "gpus", "mem", "disk"];
+
+/// What the agents have and what of it is in use, of one resource.
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) struct Amounts {
+    pub(super) total: f64,
+    pub(super) used: f64,
+    pub(super) revocable_total: f64,
+    pub(super) revocable_used: f64,
+}
+
+/// Sums over the registered agents.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Totals {
+    /// In the order of [`SUMMED`].
+    pub(super) amounts: [Amounts; SUMMED.len()],
+    pub(super) agents: usize,
+    pub(super) agents_connected: usize,
+    pub(super) agents_active: usize,
+}
+
+impl Totals {
+    /// Those of a view, worked out once; `None` if that has failed. For many agents it takes long, and is left to the scribe.
+    pub(super) async fn of(view: &Arc<View>) -> Option<&Self> {
+        let summed = || async {
+            if view.snapshot.agents.len() <= AGENTS_AT_ONCE_MAX {
+                return Ok(Self::sum(&view.snapshot));
+            }
+            let snapshot = Arc::clone(&view.snapshot);
+            scribe::work(&view.identity.scribe, move || Self::sum(&snapshot)).await
+        };
+        view.totals.get_or_try_init(summed).await.ok()
+    }
+
+    fn sum(snapshot: &Snapshot) -> Self {
+        let mut totals = Self { agents: snapshot.agents.len(), ..Self::default() };
+        for agent in snapshot.agents.values() {
+            step_aside();
+            totals.agents_connected += usize::from(agent.is_connected());
+            totals.agents_active += usize::from(agent.is_active());
+            let used = agent.allocated();
+            for (amounts, name) in totals.amounts.iter_mut().zip(SUMMED) {
+                let (total, revocable_total) = scalar(&agent.total, name);
+                let (used, revocable_used) = scalar(&used, name);
+                amounts.total += total;
+                amounts.used += used;
+                amounts.revocable_total += revocable_total;
+                amounts.revocable_used += revocable_used;
+            }
+        }
+        totals
+    }
+}
+
+/// How much there is of a resource for good, and how much that may be revoked.
+fn scalar(resources: &Resources, name: &str) -> (f64, f64) {
+    let mut amounts = (0.0, 0.0);
+    for resource in resources.iter().filter(|resource| resource.name().as_str() == name) {
+        let amount = resource.scalar().map_or(0.0, |scalar| scalar.as_f64());
+        if resource.is_revocable() {
+            amounts.1 += amount;
+        } else {
+            amounts.0 += amount;
+        }
+    }
+    amounts
+}
