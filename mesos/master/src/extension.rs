@@ -66,6 +66,14 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
             operate::run(&master, &request, action).await?;
             return Ok(Response::ok());
         }
+        Type::PlanMaintenance => {
+            let plan = call.plan_maintenance;
+            let plan = plan.ok_or_else(|| invalid("Expecting 'plan_maintenance' to be present"))?;
+            let (machines, unavailability) = (plan.machine_ids, plan.unavailability);
+            operate::run(&master, &request, OperatorAction::PlanMaintenance { machines, unavailability })
+                .await?;
+            return Ok(Response::ok());
+        }
         Type::ListTasks => {
             let wanted = call.list_tasks.unwrap_or_default();
             let visibility = gate::visibility(&master, &request).await?;

@@ -73,6 +73,10 @@ fn describe(action: &OperatorAction) -> (&'static str, String) {
         Action::UpdateMaintenanceSchedule(schedule) => {
             ("UPDATE_MAINTENANCE_SCHEDULE", some(&schedule.windows, |window| machines(&window.machine_ids)))
         }
+        Action::PlanMaintenance { machines: ids, unavailability } => {
+            let when = unavailability.as_ref().map_or_else(|| "never".to_owned(), json::to_string);
+            ("PLAN_MAINTENANCE", format!("{}: {when}", machines(ids)))
+        }
         Action::StartMaintenance(ids) => ("START_MAINTENANCE", machines(ids)),
         Action::StopMaintenance(ids) => ("STOP_MAINTENANCE", machines(ids)),
     }

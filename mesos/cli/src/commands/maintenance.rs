@@ -6,9 +6,10 @@ mod machines;
 use std::time::{Duration, SystemTime};
 
 use mesos_api::ContentType;
+use mesos_api::ext::v1 as ext;
 use mesos_api::v1::allocator::inverse_offer_status::Status;
-use mesos_api::v1::maintenance::{Schedule, Window};
-use mesos_api::v1::master::call::{StartMaintenance, StopMaintenance, Type, UpdateMaintenanceSchedule};
+use mesos_api::v1::maintenance::Schedule;
+use mesos_api::v1::master::call::{StartMaintenance, StopMaintenance, Type};
 use mesos_api::v1::master::{Call, Response};
 use mesos_api::v1::{DurationInfo, MachineId, TimeInfo, Unavailability};
 use stout::duration::rough;
@@ -19,19 +20,14 @@ use crate::api::Api;
 use crate::args::maintenance::{Machines, Maintenance, Plan};
 use crate::args::{List, Master};
 use crate::output::{NONE, plain, print};
-use machines::{find, without};
+use machines::find;
 
 pub(super) async fn maintenance(command: Maintenance) -> anyhow::Result<()> {
     match command {
         Maintenance::Status(args) => show(args.watch, || status(&args.what)).await,
         Maintenance::Schedule(args) => show(args.watch, || schedule(&args.what)).await,
         Maintenance::Plan(args) => plan(args).await,
-        Maintenance::Cancel(args) => {
-            let (master, old) = planned(&args.master).await?;
-            let machines = meant(&master, &args.machines, &old).await?;
-            update(&master, without(old, &machines)).await?;
-            print(&schedule(&List { master: args.master, json: false }).await?)
-        }
+        Maintenance::Cancel(args) => replan(args, None).await,
         Maintenance::Start(args) => {
             change(args, Type::StartMaintenance, |machines, call| {
                 call.start_maintenance = Some(StartMaintenance { machines });
@@ -92,14 +88,20 @@ async fn schedule(args: &List) -> anyhow::Result<Vec<u8>> {
 }
 
 async fn plan(args: Plan) -> anyhow::Result<()> {
-    let (master, old) = planned(&args.what.master).await?;
-    let machine_ids = meant(&master, &args.what.machines, &old).await?;
     let start = TimeInfo { nanoseconds: now().saturating_add(nanoseconds(args.begins_in)) };
     let duration = args.lasts.map(|lasts| DurationInfo { nanoseconds: nanoseconds(lasts) });
-    let mut new = without(old, &machine_ids);
-    new.windows.push(Window { machine_ids, unavailability: Unavailability { start, duration } });
-    update(&master, new).await?;
-    print(&schedule(&List { master: args.what.master, json: false }).await?)
+    replan(args.what, Some(Unavailability { start, duration })).await
+}
+
+/// Has the master change the schedule for these machines: others may change it meanwhile, and we may not see all of it.
+async fn replan(args: Machines, unavailability: Option<Unavailability>) -> anyhow::Result<()> {
+    let (master, planned) = planned(&args.master).await?;
+    let machine_ids = meant(&master, &args.machines, &planned).await?;
+    let plan_maintenance = Some(ext::call::PlanMaintenance { machine_ids, unavailability });
+    let kind = Some(ext::call::Type::PlanMaintenance as i32);
+    let call = ext::Call { r#type: kind, plan_maintenance, ..Default::default() };
+    master.raw_extension(&call, ContentType::Protobuf).await?;
+    print(&schedule(&List { master: args.master, json: false }).await?)
 }
 
 /// The master, and what is planned there.
@@ -112,13 +114,6 @@ async fn planned(args: &Master) -> anyhow::Result<(Api, Schedule)> {
 async fn meant(master: &Api, names: &[String], planned: &Schedule) -> anyhow::Result<Vec<MachineId>> {
     let agents = master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents;
     names.iter().map(|name| find(name, &agents, planned)).collect()
-}
-
-async fn update(master: &Api, schedule: Schedule) -> anyhow::Result<()> {
-    let update_maintenance_schedule = Some(UpdateMaintenanceSchedule { schedule });
-    let kind = Some(Type::UpdateMaintenanceSchedule as i32);
-    let call = Call { r#type: kind, update_maintenance_schedule, ..Default::default() };
-    master.raw(&call, ContentType::Protobuf).await.map(drop)
 }
 
 /// Makes a call about machines, and shows how all of them are then.

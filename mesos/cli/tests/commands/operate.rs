@@ -57,6 +57,19 @@ fn machine_is_planned_to_be_away_taken_down_and_back() {
 }
 
 #[test]
+fn machines_that_are_planned_at_the_same_time_are_all_in_the_schedule() {
+    let cluster = Cluster::local(1);
+    let (scratch, master) = (&cluster.scratch, cluster.master());
+    std::thread::scope(|scope| {
+        for machine in (1..=8).map(|number| format!("h{number}/10.9.9.{number}")) {
+            scope.spawn(move || call(scratch, &["maintenance", "plan", &machine, "--master", master]));
+        }
+    });
+    let planned = call(scratch, &["maintenance", "schedule", "--master", master]).stdout;
+    assert_eq!(planned.lines().count(), 1 + 8, "{planned}");
+}
+
+#[test]
 fn events_are_printed_as_they_happen() {
     let cluster = Cluster::local(1);
     let follow = |name: &str, more: &[&str]| {

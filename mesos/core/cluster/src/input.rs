@@ -260,6 +260,13 @@ pub enum OperatorAction {
     UpdateWeights(Vec<WeightInfo>),
     /// UPDATE_MAINTENANCE_SCHEDULE.
     UpdateMaintenanceSchedule(maintenance::Schedule),
+    /// PLAN_MAINTENANCE, which Mesos does not have: changes the schedule for these machines alone.
+    PlanMaintenance {
+        /// The machines.
+        machines: Vec<mesos_api::v1::MachineId>,
+        /// When they will be away; without it they leave the schedule.
+        unavailability: Option<mesos_api::v1::Unavailability>,
+    },
     /// START_MAINTENANCE.
     StartMaintenance(Vec<mesos_api::v1::MachineId>),
     /// STOP_MAINTENANCE.

@@ -1,12 +1,12 @@
 //! Machines that are planned to go away, go, and come back.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use mesos_allocation::Input as Allocate;
 use mesos_api::internal::ShutdownMessage;
 use mesos_api::v1::machine_info::Mode;
-use mesos_api::v1::maintenance::Schedule;
+use mesos_api::v1::maintenance::{Schedule, Window};
 use mesos_api::v1::{AgentId, MachineId, MachineInfo, Unavailability};
 use mesos_registry::Operation;
 
@@ -34,6 +34,15 @@ impl MachineState {
     pub fn mode(&self) -> Mode {
         self.info.mode.map_or(Mode::Up, |_| self.info.mode())
     }
+}
+
+/// Takes machines out of their windows, and windows without machines out of the schedule.
+fn take_out(schedule: &mut Schedule, machines: &[MachineId]) {
+    let machines: BTreeSet<Machine> = machines.iter().map(Machine::from).collect();
+    for window in &mut schedule.windows {
+        window.machine_ids.retain(|id| !machines.contains(&Machine::from(id)));
+    }
+    schedule.windows.retain(|window| !window.machine_ids.is_empty());
 }
 
 impl Cluster {
@@ -72,6 +81,34 @@ impl Cluster {
         }
         let operation = Operation::UpdateSchedule(schedule.clone());
         self.store(request, operation, MaintenanceWrite::Schedule(schedule), cx);
+    }
+
+    pub(crate) fn plan_maintenance(
+        &mut self,
+        request: RequestId,
+        machine_ids: Vec<MachineId>,
+        unavailability: Option<Unavailability>,
+        cx: &mut Step<'_>,
+    ) {
+        let mut schedule = self.coming_schedule();
+        take_out(&mut schedule, &machine_ids);
+        schedule.windows.extend(unavailability.map(|unavailability| Window { machine_ids, unavailability }));
+        self.update_schedule(request, schedule, cx);
+    }
+
+    /// The schedule as it will be once all is stored that is on its way to the registry.
+    fn coming_schedule(&self) -> Schedule {
+        let windows = self.state.schedules.iter().flat_map(|schedule| &schedule.windows);
+        let mut schedule = Schedule { windows: windows.cloned().collect() };
+        for write in self.writes.values() {
+            let Write::Maintenance { change, .. } = write else { continue };
+            match change {
+                MaintenanceWrite::Schedule(next) => schedule.clone_from(next),
+                MaintenanceWrite::Start(_) => {}
+                MaintenanceWrite::Stop(machines) => take_out(&mut schedule, machines),
+            }
+        }
+        schedule
     }
 
     pub(crate) fn start_maintenance(

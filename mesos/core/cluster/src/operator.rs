@@ -104,6 +104,10 @@ impl Cluster {
                     false => about_machines(Action::UpdateMaintenanceSchedule, &machines),
                 }
             }
+            OperatorAction::PlanMaintenance { machines, .. } => {
+                validation::maintenance::machines(machines).map_err(invalid)?;
+                about_machines(Action::UpdateMaintenanceSchedule, machines)
+            }
             OperatorAction::StartMaintenance(machines) => {
                 self.check_start(machines)?;
                 about_machines(Action::StartMaintenance, machines)
@@ -144,6 +148,9 @@ impl Cluster {
             OperatorAction::UpdateWeights(infos) => self.update_weights(request, infos, cx),
             OperatorAction::UpdateMaintenanceSchedule(schedule) => {
                 self.update_schedule(request, schedule, cx);
+            }
+            OperatorAction::PlanMaintenance { machines, unavailability } => {
+                self.plan_maintenance(request, machines, unavailability, cx);
             }
             OperatorAction::StartMaintenance(machines) => self.start_maintenance(request, machines, cx),
             OperatorAction::StopMaintenance(machines) => self.stop_maintenance(request, machines, cx),

@@ -1,6 +1,6 @@
 // Which machines are to go away, and when.
 
-import { call, poll } from '../api.js';
+import { call, extra, poll } from '../api.js';
 import { h, show } from '../dom.js';
 import { badge, duration, exact, nanoseconds } from '../format.js';
 import { ask, heading, loading, notice, problem, tell } from '../parts.js';
@@ -32,7 +32,7 @@ function draw(window, status, look) {
     h('h2', {}, `From ${exact(begin).slice(0, 16)}`, h('small', { class: 'dim' }, length ? ` for ${duration(length)}` : ' until further notice'),
       !machines.some(isDown) && h('button', { type: 'button', class: 'more', onclick: () => ask({
         title: 'Give this plan up?', text: `${machines.map(name).join(', ')} will not be drained any more.`, action: 'Give up',
-        run: async () => { await change((windows) => windows.filter((other) => JSON.stringify(other) !== JSON.stringify(window))); look(); },
+        run: async () => { await extra('PLAN_MAINTENANCE', { machine_ids: machines }); look(); },
       }) }, 'Give up…')),
     h('table', { 'aria-label': 'Machines' }, h('tbody', {}, machines.map((machine) => {
       const down = isDown(machine);
@@ -45,12 +45,6 @@ function draw(window, status, look) {
           ? h('button', { type: 'button', onclick: () => ask({ title: `Bring ${name(machine)} up?`, text: 'Its agent may register again.', action: 'Bring up', danger: false, run: async () => { await call('STOP_MAINTENANCE', { machines: [machine] }); tell(`${name(machine)} is up.`); look(); } }) }, 'Bring up…')
           : h('button', { type: 'button', class: 'danger', onclick: () => ask({ title: `Take ${name(machine)} down?`, text: 'The agents there end, and all of their tasks with them.', action: 'Take down', run: async () => { await call('START_MAINTENANCE', { machines: [machine] }); tell(`${name(machine)} is down.`); look(); } }) }, 'Take down…')));
     }))));
-}
-
-/** Changes the plan as it is now: others may have changed it since it was shown. */
-async function change(edit) {
-  const { schedule: { windows = [] } = {} } = await call('GET_MAINTENANCE_SCHEDULE');
-  await call('UPDATE_MAINTENANCE_SCHEDULE', { schedule: { windows: edit(windows) } });
 }
 
 function schedule(machine, look) {
@@ -67,7 +61,7 @@ function schedule(machine, look) {
       const nanos = (seconds) => ({ nanoseconds: Math.round(seconds) * 1e9 });
       const unavailability = { start: nanos(new Date(begin).getTime() / 1000), ...(hours && { duration: nanos(Number(hours) * 3600) }) };
       const machine_ids = [{ ...(hostname && { hostname }), ...(ip && { ip }) }];
-      await change((windows) => [...windows, { machine_ids, unavailability }]);
+      await extra('PLAN_MAINTENANCE', { machine_ids, unavailability });
       tell(`Maintenance of ${hostname || ip} is planned.`);
       look();
     },

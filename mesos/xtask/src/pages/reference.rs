@@ -21,8 +21,8 @@ answered. What it says is in the member that is named after its type, and so is 
 
 ```sh
 curl -H 'Content-Type: application/json' http://10.0.0.1:5050/api/v1 \
-    -d '{"type": "LIST_FILES", "list_files": {"path": "/master"}}'
-mesos api call LIST_FILES '{"path": "/master"}'
+    -d '{"type": "GET_METRICS", "get_metrics": {"timeout": {"nanoseconds": 1000000000}}}'
+mesos api call GET_METRICS '{"timeout": {"nanoseconds": 1000000000}}'
 ```
 
 Fields that are required are **bold**, and lists have `[]`. `mesos api descriptors` prints all messages for programs.

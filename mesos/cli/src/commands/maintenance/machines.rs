@@ -39,15 +39,6 @@ pub(super) fn find(name: &str, agents: &[Agent], planned: &Schedule) -> anyhow::
     }
 }
 
-/// The schedule without these machines.
-pub(super) fn without(mut schedule: Schedule, machines: &[MachineId]) -> Schedule {
-    for window in &mut schedule.windows {
-        window.machine_ids.retain(|machine| !machines.contains(machine));
-    }
-    schedule.windows.retain(|window| !window.machine_ids.is_empty());
-    schedule
-}
-
 #[cfg(test)]
 mod tests {
     use mesos_api::v1::maintenance::Window;
@@ -88,12 +79,5 @@ mod tests {
         let problem = |name: &str| find(name, &agents, &planned).unwrap_err().to_string();
         assert!(problem("id-").contains("several machines: a/10.0.0.1, b/10.0.0.2"));
         assert!(problem("d").contains("HOSTNAME/IP"));
-    }
-
-    #[test]
-    fn window_without_machines_goes() {
-        let [a, b, c] = [machine("a", "1"), machine("b", "2"), machine("c", "3")];
-        let left = without(schedule(&[&[&a, &b], &[&c]]), &[b.clone(), c.clone()]);
-        assert_eq!(left, schedule(&[&[&a]]));
     }
 }

@@ -74,6 +74,34 @@ fn schedule_is_changed_only_by_who_may_change_it_for_all_its_machines() {
 }
 
 #[test]
+fn plan_for_some_machines_leaves_the_others_and_takes_no_right_to_them() {
+    let mut world = World::new();
+    let plan = |link, planned: bool| OperatorAction::PlanMaintenance {
+        machines: vec![machine(ConnectionId(link))],
+        unavailability: planned.then(Unavailability::default),
+    };
+    let stored = |world: &World| {
+        let windows = world.registry.to_proto().schedules.into_iter().flat_map(|schedule| schedule.windows);
+        windows.map(|window| window.machine_ids).collect::<Vec<_>>()
+    };
+    let windows =
+        |links: &[u64]| links.iter().map(|link| vec![machine(ConnectionId(*link))]).collect::<Vec<_>>();
+    done(&mut world, schedule(&[ConnectionId(1), ConnectionId(2)]));
+    world.authorizer =
+        Authorizer::Rules(|_, _, object| object.machine != Some(machine(ConnectionId(2)).into()));
+    done(&mut world, plan(1, true));
+    done(&mut world, plan(3, true));
+    assert_eq!(stored(&world), windows(&[2, 1, 3]));
+    let request = world.operate(plan(2, false));
+    assert_eq!(world.reply(request), Some(Err(OperatorError::Forbidden)));
+    done(&mut world, OperatorAction::StartMaintenance(vec![machine(ConnectionId(3))]));
+    assert!(refused(&mut world, plan(3, false)).contains("cannot be removed"));
+    done(&mut world, plan(1, false));
+    assert_eq!(stored(&world), windows(&[2, 3]));
+    world.check();
+}
+
+#[test]
 fn machine_goes_down_and_comes_up() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");

@@ -58,6 +58,11 @@ pub(super) const MASTER_EXTENSION: &[Call] = &[
     ("EXPLAIN_ROLE", Reads, "Why a role gets nothing now."),
     ("GET_QUOTA", Reads, "The quotas of all roles, with their limits."),
     ("UPDATE_QUOTA", Changes, "Sets or removes the quotas of some roles: of all of them, or of none."),
+    (
+        "PLAN_MAINTENANCE",
+        Changes,
+        "Plans maintenance of some machines, or cancels it, and leaves that of others.",
+    ),
     ("LIST_TASKS", Reads, "A part of the list of tasks, filtered and counted."),
     ("LIST_OFFERS", Reads, "A part of the list of outstanding offers."),
     ("LIST_ABSENT_AGENTS", Reads, "The agents that the master knows, but does not hear of."),
