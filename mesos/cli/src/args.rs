@@ -250,8 +250,13 @@ impl Args {
 
     fn try_read(arguments: Vec<String>) -> Result<Self, clap::Error> {
         let mut command = Self::command();
-        let config =
-            Config::of_user().map_err(|problem| command.error(ErrorKind::ValueValidation, problem))?;
+        let config = Config::of_user().map_err(|problem| {
+            match command.try_get_matches_from_mut(&arguments) {
+                // Help and the version need nothing of it.
+                Err(told) if !told.use_stderr() => told,
+                _ => command.error(ErrorKind::ValueValidation, problem),
+            }
+        })?;
         let args = Self::from_arg_matches(&config.defaults(command).try_get_matches_from(arguments)?)?;
         if let Command::Run(run) = &args.command {
             run.check().map_err(|problem| {

@@ -9,11 +9,11 @@ pub(crate) fn meant(mut arguments: Vec<String>) -> Vec<String> {
         "mesos-local" => "local",
         "mesos-execute" => "execute",
         "mesos-log" => "log",
-        "mesos-ps" => "ps",
+        "mesos-ps" => return of_a_script(arguments, &["ps"]),
         "mesos-resolve" => "resolve",
-        "mesos-cat" => return of_a_file(arguments, &["cat"]),
+        "mesos-cat" => return of_a_script(of_a_file(arguments), &["cat"]),
         // It began with the first byte of the file, and never ended.
-        "mesos-tail" => return of_a_file(arguments, &["tail", "--follow", "--lines", ALL]),
+        "mesos-tail" => return of_a_script(of_a_file(arguments), &["tail", "--follow", "--lines", ALL]),
         _ => return list(arguments),
     };
     arguments.insert(1, command.to_owned());
@@ -39,11 +39,24 @@ fn list(mut arguments: Vec<String>) -> Vec<String> {
     arguments
 }
 
-/// The command with the task and the file at the end, where Mesos' programs take them as `--task` and `--file`.
-fn of_a_file(arguments: Vec<String>, command: &[&str]) -> Vec<String> {
+/// The command for one of Mesos' scripts, whose `--timeout` is a number of seconds.
+fn of_a_script(arguments: Vec<String>, command: &[&str]) -> Vec<String> {
+    let mut meant: Vec<String> = ["mesos"].iter().chain(command).map(|word| (*word).to_owned()).collect();
+    for mut argument in arguments.into_iter().skip(1) {
+        let follows = meant.last().is_some_and(|before| before == "--timeout");
+        let timeout = if follows { Some(argument.as_str()) } else { argument.strip_prefix("--timeout=") };
+        if timeout.is_some_and(|timeout| timeout.parse::<f64>().is_ok()) {
+            argument.push_str("secs");
+        }
+        meant.push(argument);
+    }
+    meant
+}
+
+/// The arguments with the task and the file at the end, where Mesos' programs take them as `--task` and `--file`.
+fn of_a_file(arguments: Vec<String>) -> Vec<String> {
     let mut arguments = arguments.into_iter();
     let mut meant: Vec<String> = arguments.next().into_iter().collect();
-    meant.extend(command.iter().map(|word| (*word).to_owned()));
     let (mut task, mut file) = (None, None);
     while let Some(argument) = arguments.next() {
         let (name, value) = match argument.split_once('=') {
@@ -94,6 +107,13 @@ mod tests {
         check("mesos-cat --file x --task t", "cat t x");
         check("mesos-cat t x", "cat t x");
         check("mesos-tail --task t", &format!("tail --follow --lines {ALL} t"));
+    }
+
+    #[test]
+    fn timeout_of_the_scripts_may_be_a_number_of_seconds() {
+        check("mesos-ps --timeout 5", "ps --timeout 5secs");
+        check("mesos-ps --timeout 5ms", "ps --timeout 5ms");
+        check("mesos-cat --timeout=2.5 --task 7", "cat --timeout=2.5secs 7");
     }
 
     #[test]

@@ -54,13 +54,27 @@ pub(crate) fn line(text: &(impl AsRef<[u8]> + ?Sized)) -> anyhow::Result<()> {
     print(&[text.as_ref(), b"\n"].concat())
 }
 
-/// Prints bytes of output, at once.
+/// Prints bytes of output, at once. A terminal gets those codes [spelled out](spelled_out) that JSON lets pass.
 ///
 /// # Errors
 ///
 /// Fails when the output is closed, with [`Closed`] if its reader has gone.
 pub(crate) fn print(bytes: &[u8]) -> anyhow::Result<()> {
-    put(&mut io::stdout().lock(), bytes)
+    let text = io::stdout().is_terminal().then(|| std::str::from_utf8(bytes).ok()).flatten();
+    let spelled = text.map(spelled_out);
+    put(&mut io::stdout().lock(), spelled.as_ref().map_or(bytes, String::as_bytes))
+}
+
+/// A text with the controls beyond ASCII as the escapes of JSON, in which it then means the same.
+fn spelled_out(text: &str) -> String {
+    let mut spelled = String::with_capacity(text.len());
+    for c in text.chars() {
+        match c.is_control() && !c.is_ascii() || rearranges(c) {
+            true => spelled.push_str(&format!("\\u{:04x}", u32::from(c))),
+            false => spelled.push(c),
+        }
+    }
+    spelled
 }
 
 /// Prints bytes in the place of those that were there, on a terminal; below them elsewhere.
@@ -87,7 +101,7 @@ pub(crate) enum Stream {
 /// Fails when the stream is closed, with [`Closed`] if its reader has gone.
 pub(crate) async fn write(stream: Stream, bytes: Vec<u8>) -> anyhow::Result<()> {
     let written = tokio::task::spawn_blocking(move || match stream {
-        Stream::Out => print(&bytes),
+        Stream::Out => put(&mut io::stdout().lock(), &bytes),
         Stream::Err => put(&mut io::stderr().lock(), &bytes),
     });
     written.await?
@@ -240,5 +254,6 @@ mod tests {
     fn escapes_of_others_do_not_reach_the_terminal() {
         assert_eq!(plain("a\x1b[31mb\n"), "a\u{fffd}[31mb\u{fffd}");
         assert_eq!(plain("\u{202e}nimda é"), "\u{fffd}nimda é");
+        assert_eq!(spelled_out("\"\u{9b}31m\u{202e}é\"\n"), "\"\\u009b31m\\u202eé\"\n");
     }
 }

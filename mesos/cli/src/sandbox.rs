@@ -62,8 +62,14 @@ impl Sandbox {
     pub(crate) async fn find(place: &Place) -> anyhow::Result<Self> {
         let master = Api::master(&place.master).await?;
         let task = find(&master, place).await?;
-        let executor = task.executor_id.unwrap_or(ExecutorId { value: task.task_id.value });
-        Self::of(&master, &task.agent_id, &task.framework_id, &executor).await
+        let executor = task.executor_id.unwrap_or_else(|| ExecutorId { value: task.task_id.value.clone() });
+        let mut sandbox = Self::of(&master, &task.agent_id, &task.framework_id, &executor).await?;
+        // Tasks of a group have a directory each in that of their executor.
+        let containers = task.statuses.iter().filter_map(|status| status.container_status.as_ref());
+        if containers.filter_map(|status| status.container_id.as_ref()).any(|id| id.parent.is_some()) {
+            sandbox.directory = sandbox.join(&format!("tasks/{}", task.task_id));
+        }
+        Ok(sandbox)
     }
 
     /// The call that lists a directory in the sandbox.

@@ -21,7 +21,7 @@ pub(crate) enum Containers {
     Launch(LaunchContainer),
     /// List the containers of an agent, with the time spent in each state
     #[command(after_help = examples::CONTAINERS_LIST)]
-    List(ListContainers),
+    List(super::Watched<ListContainers>),
     /// Wait for a container to end, and exit with its status
     #[command(after_help = examples::CONTAINERS_WAIT)]
     Wait(WaitContainer),

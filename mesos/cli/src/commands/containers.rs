@@ -23,7 +23,7 @@ use crate::output::{line, plain};
 pub(super) async fn containers(command: Containers) -> anyhow::Result<ExitCode> {
     match command {
         Containers::Launch(args) => launch(args).await?,
-        Containers::List(args) => list::list(args).await?,
+        Containers::List(args) => super::show(args.watch, || list::list(&args.what)).await?,
         Containers::Wait(args) => return wait(args).await,
         Containers::Kill(args) => kill(args).await?,
         Containers::Remove(args) => remove(args).await?,

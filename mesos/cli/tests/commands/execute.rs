@@ -67,10 +67,12 @@ fn task_group_ends_when_all_its_tasks_finished() {
         json!({ "tasks": commands.iter().enumerate().map(task).collect::<Vec<_>>() }).to_string()
     };
     let master = format!("--master={}", cluster.master());
-    let done =
-        call(&cluster.scratch, &["execute", &master, &format!("--task_group={}", group(["true", "exit 0"]))]);
+    let both = format!("--task_group={}", group(["true", "echo mine"]));
+    let done = call(&cluster.scratch, &["execute", &master, &both]);
     assert_eq!(done.code, Some(0), "{}\n{}", done.stdout, done.stderr);
     assert_eq!(done.stdout.matches("TASK_FINISHED").count(), 2, "{}", done.stdout);
+    // Each has a sandbox of its own.
+    assert_eq!(call(&cluster.scratch, &["cat", &master, "member-1", "stdout"]).stdout, "mine\n");
     let failed = call(
         &cluster.scratch,
         &["execute", &master, &format!("--task_group={}", group(["exit 1", "sleep 1000"]))],

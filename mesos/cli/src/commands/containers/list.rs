@@ -9,12 +9,12 @@ use stout::duration::rough;
 
 use super::find::{all, living, name, states};
 use crate::args::containers::ListContainers;
-use crate::output::{line, plain, print, table};
+use crate::output::{plain, table};
 
-pub(super) async fn list(args: ListContainers) -> anyhow::Result<()> {
+pub(super) async fn list(args: &ListContainers) -> anyhow::Result<Vec<u8>> {
     let agent = super::agent(&args.on);
     if args.json {
-        return line(&agent.raw(&all(), ContentType::Json).await?);
+        return Ok([agent.raw(&all(), ContentType::Json).await?, b"\n".to_vec()].concat());
     }
     let (containers, told) = (living(&agent).await?, states(&agent).await.unwrap_or_default());
     let rows: Vec<_> = containers
@@ -33,7 +33,7 @@ pub(super) async fn list(args: ListContainers) -> anyhow::Result<()> {
             ]
         })
         .collect();
-    print(table(["ID", "EXECUTOR", "PID", "STATE", "TIME IN STATES"], &rows).as_bytes())
+    Ok(table(["ID", "EXECUTOR", "PID", "STATE", "TIME IN STATES"], &rows).into_bytes())
 }
 
 /// The state of a container, and how long it was in each so far.
