@@ -46,7 +46,7 @@ fn changes_and_requests_are_logged_with_their_senders() {
     let expected = [
         json!({ "call": "UPDATE_WEIGHTS", "object": "web=2.5", "outcome": "done", "principal": null }),
         json!({ "call": "TEARDOWN", "object": "framework x\ny", "outcome": "refused", "status": 400 }),
-        json!({ "call": "SET_LOGGING_LEVEL", "object": "level 0", "outcome": "begun" }),
+        json!({ "call": "SET_LOGGING_LEVEL", "object": "level 0", "outcome": "done" }),
     ];
     let daemon = cluster.daemon();
     assert_eq!(expected.map(|line| count(daemon, "audit", &line)), [1; 3], "{}", daemon.log());

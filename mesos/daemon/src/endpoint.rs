@@ -28,7 +28,7 @@ pub fn authorize<A: Authorizer + ?Sized>(
     async move {
         match allowed.await {
             Ok(true) => Ok(()),
-            Ok(false) => Err(Response::forbidden("")),
+            Ok(false) => Err(Response::forbidden("Not authorized to use this endpoint")),
             Err(error) => {
                 Err(Response::internal_server_error(format!("failed to authorize the request: {error}")))
             }
@@ -39,7 +39,12 @@ pub fn authorize<A: Authorizer + ?Sized>(
 /// Lets only those read the metrics of a node who may, from now on.
 pub fn guard_metrics(node: &Node, authorizer: &Arc<dyn Authorizer>) {
     for path in ["/metrics", METRICS] {
-        let authorizer = Arc::clone(authorizer);
-        node.authorize(path, move |request| checked(request, authorize(&*authorizer, request, METRICS)));
+        guard(node, authorizer, path, METRICS);
     }
+}
+
+/// Lets only those at `path` of a node, from now on, who may read the endpoint that access control lists know as `name`.
+pub fn guard(node: &Node, authorizer: &Arc<dyn Authorizer>, path: &str, name: &'static str) {
+    let authorizer = Arc::clone(authorizer);
+    node.authorize(path, move |request| checked(request, authorize(&*authorizer, request, name)));
 }

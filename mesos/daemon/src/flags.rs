@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::path::PathBuf;
 
 use mesos_access::Acls;
+use serde::Deserialize;
 use stout::flags::one_of;
 
 stout::flags! {
@@ -67,6 +68,10 @@ stout::flags! {
             /// Port to tell others, where they reach the daemon at another one than it listens on.
             advertise_port: Option<u16>,
 
+            /// Endpoints that answer nobody, as JSON: {"disabled_endpoints": {"paths": ["/files/browse"]}}.
+            #[flag(check(|json| disabled_endpoints(json.as_ref()).map(drop)))]
+            firewall_rules: Option<serde_json::Value>,
+
             /// Name of the machine to tell others. Without it, it is looked up from the IP address.
             hostname: Option<String>,
 
@@ -97,6 +102,22 @@ stout::flags! {
             acls: Option<serde_json::Value>,
         }
     }
+}
+
+/// The paths that `--firewall_rules` names. What is misspelt is refused, since it would leave them open.
+pub(crate) fn disabled_endpoints(rules: Option<&serde_json::Value>) -> Result<Vec<String>, String> {
+    #[derive(Default, Deserialize)]
+    #[serde(default, deny_unknown_fields)]
+    struct Rules {
+        disabled_endpoints: Disabled,
+    }
+    #[derive(Default, Deserialize)]
+    #[serde(default, deny_unknown_fields)]
+    struct Disabled {
+        paths: Vec<String>,
+    }
+    let rules = rules.map(Rules::deserialize).transpose().map_err(|error| error.to_string())?;
+    Ok(rules.unwrap_or_default().disabled_endpoints.paths)
 }
 
 fn acls(json: &Option<serde_json::Value>) -> Result<(), String> {

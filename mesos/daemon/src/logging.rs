@@ -114,6 +114,8 @@ fn may_toggle(
 ) -> impl Future<Output = Result<(), Response>> + Send + use<> {
     let level = request.query.get("level");
     let audit = level.map(|level| Audit::new(request, "SET_LOGGING_LEVEL", format!("level {level}")));
+    let duration = request.query.get("duration").map(stout::duration::parse);
+    let is_valid = level.is_some_and(|level| level.parse::<u32>().is_ok()) && matches!(duration, Some(Ok(_)));
     let is_forged = level.is_some() && may_be_of_another_site(request);
     let allowed = endpoint::authorize(&**authorizer, request, TOGGLE);
     async move {
@@ -122,7 +124,9 @@ fn may_toggle(
         let allowed = if is_forged { Err(Response::forbidden(text)) } else { allowed.await };
         match (audit, allowed) {
             (Some(audit), Ok(())) => {
-                audit.begun();
+                // The node answers by itself, and says what is wrong.
+                let answer = if is_valid { Ok(()) } else { Err(Response::bad_request("")) };
+                let _ = audit.of(std::future::ready(answer)).await;
                 Ok(())
             }
             (Some(audit), refused) => audit.of(std::future::ready(refused)).await,

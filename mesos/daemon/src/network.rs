@@ -7,7 +7,7 @@ use libprocess::tls::{Settings, Tls, TlsError};
 use libprocess::{Node, NodeBuilder};
 use tracing::info;
 
-use crate::flags::NetworkFlags;
+use crate::flags::{NetworkFlags, disabled_endpoints};
 use crate::os;
 
 /// Refuses messages that do not come from the IP address that they name as their sender's.
@@ -20,6 +20,9 @@ pub enum NetworkError {
     /// Two flags say where to listen.
     #[error("only one of '--ip' and '--ip_discovery_command' may be given")]
     TwoAddresses,
+    /// The rules of the firewall make no sense.
+    #[error("'--firewall_rules': {0}")]
+    Firewall(String),
     /// The `LIBPROCESS_SSL_*` variables make no sense.
     #[error(transparent)]
     Tls(#[from] TlsError),
@@ -57,7 +60,9 @@ impl NetworkFlags {
         let ip = self.listen_ip()?;
         let mut limits = Limits::default();
         limits.require_peer_address_ip_match = ip_match(std::env::var(IP_MATCH).ok())?;
-        let mut node = Node::builder().bind(SocketAddr::new(ip, port)).limits(limits);
+        let disabled = disabled_endpoints(self.firewall_rules.as_ref()).map_err(NetworkError::Firewall)?;
+        let mut node =
+            Node::builder().bind(SocketAddr::new(ip, port)).limits(limits).disable_endpoints(disabled);
         if let Some(settings) = Settings::from_environment()? {
             node = node.tls(Tls::new(settings)?);
         }
@@ -119,10 +124,30 @@ fn resolves_to(name: &str, ip: IpAddr) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use libprocess::http::{Client, HeaderMap, Method};
+    use serde_json::json;
+
     use super::*;
 
     fn discovering(command: &str) -> Result<IpAddr, NetworkError> {
         NetworkFlags { ip_discovery_command: Some(command.to_owned()), ..NetworkFlags::default() }.listen_ip()
+    }
+
+    #[tokio::test]
+    async fn endpoints_of_the_firewall_answer_nobody() {
+        let node = |rules| {
+            let ip = Some(Ipv4Addr::LOCALHOST.into());
+            NetworkFlags { ip, firewall_rules: Some(rules), ..NetworkFlags::default() }.node(0)
+        };
+        let misspelt = node(json!({"disabled_endpoints": {"path": ["/help"]}})).unwrap_err();
+        assert!(misspelt.to_string().contains("`path`"), "{misspelt}");
+        let node = node(json!({"disabled_endpoints": {"paths": ["/help"]}})).unwrap().start().await.unwrap();
+        for (path, status) in [("help", 403), ("metrics/snapshot", 200)] {
+            let url = format!("http://{}/{path}", node.address());
+            let answer = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await.unwrap();
+            assert_eq!(answer.status, status, "{path}");
+        }
+        node.shutdown().await;
     }
 
     #[test]

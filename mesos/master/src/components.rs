@@ -92,6 +92,8 @@ impl Components {
         endpoint::guard_metrics(node, &authorizer);
         version::serve(node).map_err(failed)?;
         let (registrar, replica_failed) = registry::start(node, flags);
+        let registry = format!("/{}/registry", registrar.upid().id());
+        endpoint::guard(node, &authorizer, &registry, "/registrar(1)/registry");
         Ok(Self {
             allocator,
             election: Election::new(node, flags),

@@ -126,7 +126,9 @@ impl Reader {
 fn knows(request: &Request, tag: Option<&str>) -> bool {
     let Some(tag) = tag else { return false };
     let known = request.headers.get_all(header::IF_NONE_MATCH).iter().filter_map(|tags| tags.to_str().ok());
-    known.flat_map(|tags| tags.split(',')).any(|known| matches!(known.trim(), "*") || known.trim() == tag)
+    // Whether a tag is weak does not count here: RFC 9110, 13.1.2.
+    let is_same = |known: &str| known.trim_start_matches("W/") == tag.trim_start_matches("W/");
+    known.flat_map(|tags| tags.split(',')).map(str::trim).any(|known| known == "*" || is_same(known))
 }
 
 fn tagged(response: Response, tag: Option<String>) -> Response {

@@ -8,7 +8,7 @@ use crate::approver::{Judge, List, ObjectApprover};
 use crate::{Action, Rule, Subject};
 
 /// What `get_endpoints` can name. Other endpoints have actions of their own.
-const PATHS: [&str; 8] = [
+const PATHS: [&str; 9] = [
     "/containerizer/debug",
     "/containers",
     "/files/debug",
@@ -17,6 +17,7 @@ const PATHS: [&str; 8] = [
     "/metrics/snapshot",
     "/monitor/statistics",
     "/monitor/statistics.json",
+    "/registrar(1)/registry",
 ];
 
 /// Who may do what: the value of `--acls`.

@@ -23,8 +23,10 @@ impl From<FilesError> for Response {
     fn from(error: FilesError) -> Response {
         match error {
             FilesError::Invalid(text) => Response::bad_request(text),
-            FilesError::NotFound => Response::not_found(),
-            FilesError::Forbidden => Response::forbidden(""),
+            FilesError::NotFound => {
+                Response::not_found().with_text("No file or directory is shown at this 'path'")
+            }
+            FilesError::Forbidden => Response::forbidden("Not authorized to read what is at this 'path'"),
             FilesError::Failed(text) => Response::internal_server_error(text),
         }
     }

@@ -142,7 +142,8 @@ fn model(info: &FileInfo) -> Value {
 fn attachment(node: &Node, file: File, size: u64, name: &str) -> Response {
     let (writer, reader) = pipe(2 * READ_BYTES_MAX as usize);
     node.run(copy(node.clone(), file, size, writer));
-    let name: String = name.chars().map(|c| if c.is_ascii_graphic() && c != '"' { c } else { '_' }).collect();
+    let is_plain = |c: char| c.is_ascii_graphic() && !matches!(c, '"' | ';' | ',' | '\\');
+    let name: String = name.chars().map(|c| if is_plain(c) { c } else { '_' }).collect();
     Response::stream(media_type(&name), reader)
         .with_header("Content-Disposition", format!("attachment; filename={name}"))
 }

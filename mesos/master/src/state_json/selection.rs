@@ -1,5 +1,7 @@
 //! Parts of long lists.
 
+use std::num::IntErrorKind;
+
 use libprocess::http::Query;
 use serde::ser::{Error, Serialize, SerializeMap, Serializer};
 
@@ -16,7 +18,10 @@ impl<'a> Selection<'a> {
     /// What the query parameters `offset`, `limit` and `fields` say. A number that is none counts as not given, a
     /// negative limit as none.
     pub(crate) fn of(query: &'a Query, default_limit: Option<usize>) -> Self {
-        let number = |name| query.get(name).and_then(|text| text.parse::<i64>().ok());
+        let number = |name| match query.get(name)?.parse::<isize>() {
+            Err(error) if *error.kind() == IntErrorKind::PosOverflow => Some(isize::MAX),
+            number => number.ok(),
+        };
         Self {
             offset: number("offset").and_then(|offset| usize::try_from(offset).ok()).unwrap_or(0),
             limit: number("limit").map_or(default_limit, |limit| usize::try_from(limit).ok()),
@@ -87,5 +92,6 @@ mod tests {
         check("?offset=1&limit=2", &[2, 3], json!({"id": 1, "pid": 2}));
         check("?offset=x&limit=-1&fields=pid,%20none", &[1, 2, 3, 4], json!({"pid": 2}));
         check("?offset=9&fields=", &[], json!({}));
+        check("?offset=18446744073709551616&fields=", &[], json!({}));
     }
 }

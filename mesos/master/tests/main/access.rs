@@ -89,7 +89,7 @@ async fn one_sees_and_does_what_the_lists_say() {
         async |who| get(&rig, "/state", Some(who)).await.json()["frameworks"].as_array().unwrap().len();
     assert_eq!((frameworks(ANN).await, frameworks(BOB).await), (1, 0));
     assert_eq!(get(&rig, "/metrics/snapshot", Some(ANN)).await.status, 200);
-    for path in ["/metrics/snapshot", "/metrics", "/files/debug"] {
+    for path in ["/metrics/snapshot", "/metrics", "/files/debug", "/registrar(1)/registry"] {
         assert_eq!(get(&rig, path, Some(BOB)).await.status, 403, "{path}");
     }
     let quota =
