@@ -59,11 +59,7 @@ impl Process for RegistrarProcess {
         self.metrics = Metrics::register(cx.node());
         let route = Route::new("registry").help("The registry as it is stored, as JSON.");
         let route = cx.node().in_pages_realm(route);
-        cx.route_with(route, |process, cx, request| {
-            // That of a large cluster takes a while, in which the registrar is needed.
-            let stored = process.stored.clone();
-            cx.node().run_blocking(move || show(&stored, &request))
-        });
+        cx.route_with(route, |process, _cx, request| process.show(&request));
     }
 }
 
@@ -216,15 +212,15 @@ impl RegistrarProcess {
         self.recovering.drain(..).for_each(|promise| promise.fail(reason.clone()));
         self.metrics.queued(0);
     }
-}
 
-fn show(stored: &[u8], request: &Request) -> Response {
-    match Registry::decode(stored) {
-        Ok(registry) => {
-            let json = mesos_api::json::v0::to_vec(&registry.to_proto());
-            Response::jsonp(json, request.query.get("jsonp"))
+    fn show(&self, request: &Request) -> Response {
+        match Registry::decode(&self.stored) {
+            Ok(registry) => {
+                let json = mesos_api::json::v0::to_vec(&registry.to_proto());
+                Response::jsonp(json, request.query.get("jsonp"))
+            }
+            Err(reason) => Response::internal_server_error(reason),
         }
-        Err(reason) => Response::internal_server_error(reason),
     }
 }
 

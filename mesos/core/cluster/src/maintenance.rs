@@ -75,7 +75,18 @@ impl Cluster {
 
     pub(crate) fn update_schedule(&mut self, request: RequestId, schedule: Schedule, cx: &mut Step<'_>) {
         // A machine may have gone down while the authorizer thought.
-        if let Err(error) = validation::maintenance::schedule(&schedule, &self.state) {
+        let (_, down) = self.coming_maintenance();
+        self.store_schedule(request, schedule, &down, cx);
+    }
+
+    fn store_schedule(
+        &mut self,
+        request: RequestId,
+        schedule: Schedule,
+        down: &BTreeSet<Machine>,
+        cx: &mut Step<'_>,
+    ) {
+        if let Err(error) = validation::maintenance::schedule_with(&schedule, down) {
             self.reply(request, Err(OperatorError::Invalid(error)), cx);
             return;
         }
@@ -90,25 +101,31 @@ impl Cluster {
         unavailability: Option<Unavailability>,
         cx: &mut Step<'_>,
     ) {
-        let mut schedule = self.coming_schedule();
+        let (mut schedule, down) = self.coming_maintenance();
         take_out(&mut schedule, &machine_ids);
         schedule.windows.extend(unavailability.map(|unavailability| Window { machine_ids, unavailability }));
-        self.update_schedule(request, schedule, cx);
+        self.store_schedule(request, schedule, &down, cx);
     }
 
-    /// The schedule as it will be once all is stored that is on its way to the registry.
-    fn coming_schedule(&self) -> Schedule {
+    /// The schedule, and the machines that are down, once all is stored that is on its way to the registry.
+    fn coming_maintenance(&self) -> (Schedule, BTreeSet<Machine>) {
+        let mut down = validation::maintenance::down(&self.state);
         let windows = self.state.schedules.iter().flat_map(|schedule| &schedule.windows);
         let mut schedule = Schedule { windows: windows.cloned().collect() };
         for write in self.writes.values() {
             let Write::Maintenance { change, .. } = write else { continue };
             match change {
                 MaintenanceWrite::Schedule(next) => schedule.clone_from(next),
-                MaintenanceWrite::Start(_) => {}
-                MaintenanceWrite::Stop(machines) => take_out(&mut schedule, machines),
+                MaintenanceWrite::Start(machines) => down.extend(machines.iter().map(Machine::from)),
+                MaintenanceWrite::Stop(machines) => {
+                    take_out(&mut schedule, machines);
+                    for id in machines {
+                        down.remove(&Machine::from(id));
+                    }
+                }
             }
         }
-        schedule
+        (schedule, down)
     }
 
     pub(crate) fn start_maintenance(

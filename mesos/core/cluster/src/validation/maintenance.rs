@@ -17,6 +17,17 @@ use crate::snapshot::Snapshot;
 ///
 /// Names the rule that it breaks.
 pub fn schedule(schedule: &Schedule, state: &Snapshot) -> Verdict {
+    schedule_with(schedule, &down(state))
+}
+
+/// The machines that are down.
+pub(crate) fn down(state: &Snapshot) -> BTreeSet<Machine> {
+    let down = state.machines.iter().filter(|(_, machine)| machine.mode() == Mode::Down);
+    down.map(|(id, _)| id.clone()).collect()
+}
+
+/// Checks a schedule for a time at which these machines are down.
+pub(crate) fn schedule_with(schedule: &Schedule, down: &BTreeSet<Machine>) -> Verdict {
     let mut seen = BTreeSet::new();
     for window in &schedule.windows {
         if window.machine_ids.is_empty() {
@@ -30,13 +41,8 @@ pub fn schedule(schedule: &Schedule, state: &Snapshot) -> Verdict {
             once(id, &mut seen)?;
         }
     }
-    let down = state.machines.iter().find(|(id, machine)| {
-        machine.info.mode() == Mode::Down && machine.info.mode.is_some() && !seen.contains(*id)
-    });
-    match down {
-        Some((id, _)) => {
-            Err(format!("Machine '{id}' is deactivated and cannot be removed from the schedule"))
-        }
+    match down.difference(&seen).next() {
+        Some(id) => Err(format!("Machine '{id}' is deactivated and cannot be removed from the schedule")),
         None => Ok(()),
     }
 }
