@@ -117,7 +117,10 @@ pub(crate) fn disabled_endpoints(rules: Option<&serde_json::Value>) -> Result<Ve
         paths: Vec<String>,
     }
     let rules = rules.map(Rules::deserialize).transpose().map_err(|error| error.to_string())?;
-    Ok(rules.unwrap_or_default().disabled_endpoints.paths)
+    let paths = rules.unwrap_or_default().disabled_endpoints.paths;
+    // Several endpoints have an older name, too.
+    let names = paths.iter().map(|path| path.trim_end_matches('/').trim_end_matches(".json"));
+    Ok(names.flat_map(|name| [name.to_owned(), format!("{name}.json")]).collect())
 }
 
 fn acls(json: &Option<serde_json::Value>) -> Result<(), String> {

@@ -142,7 +142,7 @@ mod tests {
         let misspelt = node(json!({"disabled_endpoints": {"path": ["/help"]}})).unwrap_err();
         assert!(misspelt.to_string().contains("`path`"), "{misspelt}");
         let node = node(json!({"disabled_endpoints": {"paths": ["/help"]}})).unwrap().start().await.unwrap();
-        for (path, status) in [("help", 403), ("metrics/snapshot", 200)] {
+        for (path, status) in [("help", 403), ("help.json", 403), ("metrics/snapshot", 200)] {
             let url = format!("http://{}/{path}", node.address());
             let answer = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await.unwrap();
             assert_eq!(answer.status, status, "{path}");
