@@ -171,10 +171,17 @@ impl Shelf {
     }
 }
 
+impl Drop for Shelf {
+    fn drop(&mut self) {
+        self.pieces.drain().for_each(|_| step_aside());
+    }
+}
+
 impl FromIterator<Arc<Piece>> for Shelf {
     fn from_iter<I: IntoIterator<Item = Arc<Piece>>>(pieces: I) -> Self {
         let mut shelf = Self::default();
         for piece in pieces {
+            step_aside();
             shelf.bytes += piece.text(false).len();
             shelf.pieces.insert(piece.key(), piece);
         }
@@ -191,11 +198,11 @@ pub(crate) struct Document {
 
 impl Document {
     fn new(sections: &[Section], packed: bool) -> Self {
-        let length: usize = sections.iter().map(Section::len).sum();
+        let length: usize = sections.iter().inspect(|_| step_aside()).map(Section::len).sum();
         if packed && length >= LONG_BYTES_MIN {
             return Self { parts: gzip::pack(sections).into(), packed };
         }
-        let texts = sections.iter().map(|section| match section {
+        let texts = sections.iter().inspect(|_| step_aside()).map(|section| match section {
             Section::Text(text) => text.clone(),
             Section::Piece(piece, first) => piece.text(*first),
         });

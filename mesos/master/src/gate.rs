@@ -163,7 +163,7 @@ pub(crate) async fn work(
     scribe: &Pid<Scribe>,
     work: impl FnOnce() -> Response + Send + 'static,
 ) -> Result<Response, Refused> {
-    let done = crate::scribe::work(scribe, work);
+    let done = crate::scribe::work(scribe, crate::scribe::Turn::Last, work);
     done.await.map_err(|_| Response::internal_server_error("the answer could not be put together"))
 }
 

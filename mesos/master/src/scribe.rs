@@ -228,14 +228,27 @@ impl Scribe {
     }
 }
 
+/// Where work begins to wait.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Turn {
+    /// Before what waits already.
+    Next,
+    Last,
+}
+
 /// Has other work done that takes a while, when its turn has come. The future is abandoned if it panics.
 pub(crate) fn work<T: Send + 'static>(
     scribe: &Pid<Scribe>,
+    turn: Turn,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Future<T> {
     let (promise, done) = Promise::pair();
-    scribe.tell(|scribe, cx| {
-        scribe.works.push_back(Box::new(move || promise.set(work())));
+    scribe.tell(move |scribe, cx| {
+        let work = Box::new(move || promise.set(work()));
+        match turn {
+            Turn::Next => scribe.works.push_front(work),
+            Turn::Last => scribe.works.push_back(work),
+        }
         scribe.work_on(cx);
     });
     done

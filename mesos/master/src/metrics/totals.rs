@@ -6,7 +6,7 @@ use libprocess::runtime::step_aside;
 use mesos_cluster::Snapshot;
 use mesos_resources::Resources;
 
-use crate::scribe;
+use crate::scribe::{self, Turn};
 use crate::view::View;
 
 /// So many are summed up sooner than a thread is started.
@@ -42,7 +42,8 @@ impl Totals {
                 return Ok(Self::sum(&view.snapshot));
             }
             let snapshot = Arc::clone(&view.snapshot);
-            scribe::work(&view.identity.scribe, move || Self::sum(&snapshot)).await
+            // Metrics are wanted most when many read.
+            scribe::work(&view.identity.scribe, Turn::Next, move || Self::sum(&snapshot)).await
         };
         view.totals.get_or_try_init(summed).await.ok()
     }
