@@ -83,7 +83,7 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
         let agents = Agents::start(&node, &pid, (0..count).map(cluster::report));
         agents.reregister().await;
         println!("{}", node.address());
-        let updates = tokio::spawn(updates::send(node.clone(), agents, count));
-        (node, master, updates)
+        updates::send(&node, agents, count);
+        (node, master)
     })
 }

@@ -31,7 +31,7 @@ const HEALTH_MEDIAN_MAX: f64 = 1.0;
 const HANDLING_P99_TIMES_MAX: f64 = 1.5;
 
 /// With and without them takes turns so often: what else the machine does shows in the slowest of a hundred first.
-const ROUNDS: usize = 7;
+const ROUNDS: usize = 11;
 
 pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
     let mut pollers = Child::start([FLAG, &master.address]);

@@ -1,15 +1,20 @@
 //! News of tasks, and how long the master takes to hand them on.
 
-use std::time::Duration;
+use std::thread;
+use std::time::{Duration, Instant};
 
 use libprocess::{Context, Node, Process, Upid};
 use mesos_api::internal::{ReregisterFrameworkMessage, StatusUpdateMessage};
 use mesos_benches::returning::Agents;
+use mesos_daemon::background;
 
 use crate::cluster;
 
 /// So many come in a second.
 pub(crate) const RATE: u32 = 500;
+
+/// Between two of them. It is no whole number of milliseconds: else they would meet the timers of the master always, or never.
+const PAUSE: Duration = Duration::from_micros(1_000_000 / RATE as u64 - 3);
 
 /// After so many it is told how long they took.
 pub(crate) const WINDOW: usize = 1_000;
@@ -17,16 +22,21 @@ pub(crate) const WINDOW: usize = 1_000;
 /// Has agents of the master's node send updates for ever. Both sides are in the process of the master: what is measured is
 /// the time from the moment in which an update is there for the master to the moment in which it is on its way to the
 /// scheduler.
-pub(crate) async fn send(node: Node, agents: Agents, count: usize) {
+pub(crate) fn send(node: &Node, agents: Agents, count: usize) {
     let master = Upid::new("master", node.address());
     node.spawn(Scheduler { master, window: Window::new() });
-    let mut times = tokio::time::interval(Duration::from_secs(1) / RATE);
-    for number in 0u64.. {
-        times.tick().await;
-        // From one end of the cluster to the other.
-        let agent = (number as usize).wrapping_mul(7_919) % count;
-        agents.say(agent, &cluster::update(agent, number + 1));
-    }
+    thread::spawn(move || {
+        let mut due = Instant::now();
+        for number in 0u64.. {
+            due += PAUSE;
+            thread::sleep(due.saturating_duration_since(Instant::now()));
+            // From one end of the cluster to the other.
+            let agent = (number as usize).wrapping_mul(7_919) % count;
+            agents.say(agent, &cluster::update(agent, number + 1));
+        }
+    });
+    // That thread stands for those that read the master's connections.
+    background::interrupt_at_once();
 }
 
 /// The scheduler of the first framework, a driver.
