@@ -27,8 +27,7 @@ const WATCHFUL_ONE_IN: usize = 23;
 /// Microseconds of processor time.
 const MICROS_PER_SUBSCRIBER_MAX: f64 = 3.0;
 
-/// Milliseconds, until an update is on its way to its scheduler. When subscribers have read of it is told and has no limit: they
-/// are told in turns of nine milliseconds, and their reading takes one of the cores.
+/// Milliseconds.
 const DELAY_P99_MAX: f64 = 10.0;
 
 /// Events wait in 64 MiB, whoever reads them, and a connection has 100 KiB.
@@ -56,6 +55,7 @@ pub(crate) fn measure(quick: bool) -> Vec<String> {
         vec![
             Limit::AtMost(MICROS_PER_SUBSCRIBER_MAX).bar("state/events/us_per_subscriber", each),
             Limit::AtMost(DELAY_P99_MAX).bar("state/events/update_p99_ms", all.update),
+            Limit::AtMost(DELAY_P99_MAX).bar("state/events/delay_p99_ms", all.delay),
             Limit::AtMost(MIB_MAX).bar("state/events/mib", subscribers.master.memory_max() - memory),
         ]
     })
@@ -66,6 +66,8 @@ struct Figures {
     micros: f64,
     /// Until an update is on its way to its scheduler: the 99th percentile, in milliseconds.
     update: f64,
+    /// The same until a subscriber has read of it.
+    delay: f64,
 }
 
 struct Subscribers<'a> {
@@ -121,7 +123,7 @@ impl<'a> Subscribers<'a> {
         let windows = ((RATE * seconds) as usize / WINDOW).saturating_sub(1).max(1);
         let update = (0..windows).map(|_| self.master.handling(begun).p99 / 1e3).fold(0.0, f64::max);
         println!("{:<14}{micros:>16.1}{update:>16.2}{delay:>16.2}{memory:>16.1}", self.count);
-        Figures { micros, update }
+        Figures { micros, update, delay }
     }
 }
 
