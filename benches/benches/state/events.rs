@@ -24,6 +24,9 @@ const MANY: usize = 500;
 /// One of so many who read notes how late events are; a prime, so that they are of every shift that the master may have.
 const WATCHFUL_ONE_IN: usize = 23;
 
+/// How much a subscriber reads at a time.
+const BUFFER_BYTES: usize = 16 << 10;
+
 /// Microseconds of processor time.
 const MICROS_PER_SUBSCRIBER_MAX: f64 = 3.0;
 
@@ -139,7 +142,7 @@ async fn subscribe(address: &str) -> TcpStream {
 }
 
 async fn read_on(mut stream: TcpStream) {
-    let mut buffer = vec![0; 16 << 10];
+    let mut buffer = vec![0; BUFFER_BYTES];
     while !matches!(stream.read(&mut buffer).await, Ok(0) | Err(_)) {}
 }
 
@@ -147,7 +150,7 @@ async fn read_on(mut stream: TcpStream) {
 async fn watch(mut stream: TcpStream, note: mpsc::UnboundedSender<f64>, watches: Arc<AtomicBool>) {
     const KEY: &[u8] = br#""timestamp":"#;
     // The state that comes first has the times of earlier ones.
-    let (mut text, subscribed) = (Vec::new(), cluster::now());
+    let (mut text, subscribed) = (Vec::with_capacity(BUFFER_BYTES), cluster::now());
     while !matches!(stream.read_buf(&mut text).await, Ok(0) | Err(_)) {
         let now = cluster::now();
         let mut read = 0;
