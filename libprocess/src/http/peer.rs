@@ -5,16 +5,18 @@
 //! head that trickles in must not take for ever although an idle connection may, and a node that
 //! sends messages and closes without reading the answers must have all its messages read.
 
+mod outlet;
+
 use std::cell::RefCell;
 use std::future::poll_fn;
 use std::io;
 use std::mem::MaybeUninit;
 use std::pin::Pin;
 use std::sync::{Arc, Weak};
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 use std::time::Duration;
 
-use bytes::{Buf, BytesMut};
+use bytes::{Buf, Bytes, BytesMut};
 use hyper::StatusCode;
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
@@ -55,6 +57,11 @@ pub(super) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
 
     /// From now on it takes little more than the other side has room for.
     fn hold_little(&self) {}
+
+    /// Writes as much as it takes now, on any thread, and says how much that is. What is wrong shows at the next usual write.
+    fn write_at_once(&self, _bytes: &[u8]) -> usize {
+        0
+    }
 }
 
 #[cfg(feature = "tls")]
@@ -100,6 +107,10 @@ impl Transport for TcpStream {
         // One that holds more works, too.
         let _ = socket2::SockRef::from(self).set_tcp_notsent_lowat(UNSENT_BYTES_MAX);
     }
+
+    fn write_at_once(&self, bytes: &[u8]) -> usize {
+        self.try_write(bytes).unwrap_or(0)
+    }
 }
 
 /// A handle on the socket that the connection's driver, its requests and its answers share. All of
@@ -126,6 +137,8 @@ struct State {
     sending: Sending,
     /// The stream that is being sent, if any.
     stream: Option<Watch>,
+    /// What its writer has begun to send, and the socket has not taken.
+    owed: Bytes,
     gets_long_answers: bool,
     head_timer: Deadline,
     /// It has passed.
@@ -169,6 +182,7 @@ impl Peer {
             receiving: Receiving::Open,
             sending: Sending::Open,
             stream: None,
+            owed: Bytes::new(),
             gets_long_answers: false,
             head_timer: Deadline::new(limits.head_wait_max),
             head_is_late: false,
@@ -377,8 +391,11 @@ impl Exchange {
         self.0.0.lock().gets_long_answers = true;
     }
 
-    /// The answer is this stream.
-    pub(super) fn streams(&self, stream: Watch) {
+    /// The answer is this stream, which is sent in chunks or as it is.
+    pub(super) fn streams(&self, stream: Watch, chunked: bool) {
+        if chunked {
+            stream.leads_to(self.0.downgrade().0);
+        }
         let mut state = self.0.0.lock();
         state.transport.hold_little();
         state.stream = Some(stream);
@@ -479,6 +496,7 @@ impl AsyncWrite for Peer {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         step_aside();
         let state = &mut *self.0.lock();
+        ready!(state.poll_owed(context))?;
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(bytes.len()));
         }
@@ -505,6 +523,7 @@ impl AsyncWrite for Peer {
         }
         step_aside();
         let state = &mut *self.0.lock();
+        ready!(state.poll_owed(context))?;
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(length));
         }
@@ -514,14 +533,19 @@ impl AsyncWrite for Peer {
 
     fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let state = &mut *self.0.lock();
+        ready!(state.poll_owed(context))?;
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(()));
         }
-        Pin::new(&mut state.transport).poll_flush(context)
+        ready!(Pin::new(&mut state.transport).poll_flush(context))?;
+        // hyper does this when it has written all that it holds.
+        state.stream.iter().for_each(Watch::flushed);
+        Poll::Ready(Ok(()))
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let state = &mut *self.0.lock();
+        ready!(state.poll_owed(context))?;
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(()));
         }

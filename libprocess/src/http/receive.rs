@@ -98,6 +98,7 @@ impl Receiver {
         let this = Arc::clone(self);
         let exchange = self.peer.exchange();
         let (head, body) = request.into_parts();
+        let version = head.version;
         let packs = head.method != Method::HEAD && accept::accepts_encoding(&head.headers, "gzip");
         let answering = async move {
             let responded = match begun {
@@ -112,7 +113,7 @@ impl Receiver {
             };
             let response = if packs { pack(response).await } else { response };
             let close = close || streamed.as_ref().is_some_and(|body| !body.is_read());
-            Ok(finish(response, close, exchange, streamed))
+            Ok(finish(response, version, close, exchange, streamed))
         };
         answering.boxed()
     }

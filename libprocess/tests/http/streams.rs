@@ -1,5 +1,7 @@
 //! Answers that go on.
 
+use std::io::Read;
+
 use super::support::{PATIENCE, STREAM_BYTES_MAX, Server};
 use bytes::Bytes;
 use tokio::time::timeout;
@@ -42,4 +44,64 @@ async fn failed_stream_ends_without_its_last_chunk() {
     assert_eq!(raw.chunk().await, b"event");
     writer.fail("on purpose");
     raw.assert_closed().await;
+}
+
+/// The server has no thread but that of the test, which does not let it go on.
+#[tokio::test]
+async fn chunks_that_are_written_together_leave_without_the_task_of_the_connection() {
+    let mut server = Server::start().await;
+    let (raw, writer) = server.open_stream().await;
+    let mut socket = raw.0.into_inner().into_std().unwrap();
+    socket.set_nonblocking(false).unwrap();
+    socket.set_read_timeout(Some(PATIENCE)).unwrap();
+    for _ in 0..2 {
+        assert!(writer.write_all(["one", "", "twelve bytes"].map(Bytes::from)));
+        let expected = b"3\r\none\r\nC\r\ntwelve bytes\r\n";
+        let mut read = vec![0; expected.len()];
+        socket.read_exact(&mut read).unwrap();
+        assert_eq!(read, expected);
+    }
+}
+
+/// Again and again the socket takes a part of what the writer sends, or nothing, and the connection has to go on.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn chunks_stay_whole_and_in_order_whoever_sends_them() {
+    const CHUNKS: usize = 4_000;
+    let chunk = |number: usize| Bytes::from(vec![number as u8; 1 + number * 7_919 % 9_000]);
+    let mut server = Server::start().await;
+    let (mut raw, writer) = server.open_stream().await;
+    let (mut written, mut read) = (0, 0);
+    while read < CHUNKS {
+        // Until the socket is full.
+        while written < CHUNKS && writer.is_drained() {
+            let (one, other) = (chunk(written), chunk(written + 1));
+            let is_taken = match written % 202 {
+                0 => writer.write(one) && writer.write_all([other]),
+                _ => writer.write_all([one, other]),
+            };
+            assert!(is_taken);
+            written += 2;
+        }
+        if written == CHUNKS {
+            writer.close();
+        }
+        for number in read..written {
+            assert!(raw.chunk().await == chunk(number), "chunk {number}");
+        }
+        read = written;
+    }
+    assert_eq!(raw.chunk().await, b"");
+    raw.assert_kept_open().await;
+}
+
+#[tokio::test]
+async fn client_of_http_1_0_gets_what_is_written_together_as_it_is() {
+    let mut server = Server::start().await;
+    let mut raw = server.raw().await;
+    raw.send("GET /open HTTP/1.0\r\n\r\n").await;
+    let writer = server.opened().await;
+    assert_eq!(raw.head().await.header("transfer-encoding"), None);
+    assert!(writer.write_all(["one", "two"].map(Bytes::from)));
+    writer.close();
+    assert_eq!(raw.rest().await, b"onetwo");
 }

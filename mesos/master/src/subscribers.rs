@@ -5,6 +5,7 @@
 //! read costs nothing but a place on the tape, and when that is full, the connection.
 
 mod herald;
+mod shifts;
 mod tape;
 
 use libprocess::http::Response;

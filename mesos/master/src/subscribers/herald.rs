@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::time::Duration;
 
 use bytes::Bytes;
 use libprocess::metrics::{Counter, Gauge, Metrics};
@@ -14,6 +13,7 @@ use mesos_daemon::stream::{EventStream, record};
 use stout::Time;
 use tracing::{info, warn};
 
+use super::shifts::Shifts;
 use super::tape::Tape;
 use crate::authorization::Visibility;
 use crate::draft::Document;
@@ -30,12 +30,6 @@ const PORTION_BYTES: usize = 1 << 20;
 /// since its last one: writing to so many connections costs more than what is written.
 const PROMPT_MAX: usize = 16;
 
-/// They do so in shifts, one after the other. If all had their turn at once, the last would wait for all others, too.
-const SHIFTS: u64 = 9;
-
-/// How long a shift lasts: a tick of the clock.
-const SHIFT: Duration = Duration::from_millis(1);
-
 /// Tells subscribers what happens.
 pub(super) struct Herald {
     master: Pid<MasterProcess>,
@@ -43,11 +37,8 @@ pub(super) struct Herald {
     /// How many bytes of events are kept for those who have not read them yet.
     bytes_max: usize,
     last_id: u64,
-    /// The shift that comes next, and when it may begin.
-    shift: u64,
-    shift_at: Time,
-    /// How many shifts are to come until all have heard everything. While there are any, a timer is set for the next one.
-    shifts_owed: u64,
+    /// While they go round, the next one is on its way.
+    shifts: Shifts,
     subscribed: Option<Gauge>,
     cut_off: Option<Counter>,
 }
@@ -148,9 +139,7 @@ impl Herald {
             channels: Vec::new(),
             bytes_max,
             last_id: 0,
-            shift: 0,
-            shift_at: Time::EPOCH,
-            shifts_owed: 0,
+            shifts: Shifts::new(),
             subscribed: subscribed.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
             cut_off: cut_off.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
         }
@@ -262,24 +251,17 @@ impl Herald {
         }
         if self.len() <= PROMPT_MAX {
             self.tell(cx, |_| true);
-        } else if std::mem::replace(&mut self.shifts_owed, SHIFTS) == 0 {
-            self.shift_at = self.shift_at.max(cx.now());
-            self.await_shift(cx);
+        } else if let Some(due) = self.shifts.owe_all(cx.now()) {
+            await_shift(cx, due);
         }
     }
 
-    fn await_shift(&self, cx: &Context<Self>) {
-        cx.delay(self.shift_at.checked_duration_since(cx.now()).unwrap_or_default(), |herald, cx| {
-            let shift = herald.shift;
-            herald.tell(cx, |id| id % SHIFTS == shift);
-            // From when it was due: timers are a little late, which is not to add up.
-            herald.shift_at = (herald.shift_at + SHIFT).max(cx.now());
-            herald.shift = (shift + 1) % SHIFTS;
-            herald.shifts_owed -= 1;
-            if herald.shifts_owed > 0 {
-                herald.await_shift(cx);
-            }
-        });
+    fn work_shift(&mut self, cx: &mut Context<Self>) {
+        let (shift, next) = self.shifts.begin(cx.now());
+        self.tell(cx, |id| shift.has(id));
+        if let Some(due) = next {
+            await_shift(cx, due);
+        }
     }
 
     /// Tells those whose turn it is what is new.
@@ -314,6 +296,14 @@ impl Channel {
             }
         }
         late
+    }
+}
+
+fn await_shift(cx: &Context<Herald>, due: Time) {
+    match due.checked_duration_since(cx.now()).filter(|wait| !wait.is_zero()) {
+        Some(wait) => drop(cx.delay(wait, Herald::work_shift)),
+        // A timer would wait for the next tick.
+        None => cx.pid().tell(Herald::work_shift),
     }
 }
 
