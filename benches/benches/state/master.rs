@@ -77,6 +77,7 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let flags =
         Flags { max_completed_tasks_per_framework: cluster::completed_tasks(count), ..Flags::default() };
     allow_connections();
+    crate::HEAP.purge_in_background().expect("threads can be started");
     child::serve(async move {
         let (node, master) = mesos_benches::master::start(flags).await;
         let pid = Upid::new("master", node.address());

@@ -110,6 +110,9 @@ where
         }
         Ok(Parsed::Flags { flags, warnings }) => {
             warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
+            if let Err(error) = crate::HEAP.purge_in_background() {
+                note(&format!("warning: no thread can be started to give back free memory: {error}"));
+            }
             match crate::runtime().and_then(|runtime| runtime.block_on(run(flags))) {
                 Ok(code) => code,
                 Err(error) => output::failure(&error),

@@ -13,8 +13,10 @@
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::ffi::{c_int, c_long};
-use std::io::Read;
+use std::io::{self, Read};
 use std::sync::atomic::{AtomicU8, Ordering};
+use std::thread;
+use std::time::Duration;
 
 use mimalloc::MiMalloc;
 
@@ -34,13 +36,15 @@ const MIMALLOC: u8 = 3;
 /// `mi_option_purge_delay`, which the crate has no name for.
 const PURGE_DELAY: c_int = 15;
 
-/// For so many milliseconds what is free stays with the process, unless `MIMALLOC_PURGE_DELAY` says otherwise. To give it
-/// back holds up whichever thread allocates next, and with mimalloc's one second a master whose state is polled does so all
-/// the time, only to have the same pages cleared again.
-const PURGE_DELAY_MILLIS: c_long = 30_000;
+/// After so many milliseconds mimalloc gives back what is free, unless `MIMALLOC_PURGE_DELAY` says otherwise. With its own one
+/// second a master whose state is polled does so all the time, only to have the same pages cleared again.
+const PURGE_DELAY_MILLIS: c_long = 60_000;
 
 unsafe extern "C" {
     fn mi_option_set_default(option: c_int, value: c_long);
+    safe fn mi_option_get(option: c_int) -> c_long;
+    safe fn mi_thread_init();
+    safe fn mi_collect(force: bool);
 }
 
 impl Heap {
@@ -48,6 +52,29 @@ impl Heap {
     #[must_use]
     pub const fn new() -> Self {
         Self { choice: AtomicU8::new(OPEN) }
+    }
+
+    /// Starts a thread that gives free memory back to the system every 30 seconds, if this is a daemon.
+    ///
+    /// Without it whichever thread allocates next does so, and stands still for 10 ms and more for each gigabyte; and a daemon
+    /// that has nothing to do keeps all of it.
+    ///
+    /// # Errors
+    ///
+    /// The system gives no thread.
+    pub fn purge_in_background(&self) -> io::Result<()> {
+        let delay = if self.is_mimalloc() { mi_option_get(PURGE_DELAY) } else { 0 };
+        // Else it is to be done nearly at once, or never.
+        if let Ok(millis @ 1_000..) = u64::try_from(delay) {
+            thread::Builder::new().name("heap".to_owned()).spawn(move || {
+                loop {
+                    // Before anybody else would.
+                    thread::sleep(Duration::from_millis(millis) / 2);
+                    purge();
+                }
+            })?;
+        }
+        Ok(())
     }
 
     #[inline]
@@ -66,6 +93,12 @@ impl Heap {
         let choice = if pass(OPEN, CHOOSING).is_ok() && is_daemon() { MIMALLOC } else { SYSTEM };
         pass(CHOOSING, choice).err().unwrap_or(choice) == MIMALLOC
     }
+}
+
+fn purge() {
+    // For a thread that it does not know it does nothing.
+    mi_thread_init();
+    mi_collect(true);
 }
 
 /// Says whether the program is a daemon, and sets mimalloc up if so.
@@ -148,11 +181,30 @@ mod tests {
     /// No other option has this default.
     #[test]
     fn number_of_the_option_is_that_of_the_delay() {
-        unsafe extern "C" {
-            fn mi_option_get(option: c_int) -> c_long;
-        }
-        // SAFETY: it takes a number, and no test changes an option.
-        assert_eq!(unsafe { mi_option_get(PURGE_DELAY) }, 1000);
+        assert_eq!(mi_option_get(PURGE_DELAY), 1000);
+    }
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn what_one_thread_has_freed_is_given_back_by_another() {
+        const MIB: usize = 1 << 20;
+        let held_mib = || {
+            let status = std::fs::read_to_string("/proc/self/status").unwrap();
+            let line = status.lines().find_map(|line| line.strip_prefix("VmRSS:")).unwrap();
+            line.trim().trim_end_matches(" kB").parse::<usize>().unwrap() >> 10
+        };
+        let layout = Layout::array::<u8>(64 * MIB).unwrap();
+        // SAFETY: the block is written within its size, and freed once, as it was allocated.
+        let full = unsafe {
+            let block = MiMalloc.alloc(layout);
+            assert!(!block.is_null());
+            std::hint::black_box(block).write_bytes(1, layout.size());
+            let full = held_mib();
+            MiMalloc.dealloc(block, layout);
+            full
+        };
+        thread::spawn(purge).join().unwrap();
+        assert!(held_mib() + 32 < full, "{} of {full}", held_mib());
     }
 
     #[test]
