@@ -38,6 +38,7 @@ async fn bodies_of_1024_bytes_are_packed_for_those_who_take_it() {
         let mut text = String::new();
         if packed {
             assert!(body.len() < 1024);
+            assert_eq!(head.header("vary"), Some("Accept-Encoding"));
             GzDecoder::new(&body[..]).read_to_string(&mut text).unwrap();
         } else {
             text = String::from_utf8(body).unwrap();

@@ -40,6 +40,8 @@ fn master_of_the_configuration_is_asked() {
     let refused = finish(mesos(&scratch).arg("agents").env("MESOS_CONFIG", &wrong));
     assert_eq!(refused.code, Some(2));
     assert!(refused.stderr.contains(&wrong) && refused.stderr.contains("mastr"), "{}", refused.stderr);
+    let help = finish(mesos(&scratch).args(["agents", "--help"]).env("MESOS_CONFIG", &wrong));
+    assert!(help.code == Some(0) && help.stdout.contains("--master"), "{help:?}");
 }
 
 #[test]

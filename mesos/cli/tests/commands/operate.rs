@@ -102,15 +102,17 @@ fn events_are_printed_as_they_happen() {
 #[test]
 fn list_is_printed_again_and_again() {
     let cluster = shared();
-    for (words, header) in [
-        (["agent", "list"], "HOSTNAME"),
-        (["quota", "list"], "GUARANTEE"),
-        (["weights", "list"], "WEIGHT"),
-        (["maintenance", "status"], "HOSTNAME"),
-        (["state", "--json"], "GET_STATE"),
+    let (master, agent) = (["--master", cluster.master()], ["--agent", cluster.agent(0)]);
+    for (words, daemon, header) in [
+        (["agent", "list"], master, "HOSTNAME"),
+        (["quota", "list"], master, "GUARANTEE"),
+        (["weights", "list"], master, "WEIGHT"),
+        (["maintenance", "status"], master, "HOSTNAME"),
+        (["state", "--json"], master, "GET_STATE"),
+        (["containers", "list"], agent, "EXECUTOR"),
     ] {
         let mut command = mesos(&cluster.scratch);
-        command.args(words).args(["--watch=10ms", "--master", cluster.master()]);
+        command.args(words).arg("--watch=10ms").args(daemon);
         let mut watch = Daemon::spawn(&cluster.scratch, "watch", command);
         watch.until_printed("three lists", |output| (output.matches(header).count() >= 3).then_some(()));
         watch.signal(Signal::SIGINT);

@@ -78,6 +78,24 @@ async fn numbers_follow_what_happens() {
     rig.node.shutdown().await;
 }
 
+/// More than are summed up on the spot.
+#[tokio::test]
+async fn resources_of_many_agents_are_summed_up() {
+    let rig = Rig::start().await;
+    rig.recovered().await;
+    let mut agents = Vec::new();
+    for count in [70, 71] {
+        while agents.len() < count {
+            agents.push(Peer::agent(&rig, "cpus:2;mem:100").await);
+        }
+        let snapshot = rig.node.metrics().snapshot(None).await;
+        let sums =
+            ["slaves_active", "cpus_total", "mem_total"].map(|name| snapshot[&format!("master/{name}")]);
+        assert_eq!(sums, [1.0, 2.0, 100.0].map(|each| each * count as f64));
+    }
+    rig.node.shutdown().await;
+}
+
 #[tokio::test]
 async fn messages_of_a_principal_are_counted_while_it_has_a_framework() {
     let rig = Rig::start().await;
