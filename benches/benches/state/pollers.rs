@@ -1,6 +1,7 @@
 //! Readers that never pause.
 
 use std::process::ExitCode;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
@@ -33,16 +34,27 @@ const HANDLING_P99_TIMES_MAX: f64 = 1.5;
 /// With and without them takes turns so often: what else the machine does shows in the slowest of a hundred first.
 const ROUNDS: usize = 11;
 
+/// So often the readers tell how many bytes they have read.
+const TELLING_PAUSE: Duration = Duration::from_millis(200);
+static READ: AtomicUsize = AtomicUsize::new(0);
+
 pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
     let mut pollers = Child::start([FLAG, &master.address]);
     // All of them have read the state once.
     pollers.line();
+    let mut seconds = 0.0;
     let mut turn = |signal| {
         pollers.signal(signal);
-        (health(master), master.handling(cluster::now()))
+        let begun = cluster::now();
+        let figures = (health(master), master.handling(cluster::now()));
+        if signal == Signal::SIGCONT {
+            seconds += cluster::now() - begun;
+        }
+        figures
     };
     let rounds = (0..if quick { 1 } else { ROUNDS }).map(|_| (turn(Signal::SIGSTOP), turn(Signal::SIGCONT)));
     let (alone, polled): (Vec<_>, Vec<_>) = rounds.unzip();
+    let rate = bytes_read(&mut pollers) / 1e9 / seconds;
     println!("{:<14}{:>12}{:>12}{:>12}", "readers", "update, us", "its p99", "/health, ms");
     let [(_, alone), (health, polled)] = [(0, alone), (POLLERS, polled)].map(|(readers, rounds)| {
         let (health, handling): (Vec<f64>, Vec<Handling>) = rounds.into_iter().unzip();
@@ -54,11 +66,23 @@ pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
         );
         (health, p99)
     });
-    println!();
+    println!("Together they have read {rate:.2} GB a second.\n");
     vec![
         Limit::AtMost(HEALTH_MEDIAN_MAX).bar("state/polled/health_median_ms", health),
         Limit::AtMost(HANDLING_P99_TIMES_MAX).bar("state/polled/update_p99_times", polled / alone),
     ]
+}
+
+/// How much the readers have read by now, after their first answers.
+fn bytes_read(pollers: &mut Child) -> f64 {
+    let now = cluster::now();
+    loop {
+        let line = pollers.line();
+        let (time, bytes) = line.split_once(' ').expect("it prints two numbers");
+        if time.parse::<f64>().expect("it is a time") >= now {
+            return bytes.parse().expect("it is a number");
+        }
+    }
 }
 
 /// The median of the milliseconds that `/health` takes.
@@ -90,11 +114,17 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
             client.ask(&Question::get("/state"));
             read.send(()).expect("somebody counts");
             loop {
-                client.ask(&Question::get("/state"));
+                READ.fetch_add(client.ask(&Question::get("/state")), Ordering::Relaxed);
             }
         });
     }
     has_read.iter().take(POLLERS).for_each(drop);
     println!("reading");
+    thread::spawn(|| {
+        loop {
+            thread::sleep(TELLING_PAUSE);
+            println!("{} {}", cluster::now(), READ.load(Ordering::Relaxed));
+        }
+    });
     child::serve(async {})
 }

@@ -2,19 +2,31 @@
 //!
 //! To hand a long answer to the kernel takes a processor for as long as the other side can read it, and those who want one
 //! want the next one soon. So from its first long answer on, a connection is served by a thread that lets all others go
-//! first: requests of other connections, and the processes, do not notice.
+//! first: requests of other connections, and the processes, do not notice. On a machine with fewer than four cores it also
+//! [rests](rest) while it has several to serve.
 
+mod rest;
+
+use std::cell::RefCell;
 use std::future::poll_fn;
+use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::sync::OnceLock;
 use std::task::Poll;
+use std::thread;
+use std::time::Instant;
 
 use tokio::runtime::{Builder, Handle, Runtime};
-use tokio::task::JoinSet;
+use tokio::task::{self, JoinSet};
 use tracing::warn;
 
+use self::rest::Rest;
 use super::peer::Peer;
 use crate::runtime::give_way;
+
+thread_local! {
+    static REST: RefCell<Rest<task::Id>> = RefCell::new(Rest::new(thread::available_parallelism().map_or(1, NonZero::get)));
+}
 
 /// Serves a connection to its end.
 pub(super) async fn serve(peer: Peer, connection: impl Future<Output = ()> + Send + 'static) {
@@ -32,8 +44,13 @@ pub(super) async fn serve(peer: Peer, connection: impl Future<Output = ()> + Sen
     // Who answers the requests is still to find the runtime of the node.
     let home = Handle::current();
     let served = poll_fn(move |context| {
-        let _home = home.enter();
-        connection.as_mut().poll(context)
+        let (_home, begun) = (home.enter(), Instant::now());
+        let polled = connection.as_mut().poll(context);
+        if let Some(rest) = REST.with_borrow_mut(|rest| rest.after(task::id(), begun.elapsed())) {
+            // With all that it serves.
+            thread::sleep(rest);
+        }
+        polled
     });
     // The connection ends with this future.
     let mut moved = JoinSet::new();

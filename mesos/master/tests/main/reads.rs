@@ -102,6 +102,7 @@ async fn long_state_is_packed_for_who_takes_that() {
     assert_eq!(plain.headers["content-length"], &*plain.body.len().to_string());
     let packed = rig.ask(Method::GET, "/state", &[("Accept-Encoding", "gzip")], Vec::new()).await;
     assert_eq!(packed.headers["content-encoding"], "gzip");
+    assert_eq!([&plain.headers["vary"], &packed.headers["vary"]], ["Accept-Encoding"; 2]);
     let mut unpacked = String::new();
     flate2::read::GzDecoder::new(&packed.body[..]).read_to_string(&mut unpacked).unwrap();
     assert_eq!(unpacked, plain.text());
@@ -206,6 +207,20 @@ async fn many_readers_at_once_all_get_an_answer_of_their_time() {
         let answers = futures::future::join_all((0..20).map(|_| rig.get("/state"))).await;
         for answer in answers {
             assert_eq!(answer.json()["frameworks"].as_array().unwrap().len(), count);
+        }
+    }
+    rig.node.shutdown().await;
+}
+
+/// They are made to wait for each other, and never given what was written before they asked.
+#[tokio::test]
+async fn readers_that_ask_together_again_and_again_see_all_that_has_happened() {
+    let rig = Rig::start().await;
+    let mut schedulers = Vec::new();
+    for _ in 0..20 {
+        schedulers.push(rig.framework().await);
+        for state in futures::future::join_all([(); 8].map(|()| rig.get("/state"))).await {
+            assert_eq!(state.json()["frameworks"].as_array().unwrap().len(), schedulers.len());
         }
     }
     rig.node.shutdown().await;
