@@ -39,6 +39,8 @@ pub(super) struct Herald {
     last_id: u64,
     /// While they go round, the next one is on its way.
     shifts: Shifts,
+    /// Whether it is about to tell all of them.
+    tells_all: bool,
     subscribed: Option<Gauge>,
     cut_off: Option<Counter>,
 }
@@ -125,8 +127,13 @@ impl Process for Herald {
     const ID_PREFIX: &'static str = "herald";
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
-        let subscribers = self.channels.iter().flat_map(|channel| channel.subscribers.values());
-        subscribers.for_each(|subscriber| subscriber.stream.close());
+        for Channel { tape, subscribers, .. } in &mut self.channels {
+            for subscriber in subscribers.values_mut() {
+                // Its turn will not come any more.
+                subscriber.feed(tape);
+                subscriber.stream.close();
+            }
+        }
     }
 }
 
@@ -140,6 +147,7 @@ impl Herald {
             bytes_max,
             last_id: 0,
             shifts: Shifts::new(),
+            tells_all: false,
             subscribed: subscribed.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
             cut_off: cut_off.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
         }
@@ -250,10 +258,18 @@ impl Herald {
             counter.add(cut_off);
         }
         if self.len() <= PROMPT_MAX {
-            self.tell(cx, |_| true);
+            if !std::mem::replace(&mut self.tells_all, true) {
+                // Behind what else has happened by now: a burst leaves together, and does not pile up before the herald.
+                cx.pid().tell(Self::tell_all);
+            }
         } else if let Some(due) = self.shifts.owe_all(cx.now()) {
             await_shift(cx, due);
         }
+    }
+
+    fn tell_all(&mut self, cx: &mut Context<Self>) {
+        self.tells_all = false;
+        self.tell(cx, |_| true);
     }
 
     fn work_shift(&mut self, cx: &mut Context<Self>) {
