@@ -51,3 +51,92 @@ impl State {
         Poll::Ready(Ok(()))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use futures::FutureExt;
+    use tokio::io::{AsyncRead, AsyncWriteExt, ReadBuf};
+
+    use super::*;
+    use crate::http::peer::{Peer, Transport};
+    use crate::http::{Limits, pipe};
+
+    const FRAMED: &[u8] = b"3\r\none\r\n3\r\ntwo\r\n";
+
+    /// Takes so many bytes at once, and two in each usual write.
+    struct Narrow {
+        at_once: usize,
+        sent: Arc<Mutex<Vec<u8>>>,
+    }
+
+    impl Narrow {
+        fn take(&self, bytes: &[u8], most: usize) -> usize {
+            let taken = &bytes[..most.min(bytes.len())];
+            self.sent.lock().extend_from_slice(taken);
+            taken.len()
+        }
+    }
+
+    impl Transport for Narrow {
+        fn reset(&self) {}
+
+        fn poll_first_byte(&self, _: &mut Context<'_>) -> Poll<()> {
+            Poll::Pending
+        }
+
+        fn unread_bytes_max(&self) -> usize {
+            0
+        }
+
+        fn write_at_once(&self, bytes: &[u8]) -> usize {
+            self.take(bytes, self.at_once)
+        }
+    }
+
+    impl AsyncRead for Narrow {
+        fn poll_read(self: Pin<&mut Self>, _: &mut Context<'_>, _: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
+            Poll::Pending
+        }
+    }
+
+    impl AsyncWrite for Narrow {
+        fn poll_write(self: Pin<&mut Self>, _: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+            Poll::Ready(Ok(self.take(bytes, 2)))
+        }
+
+        fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
+            Poll::Ready(Ok(()))
+        }
+
+        fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
+            Poll::Ready(Ok(()))
+        }
+    }
+
+    #[tokio::test]
+    async fn what_was_begun_is_sent_before_anything_else() {
+        for at_once in 1..FRAMED.len() {
+            for then in ["write", "flush", "shutdown"] {
+                let sent = Arc::default();
+                let mut peer = Peer::new(Narrow { at_once, sent: Arc::clone(&sent) }, &Limits::default());
+                let ((writer, mut reader), exchange) = (pipe(100), peer.exchange());
+                exchange.streams(reader.watch(), true);
+                assert!(reader.read().now_or_never().is_none());
+                peer.flush().await.unwrap();
+                assert!(writer.write_all(["one", "two"].map(Bytes::from)));
+                assert!(writer.write_all([Bytes::from("three")]));
+                assert_eq!(*sent.lock(), FRAMED[..at_once]);
+                assert_eq!(reader.read().await, Some(Ok(Bytes::from("three"))));
+                let (done, after) = match then {
+                    "write" => (peer.write_all(b"more").await, &b"more"[..]),
+                    "flush" => (peer.flush().await, &b""[..]),
+                    _ => (peer.shutdown().await, &b""[..]),
+                };
+                done.unwrap();
+                assert_eq!(*sent.lock(), [FRAMED, after].concat(), "{at_once} bytes, then {then}");
+            }
+        }
+    }
+}
