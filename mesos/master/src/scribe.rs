@@ -7,7 +7,7 @@
 
 mod flights;
 
-use std::collections::{HashMap, HashSet, VecDeque};
+use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ const PAGES_MAX: usize = 2;
 const WORKS_MAX: usize = 2;
 
 /// A page that several want rests for so many times as long as it took to write, up to a bound: those who poll it without a pause
-/// keep a quarter of a processor writing, and not all of one.
+/// keep a thread writing for about a quarter of the time, and not always.
 const REST_PER_WORK: u32 = 3;
 const REST_MAX: Duration = Duration::from_secs(1);
 
@@ -124,7 +124,8 @@ pub(crate) struct Scribe {
     kept: HashMap<Page, Kept>,
     pages: Flights<Order, Promise<Document>>,
     writing: usize,
-    resting: HashSet<Page>,
+    /// Once for each rest that is not over: a page may have been written in two ways at a time.
+    resting: Vec<Page>,
     works: VecDeque<Work>,
     working: usize,
     /// Whether it will look for what nobody has asked for.
@@ -142,7 +143,7 @@ impl Scribe {
             kept: HashMap::new(),
             pages: Flights::new(),
             writing: 0,
-            resting: HashSet::new(),
+            resting: Vec::new(),
             works: VecDeque::new(),
             working: 0,
             tidies: false,
@@ -223,9 +224,12 @@ impl Scribe {
     }
 
     fn let_rest(&mut self, cx: &Context<Self>, page: Page, time: Duration) {
-        if !time.is_zero() && self.resting.insert(page) {
+        if !time.is_zero() {
+            self.resting.push(page);
             cx.delay(time, move |scribe, cx| {
-                scribe.resting.remove(&page);
+                if let Some(at) = scribe.resting.iter().position(|other| *other == page) {
+                    scribe.resting.swap_remove(at);
+                }
                 scribe.write_on(cx);
             });
         }

@@ -5,13 +5,13 @@
 
 use std::time::Duration;
 
-/// Several answers at a time take one processor of so many. One alone is sent as quickly as can be.
+/// Several answers at a time take about one processor of so many. One alone is sent as quickly as can be.
 const CORES_PER_CORE: u32 = 4;
 
 /// No rest is shorter: it would not be worth going to sleep for.
 const REST_MIN: Duration = Duration::from_millis(2);
 
-/// A turn that seems longer has waited for its processor, which was rest enough.
+/// A turn that seems longer has most likely waited for its processor, which was rest enough.
 const TURN_MAX: Duration = Duration::from_millis(1);
 
 /// The rest that the thread owes to the machine.
