@@ -6,6 +6,7 @@
 
 mod herald;
 mod shifts;
+mod subscriber;
 mod tape;
 
 use libprocess::http::Response;

@@ -3,17 +3,16 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use bytes::Bytes;
 use libprocess::metrics::{Counter, Gauge, Metrics};
 use libprocess::{Context, FutureError, Pid, Process};
 use mesos_api::media::ContentType;
-use mesos_api::v1::master::{Event, event};
 use mesos_cluster::Observation;
 use mesos_daemon::stream::{EventStream, record};
 use stout::Time;
 use tracing::{info, warn};
 
 use super::shifts::Shifts;
+use super::subscriber::Subscriber;
 use super::tape::Tape;
 use crate::authorization::Visibility;
 use crate::draft::Document;
@@ -22,9 +21,6 @@ use crate::perform::HEARTBEAT_INTERVAL;
 use crate::process::MasterProcess;
 use crate::scribe::{Order, Page};
 use crate::view::View;
-
-/// A connection is given about so much at a time, and then more once it has taken that.
-const PORTION_BYTES: usize = 1 << 20;
 
 /// So many subscribers hear of everything at once. More of them take turns, and each hears together what has happened
 /// since its last one: writing to so many connections costs more than what is written.
@@ -51,76 +47,6 @@ struct Channel {
     visibility: Visibility,
     tape: Tape,
     subscribers: BTreeMap<u64, Subscriber>,
-}
-
-struct Subscriber {
-    stream: Arc<EventStream>,
-    beginning: Beginning,
-    /// Its place on the tape.
-    next: u64,
-    /// Whether more is there for it than it has taken yet; it tells when it wants to go on.
-    behind: bool,
-}
-
-/// What comes before the events on the tape.
-enum Beginning {
-    /// The state is being written out.
-    Awaited,
-    /// The record of the state, from this part on, and then a heartbeat.
-    Sent {
-        head: Option<Bytes>,
-        state: Document,
-        next: usize,
-    },
-    Over,
-}
-
-impl Beginning {
-    fn new(state: Document) -> Self {
-        // A record is one chunk of HTTP, on which some clients depend; one that large clusters have is many.
-        if let [whole] = &**state.parts() {
-            let head = Some(mesos_api::recordio::encode(whole).into());
-            return Self::Sent { head, next: 1, state };
-        }
-        let length: usize = state.parts().iter().map(Bytes::len).sum();
-        Self::Sent { head: Some(format!("{length}\n").into()), next: 0, state }
-    }
-
-    fn next(&mut self, content_type: ContentType) -> Option<Bytes> {
-        let Self::Sent { head, state, next } = self else { return None };
-        if let Some(head) = head.take() {
-            return Some(head);
-        }
-        if let Some(part) = state.parts().get(*next) {
-            *next += 1;
-            return Some(part.clone());
-        }
-        *self = Self::Over;
-        Some(heartbeat(content_type))
-    }
-}
-
-impl Subscriber {
-    /// Sends what there is, as far as it takes that. Says whether there may be more for it.
-    fn feed(&mut self, tape: &Tape) -> bool {
-        if !self.stream.is_drained() {
-            return true;
-        }
-        let Self { stream, beginning, next, .. } = self;
-        let mut bytes = 0;
-        let portion = std::iter::from_fn(|| {
-            let record = match beginning {
-                _ if bytes >= PORTION_BYTES => return None,
-                Beginning::Awaited => return None,
-                Beginning::Sent { .. } => beginning.next(stream.content_type())?,
-                Beginning::Over => tape.at(*next).inspect(|_| *next += 1)?.clone(),
-            };
-            bytes += record.len();
-            Some(record)
-        });
-        // That it is gone is noticed elsewhere.
-        stream.send_records(portion) && bytes >= PORTION_BYTES
-    }
 }
 
 impl Process for Herald {
@@ -166,9 +92,7 @@ impl Herald {
         info!(subscriber = id, "an operator subscribed");
         cx.run(stream.closed(), move |herald, _cx, ()| herald.left(id));
         let channel = self.channel(content_type, &visibility);
-        let next = channel.tape.end();
-        let (stream, beginning) = (Arc::new(stream), Beginning::Awaited);
-        channel.subscribers.insert(id, Subscriber { stream, beginning, next, behind: false });
+        channel.subscribers.insert(id, Subscriber::new(stream, channel.tape.end()));
         self.count();
         let scribe = view.identity.scribe.clone();
         let order = Order { page: Page::Subscribed(content_type), packed: false, view, visibility };
@@ -196,7 +120,7 @@ impl Herald {
     fn begin(&mut self, cx: &mut Context<Self>, id: u64, state: Result<Document, FutureError>) {
         let Some((_, subscriber)) = self.find(id) else { return };
         match state {
-            Ok(state) => subscriber.beginning = Beginning::new(state),
+            Ok(state) => subscriber.begin(state),
             Err(error) => return subscriber.stream.fail(&format!("failed to write out the state: {error}")),
         }
         self.feed(cx, id);
@@ -212,11 +136,12 @@ impl Herald {
         }
     }
 
-    /// A heartbeat for who has heard everything; others know that the stream lives.
+    /// A heartbeat, now or when it has taken what it was sent.
     fn beat(&mut self, cx: &mut Context<Self>, id: u64) {
         let Some((_, subscriber)) = self.find(id) else { return };
-        if !subscriber.behind && subscriber.stream.is_drained() {
-            subscriber.stream.send_record(heartbeat(subscriber.stream.content_type()));
+        subscriber.is_owed_heartbeat = true;
+        if !subscriber.behind {
+            self.feed(cx, id);
         }
         cx.delay(HEARTBEAT_INTERVAL, move |herald, cx| herald.beat(cx, id));
     }
@@ -305,9 +230,7 @@ impl Channel {
         for (id, subscriber) in &mut self.subscribers {
             if !self.tape.reaches(subscriber.next) {
                 warn!(subscriber = id, "cutting off an operator who does not read what happens");
-                subscriber.stream.fail("more happened than is kept for who does not read it");
-                // Once.
-                subscriber.next = u64::MAX;
+                subscriber.cut_off();
                 late += 1;
             }
         }
@@ -327,8 +250,4 @@ fn await_shift(cx: &Context<Herald>, due: Time) {
 fn wait_for(cx: &Context<Herald>, id: u64, stream: &Arc<EventStream>) {
     let stream = Arc::clone(stream);
     cx.run(async move { stream.drained().await }, move |herald, cx, ()| herald.feed(cx, id));
-}
-
-fn heartbeat(content_type: ContentType) -> Bytes {
-    record(content_type, &Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() })
 }

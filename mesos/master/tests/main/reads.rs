@@ -264,7 +264,7 @@ async fn subscribers_hear_of_each_framework_once_while_others_come() {
 }
 
 #[tokio::test]
-async fn subscriber_that_does_not_read_is_cut_off_and_counted() {
+async fn subscriber_that_does_not_read_is_told_cut_off_and_counted() {
     const EVENT_BYTES: usize = 1 << 20;
     /// More than the buffers of a connection may take in.
     const EVENTS_MAX: usize = 200;
@@ -275,6 +275,8 @@ async fn subscriber_that_does_not_read_is_cut_off_and_counted() {
     rig.recovered().await;
     let call = json!({"type": "SUBSCRIBE"}).to_string().into_bytes();
     let mut silent = Events::new(rig.open(Method::POST, "/api/v1", JSON, call.clone()).await);
+    silent.expect("SUBSCRIBED").await;
+    assert_eq!(silent.next().await["type"], "HEARTBEAT");
     let mut eager = Events::new(rig.open(Method::POST, "/api/v1", JSON, call).await);
     eager.expect("SUBSCRIBED").await;
     let mut agent = Peer::start(&rig, "slave(1)").await;
@@ -287,15 +289,12 @@ async fn subscriber_that_does_not_read_is_cut_off_and_counted() {
         eager.expect("AGENT_ADDED").await;
         assert_eq!(eager.expect("AGENT_REMOVED").await["agent_removed"]["agent_id"]["value"], id);
     }
-    let error = loop {
-        match silent.chunk().await {
-            Some(Ok(_)) => {}
-            Some(Err(error)) => break error,
-            None => panic!("the stream ended well"),
-        }
-    };
-    assert!(!error.is_empty());
-    // The master hears of it when the connection is gone.
+    let mut heard = Vec::new();
+    while let Some(event) = silent.try_next().await {
+        heard.push(event);
+    }
+    assert!(heard.len() < 2 * events, "{} events of {events} agents", heard.len());
+    assert!(heard.last().unwrap()["cut_off"].as_str().unwrap().contains("subscribe again"));
     let left = async {
         while rig.metric("master/operator_event_stream_subscribers").await != Some(1.0) {
             tokio::task::yield_now().await;
