@@ -51,6 +51,8 @@ pub use background::{give_way, step_aside};
 pub use scheduler::{Runnable, Scheduler};
 
 pub(crate) use monitor::{TICK, ticks};
+#[cfg(feature = "http")]
+pub(crate) use pool::cores;
 pub(crate) use slice::Slice;
 pub(crate) use task::Tasks;
 

@@ -9,7 +9,6 @@ mod rest;
 
 use std::cell::RefCell;
 use std::future::poll_fn;
-use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::sync::OnceLock;
 use std::task::Poll;
@@ -22,10 +21,10 @@ use tracing::warn;
 
 use self::rest::Rest;
 use super::peer::Peer;
-use crate::runtime::give_way;
+use crate::runtime::{cores, give_way};
 
 thread_local! {
-    static REST: RefCell<Rest<task::Id>> = RefCell::new(Rest::new(thread::available_parallelism().map_or(1, NonZero::get)));
+    static REST: RefCell<Rest<task::Id>> = RefCell::new(Rest::new(cores()));
 }
 
 /// Serves a connection to its end.

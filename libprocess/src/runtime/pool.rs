@@ -128,7 +128,8 @@ fn wanted(text: Option<&OsStr>) -> io::Result<Option<usize>> {
     Err(io::Error::new(io::ErrorKind::InvalidInput, reason))
 }
 
-fn cores() -> usize {
+/// How many cores the program may use.
+pub(crate) fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, std::num::NonZero::get).min(WORKERS_MAX)
 }
 
