@@ -1,5 +1,6 @@
 //! Text for people: tables, errors, and colour where somebody looks.
 
+use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
 
@@ -60,9 +61,13 @@ pub(crate) fn line(text: &(impl AsRef<[u8]> + ?Sized)) -> anyhow::Result<()> {
 ///
 /// Fails when the output is closed, with [`Closed`] if its reader has gone.
 pub(crate) fn print(bytes: &[u8]) -> anyhow::Result<()> {
+    put(&mut io::stdout().lock(), &harmless(bytes))
+}
+
+/// Bytes as they are for the output: [spelled out](spelled_out) if that is a terminal.
+pub(crate) fn harmless(bytes: &[u8]) -> Cow<'_, [u8]> {
     let text = io::stdout().is_terminal().then(|| std::str::from_utf8(bytes).ok()).flatten();
-    let spelled = text.map(spelled_out);
-    put(&mut io::stdout().lock(), spelled.as_ref().map_or(bytes, String::as_bytes))
+    text.map_or(bytes.into(), |text| spelled_out(text).into_bytes().into())
 }
 
 /// A text with the controls beyond ASCII as the escapes of JSON, in which it then means the same.

@@ -11,7 +11,7 @@ use mesos_api::{ContentType, recordio};
 use crate::api::Api;
 use crate::args::List;
 use crate::interrupt::Interrupts;
-use crate::output::{Stream, plain, write};
+use crate::output::{Stream, harmless, plain, write};
 
 /// The first event has the state of the whole cluster.
 const EVENT_BYTES_MAX: usize = 1 << 30;
@@ -32,7 +32,7 @@ async fn follow(args: &List) -> anyhow::Result<()> {
     while let Some(chunk) = master.chunk(&mut stream).await? {
         for mut event in decoder.push(&chunk).context("the master sends something else than events")? {
             if args.json {
-                event.push(b'\n');
+                event = [&harmless(&event)[..], b"\n"].concat();
             } else {
                 let Some(text) = told(&form.decode(&event)?) else { continue };
                 event = format!("{} {text}\n", time_of_day(SystemTime::now())).into_bytes();
