@@ -65,7 +65,7 @@ impl Storage {
     /// A provider on the plugin in Python, which has 1024 MB, if there is Python.
     fn provider_in_python(&self, version: &str) -> Option<Value> {
         std::fs::create_dir_all(&self.root).unwrap();
-        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../csi/tests/python/plugin.py");
+        let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../storage/csi/tests/python/plugin.py");
         let (root, descriptors) = (&self.root, descriptors(&self.cluster.scratch));
         let mut provider = self.provider_on(&format!(
             "exec {} -B {script} {version} \"${{CSI_ENDPOINT#unix://}}\" {root} {descriptors}",

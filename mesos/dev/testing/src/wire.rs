@@ -25,9 +25,9 @@ static ROWS: LazyLock<Vec<Row>> = LazyLock::new(|| {
         };
         Some(Row { scope: v0(scope), number: number.parse().ok()?, label, kind: v0(kind), name })
     };
-    let v1 = include_str!("../../api/tests/wire/mesos.v1.tsv").lines();
-    let internal = include_str!("../../api/tests/wire/mesos.internal.tsv").lines();
-    let differences = include_str!("../../api/tests/wire/mesos.v0-diff.tsv").lines();
+    let v1 = include_str!("../../../api/tests/wire/mesos.v1.tsv").lines();
+    let internal = include_str!("../../../api/tests/wire/mesos.internal.tsv").lines();
+    let differences = include_str!("../../../api/tests/wire/mesos.v0-diff.tsv").lines();
     v1.chain(internal).chain(differences.filter(|line| line.starts_with("only-v0"))).filter_map(row).collect()
 });
 

@@ -18,7 +18,7 @@ pub struct Package {
 
 /// Where the workspace is.
 pub fn root() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../..")
 }
 
 /// A file of the workspace, as text.
@@ -38,15 +38,16 @@ pub fn read(path: impl AsRef<Path>) -> String {
 /// Panics when a manifest cannot be read.
 pub fn packages() -> Vec<Package> {
     let mut packages = Vec::new();
-    for directory in ["", "benches", "libprocess", "mesos", "mesos/core"] {
-        let entries =
-            std::fs::read_dir(root().join(directory)).expect("the directories of the layout are there");
-        for entry in entries.flatten() {
-            let directory = Path::new(directory).join(entry.file_name());
-            if root().join(&directory).join("Cargo.toml").is_file() {
-                packages.push(package(directory));
-            }
-        }
+    let manifest = read("Cargo.toml");
+    let members = manifest.lines().skip_while(|line| *line != "members = [").skip(1);
+    for member in members.take_while(|line| *line != "]").map(|line| line.trim_matches([' ', '"', ','])) {
+        let Some(group) = member.strip_suffix("/*") else {
+            packages.push(package(member.into()));
+            continue;
+        };
+        let entries = std::fs::read_dir(root().join(group)).expect("the group's directory exists").flatten();
+        let directories = entries.map(|entry| Path::new(group).join(entry.file_name()));
+        packages.extend(directories.filter(|directory| root().join(directory).is_dir()).map(package));
     }
     packages.sort_by(|a, b| a.name.cmp(&b.name));
     packages
@@ -90,7 +91,7 @@ mod tests {
     fn each_outside_dependency_has_its_note_and_each_note_its_dependency() {
         let ours: BTreeSet<String> = packages().into_iter().map(|package| package.name).collect();
         // Not of the workspace, but with an outside dependency of its own.
-        let fuzz = package("mesos/xtask/fuzz".into());
+        let fuzz = package("mesos/dev/xtask/fuzz".into());
         let used: BTreeSet<String> = packages()
             .into_iter()
             .chain([fuzz])

@@ -68,7 +68,7 @@ async fn module_in_python_is_started_asked_and_started_again() {
     std::fs::write(&descriptors, [mesos_api::descriptors(), mesos_modules::descriptors()].concat()).unwrap();
     let mark = descriptors.display().to_string();
     let _guard = Leftovers(mark.clone());
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/module.py");
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../examples/module.py");
     let command = format!("exec {python} -B {} {mark}", script.display());
     let parameters =
         [("command", &*command), ("deadline", "30secs"), ("team", "search"), ("secret.db", "12345")];
@@ -116,7 +116,7 @@ async fn program_that_hangs_is_killed_and_started_again() {
     std::fs::write(&descriptors, [mesos_api::descriptors(), mesos_modules::descriptors()].concat()).unwrap();
     let mark = descriptors.display().to_string();
     let _guard = Leftovers(mark.clone());
-    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/module.py");
+    let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../examples/module.py");
     let command = format!("exec {python} -B {} {mark}", script.display());
     let listed = all(listed("example", &[("command", &command), ("deadline", "500ms"), ("secret.db", "1")]));
     let flags = ModuleFlags { listed, secret_resolver: Some("example".into()), ..ModuleFlags::default() };

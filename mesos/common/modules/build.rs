@@ -23,7 +23,7 @@ const FILE: &str = "mesos/ext/modules/v1/modules.proto";
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed=proto");
-    let files = protox::compile([FILE], ["proto", "../api/proto"])?;
+    let files = protox::compile([FILE], ["proto", "../../api/proto"])?;
     let mut own = files.clone();
     own.file.retain(|file| file.name() == FILE);
     own.file.iter_mut().for_each(|file| file.source_code_info = None);

@@ -143,7 +143,7 @@ mod tests {
             add(&mut body, &[Parameter { key: (*key).into(), value: value.into() }]).unwrap();
             let typed: ContainerCreateBody = serde_json::from_value(body.clone()).unwrap();
             assert_eq!(json!(typed), body, "{key}");
-            assert!(include_str!("../../../docs/docker.md").contains(&format!("`{key}`")), "{key}");
+            assert!(include_str!("../../../../docs/docker.md").contains(&format!("`{key}`")), "{key}");
         }
     }
 }

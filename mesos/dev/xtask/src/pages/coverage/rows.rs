@@ -163,7 +163,7 @@ pub(super) const MASTER_PATHS: &[Endpoint] = &[
 pub(super) const AGENT_PATHS: &[Endpoint] = &[
     ("/api/v1", "mesos/agent operator_calls_are_checked_in_order"),
     ("/api/v1/executor", "mesos/agent executor_calls_are_checked_in_order"),
-    ("/api/v1/resource_provider", "mesos/resource-provider provider_keeps_its_id_when_it_comes_back"),
+    ("/api/v1/resource_provider", "mesos/storage/resource-provider provider_keeps_its_id_when_it_comes_back"),
     ("/containers", "mesos/agent views_agree"),
     ("/flags", "mesos/agent views_agree"),
     ("/health", "mesos/agent paths_work_with_and_without_the_process"),
@@ -175,10 +175,10 @@ pub(super) const AGENT_PATHS: &[Endpoint] = &[
 
 pub(super) const NODE_PATHS: &[Endpoint] = &[
     ("/__processes__", "libprocess routes_answer_with_and_without_the_name_of_the_delegate"),
-    ("/files/browse", "mesos/daemon entries_are_listed_by_path_as_clients_know_them"),
-    ("/files/debug", "mesos/daemon each_path_may_say_who_reads_it"),
-    ("/files/download", "mesos/daemon downloads_are_whole_and_named"),
-    ("/files/read", "mesos/daemon parts_are_read_and_the_size_is_told"),
+    ("/files/browse", "mesos/common/daemon entries_are_listed_by_path_as_clients_know_them"),
+    ("/files/debug", "mesos/common/daemon each_path_may_say_who_reads_it"),
+    ("/files/download", "mesos/common/daemon downloads_are_whole_and_named"),
+    ("/files/read", "mesos/common/daemon parts_are_read_and_the_size_is_told"),
     ("/help", "libprocess routes_answer_with_and_without_the_name_of_the_delegate"),
     ("/logging/toggle", "libprocess endpoint_tells_and_sets_the_level"),
     ("/metrics/snapshot", "libprocess page_is_json_with_floats"),
