@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use libprocess::Node;
 use libprocess::http::{Client, HeaderMap, Method, StatusCode};
-use mesos_daemon::{background, logging};
+use mesos_daemon::logging;
 use mesos_master::{Components, Flags, Master};
 
 /// How long a master may take until it leads.
@@ -18,7 +18,6 @@ const PATIENCE: Duration = Duration::from_secs(60);
 pub async fn start(flags: Flags) -> (Node, Master) {
     let verbosity = logging::init(&flags.logging, "mesos-master").expect("nothing logs yet");
     let node = Master::prepare(Node::builder()).start().await.expect("loopback has a free port");
-    background::interrupt_at_once();
     let components = Components::new(&node, &flags, verbosity).expect("the node is new");
     let master = Master::start_with(&node, flags, components).expect("the node is new");
     let led = tokio::time::timeout(PATIENCE, until_it_leads(&node)).await;

@@ -79,7 +79,6 @@ mod client;
 mod connection;
 mod cross_site;
 mod crowd;
-mod date;
 mod event_stream;
 mod files;
 #[cfg(all(any(test, fuzzing), feature = "tls"))]
@@ -97,10 +96,8 @@ mod peer;
 mod pipe;
 mod precedence;
 mod principal;
-mod quiet;
 mod receive;
 mod request;
-mod requests;
 mod response;
 mod route;
 mod server;

@@ -113,7 +113,7 @@ fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Th
             if tracks {
                 cell.node.clock().end(1);
             }
-            if slice.count() && slice.is_over(cell.node.runtime(), &|| cell.depth()) {
+            if slice.count() && slice.is_over(cell.node.runtime()) {
                 return Then::Yield;
             }
         }

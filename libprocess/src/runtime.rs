@@ -12,27 +12,22 @@
 //!   worker, which others do not take from; else it goes to the end of the worker's queue. So all that waits has its
 //!   turn in the order in which it came, and a process that many ask handles many questions a turn.
 //! * Who has nothing to do takes half of another worker's queue. Only one searches at a time, and
-//!   wakes the next one when it has found something and there is more, so that a burst does not wake everybody. Who
-//!   gets only crumbs leaves the other worker alone for as long as that is nearly as quick so.
+//!   wakes the next one when it has found something and there is more, so that a burst does not wake everybody.
 //! * A process has 128 messages handled, more if they take less than 50 µs, fewer if they take 10 to 20 ms; then it
 //!   goes to the end of the line.
-//! * A connection's thread runs the process that it has a request for itself, where the route says that
-//!   its handler does not block.
 //! * A handler that takes long holds up its worker and nothing else: a monitor sees to it that other
 //!   workers take what waits behind it, and after five seconds logs whose handler it is.
 //!   When such handlers have held up all
 //!   workers for a fifth of a second, it starts another one; what blocks for long belongs on a
 //!   [thread of its own](crate::Context::run_blocking).
-//! * Long work that has time belongs on a thread that [gives way](give_way), and [steps aside](step_aside) for the workers.
+//! * Long, low-priority work belongs on a thread that has called [`give_way`].
 //!
 //! The handle of the node's tokio runtime is entered wherever its processes and futures run, so that they
 //! may use tokio as they would on one of its threads. A future that mostly waits for sockets is quicker on those threads
 //! themselves: [`Node::run_io`](crate::Node::run_io).
 
 mod background;
-mod distance;
 pub(crate) mod ended;
-mod guest;
 mod idle;
 mod monitor;
 mod pool;
@@ -47,12 +42,12 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use background::{give_way, step_aside};
+pub use background::give_way;
+#[allow(deprecated)]
+pub use background::step_aside;
 pub use scheduler::{Runnable, Scheduler};
 
 pub(crate) use monitor::{TICK, ticks};
-#[cfg(feature = "http")]
-pub(crate) use pool::cores;
 pub(crate) use slice::Slice;
 pub(crate) use task::Tasks;
 
@@ -90,8 +85,6 @@ pub fn run<F: Future>(program: F) -> std::io::Result<F::Output> {
 pub(crate) struct Runtime {
     pub(crate) tokio: tokio::runtime::Handle,
     queue: Queue,
-    /// Whether tokio has threads enough that one of them may do something else for a while.
-    spare_threads: bool,
 }
 
 enum Queue {
@@ -117,8 +110,7 @@ impl Runtime {
             Some(scheduler) => Queue::Own(scheduler),
             None => Queue::Pool(pool::get()?),
         };
-        let spare_threads = tokio.runtime_flavor() == tokio::runtime::RuntimeFlavor::MultiThread;
-        Ok(Self { tokio, queue, spare_threads })
+        Ok(Self { tokio, queue })
     }
 
     /// Whether a [`Scheduler`] decides what runs when.
@@ -168,23 +160,11 @@ impl Runtime {
         }
     }
 
-    /// Has something that is quick run at once on this thread, if that may be, else soon.
-    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Requests are what it is for.
-    pub(crate) fn run_here(&self, work: Work) {
-        let left = match &self.queue {
-            Queue::Pool(pool) if self.spare_threads => guest::run(pool, self, work),
-            _ => Err(work),
-        };
-        if let Err(work) = left {
-            self.schedule(work);
-        }
-    }
-
     /// Calls a handler of a process outside of its turn, where the monitor sees it if it takes long.
     #[cfg(feature = "http")]
     pub(crate) fn watched<T>(&self, identity: usize, handler: impl FnOnce() -> T) -> T {
-        let _visit = match &self.queue {
-            Queue::Pool(pool) => guest::Visit::begin(pool, identity),
+        let _watch = match &self.queue {
+            Queue::Pool(pool) => monitor::external::Watch::begin(&pool.monitor, identity),
             Queue::Own(_) => None,
         };
         handler()

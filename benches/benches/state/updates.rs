@@ -6,7 +6,6 @@ use std::time::{Duration, Instant};
 use libprocess::{Context, Node, Process, Upid};
 use mesos_api::internal::{ReregisterFrameworkMessage, StatusUpdateMessage};
 use mesos_benches::returning::Agents;
-use mesos_daemon::background;
 
 use crate::cluster;
 
@@ -35,8 +34,6 @@ pub(crate) fn send(node: &Node, agents: Agents, count: usize) {
             agents.say(agent, &cluster::update(agent, number + 1));
         }
     });
-    // That thread stands for those that read the master's connections.
-    background::interrupt_at_once();
 }
 
 /// The scheduler of the first framework, a driver.

@@ -73,9 +73,8 @@ impl<P: Process> Context<P> {
         let shared = Arc::downgrade(&pid.shared);
         let handler: ActorHandler<P> =
             Arc::new(move |process, cx, request| handler(process, cx, *request).into());
-        let quick = route.quick;
         let queue = move |request: Box<Request>| match shared.upgrade() {
-            Some(shared) => pid::request(&shared, Arc::clone(&handler), request, quick),
+            Some(shared) => pid::request(&shared, Arc::clone(&handler), request),
             None => Response::not_found().into(),
         };
         pid.shared.add_route(route, true, Arc::new(queue));

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use std::task::{Context, Poll};
 
 use bytes::Bytes;
+use hyper::StatusCode;
 use hyper::body::{Body as _, Frame, SizeHint};
 use hyper::header::{
     CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, ETAG, HeaderValue, TRANSFER_ENCODING, VARY,
 };
-use hyper::{StatusCode, Version};
 
 use super::body_reader::Shared as Streamed;
 use super::peer::Exchange;
@@ -50,7 +50,6 @@ fn weaken_tag(response: &mut Response) {
 /// The response as hyper writes it, which adds the date and the length.
 pub(super) fn finish(
     response: Response,
-    version: Version,
     close: bool,
     exchange: Exchange,
     streamed: Option<Arc<Streamed>>,
@@ -64,10 +63,8 @@ pub(super) fn finish(
     if close {
         headers.insert(CONNECTION, HeaderValue::from_static("close"));
     }
-    match &body {
-        Body::Stream(reader) => exchange.streams(reader.watch(), version == Version::HTTP_11),
-        Body::Parts(parts) if parts.is_long() => exchange.is_long(),
-        _ => {}
+    if let Body::Stream(reader) = &body {
+        exchange.streams(reader.watch());
     }
     let mut answer = hyper::Response::new(Answer { body, exchange, streamed, chunks: 0 });
     *answer.status_mut() = status;

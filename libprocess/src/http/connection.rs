@@ -1,6 +1,5 @@
 //! One connection of the server, from the accept to the close.
 
-use std::cell::Cell;
 use std::future::poll_fn;
 use std::net::SocketAddr;
 use std::pin::pin;
@@ -22,7 +21,7 @@ use super::peer::{Peer, Transport};
 use super::pipe::PipeError;
 use super::precedence::Precedence;
 use super::receive::Receiver;
-use super::{Limits, Response, Service, quiet, requests};
+use super::{Limits, Service};
 
 /// hyper does not work with a smaller buffer.
 const BUFFER_BYTES_MIN: usize = 8192;
@@ -82,28 +81,11 @@ async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
     }
 }
 
-/// Answers the requests that need no more than that, and has hyper serve the first other one and all that follow.
+/// Serves the rest of the connection with hyper.
 async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
-    match requests::answer(&receiver, &mut stopped).await {
-        Ok(requests::End::Other(begun)) => {
-            let peer = receiver.peer.clone();
-            quiet::serve(peer, serve_all(receiver, begun, stopped)).await;
-        }
-        Ok(requests::End::Stopped) => {}
-        Err(error) => {
-            let cut = Cut { reason: error.to_string(), answered: false };
-            end_badly(&receiver.peer, receiver.address, &cut).await;
-        }
-    }
-}
-
-/// Has hyper serve whatever comes. `begun` is the response to the first request, if that was handled
-/// already.
-async fn serve_all(receiver: Arc<Receiver>, begun: Option<Response>, mut stopped: watch::Receiver<bool>) {
     let (peer, address) = (receiver.peer.clone(), receiver.address);
     let builder = builder(&receiver.server.limits);
-    let begun = Cell::new(begun);
-    let answer = service_fn(move |request| receiver.answer(request, begun.take()));
+    let answer = service_fn(move |request| receiver.answer(request));
     let connection = builder.serve_connection(TokioIo::new(peer.clone()), answer);
     let mut connection = pin!(connection);
     let news = stopped.clone();
@@ -111,7 +93,7 @@ async fn serve_all(receiver: Arc<Receiver>, begun: Option<Response>, mut stopped
     let mut stops = false;
     let mut told: Option<Waker> = None;
     let ended = poll_fn(|context| {
-        // First of all it takes up the request that was handled already, which is to be answered in any case.
+        // Polled first, so that a request that has already arrived is answered despite a shutdown.
         if let Poll::Ready(ended) = connection.as_mut().poll(context) {
             return Poll::Ready(ended.map_err(Cut::from));
         }

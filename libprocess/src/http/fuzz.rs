@@ -85,8 +85,8 @@ pub(crate) fn credentials(bytes: &[u8]) {
     assert!(!is_in || bytes.ends_with(b"YW5uOmh1bnRlcjI=") || bytes.trim_ascii_end() != bytes, "{bytes:?}");
 }
 
-/// What a connection brings does not depend on where it is cut into pieces, nor on who reads it: the readers of
-/// plain messages and requests, or hyper, which takes over for good at the first thing that is neither.
+/// What a connection brings does not depend on where it is cut into pieces, nor on who reads it: the reader of
+/// plain messages, or hyper, which takes over the connection at the first other request.
 pub(crate) fn connection(bytes: &[u8]) {
     const REQUEST: &[u8] = b"HEAD /fuzz HTTP/1.1\r\n\r\n";
     let Some((&size, bytes)) = bytes.split_first() else { return };

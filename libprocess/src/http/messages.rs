@@ -7,6 +7,7 @@
 //! may have, and keeps the connection from there on.
 
 mod answers;
+mod date;
 #[cfg(all(any(test, fuzzing), feature = "tls"))]
 pub(super) mod fuzz;
 mod head;

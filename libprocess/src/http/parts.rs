@@ -51,11 +51,6 @@ impl Parts {
         self.0.left == 0
     }
 
-    /// Whether it takes more than a moment to send them.
-    pub(super) fn is_long(&self) -> bool {
-        self.0.left > TURN_BYTES_MAX as u64
-    }
-
     /// The next piece of the body.
     pub(super) fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Option<Bytes>> {
         let progress = &mut *self.0;

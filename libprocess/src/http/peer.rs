@@ -5,18 +5,16 @@
 //! head that trickles in must not take for ever although an idle connection may, and a node that
 //! sends messages and closes without reading the answers must have all its messages read.
 
-mod outlet;
-
 use std::cell::RefCell;
 use std::future::poll_fn;
 use std::io;
 use std::mem::MaybeUninit;
 use std::pin::Pin;
 use std::sync::{Arc, Weak};
-use std::task::{Context, Poll, ready};
+use std::task::{Context, Poll};
 use std::time::Duration;
 
-use bytes::{Buf, Bytes, BytesMut};
+use bytes::{Buf, BytesMut};
 use hyper::StatusCode;
 use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
@@ -26,7 +24,6 @@ use tokio::time::{Instant, Sleep, sleep_until};
 
 use super::Limits;
 use super::pipe::{PipeError, Watch};
-use crate::runtime::step_aside;
 
 /// How much is read in advance while nobody wants it, to see behind it the end of the connection.
 const AHEAD_BYTES_MAX: usize = 16 << 10;
@@ -57,11 +54,6 @@ pub(super) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
 
     /// From now on it takes little more than the other side has room for.
     fn hold_little(&self) {}
-
-    /// Writes as much as it takes now, on any thread, and says how much that is. What is wrong shows at the next usual write.
-    fn write_at_once(&self, _bytes: &[u8]) -> usize {
-        0
-    }
 }
 
 #[cfg(feature = "tls")]
@@ -107,10 +99,6 @@ impl Transport for TcpStream {
         // One that holds more works, too.
         let _ = socket2::SockRef::from(self).set_tcp_notsent_lowat(UNSENT_BYTES_MAX);
     }
-
-    fn write_at_once(&self, bytes: &[u8]) -> usize {
-        self.try_write(bytes).unwrap_or(0)
-    }
 }
 
 /// A handle on the socket that the connection's driver, its requests and its answers share. All of
@@ -137,9 +125,6 @@ struct State {
     sending: Sending,
     /// The stream that is being sent, if any.
     stream: Option<Watch>,
-    /// What its writer has begun to send, and the socket has not taken.
-    owed: Bytes,
-    gets_long_answers: bool,
     head_timer: Deadline,
     /// It has passed.
     head_is_late: bool,
@@ -182,8 +167,6 @@ impl Peer {
             receiving: Receiving::Open,
             sending: Sending::Open,
             stream: None,
-            owed: Bytes::new(),
-            gets_long_answers: false,
             head_timer: Deadline::new(limits.head_wait_max),
             head_is_late: false,
             write_timer: Deadline::new(limits.write_wait_max),
@@ -222,11 +205,6 @@ impl Peer {
         state.phase = Phase::Exchange;
         state.head_timer.stop();
         Exchange(self.clone())
-    }
-
-    /// Whether it was sent one.
-    pub(super) fn gets_long_answers(&self) -> bool {
-        self.0.lock().gets_long_answers
     }
 
     /// Ready once the peer has closed its side or takes nothing more.
@@ -386,16 +364,8 @@ impl Exchange {
         &self.0
     }
 
-    /// The answer is long.
-    pub(super) fn is_long(&self) {
-        self.0.0.lock().gets_long_answers = true;
-    }
-
-    /// The answer is this stream, which is sent in chunks or as it is.
-    pub(super) fn streams(&self, stream: Watch, chunked: bool) {
-        if chunked {
-            stream.leads_to(self.0.downgrade().0);
-        }
+    /// The response body is this stream.
+    pub(super) fn streams(&self, stream: Watch) {
         let mut state = self.0.0.lock();
         state.transport.hold_little();
         state.stream = Some(stream);
@@ -494,9 +464,7 @@ impl AsyncRead for Peer {
 
 impl AsyncWrite for Peer {
     fn poll_write(self: Pin<&mut Self>, context: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        step_aside();
         let state = &mut *self.0.lock();
-        ready!(state.poll_owed(context))?;
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(bytes.len()));
         }
@@ -521,9 +489,7 @@ impl AsyncWrite for Peer {
                 self.poll_write(context, joined)
             });
         }
-        step_aside();
         let state = &mut *self.0.lock();
-        ready!(state.poll_owed(context))?;
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(length));
         }
@@ -533,19 +499,14 @@ impl AsyncWrite for Peer {
 
     fn poll_flush(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let state = &mut *self.0.lock();
-        ready!(state.poll_owed(context))?;
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(()));
         }
-        ready!(Pin::new(&mut state.transport).poll_flush(context))?;
-        // hyper does this when it has written all that it holds.
-        state.stream.iter().for_each(Watch::flushed);
-        Poll::Ready(Ok(()))
+        Pin::new(&mut state.transport).poll_flush(context)
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
         let state = &mut *self.0.lock();
-        ready!(state.poll_owed(context))?;
         if state.sending == Sending::Broken {
             return Poll::Ready(Ok(()));
         }

@@ -3,15 +3,12 @@
 use std::collections::VecDeque;
 use std::fmt;
 use std::future::poll_fn;
-use std::sync::{Arc, Weak};
+use std::sync::Arc;
 use std::task::{Context, Poll, Waker};
 
 use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, OwnedSemaphorePermit};
-
-/// A writer sends no more than this itself: for more it hardly counts who does.
-const AT_ONCE_BYTES_MAX: usize = 32 << 10;
 
 /// Makes a pipe that holds at most `bytes_max` bytes that were written and not yet read.
 ///
@@ -41,8 +38,6 @@ pub fn pipe(bytes_max: usize) -> (Writer, Reader) {
             end: End::Open,
             read_by: None,
             cut_by: None,
-            outlet: None,
-            is_flushed: false,
         }),
         bytes_max,
         gone: Notify::new(),
@@ -65,38 +60,6 @@ struct State {
     read_by: Option<Waker>,
     /// Who cuts the connection when the pipe fails, even while nothing of it can be sent.
     cut_by: Option<Waker>,
-    outlet: Option<Weak<dyn Outlet>>,
-    /// The reader waits, and the socket has all that it has read.
-    is_flushed: bool,
-}
-
-/// The connection that the chunks of a pipe are for.
-pub(super) trait Outlet: Send + Sync {
-    /// Sends chunks without waiting for anything. All before them is sent.
-    fn send(&self, chunks: &VecDeque<Bytes>) -> Sent;
-}
-
-/// What an [`Outlet`] has done with chunks.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(super) enum Sent {
-    All,
-    /// It keeps the rest, and goes on when the reader is woken.
-    Begun,
-    Nothing,
-}
-
-impl State {
-    /// Hands what is pending to the outlet, if it may go there past the reader.
-    fn send(&mut self) -> Sent {
-        let may = self.is_flushed && self.pending_bytes <= AT_ONCE_BYTES_MAX;
-        let outlet = self.outlet.as_ref().filter(|_| may).and_then(Weak::upgrade);
-        let sent = outlet.map_or(Sent::Nothing, |outlet| outlet.send(&self.pending));
-        if sent != Sent::Nothing {
-            self.pending.clear();
-            self.pending_bytes = 0;
-        }
-        sent
-    }
 }
 
 enum End {
@@ -143,20 +106,12 @@ impl Writer {
     /// Returns false when it is of no use to write any more: the pipe was closed, its reader is
     /// gone, or this write would have taken it over its bound, which fails it.
     pub fn write(&self, chunk: impl Into<Bytes>) -> bool {
-        self.add([chunk.into()], |_| Sent::Nothing)
+        self.write_all([chunk.into()])
     }
 
-    /// [Writes](Self::write) several chunks, which leave together. The pipe is locked while they are taken, so the iterator must
-    /// not use it.
-    ///
-    /// This is for who writes to many streams and has nothing else to do. Where the chunks are short and a connection of the
-    /// server without TLS waits for them, the calling thread hands them to the kernel itself. That never blocks, but takes it
-    /// some microseconds, and the machine far less than to wake the connection.
+    /// [Writes](Self::write) several chunks and wakes the reader once. The pipe is locked during the iteration, so the
+    /// iterator must not use it.
     pub fn write_all(&self, chunks: impl IntoIterator<Item = Bytes>) -> bool {
-        self.add(chunks, State::send)
-    }
-
-    fn add(&self, chunks: impl IntoIterator<Item = Bytes>, send: impl FnOnce(&mut State) -> Sent) -> bool {
         let mut state = self.shared.state.lock();
         if !matches!(state.end, End::Open) {
             return false;
@@ -172,10 +127,9 @@ impl Writer {
             state.pending.push_back(chunk);
             state.pending_bytes = bytes;
         }
-        if state.pending.is_empty() || send(&mut state) == Sent::All {
+        if state.pending.is_empty() {
             return true;
         }
-        state.is_flushed = false;
         let reader = state.read_by.take();
         drop(state);
         if let Some(reader) = reader {
@@ -326,18 +280,6 @@ impl fmt::Debug for Reader {
 pub(super) struct Watch(Arc<Shared>);
 
 impl Watch {
-    /// Lets the writer send to the connection itself, whenever that has [`flushed`](Self::flushed).
-    pub(super) fn leads_to(&self, outlet: Weak<dyn Outlet>) {
-        self.0.state.lock().outlet = Some(outlet);
-    }
-
-    /// The socket has all that was read.
-    pub(super) fn flushed(&self) {
-        let mut state = self.0.state.lock();
-        // A reader that does not wait may not have sent the head of its answer yet.
-        state.is_flushed = state.read_by.is_some();
-    }
-
     /// Ready once the pipe has failed.
     pub(super) fn poll_failed(&self, context: &mut Context<'_>) -> Poll<PipeError> {
         let mut state = self.0.state.lock();

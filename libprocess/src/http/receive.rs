@@ -77,7 +77,7 @@ impl From<Gone> for Refusal {
 }
 
 /// How far a request has come by its head.
-pub(super) enum Step {
+enum Step {
     Admitted(Box<Request>, Intake),
     Refused(Response),
     /// Who answers it has only begun to exist.
@@ -89,23 +89,17 @@ impl Receiver {
         self.address.ip().into()
     }
 
-    /// Answers a request that hyper has parsed. If it was handled before hyper got to see it, `begun` is the response.
+    /// Answers a request that hyper has parsed.
     pub(super) fn answer(
         self: &Arc<Self>,
         request: hyper::Request<Stream>,
-        begun: Option<Response>,
     ) -> BoxFuture<'static, Result<hyper::Response<Answer>, Gone>> {
         let this = Arc::clone(self);
         let exchange = self.peer.exchange();
         let (head, body) = request.into_parts();
-        let version = head.version;
         let packs = head.method != Method::HEAD && accept::accepts_encoding(&head.headers, "gzip");
         let answering = async move {
-            let responded = match begun {
-                Some(response) => Ok((response, None)),
-                None => this.respond(head, body).await,
-            };
-            let (response, streamed, close) = match responded {
+            let (response, streamed, close) = match this.respond(head, body).await {
                 Ok((response, streamed)) => (response, streamed, false),
                 Err(Refusal::Answer(response)) => (response, None, false),
                 Err(Refusal::Last(response)) => (response, None, true),
@@ -113,7 +107,7 @@ impl Receiver {
             };
             let response = if packs { pack(response).await } else { response };
             let close = close || streamed.as_ref().is_some_and(|body| !body.is_read());
-            Ok(finish(response, version, close, exchange, streamed))
+            Ok(finish(response, close, exchange, streamed))
         };
         answering.boxed()
     }
@@ -170,7 +164,7 @@ impl Receiver {
     }
 
     /// What can be said of a request by its head.
-    pub(super) fn look_at(&self, method: Method, uri: &Uri, headers: HeaderMap) -> Step {
+    fn look_at(&self, method: Method, uri: &Uri, headers: HeaderMap) -> Step {
         if target::climbs(uri.path()) {
             return Step::Refused(Response::not_found());
         }
@@ -224,13 +218,13 @@ impl Receiver {
     }
 
     /// Calls the handler.
-    pub(super) fn ask(&self, request: Box<Request>) -> Reply {
+    fn ask(&self, request: Box<Request>) -> Reply {
         panic::catch(|| self.server.service.route(request))
             .unwrap_or_else(|panic| panicked(panic.text()).into())
     }
 
     /// Waits for a response as long as there is somebody to get it.
-    pub(super) async fn wait_for(&self, reply: Reply, streamed: Option<&Streamed>) -> Result<Response, Gone> {
+    async fn wait_for(&self, reply: Reply, streamed: Option<&Streamed>) -> Result<Response, Gone> {
         let response = match reply {
             Reply::Now(response) => return Ok(response),
             Reply::Later(response) => response,

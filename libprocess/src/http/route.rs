@@ -49,7 +49,6 @@ pub struct Route {
     pub(crate) body_silence_max: Option<Duration>,
     pub(crate) answer_wait_max: Option<Duration>,
     pub(crate) concurrent_max: Option<usize>,
-    pub(crate) quick: bool,
     pub(crate) directory: bool,
 }
 
@@ -66,7 +65,6 @@ impl Route {
             body_silence_max: None,
             answer_wait_max: None,
             concurrent_max: None,
-            quick: false,
             directory: false,
         }
     }
@@ -135,15 +133,9 @@ impl Route {
         self
     }
 
-    /// Promises that the handlers of the process are quick and never block, not even by a lock that is held
-    /// for long. Then a request that finds the process idle is handled on the thread of its connection,
-    /// which costs much less than to wake another one. The order of what the process handles is the same.
-    ///
-    /// What must not be done on a thread of tokio, such as to block on a future, panics in such a
-    /// handler. A process that is seen to take tens of milliseconds over something is left to the workers
-    /// for its next thousand requests, as it always is where tokio has one thread.
-    pub fn quick(mut self) -> Self {
-        self.quick = true;
+    /// Has no effect: every handler of a process runs on the workers.
+    #[deprecated(note = "has no effect; use `Context::serve` to respond without a turn of the process")]
+    pub fn quick(self) -> Self {
         self
     }
 }

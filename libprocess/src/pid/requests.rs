@@ -3,9 +3,7 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use tokio::sync::oneshot::error::TryRecvError;
-
-use super::shared::{Shared, push_and};
+use super::shared::{Shared, push};
 use crate::http::{Reply, Request, Response, Route};
 use crate::mailbox::Cell;
 use crate::routes::{ActorHandler, Endpoint, Handler, Routes};
@@ -34,42 +32,29 @@ impl Shared {
     }
 }
 
-/// Queues a request; the reply comes when the process has handled it. If its handlers are said to be quick
-/// and it is idle, that is now.
+/// Queues a request; the reply comes when the process has handled it.
 pub(crate) fn request<P: Process>(
     cell: &Cell<Shared, Body<P>>,
     handler: ActorHandler<P>,
     request: Box<Request>,
-    quick: bool,
 ) -> Reply {
     let handler = if trace::enabled() { trace::http::handler(handler, &request) } else { handler };
-    let (reply, mut answer) = tokio::sync::oneshot::channel();
+    let (reply, answer) = tokio::sync::oneshot::channel();
     cell.more().requests.fetch_add(1, Ordering::Relaxed);
     let handle = move |body: &mut Body<P>| {
         body.cx.shared().more().requests.fetch_sub(1, Ordering::Relaxed);
         // Whoever asked may have hung up meanwhile.
         let _ = reply.send(handler(&mut body.process, &mut body.cx, request));
     };
-    let here = quick && cell.is_welcome_anywhere();
-    let pushed = push_and(cell, handle, |runtime, work| match here {
-        true => runtime.run_here(work),
-        false => runtime.schedule(work),
-    });
-    if pushed.is_err() {
+    if push(cell, handle).is_err() {
         cell.more().requests.fetch_sub(1, Ordering::Relaxed);
         return Response::not_found().into();
-    }
-    let ended = || Response::internal_server_error("the process ended before it answered");
-    match answer.try_recv() {
-        Ok(reply) => return reply,
-        Err(TryRecvError::Closed) => return ended().into(),
-        Err(TryRecvError::Empty) => {}
     }
     Reply::later(async move {
         match answer.await {
             Ok(Reply::Now(response)) => response,
             Ok(Reply::Later(response)) => response.await,
-            Err(_) => ended(),
+            Err(_) => Response::internal_server_error("the process ended before it answered"),
         }
     })
 }

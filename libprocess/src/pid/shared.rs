@@ -5,7 +5,7 @@ mod figures;
 use std::any::Any;
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
-use std::sync::atomic::{AtomicBool, AtomicU16, AtomicU32, Ordering, fence};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering, fence};
 use std::sync::{Arc, OnceLock};
 
 use bytes::Bytes;
@@ -17,7 +17,7 @@ use crate::mailbox::{self, Cell};
 use crate::node::Number;
 use crate::routes::Routes;
 use crate::runner::Body;
-use crate::runtime::{Runtime, Work};
+use crate::runtime::Work;
 use crate::sync::waiters::Waiters;
 use crate::{Exit, Future, Node, Process, Promise, Upid, panic, trace};
 
@@ -54,8 +54,6 @@ pub(super) struct More {
     /// How many of what waits is a message, and a request.
     messages: AtomicU32,
     pub(super) requests: AtomicU32,
-    /// So many of the next requests are not handled where they come in.
-    kept_off: AtomicU16,
 }
 
 /// What others have to do with a process.
@@ -302,19 +300,6 @@ pub(crate) fn push<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> Result<
 where
     F: FnOnce(&mut Body<P>) + Send + 'static,
 {
-    push_and(cell, f, |runtime, work| runtime.schedule(work))
-}
-
-/// Sends to a process, and has it run by `run` if it was idle.
-#[inline]
-pub(super) fn push_and<P: Process, F>(
-    cell: &Cell<Shared, Body<P>>,
-    f: F,
-    run: impl FnOnce(&Runtime, Work),
-) -> Result<(), F>
-where
-    F: FnOnce(&mut Body<P>) + Send + 'static,
-{
     let node = &cell.node;
     let tracks = node.tracks();
     if tracks {
@@ -325,7 +310,7 @@ where
         Ok(None) => Ok(()),
         Ok(Some(turn)) => {
             cell.note_ready();
-            run(node.runtime(), Work::from(turn));
+            node.runtime().schedule(Work::from(turn));
             Ok(())
         }
         Err(f) => {

@@ -84,12 +84,6 @@ impl Idle {
         fence(Ordering::SeqCst);
     }
 
-    /// Whether half of the workers or more are awake, or are being woken.
-    #[cfg_attr(libprocess_loom, allow(dead_code))] // Nothing depends on its being right.
-    pub(super) fn half_awake(&self) -> bool {
-        2 * awake(self.state.load(Ordering::Relaxed)) >= self.workers()
-    }
-
     /// Whether any worker is awake.
     pub(super) fn any_awake(&self) -> bool {
         awake(self.state.load(Ordering::SeqCst)) > 0

@@ -1,5 +1,8 @@
 //! The thread that watches for handlers that take long, and keeps the coarse time.
 
+#[cfg_attr(not(feature = "http"), allow(dead_code))] // Only HTTP handlers run outside the workers.
+pub(super) mod external;
+
 use std::collections::VecDeque;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock, Weak};
@@ -9,8 +12,8 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use tracing::warn;
 
+use self::external::ExternalThread;
 use super::FUTURE;
-use super::guest::Guest;
 use super::pool::Pool;
 use super::worker::Worker;
 use crate::node::WeakNode;
@@ -40,7 +43,7 @@ pub(super) struct Monitor {
     sleeps: AtomicBool,
     /// To know whose handler takes long.
     nodes: Mutex<Vec<WeakNode>>,
-    guests: Mutex<Vec<(Weak<Guest>, Seen)>>,
+    external_threads: Mutex<Vec<(Weak<ExternalThread>, Seen)>>,
 }
 
 impl Monitor {
@@ -52,20 +55,20 @@ impl Monitor {
     }
 
     /// Watches a thread that is no worker, too, until it ends.
-    pub(super) fn welcome(&self) -> Arc<Guest> {
-        let guest = Arc::new(Guest::default());
-        self.guests.lock().push((Arc::downgrade(&guest), Seen::default()));
-        guest
+    fn register_thread(&self) -> Arc<ExternalThread> {
+        let thread = Arc::new(ExternalThread::default());
+        self.external_threads.lock().push((Arc::downgrade(&thread), Seen::default()));
+        thread
     }
 
     /// Looks at the threads that are no workers; says whether one of them has run something since the last look, and
     /// adds what it is if that is to be reported.
-    fn look_at_guests(&self, slow: &mut Vec<usize>) -> bool {
+    fn check_external_threads(&self, slow: &mut Vec<usize>) -> bool {
         let (mut runs_something, mut held_up) = (false, false);
-        self.guests.lock().retain_mut(|(guest, seen)| {
-            let Some(guest) = guest.upgrade() else { return false };
-            let running = guest.running.load(Ordering::Relaxed);
-            let runs = guest.runs.load(Ordering::Relaxed);
+        self.external_threads.lock().retain_mut(|(thread, seen)| {
+            let Some(thread) = thread.upgrade() else { return false };
+            let running = thread.running.load(Ordering::Relaxed);
+            let runs = thread.runs.load(Ordering::Relaxed);
             runs_something |= running != 0 || runs != seen.runs;
             let ticks = seen.look(runs, running);
             held_up |= ticks.is_power_of_two();
@@ -85,12 +88,12 @@ impl Monitor {
         self.nodes.lock().iter().filter_map(WeakNode::upgrade).collect()
     }
 
-    fn has_busy_guest(&self) -> bool {
-        let guests = self.guests.lock();
-        guests
+    fn has_busy_external_thread(&self) -> bool {
+        let external_threads = self.external_threads.lock();
+        external_threads
             .iter()
-            .filter_map(|(guest, _)| guest.upgrade())
-            .any(|guest| guest.running.load(Ordering::SeqCst) != 0)
+            .filter_map(|(thread, _)| thread.upgrade())
+            .any(|thread| thread.running.load(Ordering::SeqCst) != 0)
     }
 
     /// The process that has this identity.
@@ -145,9 +148,9 @@ pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
         if held_up == pool.idle.workers() && pool.has_work() {
             pool.call_in(&mut reserve);
         }
-        let guests_run = pool.monitor.look_at_guests(&mut slow);
+        let external_busy = pool.monitor.check_external_threads(&mut slow);
         slow.drain(..).for_each(|running| report(pool, running));
-        idle = if guests_run || pool.idle.any_awake() { 0 } else { idle + 1 };
+        idle = if external_busy || pool.idle.any_awake() { 0 } else { idle + 1 };
         if idle >= IDLE_TICKS {
             sleep(pool);
             idle = 0;
@@ -173,7 +176,7 @@ fn sleep(pool: &Pool) {
     pool.monitor.sleeps.store(true, Ordering::SeqCst);
     while pool.monitor.sleeps.load(Ordering::SeqCst)
         && !pool.idle.any_awake()
-        && !pool.monitor.has_busy_guest()
+        && !pool.monitor.has_busy_external_thread()
     {
         std::thread::park();
     }

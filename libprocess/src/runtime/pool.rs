@@ -49,12 +49,6 @@ pub(super) struct Remote {
 
 static POOL: OnceLock<&'static Pool> = OnceLock::new();
 
-/// The pool, if somebody has asked for it.
-#[inline]
-pub(super) fn started() -> Option<&'static Pool> {
-    POOL.get().copied()
-}
-
 /// The pool; its threads start when it is asked for first.
 ///
 /// # Errors
@@ -129,7 +123,7 @@ fn wanted(text: Option<&OsStr>) -> io::Result<Option<usize>> {
 }
 
 /// How many cores the program may use.
-pub(crate) fn cores() -> usize {
+fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, std::num::NonZero::get).min(WORKERS_MAX)
 }
 
@@ -208,38 +202,32 @@ impl Pool {
         }
     }
 
-    /// Whether something waits elsewhere than with this worker.
-    pub(super) fn has_work_beside(&self, worker: usize) -> bool {
-        let mut others = self.started().iter().enumerate().filter(|(other, _)| *other != worker);
-        !self.injector.is_empty() || others.any(|(_, other)| !other.stealer.is_empty())
-    }
-
     /// Whether there is something that a worker could take.
     pub(super) fn has_work(&self) -> bool {
         !self.injector.is_empty() || self.started().iter().any(|worker| !worker.stealer.is_empty())
     }
 
     /// Takes half of what another worker has, if that is so much at least, beginning behind the one that asks; or what was
-    /// added from outside. Says which worker it was.
+    /// added from outside.
     pub(super) fn steal(
         &self,
         thief: usize,
         queue: &crossbeam_deque::Worker<Work>,
         at_least: usize,
-    ) -> Option<(Work, Option<usize>)> {
+    ) -> Option<Work> {
         let workers = self.started();
         loop {
             let mut again = false;
             let others = (1..workers.len()).map(|step| (thief + step) % workers.len());
             for other in others.filter(|other| workers[*other].stealer.len() >= at_least) {
                 match workers[other].stealer.steal_batch_and_pop(queue) {
-                    Steal::Success(work) => return Some((work, Some(other))),
+                    Steal::Success(work) => return Some(work),
                     Steal::Retry => again = true,
                     Steal::Empty => {}
                 }
             }
             match self.injector.steal_batch_and_pop(queue) {
-                Steal::Success(work) => return Some((work, None)),
+                Steal::Success(work) => return Some(work),
                 Steal::Retry => again = true,
                 Steal::Empty => {}
             }

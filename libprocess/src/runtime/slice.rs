@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use super::{Runtime, distance, ticks};
+use super::{Runtime, ticks};
 
 /// After so many messages it is looked at how a turn goes. None is over at the first look: the time is taken only then.
 const MESSAGES_PER_LOOK: u32 = 64;
@@ -18,15 +18,13 @@ pub(crate) struct Slice {
     messages: u32,
     tick: u64,
     first_look: Option<Instant>,
-    /// Whether the messages may be coming from another thread as quickly as they are handled.
-    may_follow: bool,
 }
 
 impl Slice {
     /// One that begins at this tick.
     #[inline]
     pub(crate) fn new(tick: u64) -> Self {
-        Self { messages: MESSAGES_PER_LOOK, tick, first_look: None, may_follow: true }
+        Self { messages: MESSAGES_PER_LOOK, tick, first_look: None }
     }
 
     /// Counts a message that was handled; says whether it is time for a [look](Self::is_over).
@@ -36,21 +34,17 @@ impl Slice {
         self.messages == 0 || ticks().wrapping_sub(self.tick) >= TICKS_MAX
     }
 
-    /// Whether it is the turn of others. `depth` tells how much waits for the process.
+    /// Whether it is the turn of others.
     #[cold]
-    pub(crate) fn is_over(&mut self, runtime: &Runtime, depth: &dyn Fn() -> u64) -> bool {
+    pub(crate) fn is_over(&mut self, runtime: &Runtime) -> bool {
         if self.messages > 0 {
             return !runtime.is_own();
         }
         self.messages = MESSAGES_PER_LOOK;
-        match self.first_look {
-            None => self.first_look = Some(Instant::now()),
-            Some(first) if runtime.is_own() || first.elapsed() >= TIME_MAX => return true,
-            Some(_) if self.may_follow && depth() < u64::from(MESSAGES_PER_LOOK) => {
-                self.may_follow = distance::give_sender_a_lead(depth);
-            }
-            Some(_) => {}
-        }
-        false
+        let Some(first) = self.first_look else {
+            self.first_look = Some(Instant::now());
+            return false;
+        };
+        runtime.is_own() || first.elapsed() >= TIME_MAX
     }
 }

@@ -6,7 +6,6 @@ use std::sync::atomic::Ordering;
 
 use tracing::error;
 
-use super::distance::{Help, spin};
 use super::monitor::ticks;
 use super::pool::{Pool, Remote};
 use super::{FUTURE, Work, ended};
@@ -35,7 +34,6 @@ pub(super) struct Worker {
     wakes_at: Cell<u32>,
     /// The tick at which it last took what other threads added.
     looked_at: Cell<u64>,
-    help: Cell<Option<Help>>,
 }
 
 thread_local! {
@@ -46,11 +44,6 @@ thread_local! {
 /// Whether this thread is a worker.
 pub(super) fn is_one() -> bool {
     WORKER.get().is_some()
-}
-
-/// Whether this thread is a worker in whose queue nothing waits.
-pub(super) fn has_time() -> bool {
-    WORKER.get().is_some_and(|worker| worker.queue.is_empty())
 }
 
 /// Has something run soon: next on this thread if that is a worker, else on any worker.
@@ -74,7 +67,7 @@ pub(super) fn schedule_last(pool: &'static Pool, work: Work) {
 impl Worker {
     pub(super) fn new(index: usize, queue: crossbeam_deque::Worker<Work>, next: slot::Owner<Work>) -> Self {
         let (added, wakes_at, looked_at) = (Cell::new(0), Cell::new(0), Cell::new(0));
-        Self { index, queue, next, added, wakes_at, looked_at, help: Cell::new(None) }
+        Self { index, queue, next, added, wakes_at, looked_at }
     }
 
     /// Runs what there is, for ever.
@@ -188,15 +181,12 @@ impl Worker {
         let mut searches = pool.idle.start_search();
         loop {
             if searches {
-                self.help.set(self.help.get().and_then(|help| help.pause(pool)));
                 for search in (0..SEARCHES).rev() {
-                    if let Some((work, from)) = pool.steal(self.index, &self.queue, 1 << search) {
-                        self.help
-                            .set(from.map(|other| Help::given(self.help.get(), pool, self.index, other)));
+                    if let Some(work) = pool.steal(self.index, &self.queue, 1 << search) {
                         pool.end_search();
                         return work;
                     }
-                    spin(SPINS_PER_SEARCH);
+                    (0..SPINS_PER_SEARCH).for_each(|_| std::hint::spin_loop());
                 }
             }
             if ended::has_kept() {

@@ -19,12 +19,6 @@ impl Process for Teller {
             response.body = Body::Parts([part.clone(), Bytes::from("!"), part.clone()].into_iter().collect());
             response
         });
-        cx.serve("where", "Who serves the connection.", |_request| {
-            // In the runtime of the node, wherever that is.
-            let flavor = tokio::runtime::Handle::current().runtime_flavor();
-            let thread = std::thread::current().name().unwrap_or("none").to_owned();
-            Response::text(format!("{thread}, {flavor:?}"))
-        });
     }
 }
 
@@ -36,7 +30,7 @@ async fn get(connection: &Connection, path: &str) -> (HeaderMap, Bytes) {
 }
 
 #[tokio::test]
-async fn connection_that_gets_long_answers_leaves_the_others_alone() {
+async fn large_responses_in_parts_arrive_whole_on_one_connection() {
     let node = Node::builder().start().await.unwrap();
     let teller = node.spawn_as("teller", Teller).unwrap();
     teller.ask(|_, _| ()).await.unwrap();
@@ -47,10 +41,6 @@ async fn connection_that_gets_long_answers_leaves_the_others_alone() {
         assert_eq!(headers[header::CONTENT_LENGTH], (2 * PART_BYTES + 1).to_string());
         assert!(body.len() == 2 * PART_BYTES + 1 && body[PART_BYTES] == b'!' && body[PART_BYTES + 1] == b'x');
     }
-    assert_eq!(get(&connection, "/teller/where").await.1, "long-answers, CurrentThread");
-    let other = Client::new().connect(&url).await.unwrap();
-    let (_, elsewhere) = get(&other, "/teller/where").await;
-    assert!(!elsewhere.starts_with(b"long-answers"), "{elsewhere:?}");
     node.shutdown().await;
     timeout(PATIENCE, connection.disconnected()).await.unwrap();
 }

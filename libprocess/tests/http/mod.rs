@@ -4,10 +4,10 @@ mod client;
 mod exhaustion;
 mod framing;
 mod gzip;
+mod handlers;
 mod limits;
 mod long;
 mod messages;
-mod quick;
 #[cfg(all(feature = "metrics", feature = "tls"))]
 mod realms;
 mod routes;

@@ -1,7 +1,5 @@
 //! Answers that go on.
 
-use std::io::Read;
-
 use super::support::{PATIENCE, STREAM_BYTES_MAX, Server};
 use bytes::Bytes;
 use tokio::time::timeout;
@@ -46,26 +44,18 @@ async fn failed_stream_ends_without_its_last_chunk() {
     raw.assert_closed().await;
 }
 
-/// The server has no thread but that of the test, which does not let it go on.
 #[tokio::test]
-async fn chunks_that_are_written_together_leave_without_the_task_of_the_connection() {
+async fn chunks_that_are_written_together_keep_their_framing() {
     let mut server = Server::start().await;
-    let (raw, writer) = server.open_stream().await;
-    let mut socket = raw.0.into_inner().into_std().unwrap();
-    socket.set_nonblocking(false).unwrap();
-    socket.set_read_timeout(Some(PATIENCE)).unwrap();
-    for _ in 0..2 {
-        assert!(writer.write_all(["one", "", "twelve bytes"].map(Bytes::from)));
-        let expected = b"3\r\none\r\nC\r\ntwelve bytes\r\n";
-        let mut read = vec![0; expected.len()];
-        socket.read_exact(&mut read).unwrap();
-        assert_eq!(read, expected);
-    }
+    let (mut raw, writer) = server.open_stream().await;
+    assert!(writer.write_all(["one", "", "twelve bytes"].map(Bytes::from)));
+    assert_eq!(raw.chunk().await, b"one");
+    assert_eq!(raw.chunk().await, b"twelve bytes");
 }
 
 /// Again and again the socket takes a part of what the writer sends, or nothing, and the connection has to go on.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn chunks_stay_whole_and_in_order_whoever_sends_them() {
+async fn chunks_stay_whole_and_in_order_under_backpressure() {
     const CHUNKS: usize = 4_000;
     let chunk = |number: usize| Bytes::from(vec![number as u8; 1 + number * 7_919 % 9_000]);
     let mut server = Server::start().await;

@@ -1,6 +1,6 @@
 //! Traces of HTTP requests.
 
-use libprocess::http::{Client, HeaderMap, Method, Reply, Response, Route};
+use libprocess::http::{Client, HeaderMap, Method, Reply, Response};
 use libprocess::trace::{TraceContext, current};
 use libprocess::{Context, Process};
 
@@ -16,7 +16,6 @@ fn place() -> Response {
 impl Process for Pages {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.route("within", "", |_pages, _cx, _request| place());
-        cx.route_with(Route::new("quick").quick(), |_pages, _cx, _request| place());
         cx.route("later", "", |_pages, _cx, _request| Reply::later(async { place() }));
         cx.serve("beside", "", |_request| place());
         cx.serve("beside_later", "", |_request| Reply::later(async { place() }));
@@ -43,7 +42,7 @@ fn traceparent(value: &str) -> HeaderMap {
 async fn request_is_handled_below_what_its_header_says() {
     let node = node().await;
     let pages = node.spawn_as("pages", Pages).unwrap();
-    for path in ["within", "quick", "later", "beside", "beside_later"] {
+    for path in ["within", "later", "beside", "beside_later"] {
         let context = TraceContext::root();
         let url = format!("http://{}/pages/{path}", node.address());
         let place: TraceContext = ask(&url, traceparent(&context.to_string())).await.parse().unwrap();

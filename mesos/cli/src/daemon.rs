@@ -6,7 +6,7 @@ use std::process::ExitCode;
 
 use anyhow::Context as _;
 use mesos_agent::{Agent, AgentFlags, Parts};
-use mesos_daemon::{background, logging};
+use mesos_daemon::logging;
 use mesos_master::{Components, Master};
 use stout::flags::{Flags, Parsed, Parser};
 
@@ -145,7 +145,6 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     let is_json = flags.logging.is_json();
     let node = Master::prepare(flags.network.node(flags.port)?).start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
-    background::interrupt_at_once();
     let components = Components::load(&node, &flags, verbosity).await?;
     let mut master = Master::start_with(&node, flags, components)?;
     announce("mesos master", node.address(), is_json);

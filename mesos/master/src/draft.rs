@@ -14,7 +14,6 @@ use std::sync::Arc;
 use bytes::Bytes;
 use libprocess::http::header::{CONTENT_ENCODING, VARY};
 use libprocess::http::{Body, Parts, Response};
-use libprocess::runtime::step_aside;
 use mesos_api::protobuf::put_head;
 use mesos_daemon::background;
 
@@ -64,7 +63,6 @@ impl<'a> Draft<'a> {
     }
 
     fn push(&mut self, part: Part<'a>) {
-        step_aside();
         if !self.text.is_empty() {
             self.parts.push(Part::Text(std::mem::take(&mut self.text)));
         }
@@ -107,7 +105,6 @@ impl<'a> Draft<'a> {
         let mut missing = Vec::new();
         let mut pieces: Vec<Option<Arc<Piece>>> = Vec::new();
         for group in groups {
-            step_aside();
             let found = shelf.find(group);
             if found.is_none() {
                 missing.push(group);
@@ -128,7 +125,6 @@ fn assemble(parts: Vec<Part<'_>>, mut pieces: Vec<Arc<Piece>>) -> Vec<Section> {
     // How long the messages are so far whose beginning is still to come, the innermost last.
     let mut lengths = Vec::new();
     for part in parts.into_iter().rev() {
-        step_aside();
         let section = match part {
             Part::Text(text) => Section::Text(text.into()),
             Part::Group(_, first) => match pieces.pop() {
@@ -171,17 +167,10 @@ impl Shelf {
     }
 }
 
-impl Drop for Shelf {
-    fn drop(&mut self) {
-        self.pieces.drain().for_each(|_| step_aside());
-    }
-}
-
 impl FromIterator<Arc<Piece>> for Shelf {
     fn from_iter<I: IntoIterator<Item = Arc<Piece>>>(pieces: I) -> Self {
         let mut shelf = Self::default();
         for piece in pieces {
-            step_aside();
             shelf.bytes += piece.text(false).len();
             shelf.pieces.insert(piece.key(), piece);
         }
@@ -198,11 +187,11 @@ pub(crate) struct Document {
 
 impl Document {
     fn new(sections: &[Section], packed: bool) -> Self {
-        let length: usize = sections.iter().inspect(|_| step_aside()).map(Section::len).sum();
+        let length: usize = sections.iter().map(Section::len).sum();
         if packed && length >= LONG_BYTES_MIN {
             return Self { parts: gzip::pack(sections).into(), packed };
         }
-        let texts = sections.iter().inspect(|_| step_aside()).map(|section| match section {
+        let texts = sections.iter().map(|section| match section {
             Section::Text(text) => text.clone(),
             Section::Piece(piece, first) => piece.text(*first),
         });

@@ -2,7 +2,7 @@
 //!
 //! However many read, there is only so much work at a time. Who asks for what is being written of the same moment gets the
 //! same; who comes while others wait for their turn waits with them, and all get the newest moment that one of them has
-//! asked about. A page that several want rests between two writings, so that more of them share the next one. The pieces of
+//! asked about. The pieces of
 //! the last document of each kind stay on a shelf for the next one, for a while and up to a bound.
 
 mod flights;
@@ -26,11 +26,6 @@ use flights::{Flights, Request};
 /// How many pages are written at a time, and how much other work is done.
 const PAGES_MAX: usize = 2;
 const WORKS_MAX: usize = 2;
-
-/// A page that several want rests for so many times as long as it took to write, up to a bound: those who poll it without a pause
-/// keep a thread writing for about a quarter of the time, and not always.
-const REST_PER_WORK: u32 = 3;
-const REST_MAX: Duration = Duration::from_secs(1);
 
 /// For how long the pieces of a page are kept that nobody asks for any more.
 const KEPT_FOR: Duration = Duration::from_secs(60);
@@ -57,13 +52,6 @@ impl Page {
             Self::State { with_flags } => Some(Self::State { with_flags: !with_flags }),
             Self::Summary | Self::Call(..) => None,
         }
-    }
-
-    /// For how long it rests when it has taken so long, and so many have waited for it or wait for the next one.
-    fn rest(self, took: Duration, readers: usize) -> Duration {
-        // To wait would gather no subscribers: each has a moment of its own.
-        let gathers = readers > 1 && !matches!(self, Self::Subscribed(_));
-        if gathers { took.saturating_mul(REST_PER_WORK).min(REST_MAX) } else { Duration::ZERO }
     }
 
     fn draft<'a>(self, view: &'a View, visibility: &Visibility) -> Draft<'a> {
@@ -124,8 +112,6 @@ pub(crate) struct Scribe {
     kept: HashMap<Page, Kept>,
     pages: Flights<Order, Promise<Document>>,
     writing: usize,
-    /// Once for each rest that is not over: a page may have been written in two ways at a time.
-    resting: Vec<Page>,
     works: VecDeque<Work>,
     working: usize,
     /// Whether it will look for what nobody has asked for.
@@ -143,7 +129,6 @@ impl Scribe {
             kept: HashMap::new(),
             pages: Flights::new(),
             writing: 0,
-            resting: Vec::new(),
             works: VecDeque::new(),
             working: 0,
             tidies: false,
@@ -171,10 +156,8 @@ impl Scribe {
 
     fn write_on(&mut self, cx: &mut Context<Self>) {
         while self.writing < PAGES_MAX {
-            let rests = |order: &Order| self.resting.contains(&order.page);
-            let Some((number, order)) = self.pages.begin(Promise::is_wanted, rests) else { return };
+            let Some((number, order)) = self.pages.begin(Promise::is_wanted) else { return };
             self.writing += 1;
-            let begun = cx.now();
             let kept = self.kept.get(&order.page);
             let kept = kept.or_else(|| self.kept.get(&order.page.kin()?));
             let shelf = kept.map(|kept| Arc::clone(&kept.shelf)).unwrap_or_default();
@@ -184,22 +167,14 @@ impl Scribe {
             };
             cx.run_blocking(write, move |scribe, cx, written| {
                 scribe.writing -= 1;
-                scribe.deliver(cx, number, cx.now() - begun, written);
+                scribe.deliver(cx, number, written);
                 scribe.write_on(cx);
             });
         }
     }
 
-    fn deliver(
-        &mut self,
-        cx: &mut Context<Self>,
-        number: u64,
-        took: Duration,
-        written: Option<(Document, Shelf)>,
-    ) {
+    fn deliver(&mut self, cx: &mut Context<Self>, number: u64, written: Option<(Document, Shelf)>) {
         let Some((order, waiting)) = self.pages.end(number) else { return };
-        let readers = waiting.len() + self.pages.waiting_for(&order);
-        self.let_rest(cx, order.page, order.page.rest(took, readers));
         let Some((document, shelf)) = written else {
             waiting.into_iter().for_each(|promise| promise.fail("the answer could not be put together"));
             return;
@@ -221,18 +196,6 @@ impl Scribe {
         }
         throw_away(cx, (old, order));
         self.tidy_later(cx);
-    }
-
-    fn let_rest(&mut self, cx: &Context<Self>, page: Page, time: Duration) {
-        if !time.is_zero() {
-            self.resting.push(page);
-            cx.delay(time, move |scribe, cx| {
-                if let Some(at) = scribe.resting.iter().position(|other| *other == page) {
-                    scribe.resting.swap_remove(at);
-                }
-                scribe.write_on(cx);
-            });
-        }
     }
 
     fn tidy_later(&mut self, cx: &Context<Self>) {
@@ -294,25 +257,4 @@ pub(crate) fn work<T: Send + 'static>(
 /// Drops things that have so many parts that it may take a while.
 fn throw_away(cx: &Context<Scribe>, old: impl Send + 'static) {
     cx.run_blocking(|| background::run(|| drop(old)), |_, _, _| {});
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_what_several_can_share_rests_and_not_for_long() {
-        for (page, took, readers, rest) in [
-            (Page::Summary, 50, 1, 0),
-            (Page::Summary, 50, 2, 150),
-            (Page::Summary, 5_000, 16, 1_000),
-            (Page::Subscribed(ContentType::Json), 50, 16, 0),
-        ] {
-            assert_eq!(
-                page.rest(Duration::from_millis(took), readers).as_millis(),
-                rest,
-                "{page:?} for {readers}"
-            );
-        }
-    }
 }

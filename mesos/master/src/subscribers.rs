@@ -5,7 +5,6 @@
 //! read costs nothing but a place on the tape, and when that is full, the connection.
 
 mod herald;
-mod shifts;
 mod subscriber;
 mod tape;
 

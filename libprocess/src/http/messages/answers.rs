@@ -1,7 +1,7 @@
 //! What messages are answered with.
 
+use super::date::Date;
 use crate::http::Delivery;
-use crate::http::date::Date;
 
 const ACCEPTED: &str = "HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n";
 const NOT_FOUND: &str = "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n";

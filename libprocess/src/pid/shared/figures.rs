@@ -6,12 +6,6 @@ use std::time::Duration;
 use super::Shared;
 use crate::runtime::{TICK, ticks};
 
-/// A run that took so many ticks was not quick, whatever the route says: ticks are points in time, so one
-/// may fall into the shortest run.
-const SLOW_TICKS_MIN: u64 = 2;
-/// For so many requests after that a process is left to the workers.
-const KEPT_OFF: u16 = 1000;
-
 impl Shared {
     /// Notes that one message more waits, or one less.
     pub(crate) fn note_message(&self, more: bool) {
@@ -21,21 +15,6 @@ impl Shared {
 
     pub(crate) fn note_busy(&self, ticks: u64) {
         self.busy.fetch_add(u32::try_from(ticks).unwrap_or(u32::MAX), Ordering::Relaxed);
-        if ticks >= SLOW_TICKS_MIN {
-            let _ = self.more.get().map(|more| more.kept_off.store(KEPT_OFF, Ordering::Relaxed));
-        }
-    }
-
-    /// Whether a request may be handled on the thread that brings it.
-    #[cfg(feature = "http")]
-    pub(in crate::pid) fn is_welcome_anywhere(&self) -> bool {
-        let more = self.more();
-        let kept_off = more.kept_off.load(Ordering::Relaxed);
-        if kept_off > 0 {
-            // Of several that do this at a time some do not count.
-            more.kept_off.store(kept_off - 1, Ordering::Relaxed);
-        }
-        kept_off == 0
     }
 
     /// Notes that the process begins to wait for its turn. It is for who has the turn, and passes it on.

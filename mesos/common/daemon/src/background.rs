@@ -4,7 +4,7 @@ use std::num::NonZero;
 use std::panic::resume_unwind;
 use std::thread;
 
-use libprocess::runtime::{give_way, step_aside};
+use libprocess::runtime::give_way;
 
 /// How many cores one piece of work takes at most.
 const SHARES_MAX: usize = 4;
@@ -28,16 +28,6 @@ pub fn run<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
     })
 }
 
-/// Lets the threads that the program has by now, which are those of its node, have a processor as soon as they wake up. To be
-/// nice makes the work of [`run`] get less of one, but the kernel would let it go on for a millisecond or more. It takes
-/// Linux 6.12, and changes nothing elsewhere.
-pub fn interrupt_at_once() {
-    #[cfg(target_os = "linux")]
-    if let Err(error) = mesos_linux::slices::shorten(std::time::Duration::from_micros(400)) {
-        tracing::debug!(%error, "threads keep the usual time slice");
-    }
-}
-
 /// Does the same with each of many things, on several cores, and gives the results in their order. The threads that it
 /// starts for that let others go first, as this one does within [`run`].
 ///
@@ -53,10 +43,6 @@ pub fn each<T: Sync, R: Send>(things: &[T], work: impl Fn(&T) -> R + Sync) -> Ve
 }
 
 fn each_on<T: Sync, R: Send>(cores: usize, things: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
-    let work = |thing| {
-        step_aside();
-        work(thing)
-    };
     if cores < 2 {
         return things.iter().map(work).collect();
     }

@@ -49,7 +49,7 @@ impl EventStream {
         self.writer.write(record)
     }
 
-    /// [Sends](Self::send_record) several records, which leave together, and [mostly from this thread](Writer::write_all).
+    /// [Sends](Self::send_record) several records with one wake-up of the connection.
     pub fn send_records(&self, records: impl IntoIterator<Item = Bytes>) -> bool {
         self.writer.write_all(records)
     }

@@ -31,7 +31,6 @@ pub mod process;
 pub mod program;
 pub mod reaper;
 pub mod seccomp;
-pub mod slices;
 pub mod trace;
 pub mod xfs;
 

@@ -39,7 +39,30 @@ pub fn exit(code: i32) -> ! {
     unsafe { libc::_exit(code) }
 }
 
-pub(crate) fn require_one_thread() -> io::Result<()> {
+/// Restores the default action of every signal but `SIGPIPE`. An ignored signal stays ignored across `exec`, so a
+/// container would otherwise inherit it from the agent, for example under `nohup`. `SIGPIPE` is restored by
+/// [`std::process::Command`].
+///
+/// # Errors
+///
+/// The process has more than one thread.
+pub fn reset_signal_actions() -> io::Result<()> {
+    require_one_thread()?;
+    // The kernel's `struct sigaction` with `SIG_DFL`, no flags and an empty mask, in any architecture's layout.
+    let default = [0_u64; 8];
+    let last = libc::SIGRTMAX();
+    for signal in (1..=last).filter(|signal| *signal != libc::SIGPIPE) {
+        // The C library's wrapper refuses the signals that it reserves, although its `posix_spawn` ignores them.
+        // SAFETY: the kernel only reads `default`. No other thread depends on a handler. The call fails for
+        // `SIGKILL` and `SIGSTOP`, which cannot be ignored.
+        unsafe {
+            libc::syscall(libc::SYS_rt_sigaction, signal, default.as_ptr(), 0_usize, (last as usize + 1) / 8)
+        };
+    }
+    Ok(())
+}
+
+fn require_one_thread() -> io::Result<()> {
     // As to any directory there are two links, and one more for each directory in it.
     match std::fs::metadata("/proc/self/task")?.nlink().saturating_sub(2) {
         1 => Ok(()),

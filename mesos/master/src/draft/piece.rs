@@ -3,7 +3,6 @@
 use std::sync::{Arc, OnceLock, Weak};
 
 use bytes::Bytes;
-use libprocess::runtime::step_aside;
 
 use super::gzip::Packed;
 
@@ -119,7 +118,6 @@ impl<I: Item> Unwritten for Group<I> {
         let Form { separator, number, write } = self.form;
         let mut text = Vec::new();
         for item in &self.items {
-            step_aside();
             text.extend_from_slice(separator);
             write(*item, number, &mut text);
         }

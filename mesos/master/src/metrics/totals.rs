@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use libprocess::runtime::step_aside;
 use mesos_cluster::Snapshot;
 use mesos_resources::Resources;
 
@@ -51,7 +50,6 @@ impl Totals {
     fn sum(snapshot: &Snapshot) -> Self {
         let mut totals = Self { agents: snapshot.agents.len(), ..Self::default() };
         for agent in snapshot.agents.values() {
-            step_aside();
             totals.agents_connected += usize::from(agent.is_connected());
             totals.agents_active += usize::from(agent.is_active());
             let used = agent.allocated();

@@ -50,30 +50,19 @@ impl<R: Request, W> Flights<R, W> {
     }
 
     /// What to work on next: the oldest request, but nothing of a kind that is worked on already, so that more can go
-    /// with it; nor what rests. Requests whose senders are gone are dropped.
-    pub(super) fn begin(
-        &mut self,
-        is_there: impl Fn(&W) -> bool,
-        rests: impl Fn(&R) -> bool,
-    ) -> Option<(u64, R)> {
+    /// with it. Requests whose senders are gone are dropped.
+    pub(super) fn begin(&mut self, is_there: impl Fn(&W) -> bool) -> Option<(u64, R)> {
         self.flights.retain_mut(|flight| {
             flight.waiting.retain(&is_there);
             flight.begun || !flight.waiting.is_empty()
         });
         let is_busy = |wanted: &Flight<R, W>| {
-            rests(&wanted.request)
-                || self.flights.iter().any(|flight| flight.begun && flight.request.is_like(&wanted.request))
+            self.flights.iter().any(|flight| flight.begun && flight.request.is_like(&wanted.request))
         };
         let next = self.flights.iter().position(|flight| !flight.begun && !is_busy(flight))?;
         let flight = &mut self.flights[next];
         flight.begun = true;
         Some((flight.number, flight.request.clone()))
-    }
-
-    /// How many wait for the answer to such a request, of whatever moment.
-    pub(super) fn waiting_for(&self, request: &R) -> usize {
-        let like = self.flights.iter().filter(|flight| flight.request.is_like(request));
-        like.map(|flight| flight.waiting.len()).sum()
     }
 
     /// Ends the work on a request; gives it back with all who wait for the answer.
@@ -102,7 +91,7 @@ mod tests {
     type Names = Flights<(char, u64), &'static str>;
 
     fn begin(flights: &mut Names) -> Option<(u64, (char, u64))> {
-        flights.begin(|_| true, |_| false)
+        flights.begin(|_| true)
     }
 
     #[test]
@@ -134,24 +123,11 @@ mod tests {
     }
 
     #[test]
-    fn what_rests_gathers_readers_and_holds_up_nothing_else() {
-        let mut flights = Names::new();
-        let begin_but_a = |flights: &mut Names| flights.begin(|_| true, |(page, _)| *page == 'a');
-        flights.add(('a', 1), "one");
-        flights.add(('b', 1), "other");
-        assert_eq!(begin_but_a(&mut flights), Some((2, ('b', 1))));
-        flights.add(('a', 2), "two");
-        assert_eq!(begin_but_a(&mut flights), None);
-        assert_eq!(['a', 'b', 'c'].map(|page| flights.waiting_for(&(page, 0))), [2, 1, 0]);
-        assert_eq!(begin(&mut flights), Some((1, ('a', 2))));
-    }
-
-    #[test]
     fn nothing_is_written_for_nobody() {
         let mut flights = Names::new();
         flights.add(('a', 1), "gone");
         flights.add(('b', 1), "here");
-        assert_eq!(flights.begin(|name| *name == "here", |_| false), Some((2, ('b', 1))));
+        assert_eq!(flights.begin(|name| *name == "here"), Some((2, ('b', 1))));
         assert_eq!(flights.end(1), None);
     }
 }

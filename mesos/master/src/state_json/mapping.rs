@@ -3,7 +3,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use libprocess::runtime::step_aside;
 use mesos_api::v1::{AgentId, FrameworkId, TaskState};
 use mesos_cluster::Framework;
 
@@ -44,7 +43,6 @@ impl<'a> Mapping<'a> {
             }
             let shelved = framework.unreachable_tasks.values().chain(framework.completed_tasks.values());
             for task in framework.tasks.values().chain(shelved) {
-                step_aside();
                 mapping.add(&framework.id, task.agent_id(), task.state());
             }
         }

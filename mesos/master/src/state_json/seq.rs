@@ -1,6 +1,5 @@
 //! Arrays that are written while they are worked out.
 
-use libprocess::runtime::step_aside;
 use serde::ser::{Serialize, Serializer};
 
 /// An array of what the iterators yield that a closure makes.
@@ -12,6 +11,6 @@ where
     I: Iterator<Item: Serialize>,
 {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_seq((self.0)().inspect(|_| step_aside()))
+        serializer.collect_seq((self.0)())
     }
 }

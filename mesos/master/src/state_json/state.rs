@@ -1,6 +1,5 @@
 //! `/state`.
 
-use libprocess::runtime::step_aside;
 use mesos_daemon::model::{AgentInfo, Domain, MasterCapabilities, MasterInfo};
 use mesos_daemon::version::version_info;
 use serde::ser::{Serialize, SerializeMap, Serializer};
@@ -87,8 +86,7 @@ impl Head<'_> {
         map.serialize_entry("hostname", info.hostname())?;
         map.serialize_entry("capabilities", &MasterCapabilities(&info.capabilities))?;
         let agents = view.snapshot.agents.len();
-        let active =
-            view.snapshot.agents.values().inspect(|_| step_aside()).filter(|agent| agent.is_active()).count();
+        let active = view.snapshot.agents.values().filter(|agent| agent.is_active()).count();
         // Numbers with a point, as Mesos writes them.
         map.serialize_entry("activated_slaves", &(active as f64))?;
         map.serialize_entry("deactivated_slaves", &(agents.saturating_sub(active) as f64))?;

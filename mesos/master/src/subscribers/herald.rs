@@ -2,16 +2,15 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 
 use libprocess::metrics::{Counter, Gauge, Metrics};
 use libprocess::{Context, FutureError, Pid, Process};
 use mesos_api::media::ContentType;
 use mesos_cluster::Observation;
 use mesos_daemon::stream::{EventStream, record};
-use stout::Time;
 use tracing::{info, warn};
 
-use super::shifts::Shifts;
 use super::subscriber::Subscriber;
 use super::tape::Tape;
 use crate::authorization::Visibility;
@@ -22,9 +21,10 @@ use crate::process::MasterProcess;
 use crate::scribe::{Order, Page};
 use crate::view::View;
 
-/// So many subscribers hear of everything at once. More of them take turns, and each hears together what has happened
-/// since its last one: writing to so many connections costs more than what is written.
-const PROMPT_MAX: usize = 16;
+/// Up to this many subscribers get each event at once. With more, events are batched for [`FLUSH_DELAY`], since a write
+/// to a socket costs far more than the event in it.
+const UNBATCHED_SUBSCRIBERS_MAX: usize = 16;
+const FLUSH_DELAY: Duration = Duration::from_millis(10);
 
 /// Tells subscribers what happens.
 pub(super) struct Herald {
@@ -33,10 +33,7 @@ pub(super) struct Herald {
     /// How many bytes of events are kept for those who have not read them yet.
     bytes_max: usize,
     last_id: u64,
-    /// While they go round, the next one is on its way.
-    shifts: Shifts,
-    /// Whether it is about to tell all of them.
-    tells_all: bool,
+    flush_scheduled: bool,
     subscribed: Option<Gauge>,
     cut_off: Option<Counter>,
 }
@@ -55,7 +52,7 @@ impl Process for Herald {
     fn finalize(&mut self, _cx: &mut Context<Self>) {
         for Channel { tape, subscribers, .. } in &mut self.channels {
             for subscriber in subscribers.values_mut() {
-                // Its turn will not come any more.
+                // No flush follows.
                 subscriber.feed(tape);
                 subscriber.stream.close();
             }
@@ -72,8 +69,7 @@ impl Herald {
             channels: Vec::new(),
             bytes_max,
             last_id: 0,
-            shifts: Shifts::new(),
-            tells_all: false,
+            flush_scheduled: false,
             subscribed: subscribed.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
             cut_off: cut_off.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
         }
@@ -182,35 +178,24 @@ impl Herald {
         if let Some(counter) = self.cut_off.as_ref().filter(|_| cut_off > 0) {
             counter.add(cut_off);
         }
-        if self.len() <= PROMPT_MAX {
-            if !std::mem::replace(&mut self.tells_all, true) {
-                // Behind what else has happened by now: a burst leaves together, and does not pile up before the herald.
-                cx.pid().tell(Self::tell_all);
-            }
-        } else if let Some(due) = self.shifts.owe_all(cx.now()) {
-            await_shift(cx, due);
+        if std::mem::replace(&mut self.flush_scheduled, true) {
+            return;
+        }
+        if self.len() <= UNBATCHED_SUBSCRIBERS_MAX {
+            // Queued behind the events in the mailbox, so that a burst is still sent in one write.
+            cx.pid().tell(Self::flush);
+        } else {
+            cx.delay(FLUSH_DELAY, Self::flush);
         }
     }
 
-    fn tell_all(&mut self, cx: &mut Context<Self>) {
-        self.tells_all = false;
-        self.tell(cx, |_| true);
-    }
-
-    fn work_shift(&mut self, cx: &mut Context<Self>) {
-        let (shift, next) = self.shifts.begin(cx.now());
-        self.tell(cx, |id| shift.has(id));
-        if let Some(due) = next {
-            await_shift(cx, due);
-        }
-    }
-
-    /// Tells those whose turn it is what is new.
-    fn tell(&mut self, cx: &mut Context<Self>, has_turn: impl Fn(u64) -> bool) {
+    /// Sends the new events to every subscriber that is not waiting for its connection.
+    fn flush(&mut self, cx: &mut Context<Self>) {
+        self.flush_scheduled = false;
         for Channel { tape, subscribers, .. } in &mut self.channels {
             let mut read_by_all = tape.end();
             for (id, subscriber) in subscribers {
-                if has_turn(*id) && !subscriber.behind {
+                if !subscriber.behind {
                     subscriber.behind = subscriber.feed(tape);
                     if subscriber.behind {
                         wait_for(cx, *id, &subscriber.stream);
@@ -235,14 +220,6 @@ impl Channel {
             }
         }
         late
-    }
-}
-
-fn await_shift(cx: &Context<Herald>, due: Time) {
-    match due.checked_duration_since(cx.now()).filter(|wait| !wait.is_zero()) {
-        Some(wait) => drop(cx.delay(wait, Herald::work_shift)),
-        // A timer would wait for the next tick.
-        None => cx.pid().tell(Herald::work_shift),
     }
 }
 

@@ -14,7 +14,6 @@ use mesos_linux::capabilities::Capabilities;
 use mesos_linux::mounts::Missing;
 use mesos_linux::namespaces::Children;
 use mesos_linux::process::{Identity, exit};
-use mesos_linux::reaper::Memory;
 use nix::errno::Errno;
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::prctl;
@@ -74,13 +73,9 @@ fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallibl
     // An image has users of its own.
     let user = spec.user.as_deref().filter(|_| spec.task.is_none() && !spec.stand_in);
     let user = user.map(|name| Ok::<_, String>((name, identity(name)?))).transpose()?;
-    let split = (isolation.children == Children::New).then(Memory::cheapest);
     confine::enter(isolation)?;
-    let go_on = |stdin| become_command(spec, &command, user, stdin, report);
-    match split {
-        Some(memory) => Err(reaper::split(report, stdin, memory, |stdin| give_up(report, go_on(stdin)))),
-        None => go_on(stdin),
-    }
+    let stdin = if isolation.children == Children::New { reaper::split(report, stdin)? } else { stdin };
+    become_command(spec, &command, user, stdin, report)
 }
 
 /// What is left to do within the container.

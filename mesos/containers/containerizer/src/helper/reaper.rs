@@ -1,30 +1,40 @@
-//! Process 1 of a container that has processes to itself: ends with the command, and takes all others with it.
+//! Process 1 of a container with its own PID namespace. It exits with the command, which kills all other processes.
 //!
-//! A command could not be that itself: the kernel ignores most signals to process 1, and orphans would come to it.
+//! The command cannot be process 1 itself: the kernel ignores most signals to that process, and it has to reap orphans.
 
-use std::convert::Infallible;
 use std::fs::File;
-use std::os::fd::AsFd;
+use std::io::Write;
 
-use mesos_linux::reaper::{Memory, Reaper};
+use mesos_linux::process::{Forked, exit, fork};
+use mesos_linux::reaper::take_signal;
+use nix::sys::signal::SigSet;
+use nix::unistd::Pid;
 
 use super::ENDED;
 use super::stdin::Stdin;
 use super::supervisor::block_signals;
 
-/// Has another process go on, while this one waits for it and then reports how it ended; returns why there is none. Only the
-/// other has `stdin` from then on: who writes it must notice when the command reads no more.
-pub(super) fn split(
-    report: &File,
-    stdin: Stdin,
-    memory: Memory,
-    go_on: impl FnOnce(Stdin) -> Infallible,
-) -> String {
-    let signals = match block_signals() {
-        Ok(signals) => signals,
-        Err(error) => return format!("failed to block signals: {}", error.desc()),
+/// Forks, and returns only in the child. The parent closes `stdin`, so that its writer notices when the command stops
+/// reading, and stays behind as process 1.
+pub(super) fn split(report: &File, stdin: Stdin) -> Result<Stdin, String> {
+    let signals = block_signals().map_err(|error| format!("failed to block signals: {}", error.desc()))?;
+    match fork().map_err(|error| format!("failed to fork the command from process 1: {error}"))? {
+        Forked::Child => Ok(stdin),
+        Forked::Parent(command) => {
+            drop(stdin);
+            wait_for(command, &signals, report)
+        }
+    }
+}
+
+/// Forwards signals and reaps orphans until `command` exits, then reports its wait status.
+fn wait_for(command: Pid, signals: &SigSet, mut report: &File) -> ! {
+    let status = loop {
+        if let Some(status) = signals.wait().ok().and_then(|signal| take_signal(command, signal)) {
+            break status;
+        }
     };
-    let reaper =
-        Reaper { signals, report: report.as_fd(), prefix: ENDED, given_away: stdin.descriptor(), memory };
-    format!("failed to leave process 1 to itself: {}", reaper.start(|| go_on(stdin)))
+    // If this fails, the supervisor is gone.
+    let _ = report.write_all(format!("{ENDED}{status}").as_bytes());
+    exit(0)
 }

@@ -2,7 +2,6 @@
 
 use std::fs::File;
 use std::io;
-use std::os::fd::{AsRawFd, RawFd};
 
 use nix::unistd::{dup2_stderr, dup2_stdin, dup2_stdout};
 
@@ -27,10 +26,6 @@ impl Stdin {
         let opened = if is_terminal { terminal::open(&place) } else { File::open(&place) };
         let file = opened.map_err(|error| format!("failed to open {}: {error}", place.display()))?;
         Ok(Self(Some(Connection { file, is_terminal })))
-    }
-
-    pub(super) fn descriptor(&self) -> Option<RawFd> {
-        self.0.as_ref().map(|connection| connection.file.as_raw_fd())
     }
 
     /// Makes a terminal that of the session which this process has just begun.

@@ -6,7 +6,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use mesos_linux::namespaces::start_in;
-use mesos_linux::process::{Forked, exit, fork};
+use mesos_linux::process::{Forked, exit, fork, reset_signal_actions};
 use mesos_linux::program::Sealed;
 use mesos_linux::reaper::{reap, take_signal};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
@@ -62,6 +62,7 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     setsid().map_err(|error| said("begin a session")(&error))?;
     // Before there are threads: they inherit it.
     let signals = block_signals().map_err(|error| said("block signals")(&error))?;
+    reset_signal_actions().map_err(|error| said("reset signal actions")(&error))?;
     prctl::set_child_subreaper(true).map_err(|error| said("adopt orphans")(&error))?;
     let spec = Spec::read(directory)?;
     let owner = owner(&spec)?;
