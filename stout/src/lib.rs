@@ -1,7 +1,7 @@
 //! What std lacks: sizes and durations as text, flags, intervals, versions, durable files.
 //!
 //! - [`Bytes`] and [`duration`] read and write `32MB` and `1.5hrs`;
-//! - [`Time`] is a point in time that a test can choose;
+//! - [`Time`] is a point in time that a test can choose, [`Backoff`] computes retry delays;
 //! - [`interval`] holds sets of integers as ranges, [`Version`] compares semantic versions;
 //! - [`fs`] writes files that survive a crash;
 //! - [`proc`] shows the processes of this machine, [`give_way`] has a thread let others go first;
@@ -23,6 +23,7 @@
 
 #![forbid(unsafe_code)]
 
+mod backoff;
 mod bytes;
 pub mod duration;
 pub mod flags;
@@ -36,6 +37,7 @@ mod time;
 mod version;
 mod wire;
 
+pub use backoff::Backoff;
 pub use bytes::{Bytes, ParseBytesError};
 pub use os::give_way;
 pub use time::Time;

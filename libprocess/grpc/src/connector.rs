@@ -6,18 +6,23 @@ use std::time::Duration;
 
 use hyper_util::rt::TokioIo;
 use openssl::ssl::SslConnector;
+use stout::Backoff;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpStream, UnixStream};
 use tokio_openssl::SslStream;
 use tracing::debug;
 
-use crate::backoff::{Backoff, WAIT_MIN};
 use crate::readiness::Readiness;
 use crate::target::Target;
 use crate::tls::Tls;
 
 /// How long one try may take: real time, as the other side of a socket has it.
 const CONNECT_MAX: Duration = Duration::from_secs(20);
+
+/// The delay after the first failure. gRPC's own clients wait a second, but ours mostly connect to plugins on the same
+/// machine that are still starting.
+const WAIT_MIN: Duration = Duration::from_millis(50);
+const WAIT_MAX: Duration = Duration::from_secs(10);
 
 /// What connecting to a target takes.
 #[derive(Clone)]
@@ -30,7 +35,7 @@ pub(crate) struct Connector {
 impl Connector {
     /// Tries until a connection is there; whoever does not want to wait for it hears of each failure.
     pub(crate) async fn connect(self) -> TokioIo<Stream> {
-        let mut backoff = Backoff::new();
+        let mut backoff = Backoff::new(WAIT_MIN, WAIT_MAX);
         loop {
             let tried = tokio::time::timeout(CONNECT_MAX, self.connect_once()).await;
             match tried.unwrap_or_else(|_| Err("connecting took too long".to_owned())) {
@@ -43,7 +48,7 @@ impl Connector {
                     self.readiness.failed(reason);
                     tokio::time::sleep(WAIT_MIN).await;
                     // A call that is to fail fast has a try made for it: the wait may be longer than its deadline.
-                    let _ = tokio::time::timeout(backoff.next() - WAIT_MIN, self.readiness.asked()).await;
+                    let _ = tokio::time::timeout(backoff.advance() - WAIT_MIN, self.readiness.asked()).await;
                 }
             }
         }

@@ -37,7 +37,6 @@
 #![forbid(unsafe_code)]
 
 mod authority;
-mod backoff;
 mod channel;
 mod connector;
 mod error;

@@ -22,8 +22,7 @@ use std::time::Duration;
 /// ```
 #[derive(Clone, Default)]
 pub struct Backoff {
-    wait_min: Duration,
-    wait_max: Duration,
+    delays: stout::Backoff,
     jitter: Option<Arc<dyn Fn() -> f64 + Send + Sync>>,
 }
 
@@ -35,7 +34,7 @@ impl Backoff {
 
     /// Waits that begin with `wait_min` and double up to `wait_max`.
     pub fn exponential(wait_min: Duration, wait_max: Duration) -> Self {
-        Self { wait_min, wait_max, jitter: None }
+        Self { delays: stout::Backoff::new(wait_min, wait_max), jitter: None }
     }
 
     /// Shortens each wait by up to a half, so that what failed together does not come back together. `source`
@@ -47,8 +46,7 @@ impl Backoff {
 
     /// The wait after so many failures one after the other.
     pub fn wait(&self, failures: u32) -> Duration {
-        let doubled = 2_u32.saturating_pow(failures.saturating_sub(1));
-        let wait = self.wait_min.saturating_mul(doubled).min(self.wait_max);
+        let wait = self.delays.nth(failures);
         match &self.jitter {
             Some(source) => wait / 2 + (wait / 2).mul_f64(unit(source())),
             None => wait,
@@ -57,7 +55,7 @@ impl Backoff {
 
     /// A child that has run for so long has not failed again, but for the first time.
     pub(super) fn calm(&self) -> Duration {
-        self.wait_max
+        self.delays.max()
     }
 }
 
@@ -69,8 +67,8 @@ fn unit(number: f64) -> f64 {
 impl fmt::Debug for Backoff {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Backoff")
-            .field("wait_min", &self.wait_min)
-            .field("wait_max", &self.wait_max)
+            .field("wait_min", &self.delays.nth(1))
+            .field("wait_max", &self.delays.max())
             .field("jitter", &self.jitter.is_some())
             .finish()
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use libprocess::Node;
 use mesos_containerizer::{Containerizer, Helper};
 
-use crate::agent::{StartError, invalid};
+use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;
 
 /// Puts the Docker containerizer in front of `mesos`, if the flags name it.

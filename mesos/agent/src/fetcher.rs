@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use libprocess::Node;
 use mesos_fetcher::{Cache, FetchOptions};
 
-use crate::agent::{StartError, invalid};
+use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;
 
 /// The options, and the cache, which is emptied.

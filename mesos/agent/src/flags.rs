@@ -456,6 +456,11 @@ impl AgentFlags {
     }
 }
 
+/// A message that a flag holds as JSON.
+pub(crate) fn message<M: mesos_api::Message>(value: &serde_json::Value) -> Result<M, String> {
+    mesos_api::json::from_slice(value.to_string().as_bytes()).map_err(|error| error.to_string())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -6,7 +6,7 @@ use mesos_images::Registries;
 use mesos_images::gc::GcConfig;
 use mesos_provisioner::{Options, Provisioner, Puller};
 
-use crate::agent::{StartError, invalid};
+use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;
 
 /// Starts what gives containers the files of images; none if the flags want no images.

@@ -5,9 +5,8 @@ use mesos_api::v1::Resource;
 use mesos_containerizer::{Isolation, IsolationOptions, PortRange};
 use mesos_modules::{Extension, Isolator};
 
-use crate::StartError;
-use crate::agent::{invalid, message};
-use crate::flags::AgentFlags;
+use crate::error::{StartError, invalid};
+use crate::flags::{AgentFlags, message};
 
 /// Makes ready what containers will need.
 pub(crate) async fn isolation(

@@ -17,6 +17,7 @@ use mesos_provisioner::Provisioner;
 use mesos_resource_provider::{DiskProfiles, LocalProviders, Manager};
 use mesos_workload::{Effect, Input, Phase, Workload};
 use rand::rngs::Xoshiro256PlusPlus;
+use stout::Backoff;
 use tokio::sync::watch;
 use tracing::{error, info, warn};
 
@@ -27,8 +28,8 @@ use crate::metrics::Metrics;
 use crate::register::Confirmed;
 use crate::runs::RunJob;
 use crate::serial::Serial;
+use crate::task_status::Annotation;
 use crate::updates::{UpdateEvent, Updates};
-use crate::v0::Annotation;
 
 /// What agents' ids on their nodes begin with.
 pub(crate) const AGENT_ID_PREFIX: &str = "slave";
@@ -106,8 +107,8 @@ pub(crate) struct Registration {
     pub(crate) begun: u64,
     /// The next word to the master.
     pub(crate) timer: Option<Timer>,
-    /// The longest wait before it.
-    pub(crate) backoff: Duration,
+    /// The upper limits of the random delays between attempts.
+    pub(crate) backoff: Backoff,
     /// Runs out when the master is silent.
     pub(crate) ping: Option<Timer>,
     /// How long it may be.

@@ -13,8 +13,8 @@ use mesos_resource_provider::{
 use mesos_workload::{Input, Layout, Provided, ToProvider};
 use tracing::warn;
 
-use crate::agent::{StartError, invalid, message};
-use crate::flags::AgentFlags;
+use crate::error::{StartError, invalid};
+use crate::flags::{AgentFlags, message};
 use crate::process::AgentProcess;
 
 /// The disk profile adaptor that reads profiles from a URI.

@@ -12,6 +12,7 @@ use mesos_auth::cram_md5;
 use mesos_coordination::Leader;
 use mesos_workload::{File, Input, Phase, records};
 use rand::RngExt;
+use stout::Backoff;
 use tracing::{debug, error, info, warn};
 
 use crate::disk;
@@ -59,7 +60,8 @@ impl AgentProcess {
             return;
         }
         let factor = self.setup.flags.registration_backoff_factor;
-        self.registration.backoff = factor.saturating_mul(2).max(REGISTRATION_WAIT_MIN);
+        let first = factor.saturating_mul(2).max(REGISTRATION_WAIT_MIN);
+        self.registration.backoff = Backoff::new(first, REGISTRATION_WAIT_MAX);
         // Not all agents at once.
         let wait = factor.mul_f64(self.draws.random());
         self.registration.timer = Some(cx.delay(wait, |agent, cx| agent.register(cx)));
@@ -88,9 +90,7 @@ impl AgentProcess {
             mesos_workload::Registration::First(message) => cx.send(&leader.pid, &*message),
             mesos_workload::Registration::Again(message) => cx.send(&leader.pid, &*message),
         }
-        let longest = self.registration.backoff.min(REGISTRATION_WAIT_MAX);
-        self.registration.backoff = longest.saturating_mul(2);
-        let wait = longest.mul_f64(self.draws.random());
+        let wait = self.registration.backoff.advance().mul_f64(self.draws.random());
         self.registration.timer = Some(cx.delay(wait, |agent, cx| agent.register(cx)));
     }
 
@@ -122,7 +122,8 @@ impl AgentProcess {
                     let longest = flags
                         .authentication_backoff_factor
                         .mul_f64(timeout.as_secs_f64() / flags.authentication_timeout_min.as_secs_f64());
-                    let next = timeout.saturating_mul(2).min(flags.authentication_timeout_max.max(timeout));
+                    let next =
+                        Backoff::new(timeout, flags.authentication_timeout_max.max(timeout)).after(timeout);
                     let wait = longest.min(REGISTRATION_WAIT_MAX).mul_f64(agent.draws.random());
                     warn!(%master, %error, ?wait, "failed to authenticate, trying again");
                     let again = move |agent: &mut Self, cx: &mut Context<Self>| {

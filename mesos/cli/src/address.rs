@@ -19,10 +19,9 @@ impl Address {
 
     /// Where a redirect leads to; one without a scheme keeps ours.
     pub(crate) fn redirected(&self, location: &str) -> Option<Self> {
-        let (scheme, rest) = location.split_once("//")?;
-        let scheme = scheme.strip_suffix(':').unwrap_or(&self.scheme);
-        let authority = rest.split('/').next().unwrap_or(rest);
-        format!("{scheme}://{authority}").parse().ok()
+        let to =
+            url::Url::parse(&self.url("/")).ok()?.join(location).ok().filter(|_| location.contains("//"))?;
+        format!("{}://{}:{}", to.scheme(), to.host_str()?, to.port_or_known_default()?).parse().ok()
     }
 
     fn check(authority: &str) -> Option<()> {
@@ -94,6 +93,8 @@ mod tests {
         check("https://m:1", "//leader:5050/api/v1", Some("https://leader:5050"));
         check("https://m:1", "http://leader:5050", Some("http://leader:5050"));
         check("m:1", "/api/v1", None);
-        check("m:1", "//nowhere", None);
+        check("m:1", "//leader", Some("http://leader:80"));
+        check("m:1", "//[::1]:5050/", Some("http://[::1]:5050"));
+        check("m:1", "ftp://leader:5050", None);
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use libprocess::http::Request;
 use libprocess::{Context, Future, Pid, Promise};
 use mesos_access::{Action, Object};
-use mesos_allocation::{Input, Output};
+use mesos_allocation::Input;
 use mesos_api::v1::allocator::InverseOfferStatus;
 use mesos_api::v1::machine_info::Mode;
 use mesos_api::v1::maintenance::{ClusterStatus, Schedule, cluster_status::DrainingMachine};
@@ -96,15 +96,10 @@ impl MasterProcess {
         future
     }
 
-    /// Takes in what the allocator says: answers to our own questions here, decisions in the model.
-    pub(crate) fn allocator_says(&mut self, cx: &mut Context<Self>, output: Output) {
-        match output {
-            Output::InverseOfferStatuses { token, statuses } => {
-                if let Some(promise) = self.status_requests.remove(&token) {
-                    promise.set(statuses);
-                }
-            }
-            decision => self.step(cx, mesos_cluster::Input::Allocation(decision)),
+    /// Completes the request with this token.
+    pub(crate) fn inverse_offer_statuses_received(&mut self, token: u64, statuses: Statuses) {
+        if let Some(promise) = self.status_requests.remove(&token) {
+            promise.set(statuses);
         }
     }
 }

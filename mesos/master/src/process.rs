@@ -7,7 +7,7 @@ use libprocess::Logging;
 use libprocess::http::Client;
 use libprocess::{Context, Future, Pid, Process, Promise, Upid};
 use mesos_access::Subject;
-use mesos_allocator::Allocator;
+use mesos_allocator::{Allocator, Output};
 use mesos_api::v1::{AgentId, MasterInfo};
 use mesos_auth::Authorizer;
 use mesos_cluster::{
@@ -185,7 +185,7 @@ impl MasterProcess {
         {
             let master = cx.pid();
             let sink = Box::new(move |output| {
-                master.tell(move |master: &mut Self, cx| master.allocator_says(cx, output));
+                master.tell(move |master: &mut Self, cx| master.handle_allocator_output(cx, output));
             });
             let options = self.identity.flags.allocation(seed);
             let allocator = start(cx.node(), options, sink);
@@ -194,6 +194,16 @@ impl MasterProcess {
                 self.whitelist = Some(cx.node().spawn(whitelist));
             }
             self.allocator = AllocatorSlot::Started(allocator);
+        }
+    }
+
+    /// Passes offers and the allocator's other decisions to the model, and replies to their requesters.
+    fn handle_allocator_output(&mut self, cx: &mut Context<Self>, output: Output) {
+        match output {
+            Output::InverseOfferStatuses { token, statuses } => {
+                self.inverse_offer_statuses_received(token, statuses)
+            }
+            decision => self.step(cx, Input::Allocation(decision)),
         }
     }
 

@@ -1,6 +1,5 @@
 //! Those who are alive, in ZooKeeper.
 
-mod backoff;
 mod member;
 mod process;
 mod session;

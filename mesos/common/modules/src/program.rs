@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use libprocess::Node;
 use libprocess::subprocess::{KILL, Subprocess, TERMINATE};
+use stout::Backoff;
 use stout::Time;
 use tempfile::TempDir;
 use tokio::process::ChildStdin;
@@ -131,7 +132,7 @@ async fn keep_running(
     mut stopped: watch::Receiver<()>,
 ) {
     let node = &health.node;
-    let (mut running, mut wait) = (Ok(first), RESTART_WAIT);
+    let (mut running, mut backoff) = (Ok(first), Backoff::new(RESTART_WAIT, RESTART_WAIT_MAX));
     loop {
         let since = node.now();
         let reason = match running {
@@ -146,14 +147,14 @@ async fn keep_running(
             },
         };
         if node.now() - since > RESTART_WAIT_MAX {
-            wait = RESTART_WAIT;
+            backoff.reset();
         }
+        let wait = backoff.advance();
         warn!(module, reason, ?wait, "the program of a module has ended, and is started again");
         tokio::select! {
             _ = node.clock().sleep(wait) => {}
             _ = stopped.changed() => return,
         }
-        wait = (wait * 2).min(RESTART_WAIT_MAX);
         health.silence.send_replace(Silence::of_start(node.now()));
         running = Running::start(recipe);
     }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use rustix::process::{Pid, PidfdFlags, pidfd_open};
+use stout::Backoff;
 use stout::proc;
 use tokio::net::unix::pipe::Receiver;
 
@@ -40,10 +41,9 @@ pub(crate) async fn ended(process: Identity) {
     if told_of_end(process).await.is_some() {
         return;
     }
-    let mut interval = POLL_INTERVAL_MIN;
+    let mut backoff = Backoff::new(POLL_INTERVAL_MIN, POLL_INTERVAL_MAX);
     while !process.has_ended() {
-        tokio::time::sleep(interval).await;
-        interval = (interval * 2).min(POLL_INTERVAL_MAX);
+        tokio::time::sleep(backoff.advance()).await;
     }
 }
 

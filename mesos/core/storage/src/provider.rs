@@ -17,6 +17,7 @@ use mesos_api::v1::resource_provider::call::UpdateState;
 use mesos_api::v1::resource_provider::event::ApplyOperation;
 use mesos_api::v1::{ResourceProviderId, Uuid};
 use mesos_resources::Resources;
+use stout::Backoff;
 
 use crate::conversion::Plan;
 use crate::disks::{Found, Owner};
@@ -29,7 +30,7 @@ use work::Waiting;
 
 /// The wait before a status is told again; it doubles up to the longest.
 const RETRY_WAIT: Duration = Duration::from_secs(10);
-const RETRY_WAIT_MAX: Duration = Duration::from_mins(10);
+const RETRY: Backoff = Backoff::new(RETRY_WAIT, Duration::from_mins(10));
 
 /// The wait before a plugin that does not say what it has is asked again.
 const LOOK_AGAIN_WAIT: Duration = Duration::from_secs(5);
@@ -138,7 +139,7 @@ impl Model {
     fn timer(&mut self, timer: Timer) {
         match timer {
             Timer::Status { operation, subscription, wait } if subscription == self.subscription => {
-                self.tell_status(&operation, (wait * 2).min(RETRY_WAIT_MAX));
+                self.tell_status(&operation, RETRY.after(wait));
             }
             Timer::Status { .. } => {}
             Timer::Look(look) if self.doubt.as_ref() == Some(&look) => {

@@ -1,5 +1,7 @@
 use std::time::Duration;
 
+use stout::Backoff;
+
 use crate::Uuid;
 
 /// The wait before an unacknowledged update is sent for the second time.
@@ -26,6 +28,6 @@ pub struct Retry {
 impl Retry {
     /// The wait after this one: twice as long, up to the bound.
     pub(crate) fn next_wait(&self) -> Duration {
-        self.wait.saturating_mul(2).min(RETRY_WAIT_MAX)
+        Backoff::new(RETRY_WAIT_MIN, RETRY_WAIT_MAX).after(self.wait)
     }
 }

@@ -17,6 +17,7 @@ use mesos_api::internal::{
 use mesos_api::v1::{Operation, OperationState, OperationStatus, Uuid, offer};
 use mesos_resources::{Resources, apply_checkpointed, format, is_over};
 use mesos_updates::{RETRY_WAIT_MAX, RETRY_WAIT_MIN};
+use stout::Backoff;
 
 use crate::events::{Effect, Input};
 use crate::sync::Change;
@@ -220,7 +221,7 @@ impl Workload {
 
     pub(crate) fn tell_end_again(&mut self, uuid: &[u8], told: u64, wait: Duration, out: &mut Vec<Effect>) {
         if self.ended.get(uuid).is_some_and(|ended| ended.told == told) {
-            self.tell_end(uuid, wait.saturating_mul(2).min(RETRY_WAIT_MAX), out);
+            self.tell_end(uuid, Backoff::new(RETRY_WAIT_MIN, RETRY_WAIT_MAX).after(wait), out);
         }
     }
 

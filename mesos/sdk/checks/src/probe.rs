@@ -150,7 +150,10 @@ async fn get(url: &str) -> Outcome {
         };
         let code = response.status.as_u16();
         match (code, response.header("location")) {
-            (301 | 302 | 303 | 307 | 308, Some(location)) => url = redirected(&url, location),
+            (301 | 302 | 303 | 307 | 308, Some(location)) => match redirected(&url, location) {
+                Ok(next) => url = next,
+                Err(error) => return Outcome::Failed(format!("invalid redirect to '{location}': {error}")),
+            },
             _ => return Outcome::Answered(code),
         }
     }
@@ -164,25 +167,9 @@ fn with_causes(error: &dyn Error) -> String {
     }
 }
 
-/// A location relative to where it was found.
-fn redirected(base: &str, location: &str) -> String {
-    if location.split_once("://").is_some_and(|(scheme, _)| scheme.chars().all(char::is_alphabetic)) {
-        return location.to_owned();
-    }
-    let (scheme, rest) = base.split_once("://").unwrap_or(("http", base));
-    if let Some(other) = location.strip_prefix("//") {
-        return format!("{scheme}://{other}");
-    }
-    let (authority, path) = rest.split_once('/').unwrap_or((rest, ""));
-    if location.starts_with('/') {
-        return format!("{scheme}://{authority}{location}");
-    }
-    let path = path.split(['?', '#']).next().unwrap_or_default();
-    if location.starts_with('?') {
-        return format!("{scheme}://{authority}/{path}{location}");
-    }
-    let directory = path.rsplit_once('/').map_or(String::new(), |(directory, _)| format!("{directory}/"));
-    format!("{scheme}://{authority}/{directory}{location}")
+/// Resolves a `Location` against `base`.
+fn redirected(base: &str, location: &str) -> Result<String, url::ParseError> {
+    Ok(url::Url::parse(base)?.join(location)?.into())
 }
 
 #[cfg(test)]
@@ -287,11 +274,12 @@ mod tests {
             ("/x", "http://h:1/x"),
             ("x?y", "http://h:1/a/x?y"),
             ("/in?then=http://h/", "http://h:1/in?then=http://h/"),
+            ("../x", "http://h:1/x"),
             ("?y", "http://h:1/a/b?y"),
             ("//other/x", "http://other/x"),
             ("https://other/x", "https://other/x"),
         ] {
-            assert_eq!(redirected("http://h:1/a/b?c=/d", location), expected);
+            assert_eq!(redirected("http://h:1/a/b?c=/d", location).as_deref(), Ok(expected));
         }
     }
 }

@@ -1,12 +1,12 @@
 //! The actor that keeps a framework subscribed.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use libprocess::http::Client;
 use libprocess::{Context, Node, Pid, Process, Promise, Timer};
 use mesos_api::v1::FrameworkId;
 use mesos_api::v1::scheduler::{Call, Event, call, event};
+use stout::Backoff;
 use tokio::sync::{mpsc, oneshot};
 use tracing::{debug, info};
 
@@ -25,7 +25,7 @@ pub fn start<S: Scheduler>(node: &Node, mut config: Config, scheduler: S) -> Run
     let ended = Promise::new();
     let future = ended.future();
     let pid = node.spawn(SchedulerProcess {
-        retry_wait: config.retry_wait_min,
+        backoff: Backoff::new(config.retry_wait_min, config.retry_wait_max),
         home: None,
         master: None,
         config,
@@ -56,7 +56,7 @@ pub(crate) struct SchedulerProcess<S> {
     pub(crate) link: Link,
     /// Numbers the subscriptions, so that what comes late from an old one is told apart.
     pub(crate) subscriptions: u64,
-    pub(crate) retry_wait: Duration,
+    pub(crate) backoff: Backoff,
     watchdog: Option<Timer>,
     ended: Option<Promise<Option<FrameworkId>>>,
 }
@@ -135,7 +135,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
     }
 
     fn listen(&mut self, cx: &mut Context<Self>, master: String, mut events: Events) {
-        self.retry_wait = self.config.retry_wait_min;
+        self.backoff.reset();
         let (subscription, pid) = (self.subscriptions, cx.pid());
         let (calls, waiting) = mpsc::unbounded_channel();
         let refused = cx.pid().defer(|process: &mut Self, cx, (kind, text)| process.refused(cx, kind, text));
@@ -183,8 +183,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
     }
 
     fn retry(&mut self, cx: &mut Context<Self>) {
-        let wait = self.retry_wait;
-        self.retry_wait = (wait * 2).min(self.config.retry_wait_max);
+        let wait = self.backoff.advance();
         // A number that no subscription has: nothing that is still under way counts any more.
         self.subscriptions += 1;
         let attempt = self.subscriptions;

@@ -143,10 +143,8 @@ impl Client {
 
 /// The origin that a location such as `//host:port/master/api/v1/scheduler` leads to from a master.
 fn leader(master: &str, location: &str) -> Option<String> {
-    let (scheme, rest) = location.split_once("//")?;
-    let authority = rest.split('/').next().unwrap_or(rest);
-    let scheme = if scheme.is_empty() { master.split("//").next()? } else { scheme };
-    (!authority.is_empty()).then(|| format!("{scheme}//{authority}"))
+    let leader = url::Url::parse(master).ok()?.join(location).ok()?;
+    (location.contains("//") && leader.origin().is_tuple()).then(|| leader.origin().ascii_serialization())
 }
 
 /// What was tried, and what is at the bottom of its failure.

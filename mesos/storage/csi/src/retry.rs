@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use libprocess_grpc::Code;
+use stout::Backoff;
 
 /// When a call that failed is made again, and after how long.
 ///
@@ -41,8 +42,7 @@ impl Retry {
         if tries >= self.tries || !is_worth_repeating(code) {
             return None;
         }
-        let doubled = self.wait.saturating_mul(2_u32.saturating_pow(tries.saturating_sub(1)));
-        Some(doubled.min(self.wait_max).mul_f64(random.clamp(0.0, 1.0)))
+        Some(Backoff::new(self.wait, self.wait_max).nth(tries).mul_f64(random.clamp(0.0, 1.0)))
     }
 }
 

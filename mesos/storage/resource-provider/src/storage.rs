@@ -21,6 +21,7 @@ use mesos_csi::Volumes;
 use mesos_storage::conversion::profiles_of;
 use mesos_storage::disks::Owner;
 use mesos_storage::provider::{Input, Model};
+use stout::Backoff;
 use tokio::sync::watch;
 use tracing::{info, warn};
 
@@ -115,18 +116,18 @@ impl StorageProvider {
 
 /// Runs a provider again whenever it cannot go on.
 async fn keep_running(node: &Node, options: &StorageOptions) {
-    let mut wait = START_WAIT;
+    let mut backoff = Backoff::new(START_WAIT, START_WAIT_MAX);
     loop {
-        let reason = match run(node, options, wait).await {
+        let reason = match run(node, options, backoff.current()).await {
             Ok(reason) => {
                 info!(name = %options.info.name, reason, "a storage provider starts anew");
                 continue;
             }
             Err(reason) => reason,
         };
+        let wait = backoff.advance();
         warn!(name = %options.info.name, reason, ?wait, "a storage provider cannot go on, and tries again");
         let _ = node.clock().sleep(wait).await;
-        wait = (wait * 2).min(START_WAIT_MAX);
     }
 }
 

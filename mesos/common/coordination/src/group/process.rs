@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use libprocess::{Context, Future, Process, Promise, Time};
+use stout::Backoff;
 use tracing::{info, warn};
 use zookeeper_client::Client;
 
-use super::backoff::Backoff;
 use super::session::{self, Problem};
 use super::{GroupError, GroupState, Member, Standing};
 use crate::url::ZooKeeperUrl;
@@ -79,7 +79,7 @@ impl GroupProcess {
             session_timeout,
             session: Session::Opening,
             number: 0,
-            backoff: Backoff::new(),
+            backoff: Backoff::new(Duration::from_secs(2), Duration::from_secs(60)),
             seats: Vec::new(),
             watchers: Vec::new(),
             naming: Vec::new(),
@@ -177,10 +177,10 @@ impl GroupProcess {
                 self.seats.iter_mut().for_each(|seat| seat.lose(&reason));
                 self.tell(GroupState::Unknown(reason));
                 if was_good {
-                    self.backoff = Backoff::new();
+                    self.backoff.reset();
                     self.connect(cx);
                 } else {
-                    cx.delay(self.backoff.wait(), Self::connect);
+                    cx.delay(self.backoff.advance(), Self::connect);
                 }
             }
             Problem::Lasting(reason) => {

@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
+use stout::Backoff;
 
 use super::{Cgroup, Version};
 use crate::KernelError;
@@ -136,7 +137,7 @@ impl Cgroup {
             return Ok(());
         }
         let deadline = Instant::now() + wait_max;
-        let mut interval = INTERVAL;
+        let mut backoff = Backoff::new(INTERVAL, FREEZE_WAIT_MAX);
         loop {
             let Err(error) = self.kill().and_then(|()| self.remove()) else { return Ok(()) };
             if error.is_not_found() && !self.exists() {
@@ -146,8 +147,7 @@ impl Cgroup {
                 let processes = self.processes().unwrap_or_default();
                 return Err(Stuck { path: error.path.clone(), processes, cause: error });
             }
-            sleep(interval);
-            interval = (interval * 2).min(FREEZE_WAIT_MAX);
+            sleep(backoff.advance());
         }
     }
 

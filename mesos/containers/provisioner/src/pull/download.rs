@@ -12,6 +12,7 @@ use mesos_images::digest::Hasher;
 use mesos_images::manifest::Blob;
 use mesos_images::{Digest, Layer};
 use oci_client::client::BlobResponse;
+use stout::Backoff;
 use tokio::sync::Semaphore;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
@@ -167,7 +168,7 @@ impl Download {
                     if attempts == ATTEMPTS_MAX {
                         return Err(problem);
                     }
-                    sleep(RETRY_WAIT * 2u32.pow(attempts - 1)).await;
+                    sleep(Backoff::new(RETRY_WAIT, Duration::MAX).nth(attempts)).await;
                 }
             }
         }

@@ -12,6 +12,7 @@ use mesos_csi::{
     Capabilities, ConnectError, Layout, MOUNT_MAX, Metrics, Plugin, PluginOptions, Service, VolumesOptions,
     boot_id,
 };
+use stout::Backoff;
 use tracing::warn;
 
 use super::{StorageOptions, container_id, container_id_prefix, container_of};
@@ -117,28 +118,31 @@ impl<'a> Services<'a> {
             return std::future::pending().await;
         }
         let (containers, id) = (&*self.options.containers, &container.id);
-        let (mut wait, mut patience, mut is_restarted) = (RESTART_WAIT, self.options.patience, false);
+        let mut restart = Backoff::new(RESTART_WAIT, RESTART_WAIT_MAX);
+        let mut probe_timeout = Backoff::new(self.options.patience, MOUNT_MAX.max(self.options.patience));
+        let mut is_restarted = false;
         loop {
             let started = self.node.now();
             tokio::select! {
                 _ = containers.ended(id) => {}
                 true = self.has_changed(), if is_restarted => return,
-                () = plugin.hangs(patience) => {
+                () = plugin.hangs(probe_timeout.current()) => {
                     warn!(container = %id, "a plugin hangs, and is killed");
                     let _ = containers.destroy(id).await;
                     // It may be one that answers no probe while it works, and must get to the end of that some time.
-                    patience = (patience * 2).min(MOUNT_MAX);
+                    probe_timeout.advance();
                 }
             }
             if let Some(terminations) = &self.terminations {
                 terminations.inc();
             }
             if self.node.now() - started > RESTART_WAIT_MAX {
-                wait = RESTART_WAIT;
+                restart.reset();
             }
+            let wait = restart.advance();
             warn!(container = %id, ?wait, "the container of a plugin has ended, and is started again");
             let _ = self.node.clock().sleep(wait).await;
-            (wait, is_restarted) = ((wait * 2).min(RESTART_WAIT_MAX), true);
+            is_restarted = true;
             if let Err(reason) = container.launch(containers, endpoint).await {
                 warn!(container = %id, reason, "the container of a plugin cannot be started");
             }

@@ -1,0 +1,283 @@
+//! Builds an agent's components from its flags, recovers its state and spawns its process.
+
+mod options;
+
+use std::collections::{HashMap, VecDeque};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use libprocess::{Logging, Node, Pid, Upid};
+use mesos_access::{Action, Object};
+use mesos_api::v1::Resource;
+use mesos_auth::Authorizer;
+use mesos_containerizer::{Containerizer, Helper, Logs};
+use mesos_coordination::{MasterDetector, Tell};
+use mesos_daemon::files::{Access, Files};
+use mesos_daemon::logging::{self, Verbosity};
+use mesos_daemon::{access, endpoint};
+use mesos_modules::{Catalogue, Extensions, ModuleError, OtherFlags};
+use mesos_provisioner::Provisioner;
+use mesos_workload::compatible::Policy;
+use mesos_workload::{Program, Workload};
+use rand::rngs::Xoshiro256PlusPlus;
+use rand::{RngExt, SeedableRng};
+use tokio::sync::watch;
+
+use crate::error::{StartError, invalid};
+use crate::flags::AgentFlags;
+use crate::gc::{GarbageCollector, GcOptions};
+use crate::process::{AGENT_ID_PREFIX, AgentProcess, Registration, Setup};
+use crate::recovery::{self, Recovery};
+use crate::updates::Updates;
+use crate::{docker, fetcher, images, isolation, logger, providers};
+
+/// What an agent is made of that its flags do not say.
+#[derive(Clone, Default)]
+pub struct Parts {
+    /// Decides who may do what. By default the access control lists of the flags do.
+    pub authorizer: Option<Arc<dyn Authorizer>>,
+    /// Finds out who the master is. By default it looks where the flag says.
+    pub detector: Option<Arc<dyn MasterDetector>>,
+    /// What runs a task that has only a command: `mesos-executor` in the launcher's directory by default.
+    pub command_executor: Option<Program>,
+    /// What runs task groups: `mesos-default-executor` in the launcher's directory by default.
+    pub default_executor: Option<Program>,
+    /// What runs Docker containers: `mesos-docker-executor` in the launcher's directory by default.
+    pub docker_executor: Option<Helper>,
+    /// The parent of each container: the running program by default.
+    pub container_helper: Option<Helper>,
+    /// Runs containers. By default they are processes of this machine, kept apart as the flags say.
+    pub containerizer: Option<Arc<dyn Containerizer>>,
+    /// What is added to tasks, who knows secrets, and who lends what is not used. By default what the flags name.
+    pub extensions: Option<Extensions>,
+    /// Shows sandboxes and the log. A node has one of these; without it one is started.
+    pub files: Option<Files>,
+    /// Sets how much is logged. A node has one of these; without it one is started.
+    pub logging: Option<Logging>,
+    /// How the log is turned up, for a logging that is started.
+    pub verbosity: Verbosity,
+    /// What this one agent draws ids and waits from. By default that is random.
+    pub seed: Option<[u8; 32]>,
+}
+
+/// Receives the outcome when the agent exits.
+type Finished = watch::Receiver<Option<Result<(), String>>>;
+
+/// Implements [`Agent::start`](crate::Agent::start).
+pub(crate) async fn spawn(
+    node: &Node,
+    flags: AgentFlags,
+    parts: Parts,
+) -> Result<(Pid<AgentProcess>, Finished), StartError> {
+    flags.check().map_err(invalid("executor_reregistration_retry_interval"))?;
+    crate::access::close(node, &flags);
+    let id = node.generate_id(AGENT_ID_PREFIX);
+    let upid = Upid::new(&id, node.address());
+    let detector = match parts.detector {
+        Some(detector) => detector,
+        None if flags.standalone => Arc::new(NoMaster),
+        None => mesos_coordination::detector(node, &flags.master, flags.zk_session_timeout).await?,
+    };
+    create_directories(node, &flags).await?;
+    let programs = [parts.command_executor, parts.default_executor];
+    let options = options::options(&flags, &upid, programs, node.tls().is_some())?;
+    let catalogue = Catalogue::read(&flags.modules.listed, &BUILT_IN).map_err(of_modules)?;
+    let extensions = match parts.extensions {
+        Some(extensions) => extensions,
+        None => load_extensions(node, &flags, &catalogue).await?,
+    };
+    let identity = crate::access::guard(node, &flags, &extensions.access)?;
+
+    let info = options::agent_info(node, &flags)?;
+    let (containerizer, provisioner) = match parts.containerizer {
+        Some(containerizer) => (containerizer, None),
+        None => {
+            let helper = parts.container_helper.unwrap_or_default();
+            start_containerizer(node, &flags, &info.resources, helper, &catalogue, &extensions).await?
+        }
+    };
+    let containerizer = docker::compose(node, &flags, &options, parts.docker_executor, containerizer).await?;
+    let mut draws = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
+    let mut workload = Workload::new(options, info, draws.random());
+    let Recovery { first, streams, changed } = recover(node, &flags, &mut workload, &*containerizer).await?;
+
+    let authorizer = match parts.authorizer {
+        Some(authorizer) => authorizer,
+        None => {
+            let module = extensions.access.authorizer.clone();
+            access::authorizer(&flags.access, "authorizer", &flags.authorizer, module)?
+        }
+    };
+    endpoint::guard_metrics(node, &authorizer);
+    let files = match parts.files {
+        Some(files) => files,
+        None => Files::start(node, Arc::clone(&authorizer))?,
+    };
+    let logging = match parts.logging {
+        Some(logging) => logging,
+        None => logging::serve(node, parts.verbosity, Arc::clone(&authorizer))?,
+    };
+    // Another daemon of this node may answer it already, with the same.
+    let _ = mesos_daemon::version::serve(node);
+    let work_dir = &workload.options().work_dir;
+    attach_files(&files, &flags, work_dir);
+    let gc = gc_options(&flags, work_dir, &files);
+
+    let local_providers = providers::load(node, &flags).await?;
+    let profiles = providers::profiles(node, &flags, &catalogue, &extensions)?;
+    let (tell_finished, finished) = watch::channel(None);
+    let setup = Setup {
+        flags,
+        authorizer,
+        identity,
+        detector,
+        files,
+        logging,
+        provisioner,
+        version: mesos_daemon::version::MESOS_VERSION.to_owned(),
+        started: node.now(),
+        changed,
+        local_providers,
+        profiles,
+        extensions,
+    };
+    let written = workload.info().id.clone().filter(|_| !changed);
+    let process = AgentProcess {
+        setup: Arc::new(setup),
+        workload,
+        draws,
+        containerizer,
+        updates: Updates::start(node, streams),
+        gc: GarbageCollector::start(node, gc),
+        metrics: None,
+        leader: None,
+        registration: Registration { written, ..Registration::default() },
+        connections: HashMap::new(),
+        next_connection: 0,
+        runs: Default::default(),
+        annotations: Default::default(),
+        first,
+        happened: VecDeque::new(),
+        stepping: false,
+        statistics: VecDeque::new(),
+        recovered: false,
+        providers: None,
+        finished: tell_finished,
+    };
+    Ok((node.spawn_as(&id, process)?, finished))
+}
+
+async fn load_extensions(
+    node: &Node,
+    flags: &AgentFlags,
+    catalogue: &Catalogue,
+) -> Result<Extensions, StartError> {
+    let adaptor = flags.disk_profile_adaptor.as_deref().filter(|name| *name != providers::URI_ADAPTOR);
+    let logger = flags.container_logger.as_deref().filter(|name| *name != Logs::LOGROTATE_MODULE);
+    let others = OtherFlags {
+        container_logger: logger,
+        isolation: &flags.isolation,
+        disk_profile_adaptor: adaptor,
+        http_authenticators: &flags.access.http_authenticators,
+        authorizer: &flags.authorizer,
+    };
+    Extensions::load(node, &flags.modules, others, catalogue).await.map_err(of_modules)
+}
+
+/// Starts the Mesos containerizer, and the image provisioner if the flags enable one.
+async fn start_containerizer(
+    node: &Node,
+    flags: &AgentFlags,
+    resources: &[Resource],
+    helper: Helper,
+    catalogue: &Catalogue,
+    extensions: &Extensions,
+) -> Result<(Arc<dyn Containerizer>, Option<Provisioner>), StartError> {
+    let mut options = mesos_containerizer::Options::new(&flags.runtime_dir);
+    options.isolation = isolation::isolation(node, flags, resources, &extensions.isolators).await?;
+    let provisioner = images::start(node, flags, &helper, &options.isolation).await?;
+    options.provisioner = provisioner.clone();
+    options.helper = helper;
+    let rotates = flags.container_logger.as_deref() == Some(Logs::LOGROTATE_MODULE);
+    options.logs = logger::logs(rotates, catalogue).map_err(invalid("modules"))?;
+    options.logger = extensions.logger.clone();
+    let (fetch_options, cache) = fetcher::prepare(node, flags).await?;
+    options.fetcher = fetch_options;
+    options.fetcher_cache = Some(cache);
+    options.standalone_sandboxes = Some(crate::gc::standalone_sandboxes(flags));
+    options.tidy_interval = flags.disk_watch_interval;
+    Ok((mesos_containerizer::start(node, options), provisioner))
+}
+
+async fn recover(
+    node: &Node,
+    flags: &AgentFlags,
+    workload: &mut Workload,
+    containerizer: &dyn Containerizer,
+) -> Result<Recovery, StartError> {
+    let policy: Policy = flags.reconfiguration_policy.parse().map_err(invalid("reconfiguration_policy"))?;
+    let recovery = recovery::recover(node, workload, containerizer, policy, flags.strict).await;
+    recovery.map_err(|reason| StartError::Recovery { reason, latest: workload.layout().latest_agent() })
+}
+
+fn gc_options(flags: &AgentFlags, work_dir: &Path, files: &Files) -> GcOptions {
+    GcOptions {
+        delay: flags.gc_delay,
+        headroom: flags.gc_disk_headroom,
+        watch_interval: flags.disk_watch_interval,
+        work_dir: work_dir.to_owned(),
+        files: files.clone(),
+    }
+}
+
+/// Serves the log and the sandboxes of standalone containers under `/files`. `work_dir` is the canonical path.
+fn attach_files(files: &Files, flags: &AgentFlags, work_dir: &Path) {
+    show_log(files, flags);
+    for work_dir in [&flags.work_dir, work_dir] {
+        show_standalone_sandboxes(files, work_dir.join("containers"));
+    }
+}
+
+/// What an agent has in the place of a master's detector that was told to look for none.
+struct NoMaster;
+
+impl MasterDetector for NoMaster {
+    fn watch(&self, mut tell: Tell) {
+        tell(Ok(None));
+    }
+}
+
+/// The log, for people to read under `/slave/log`.
+fn show_log(files: &Files, flags: &AgentFlags) {
+    if let Some(path) = mesos_daemon::logging::file_of(&flags.logging, "mesos-agent") {
+        let access = Access { action: Action::AccessMesosLog, object: Object::any() };
+        files.attach("/slave/log", path, Some(access));
+    }
+}
+
+/// Those of executors are shown one by one, with whom they belong to.
+fn show_standalone_sandboxes(files: &Files, directory: PathBuf) {
+    let access = Access { action: Action::AccessSandbox, object: Object::any() };
+    files.attach(directory.to_string_lossy().into_owned(), directory, Some(access));
+}
+
+/// The modules of Mesos that are parts of an agent.
+const BUILT_IN: [&str; 2] = [providers::URI_ADAPTOR, Logs::LOGROTATE_MODULE];
+
+fn of_modules(error: ModuleError) -> StartError {
+    StartError::Flag { flag: "modules", reason: error.to_string() }
+}
+
+async fn create_directories(node: &Node, flags: &AgentFlags) -> Result<(), StartError> {
+    let work_dir = flags.work_dir.clone();
+    let created = node.run_blocking(move || {
+        stout::fs::create_dir_durable(&work_dir)?;
+        work_dir.canonicalize()
+    });
+    let created = created.await.map_err(|error| error.to_string());
+    match created {
+        Ok(Ok(_)) => Ok(()),
+        Ok(Err(error)) => Err(StartError::Flag { flag: "work_dir", reason: error.to_string() }),
+        Err(reason) => Err(StartError::Flag { flag: "work_dir", reason }),
+    }
+}

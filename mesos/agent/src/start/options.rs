@@ -1,0 +1,109 @@
+//! Derives the model's options and the agent's `AgentInfo` from the flags.
+
+use std::collections::BTreeMap;
+use std::ffi::OsString;
+
+use libprocess::{Node, Upid};
+use mesos_api::v1::{AgentInfo, ContainerInfo, DomainInfo};
+use mesos_workload::{Options, Program, attributes};
+
+use crate::error::{StartError, invalid};
+use crate::flags::{AgentFlags, message};
+use crate::{machine, providers};
+
+pub(super) fn options(
+    flags: &AgentFlags,
+    upid: &Upid,
+    programs: [Option<Program>; 2],
+    secure: bool,
+) -> Result<Options, StartError> {
+    let [command_executor, default_executor] = programs;
+    let program = |name: &str| Program { path: flags.launcher_dir.join(name), arguments: Vec::new() };
+    let default_container_info: Option<ContainerInfo> = flags
+        .default_container_info
+        .as_ref()
+        .map(message)
+        .transpose()
+        .map_err(invalid("default_container_info"))?;
+    // Paths that are told to others, or compared, must not depend on where the agent was started.
+    let work_dir = flags.work_dir.canonicalize().unwrap_or_else(|_| flags.work_dir.clone());
+    Ok(Options {
+        launcher_dir: flags.launcher_dir.clone(),
+        command_executor: command_executor.unwrap_or_else(|| program("mesos-executor")),
+        default_executor: default_executor.unwrap_or_else(|| program("mesos-default-executor")),
+        pid: upid.to_string(),
+        registration_timeout: flags.executor_registration_timeout,
+        reregistration_timeout: flags.executor_reregistration_timeout,
+        reregistration_retry_interval: flags.executor_reregistration_retry_interval,
+        shutdown_grace_period: flags.executor_shutdown_grace_period,
+        recovery_timeout: flags.recovery_timeout,
+        environment: flags.executor_environment_variables.as_ref().map(strings),
+        inherited_environment: inherited(std::env::vars_os(), secure),
+        http_command_executor: flags.http_command_executor,
+        switch_user: flags.switch_user,
+        sandbox_directory: flags.sandbox_directory.clone(),
+        default_container_info,
+        completed_executors_max: usize::try_from(flags.max_completed_executors_per_framework)
+            .unwrap_or(usize::MAX),
+        cleanup: flags.recover == "cleanup",
+        resource_providers: providers::is_enabled(flags)?,
+        ..Options::new(work_dir, &upid.address().to_string())
+    })
+}
+
+fn strings(value: &serde_json::Value) -> BTreeMap<String, String> {
+    let entries = value.as_object().into_iter().flatten();
+    entries.filter_map(|(name, value)| Some((name.clone(), value.as_str()?.to_owned()))).collect()
+}
+
+/// The agent's environment without what is meant for the agent alone.
+fn inherited(
+    variables: impl Iterator<Item = (OsString, OsString)>,
+    secure: bool,
+) -> BTreeMap<String, String> {
+    let own = |name: &str| name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_");
+    // Executors must speak with the agent as it does.
+    let shared = |name: &str| name == "LIBPROCESS_IP" || secure && name.starts_with("LIBPROCESS_SSL_");
+    // What is no text cannot be told to executors.
+    let texts =
+        variables.filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
+    texts.filter(|(name, _)| !own(name) || shared(name)).collect()
+}
+
+pub(super) fn agent_info(node: &Node, flags: &AgentFlags) -> Result<AgentInfo, StartError> {
+    let resources = machine::resources(flags.resources.as_deref(), &flags.default_role, &flags.work_dir);
+    let resources = resources.map_err(|error| invalid("resources")(error.to_string()))?;
+    let attributes = attributes::parse(flags.attributes.as_deref().unwrap_or_default());
+    let domain: Option<DomainInfo> =
+        flags.domain.as_ref().map(message).transpose().map_err(invalid("domain"))?;
+    Ok(AgentInfo {
+        hostname: node.hostname().to_owned(),
+        port: Some(i32::from(node.address().port())),
+        resources: resources.to_protos(),
+        attributes: attributes.map_err(invalid("attributes"))?,
+        domain,
+        checkpoint: Some(true),
+        ..AgentInfo::default()
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use std::os::unix::ffi::OsStringExt;
+
+    use super::*;
+
+    #[test]
+    fn executors_inherit_what_is_text_and_not_for_the_agent() {
+        let variables =
+            ["PATH", "MESOS_MASTER", "LIBPROCESS_IP", "LIBPROCESS_PORT", "LIBPROCESS_SSL_ENABLED"];
+        let variables = variables.map(|name| (name.into(), "x".into()));
+        let odd = [("ODD".into(), OsString::from_vec(vec![0xff]))];
+        let names = |secure| {
+            let all = variables.iter().chain(&odd).cloned();
+            inherited(all, secure).into_keys().collect::<Vec<_>>()
+        };
+        assert_eq!(names(false), ["LIBPROCESS_IP", "PATH"]);
+        assert_eq!(names(true), ["LIBPROCESS_IP", "LIBPROCESS_SSL_ENABLED", "PATH"]);
+    }
+}

@@ -1,0 +1,108 @@
+//! Adds the container's status to the updates of executors of either protocol, and forwards updates to the master.
+
+use libprocess::{Context, FutureError};
+use mesos_api::internal::{StatusUpdate, StatusUpdateMessage};
+use mesos_api::v1::{
+    ContainerId, ContainerStatus, ExecutorId, NetworkInfo, TaskResourceLimitation, TaskState, network_info,
+};
+use mesos_containerizer::Termination;
+use mesos_workload::{Input, Phase};
+use tracing::debug;
+
+use crate::process::AgentProcess;
+
+/// An update of an executor whose container is being looked up.
+#[derive(Debug)]
+pub(crate) struct Annotation {
+    update: StatusUpdate,
+    executor: ExecutorId,
+    container: ContainerId,
+}
+
+impl AgentProcess {
+    pub(crate) fn begin_annotation(
+        &mut self,
+        cx: &mut Context<Self>,
+        update: StatusUpdate,
+        executor: ExecutorId,
+        container: ContainerId,
+    ) {
+        let key = (update.framework_id.value.clone(), executor.value.clone());
+        let annotation = Annotation { update, executor, container };
+        if let Some(annotation) = self.annotations.begin(key.clone(), annotation) {
+            self.annotate(cx, annotation, key);
+        }
+    }
+
+    fn annotate(&mut self, cx: &mut Context<Self>, annotation: Annotation, key: (String, String)) {
+        let Annotation { mut update, executor, container } = annotation;
+        let status = self.containerizer.status(&container);
+        let failed = update.status.state() == TaskState::TaskFailed;
+        let limitation = failed.then(|| self.containerizer.limitation(&container));
+        let found = async move {
+            let limitation = match limitation {
+                Some(limitation) => limitation.await.ok().flatten(),
+                None => None,
+            };
+            (status.await, limitation)
+        };
+        cx.run(found, move |agent, cx, (status, limitation)| {
+            if let Some(limitation) = limitation {
+                explain(&mut update, limitation);
+            }
+            fill_in(&mut update, status, cx.node().address());
+            agent.step(cx, Input::Annotated { update: Box::new(update), executor });
+            if let Some(next) = agent.annotations.ended(&key) {
+                agent.annotate(cx, next, key);
+            }
+        });
+    }
+
+    /// Sends an update to the master, and notes what it will count by.
+    pub(crate) fn forward(&mut self, cx: &mut Context<Self>, update: StatusUpdate) {
+        if self.workload.phase() != Phase::Running {
+            debug!("not sending a status update: the agent is not registered");
+            return;
+        }
+        self.step(cx, Input::Forwarded { update: Box::new(update.clone()) });
+        // The acknowledgement comes here first.
+        let pid = Some(cx.upid().to_string());
+        self.tell_master(cx, &StatusUpdateMessage { update, pid });
+    }
+}
+
+/// Tells why a task failed that its executor has only seen killed: its container went beyond its bounds.
+fn explain(update: &mut StatusUpdate, limitation: Termination) {
+    let Some(reason) = limitation.reason else { return };
+    update.status.reason = Some(reason as i32);
+    update.status.message = limitation.message;
+    update.status.limitation = Some(TaskResourceLimitation { resources: limitation.limited_resources });
+}
+
+/// Adds to an update what the agent knows about the container.
+fn fill_in(
+    update: &mut StatusUpdate,
+    status: Result<ContainerStatus, FutureError>,
+    address: std::net::SocketAddr,
+) {
+    // The container may be gone by now: the update goes on without.
+    let Ok(found) = status else { return };
+    let filled = update.status.container_status.get_or_insert_default();
+    if found.container_id.is_some() {
+        filled.container_id = found.container_id;
+    }
+    if found.executor_pid.is_some() {
+        filled.executor_pid = found.executor_pid;
+    }
+    if found.cgroup_info.is_some() {
+        filled.cgroup_info = found.cgroup_info;
+    }
+    filled.network_infos.extend(found.network_infos);
+    if filled.network_infos.is_empty() {
+        let ip = address.ip();
+        let protocol = if ip.is_ipv6() { network_info::Protocol::IPv6 } else { network_info::Protocol::IPv4 };
+        let ip_address =
+            network_info::IpAddress { protocol: Some(protocol as i32), ip_address: Some(ip.to_string()) };
+        filled.network_infos.push(NetworkInfo { ip_addresses: vec![ip_address], ..NetworkInfo::default() });
+    }
+}
