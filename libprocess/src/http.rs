@@ -70,38 +70,17 @@
 //! comes, with a [`BodyReader`].
 
 mod accept;
-mod answer;
 mod authentication;
 mod body;
-mod body_reader;
-mod budget;
 mod client;
-mod connection;
-mod cross_site;
-mod crowd;
-mod event_stream;
 mod files;
 #[cfg(all(any(test, fuzzing), feature = "tls"))]
 pub(crate) mod fuzz;
-mod gzip;
-mod intake;
-mod keep_alive;
-mod limits;
-mod machine;
-mod message;
 mod messages;
-mod pace;
-mod parts;
-mod peer;
-mod pipe;
-mod precedence;
-mod principal;
-mod receive;
 mod request;
 mod response;
 mod route;
 mod server;
-mod service;
 mod target;
 
 pub use accept::{accepts, accepts_encoding, accepts_in};
@@ -110,25 +89,25 @@ pub use authentication::{Authentication, Authenticator, CombinedAuthenticator};
 #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
 pub use authentication::{BasicAuthenticator, basic_authorization};
 pub use body::Body;
-pub use body_reader::{BodyError, BodyReader};
+pub use body::reader::{BodyError, BodyReader};
 pub use client::{Client, ClientBuilder, ClientError, ClientResponse, Connection};
-pub use event_stream::{Event, Events, events};
+pub use body::event_stream::{Event, Events, events};
 pub use files::files;
 pub use hyper::header;
 pub use hyper::{HeaderMap, Method, StatusCode};
-pub use intake::{Admission, Intake};
+pub use server::intake::{Admission, Intake};
 #[cfg(feature = "remote")]
-pub(crate) use keep_alive::{SILENCE_MAX, keep_alive};
-pub use limits::{HEAD_BYTES_MAX, Limits, MESSAGE_BYTES_MAX, REQUEST_BYTES_MAX};
-pub use message::{Arrival, Delivery, Incoming, drain, encode_message};
+pub(crate) use server::keep_alive::{SILENCE_MAX, keep_alive};
+pub use server::limits::{HEAD_BYTES_MAX, Limits, MESSAGE_BYTES_MAX, REQUEST_BYTES_MAX};
+pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
 #[cfg(feature = "remote")]
-pub(crate) use message::{append_message, encode_traced, message_bytes};
-pub use parts::Parts;
-pub use pipe::{PipeError, Reader, Writer, pipe};
-pub use principal::Principal;
+pub(crate) use messages::message::{append_message, encode_traced, message_bytes};
+pub use body::parts::Parts;
+pub use body::pipe::{PipeError, Reader, Writer, pipe};
+pub use authentication::principal::Principal;
 pub use request::{Params, Query, Request};
 pub use response::{Reply, Response};
 pub use route::Route;
 pub use server::serve;
-pub use service::Service;
+pub use server::service::Service;
 pub use stout::recordio;

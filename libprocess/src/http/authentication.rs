@@ -1,6 +1,7 @@
 //! Who sends a request: realms and the authenticators that guard them.
 
 #[cfg(feature = "tls")]
+pub(super) mod principal;
 mod basic;
 mod combined;
 

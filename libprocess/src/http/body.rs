@@ -1,5 +1,11 @@
 //! The body of a response, or of a client's request.
 
+pub(super) mod event_stream;
+pub(super) mod gzip;
+pub(super) mod parts;
+pub(super) mod pipe;
+pub(super) mod reader;
+
 use std::pin::Pin;
 use std::task::{Context, Poll};
 
@@ -7,7 +13,7 @@ use bytes::Bytes;
 use hyper::body::{Frame, SizeHint};
 
 use super::Parts;
-use super::pipe::{PipeError, Reader};
+use crate::http::body::pipe::{PipeError, Reader};
 
 /// What follows the headers.
 #[derive(Debug, Default)]

@@ -13,9 +13,9 @@ use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::watch;
 
-use super::connection::{Server, serve_connection};
+use crate::http::server::connection::{Server, serve_connection};
 use super::files::range::{self, Wanted};
-use super::peer::Transport;
+use crate::http::server::peer::Transport;
 use super::{
     Authenticator, BasicAuthenticator, Delivery, Incoming, Limits, Method, Reply, Request, Response, Service,
     client, gzip as packing, target,

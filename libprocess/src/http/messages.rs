@@ -6,6 +6,8 @@
 //! message all that is left goes to the HTTP server, which knows every form that a request or a message
 //! may have, and keeps the connection from there on.
 
+pub(super) mod message;
+pub(super) mod precedence;
 mod answers;
 mod date;
 #[cfg(all(any(test, fuzzing), feature = "tls"))]
@@ -30,10 +32,10 @@ use self::answers::Answers;
 use self::head::{Found, Head, Part};
 use self::sender::Sender;
 use super::Arrival;
-use super::budget::Share;
-use super::pace::{Pace, TooSlow};
-use super::peer::{Peer, Phase};
-use super::receive::{NO_ROOM, Receiver};
+use crate::http::server::budget::Share;
+use crate::http::server::pace::{Pace, TooSlow};
+use crate::http::server::peer::{Peer, Phase};
+use crate::http::server::receive::{NO_ROOM, Receiver};
 use crate::trace;
 
 /// How much is read at a time, if it is there.

@@ -1,5 +1,19 @@
 //! The loop that accepts connections.
 
+pub(super) mod answer;
+pub(super) mod budget;
+pub(super) mod connection;
+pub(super) mod cross_site;
+pub(super) mod crowd;
+pub(super) mod intake;
+pub(super) mod keep_alive;
+pub(super) mod limits;
+pub(super) mod machine;
+pub(super) mod pace;
+pub(super) mod peer;
+pub(super) mod receive;
+pub(super) mod service;
+
 use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -13,9 +27,9 @@ use tokio::task::{JoinError, JoinSet};
 use tokio::time::{sleep, timeout};
 use tracing::{error, warn};
 
-use super::connection::{Server, serve_connection};
-use super::crowd::Crowd;
-use super::keep_alive::keep_alive;
+use crate::http::server::connection::{Server, serve_connection};
+use crate::http::server::crowd::Crowd;
+use crate::http::server::keep_alive::keep_alive;
 use super::{Limits, Service};
 use crate::tls::Tls;
 

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use tower_service::Service;
 
 use super::secure::{Secure, Stream, Trust, plain};
-use crate::http::keep_alive::{INTERVAL, SILENCE_MAX};
+use crate::http::server::keep_alive::{INTERVAL, SILENCE_MAX};
 
 pub(super) type Error = Box<dyn std::error::Error + Send + Sync>;
 

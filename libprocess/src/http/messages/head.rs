@@ -4,7 +4,8 @@ use std::ops::Range;
 
 use httparse::{Header, Status};
 
-use crate::http::{Limits, message};
+use super::message;
+use crate::http::Limits;
 use crate::trace::{TRACEPARENT, TraceContext};
 
 /// What every plain message begins with.

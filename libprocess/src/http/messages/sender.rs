@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use crate::Upid;
-use crate::http::message;
+use crate::http::messages::message;
 
 /// The sender of the last message: mostly that of the next one too.
 pub(super) struct Sender {

@@ -11,11 +11,11 @@ use mesos_api::v1::{AgentId, ExecutorId, ExecutorInfo, Filters, FrameworkId, Tas
 use mesos_resources::Resources;
 
 use crate::cluster::Cluster;
-use crate::framework::Framework;
-use crate::id_map::{IdMap, IdSet};
-use crate::observation::Observation;
+use crate::frameworks::framework::Framework;
+use crate::support::id_map::{IdMap, IdSet};
+use crate::operator::observation::Observation;
 use crate::step::Step;
-use crate::task::Task;
+use crate::tasks::task::Task;
 
 /// What an agent keeps by framework: an entry goes when it holds nothing more.
 fn credit<K: AsRef<str> + Ord + Clone>(

@@ -7,22 +7,22 @@ use mesos_allocation::Output;
 use mesos_api::v1::{AgentId, FrameworkId, MasterInfo, TaskId};
 use stout::Time;
 
-use crate::agent::Agent;
+use crate::agents::agent::Agent;
 use crate::bounds::Claims;
 use crate::connection::{ConnectionId, Token};
 use crate::counters::Counters;
-use crate::drain::Draining;
+use crate::operator::drain::Draining;
 use crate::effect::Effect;
-use crate::framework::Framework;
-use crate::ids::Ids;
+use crate::frameworks::framework::Framework;
+use crate::support::ids::Ids;
 use crate::input::{FromAgent, Input, Timer};
 use crate::options::Options;
 use crate::pending::{AllocatorAnswer, Question, Write};
-use crate::removal::Shelved;
+use crate::agents::removal::Shelved;
 use crate::snapshot::Snapshot;
 use crate::step::Step;
-use crate::task::Task;
-use crate::transition::{RemovalQueue, Transition};
+use crate::tasks::task::Task;
+use crate::agents::transition::{RemovalQueue, Transition};
 
 /// Everything a master knows, and every decision it makes.
 ///

@@ -7,9 +7,9 @@ use mesos_api::internal;
 use mesos_api::v1::{AgentId, FrameworkId};
 
 use crate::connection::{ConnectionId, RequestId, Token};
-use crate::event::SchedulerEvent;
+use crate::frameworks::event::SchedulerEvent;
 use crate::input::Timer;
-use crate::observation::Observation;
+use crate::operator::observation::Observation;
 
 /// One thing to do after [`Cluster::apply`](crate::Cluster::apply).
 ///

@@ -13,7 +13,7 @@ use mesos_api::v1::{
 use mesos_registry::Registry;
 
 use crate::connection::{AgentPeer, ConnectionId, RequestId, SchedulerPeer, Token};
-use crate::report::AgentReport;
+use crate::agents::report::AgentReport;
 
 /// One thing that happened, as [`Cluster::apply`](crate::Cluster::apply) takes it.
 ///

@@ -5,20 +5,20 @@ use mesos_api::v1::AgentId;
 use mesos_registry::Operation;
 use stout::Time;
 
-use crate::acceptance::Acceptance;
+use crate::offers::acceptance::Acceptance;
 use crate::cluster::Cluster;
 use crate::connection::{ConnectionId, RequestId, Token};
-use crate::drain::DeactivationWrite;
+use crate::operator::drain::DeactivationWrite;
 use crate::effect::Effect;
 use crate::input::{OperatorAction, Subscribe};
-use crate::maintenance::MaintenanceWrite;
-use crate::operator_resources::OperatorOperation;
-use crate::quota::RoleWrite;
-use crate::registration::Registration;
-use crate::removal::RemovalReason;
-use crate::reregistration::Reregistration;
+use crate::operator::maintenance::MaintenanceWrite;
+use crate::operator::resources::OperatorOperation;
+use crate::operator::quota::RoleWrite;
+use crate::agents::registration::Registration;
+use crate::agents::removal::RemovalReason;
+use crate::agents::reregistration::Reregistration;
 use crate::step::Step;
-use crate::unreachable::UnreachableCause;
+use crate::agents::unreachable::UnreachableCause;
 
 /// What the authorizer was asked about.
 #[derive(Debug)]
@@ -169,7 +169,7 @@ impl Cluster {
 
     /// Tells a connection that its subscription is refused, and closes it if it is nobody's.
     pub(crate) fn refuse(&mut self, connection: ConnectionId, error: &str, cx: &mut Step<'_>) {
-        cx.tell(Some(connection), crate::event::SchedulerEvent::Error(error.to_owned()));
+        cx.tell(Some(connection), crate::frameworks::event::SchedulerEvent::Error(error.to_owned()));
         if !self.schedulers.contains_key(&connection) {
             cx.push(Effect::CloseScheduler(connection));
         }

@@ -10,12 +10,12 @@ use mesos_api::v1::{
 use mesos_registry::RoleQuota;
 use stout::Time;
 
-use crate::agent::{Agent, Machine};
-use crate::drain::Deactivation;
-use crate::framework::Framework;
-use crate::history::History;
-use crate::id_map::{IdMap, IdSet};
-use crate::offer::{Offer, OfferNumber};
+use crate::agents::agent::{Agent, Machine};
+use crate::operator::drain::Deactivation;
+use crate::frameworks::framework::Framework;
+use crate::support::history::History;
+use crate::support::id_map::{IdMap, IdSet};
+use crate::offers::offer::{Offer, OfferNumber};
 use crate::options::Options;
 
 /// The cluster's entities. A clone is cheap, shares everything that does not

@@ -7,9 +7,9 @@ use stout::Time;
 
 use crate::connection::ConnectionId;
 use crate::effect::{Effect, Level, ToAgent};
-use crate::event::SchedulerEvent;
+use crate::frameworks::event::SchedulerEvent;
 use crate::input::Timer;
-use crate::observation::Observation;
+use crate::operator::observation::Observation;
 
 /// What every handler gets: the time, and where effects go.
 pub(crate) struct Step<'a> {

@@ -6,10 +6,10 @@ use mesos_api::v1::{AgentInfo, FrameworkInfo, MasterInfo};
 use mesos_resources::Resources;
 use stout::Time;
 
-use crate::agent::{Agent, AgentState, Machine};
+use crate::agents::agent::{Agent, AgentState, Machine};
 use crate::capabilities::AgentCapabilities;
 use crate::connection::{AgentPeer, ConnectionId};
-use crate::framework::{Framework, FrameworkState};
+use crate::frameworks::framework::{Framework, FrameworkState};
 use crate::options::Options;
 
 /// Resources allocated to the role "web".

@@ -4,7 +4,7 @@ use mesos_api::v1::scheduler::Call;
 use mesos_api::v1::scheduler::call::Type;
 
 use super::Verdict;
-use crate::wire::is_uuid;
+use crate::support::wire::is_uuid;
 
 /// Checks that a call has what its type asks for. `principal` is who sent it.
 ///

@@ -5,8 +5,8 @@ use mesos_api::v1::{ExecutorInfo, container_info};
 use mesos_resources::Resources;
 
 use super::{Verdict, command, container, id, resource, within};
-use crate::agent::Agent;
-use crate::framework::Framework;
+use crate::agents::agent::Agent;
+use crate::frameworks::framework::Framework;
 
 /// Checks what can be checked of an executor alone.
 ///

@@ -8,7 +8,7 @@ use mesos_resources::validate;
 
 use super::{Verdict, id, within};
 use crate::capabilities::FrameworkCapabilities;
-use crate::text::braces;
+use crate::support::text::braces;
 
 /// The longest time that Mesos can count, in seconds: 2^63 - 1 nanoseconds.
 const DURATION_SECONDS_MAX: f64 = i64::MAX as f64 / 1e9;

@@ -5,8 +5,8 @@ use mesos_api::v1::{ExecutorInfo, TaskInfo, container_info};
 use mesos_resources::Resources;
 
 use super::{executor, resource, task, within};
-use crate::agent::Agent;
-use crate::framework::Framework;
+use crate::agents::agent::Agent;
+use crate::frameworks::framework::Framework;
 
 /// The least that an executor must have: processors...
 const CPUS_MIN: f64 = 0.01;

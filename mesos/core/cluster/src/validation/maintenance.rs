@@ -8,7 +8,7 @@ use mesos_api::v1::machine_info::Mode;
 use mesos_api::v1::maintenance::Schedule;
 
 use super::Verdict;
-use crate::agent::Machine;
+use crate::agents::agent::Machine;
 use crate::snapshot::Snapshot;
 
 /// Checks a schedule that is to replace the present one.

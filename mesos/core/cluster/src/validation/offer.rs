@@ -58,8 +58,8 @@ mod tests {
     use mesos_resources::Resources;
 
     use super::*;
-    use crate::introduction::Introduction;
-    use crate::offer::{Offer, OfferNumber};
+    use crate::offers::introduction::Introduction;
+    use crate::offers::offer::{Offer, OfferNumber};
     use crate::options::Options;
     use crate::testing;
 

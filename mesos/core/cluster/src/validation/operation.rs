@@ -8,10 +8,10 @@ use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_resources::{Resource, Resources, consumed, roles};
 
 use super::{Verdict, resource, within};
-use crate::agent::Agent;
+use crate::agents::agent::Agent;
 use crate::capabilities::AgentCapabilities;
-use crate::framework::Framework;
-use crate::text::braces;
+use crate::frameworks::framework::Framework;
+use crate::support::text::braces;
 
 /// Who wants an operation.
 #[derive(Clone, Copy, Debug)]

@@ -5,8 +5,8 @@ use mesos_api::v1::executor_info::Type as ExecutorType;
 use mesos_resources::Resources;
 
 use super::{Verdict, check, command, container, executor, id, resource, within};
-use crate::agent::Agent;
-use crate::framework::Framework;
+use crate::agents::agent::Agent;
+use crate::frameworks::framework::Framework;
 
 /// What a task that may be launched uses.
 #[derive(Clone, PartialEq, Debug)]

@@ -1,0 +1,239 @@
+use std::future::poll_fn;
+use std::io;
+use std::pin::Pin;
+use std::task::{Context, Poll, Waker};
+
+use bytes::{Buf, BytesMut};
+use futures::FutureExt;
+use futures::future::BoxFuture;
+use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
+use tokio::sync::watch;
+
+use super::*;
+use crate::http::server::connection::{Server as Common, serve_connection};
+use crate::http::server::peer::Transport;
+use crate::http::{Delivery, Incoming, Limits, Reply, Request, Response, Service, encode_message};
+
+const NODE: &str = "a@10.0.0.1:5050";
+
+/// What the other side of a connection does.
+#[derive(Clone, Default)]
+struct Wire(Arc<Mutex<Line>>);
+
+#[derive(Default)]
+struct Line {
+    unread: BytesMut,
+    ended: bool,
+    reader: Option<Waker>,
+}
+
+impl Wire {
+    fn send(&self, from: &str, body: &str) {
+        self.0.lock().unread.extend_from_slice(&encode_message(from, "b", "m", body.as_bytes()));
+    }
+}
+
+impl Transport for Wire {
+    fn reset(&self) {}
+
+    fn poll_first_byte(&self, _: &mut Context<'_>) -> Poll<()> {
+        let line = self.0.lock();
+        if line.unread.is_empty() && !line.ended { Poll::Pending } else { Poll::Ready(()) }
+    }
+
+    fn unread_bytes_max(&self) -> usize {
+        self.0.lock().unread.len()
+    }
+}
+
+impl AsyncRead for Wire {
+    fn poll_read(
+        self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+        into: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        let mut line = self.0.lock();
+        if line.unread.is_empty() && !line.ended {
+            line.reader = Some(context.waker().clone());
+            return Poll::Pending;
+        }
+        let length = line.unread.len().min(into.remaining());
+        into.put_slice(&line.unread[..length]);
+        line.unread.advance(length);
+        Poll::Ready(Ok(()))
+    }
+}
+
+impl AsyncWrite for Wire {
+    fn poll_write(self: Pin<&mut Self>, _: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        Poll::Ready(Ok(bytes.len()))
+    }
+
+    fn poll_flush(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Poll::Ready(Ok(()))
+    }
+
+    fn poll_shutdown(self: Pin<&mut Self>, _: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Poll::Ready(Ok(()))
+    }
+}
+
+#[derive(Default)]
+struct Recorder(Mutex<Vec<String>>);
+
+impl Service for Recorder {
+    fn message(&self, message: Incoming) -> Delivery {
+        self.0.lock().push(String::from_utf8_lossy(&message.body).into_owned());
+        Delivery::Delivered
+    }
+
+    fn route(&self, _request: Box<Request>) -> Reply {
+        Response::ok().into()
+    }
+}
+
+/// A server whose connections go on when the test says so.
+struct Server {
+    recorder: Arc<Recorder>,
+    common: Arc<Common>,
+    stop: watch::Sender<bool>,
+}
+
+struct Served {
+    wire: Wire,
+    serving: BoxFuture<'static, ()>,
+}
+
+impl Server {
+    fn new() -> Self {
+        let recorder = Arc::<Recorder>::default();
+        let common = Common::new(Arc::clone(&recorder) as _, Limits::default());
+        Self { recorder, common, stop: watch::Sender::new(false) }
+    }
+
+    fn accept(&self) -> Served {
+        self.accept_from([10, 0, 0, 1])
+    }
+
+    fn accept_from(&self, machine: [u8; 4]) -> Served {
+        let wire = Wire::default();
+        let (address, stopped) = ((machine, 1).into(), self.stop.subscribe());
+        let serving = serve_connection(wire.clone(), address, Arc::clone(&self.common), stopped);
+        Served { wire, serving: serving.boxed() }
+    }
+
+    #[track_caller]
+    fn assert_delivered(&self, expected: &[&str]) {
+        assert_eq!(*self.recorder.0.lock(), expected);
+    }
+}
+
+impl Served {
+    /// Goes on as far as it can, and says whether that was the end.
+    fn go_on(&mut self) -> bool {
+        (&mut self.serving).now_or_never().is_some()
+    }
+}
+
+#[tokio::test]
+async fn what_a_broken_connection_brought_comes_before_the_messages_of_the_next() {
+    let server = Server::new();
+    let (mut old, mut new) = (server.accept(), server.accept());
+    old.wire.send(NODE, "1");
+    old.go_on();
+    old.wire.send(NODE, "2");
+    old.wire.send(NODE, "3");
+    old.wire.0.lock().ended = true;
+    new.wire.send(NODE, "4");
+    new.go_on();
+    server.assert_delivered(&["1"]);
+    old.go_on();
+    new.go_on();
+    server.assert_delivered(&["1", "2", "3", "4"]);
+}
+
+#[tokio::test]
+async fn connection_that_broke_before_its_first_message_was_read_comes_first_too() {
+    let server = Server::new();
+    let (mut old, mut new) = (server.accept(), server.accept());
+    old.wire.send(NODE, "1");
+    new.wire.send(NODE, "2");
+    new.go_on();
+    server.assert_delivered(&[]);
+    old.go_on();
+    new.go_on();
+    server.assert_delivered(&["1", "2"]);
+}
+
+#[tokio::test]
+async fn live_connection_without_anything_unread_holds_nobody_up() {
+    let server = Server::new();
+    let (mut silent, mut old, mut new) = (server.accept(), server.accept(), server.accept());
+    silent.go_on();
+    old.wire.send(NODE, "1");
+    old.go_on();
+    let part = encode_message(NODE, "b", "m", b"part of it");
+    old.wire.0.lock().unread.extend_from_slice(&part[..part.len() - 12]);
+    old.go_on();
+    new.wire.send(NODE, "2");
+    new.go_on();
+    server.assert_delivered(&["1", "2"]);
+}
+
+#[tokio::test]
+async fn connection_of_another_node_holds_nobody_up() {
+    let server = Server::new();
+    let (mut other, mut new) = (server.accept(), server.accept());
+    other.wire.send("a@10.0.0.1:5051", "1");
+    other.go_on();
+    other.wire.send("a@10.0.0.1:5051", "2");
+    new.wire.send(NODE, "3");
+    new.go_on();
+    server.assert_delivered(&["1", "3"]);
+}
+
+#[tokio::test]
+async fn who_pretends_to_be_a_node_of_another_machine_does_not_hold_it_up() {
+    let server = Server::new();
+    let (mut forger, mut node) = (server.accept_from([10, 0, 0, 2]), server.accept());
+    forger.wire.send(NODE, "1");
+    forger.go_on();
+    forger.wire.send(NODE, "2");
+    node.wire.send(NODE, "3");
+    node.go_on();
+    server.assert_delivered(&["1", "3"]);
+}
+
+#[tokio::test]
+async fn who_pretends_to_be_a_node_does_not_hold_it_up_for_ever() {
+    let server = Server::new();
+    let (mut forger, mut node) = (server.accept(), server.accept());
+    forger.wire.send(NODE, "1");
+    forger.go_on();
+    forger.wire.send(NODE, "2");
+    node.wire.send(NODE, "3");
+    node.go_on();
+    server.assert_delivered(&["1"]);
+    let delivered = poll_fn(|context| {
+        assert!(node.serving.poll_unpin(context).is_pending());
+        if server.recorder.0.lock().len() == 1 { Poll::Pending } else { Poll::Ready(()) }
+    });
+    timeout(20 * WAIT_MAX, delivered).await.expect("it is held up for ever");
+    server.assert_delivered(&["1", "3"]);
+}
+
+#[tokio::test]
+async fn nothing_is_kept_of_connections_that_have_ended() {
+    let server = Server::new();
+    for _ in 0..3 {
+        let mut connection = server.accept();
+        for node in 0..2 * NODES_MAX {
+            connection.wire.send(&format!("a@10.0.0.1:{node}"), "");
+        }
+        assert!(!connection.go_on());
+        assert_eq!(server.common.precedence.0.lock().by_origin.len(), NODES_MAX);
+        connection.wire.0.lock().ended = true;
+        assert!(connection.go_on());
+    }
+    assert!(server.common.precedence.0.lock().by_origin.is_empty());
+}

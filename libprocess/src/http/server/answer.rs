@@ -1,0 +1,135 @@
+//! An answer on its way to hyper.
+
+use std::pin::Pin;
+use std::sync::Arc;
+use std::task::{Context, Poll};
+
+use bytes::Bytes;
+use hyper::StatusCode;
+use hyper::body::{Body as _, Frame, SizeHint};
+use hyper::header::{
+    CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, ETAG, HeaderValue, TRANSFER_ENCODING, VARY,
+};
+
+use crate::http::body::reader::Shared as Streamed;
+use crate::http::server::peer::Exchange;
+use crate::http::body::pipe::PipeError;
+use crate::http::body::gzip;
+use crate::http::{Body, Response};
+
+/// Whether the peer has left a stream is looked at whenever that pauses, and once in so many chunks while it does not.
+const CHUNKS_PER_LOOK: u64 = 32;
+
+/// Packs it if that is worth it, for who accepts that.
+pub(in crate::http) async fn pack(mut response: Response) -> Response {
+    let Body::Full(body) = &response.body else { return response };
+    let is_short = body.len() < gzip::PACKED_BYTES_MIN;
+    // A part is put together with others, by the bytes that they have in the whole.
+    let is_part = response.status == StatusCode::PARTIAL_CONTENT;
+    if is_short || is_part || response.headers.contains_key(CONTENT_ENCODING) {
+        return response;
+    }
+    if let Some(packed) = gzip::pack(body.clone()).await {
+        response.body = Body::Full(packed);
+        response.headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
+        response.headers.append(VARY, HeaderValue::from_static("Accept-Encoding"));
+        weaken_tag(&mut response);
+    }
+    response
+}
+
+/// Says that the tag is not for just these bytes: nobody is to ask for parts of them by it.
+fn weaken_tag(response: &mut Response) {
+    let Some(tag) = response.headers.get_mut(ETAG) else { return };
+    if !tag.as_bytes().starts_with(b"W/")
+        && let Ok(weak) = HeaderValue::from_bytes(&[b"W/", tag.as_bytes()].concat())
+    {
+        *tag = weak;
+    }
+}
+
+/// The response as hyper writes it, which adds the date and the length.
+pub(in crate::http) fn finish(
+    response: Response,
+    close: bool,
+    exchange: Exchange,
+    streamed: Option<Arc<Streamed>>,
+) -> hyper::Response<Answer> {
+    let Response { status, mut headers, body } = response;
+    headers.remove(CONTENT_LENGTH);
+    headers.remove(TRANSFER_ENCODING);
+    if body.is_end_stream() {
+        headers.remove(CONTENT_TYPE);
+    }
+    if close {
+        headers.insert(CONNECTION, HeaderValue::from_static("close"));
+    }
+    if let Body::Stream(reader) = &body {
+        exchange.streams(reader.watch());
+    }
+    let mut answer = hyper::Response::new(Answer { body, exchange, streamed, chunks: 0 });
+    *answer.status_mut() = status;
+    *answer.headers_mut() = headers;
+    answer
+}
+
+/// The body of an answer. While it is a stream, it ends as soon as the peer closes its side.
+pub(in crate::http) struct Answer {
+    body: Body,
+    exchange: Exchange,
+    /// The body of the request, where that may still be coming.
+    streamed: Option<Arc<Streamed>>,
+    /// How many chunks of a stream were given.
+    chunks: u64,
+}
+
+impl Answer {
+    /// Ready once the peer has closed its side, as far as that can be seen behind its request.
+    fn poll_gone(&self, context: &mut Context<'_>) -> Poll<()> {
+        if let Some(body) = &self.streamed {
+            std::task::ready!(body.poll_ended(context));
+        }
+        self.exchange.peer().poll_gone(context)
+    }
+}
+
+impl Drop for Answer {
+    fn drop(&mut self) {
+        if let Some(body) = &self.streamed {
+            body.answered();
+        }
+    }
+}
+
+impl hyper::body::Body for Answer {
+    type Data = Bytes;
+    type Error = PipeError;
+
+    fn poll_frame(
+        mut self: Pin<&mut Self>,
+        context: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, PipeError>>> {
+        let frame = Pin::new(&mut self.body).poll_frame(context);
+        let looks = match frame {
+            _ if !matches!(self.body, Body::Stream(_)) => false,
+            Poll::Ready(Some(Ok(_))) => {
+                self.chunks += 1;
+                self.chunks % CHUNKS_PER_LOOK == 1
+            }
+            Poll::Ready(_) | Poll::Pending => true,
+        };
+        if looks && self.poll_gone(context).is_ready() {
+            self.body = Body::Empty;
+            return Poll::Ready(Some(Err(PipeError::peer_left())));
+        }
+        frame
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.body.is_end_stream()
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        self.body.size_hint()
+    }
+}

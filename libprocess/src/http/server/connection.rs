@@ -1,0 +1,173 @@
+//! One connection of the server, from the accept to the close.
+
+use std::future::poll_fn;
+use std::net::SocketAddr;
+use std::pin::pin;
+use std::sync::Arc;
+use std::task::{Poll, Waker};
+use std::time::Duration;
+
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use tokio::io::AsyncWriteExt;
+use tokio::sync::watch;
+use tokio::time::timeout;
+use tracing::debug;
+
+use crate::http::server::budget::Budget;
+use crate::http::messages::{End, Messages};
+use crate::http::server::peer::{Peer, Transport};
+use crate::http::body::pipe::PipeError;
+use crate::http::messages::precedence::Precedence;
+use crate::http::server::receive::Receiver;
+use crate::http::{Limits, Service};
+
+/// hyper does not work with a smaller buffer.
+const BUFFER_BYTES_MIN: usize = 8192;
+
+/// hyper makes room on the stack for so many headers, and asks for memory for any other number.
+const HEADERS_ON_STACK: usize = 100;
+
+/// How long a connection that is closed with something still unread is kept, so that the answer is
+/// not lost to the reset that would follow.
+const LINGER_WAIT_MAX: Duration = Duration::from_secs(2);
+
+/// What all connections of a server have in common.
+pub(in crate::http) struct Server {
+    pub(in crate::http) service: Arc<dyn Service>,
+    pub(in crate::http) limits: Limits,
+    pub(in crate::http) budget: Budget,
+    pub(in crate::http) precedence: Arc<Precedence>,
+}
+
+impl Server {
+    pub(in crate::http) fn new(service: Arc<dyn Service>, limits: Limits) -> Arc<Self> {
+        let budget = Budget::new(limits.bodies_bytes_max);
+        Arc::new(Self { service, limits, budget, precedence: Arc::default() })
+    }
+}
+
+/// Serves a connection until either side closes it or `stopped` becomes true. Its place is behind those for which
+/// this was called before.
+pub(in crate::http) fn serve_connection<T: Transport + 'static>(
+    transport: T,
+    address: SocketAddr,
+    server: Arc<Server>,
+    stopped: watch::Receiver<bool>,
+) -> impl Future<Output = ()> + Send + use<T> {
+    let peer = Peer::new(transport, &server.limits);
+    let place = server.precedence.place(&peer, address.ip());
+    serve(Arc::new(Receiver { server, peer, address, place }), stopped)
+}
+
+async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
+    // Links of which nothing is sent yet are many: until then they hold no buffers.
+    tokio::select! {
+        () = receiver.peer.first_byte() => {}
+        _ = stopped.wait_for(|stopped| *stopped) => return,
+    }
+    match Messages::new(Arc::clone(&receiver)).run(&mut stopped).await {
+        Ok(End::Other) => {
+            receiver.place.asks();
+            serve_requests(receiver, stopped).await;
+        }
+        Ok(End::Stopped) => {}
+        Ok(End::Refused) => linger(&receiver.peer).await,
+        Err(error) => {
+            let cut = Cut { reason: error.to_string(), answered: false };
+            end_badly(&receiver.peer, receiver.address, &cut).await;
+        }
+    }
+}
+
+/// Serves the rest of the connection with hyper.
+async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
+    let (peer, address) = (receiver.peer.clone(), receiver.address);
+    let builder = builder(&receiver.server.limits);
+    let answer = service_fn(move |request| receiver.answer(request));
+    let connection = builder.serve_connection(TokioIo::new(peer.clone()), answer);
+    let mut connection = pin!(connection);
+    let news = stopped.clone();
+    let mut stopping = pin!(async move { stopped.wait_for(|stopped| *stopped).await.is_ok() });
+    let mut stops = false;
+    let mut told: Option<Waker> = None;
+    let ended = poll_fn(|context| {
+        // Polled first, so that a request that has already arrived is answered despite a shutdown.
+        if let Poll::Ready(ended) = connection.as_mut().poll(context) {
+            return Poll::Ready(ended.map_err(Cut::from));
+        }
+        // Once it knows whom to wake, there is nothing to be heard from it before it does.
+        let knows = told.as_ref().is_some_and(|waker| waker.will_wake(context.waker()));
+        if !stops && (!knows || news.has_changed().unwrap_or(true)) {
+            told = Some(context.waker().clone());
+            if stopping.as_mut().poll(context).is_ready() {
+                stops = true;
+                connection.as_mut().graceful_shutdown();
+                if let Poll::Ready(ended) = connection.as_mut().poll(context) {
+                    return Poll::Ready(ended.map_err(Cut::from));
+                }
+            }
+        }
+        // hyper looks at a stream only when it can send more of it.
+        peer.poll_stream_failed(context).map(|failed| Err(failed.into()))
+    });
+    match ended.await {
+        Ok(()) if stops => {}
+        Ok(()) => linger(&peer).await,
+        Err(cut) => end_badly(&peer, address, &cut).await,
+    }
+}
+
+async fn end_badly(peer: &Peer, address: SocketAddr, cut: &Cut) {
+    debug!(peer = %address, reason = cut.reason, "closing a connection");
+    if cut.answered || peer.refuse_late_head().await {
+        linger(peer).await;
+    } else {
+        peer.reset();
+    }
+}
+
+/// Why a connection does not end well.
+struct Cut {
+    reason: String,
+    /// hyper has told the peer, who should get to read it.
+    answered: bool,
+}
+
+impl From<hyper::Error> for Cut {
+    fn from(error: hyper::Error) -> Self {
+        Self { reason: error.to_string(), answered: error.is_parse() }
+    }
+}
+
+impl From<PipeError> for Cut {
+    fn from(error: PipeError) -> Self {
+        Self { reason: error.to_string(), answered: false }
+    }
+}
+
+/// Ends our side, and waits a little for the peer to end its own.
+async fn linger(peer: &Peer) {
+    let drained = async {
+        // If it cannot be told, it finds out.
+        let _ = peer.clone().shutdown().await;
+        poll_fn(|context| peer.poll_drained(context)).await;
+    };
+    let _ = timeout(LINGER_WAIT_MAX, drained).await;
+}
+
+fn builder(limits: &Limits) -> http1::Builder {
+    let mut builder = http1::Builder::new();
+    builder
+        .timer(TokioTimer::new())
+        // `Peer` times heads, and lets idle connections be.
+        .header_read_timeout(None)
+        .half_close(true)
+        .title_case_headers(true)
+        .max_buf_size(limits.head_bytes_max.max(BUFFER_BYTES_MIN));
+    if limits.headers_max != HEADERS_ON_STACK {
+        builder.max_headers(limits.headers_max);
+    }
+    builder
+}

@@ -1,0 +1,46 @@
+//! How many connections there may be, of all machines and of one.
+
+use std::collections::HashMap;
+use std::net::IpAddr;
+
+use tokio::task::Id;
+
+use crate::http::server::machine::Machine;
+use crate::open_files;
+
+/// The connections of a server, by the tasks that serve them.
+pub(in crate::http) struct Crowd {
+    room: usize,
+    machines: HashMap<Id, Machine>,
+    counts: HashMap<Machine, usize>,
+}
+
+impl Crowd {
+    /// With room for so many, or for as many as the files that the program may open allow.
+    pub(in crate::http) fn new(connections_max: usize) -> Self {
+        let room = connections_max.min(open_files::for_incoming());
+        Self { room, machines: HashMap::new(), counts: HashMap::new() }
+    }
+
+    /// Whether a machine may have one more.
+    pub(in crate::http) fn has_room(&self, machine: IpAddr) -> bool {
+        let of_machine = self.counts.get(&Machine::from(machine)).copied().unwrap_or(0);
+        self.machines.len() < self.room && of_machine < self.room - self.room / 4
+    }
+
+    pub(in crate::http) fn enter(&mut self, task: Id, machine: IpAddr) {
+        let machine = Machine::from(machine);
+        self.machines.insert(task, machine);
+        *self.counts.entry(machine).or_default() += 1;
+    }
+
+    pub(in crate::http) fn leave(&mut self, task: Id) {
+        let Some(machine) = self.machines.remove(&task) else { return };
+        if let Some(count) = self.counts.get_mut(&machine) {
+            *count -= 1;
+            if *count == 0 {
+                self.counts.remove(&machine);
+            }
+        }
+    }
+}

@@ -1,0 +1,194 @@
+//! Agents that come back with what this master does not know: after a failover, or from being unreachable.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use mesos_allocation::Input as Allocate;
+use mesos_api::internal::{ReconcileTasksMessage, ShutdownFrameworkMessage, SlaveReregisteredMessage};
+use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::{AgentId, ExecutorInfo, FrameworkId, FrameworkInfo, TaskState};
+use mesos_resources::Resources;
+use stout::Time;
+
+use crate::cluster::Cluster;
+use crate::effect::ToAgent;
+use crate::frameworks::framework::{Framework, FrameworkState};
+use crate::support::id_map::IdMap;
+use crate::agents::registration::{AgentParts, Refusal};
+use crate::agents::report::{AgentReport, CompletedFramework};
+use crate::agents::reregistration::Reregistration;
+use crate::tasks::status;
+use crate::step::Step;
+use crate::frameworks::subscribe::update_message;
+use crate::tasks::task::Task;
+
+impl Cluster {
+    /// An agent that this master does not know, or not any more.
+    pub(crate) fn readmit(&mut self, registration: Reregistration, cx: &mut Step<'_>) {
+        let Reregistration { id, peer, report, .. } = registration;
+        let AgentReport { executors, tasks, frameworks, completed, .. } = *report;
+        let parts = AgentParts {
+            info: report.info,
+            peer,
+            version: report.version,
+            capabilities: report.capabilities,
+            checkpointed: report.checkpointed,
+            resource_version: report.resource_version,
+        };
+        let mut agent = match self.make_agent(parts, cx) {
+            Ok(agent) => agent,
+            Err((peer, error)) => {
+                self.claims.remove(&id);
+                self.refuse_agent(&peer, Refusal::ShutDown(error), cx);
+                return;
+            }
+        };
+        agent.reregistered_time = Some(cx.now);
+        agent.tasks = IdMap::with_capacity(frameworks.len());
+        agent.used = IdMap::with_capacity(frameworks.len());
+        let to = agent.peer.connection;
+        // Tasks of a recovered agent are no news to anybody.
+        let news = match () {
+            () if self.state.recovered_agents.contains_key(&id) => None,
+            () if self.state.unreachable_agents.contains_key(&id) => Some("Unreachable agent re-registered"),
+            () => Some("Unknown agent re-registered"),
+        };
+        self.counters.slave_reregistrations += 1;
+        self.insert_agent(agent);
+        let recovered = self.recover_frameworks(&frameworks);
+        self.take_in_executors(&id, executors);
+        self.take_in_tasks(&tasks, news, cx);
+        let launching = self.shelved.get(&id).map(|it| it.launching.clone()).unwrap_or_default();
+        let reconciliations = self.await_launches(&id, &launching, cx);
+        let end = (TaskState::TaskGone, Reason::AgentReregistered);
+        self.end_unreachable_tasks(&id, end, "Unreachable agent re-registered without the task", cx);
+        self.take_in_completed(&completed);
+        self.announce_agent(&id, cx);
+        let message = SlaveReregisteredMessage {
+            slave_id: id.clone(),
+            reconciliations,
+            connection: self.ping_promise(),
+        };
+        cx.send(to, ToAgent::Reregistered(message));
+        let reported = frameworks.iter().filter_map(|info| info.id.as_ref());
+        self.shut_down_completed(&id, reported.chain(launching.iter().map(|task| task.framework_id())), cx);
+        self.tell_agent_of_frameworks(&id, &frameworks, &recovered, cx);
+        self.end_tasks(&id, cx);
+    }
+
+    /// Makes frameworks that only the agent knows; the allocator is told later.
+    pub(crate) fn recover_frameworks(&mut self, infos: &[Arc<FrameworkInfo>]) -> BTreeSet<FrameworkId> {
+        let mut recovered = BTreeSet::new();
+        for info in infos {
+            let Some(id) = &info.id else { continue };
+            if self.state.frameworks.contains_key(id) || self.state.completed_frameworks.contains(id) {
+                continue;
+            }
+            let id = id.clone();
+            let state = FrameworkState::Recovered;
+            let framework = Framework::new(id.clone(), (**info).clone(), state, Time::EPOCH, &self.options);
+            self.state.frameworks.insert(id.clone(), Arc::new(framework));
+            self.track_roles(&id);
+            self.take_in_awaited_operations(&id);
+            recovered.insert(id);
+        }
+        recovered
+    }
+
+    pub(crate) fn take_in_executors(&mut self, id: &AgentId, executors: Vec<ExecutorInfo>) {
+        for executor in executors {
+            let Some(framework) = executor.framework_id.clone() else { continue };
+            // They were valid when they came.
+            let resources = Resources::from_protos(executor.resources.iter().cloned()).unwrap_or_default();
+            self.add_executor(&framework, id, Arc::new(executor), &resources);
+        }
+    }
+
+    /// Adds the agent's tasks, except those of frameworks that are over, and tells their schedulers.
+    pub(crate) fn take_in_tasks(&mut self, tasks: &[Arc<Task>], news: Option<&str>, cx: &mut Step<'_>) {
+        for together in tasks.chunk_by(|one, next| one.framework_id() == next.framework_id()) {
+            let Some(framework) = together.first().map(|task| task.framework_id()) else { continue };
+            if let Some(message) = news.filter(|_| self.connected_framework(framework).is_some()) {
+                for task in together.iter().filter(|task| self.task(framework, task.id()).is_none()) {
+                    let update =
+                        status::with_details(task, task.state(), Reason::AgentReregistered, message, cx);
+                    self.forward(framework, update, None, cx);
+                }
+            }
+            self.adopt_tasks(together, cx);
+        }
+    }
+
+    /// A launch that was sent into a cut network can arrive after the agent has said what it has, and before our answer. So
+    /// such tasks count again, until the agent tells what has become of them.
+    fn await_launches(
+        &mut self,
+        id: &AgentId,
+        launching: &[Arc<Task>],
+        cx: &mut Step<'_>,
+    ) -> Vec<ReconcileTasksMessage> {
+        let is_missing = |task: &&Arc<Task>| {
+            let framework = self.framework(task.framework_id());
+            framework.and_then(|it| it.unreachable_tasks.get(task.id())).is_some_and(|it| it.agent_id() == id)
+        };
+        let missing: Vec<_> = launching.iter().filter(is_missing).cloned().collect();
+        self.take_in_tasks(&missing, None, cx);
+        let ask = |together: &[Arc<Task>]| {
+            let framework = together.first()?.framework_id();
+            self.reconcile_missing(id, framework, together.iter().map(|task| task.id()), cx)
+        };
+        missing.chunk_by(|one, next| one.framework_id() == next.framework_id()).filter_map(ask).collect()
+    }
+
+    fn take_in_completed(&mut self, completed: &[CompletedFramework]) {
+        for completed in completed {
+            let Some(framework) = self.framework_mut(&completed.id) else { continue };
+            for task in completed.tasks() {
+                framework.completed_tasks.push(task.id().clone(), Arc::new(task));
+            }
+        }
+    }
+
+    /// Frameworks that ended while the agent was away end there too.
+    pub(crate) fn shut_down_completed<'a>(
+        &self,
+        id: &AgentId,
+        frameworks: impl IntoIterator<Item = &'a FrameworkId>,
+        cx: &mut Step<'_>,
+    ) {
+        let Some(to) = self.connected_agent(id) else { return };
+        let mut seen = BTreeSet::new();
+        for framework in frameworks {
+            if self.state.completed_frameworks.contains(framework) && seen.insert(framework) {
+                let message = ShutdownFrameworkMessage { framework_id: framework.clone() };
+                cx.send(to, ToAgent::ShutdownFramework(message));
+            }
+        }
+    }
+
+    /// Tells an agent how the schedulers of its frameworks are reached, if they are, and the allocator of
+    /// those that nobody knew.
+    pub(crate) fn tell_agent_of_frameworks(
+        &self,
+        id: &AgentId,
+        frameworks: &[Arc<FrameworkInfo>],
+        recovered: &BTreeSet<FrameworkId>,
+        cx: &mut Step<'_>,
+    ) {
+        let to = self.connected_agent(id);
+        for framework in frameworks.iter().filter_map(|info| info.id.as_ref()) {
+            let Some(framework) = self.framework(framework) else { continue };
+            if recovered.contains(&framework.id) {
+                cx.allocate(Allocate::AddFramework {
+                    id: framework.id.clone(),
+                    info: (*framework.info).clone(),
+                    used: framework.used_by_agent().map(|(id, used)| (id.clone(), used.clone())).collect(),
+                    active: false,
+                    suppressed_roles: BTreeSet::new(),
+                });
+            } else if let Some(to) = to.filter(|_| !framework.is_recovered()) {
+                cx.send(to, ToAgent::UpdateFramework(Box::new(update_message(framework))));
+            }
+        }
+    }
+}

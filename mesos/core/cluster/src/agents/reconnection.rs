@@ -1,0 +1,205 @@
+//! Agents that this master knows come back: what they have is compared with what it thinks they have.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use imbl::OrdMap;
+use mesos_allocation::Input as Allocate;
+use mesos_api::internal::{KillTaskMessage, ReconcileTasksMessage, SlaveReregisteredMessage};
+use mesos_api::v1::task_status::{Reason, Source};
+use mesos_api::v1::{AgentId, ExecutorId, ExecutorInfo, FrameworkId, TaskId, TaskState, TaskStatus};
+use mesos_resources::Resources;
+
+use crate::agents::agent::{Agent, AgentState};
+use crate::cluster::Cluster;
+use crate::effect::{Effect, ToAgent};
+use crate::agents::registration::{Refusal, totals};
+use crate::agents::report::AgentReport;
+use crate::agents::reregistration::Reregistration;
+use crate::step::Step;
+use crate::tasks::task::is_terminal;
+use crate::agents::unreachable::UnreachableCause;
+
+impl Cluster {
+    /// An agent that this master knows comes back, possibly changed.
+    pub(crate) fn welcome_back(&mut self, registration: Reregistration, cx: &mut Step<'_>) {
+        let Reregistration { id, peer, report, .. } = registration;
+        let Some(agent) = self.agent(&id) else { return };
+        let old_connection = agent.peer.connection;
+        let was_connected = agent.is_connected();
+        // Agents with providers say what they have afterwards; to the others we say what they must
+        // remember.
+        let checkpointed = match agent.capabilities.resource_provider {
+            true => report.checkpointed.clone(),
+            false => agent.checkpointed.to_protos(),
+        };
+        let totals = match totals(&report.info, &checkpointed) {
+            Ok(totals) => totals,
+            Err(error) => {
+                self.refuse_agent(&peer, Refusal::ShutDown(error), cx);
+                return;
+            }
+        };
+        let to = peer.connection;
+        if old_connection != to {
+            self.agent_connections.remove(&old_connection);
+        }
+        self.agent_connections.insert(to, id.clone());
+        let Some(agent) = self.agent_mut(&id) else { return };
+        agent.peer = std::sync::Arc::new(peer);
+        agent.info = Arc::clone(&report.info);
+        agent.version = report.version.clone();
+        agent.capabilities = report.capabilities;
+        agent.total = totals.total;
+        agent.checkpointed = totals.checkpointed;
+        if let Some(uuid) = &report.resource_version {
+            agent.resource_version = Some(uuid.clone());
+        }
+        agent.reregistered_time = Some(cx.now);
+        agent.state = AgentState::Connected;
+        agent.epoch += 1;
+        cx.push(Effect::WatchAgent { agent: id.clone(), connection: to });
+        cx.allocate(Allocate::UpdateAgent {
+            id: id.clone(),
+            info: agent.description(),
+            capabilities: Some(agent.capabilities.to_proto()),
+            total: Some(agent.total.clone()),
+        });
+        let has_survivors = !was_connected && self.take_back_given_up(&id, &report, cx);
+        self.reconcile_agent(&id, &report, cx);
+        self.tell_of_ended_operations(&id, cx);
+        if has_survivors {
+            self.end_tasks(&id, cx);
+        }
+        if !was_connected && self.agent(&id).is_some_and(Agent::is_active) {
+            cx.allocate(Allocate::ActivateAgent(id.clone()));
+        }
+        for cause in [UnreachableCause::Disconnected, UnreachableCause::Pings] {
+            if self.removals.cancel(&id, cause) {
+                self.counters.slave_unreachable_canceled += 1;
+            }
+        }
+        let recovered = self.recover_frameworks(&report.frameworks);
+        self.tell_agent_of_frameworks(&id, &report.frameworks, &recovered, cx);
+        if self.agent(&id).is_some_and(|agent| !agent.capabilities.resource_provider) {
+            self.send_checkpoint(&id, cx);
+        }
+    }
+
+    /// Frameworks that do not checkpoint lost what they had when the link broke. If the agent has lived on, so has that:
+    /// left out of the books, it could not be killed, and its resources would be offered again. Says whether there was any.
+    fn take_back_given_up(&mut self, id: &AgentId, report: &AgentReport, cx: &mut Step<'_>) -> bool {
+        let mut used = BTreeMap::new();
+        for framework in report.frameworks.iter().filter_map(|info| info.id.as_ref()) {
+            let Some(entry) = self.framework_mut(framework).filter(|it| !it.info.checkpoint()) else {
+                continue;
+            };
+            // The end of a task is passed on whether the task is known or not.
+            let alive =
+                report.tasks.iter().filter(|it| it.framework_id() == framework && it.holds_resources());
+            let tasks: Vec<_> = alive.cloned().collect();
+            for task in &tasks {
+                let given_up = entry.completed_tasks.get(task.id());
+                if given_up.is_some_and(|it| it.agent_id() == id && it.state() == TaskState::TaskLost) {
+                    entry.completed_tasks.remove(task.id());
+                }
+            }
+            let executors = report.executors.iter().filter(|it| it.framework_id.as_ref() == Some(framework));
+            let before = self.used_on(id, framework);
+            self.take_in_executors(id, executors.cloned().collect());
+            self.take_in_tasks(&tasks, Some("Disconnected agent re-registered"), cx);
+            let more = &self.used_on(id, framework) - &before;
+            if !more.is_empty() {
+                used.insert(framework.clone(), more);
+            }
+        }
+        if used.is_empty() {
+            return false;
+        }
+        cx.allocate(Allocate::AddResourceProvider { agent: id.clone(), total: Resources::new(), used });
+        true
+    }
+
+    fn used_on(&self, agent: &AgentId, framework: &FrameworkId) -> Resources {
+        self.agent(agent).and_then(|agent| agent.used.get(framework)).cloned().unwrap_or_default()
+    }
+
+    /// Compares what the agent has with what we think it has.
+    fn reconcile_agent(&mut self, id: &AgentId, report: &AgentReport, cx: &mut Step<'_>) {
+        let present: BTreeSet<(&FrameworkId, &TaskId)> =
+            report.tasks.iter().map(|task| (task.framework_id(), task.id())).collect();
+        let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
+        let to = agent.peer.connection;
+        let mut reconciliations = Vec::new();
+        for (framework, tasks) in agent.tasks.iter() {
+            let missing = tasks.keys().filter(|task| !present.contains(&(framework, *task)));
+            if let Some(reconcile) = self.reconcile_missing(id, framework, missing, cx) {
+                reconciliations.push(reconcile);
+            }
+        }
+        let reregistered = SlaveReregisteredMessage {
+            slave_id: id.clone(),
+            reconciliations,
+            connection: self.ping_promise(),
+        };
+        cx.send(to, ToAgent::Reregistered(reregistered));
+        self.remove_missing_executors(&agent, &report.executors, cx);
+        for task in &report.tasks {
+            let killed = agent.killed_tasks.get(task.framework_id());
+            if !is_terminal(task.state()) && killed.is_some_and(|killed| killed.contains_key(task.id())) {
+                let message = KillTaskMessage {
+                    framework_id: task.framework_id().clone(),
+                    task_id: task.id().clone(),
+                    kill_policy: agent.kill_policy(),
+                };
+                cx.send(to, ToAgent::KillTask(message));
+            }
+        }
+        let frameworks = report.frameworks.iter().filter_map(|info| info.id.as_ref());
+        let frameworks = frameworks.chain(report.tasks.iter().map(|task| task.framework_id()));
+        self.shut_down_completed(id, frameworks, cx);
+    }
+
+    /// Tasks that we know and the agent does not: a launch was lost, or crosses with this message. The
+    /// agent finds out which.
+    pub(crate) fn reconcile_missing<'a>(
+        &self,
+        id: &AgentId,
+        framework: &FrameworkId,
+        missing: impl Iterator<Item = &'a TaskId>,
+        cx: &Step<'_>,
+    ) -> Option<ReconcileTasksMessage> {
+        let framework = self.framework(framework)?;
+        let statuses: Vec<TaskStatus> = missing
+            .filter_map(|task| framework.tasks.get(task))
+            .map(|task| TaskStatus {
+                task_id: task.id().clone(),
+                agent_id: Some(id.clone()),
+                state: task.reported_state() as i32,
+                source: Some(Source::Master as i32),
+                message: Some("Reconciliation request".to_owned()),
+                reason: Some(Reason::Reconciliation as i32),
+                timestamp: Some(cx.seconds()),
+                ..TaskStatus::default()
+            })
+            .collect();
+        (!statuses.is_empty()).then(|| ReconcileTasksMessage {
+            framework_id: framework.id.clone(),
+            statuses,
+            framework: Some((*framework.info).clone()),
+        })
+    }
+
+    fn remove_missing_executors(&mut self, agent: &Agent, present: &[ExecutorInfo], cx: &mut Step<'_>) {
+        let present: BTreeSet<(Option<&FrameworkId>, &ExecutorId)> =
+            present.iter().map(|info| (info.framework_id.as_ref(), &info.executor_id)).collect();
+        let known: &OrdMap<_, OrdMap<_, _>> = &agent.executors;
+        for (framework, executors) in known {
+            for executor in executors.keys() {
+                if !present.contains(&(Some(framework), executor)) {
+                    self.remove_executor(framework, &agent.id, executor, cx);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,354 @@
+//! What an agent says when it comes back.
+
+use std::borrow::Cow;
+use std::collections::HashMap;
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mesos_api::internal::ReregisterSlaveMessage;
+use mesos_api::protobuf::{self, Value};
+use mesos_api::v1::{AgentId, AgentInfo, ExecutorInfo, FrameworkId, FrameworkInfo, Resource};
+use mesos_resources::{Resources, format};
+
+use crate::bounds::Claim;
+use crate::capabilities::AgentCapabilities;
+use crate::frameworks::framework::roles_of;
+use crate::tasks::task::{self, Reader, Task, allocate};
+use crate::validation;
+
+/// The lists of a `ReregisterSlaveMessage` that are long, and in `Archive.Framework` and `FrameworkInfo` what leads to
+/// the id of a completed framework.
+mod field {
+    pub(super) const TASKS: u32 = 3;
+    pub(super) const COMPLETED_FRAMEWORKS: u32 = 5;
+    pub(super) const FRAMEWORKS: u32 = 8;
+    pub(super) const FRAMEWORK_INFO: u32 = 1;
+    pub(super) const ID: u32 = 3;
+    pub(super) const COMPLETED_TASKS: u32 = 3;
+}
+
+/// A `ReregisterSlaveMessage`, read and checked.
+#[derive(Clone, Debug)]
+pub struct AgentReport {
+    pub(crate) id: AgentId,
+    pub(crate) info: Arc<AgentInfo>,
+    pub(crate) checkpointed: Vec<Resource>,
+    pub(crate) executors: Vec<ExecutorInfo>,
+    /// Those of a framework mostly stand together.
+    pub(crate) tasks: Vec<Arc<Task>>,
+    pub(crate) frameworks: Vec<Arc<FrameworkInfo>>,
+    pub(crate) completed: Vec<CompletedFramework>,
+    pub(crate) claim: Claim,
+    pub(crate) version: String,
+    pub(crate) capabilities: AgentCapabilities,
+    pub(crate) resource_version: Option<Vec<u8>>,
+}
+
+/// What an agent remembers of a framework that is over there. A master that does not know the framework has no use
+/// for it, so it stays as it came.
+#[derive(Clone, Debug)]
+pub(crate) struct CompletedFramework {
+    pub(crate) id: FrameworkId,
+    archived: Bytes,
+}
+
+/// Reads what agents say when they come back.
+///
+/// That needs nothing of the model and takes about as long as to take in what they say: after a failover, when all
+/// agents come at once, it is best done on other threads.
+#[derive(Debug, Default)]
+pub struct ReportReader {
+    /// Valid ones by their bytes: most agents tell of the same frameworks.
+    frameworks: HashMap<Box<[u8]>, Arc<FrameworkInfo>>,
+    /// How many bytes these are.
+    remembered: usize,
+}
+
+/// So many bytes of frameworks does a reader remember.
+const REMEMBERED_MAX: usize = 128 << 10;
+
+impl ReportReader {
+    /// Reads the bytes of a message. What is in them is kept as far as it is needed.
+    ///
+    /// # Errors
+    ///
+    /// Names the field that is missing, or the rule that is broken: everything in it must be valid and belong
+    /// together.
+    pub fn read(&mut self, message: &Bytes) -> Result<AgentReport, String> {
+        let checked = protobuf::check::<ReregisterSlaveMessage>(message);
+        let bytes = match checked.map_err(|error| protobuf::describe(&error))? {
+            Cow::Borrowed(_) => message.clone(),
+            Cow::Owned(usual) => usual.into(),
+        };
+        let long = |number| matches!(number, field::TASKS | field::FRAMEWORKS | field::COMPLETED_FRAMEWORKS);
+        let rest = protobuf::fields_beyond(&bytes, long);
+        let rest: ReregisterSlaveMessage =
+            protobuf::decode(&rest).map_err(|error| protobuf::describe(&error))?;
+        let frameworks = messages(&bytes, field::FRAMEWORKS).map(|info| self.framework(info));
+        let frameworks: Vec<_> = frameworks.collect::<Result<_, _>>()?;
+        let by_id = validation::agent::frameworks(&frameworks)?;
+        validation::agent::reregister(&rest, &by_id)?;
+        // Agents without MULTI_ROLE do not say to which role resources are allocated: it is the only one of the
+        // framework.
+        let only_role = |framework: &FrameworkId| match by_id.get(framework).map(|info| roles_of(info)) {
+            Some(roles) if roles.len() == 1 => Ok(roles.first().cloned()),
+            _ => Err(format!("resources of framework {framework} are allocated to no role")),
+        };
+        let mut reader = Reader::new(only_role);
+        let tasks = messages(&bytes, field::TASKS).map(|task| reader.read(task).map(Arc::new));
+        let tasks: Vec<_> = tasks.collect::<Result<_, _>>()?;
+        validation::agent::tasks(&rest, &by_id, &tasks)?;
+        let completed = messages(&bytes, field::COMPLETED_FRAMEWORKS);
+        let completed = completed.map(|archived| CompletedFramework::read(bytes.slice_ref(archived)));
+        let completed = completed.collect::<Result<_, _>>()?;
+        let mut executors = rest.executor_infos;
+        format::upgrade_all(&mut executors);
+        for executor in &mut executors {
+            let Some(framework) = &executor.framework_id else { continue };
+            for resource in &mut executor.resources {
+                allocate(resource, || only_role(framework))?;
+            }
+        }
+        let (mut info, mut checkpointed) = (rest.slave, rest.checkpointed_resources);
+        format::upgrade_all(&mut info);
+        format::upgrade_all(&mut checkpointed);
+        // It is kept, and there is one of each agent.
+        info.resources = without_room(info.resources);
+        let of_executors: Vec<_> = executors
+            .iter()
+            .filter_map(|it| Resources::from_protos(it.resources.iter().cloned()).ok())
+            .collect();
+        let of_tasks = tasks.iter().map(|task| -> &Resources { &task.resources });
+        Ok(AgentReport {
+            claim: Claim::of(&info).covering(of_tasks.chain(&of_executors)),
+            id: info.id.clone().ok_or("The agent has no id")?,
+            info: Arc::new(info),
+            checkpointed,
+            executors,
+            tasks,
+            completed,
+            version: rest.version.unwrap_or_default(),
+            capabilities: AgentCapabilities::new(&rest.agent_capabilities),
+            resource_version: rest.resource_version_uuid.map(|uuid| uuid.value),
+            frameworks,
+        })
+    }
+
+    fn framework(&mut self, bytes: &[u8]) -> Result<Arc<FrameworkInfo>, String> {
+        if let Some(info) = self.frameworks.get(bytes) {
+            return Ok(Arc::clone(info));
+        }
+        let info: Arc<FrameworkInfo> =
+            Arc::new(protobuf::decode(bytes).map_err(|error| protobuf::describe(&error))?);
+        validation::framework::info(&info)?;
+        self.remembered += bytes.len();
+        if self.remembered > REMEMBERED_MAX {
+            *self = Self::default();
+        } else {
+            self.frameworks.insert(bytes.into(), Arc::clone(&info));
+        }
+        Ok(info)
+    }
+}
+
+impl CompletedFramework {
+    fn read(archived: Bytes) -> Result<Self, String> {
+        let info = messages(&archived, field::FRAMEWORK_INFO).last().unwrap_or_default();
+        // One without an id is of no framework that anybody knows.
+        let id = messages(info, field::ID).last().map(task::text).transpose()?.unwrap_or_default();
+        Ok(Self { id: id.into(), archived })
+    }
+
+    /// Its tasks that can be read.
+    pub(crate) fn tasks(&self) -> Vec<Task> {
+        let mut reader = Reader::new(|_: &FrameworkId| Ok(None)); // What they used is free.
+        let tasks = messages(&self.archived, field::COMPLETED_TASKS);
+        tasks.filter_map(|task| reader.read(task).ok()).collect()
+    }
+}
+
+/// The same in no more memory than it needs. An allocator need not give up anything of what is only shrunk.
+fn without_room<T>(mut list: Vec<T>) -> Vec<T> {
+    let mut exact = Vec::with_capacity(list.len());
+    exact.append(&mut list);
+    exact
+}
+
+/// The messages in a field that holds one or a list of them.
+fn messages(bytes: &[u8], number: u32) -> impl Iterator<Item = &[u8]> {
+    protobuf::fields(bytes).filter_map(move |field| match field.value {
+        Value::Bytes(message) if field.number == number => Some(message),
+        _ => None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use mesos_api::internal::archive;
+    use mesos_api::v1::{ExecutorInfo, Label, Labels, TaskState, TaskStatus, Uuid, framework_info};
+    use mesos_api::v1::{Task as TaskProto, resource::AllocationInfo};
+    use stout::WireMessage;
+
+    use super::*;
+
+    fn task(id: &str) -> TaskProto {
+        let label = Label { key: "tier".into(), value: Some("web".into()) };
+        TaskProto {
+            name: "a task".into(),
+            task_id: id.into(),
+            framework_id: "f".into(),
+            executor_id: Some("e".into()),
+            agent_id: "a".into(),
+            state: TaskState::TaskRunning as i32,
+            resources: Resources::parse("cpus:0.5;ports:[1-2]", "*").unwrap().to_protos(),
+            statuses: vec![TaskStatus { task_id: id.into(), healthy: Some(true), ..TaskStatus::default() }],
+            status_update_state: Some(TaskState::TaskStarting as i32),
+            status_update_uuid: Some(vec![7; 16]),
+            labels: Some(Labels { labels: vec![label] }),
+            ..TaskProto::default()
+        }
+    }
+
+    fn message() -> ReregisterSlaveMessage {
+        ReregisterSlaveMessage {
+            slave: AgentInfo { id: Some("a".into()), hostname: "h".into(), ..AgentInfo::default() },
+            frameworks: vec![FrameworkInfo {
+                id: Some("f".into()),
+                role: Some("web".into()),
+                ..FrameworkInfo::default()
+            }],
+            executor_infos: vec![ExecutorInfo {
+                executor_id: "e".into(),
+                framework_id: Some("f".into()),
+                resources: Resources::parse("mem:32", "*").unwrap().to_protos(),
+                ..ExecutorInfo::default()
+            }],
+            tasks: vec![task("t"), task("u")],
+            ..ReregisterSlaveMessage::default()
+        }
+    }
+
+    fn read(message: &ReregisterSlaveMessage) -> Result<AgentReport, String> {
+        ReportReader::default().read(&message.encode_wire().into())
+    }
+
+    #[test]
+    fn everything_in_a_report_belongs_together() {
+        let refused = |change: fn(&mut ReregisterSlaveMessage), error: &str| {
+            let mut message = message();
+            change(&mut message);
+            let found = read(&message).unwrap_err();
+            assert!(found.contains(error), "{found} instead of {error}");
+        };
+        assert!(read(&message()).is_ok());
+        refused(|it| it.slave.id = None, "The agent has no id");
+        refused(|it| it.slave.id = Some("a/b".into()), "invalid characters");
+        refused(|it| it.frameworks.push(it.frameworks[0].clone()), "duplicate FrameworkID");
+        refused(|it| it.frameworks[0].id = None, "Framework has no FrameworkID");
+        refused(
+            |it| it.executor_infos[0].framework_id = Some("g".into()),
+            "Executor has an invalid FrameworkID",
+        );
+        refused(|it| it.executor_infos.push(it.executor_infos[0].clone()), "duplicate ExecutorID");
+        refused(|it| it.tasks[0].task_id = "".into(), "Task has an invalid TaskID");
+        refused(|it| it.tasks[0].agent_id = "b".into(), "Task has an invalid SlaveID");
+        refused(|it| it.tasks[0].framework_id = "g".into(), "g");
+        refused(|it| it.tasks[0].executor_id = Some("x".into()), "Task has an invalid ExecutorID");
+        refused(|it| it.tasks.push(it.tasks[0].clone()), "duplicate TaskID");
+        refused(|it| it.tasks[1].resources[0].name = "".into(), "Task uses invalid resources");
+        refused(|it| it.resource_version_uuid = Some(Uuid { value: vec![1] }), "is no UUID");
+    }
+
+    #[test]
+    fn framework_is_read_once_while_it_says_the_same_and_few_are_remembered() {
+        let mut reader = ReportReader::default();
+        let mut named = |name: &str| {
+            let mut message = message();
+            message.frameworks[0].name = name.to_owned();
+            reader.read(&message.encode_wire().into()).unwrap().frameworks.remove(0)
+        };
+        let first = named("one");
+        assert_eq!(named("another").name, "another");
+        assert!(Arc::ptr_eq(&first, &named("one")));
+        let long = named(&"x".repeat(REMEMBERED_MAX));
+        assert_eq!((Arc::strong_count(&first), Arc::strong_count(&long)), (1, 1));
+    }
+
+    #[test]
+    fn finished_task_may_name_an_executor_that_is_over() {
+        let mut message = message();
+        message.executor_infos.clear();
+        message.tasks.iter_mut().for_each(|task| task.set_state(TaskState::TaskFinished));
+        assert!(read(&message).is_ok());
+    }
+
+    /// Agents without MULTI_ROLE leave the role out.
+    #[test]
+    fn tasks_are_what_they_were_and_allocated() {
+        let report = read(&message()).unwrap();
+        for (found, mut expected) in report.tasks.iter().zip([task("t"), task("u")]) {
+            for resource in &mut expected.resources {
+                resource.allocation_info = Some(AllocationInfo { role: Some("web".into()) });
+            }
+            assert_eq!(*found.info(), expected);
+            let ids = (found.framework_id(), found.agent_id(), found.id());
+            assert_eq!(ids, (&expected.framework_id, &expected.agent_id, &expected.task_id));
+            assert_eq!(found.executor_id(), expected.executor_id.as_ref());
+            assert_eq!(
+                (found.state(), found.reported_state()),
+                (TaskState::TaskRunning, TaskState::TaskStarting)
+            );
+            assert_eq!(found.resources.to_protos(), expected.resources);
+        }
+        let allocation = &report.executors[0].resources[0].allocation_info;
+        assert_eq!(allocation.as_ref().unwrap().role(), "web");
+    }
+
+    #[test]
+    fn role_of_a_framework_with_several_must_be_told() {
+        let mut message = message();
+        let capability = framework_info::capability::Type::MultiRole as i32;
+        message.frameworks[0] = FrameworkInfo {
+            id: Some("f".into()),
+            roles: vec!["a".into(), "b".into()],
+            capabilities: vec![framework_info::Capability { r#type: Some(capability) }],
+            ..FrameworkInfo::default()
+        };
+        assert!(read(&message).unwrap_err().contains("are allocated to no role"));
+    }
+
+    #[test]
+    fn state_that_only_a_master_knows_is_lost() {
+        let mut message = message();
+        message.tasks[0].set_state(TaskState::TaskUnreachable);
+        let report = read(&message).unwrap();
+        assert_eq!(report.tasks[0].info().state(), TaskState::TaskLost);
+    }
+
+    /// A label costs nobody the agent.
+    #[test]
+    fn task_with_text_that_is_none_keeps_what_counts() {
+        let mut bytes = message().encode_wire();
+        let at = bytes.windows(4).position(|window| window == b"tier").unwrap();
+        bytes[at] = 0xff;
+        let report = ReportReader::default().read(&bytes.into()).unwrap();
+        let info = report.tasks[0].info();
+        assert_eq!((info.labels.as_ref(), &info.task_id), (None, &"t".into()));
+        assert_eq!(info.resources.len(), 2);
+    }
+
+    #[test]
+    fn completed_tasks_are_read_on_demand() {
+        let finished = TaskProto { state: TaskState::TaskFinished as i32, ..task("over") };
+        let mut message = message();
+        message.completed_frameworks.push(archive::Framework {
+            framework_info: FrameworkInfo { id: Some("g".into()), ..FrameworkInfo::default() },
+            pid: None,
+            tasks: vec![finished.clone()],
+        });
+        let report = read(&message).unwrap();
+        assert_eq!(report.completed[0].id, "g".into());
+        let info = report.completed[0].tasks()[0].info().into_owned();
+        assert_eq!((info.labels, info.statuses), (finished.labels, finished.statuses));
+    }
+}

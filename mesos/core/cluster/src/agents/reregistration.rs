@@ -1,0 +1,185 @@
+//! Agents that come back: to this master, or to one that has just been elected.
+
+use std::sync::Arc;
+
+use mesos_access::{Action, Object, Subject};
+use mesos_api::v1::{AgentId, AgentInfo};
+use mesos_registry::Operation;
+use mesos_resources::Resources;
+
+use crate::cluster::Cluster;
+use crate::connection::AgentPeer;
+use crate::pending::{Question, Write};
+use crate::agents::registration::Refusal;
+use crate::agents::report::AgentReport;
+use crate::step::Step;
+use crate::support::text;
+use crate::agents::transition::Transition;
+
+const GONE: &str = "Agent has been marked gone";
+
+/// An agent on its way back.
+#[derive(Debug)]
+pub(crate) struct Reregistration {
+    pub(crate) id: AgentId,
+    pub(crate) peer: AgentPeer,
+    pub(crate) principal: Option<String>,
+    pub(crate) report: Box<AgentReport>,
+}
+
+impl Cluster {
+    pub(crate) fn reregister_agent(
+        &mut self,
+        peer: AgentPeer,
+        principal: Option<String>,
+        report: Result<Box<AgentReport>, String>,
+        cx: &mut Step<'_>,
+    ) {
+        self.counters.messages_reregister_slave += 1;
+        let mut report = match report {
+            Ok(report) => report,
+            Err(error) => {
+                cx.warn(format!("dropping re-registration of agent at {}: {error}", peer.pid));
+                return;
+            }
+        };
+        let id = report.id.clone();
+        match self.transitions.get(&id) {
+            Some(Transition::Reregistering | Transition::MarkingGone) => return,
+            _ if self.state.gone_agents.contains_key(&id) => {
+                self.refuse_agent(&peer, Refusal::ShutDown(GONE.to_owned()), cx);
+                return;
+            }
+            Some(Transition::MarkingUnreachable | Transition::Removing) => {
+                // Whatever becomes of it, the agent will try again.
+                cx.warn(format!(
+                    "ignoring re-registration of agent {id}: it is about to be unreachable or removed"
+                ));
+                return;
+            }
+            None => {}
+        }
+        // What nobody here asks for need not wait for authorizer and registry.
+        let AgentReport { completed, frameworks, .. } = &mut *report;
+        completed.retain(|completed| {
+            let runs_here = || frameworks.iter().any(|info| info.id.as_ref() == Some(&completed.id));
+            self.state.frameworks.contains_key(&completed.id) || runs_here()
+        });
+        self.transitions.insert(id.clone(), Transition::Reregistering);
+        let subject = Subject::maybe_named(principal.clone());
+        let registration = Reregistration { id, peer, principal, report };
+        let questions = vec![(Action::RegisterAgent, Object::any())];
+        self.ask(subject, questions, Question::Reregister(registration), cx);
+    }
+
+    pub(crate) fn reregistration_authorized(
+        &mut self,
+        registration: Reregistration,
+        allowed: bool,
+        cx: &mut Step<'_>,
+    ) {
+        let Reregistration { id, peer, principal, report } = &registration;
+        if self.overtaken(id, peer, cx) {
+            return;
+        }
+        let verdict = match allowed {
+            false => Err(Refusal::Ignore(format!(
+                "not authorized to re-register as agent {}",
+                text::principal(principal.as_deref())
+            ))),
+            true => self.check_joining(peer, &report.info, &report.version),
+        };
+        let verdict = verdict.and_then(|()| self.check_same_machine(id, peer, &report.info));
+        // It is not shut down for that, which would end its tasks.
+        let verdict =
+            verdict.and_then(|()| self.claims.check(Some(id), &report.claim).map_err(Refusal::Ignore));
+        if let Err(refusal) = verdict {
+            self.refuse_agent(peer, refusal, cx);
+            self.end_transition(id, Transition::Reregistering);
+            return;
+        }
+        let known = self.agent(id).map(|agent| &*agent.info);
+        let known = known.or_else(|| self.state.recovered_agents.get(id).map(|info| &**info));
+        let operation = match known {
+            Some(known) if same_info(known, &report.info) => {
+                self.readmitted(registration, Ok(()), cx);
+                return;
+            }
+            Some(_) => Operation::UpdateAgent(Arc::clone(&report.info)),
+            // Unreachable, or forgotten since.
+            None => Operation::MarkReachable(Arc::clone(&report.info)),
+        };
+        self.write(operation, Write::Readmit(registration), cx);
+    }
+
+    /// Maintenance is planned for machines: an agent does not move to another one.
+    fn check_same_machine(&self, id: &AgentId, peer: &AgentPeer, info: &AgentInfo) -> Result<(), Refusal> {
+        let has_moved = match self.agent(id) {
+            Some(agent) => agent.peer.ip != peer.ip || agent.info.hostname != info.hostname,
+            // The registry has no addresses.
+            None => self.state.recovered_agents.get(id).is_some_and(|known| known.hostname != info.hostname),
+        };
+        if has_moved {
+            let text = "Agent attempted to re-register with different IP / hostname";
+            return Err(Refusal::ShutDown(text.to_owned()));
+        }
+        Ok(())
+    }
+
+    pub(crate) fn readmitted(
+        &mut self,
+        registration: Reregistration,
+        result: Result<(), String>,
+        cx: &mut Step<'_>,
+    ) {
+        let id = registration.id.clone();
+        if self.overtaken(&id, &registration.peer, cx) {
+            return;
+        }
+        if let Err(error) = result.and_then(|()| self.claims.raise(&id, &registration.report.claim)) {
+            cx.warn(format!("ignoring re-registration of agent {id}: {error}"));
+            self.end_transition(&id, Transition::Reregistering);
+            return;
+        }
+        self.take_over_connection(&id, &registration.peer, cx);
+        if self.state.agents.contains_key(&id) {
+            self.welcome_back(registration, cx);
+        } else {
+            self.readmit(registration, cx);
+        }
+        self.end_transition(&id, Transition::Reregistering);
+    }
+
+    /// One address is of one agent: another one that was there is not there any more.
+    fn take_over_connection(&mut self, id: &AgentId, peer: &AgentPeer, cx: &mut Step<'_>) {
+        match self.agent_connections.get(&peer.connection).cloned() {
+            Some(other) if other != *id => self.disconnect_agent(other, cx),
+            _ => {}
+        }
+    }
+
+    /// Whether an operator has marked the agent gone while it was coming back.
+    fn overtaken(&self, id: &AgentId, peer: &AgentPeer, cx: &mut Step<'_>) -> bool {
+        let going_on = self.transitions.get(id) == Some(&Transition::Reregistering);
+        if !going_on && self.state.gone_agents.contains_key(id) {
+            self.refuse_agent(peer, Refusal::ShutDown(GONE.to_owned()), cx);
+        }
+        !going_on
+    }
+
+    pub(crate) fn end_transition(&mut self, id: &AgentId, transition: Transition) {
+        if self.transitions.get(id) == Some(&transition) {
+            self.transitions.remove(id);
+        }
+    }
+}
+
+/// Whether an agent says the same about itself as before; the order of resources does not matter.
+fn same_info(a: &AgentInfo, b: &AgentInfo) -> bool {
+    if a == b {
+        return true;
+    }
+    let without_resources = |info: &AgentInfo| AgentInfo { resources: Vec::new(), ..info.clone() };
+    let resources = |info: &AgentInfo| Resources::from_protos(info.resources.iter().cloned()).ok();
+    without_resources(a) == without_resources(b) && resources(a) == resources(b)
+}

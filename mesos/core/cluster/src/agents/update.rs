@@ -1,0 +1,245 @@
+//! An agent says what it has now: revocable resources, resource providers, operations.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use imbl::OrdMap;
+use mesos_allocation::Input as Allocate;
+use mesos_api::internal::reconcile_operations_message::Operation as Asked;
+use mesos_api::internal::update_slave_message::ResourceProvider;
+use mesos_api::internal::{ReconcileOperationsMessage, UpdateSlaveMessage};
+use mesos_api::v1::{self, AgentId, FrameworkId, Operation, ResourceProviderId, ResourceProviderInfo, Uuid};
+use mesos_resources::{Resource, Resources, is_over, operation_provider_id};
+
+use crate::bounds::Claim;
+use crate::cluster::Cluster;
+use crate::connection::ConnectionId;
+use crate::effect::ToAgent;
+use crate::step::Step;
+use crate::operations::storage::used_by;
+use crate::support::wire::is_uuid;
+
+/// The checked content of the message.
+struct Report {
+    /// The new revocable resources, if the message is about them.
+    oversubscribed: Option<Resources>,
+    /// The new providers, if the message is about them.
+    providers: Option<Providers>,
+    version: Option<Vec<u8>>,
+    /// The operations that the agent knows, by UUID.
+    operations: BTreeMap<Vec<u8>, Operation>,
+}
+
+struct Providers {
+    total: Resources,
+    known: OrdMap<ResourceProviderId, (Arc<ResourceProviderInfo>, Vec<u8>)>,
+}
+
+fn uuid(uuid: &Uuid) -> Result<Vec<u8>, String> {
+    if is_uuid(&uuid.value) { Ok(uuid.value.clone()) } else { Err(format!("'{uuid}' is no UUID")) }
+}
+
+fn resources(protos: Vec<mesos_api::v1::Resource>) -> Result<Resources, String> {
+    Resources::from_protos(protos).map_err(|error| error.to_string())
+}
+
+fn read(message: UpdateSlaveMessage) -> Result<Report, String> {
+    // Agents before 1.5 send nothing but revocable resources, and no flag.
+    let oversubscribed = match message.update_oversubscribed_resources.unwrap_or(true) {
+        true => Some(resources(message.oversubscribed_resources)?),
+        false => None,
+    };
+    let mut operations = message.operations.unwrap_or_default().operations;
+    let providers = match message.resource_providers {
+        None => None,
+        Some(list) => Some(read_providers(list.providers, &mut operations)?),
+    };
+    let operations = operations
+        .into_iter()
+        .map(|operation| Ok((uuid(&operation.uuid)?, operation)))
+        .collect::<Result<_, String>>()?;
+    let version = message.resource_version_uuid.as_ref().map(uuid).transpose()?;
+    Ok(Report { oversubscribed, providers, version, operations })
+}
+
+fn read_providers(list: Vec<ResourceProvider>, operations: &mut Vec<Operation>) -> Result<Providers, String> {
+    let mut providers = Providers { total: Resources::new(), known: OrdMap::new() };
+    for provider in list {
+        providers.total += resources(provider.total_resources)?;
+        operations.extend(provider.operations.operations);
+        let Some(info) = provider.info else { continue };
+        let id = info.id.clone().ok_or("a resource provider has no id")?;
+        let version = uuid(&provider.resource_version_uuid)?;
+        if providers.known.insert(id.clone(), (Arc::new(info), version)).is_some() {
+            return Err(format!("resource provider '{id}' is there twice"));
+        }
+    }
+    Ok(providers)
+}
+
+impl Cluster {
+    pub(crate) fn update_agent(
+        &mut self,
+        from: ConnectionId,
+        message: UpdateSlaveMessage,
+        cx: &mut Step<'_>,
+    ) {
+        self.counters.messages_update_slave += 1;
+        let Some(id) = self.sender(from, Some(&message.slave_id)) else {
+            cx.warn(format!("ignoring update of agent {} from {from}", message.slave_id));
+            return;
+        };
+        match read(message) {
+            Ok(report) => self.take_report(&id, report, cx),
+            Err(error) => cx.warn(format!("ignoring update of agent {id}: {error}")),
+        }
+    }
+
+    fn take_report(&mut self, id: &AgentId, report: Report, cx: &mut Step<'_>) {
+        let Some(agent) = self.agent(id) else { return };
+        let own = |item: &Resource| item.provider_id().is_none();
+        let revocable = match &report.oversubscribed {
+            Some(revocable) => revocable.clone(),
+            None => agent.total.filter(|item| own(item) && item.is_revocable()),
+        };
+        let provided = match &report.providers {
+            Some(providers) => providers.total.clone(),
+            None => agent.total.filter(|item| !own(item)),
+        };
+        let total = agent.total.filter(|item| own(item) && !item.is_revocable()) + revocable + provided;
+        let known: BTreeSet<&Vec<u8>> = agent.operations.keys().collect();
+        let same_operations = known.into_iter().eq(report.operations.keys());
+        if total == agent.total
+            && report.providers.is_none()
+            && report.version.as_ref().is_none_or(|version| agent.resource_version.as_ref() == Some(version))
+            && same_operations
+        {
+            return;
+        }
+        let adopted = report.operations.iter().filter(|(uuid, _)| !agent.operations.contains_key(*uuid));
+        let adopted: Vec<_> = adopted.map(|(_, operation)| used_by(&operation.info)).collect();
+        let claim = Claim::default().covering([&total]).covering(agent.used.values().chain(&adopted));
+        if let Err(error) = self.claims.raise(id, &claim) {
+            cx.warn(format!("ignoring update of agent {id}: {error}"));
+            return;
+        }
+        let revocable_changed = report.oversubscribed.is_some();
+        let providers_changed = report.providers.is_some();
+        let Some(agent) = self.agent_mut(id) else { return };
+        agent.checkpointed = total.filter(|item| own(item) && item.needs_checkpointing());
+        agent.total = total;
+        if let Some(version) = report.version {
+            agent.resource_version = Some(version);
+        }
+        if let Some(providers) = report.providers {
+            agent.resource_providers = providers.known;
+        }
+        let used = self.compare_operations(id, report.operations, cx);
+        if !used.is_empty() {
+            // What they use is not free. It comes before the total, for nothing may be offered in between.
+            let (agent, total) = (id.clone(), Resources::new());
+            cx.allocate(Allocate::AddResourceProvider { agent, total, used });
+        }
+        let Some(agent) = self.agent(id) else { return };
+        // First the new total, then the offers: nothing stale may be offered in between.
+        cx.allocate(Allocate::UpdateAgent {
+            id: id.clone(),
+            info: agent.description(),
+            capabilities: None,
+            total: Some(agent.total.clone()),
+        });
+        let affected: Vec<_> = agent
+            .offers
+            .iter()
+            .filter(|offer| {
+                providers_changed
+                    || revocable_changed
+                        && self.state.offers.get(*offer).is_some_and(|offer| {
+                            offer.resources.iter().any(|resource| resource.is_revocable())
+                        })
+            })
+            .copied()
+            .collect();
+        for offer in affected {
+            self.return_offer(offer, None, true, cx);
+        }
+    }
+
+    /// Adopts operations that another master sent, and asks about those that the agent does not know. Gives what the adopted
+    /// ones use, by framework.
+    fn compare_operations(
+        &mut self,
+        id: &AgentId,
+        mut reported: BTreeMap<Vec<u8>, Operation>,
+        cx: &mut Step<'_>,
+    ) -> BTreeMap<FrameworkId, Resources> {
+        let mut used = BTreeMap::new();
+        let Some(agent) = self.agent_mut(id) else { return used };
+        let (mut missing, mut ended) = (Vec::new(), Vec::new());
+        for (uuid, operation) in agent.operations.clone() {
+            let Some(news) = reported.remove(&uuid) else {
+                let provider = operation_provider_id(&operation.info).ok().flatten();
+                missing.push(Asked {
+                    operation_uuid: Uuid { value: uuid },
+                    resource_provider_id: provider.map(Into::into),
+                    operation_id: operation.info.id.clone(),
+                });
+                continue;
+            };
+            // What it has made is in the new total.
+            if is_over(news.latest_status.state()) && !is_over(operation.latest_status.state()) {
+                let mut operation = v1::Operation::clone(&operation);
+                operation.latest_status = news.latest_status;
+                let operation = Arc::new(operation);
+                agent.operations.insert(uuid, Arc::clone(&operation));
+                ended.push(operation);
+            }
+        }
+        for operation in ended {
+            self.end_storage(id, &operation, true, cx);
+            self.pass_on_latest_status(id, &operation, cx);
+        }
+        for operation in reported.into_values() {
+            self.adopt_operation(id, operation, &mut used, cx);
+        }
+        if let (false, Some(to)) = (missing.is_empty(), self.connected_agent(id)) {
+            let message = ReconcileOperationsMessage { operations: missing };
+            cx.send(to, ToAgent::ReconcileOperations(message));
+        }
+        used
+    }
+
+    /// Takes in an operation that was sent to the agent before a failover.
+    fn adopt_operation(
+        &mut self,
+        id: &AgentId,
+        mut operation: Operation,
+        all_used: &mut BTreeMap<FrameworkId, Resources>,
+        cx: &mut Step<'_>,
+    ) {
+        if is_over(operation.latest_status.state()) && operation.latest_status.uuid.is_none() {
+            // It waits for nobody.
+            return;
+        }
+        operation.agent_id = Some(id.clone());
+        // Nobody asks any more for what a framework does that is over.
+        operation.framework_id.take_if(|owner| self.state.completed_frameworks.contains(owner));
+        self.track_operation(id, operation.clone());
+        if is_over(operation.latest_status.state()) {
+            self.pass_on_latest_status(id, &operation, cx);
+        } else if let Some(owner) = operation.framework_id {
+            let used = used_by(&operation.info);
+            self.use_resources(&owner, id, &used);
+            if !used.is_empty() {
+                *all_used.entry(owner).or_default() += used;
+            }
+        }
+    }
+
+    /// The agent may not tell the status for a long time: it has told it before.
+    fn pass_on_latest_status(&mut self, id: &AgentId, operation: &Operation, cx: &mut Step<'_>) {
+        if operation.latest_status.uuid.is_some() {
+            self.pass_on_operation_status(id, &operation.uuid.value, &operation.latest_status, cx);
+        }
+    }
+}

@@ -1,0 +1,68 @@
+//! What offers say of the agent whose resources they hold.
+
+use std::sync::{Arc, OnceLock};
+
+use mesos_api::protobuf;
+use mesos_api::v1::AgentInfo;
+
+use crate::agents::agent::Agent;
+use crate::connection::AgentPeer;
+
+/// The numbers of the fields of `mesos.v1.Offer` that are about its agent.
+const AGENT_ID: u32 = 3;
+const HOSTNAME: u32 = 4;
+const ATTRIBUTES: u32 = 7;
+const URL: u32 = 8;
+const DOMAIN: u32 = 11;
+
+/// Who an agent is and where, the same for all offers of its resources.
+#[derive(Debug)]
+pub struct Introduction {
+    /// What the agent said about itself.
+    pub info: Arc<AgentInfo>,
+    /// How it was reached.
+    pub peer: Arc<AgentPeer>,
+    /// What an offer in protobuf has of this, once one was needed.
+    encoded: OnceLock<Box<[u8]>>,
+}
+
+impl Introduction {
+    pub(crate) fn new(info: Arc<AgentInfo>, peer: Arc<AgentPeer>) -> Arc<Self> {
+        Arc::new(Self { info, peer, encoded: OnceLock::new() })
+    }
+
+    /// The fields of an offer that are about its agent.
+    pub(crate) fn encoded(&self) -> &[u8] {
+        self.encoded.get_or_init(|| {
+            let mut bytes = Vec::new();
+            let Self { info, peer, .. } = self;
+            info.id.iter().for_each(|id| protobuf::put(&mut bytes, AGENT_ID, id));
+            protobuf::put_message(&mut bytes, HOSTNAME, std::iter::once(info.hostname.as_bytes()));
+            protobuf::put(&mut bytes, URL, &peer.url(&info.hostname));
+            info.domain.iter().for_each(|domain| protobuf::put(&mut bytes, DOMAIN, domain));
+            info.attributes.iter().for_each(|attribute| protobuf::put(&mut bytes, ATTRIBUTES, attribute));
+            bytes.into()
+        })
+    }
+}
+
+impl PartialEq for Introduction {
+    fn eq(&self, other: &Self) -> bool {
+        self.info == other.info && self.peer == other.peer
+    }
+}
+
+impl Agent {
+    /// How the agent is introduced now.
+    pub(crate) fn introduction(&mut self) -> Arc<Introduction> {
+        let current = |made: &&Arc<Introduction>| {
+            Arc::ptr_eq(&made.info, &self.info) && Arc::ptr_eq(&made.peer, &self.peer)
+        };
+        if let Some(made) = self.introduction.as_ref().filter(current) {
+            return Arc::clone(made);
+        }
+        let made = Introduction::new(Arc::clone(&self.info), Arc::clone(&self.peer));
+        self.introduction = Some(Arc::clone(&made));
+        made
+    }
+}

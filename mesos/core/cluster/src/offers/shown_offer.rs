@@ -1,0 +1,237 @@
+//! An offer as its framework gets it: what it knows of roles and reservations decides.
+
+use std::sync::Arc;
+
+use bytes::Bytes;
+use mesos_api::v1::scheduler::{Event, event};
+use mesos_api::{protobuf, v1};
+use mesos_resources::encode::{self, Form};
+use mesos_resources::format;
+
+use crate::capabilities::FrameworkCapabilities;
+use crate::offers::offer::Offer;
+
+/// Ports for containers of one isolator; no framework may see them.
+const EPHEMERAL_PORTS: &str = "ephemeral_ports";
+
+/// The numbers of the fields of `mesos.v1.Offer` that are not about its agent.
+const ID: u32 = 1;
+const FRAMEWORK_ID: u32 = 2;
+const RESOURCES: u32 = 5;
+const EXECUTOR_IDS: u32 = 6;
+const UNAVAILABILITY: u32 = 9;
+const ALLOCATION_INFO: u32 = 10;
+
+/// `mesos.v1.scheduler.Event.offers`, and `offers` in that.
+const EVENT_OFFERS: u32 = 3;
+const OFFERS_OFFERS: u32 = 1;
+
+/// Most offers are shorter.
+const OFFER_BYTES: usize = 512;
+/// Two lengths, one of them in digits, and four bytes more.
+const HEAD_BYTES_MAX: usize = 10 + 20 + 4;
+
+impl Offer {
+    /// The wire form for a framework with these capabilities.
+    #[must_use]
+    pub fn shown_to(&self, capabilities: FrameworkCapabilities) -> v1::Offer {
+        as_framework_sees(self.to_proto(), capabilities)
+    }
+
+    /// Appends the fields that tell what is offered, and to whom.
+    fn encode_terms(&self, capabilities: FrameworkCapabilities, bytes: &mut Vec<u8>) {
+        protobuf::put(bytes, FRAMEWORK_ID, &*self.framework);
+        let mut allocation = Vec::new();
+        if capabilities.multi_role {
+            encode::encode_allocation(&self.role, &mut allocation);
+            let info = v1::resource::AllocationInfo { role: Some(self.role.to_string()) };
+            protobuf::put(bytes, ALLOCATION_INFO, &info);
+        }
+        let form = if capabilities.reservation_refinement { Form::Refined } else { Form::Older };
+        let mut encoded = Vec::with_capacity(64);
+        for resource in self.resources.iter() {
+            if resource.name().as_str() == EPHEMERAL_PORTS
+                || (form == Form::Older && resource.has_refined_reservations())
+            {
+                continue;
+            }
+            encoded.clear();
+            resource.encode(form, &mut encoded);
+            protobuf::put_message(bytes, RESOURCES, [&encoded[..], &allocation[..]].into_iter());
+        }
+    }
+
+    /// Appends the fields that are neither of these nor of its introduction.
+    fn encode_own(&self, bytes: &mut Vec<u8>) {
+        protobuf::put(bytes, ID, &self.id);
+        self.executors.iter().for_each(|executor| protobuf::put(bytes, EXECUTOR_IDS, executor));
+        self.unavailability.iter().for_each(|planned| protobuf::put(bytes, UNAVAILABILITY, planned));
+    }
+}
+
+/// The record of the event that brings offers to a framework with these capabilities: the bytes of what
+/// [`Offer::shown_to`] gives, without making the messages.
+pub(crate) fn record(offers: &[Arc<Offer>], capabilities: FrameworkCapabilities) -> Bytes {
+    let mut bytes = Vec::with_capacity(HEAD_BYTES_MAX + offers.len() * OFFER_BYTES);
+    bytes.resize(HEAD_BYTES_MAX, 0);
+    let (mut terms, mut own) = (Vec::with_capacity(OFFER_BYTES), Vec::with_capacity(64));
+    for alike in offers.chunk_by(|one, next| one.role == next.role && one.resources.is_like(&next.resources))
+    {
+        terms.clear();
+        alike.iter().take(1).for_each(|first| first.encode_terms(capabilities, &mut terms));
+        for offer in alike {
+            own.clear();
+            offer.encode_own(&mut own);
+            let parts = [&own[..], offer.introduction.encoded(), &terms[..]];
+            protobuf::put_message(&mut bytes, OFFERS_OFFERS, parts.into_iter());
+        }
+    }
+    let head = head(bytes.len() - HEAD_BYTES_MAX);
+    let begin = HEAD_BYTES_MAX - head.len();
+    bytes[begin..HEAD_BYTES_MAX].copy_from_slice(&head);
+    Bytes::from(bytes).slice(begin..)
+}
+
+/// What comes before a list of offers of this length in its record.
+fn head(list: usize) -> Vec<u8> {
+    let mut event = protobuf::encode(&Event { r#type: Some(event::Type::Offers as i32), ..Event::default() });
+    protobuf::put_head(&mut event, EVENT_OFFERS, list);
+    [itoa::Buffer::new().format(event.len() + list).as_bytes(), b"\n", &event].concat()
+}
+
+/// The offer in the words that the framework knows.
+fn as_framework_sees(mut shown: v1::Offer, capabilities: FrameworkCapabilities) -> v1::Offer {
+    shown.resources.retain(|resource| resource.name != EPHEMERAL_PORTS);
+    if !capabilities.multi_role {
+        shown.allocation_info = None;
+    }
+    show_resources(&mut shown.resources, capabilities);
+    shown
+}
+
+/// Puts resources in the words that the framework knows.
+pub(crate) fn show_resources(resources: &mut Vec<v1::Resource>, capabilities: FrameworkCapabilities) {
+    if !capabilities.multi_role {
+        // MESOS-8237: old schedulers compare whole resources.
+        format::unallocate_all(resources);
+    }
+    if !capabilities.reservation_refinement {
+        // The allocator offers no refined reservations to such a framework.
+        resources.retain(|resource| resource.reservations.len() <= 1);
+        resources.iter_mut().for_each(|resource| {
+            let _ = format::downgrade(resource);
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use mesos_api::v1::resource::reservation_info::Type;
+    use mesos_api::v1::resource::{AllocationInfo, ReservationInfo};
+    use mesos_resources::Resources;
+
+    use super::*;
+    use crate::frameworks::event::SchedulerEvent;
+    use crate::offers::introduction::Introduction;
+    use crate::offers::offer::OfferNumber;
+
+    fn offer() -> v1::Offer {
+        let mut resources = Resources::parse("cpus:1;ephemeral_ports:[1-2]", "*").unwrap();
+        resources += Resources::parse("mem:32", "*").unwrap().push_reservation(&ReservationInfo {
+            r#type: Some(Type::Dynamic as i32),
+            role: Some("web".into()),
+            principal: Some("p".into()),
+            labels: None,
+        });
+        resources.allocate("web");
+        v1::Offer {
+            resources: resources.to_protos(),
+            allocation_info: Some(AllocationInfo { role: Some("web".into()) }),
+            ..v1::Offer::default()
+        }
+    }
+
+    /// MESOS-8237: a framework without MULTI_ROLE sees no allocation info.
+    #[test]
+    fn mesos_8237() {
+        let shown = as_framework_sees(offer(), FrameworkCapabilities::default());
+        assert_eq!(shown.allocation_info, None);
+        assert!(shown.resources.iter().all(|resource| resource.allocation_info.is_none()));
+        let capable = FrameworkCapabilities { multi_role: true, ..FrameworkCapabilities::default() };
+        let shown = as_framework_sees(offer(), capable);
+        assert!(shown.resources.iter().all(|resource| resource.allocation_info.is_some()));
+    }
+
+    #[test]
+    fn framework_without_refinement_sees_the_old_form_of_reservations() {
+        let shown = as_framework_sees(offer(), FrameworkCapabilities::default());
+        let mem = shown.resources.iter().find(|resource| resource.name == "mem").unwrap();
+        assert!(mem.reservations.is_empty());
+        assert_eq!(mem.role.as_deref(), Some("web"));
+        assert_eq!(mem.reservation.as_ref().and_then(|it| it.principal.as_deref()), Some("p"));
+    }
+
+    #[test]
+    fn ephemeral_ports_are_not_shown() {
+        let shown = as_framework_sees(offer(), FrameworkCapabilities::default());
+        assert!(shown.resources.iter().all(|resource| resource.name != EPHEMERAL_PORTS));
+    }
+
+    /// Whatever is offered, and whatever the framework knows, the bytes say what the message does.
+    #[test]
+    fn bytes_of_an_event_are_those_of_the_message() {
+        let mut agent = crate::testing::agent("s");
+        let info = Arc::make_mut(&mut agent.info);
+        info.attributes = vec![v1::Attribute { name: "rack".into(), ..Default::default() }];
+        info.domain = Some(v1::DomainInfo::default());
+        let reservation = |r#type: Type, role: &str| ReservationInfo {
+            r#type: Some(r#type as i32),
+            role: Some(role.into()),
+            ..Default::default()
+        };
+        let mut resources = Resources::parse("cpus:1.5;ephemeral_ports:[1-2];ports:[1-2,5-6]", "*").unwrap();
+        let reserved =
+            Resources::parse("mem:32", "*").unwrap().push_reservation(&reservation(Type::Static, "a"));
+        let refined =
+            Resources::parse("mem:8", "*").unwrap().push_reservation(&reservation(Type::Static, "a"));
+        resources += refined.push_reservation(&reservation(Type::Dynamic, "a/b"));
+        resources += reserved;
+        resources.allocate("a/b");
+        let offer = |executors: Vec<v1::ExecutorId>, start: Option<i64>| {
+            let start = start.map(|nanoseconds| v1::TimeInfo { nanoseconds });
+            Arc::new(Offer {
+                id: "m-O1".into(),
+                number: OfferNumber(1),
+                framework: Arc::new("f".into()),
+                agent: "s".into(),
+                role: "a/b".into(),
+                resources: resources.clone(),
+                introduction: Introduction::new(Arc::clone(&agent.info), Arc::clone(&agent.peer)),
+                executors,
+                unavailability: start.map(|start| v1::Unavailability { start, duration: None }),
+            })
+        };
+        let mut offers = vec![offer(vec![], None); 4];
+        offers[1] = offer(vec!["e".into(), "g".into()], Some(7));
+        for other in &mut offers[2..] {
+            let other = Arc::make_mut(other);
+            other.role = "a/b/c".into();
+            other.resources.allocate("a/b/c");
+        }
+        Arc::make_mut(&mut offers[3]).resources.retain(|resource| resource.is_unreserved());
+        for bits in 0..4 {
+            let capabilities = FrameworkCapabilities {
+                multi_role: bits & 1 > 0,
+                reservation_refinement: bits & 2 > 0,
+                ..FrameworkCapabilities::default()
+            };
+            let event = SchedulerEvent::Offers { offers: offers.clone(), capabilities };
+            let record = event.clone().into_protobuf_record();
+            let bytes = record.splitn(2, |byte| *byte == b'\n').last().unwrap();
+            assert_eq!(mesos_api::recordio::encode(bytes), record);
+            let decoded = protobuf::decode::<Event>(bytes).unwrap();
+            assert_eq!(decoded, event.into_event(), "{capabilities:?}");
+            assert_eq!(decoded.offers.unwrap().offers.len(), 4);
+        }
+    }
+}

@@ -1,0 +1,347 @@
+//! What frameworks hear of the operations that they have given an id, and what they say to it.
+
+use mesos_api::internal::{AcknowledgeOperationStatusMessage, UpdateOperationStatusMessage};
+use mesos_api::v1::offer::Operation;
+use mesos_api::v1::offer::operation::Type;
+use mesos_api::v1::scheduler::call::{AcknowledgeOperationStatus, reconcile_operations};
+use mesos_api::v1::{self, AgentId, FrameworkId, OperationId, OperationState, OperationStatus, Uuid};
+use mesos_resources::{is_over, operation_provider_id};
+
+use crate::agents::agent::Agent;
+use crate::cluster::Cluster;
+use crate::connection::SchedulerPeer;
+use crate::effect::ToAgent;
+use crate::frameworks::event::SchedulerEvent;
+use crate::frameworks::framework::Framework;
+use crate::agents::removal::Departure;
+use crate::offers::shown_offer::show_resources;
+use crate::snapshot::Snapshot;
+use crate::step::Step;
+use crate::validation;
+
+/// So many operations of a framework may wait for it to acknowledge how they ended.
+const UNACKNOWLEDGED_MAX: usize = 10_000;
+
+/// What an operation is called.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Named {
+    r#type: Type,
+    id: Option<OperationId>,
+}
+
+impl Named {
+    pub(crate) fn of(operation: &Operation) -> Self {
+        Self { r#type: operation.r#type(), id: operation.id.clone() }
+    }
+}
+
+/// Who acknowledges what becomes of an operation.
+enum Audience {
+    Framework(FrameworkId),
+    /// A framework that has not subscribed since the failover.
+    Awaited,
+    /// Nobody wants to know: that is left to us.
+    Nobody,
+}
+
+/// Checks that a framework can hear of an operation, if it wants to.
+pub(crate) fn check_id(framework: &Framework, agent: &Agent, operation: &Operation) -> Result<(), String> {
+    let Some(id) = &operation.id else { return Ok(()) };
+    validation::id::id(&id.value).map_err(|error| format!("The operation's id is invalid: {error}"))?;
+    if matches!(framework.state.last_peer(), Some(SchedulerPeer::Pid { .. })) {
+        return Err(
+            "The `id` field was set on this operation, but only schedulers that use the v1 API hear of \
+                    operations"
+                .to_owned(),
+        );
+    }
+    if framework.operation_ids.contains_key(id) {
+        return Err(format!("The id '{id}' is that of another operation, which goes on"));
+    }
+    if framework.operation_ids.len() >= UNACKNOWLEDGED_MAX {
+        return Err(format!("{UNACKNOWLEDGED_MAX} operations wait to be acknowledged already"));
+    }
+    let provider = operation_provider_id(operation).map_err(|error| error.to_string())?;
+    let tells = agent.capabilities.resource_provider
+        && (provider.is_some() || agent.capabilities.agent_operation_feedback);
+    match tells {
+        true => Ok(()),
+        false => Err(format!(
+            "The `id` field was set on this operation, but agent {} does not tell what becomes of it",
+            agent.id
+        )),
+    }
+}
+
+/// A status as the framework of its operation sees it.
+fn shown(operation: &v1::Operation, status: &OperationStatus) -> OperationStatus {
+    let provider = operation_provider_id(&operation.info).ok().flatten();
+    OperationStatus {
+        operation_id: operation.info.id.clone(),
+        agent_id: operation.agent_id.clone(),
+        resource_provider_id: provider.map(Into::into),
+        ..status.clone()
+    }
+}
+
+impl Cluster {
+    /// An operation goes nowhere. Its framework is told once, if it has given it an id.
+    pub(crate) fn drop_operation(
+        &self,
+        id: &FrameworkId,
+        operation: &Named,
+        state: OperationState,
+        error: &str,
+        cx: &mut Step<'_>,
+    ) {
+        cx.warn(format!("dropping {} operation of framework {id}: {error}", operation.r#type.as_str_name()));
+        if operation.id.is_some() {
+            let status = OperationStatus {
+                operation_id: operation.id.clone(),
+                state: state as i32,
+                message: Some(error.to_owned()),
+                ..OperationStatus::default()
+            };
+            self.tell_of_operation(id, status, Uuid::default(), cx);
+        }
+    }
+
+    fn tell_of_operation(
+        &self,
+        id: &FrameworkId,
+        mut status: OperationStatus,
+        operation_uuid: Uuid,
+        cx: &mut Step<'_>,
+    ) {
+        let Some(framework) = self.framework(id) else { return };
+        // Drivers know no such event.
+        let Some(&SchedulerPeer::Http(to)) = framework.state.peer() else { return };
+        show_resources(&mut status.converted_resources, framework.capabilities);
+        let update = UpdateOperationStatusMessage {
+            framework_id: Some(id.clone()),
+            slave_id: status.agent_id.clone(),
+            status,
+            latest_status: None,
+            operation_uuid,
+        };
+        cx.tell(Some(to), SchedulerEvent::OperationUpdate(Box::new(update)));
+    }
+
+    fn audience(&self, operation: &v1::Operation) -> Audience {
+        let Some(id) = operation.framework_id.as_ref().filter(|_| operation.info.id.is_some()) else {
+            return Audience::Nobody;
+        };
+        match self.framework(id).map(|framework| framework.state.last_peer()) {
+            Some(Some(SchedulerPeer::Pid { .. })) => Audience::Nobody,
+            Some(Some(SchedulerPeer::Http(_))) => Audience::Framework(id.clone()),
+            Some(None) => Audience::Awaited,
+            None if self.awaits_frameworks => Audience::Awaited,
+            None => Audience::Nobody,
+        }
+    }
+
+    /// Frameworks had their time to come back after the failover: nobody will acknowledge what became of the operations of
+    /// those that have not.
+    pub(crate) fn give_up_awaited_frameworks(&mut self, cx: &mut Step<'_>) {
+        self.awaits_frameworks = false;
+        let awaited = self.awaited_operations.values().flatten();
+        let awaited: Vec<_> = awaited.map(|(uuid, agent)| (uuid.clone(), agent.clone())).collect();
+        for (uuid, agent) in awaited {
+            let operation = self.agent(&agent).and_then(|agent| agent.operations.get(&uuid));
+            let latest = operation.map(|operation| operation.latest_status.clone());
+            if let Some(latest) = latest.filter(|latest| is_over(latest.state())) {
+                self.pass_on_operation_status(&agent, &uuid, &latest, cx);
+            }
+        }
+    }
+
+    /// Passes a status on to whoever acknowledges it.
+    pub(crate) fn pass_on_operation_status(
+        &mut self,
+        agent: &AgentId,
+        uuid: &Vec<u8>,
+        status: &OperationStatus,
+        cx: &mut Step<'_>,
+    ) {
+        let known = self.agent(agent).and_then(|agent| agent.operations.get(uuid)).cloned();
+        let Some(operation) = known else { return };
+        match self.audience(&operation) {
+            Audience::Framework(id) => {
+                self.tell_of_operation(&id, shown(&operation, status), operation.uuid.clone(), cx);
+            }
+            Audience::Awaited => {}
+            Audience::Nobody => {
+                if let Some(status_uuid) = &status.uuid {
+                    self.acknowledge_to_agent(agent, &operation, status_uuid.clone(), cx);
+                }
+                if is_over(status.state()) {
+                    self.forget_operation(agent, uuid, cx);
+                }
+            }
+        }
+    }
+
+    pub(crate) fn acknowledge_to_agent(
+        &self,
+        agent: &AgentId,
+        operation: &v1::Operation,
+        status_uuid: Uuid,
+        cx: &mut Step<'_>,
+    ) {
+        let Some(to) = self.connected_agent(agent) else { return };
+        let provider = operation_provider_id(&operation.info).ok().flatten();
+        let message = AcknowledgeOperationStatusMessage {
+            status_uuid,
+            operation_uuid: operation.uuid.clone(),
+            resource_provider_id: provider.map(Into::into),
+        };
+        cx.send(to, ToAgent::AcknowledgeOperation(message));
+    }
+
+    /// ACKNOWLEDGE_OPERATION_STATUS.
+    pub(crate) fn acknowledge_operation(
+        &mut self,
+        id: &FrameworkId,
+        call: &AcknowledgeOperationStatus,
+        cx: &mut Step<'_>,
+    ) {
+        if let Err(why) = self.try_acknowledge_operation(id, call, cx) {
+            let operation = &call.operation_id;
+            cx.warn(format!("ignoring what framework {id} acknowledges of operation '{operation}': {why}"));
+        }
+    }
+
+    fn try_acknowledge_operation(
+        &mut self,
+        id: &FrameworkId,
+        call: &AcknowledgeOperationStatus,
+        cx: &mut Step<'_>,
+    ) -> Result<(), &'static str> {
+        let framework = self.framework(id).ok_or("the framework is gone")?;
+        let uuid = framework.operation_ids.get(&call.operation_id).ok_or("it is not known")?.clone();
+        let agent = framework.operations.get(&uuid).ok_or("it is not known")?.clone();
+        let operation = self.agent(&agent).and_then(|agent| agent.operations.get(&uuid)).cloned();
+        let operation = operation.ok_or("its agent is gone")?;
+        let mut statuses = operation.statuses.iter().chain([&operation.latest_status]);
+        let is_it =
+            |status: &&OperationStatus| status.uuid.as_ref().is_some_and(|uuid| uuid.value == call.uuid);
+        let status = statuses.find(is_it).ok_or("it has no such status")?;
+        if self.connected_agent(&agent).is_none() {
+            return Err("its agent is away, and tells it again");
+        }
+        self.acknowledge_to_agent(&agent, &operation, Uuid { value: call.uuid.clone() }, cx);
+        if is_over(status.state()) {
+            self.forget_operation(&agent, &uuid, cx);
+        }
+        Ok(())
+    }
+
+    /// A framework has subscribed: it hears again what it has not acknowledged.
+    pub(crate) fn tell_of_unacknowledged_operations(&self, id: &FrameworkId, cx: &mut Step<'_>) {
+        let Some(framework) = self.framework(id) else { return };
+        for uuid in framework.operation_ids.values() {
+            let agent = framework.operations.get(uuid).and_then(|agent| self.agent(agent));
+            let Some(operation) = agent.and_then(|agent| agent.operations.get(uuid)) else { continue };
+            if operation.latest_status.uuid.is_some() {
+                let status = shown(operation, &operation.latest_status);
+                self.tell_of_operation(id, status, operation.uuid.clone(), cx);
+            }
+        }
+    }
+
+    /// An agent is back: frameworks hear again of the ends that they could not acknowledge while it was away. Its providers
+    /// do not repeat one that a report of theirs has brought back after they had their acknowledgement.
+    pub(crate) fn tell_of_ended_operations(&mut self, agent: &AgentId, cx: &mut Step<'_>) {
+        let all = self.agent(agent).into_iter().flat_map(|agent| agent.operations.iter());
+        let ended: Vec<_> = all
+            .map(|(uuid, operation)| (uuid.clone(), operation.latest_status.clone()))
+            .filter(|(_, status)| status.uuid.is_some() && is_over(status.state()))
+            .collect();
+        for (uuid, status) in ended {
+            self.pass_on_operation_status(agent, &uuid, &status, cx);
+        }
+    }
+
+    /// RECONCILE_OPERATIONS: what is known comes as events, none of which is to be acknowledged.
+    pub(crate) fn reconcile_operations(
+        &self,
+        id: &FrameworkId,
+        asked: &[reconcile_operations::Operation],
+        cx: &mut Step<'_>,
+    ) {
+        for status in self.state.operation_statuses(id, asked) {
+            self.tell_of_operation(id, status, Uuid::default(), cx);
+        }
+    }
+
+    /// An agent goes, and an operation that is not over with it.
+    pub(crate) fn tell_of_departure(
+        &self,
+        operation: &v1::Operation,
+        departure: Departure,
+        cx: &mut Step<'_>,
+    ) {
+        let Audience::Framework(id) = self.audience(operation) else { return };
+        if is_over(operation.latest_status.state()) {
+            return;
+        }
+        let (state, message) = match departure {
+            Departure::Unreachable { .. } => (OperationState::OperationUnreachable, "Agent is unreachable"),
+            Departure::Gone => (OperationState::OperationGoneByOperator, "Agent has been marked gone"),
+            Departure::Removed => (OperationState::OperationUnknown, "Agent has been removed"),
+        };
+        let status = OperationStatus {
+            state: state as i32,
+            message: Some(message.to_owned()),
+            ..OperationStatus::default()
+        };
+        self.tell_of_operation(&id, shown(operation, &status), operation.uuid.clone(), cx);
+    }
+}
+
+impl Snapshot {
+    /// What is known of the operations that a framework has given an id: of those that it asks about, or of all.
+    #[must_use]
+    pub fn operation_statuses(
+        &self,
+        framework: &FrameworkId,
+        asked: &[reconcile_operations::Operation],
+    ) -> Vec<OperationStatus> {
+        let Some(framework) = self.framework(framework) else { return Vec::new() };
+        let known = |id: &OperationId| {
+            let uuid = framework.operation_ids.get(id)?;
+            let operation = self.agent(framework.operations.get(uuid)?)?.operations.get(uuid)?;
+            let mut status = shown(operation, &operation.latest_status);
+            show_resources(&mut status.converted_resources, framework.capabilities);
+            // Who acknowledges it waits for the event that asks for that.
+            Some(OperationStatus { uuid: None, ..status })
+        };
+        if asked.is_empty() {
+            return framework.operation_ids.keys().filter_map(known).collect();
+        }
+        let answer = |asked: &reconcile_operations::Operation| {
+            known(&asked.operation_id).unwrap_or_else(|| OperationStatus {
+                operation_id: Some(asked.operation_id.clone()),
+                state: self.fate_of_operation(asked.agent_id.as_ref()) as i32,
+                agent_id: asked.agent_id.clone(),
+                resource_provider_id: asked.resource_provider_id.clone(),
+                ..OperationStatus::default()
+            })
+        };
+        asked.iter().map(answer).collect()
+    }
+
+    /// What can be said of an operation that is not known, given where it should be.
+    fn fate_of_operation(&self, agent: Option<&AgentId>) -> OperationState {
+        let Some(id) = agent else { return OperationState::OperationUnknown };
+        if self.recovered_agents.contains_key(id) {
+            OperationState::OperationRecovering
+        } else if self.unreachable_agents.contains_key(id) {
+            OperationState::OperationUnreachable
+        } else if self.gone_agents.contains_key(id) {
+            OperationState::OperationGoneByOperator
+        } else {
+            OperationState::OperationUnknown
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! Operations that turn disks into others. A resource provider carries them out: how they end is known later, and what they
+//! turn into is offered then.
+
+use mesos_allocation::Input as Allocate;
+use mesos_api::v1::offer::Operation;
+use mesos_api::v1::offer::operation::{CreateBlock, CreateVolume, DestroyBlock, DestroyVolume, Type};
+use mesos_api::v1::resource::disk_info::source::Type as SourceType;
+use mesos_api::v1::{self, AgentId, OperationState};
+use mesos_resources::{Conversion, Resources, consumed, is_over};
+
+use crate::offers::acceptance::Remaining;
+use crate::bounds::Claim;
+use crate::cluster::Cluster;
+use crate::operations::feedback::{Named, check_id};
+use crate::step::Step;
+use crate::validation;
+
+/// What an operation uses while it is carried out; nothing if it is none of these.
+pub(crate) fn used_by(operation: &Operation) -> Resources {
+    let source = consumed(operation).cloned();
+    // It was valid when it came in.
+    Resources::from_protos(source).unwrap_or_default()
+}
+
+/// Gives CREATE_DISK and DESTROY_DISK the names that they have in Mesos 1.5: those are known to all agents and resource
+/// providers.
+pub(crate) fn use_older_name(operation: &mut Operation) -> Result<(), String> {
+    match operation.r#type() {
+        Type::CreateDisk => {
+            let create = operation.create_disk.take().unwrap_or_default();
+            if create.target_profile.is_some() {
+                return Err("'create_disk.target_profile' is not supported".to_owned());
+            }
+            match create.target_type() {
+                target @ SourceType::Mount => {
+                    let mut volume = CreateVolume { source: create.source, ..CreateVolume::default() };
+                    volume.set_target_type(target);
+                    operation.create_volume = Some(volume);
+                    operation.set_type(Type::CreateVolume);
+                }
+                SourceType::Block => {
+                    operation.create_block = Some(CreateBlock { source: create.source });
+                    operation.set_type(Type::CreateBlock);
+                }
+                _ => return Err("'create_disk.target_type' must be MOUNT or BLOCK".to_owned()),
+            }
+        }
+        Type::DestroyDisk => {
+            let disk = operation.destroy_disk.take().unwrap_or_default().source;
+            let source = disk.disk.as_ref().and_then(|disk| disk.source.as_ref());
+            if source.is_some_and(|source| source.r#type() == SourceType::Block) {
+                operation.destroy_block = Some(DestroyBlock { block: disk });
+                operation.set_type(Type::DestroyBlock);
+            } else {
+                operation.destroy_volume = Some(DestroyVolume { volume: disk });
+                operation.set_type(Type::DestroyVolume);
+            }
+        }
+        _ => {}
+    }
+    Ok(())
+}
+
+impl Cluster {
+    /// Begins an operation of an ACCEPT, or drops it.
+    pub(crate) fn begin_storage(&mut self, rest: &mut Remaining, operation: Operation, cx: &mut Step<'_>) {
+        let named = Named::of(&operation);
+        if let Err(error) = self.try_begin_storage(rest, operation, cx) {
+            self.drop_operation(&rest.framework, &named, OperationState::OperationError, &error, cx);
+        }
+    }
+
+    fn try_begin_storage(
+        &mut self,
+        rest: &mut Remaining,
+        operation: Operation,
+        cx: &mut Step<'_>,
+    ) -> Result<(), String> {
+        let agent = self.agent(&rest.agent).ok_or("the agent is gone")?;
+        if !agent.capabilities.resource_provider {
+            return Err(format!(
+                "Not supported on agent {} because it does not have RESOURCE_PROVIDER capability",
+                rest.agent
+            ));
+        }
+        validation::operation::storage(&operation)?;
+        let framework = self.framework(&rest.framework).ok_or("the framework is gone")?;
+        check_id(framework, agent, &operation)?;
+        let used = used_by(&operation);
+        if !rest.resources.contains(&used) {
+            return Err(format!("{} does not contain {used}", rest.resources));
+        }
+        self.send_operation(Some(&rest.framework), &rest.agent, operation, cx)?;
+        // They stay allocated to the framework until the operation has ended.
+        self.use_resources(&rest.framework, &rest.agent, &used);
+        rest.resources -= &used;
+        Ok(())
+    }
+
+    /// An operation has ended. Of what it has turned into, the agent's total may speak already.
+    pub(crate) fn end_storage(
+        &mut self,
+        id: &AgentId,
+        operation: &v1::Operation,
+        is_in_total: bool,
+        cx: &mut Step<'_>,
+    ) {
+        let used = used_by(&operation.info);
+        if used.is_empty() {
+            return;
+        }
+        let framework = operation.framework_id.clone();
+        if let Some(framework) = &framework {
+            self.free_resources(framework, id, &used);
+        }
+        let status = &operation.latest_status;
+        let mut conversion = None;
+        if status.state() == OperationState::OperationFinished && !is_in_total {
+            match Resources::from_protos(status.converted_resources.clone()) {
+                Ok(converted) => conversion = self.convert_total(id, &used, converted, cx),
+                Err(error) => cx.warn(format!("ignoring what operation {} made: {error}", operation.uuid)),
+            }
+        }
+        match (framework, conversion) {
+            (Some(framework), None) => self.recover_resources(&framework, id, used, None, cx),
+            (Some(framework), Some(conversion)) if self.framework(&framework).is_some() => {
+                let converted = conversion.converted.clone();
+                cx.allocate(Allocate::UpdateAllocation {
+                    framework: framework.clone(),
+                    agent: id.clone(),
+                    offered: used,
+                    conversions: vec![conversion],
+                });
+                self.recover_resources(&framework, id, converted, None, cx);
+            }
+            // Nobody holds them any more, or a framework that the allocator does not know yet: it has to hear what there is.
+            (framework, Some(_)) => {
+                if let Some(agent) = self.agent(id) {
+                    cx.allocate(Allocate::UpdateAgent {
+                        id: id.clone(),
+                        info: agent.description(),
+                        capabilities: None,
+                        total: Some(agent.total.clone()),
+                    });
+                }
+                if let Some(framework) = framework {
+                    self.recover_resources(&framework, id, used, None, cx);
+                }
+            }
+            (None, None) => {}
+        }
+    }
+
+    /// Puts what an operation has made in the place of what it used; `None` if that is not there.
+    fn convert_total(
+        &mut self,
+        id: &AgentId,
+        used: &Resources,
+        mut converted: Resources,
+        cx: &mut Step<'_>,
+    ) -> Option<Conversion> {
+        let bare = |resources: &Resources| {
+            let mut resources = resources.clone();
+            resources.unallocate();
+            resources
+        };
+        let agent = self.agent(id)?;
+        let total = agent.total.convert(&Conversion::new(bare(used), bare(&converted)));
+        let total = total.map_err(|error| error.to_string()).and_then(|total| {
+            self.claims.raise(id, &Claim::default().covering([&total]))?;
+            Ok(total)
+        });
+        match total {
+            Ok(total) => self.set_total(id, total),
+            Err(error) => {
+                cx.warn(format!("what an operation on agent {id} made does not fit: {error}"));
+                return None;
+            }
+        }
+        // Providers may leave out to whom they are allocated.
+        let role = used.iter().find_map(|resource| resource.allocation_role());
+        if let Some(role) = role.filter(|_| converted.allocations().next().is_none()) {
+            converted.allocate(role);
+        }
+        Some(Conversion::new(used.clone(), converted))
+    }
+
+    /// An operation goes with its agent or its framework. If it has not ended, what it uses is given back.
+    pub(crate) fn release_storage(&mut self, id: &AgentId, operation: &v1::Operation, cx: &mut Step<'_>) {
+        let Some(framework) = &operation.framework_id else { return };
+        let used = used_by(&operation.info);
+        if !is_over(operation.latest_status.state()) && !used.is_empty() {
+            self.free_resources(framework, id, &used);
+            self.recover_resources(framework, id, used, None, cx);
+        }
+    }
+}

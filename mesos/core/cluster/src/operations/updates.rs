@@ -1,0 +1,149 @@
+//! What becomes of operations that agents apply themselves.
+
+use std::sync::Arc;
+
+use mesos_api::internal::UpdateOperationStatusMessage;
+use mesos_api::v1::{self, AgentId, FrameworkId, OperationStatus};
+use mesos_resources::is_over;
+
+use crate::cluster::Cluster;
+use crate::connection::ConnectionId;
+use crate::agents::removal::Departure;
+use crate::step::Step;
+
+/// How many statuses of one operation are kept.
+const STATUSES_MAX: usize = 16;
+
+/// Keeps a status, so that it is known when it is acknowledged.
+fn remember(statuses: &mut Vec<OperationStatus>, status: &OperationStatus) {
+    if statuses.contains(status) {
+        return;
+    }
+    if statuses.len() >= STATUSES_MAX {
+        statuses.remove(0);
+    }
+    statuses.push(status.clone());
+}
+
+impl Cluster {
+    pub(crate) fn operation_update(
+        &mut self,
+        from: ConnectionId,
+        mut message: UpdateOperationStatusMessage,
+        cx: &mut Step<'_>,
+    ) {
+        let uuid = &message.operation_uuid.value;
+        let Some(id) = self.sender(from, message.slave_id.as_ref()) else {
+            cx.warn(format!("ignoring status of operation {} from {from}", message.operation_uuid));
+            return;
+        };
+        let known = self.agent_mut(&id).and_then(|agent| agent.operations.get_mut(uuid));
+        let Some(operation) = known.map(Arc::make_mut) else {
+            cx.warn(format!("ignoring status of unknown operation {} of agent {id}", message.operation_uuid));
+            // A master before us has asked about it, or an acknowledgement was lost: nobody else will send one. An agent
+            // that gives feedback has told us of all other operations before it tells their statuses.
+            let gives_feedback = self.agent(&id).is_some_and(|it| it.capabilities.agent_operation_feedback);
+            if let Some(status_uuid) =
+                message.status.uuid.filter(|_| gives_feedback || message.framework_id.is_none())
+            {
+                let unknown = v1::Operation { uuid: message.operation_uuid, ..v1::Operation::default() };
+                self.acknowledge_to_agent(&id, &unknown, status_uuid, cx);
+            }
+            return;
+        };
+        let latest = message.latest_status.as_ref().unwrap_or(&message.status);
+        let was_over = is_over(operation.latest_status.state());
+        if was_over
+            && is_over(message.status.state())
+            && message.status.state != operation.latest_status.state
+        {
+            // We have asked about it when the agent had forgotten it already. The first end counts.
+            let first =
+                OperationStatus { uuid: message.status.uuid.take(), ..operation.latest_status.clone() };
+            message.status = first;
+        } else if !was_over {
+            operation.latest_status = latest.clone();
+        }
+        remember(&mut operation.statuses, &message.status);
+        let ended = (is_over(operation.latest_status.state()) && !was_over).then(|| operation.clone());
+        if let Some(ended) = ended {
+            self.end_storage(&id, &ended, false, cx);
+        }
+        self.pass_on_operation_status(&id, uuid, &message.status, cx);
+        // Agents of 1.5 tell the end of operations on their own resources once, and wait for no answer.
+        if message.status.uuid.is_none() && is_over(message.status.state()) {
+            self.forget_operation(&id, uuid, cx);
+        }
+    }
+
+    /// Reservations and persistent volumes were counted when they were sent: nothing is left to do when they end. If
+    /// one failed, the agent says what it has ([`update_agent`](Self::update_agent)).
+    pub(crate) fn forget_operation(&mut self, id: &AgentId, uuid: &Vec<u8>, cx: &mut Step<'_>) {
+        let Some(agent) = self.agent_mut(id) else { return };
+        let Some(operation) = agent.operations.remove(uuid) else { return };
+        self.release_storage(id, &operation, cx);
+        let Some(owner) = &operation.framework_id else { return };
+        if let Some(framework) = self.framework_mut(owner) {
+            framework.operations.remove(uuid);
+            if let Some(name) = &operation.info.id
+                && framework.operation_ids.get(name) == Some(uuid)
+            {
+                framework.operation_ids.remove(name);
+            }
+        } else if let Some(awaited) = self.awaited_operations.get_mut(owner) {
+            awaited.remove(uuid);
+            if awaited.is_empty() {
+                self.awaited_operations.remove(owner);
+            }
+        }
+    }
+
+    /// The operations of an agent that goes.
+    pub(crate) fn forget_agent_operations(&mut self, id: &AgentId, departure: Departure, cx: &mut Step<'_>) {
+        let Some(agent) = self.agent(id) else { return };
+        for (uuid, operation) in agent.operations.clone() {
+            self.tell_of_departure(&operation, departure, cx);
+            self.forget_operation(id, &uuid, cx);
+        }
+    }
+
+    /// The framework is gone, its operations on agents go on.
+    pub(crate) fn forget_framework_operations(&mut self, id: &FrameworkId, cx: &mut Step<'_>) {
+        let Some(framework) = self.framework_mut(id) else { return };
+        framework.operation_ids.clear();
+        for (uuid, agent) in std::mem::take(&mut framework.operations) {
+            let Some(operation) = self.agent(&agent).and_then(|agent| agent.operations.get(&uuid)).cloned()
+            else {
+                continue;
+            };
+            self.release_storage(&agent, &operation, cx);
+            // Whatever it makes is nobody's.
+            let orphan = v1::Operation { framework_id: None, ..(*operation).clone() };
+            let latest = orphan.latest_status.clone();
+            if let Some(entry) = self.agent_mut(&agent) {
+                entry.operations.insert(uuid.clone(), Arc::new(orphan));
+            }
+            if is_over(latest.state()) {
+                // It waited for the framework to acknowledge that.
+                self.pass_on_operation_status(&agent, &uuid, &latest, cx);
+            }
+        }
+    }
+
+    /// A framework is here that was not: the operations that agents have brought before it are its own again.
+    pub(crate) fn take_in_awaited_operations(&mut self, id: &FrameworkId) {
+        for (uuid, agent) in self.awaited_operations.remove(id).unwrap_or_default() {
+            let Some(operation) = self.agent(&agent).and_then(|agent| agent.operations.get(&uuid)).cloned()
+            else {
+                continue;
+            };
+            if let Some(framework) = self.framework_mut(id) {
+                framework.track_operation(uuid, agent.clone(), &operation.info);
+            }
+            if !is_over(operation.latest_status.state()) {
+                let used = crate::operations::storage::used_by(&operation.info);
+                self.charge_framework(id, &agent, &used);
+            }
+        }
+    }
+}

@@ -1,0 +1,260 @@
+//! Agents on which operators let nothing new run, and those of them that are emptied.
+//!
+//! It is the master that ends the tasks there, one by one: agents of Mesos 1.5 know nothing of being drained.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use mesos_allocation::Input as Allocate;
+use mesos_api::internal::{KillTaskMessage, ShutdownExecutorMessage};
+use mesos_api::v1::task_status::Reason;
+use mesos_api::v1::{AgentId, DrainConfig, DrainInfo, DrainState, KillPolicy};
+use mesos_registry::Operation;
+
+use crate::agents::agent::Agent;
+use crate::cluster::Cluster;
+use crate::connection::RequestId;
+use crate::effect::{OperatorError, ToAgent};
+use crate::support::id_map::IdSet;
+use crate::pending::Write;
+use crate::step::Step;
+use crate::tasks::task::is_terminal;
+
+/// What an operator has said of an agent on which nothing new may run.
+#[derive(Clone, Copy, PartialEq, Debug, Default)]
+pub struct Deactivation {
+    /// How it is emptied, and how far that is; none if what runs there may go on.
+    pub drain: Option<DrainInfo>,
+}
+
+impl Deactivation {
+    /// How it is emptied, unless that is done or not wanted.
+    #[must_use]
+    pub fn draining(&self) -> Option<DrainConfig> {
+        self.drain.filter(|drain| drain.state() == DrainState::Draining).map(|drain| drain.config)
+    }
+}
+
+/// A change of what operators say of an agent, that is being stored.
+#[derive(Debug)]
+pub(crate) enum DeactivationWrite {
+    Deactivate(Deactivation),
+    Reactivate,
+}
+
+/// The agents that are being drained.
+#[derive(Debug, Default)]
+pub(crate) struct Draining {
+    agents: BTreeSet<AgentId>,
+    /// Those that may have changed since they were looked at.
+    changed: BTreeSet<AgentId>,
+}
+
+impl Draining {
+    /// Has an agent looked at if it is being drained: something about it changes.
+    pub(crate) fn touch(&mut self, id: &AgentId) {
+        if self.agents.contains(id) {
+            self.changed.insert(id.clone());
+        }
+    }
+}
+
+impl Agent {
+    /// How tasks here are ended, where that is up to an operator.
+    pub(crate) fn kill_policy(&self) -> Option<KillPolicy> {
+        let config = self.deactivation?.draining()?;
+        config.max_grace_period.map(|grace_period| KillPolicy { grace_period: Some(grace_period) })
+    }
+}
+
+impl Cluster {
+    pub(crate) fn check_drain(config: &DrainConfig) -> Result<(), OperatorError> {
+        match config.max_grace_period {
+            Some(period) if period.nanoseconds < 0 => {
+                Err(OperatorError::Invalid("'drain_agent.max_grace_period' is negative".to_owned()))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Keeps what is new from an agent; with `config` also ends what it runs.
+    pub(crate) fn deactivate_agent(
+        &mut self,
+        request: RequestId,
+        id: AgentId,
+        config: Option<DrainConfig>,
+        cx: &mut Step<'_>,
+    ) {
+        if !self.knows_agent(&id) {
+            self.reply(request, Err(OperatorError::NotFound(format!("Agent '{id}' not found"))), cx);
+            return;
+        }
+        let drain = config.map(|config| DrainInfo { state: DrainState::Draining as i32, config });
+        let operation = Operation::DeactivateAgent { id: id.clone(), drain };
+        let change = DeactivationWrite::Deactivate(Deactivation { drain });
+        self.write(operation, Write::Deactivation { request, agent: id, change }, cx);
+    }
+
+    pub(crate) fn reactivate_agent(&mut self, request: RequestId, id: AgentId, cx: &mut Step<'_>) {
+        if !self.knows_agent(&id) {
+            self.reply(request, Err(OperatorError::NotFound(format!("Agent '{id}' not found"))), cx);
+            return;
+        }
+        let write = Write::Deactivation { request, agent: id.clone(), change: DeactivationWrite::Reactivate };
+        self.write(Operation::ReactivateAgent(id), write, cx);
+    }
+
+    pub(crate) fn deactivation_stored(
+        &mut self,
+        request: RequestId,
+        id: &AgentId,
+        change: DeactivationWrite,
+        result: Result<(), String>,
+        cx: &mut Step<'_>,
+    ) {
+        if let Err(error) = result {
+            self.reply(request, Err(OperatorError::Conflict(error)), cx);
+            return;
+        }
+        match change {
+            DeactivationWrite::Deactivate(new) => {
+                let known = self.state.deactivated_agents.entry(id.clone()).or_default();
+                // One that is being drained goes on with that.
+                *known = if new.drain.is_some() { new } else { *known };
+                cx.info(format!("agent {id} is deactivated: {}", told(known)));
+            }
+            DeactivationWrite::Reactivate => {
+                self.state.deactivated_agents.remove(id);
+                cx.info(format!("agent {id} is reactivated"));
+            }
+        }
+        self.follow_deactivation(id, cx);
+        self.reply(request, Ok(()), cx);
+    }
+
+    /// Has an agent that is there do what operators say of it.
+    fn follow_deactivation(&mut self, id: &AgentId, cx: &mut Step<'_>) {
+        let deactivation = self.state.deactivated_agents.get(id).copied();
+        let Some(agent) = self.agent_mut(id) else { return };
+        let was_active = agent.is_active();
+        agent.deactivation = deactivation;
+        match (was_active, agent.is_active()) {
+            (true, false) => {
+                // First, so that nothing that is recovered below is offered again.
+                cx.allocate(Allocate::DeactivateAgent(id.clone()));
+                self.rescind_agent_offers(id, cx);
+                self.rescind_agent_inverse_offers(id, cx);
+                self.void_acceptances_of_agent(id, Reason::InvalidOffers, "Agent deactivated", cx);
+            }
+            (false, true) => cx.allocate(Allocate::ActivateAgent(id.clone())),
+            _ => {}
+        }
+        self.expect_drain(id);
+        self.end_tasks(id, cx);
+    }
+
+    /// Looks after an agent from here on if it is being drained.
+    pub(crate) fn expect_drain(&mut self, id: &AgentId) {
+        let deactivation = self.state.deactivated_agents.get(id);
+        if deactivation.is_some_and(|it| it.draining().is_some()) {
+            self.draining.agents.insert(id.clone());
+            self.draining.touch(id);
+        } else {
+            self.draining.agents.remove(id);
+        }
+    }
+
+    /// Tells an agent that is being drained to end its tasks.
+    pub(crate) fn end_tasks(&mut self, id: &AgentId, cx: &mut Step<'_>) {
+        let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
+        if agent.deactivation.is_none_or(|it| it.draining().is_none()) {
+            return;
+        }
+        for (framework, tasks) in agent.tasks.iter() {
+            for task in tasks.keys() {
+                if self.task(framework, task).is_none_or(|task| is_terminal(task.state())) {
+                    continue;
+                }
+                // Remembered, so that one that is away hears of it when it is back.
+                if let Some(agent) = self.agent_mut(id) {
+                    agent.killed_tasks.add(framework.clone(), IdSet::of(task.clone()));
+                }
+                if let Some(to) = self.connected_agent(id) {
+                    let (framework_id, task_id) = (framework.clone(), task.clone());
+                    let kill_policy = agent.kill_policy();
+                    cx.send(to, ToAgent::KillTask(KillTaskMessage { framework_id, task_id, kill_policy }));
+                }
+            }
+        }
+    }
+
+    /// Goes on with the agents that are being drained and have changed.
+    pub(crate) fn drain_on(&mut self, cx: &mut Step<'_>) {
+        while let Some(id) = self.draining.changed.pop_first() {
+            self.drain_one(&id, cx);
+        }
+    }
+
+    fn drain_one(&mut self, id: &AgentId, cx: &mut Step<'_>) {
+        let Some(agent) = self.agent(id).filter(|agent| agent.is_connected()) else { return };
+        let Some(config) = agent.deactivation.and_then(|it| it.draining()) else { return };
+        // A task counts until its framework knows of its end.
+        if !(agent.tasks.is_empty() && agent.accepting.is_empty() && agent.operations.is_empty()) {
+            return;
+        }
+        if !agent.executors.is_empty() {
+            let to = agent.peer.connection;
+            for (framework, executors) in &agent.executors {
+                for executor in executors.keys() {
+                    let (framework_id, executor_id) = (Some(framework.clone()), Some(executor.clone()));
+                    let message = ShutdownExecutorMessage { framework_id, executor_id };
+                    cx.send(to, ToAgent::ShutdownExecutor(message));
+                }
+            }
+            return;
+        }
+        self.draining.agents.remove(id);
+        if config.mark_gone() {
+            self.mark_gone(None, id.clone(), cx);
+        } else {
+            self.write(Operation::MarkDrained(id.clone()), Write::Drained(id.clone()), cx);
+        }
+    }
+
+    pub(crate) fn drained(&mut self, id: &AgentId, result: Result<(), String>, cx: &mut Step<'_>) {
+        if let Err(error) = result {
+            cx.warn(format!("failed to store that agent {id} is drained: {error}"));
+            return;
+        }
+        // An operator may have thought better of it.
+        let Some(known) = self.state.deactivated_agents.get_mut(id) else { return };
+        if let Some(drain) = known.drain.as_mut().filter(|drain| drain.state() == DrainState::Draining) {
+            drain.state = DrainState::Drained as i32;
+            cx.info(format!("agent {id} is drained"));
+            let deactivation = Some(*known);
+            if let Some(agent) = self.agent_mut(id) {
+                agent.deactivation = deactivation;
+            }
+        }
+    }
+
+    /// An agent will not come back.
+    pub(crate) fn forget_deactivation(&mut self, id: &AgentId) {
+        self.state.deactivated_agents.remove(id);
+        self.draining.agents.remove(id);
+    }
+
+    /// Whether there is an agent that may run something, now or later.
+    pub(crate) fn knows_agent(&self, id: &AgentId) -> bool {
+        self.state.agents.contains_key(id)
+            || self.state.recovered_agents.contains_key(id)
+            || self.state.unreachable_agents.contains_key(id)
+    }
+}
+
+fn told(deactivation: &Deactivation) -> &'static str {
+    match deactivation.drain {
+        Some(_) => "its tasks are ended",
+        None => "its tasks go on",
+    }
+}

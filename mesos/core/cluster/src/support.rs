@@ -1,0 +1,7 @@
+//! Collections, id generation and small helpers.
+
+pub(crate) mod history;
+pub(crate) mod id_map;
+pub(crate) mod ids;
+pub(crate) mod text;
+pub(crate) mod wire;

@@ -1,0 +1,10 @@
+//! Tasks and executors: launch, status updates, kill and reconciliation.
+
+pub(crate) mod acknowledge;
+pub(crate) mod executors;
+pub(crate) mod kill;
+pub(crate) mod launch;
+pub(crate) mod reconcile;
+pub(crate) mod status;
+pub(crate) mod task;
+pub(crate) mod updates;
