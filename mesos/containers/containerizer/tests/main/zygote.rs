@@ -14,6 +14,7 @@ use crate::fixture::{self, Fixture, LAUNCH, exited, run, shell, signalled, until
 fixture::tests![
     parents_are_copies_of_one_process_and_name_their_containers,
     zygote_that_is_killed_takes_nothing_along_and_is_replaced,
+    signals_that_the_agent_ignores_are_not_ignored_in_containers,
     helper_that_is_none_fails_the_launch_by_its_name,
 ];
 
@@ -76,6 +77,21 @@ fn helper_that_is_none_fails_the_launch_by_its_name() {
         let error = f.containerizer.launch(&id, f.config(&id, shell("true"))).await.unwrap_err().to_string();
         assert!(error.contains("/bin/false"), "{error}");
         assert!(!f.runtime(&id).exists());
+        f
+    });
+}
+
+fn signals_that_the_agent_ignores_are_not_ignored_in_containers() {
+    run(|f| async {
+        // As under `nohup`, or in the background of a script.
+        let script = format!("trap '' HUP INT QUIT USR1; exec \"$0\" {LAUNCH} \"$@\"");
+        let program = std::env::current_exe().unwrap().display().to_string();
+        let helper = Helper { program: "/bin/sh".into(), arguments: vec!["-c".into(), script, program] };
+        let f = f.restarted_with(helper).await;
+        f.containerizer.recover(Vec::new()).await.unwrap();
+        let id = ContainerId::from("c");
+        assert_eq!(f.run(&id, "exec grep SigIgn /proc/self/status").await, exited(0));
+        assert_eq!(f.read(&id, "stdout").trim(), "SigIgn:\t0000000000000000");
         f
     });
 }

@@ -100,11 +100,22 @@ impl Cluster {
             let cause = "a new agent registered at the same address";
             self.remove_agent(&id, cause, RemovalReason::Registered, cx);
         }
-        let id = self.ids.agent();
+        let id = self.unused_agent_id();
         cx.info(format!("registering agent at {} ({}) as {id}", peer.pid, message.slave.hostname));
         registration.message.slave.id = Some(id);
         let operation = Operation::AdmitAgent(Arc::new(registration.message.slave.clone()));
         self.write(operation, Write::Admit(registration), cx);
+    }
+
+    /// An id that the registry does not hold. A collision needs an earlier master with the same id, and would give the
+    /// new agent the other one's state, such as being gone.
+    fn unused_agent_id(&mut self) -> AgentId {
+        loop {
+            let id = self.ids.agent();
+            if !self.knows_agent(&id) && !self.state.gone_agents.contains_key(&id) {
+                return id;
+            }
+        }
     }
 
     /// What speaks against an agent, new or back, in the order in which it counts.

@@ -454,9 +454,7 @@ fn check_drained(cluster: &Cluster) {
     }
 }
 
-proptest! {
-    #[test]
-    fn books_agree_and_every_task_ends_once(events in prop::collection::vec(event(), 1..120)) {
+fn check_history(events: Vec<Event>) {
         let mut history = History::new();
         for event in events {
             history.happen(event);
@@ -476,6 +474,19 @@ proptest! {
         if !history.failed_over {
             history.check_ends();
         }
+}
+
+#[test]
+fn agent_that_registers_after_another_is_gone_can_be_drained() {
+    use Event::*;
+    let subscribe = Subscribe { aware: false, checkpoint: false };
+    check_history(vec![FailOver, Register, Gone(0), subscribe, FailOver, Register, Drain { agent: 0, gone: true }]);
+}
+
+proptest! {
+    #[test]
+    fn books_agree_and_every_task_ends_once(events in prop::collection::vec(event(), 1..120)) {
+        check_history(events);
     }
 
     /// Calls that make no sense, from connections that may or may not be somebody.

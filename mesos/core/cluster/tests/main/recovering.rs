@@ -4,9 +4,20 @@ use std::time::Duration;
 
 use mesos_api::internal::{Registry, registry};
 use mesos_api::v1::{FrameworkInfo, TaskState, WeightInfo};
-use mesos_cluster::{Effect, FrameworkState, Input, SchedulerEvent};
+use mesos_cluster::{Effect, FrameworkState, Input, OperatorAction, SchedulerEvent};
 
 use crate::harness::*;
+
+#[test]
+fn master_with_a_reused_id_assigns_no_agent_id_twice() {
+    let mut world = World::new();
+    world.fail_over_to("same");
+    let [(gone, _), (away, _)] = ["cpus:1", "cpus:2"].map(|resources| world.agent(resources));
+    world.operate(OperatorAction::MarkAgentGone(gone.clone()));
+    world.fail_over_to("same");
+    let (new, _) = world.agent("cpus:4");
+    assert_eq!([gone, away, new].map(|id| id.value), ["same-S0", "same-S1", "same-S2"]);
+}
 
 #[test]
 fn agents_and_frameworks_return_in_any_order() {

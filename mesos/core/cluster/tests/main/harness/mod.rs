@@ -85,10 +85,15 @@ impl World {
 
     /// Another master takes over: the same registry, the same time, nothing else.
     pub(crate) fn fail_over(&mut self) {
+        self.fail_over_to(&"n".repeat(self.failovers as usize + 1));
+    }
+
+    /// A failover to a master with this id.
+    pub(crate) fn fail_over_to(&mut self, id: &str) {
         let registry = std::mem::take(&mut self.registry);
         let (now, connection, failovers) = (self.now, self.next_connection, self.failovers + 1);
         *self = Self::before_recovery(|options| {
-            options.master_info.id = "n".into();
+            options.master_info.id = id.into();
             // Another master draws other UUIDs.
             options.seed = failovers;
         });
