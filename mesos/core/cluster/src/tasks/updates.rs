@@ -13,8 +13,8 @@ use crate::connection::ConnectionId;
 use crate::frameworks::event::SchedulerEvent;
 use crate::operator::observation::Observation;
 use crate::step::Step;
-use crate::tasks::task::{Delivery, is_removable, is_terminal};
 use crate::support::wire::is_uuid;
+use crate::tasks::task::{Delivery, is_removable, is_terminal};
 
 /// An update that comes again sooner than this is not one that its agent retries: agents wait ten seconds.
 const RESEND_WINDOW: Duration = Duration::from_secs(8);
@@ -145,8 +145,9 @@ impl Cluster {
             self.observe_task(framework, id, update, after, cx);
         }
         if !is_removable(before) && is_removable(after) {
-            self.counters.ended_in(status.state());
-            if status.reason.is_some() {
+            // A short task ends while an earlier update is unacknowledged: only `latest_state` is terminal then.
+            self.counters.ended_in(after);
+            if status.reason.is_some() && status.state() == after {
                 self.counters.ended(status.state(), status.source(), status.reason());
             }
         }
