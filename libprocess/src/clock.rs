@@ -277,9 +277,13 @@ impl Clock {
 
     /// Calls `f` once `duration` has passed, on a thread of the clock: `f` must be short.
     pub(crate) fn after(&self, duration: Duration, f: impl FnOnce() + Send + 'static) -> Timer {
+        self.add_timer(duration, Box::new(f))
+    }
+
+    fn add_timer(&self, duration: Duration, f: Box<dyn FnOnce() + Send>) -> Timer {
         let mut state = self.shared.state.lock();
         let due = self.shared.now(state.reading) + duration;
-        let key = state.timers.insert(due, Box::new(f));
+        let key = state.timers.insert(due, f);
         if !state.driven {
             self.drive(&mut state);
         } else if state.wakes_at.is_none_or(|wakes_at| due < wakes_at) {

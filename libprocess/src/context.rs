@@ -87,7 +87,7 @@ impl<P: Process> Context<P> {
     ) {
         self.install_raw(M::wire_name(), move |process, cx, from, body| match M::decode_wire(body) {
             Ok(message) => handler(process, cx, from, message),
-            Err(error) => warn!(name = M::wire_name(), %from, to = %cx.upid(), %error, "dropping a message"),
+            Err(error) => log_undecodable(M::wire_name(), from, cx.upid(), &error),
         });
     }
 
@@ -154,12 +154,12 @@ impl<P: Process> Context<P> {
         F::Output: Send + 'static,
     {
         let pid = self.weak_pid();
-        self.node().run(async move {
+        self.node().run_task(Box::pin(async move {
             let output = future.await;
             if let Some(pid) = pid.upgrade() {
                 pid.tell(move |process, cx| f(process, cx, output));
             }
-        });
+        }));
     }
 
     /// Runs `work`, which may block, on a thread made for that, and brings what it returns back to
@@ -223,7 +223,7 @@ impl<P: Process> Context<P> {
     pub(crate) fn message(&mut self, process: &mut P, from: &Upid, name: &str, body: &Bytes) {
         match self.more.as_ref().and_then(|more| more.messages.get(name)) {
             Some(handler) => Arc::clone(handler)(process, self, from, body),
-            None => debug!(name, %from, to = %self.upid(), "dropping a message that nobody handles"),
+            None => log_unhandled(name, from, self.upid()),
         }
     }
 
@@ -238,14 +238,14 @@ impl<P: Process> Context<P> {
     }
 }
 
-/// Drops what a process has left, one after the other, whether or not something panics in it.
-fn drop_all(process: &Shared, all: impl IntoIterator<Item: FnOnce()>) {
-    for drop in all {
-        if let Err(panic) = panic::catch(drop) {
-            let (pid, panic) = (process.upid(), panic.text());
-            error!(%pid, panic, "something that an ended process held panicked when it was dropped");
-        }
-    }
+// Logging is kept out of the generic functions above: each `tracing` macro expands to a lot of code.
+
+fn log_undecodable(name: &str, from: &Upid, to: &Upid, error: &str) {
+    warn!(name, %from, %to, %error, "dropping a message");
+}
+
+fn log_unhandled(name: &str, from: &Upid, to: &Upid) {
+    debug!(name, %from, %to, "dropping a message that nobody handles");
 }
 
 impl<P> Drop for Context<P> {
@@ -259,11 +259,12 @@ impl<P> Drop for Context<P> {
         };
         if let Some(more) = self.more.take() {
             let More { messages, links, monitors, exit: known } = *more;
-            let unlink = |linked: Upid, _| shared.node.unlink(&linked, shared.upid());
-            shared.node.runtime().each(links, unlink);
+            shared.unlink_from(links);
             // What the process was to call holds anything, whose end is not to keep others from hearing of this one.
-            drop_all(shared, monitors.into_values().map(|monitored| || monitored.take_back(&shared.node)));
-            drop_all(shared, [|| drop(messages)]);
+            for monitored in monitors.into_values() {
+                shared.log_drop_panic(panic::catch(|| monitored.take_back(&shared.node)));
+            }
+            shared.log_drop_panic(panic::catch(|| drop(messages)));
             exit = known.unwrap_or(exit);
         }
         shared.node.forget(shared);

@@ -2,6 +2,7 @@
 
 mod after;
 mod chain;
+mod discard;
 mod error;
 mod fulfil;
 mod many;
@@ -11,12 +12,12 @@ mod repeat;
 mod shared;
 mod state;
 
+pub(crate) use discard::Upstream;
 pub use error::{Failure, FutureError};
 pub use many::{await_all, collect, select};
 pub(crate) use nesting::run as run_callback;
 pub use promise::Promise;
 pub use repeat::{repeat, repeat_on};
-pub(crate) use shared::Upstream;
 pub use state::FutureState;
 
 use std::pin::Pin;
@@ -26,6 +27,9 @@ use std::task::{Context, Poll, ready};
 use shared::{Handle, Shared};
 
 type Outcome<T> = Result<T, FutureError>;
+
+/// Returns whether a future is still pending and awaited.
+pub(crate) type Probe = Box<dyn Fn() -> bool + Send>;
 
 /// The result of an operation that may still be under way.
 ///
@@ -119,13 +123,13 @@ impl<T> Future<T> {
 
 impl<T: Send + 'static> Future<T> {
     /// Says whether somebody still waits for an outcome; it keeps nothing of it.
-    pub(crate) fn probe(&self) -> Option<impl Fn() -> bool + Send + use<T>> {
+    pub(crate) fn probe(&self) -> Option<Probe> {
         let shared = self.shared.as_ref().map(Arc::downgrade)?;
-        Some(move || {
+        Some(Box::new(move || {
             let Some(shared) = shared.upgrade() else { return false };
             // The promise has one, and this.
             !shared.has_ended() && (Arc::strong_count(&shared) > 2 || shared.has_callback())
-        })
+        }))
     }
 
     /// A way to ask the producer to stop that does not need the future.

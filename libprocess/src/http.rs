@@ -84,30 +84,30 @@ mod server;
 mod target;
 
 pub use accept::{accepts, accepts_encoding, accepts_in};
+pub use authentication::principal::Principal;
 pub use authentication::{Authentication, Authenticator, CombinedAuthenticator};
 #[cfg(feature = "tls")]
 #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
 pub use authentication::{BasicAuthenticator, basic_authorization};
 pub use body::Body;
+pub use body::event_stream::{Event, Events, events};
+pub use body::parts::Parts;
+pub use body::pipe::{PipeError, Reader, Writer, pipe};
 pub use body::reader::{BodyError, BodyReader};
 pub use client::{Client, ClientBuilder, ClientError, ClientResponse, Connection};
-pub use body::event_stream::{Event, Events, events};
 pub use files::files;
 pub use hyper::header;
 pub use hyper::{HeaderMap, Method, StatusCode};
+pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
+#[cfg(feature = "remote")]
+pub(crate) use messages::message::{append_message, encode_traced, message_bytes};
+pub use request::{Params, Query, Request};
+pub use response::{Reply, Response};
+pub use route::Route;
 pub use server::intake::{Admission, Intake};
 #[cfg(feature = "remote")]
 pub(crate) use server::keep_alive::{SILENCE_MAX, keep_alive};
 pub use server::limits::{HEAD_BYTES_MAX, Limits, MESSAGE_BYTES_MAX, REQUEST_BYTES_MAX};
-pub use messages::message::{Arrival, Delivery, Incoming, drain, encode_message};
-#[cfg(feature = "remote")]
-pub(crate) use messages::message::{append_message, encode_traced, message_bytes};
-pub use body::parts::Parts;
-pub use body::pipe::{PipeError, Reader, Writer, pipe};
-pub use authentication::principal::Principal;
-pub use request::{Params, Query, Request};
-pub use response::{Reply, Response};
-pub use route::Route;
 pub use server::serve;
 pub use server::service::Service;
 pub use stout::recordio;

@@ -34,7 +34,7 @@ mod tests;
 
 use std::mem::MaybeUninit;
 use std::ops::Deref;
-use std::ptr;
+use std::ptr::{self, NonNull};
 use std::sync::Arc;
 
 use node::Node;
@@ -69,6 +69,9 @@ pub(crate) struct Cell<S, B> {
     /// Belongs to who has the turn.
     owned: UnsafeCell<Owned<B>>,
 }
+
+/// The actor has exited.
+struct Closed;
 
 struct Owned<B> {
     /// What was taken from the list and not handed out, oldest first.
@@ -106,7 +109,7 @@ pub(crate) fn will_use(memory: &mut [MaybeUninit<u8>]) {
         let Some(pages) = memory.get_mut(memory.as_ptr().align_offset(PAGE_BYTES)..) else { return };
         let bytes = pages.len() / PAGE_BYTES * PAGE_BYTES;
         // SAFETY: the pages are borrowed, and what is in them stays as it is.
-        let _ = unsafe { madvise(ptr::NonNull::from(pages).cast(), bytes, MmapAdvise::MADV_POPULATE_WRITE) };
+        let _ = unsafe { madvise(NonNull::from(pages).cast(), bytes, MmapAdvise::MADV_POPULATE_WRITE) };
     }
     #[cfg(not(target_os = "linux"))]
     let _ = memory;
@@ -184,12 +187,24 @@ impl<S, B> Cell<S, B> {
         B: 'static,
         F: FnOnce(&mut B) + Send + 'static,
     {
-        let mut word = self.word.load(Ordering::Relaxed);
-        if address(word) == CLOSED {
-            return Err(f);
-        }
         let new = Node::with(f);
-        loop {
+        // SAFETY: the node was just made, and only this thread has it.
+        match unsafe { self.link(new) } {
+            Ok(turn) => Ok(turn),
+            // SAFETY: the node was made from `f` above, and was not published.
+            Err(Closed) => Err(unsafe { Node::into_closure(new) }),
+        }
+    }
+
+    /// Publishes a node. Separate from [`push`](Self::push) so that it is compiled once for each actor type, not for
+    /// each closure.
+    ///
+    /// # Safety
+    ///
+    /// The node holds a payload and belongs to the caller, who keeps it if the mailbox is closed.
+    unsafe fn link(&self, new: NonNull<Node<B>>) -> Result<Option<Turn<S, B>>, Closed> {
+        let mut word = self.word.load(Ordering::Relaxed);
+        while address(word) != CLOSED {
             let idle = address(word) == IDLE;
             let next = if idle { ptr::null_mut() } else { node(word) };
             // SAFETY: the node is not published yet, so that only this thread has it.
@@ -207,13 +222,10 @@ impl<S, B> Cell<S, B> {
                     // SAFETY: the exchange led out of idle, so that nobody has the turn but us.
                     return Ok(if idle { Some(unsafe { self.wake(word) }) } else { None });
                 }
-                Err(now) if address(now) == CLOSED => {
-                    // SAFETY: the node was made from `f` above, and was not published.
-                    return Err(unsafe { Node::into_closure(new) });
-                }
                 Err(now) => word = now,
             }
         }
+        Err(Closed)
     }
 
     /// Makes the turn of an actor that was idle.

@@ -18,7 +18,6 @@ pub use builder::NodeBuilder;
 use std::fmt;
 use std::future::Future as StdFuture;
 use std::net::SocketAddr;
-use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Weak};
 
@@ -30,7 +29,7 @@ use crate::mailbox::{Cell, Turn};
 use crate::pid::{AnyProcess, Id, Link, ProcessCell, Shared};
 use crate::remote::Remote;
 use crate::runner::Body;
-use crate::runtime::{Runtime, Tasks, Work};
+use crate::runtime::{Runtime, Task, Tasks, Work};
 use crate::tracked::Tracked;
 use crate::{Clock, Context, Exit, Future, Pid, Process, Promise, Upid, trace};
 use asks::Asks;
@@ -242,11 +241,7 @@ impl Node {
         F::Output: Send + 'static,
     {
         let (promise, result) = Promise::pair();
-        let work = async move { promise.set(future.await) };
-        match trace::origin() {
-            None => self.run_task(work),
-            Some(origin) => self.run_task(origin.carry(Box::pin(work))),
-        }
+        self.run_task(Box::pin(async move { promise.set(future.await) }));
         result
     }
 
@@ -254,35 +249,31 @@ impl Node {
     /// spares it a change of threads each time that it goes on. As with [`Node::run`], it ends with the node, a test
     /// clock waits for it to settle, and a [scheduler of the node's own](NodeBuilder::scheduler) runs it.
     pub fn run_io(&self, future: impl StdFuture<Output = ()> + Send + 'static) {
-        let Inner { tasks, runtime, clock, tracks, .. } = &*self.inner;
-        let origin = trace::origin();
-        if origin.is_none() && !tracks {
-            return tasks.spawn_io(runtime, future);
-        }
-        let future: Pin<Box<dyn StdFuture<Output = ()> + Send>> = match origin {
-            None => Box::pin(future),
-            Some(origin) => Box::pin(origin.carry(Box::pin(future))),
-        };
-        if *tracks {
-            tasks.spawn_io(runtime, Tracked::new(clock.clone(), future));
-        } else {
-            tasks.spawn_io(runtime, future);
-        }
+        self.inner.tasks.spawn_io(&self.inner.runtime, self.instrument(Box::pin(future)));
     }
 
-    fn run_task(&self, work: impl StdFuture<Output = ()> + Send + 'static) {
-        if self.inner.tracks {
-            let work = Tracked::new(self.inner.clock.clone(), work);
-            self.inner.tasks.spawn(&self.inner.runtime, work);
-        } else {
-            self.inner.tasks.spawn(&self.inner.runtime, work);
-        }
+    pub(crate) fn run_task(&self, task: Task) {
+        self.inner.tasks.spawn(&self.inner.runtime, self.instrument(task));
+    }
+
+    /// Carries the current trace into a task, and lets a test clock wait for it.
+    fn instrument(&self, task: Task) -> Task {
+        let task = match trace::origin() {
+            None => task,
+            Some(origin) => origin.carry(task),
+        };
+        if self.inner.tracks { Box::pin(Tracked::new(self.inner.clock.clone(), task)) } else { task }
     }
 
     /// Runs `work`, which may block, on a thread made for that. The future is abandoned when it
     /// panics. On a node with a [scheduler of its own](NodeBuilder::scheduler) the scheduler runs it.
     pub fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Future<T> {
         let (promise, result) = Promise::pair();
+        self.spawn_blocking(Box::new(move || promise.set(work())));
+        result
+    }
+
+    fn spawn_blocking(&self, work: Box<dyn FnOnce() + Send>) {
         let clock = self.inner.clock.clone();
         clock.begin();
         let end = EndOfWork(clock.clone());
@@ -290,20 +281,22 @@ impl Node {
         let work = move || {
             let _end = end;
             let _there = origin.as_deref().map(trace::Origin::enter);
-            promise.set(work());
+            work();
         };
         match self.inner.runtime.blocking_time() {
             None => drop(self.inner.runtime.tokio.spawn_blocking(work)),
             // Who decides what runs when decides that of this, too.
-            Some(time) => self.inner.tasks.spawn(&self.inner.runtime, async move {
-                if !time.is_zero() {
-                    // It fails with the node only.
-                    let _ = clock.sleep(time).await;
-                }
-                work();
-            }),
+            Some(time) => self.inner.tasks.spawn(
+                &self.inner.runtime,
+                Box::pin(async move {
+                    if !time.is_zero() {
+                        // It fails with the node only.
+                        let _ = clock.sleep(time).await;
+                    }
+                    work();
+                }),
+            ),
         }
-        result
     }
 
     /// Sends a message on behalf of `from`, to a process on any node: at most once, and silently

@@ -81,8 +81,10 @@ impl<P: Process> Pid<P> {
     /// Lets a node that keeps watch of that know who waits for whom.
     #[inline]
     fn note_question<R: Send + 'static>(&self, answer: &Future<R>) {
-        if let Some(asks) = self.shared.node.asks() {
-            asks.note(&*self.shared, answer);
+        if let Some(asks) = self.shared.node.asks()
+            && let Some(probe) = answer.probe()
+        {
+            asks.note(&*self.shared, probe);
         }
     }
 

@@ -9,7 +9,7 @@ use crate::node::Running;
 use crate::panic::{self, Panic};
 use crate::pid::Shared;
 use crate::runtime::{Runtime, Slice, ended, ticks};
-use crate::{Context, Process};
+use crate::{Context, Exit, Process};
 
 /// What only who runs a process touches. The process is dropped before its context, which tells others
 /// that it has ended.
@@ -147,24 +147,26 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, pieces: 
             match cx.exit() {
                 None => cx.panicked(panic),
                 // The first cause is the one to tell.
-                Some(_) => error!(pid = %cell.upid(), panic, "a process that failed panicked as it ended"),
+                Some(_) => log_second_failure(cell, panic),
             }
         }
         cx.assert_of(cell);
         if let Some(failure) = cx.exit() {
-            error!(pid = %cell.upid(), %failure, "a process failed");
+            log_failure(cell, failure);
         }
     }
-    let log = |panic: Panic| {
-        let panic = panic.text();
-        error!(pid = %cell.upid(), panic, "something that an ended process held panicked when it was dropped");
-    };
-    pending += inbox.close(log);
-    if let Err(panic) = panic::catch(|| place.clear()) {
-        log(panic);
-    }
+    pending += inbox.close(|panic| cell.log_drop_panic(Err(panic)));
+    cell.log_drop_panic(panic::catch(|| place.clear()));
     ended::free(turn.end());
     if let Some(clock) = clock {
         clock.end(pending);
     }
+}
+
+fn log_failure(process: &Shared, failure: &Exit) {
+    error!(pid = %process.upid(), %failure, "a process failed");
+}
+
+fn log_second_failure(process: &Shared, panic: &str) {
+    error!(pid = %process.upid(), panic, "a process that failed panicked as it ended");
 }

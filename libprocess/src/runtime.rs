@@ -49,7 +49,7 @@ pub use scheduler::{Runnable, Scheduler};
 
 pub(crate) use monitor::{TICK, ticks};
 pub(crate) use slice::Slice;
-pub(crate) use task::Tasks;
+pub(crate) use task::{Task, Tasks};
 
 use crate::Upid;
 use crate::mailbox::{Host, Ready};

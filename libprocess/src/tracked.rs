@@ -9,11 +9,12 @@ use std::task::{Context, Poll, Wake, Waker};
 use parking_lot::Mutex;
 
 use crate::Clock;
+use crate::runtime::Task;
 
 /// Counts as work for [`Clock::settle`] from each wake-up until the poll that answers it: what only
 /// waits does not count.
-pub(crate) struct Tracked<F> {
-    future: Pin<Box<F>>,
+pub(crate) struct Tracked {
+    future: Task,
     signal: Arc<Signal>,
 }
 
@@ -39,18 +40,18 @@ impl Wake for Signal {
     }
 }
 
-impl<F: Future> Tracked<F> {
-    pub(crate) fn new(clock: Clock, future: F) -> Self {
+impl Tracked {
+    pub(crate) fn new(clock: Clock, future: Task) -> Self {
         clock.begin();
         let signal = Signal { clock, woken: AtomicBool::new(true), task: Mutex::new(None) };
-        Self { future: Box::pin(future), signal: Arc::new(signal) }
+        Self { future, signal: Arc::new(signal) }
     }
 }
 
-impl<F: Future> Future for Tracked<F> {
-    type Output = F::Output;
+impl Future for Tracked {
+    type Output = ();
 
-    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<F::Output> {
+    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         *self.signal.task.lock() = Some(cx.waker().clone());
         let answered = self.signal.woken.swap(false, Ordering::AcqRel);
         // Also when the future panics.
@@ -72,7 +73,7 @@ impl Drop for Answered {
     }
 }
 
-impl<F> Drop for Tracked<F> {
+impl Drop for Tracked {
     fn drop(&mut self) {
         // No wake-up counts from now on, since nobody will answer it.
         let woken = self.signal.woken.swap(true, Ordering::AcqRel);

@@ -38,18 +38,21 @@
 
 mod authority;
 mod channel;
+mod codec;
 mod connector;
 mod error;
 mod handler;
 mod interceptor;
 mod options;
 mod readiness;
+mod routes;
 mod runtime;
 mod server;
 mod target;
 mod tls;
 
 pub use channel::Channel;
+pub use codec::serve_unary;
 pub use error::{ChannelError, ServerError};
 pub use handler::{ask, ask_bounded, ask_future};
 pub use interceptor::{CallInterceptor, Transport};

@@ -5,6 +5,7 @@ use std::fmt;
 use std::future::{Future as StdFuture, pending};
 use std::sync::Arc;
 
+use bytes::Bytes;
 use libprocess::{Future, Node, Promise};
 use parking_lot::Mutex;
 use prost::Message;
@@ -17,6 +18,7 @@ use tonic_health::pb::{HealthCheckRequest, HealthCheckResponse};
 use tonic_prost::ProstCodec;
 
 use crate::channel::Channel;
+use crate::codec::{BytesCodec, decode};
 use crate::interceptor::Transport;
 use crate::options::CallOptions;
 
@@ -75,11 +77,19 @@ impl Runtime {
         Req: Message + 'static,
         Res: Message + Default + 'static,
     {
+        self.call_encoded(channel, path, request.encode_to_vec(), options).then(|response| decode(&response?))
+    }
+
+    fn call_encoded(
+        &self,
+        channel: &Channel,
+        path: &'static str,
+        request: Vec<u8>,
+        options: CallOptions,
+    ) -> Future<CallResult<Bytes>> {
         self.run(channel, options, move |transport| async move {
             let mut grpc = ready(transport).await?;
-            let codec = ProstCodec::<Req, Res>::default();
-            let response = grpc.unary(Request::new(request), path_of(path)?, codec).await?;
-            Ok(response.into_inner())
+            Ok(grpc.unary(Request::new(request), path_of(path)?, BytesCodec).await?.into_inner())
         })
     }
 

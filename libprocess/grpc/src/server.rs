@@ -14,17 +14,17 @@ use openssl::ssl::{Ssl, SslAcceptor};
 use tokio::net::{TcpListener, TcpStream, UnixListener};
 use tokio::sync::{mpsc, watch};
 use tokio_openssl::SslStream;
-use tokio_stream::StreamExt;
 use tokio_stream::wrappers::{ReceiverStream, TcpListenerStream, UnixListenerStream};
+use tokio_stream::{Stream, StreamExt};
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
 use tonic::server::NamedService;
-use tonic::service::Routes;
-use tonic::transport::server::Connected;
+use tonic::transport::server::{Connected, TcpConnectInfo};
 use tracing::{debug, warn};
 
 use crate::authority::AnyAuthority;
 use crate::error::ServerError;
+use crate::routes::{Route, Routes};
 use crate::tls::Tls;
 
 /// How long a client may take for its TLS handshake.
@@ -102,7 +102,7 @@ impl ServerBuilder {
             + 'static,
         S::Future: Send + 'static,
     {
-        self.routes = self.routes.add_service(service);
+        self.routes.insert(S::NAME, Route::new(service));
         self
     }
 
@@ -126,24 +126,34 @@ impl ServerBuilder {
     pub async fn bind(self, address: SocketAddr, node: &Node) -> Result<Server, ServerError> {
         let wrong = |error| ServerError::Bind { address: address.to_string(), error };
         let listener = TcpListener::bind(address).await.map_err(wrong)?;
-        let address = listener.local_addr().map_err(wrong)?;
+        self.serve_tcp(listener.local_addr().map_err(wrong)?, listener, node)
+    }
+
+    // This and `serve_unix` are not `async`: tonic's server would be compiled again in every crate that awaits them.
+    fn serve_tcp(
+        self,
+        address: SocketAddr,
+        listener: TcpListener,
+        node: &Node,
+    ) -> Result<Server, ServerError> {
         let (stop, stopped) = watch::channel(false);
-        let served = match self.tls {
+        let incoming: Pin<Box<dyn Stream<Item = io::Result<TcpConnection>> + Send>> = match self.tls {
             None => {
                 let incoming = TcpListenerStream::new(listener).map(|stream| {
-                    stream.inspect(|stream| {
-                        let _ = stream.set_nodelay(true);
-                    })
+                    let stream = stream?;
+                    let _ = stream.set_nodelay(true);
+                    Ok(TcpConnection { info: stream.connect_info(), stream: Box::new(stream) })
                 });
-                serve(node, self.routes, incoming, stopped)
+                Box::pin(incoming)
             }
             Some(tls) => {
                 let acceptor = tls.acceptor().map_err(ServerError::Tls)?;
                 let (connections, incoming) = mpsc::channel(HANDSHAKES_MAX);
                 node.run(accept(listener, acceptor, connections, stopped.clone()));
-                serve(node, self.routes, ReceiverStream::new(incoming), stopped)
+                Box::pin(ReceiverStream::new(incoming))
             }
         };
+        let served = serve(node, self.routes, incoming, stopped);
         Ok(Server { address: Some(address), path: None, stop, served })
     }
 
@@ -153,7 +163,10 @@ impl ServerBuilder {
     ///
     /// Fails when the socket cannot be made, or somebody listens there, or another kind of file has the path.
     pub async fn bind_unix(self, path: impl AsRef<Path>, node: &Node) -> Result<Server, ServerError> {
-        let path = path.as_ref().to_owned();
+        self.serve_unix(path.as_ref().to_owned(), node)
+    }
+
+    fn serve_unix(self, path: PathBuf, node: &Node) -> Result<Server, ServerError> {
         let wrong = |error| ServerError::Bind { address: path.display().to_string(), error };
         if self.tls.is_some() {
             return Err(ServerError::Tls("a unix socket has no TLS".to_owned()));
@@ -180,15 +193,15 @@ fn serve<I, C>(
     stopped: watch::Receiver<bool>,
 ) -> watch::Receiver<()>
 where
-    I: tokio_stream::Stream<Item = io::Result<C>> + Send + 'static,
+    I: Stream<Item = io::Result<C>> + Send + 'static,
     C: tokio::io::AsyncRead + tokio::io::AsyncWrite + Connected + Unpin + Send + 'static,
 {
     let (serving, served) = watch::channel(());
     node.run(async move {
         // tonic tries again at once, and would keep a worker for as long as the error lasts.
         let incoming = incoming.then(pause_after_error);
-        let server = tonic::transport::Server::builder().add_routes(routes);
-        if let Err(error) = server.serve_with_incoming_shutdown(incoming, stop(stopped)).await {
+        let server = tonic::transport::Server::builder();
+        if let Err(error) = server.serve_with_incoming_shutdown(routes, incoming, stop(stopped)).await {
             warn!(%error, "a gRPC server ended");
         }
         drop(serving);
@@ -216,7 +229,7 @@ async fn pause_after_error<C>(accepted: io::Result<C>) -> io::Result<C> {
 async fn accept(
     listener: TcpListener,
     acceptor: SslAcceptor,
-    connections: mpsc::Sender<io::Result<TlsConnection>>,
+    connections: mpsc::Sender<io::Result<TcpConnection>>,
     stopped: watch::Receiver<bool>,
 ) {
     let mut stop = std::pin::pin!(stop(stopped));
@@ -232,7 +245,12 @@ async fn accept(
         handshakes.spawn(async move {
             match tokio::time::timeout(HANDSHAKE_MAX, handshake(&acceptor, stream)).await {
                 Ok(Ok(stream)) => {
-                    let _ = connections.send(Ok(TlsConnection(stream))).await;
+                    let _ = connections
+                        .send(Ok(TcpConnection {
+                            info: stream.get_ref().connect_info(),
+                            stream: Box::new(stream),
+                        }))
+                        .await;
                 }
                 Ok(Err(reason)) => debug!(reason, "a TLS handshake failed"),
                 Err(_) => debug!("a TLS handshake took too long"),
@@ -249,48 +267,67 @@ async fn handshake(acceptor: &SslAcceptor, stream: TcpStream) -> Result<SslStrea
     Ok(stream)
 }
 
-/// A connection with TLS, as tonic takes it.
-struct TlsConnection(SslStream<TcpStream>);
+/// A TCP connection with or without TLS: one type, so that tonic's server is compiled once for both.
+struct TcpConnection {
+    stream: Box<dyn Io>,
+    info: TcpConnectInfo,
+}
 
-impl Connected for TlsConnection {
-    type ConnectInfo = tonic::transport::server::TcpConnectInfo;
+trait Io: tokio::io::AsyncRead + tokio::io::AsyncWrite + Send + Unpin {}
+
+impl<T: tokio::io::AsyncRead + tokio::io::AsyncWrite + Send + Unpin> Io for T {}
+
+impl Connected for TcpConnection {
+    type ConnectInfo = TcpConnectInfo;
 
     fn connect_info(&self) -> Self::ConnectInfo {
-        self.0.get_ref().connect_info()
+        self.info.clone()
     }
 }
 
-impl tokio::io::AsyncRead for TlsConnection {
+impl tokio::io::AsyncRead for TcpConnection {
     fn poll_read(
         mut self: Pin<&mut Self>,
         cx: &mut std::task::Context<'_>,
         buf: &mut tokio::io::ReadBuf<'_>,
     ) -> std::task::Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_read(cx, buf)
+        Pin::new(&mut self.stream).poll_read(cx, buf)
     }
 }
 
-impl tokio::io::AsyncWrite for TlsConnection {
+impl tokio::io::AsyncWrite for TcpConnection {
     fn poll_write(
         mut self: Pin<&mut Self>,
         cx: &mut std::task::Context<'_>,
         buf: &[u8],
     ) -> std::task::Poll<io::Result<usize>> {
-        Pin::new(&mut self.0).poll_write(cx, buf)
+        Pin::new(&mut self.stream).poll_write(cx, buf)
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        cx: &mut std::task::Context<'_>,
+        buffers: &[io::IoSlice<'_>],
+    ) -> std::task::Poll<io::Result<usize>> {
+        Pin::new(&mut self.stream).poll_write_vectored(cx, buffers)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.stream.is_write_vectored()
     }
 
     fn poll_flush(
         mut self: Pin<&mut Self>,
         cx: &mut std::task::Context<'_>,
     ) -> std::task::Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_flush(cx)
+        Pin::new(&mut self.stream).poll_flush(cx)
     }
 
     fn poll_shutdown(
         mut self: Pin<&mut Self>,
         cx: &mut std::task::Context<'_>,
     ) -> std::task::Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_shutdown(cx)
+        Pin::new(&mut self.stream).poll_shutdown(cx)
     }
 }
 

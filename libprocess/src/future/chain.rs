@@ -1,6 +1,6 @@
 //! Futures made of other futures and what to do with their outcomes.
 
-use super::{Failure, Future, FutureError, Outcome, Promise, nesting};
+use super::{Failure, Future, FutureError, Outcome, Promise, Shared};
 
 impl<T: Send + 'static> Future<T> {
     /// Calls `f` with the outcome: now if there is one, else on the thread that sets it. To get
@@ -16,10 +16,7 @@ impl<T: Send + 'static> Future<T> {
     /// assert_eq!(rx.try_recv(), Ok(Ok(42)));
     /// ```
     pub fn on_any(self, f: impl FnOnce(Result<T, FutureError>) + Send + 'static) {
-        match self.shared {
-            Some(shared) => shared.on_any(f),
-            None => nesting::run(move || f(Err(FutureError::Abandoned))),
-        }
+        Shared::on_any(self.shared, Box::new(f));
     }
 
     /// Applies `f` to the value; every other end passes through. If a discard was requested before

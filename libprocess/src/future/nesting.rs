@@ -21,16 +21,29 @@ thread_local! {
 
 /// Runs `f`: now, or once the callbacks that it would be nested in have returned.
 pub(crate) fn run(f: impl FnOnce() + 'static) {
-    let depth = NESTED.get();
-    if depth >= NESTED_MAX {
-        let mut f = Some(f);
-        // The queue is gone on a thread that is ending: then there is no other way than deeper.
-        let _ = QUEUED.try_with(|queued| queued.borrow_mut().extend(f.take().map(|f| Box::new(f) as _)));
-        if let Some(f) = f {
-            contain(f);
-        }
-        return;
+    // This function is compiled once for each callback type, so the logic is in the non-generic ones below.
+    if NESTED.get() >= NESTED_MAX {
+        return defer(Box::new(f));
     }
+    let mut f = Some(f);
+    nest(&mut || {
+        if let Some(f) = f.take() {
+            f();
+        }
+    });
+}
+
+fn defer(f: Box<dyn FnOnce()>) {
+    let mut f = Some(f);
+    // The queue is gone on a thread that is ending: then there is no other way than deeper.
+    let _ = QUEUED.try_with(|queued| queued.borrow_mut().extend(f.take()));
+    if let Some(f) = f {
+        contain(f);
+    }
+}
+
+fn nest(f: &mut dyn FnMut()) {
+    let depth = NESTED.get();
     NESTED.set(depth + 1);
     contain(f);
     if depth + 1 == NESTED_MAX {

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use super::shared::{Shared, Upstream};
+use super::discard::Upstream;
+use super::shared::Shared;
 use super::{Failure, Future, FutureError, Outcome};
 
 /// The producer's side of a [`Future`]. Dropped unfulfilled, it abandons the future.

@@ -6,6 +6,7 @@ use std::task::{Poll, Waker};
 
 use parking_lot::{Mutex, MutexGuard};
 
+use super::discard::{Discard, Hook, RequestDiscard, Upstream};
 use super::{FutureError, FutureState, Outcome, nesting};
 
 /// The cell in which an outcome goes from a promise to a consumer.
@@ -36,54 +37,49 @@ enum Progress<T> {
 /// The number of a future among those of one promise.
 pub(super) type Handle = u32;
 
-type Callback<T> = Box<dyn FnOnce(Outcome<T>) + Send>;
+type Consumer<T> = Box<dyn FnOnce(Outcome<T>) + Send>;
+
+/// A consumer, boxed so that the code which calls it is compiled once for each `T` and not for each closure.
+struct Callback<T> {
+    consumer: Consumer<T>,
+    /// [`call_nested`], which needs a bound on `T` that the producer's side does not have.
+    caller: fn(Consumer<T>, Outcome<T>),
+}
+
+impl<T> Callback<T> {
+    fn call(self, outcome: Outcome<T>) {
+        (self.caller)(self.consumer, outcome);
+    }
+}
+
+fn call_nested<T: 'static>(consumer: Consumer<T>, outcome: Outcome<T>) {
+    nesting::run(move || consumer(outcome));
+}
 
 /// Who waits where the futures of one promise are in several hands: one of them gets the outcome, the
 /// others hear that there is none for them.
 struct Consumers<T> {
     callbacks: Vec<Callback<T>>,
-    tasks: Vec<(Handle, Waker)>,
+    tasks: Wakers,
 }
 
-enum Discard {
-    /// Not requested, and nobody asked to hear of it.
-    Silent,
-    Hook(Hook),
-    Hooks(Vec<Hook>),
-    /// To be followed by the end of the future: there is nothing that would have to stop first.
-    Ends,
-    Requested,
-}
+/// The waker of each handle that is being awaited.
+#[derive(Default)]
+struct Wakers(Vec<(Handle, Waker)>);
 
-/// What a discard request sets off.
-enum Hook {
-    Call(Box<dyn FnOnce() + Send>),
-    Upstream(Upstream),
-}
-
-impl Hook {
-    fn pull(self) {
-        match self {
-            Self::Call(call) => nesting::run(call),
-            Self::Upstream(upstream) => nesting::run(move || upstream.discard()),
+impl Wakers {
+    /// Returns the waker that this one replaces, for the caller to drop outside the lock.
+    fn set(&mut self, handle: Handle, waker: &Waker) -> Option<Waker> {
+        if let Some((_, earlier)) = self.0.iter_mut().find(|(known, _)| *known == handle) {
+            return replace_waker(earlier, waker);
         }
+        self.0.push((handle, waker.clone()));
+        None
     }
-}
 
-/// A future to which discard requests are passed on.
-#[derive(Clone)]
-pub(crate) struct Upstream(Weak<dyn RequestDiscard>);
-
-impl Upstream {
-    pub(crate) fn discard(&self) {
-        if let Some(shared) = self.0.upgrade() {
-            shared.request_discard();
-        }
+    fn wake(self) {
+        self.0.into_iter().for_each(|(_, waker)| waker.wake());
     }
-}
-
-trait RequestDiscard: Send + Sync {
-    fn request_discard(&self);
 }
 
 impl<T: Send> RequestDiscard for Shared<T> {
@@ -99,27 +95,21 @@ impl<T> Consumers<T> {
         match callbacks.next() {
             Some(first) => {
                 drop(state);
-                first(outcome);
+                first.call(outcome);
             }
             None => {
                 state.progress = Progress::Ended(outcome);
                 drop(state);
             }
         }
-        callbacks.for_each(|callback| callback(Err(FutureError::Abandoned)));
-        self.tasks.into_iter().for_each(|(_, waker)| waker.wake());
+        for callback in callbacks {
+            callback.call(Err(FutureError::Abandoned));
+        }
+        self.tasks.wake();
     }
 }
 
 impl<T> State<T> {
-    /// What a discard would have set off, where the future ends without one.
-    fn take_hooks(&mut self) -> Option<Discard> {
-        match self.discard {
-            Discard::Silent | Discard::Ends | Discard::Requested => None,
-            _ => Some(std::mem::replace(&mut self.discard, Discard::Silent)),
-        }
-    }
-
     fn is_pending(&self) -> bool {
         !matches!(self.progress, Progress::Ended(_) | Progress::Taken)
     }
@@ -138,10 +128,10 @@ impl<T> State<T> {
     /// The consumers as a list, for one more of them.
     fn several(&mut self) -> &mut Consumers<T> {
         if !matches!(self.progress, Progress::Several(_)) {
-            let mut several = Box::new(Consumers { callbacks: Vec::new(), tasks: Vec::new() });
+            let mut several = Box::new(Consumers { callbacks: Vec::new(), tasks: Wakers::default() });
             match std::mem::replace(&mut self.progress, Progress::Awaited) {
                 Progress::Callback(callback) => several.callbacks.push(callback),
-                Progress::Task(handle, waker) => several.tasks.push((handle, waker)),
+                Progress::Task(handle, waker) => several.tasks.0.push((handle, waker)),
                 _ => {}
             }
             self.progress = Progress::Several(several);
@@ -188,7 +178,7 @@ impl<T> Shared<T> {
             return drop(state); // Before the outcome, which is somebody else's code.
         }
         self.ended.store(true, Ordering::Release);
-        let hooks = state.take_hooks();
+        let hooks = state.discard.take_hooks();
         if let Progress::Awaited = state.progress {
             state.progress = Progress::Ended(outcome);
             drop(state);
@@ -196,7 +186,7 @@ impl<T> Shared<T> {
             match std::mem::replace(&mut state.progress, Progress::Taken) {
                 Progress::Callback(callback) => {
                     drop(state);
-                    callback(outcome);
+                    callback.call(outcome);
                 }
                 Progress::Task(_, waker) => {
                     state.progress = Progress::Ended(outcome);
@@ -208,7 +198,7 @@ impl<T> Shared<T> {
             }
         }
         if let Some(hooks) = hooks {
-            nesting::run(move || drop(hooks));
+            hooks.dispose();
         }
     }
 
@@ -220,10 +210,8 @@ impl<T> Shared<T> {
         let hooks = std::mem::replace(&mut state.discard, Discard::Requested);
         drop(state);
         match hooks {
-            Discard::Silent | Discard::Requested => {}
-            Discard::Hook(hook) => hook.pull(),
-            Discard::Hooks(hooks) => hooks.into_iter().for_each(Hook::pull),
             Discard::Ends => self.complete(Err(FutureError::Discarded)),
+            hooks => hooks.pull(),
         }
     }
 
@@ -241,7 +229,7 @@ impl<T> Shared<T> {
         let mut state = self.state.lock();
         if matches!(state.discard, Discard::Requested) {
             drop(state);
-            return nesting::run(move || upstream.discard());
+            return Hook::Upstream(upstream).pull();
         }
         let earlier = std::mem::replace(&mut state.discard, Discard::Hook(Hook::Upstream(upstream)));
         drop(state);
@@ -253,21 +241,11 @@ impl<T> Shared<T> {
         if !state.is_pending() {
             return drop(state); // Before the hook.
         }
-        match std::mem::replace(&mut state.discard, Discard::Requested) {
-            Discard::Silent => state.discard = Discard::Hook(hook),
-            Discard::Hook(first) => state.discard = Discard::Hooks(vec![first, hook]),
-            Discard::Hooks(mut hooks) => {
-                hooks.push(hook);
-                state.discard = Discard::Hooks(hooks);
-            }
-            Discard::Ends => {
-                state.discard = Discard::Ends;
-                drop(state); // Before the hook.
-            }
-            Discard::Requested => {
-                drop(state);
-                hook.pull();
-            }
+        let requested = matches!(state.discard, Discard::Requested);
+        let rejected = state.discard.add(hook);
+        drop(state); // Before the hook.
+        if requested && let Some(hook) = rejected {
+            hook.pull();
         }
     }
 
@@ -298,16 +276,7 @@ impl<T> Shared<T> {
                 None
             }
             Progress::Task(known, earlier) if *known == handle => replace_waker(earlier, waker),
-            _ => {
-                let tasks = &mut state.several().tasks;
-                match tasks.iter_mut().find(|(known, _)| *known == handle) {
-                    Some((_, earlier)) => replace_waker(earlier, waker),
-                    None => {
-                        tasks.push((handle, waker.clone()));
-                        None
-                    }
-                }
-            }
+            _ => state.several().tasks.set(handle, waker),
         };
         drop(state);
         Poll::Pending
@@ -342,18 +311,24 @@ fn replace_waker(earlier: &mut Waker, waker: &Waker) -> Option<Waker> {
 }
 
 impl<T: Send + 'static> Shared<T> {
-    /// Calls `f` with the outcome: now if there is one, else when it comes.
-    pub(super) fn on_any(self: Arc<Self>, f: impl FnOnce(Outcome<T>) + Send + 'static) {
-        if self.has_ended() {
-            let outcome = self.take().unwrap_or(Err(FutureError::Abandoned));
-            return nesting::run(move || f(outcome));
-        }
-        let mut state = self.state.lock();
+    /// Calls `consumer` with the outcome: now if there is one, else when it comes. `this` is `None` once the outcome
+    /// has been taken.
+    pub(super) fn on_any(this: Option<Arc<Self>>, consumer: Consumer<T>) {
+        let this = match this {
+            Some(this) if !this.has_ended() => this,
+            ended => {
+                return call_nested(
+                    consumer,
+                    ended.and_then(Self::take).unwrap_or(Err(FutureError::Abandoned)),
+                );
+            }
+        };
+        let mut state = this.state.lock();
         if let Some(outcome) = state.take() {
             drop(state);
-            return nesting::run(move || f(outcome));
+            return call_nested(consumer, outcome);
         }
-        let callback: Callback<T> = Box::new(move |outcome| nesting::run(move || f(outcome)));
+        let callback = Callback { consumer, caller: call_nested };
         match &mut state.progress {
             Progress::Awaited => state.progress = Progress::Callback(callback),
             _ => state.several().callbacks.push(callback),

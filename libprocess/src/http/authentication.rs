@@ -1,9 +1,9 @@
 //! Who sends a request: realms and the authenticators that guard them.
 
-#[cfg(feature = "tls")]
-pub(super) mod principal;
 mod basic;
 mod combined;
+#[cfg(feature = "tls")]
+pub(super) mod principal;
 
 #[cfg(feature = "tls")]
 pub use basic::{BasicAuthenticator, basic_authorization};

@@ -9,6 +9,7 @@ mod secure;
 
 use std::time::Duration;
 
+use futures::future::BoxFuture;
 use hyper::{HeaderMap, Method, Uri};
 use hyper_util::client::legacy;
 use hyper_util::rt::{TokioExecutor, TokioTimer};
@@ -111,13 +112,26 @@ impl Client {
         headers: HeaderMap,
         body: impl Into<Body>,
     ) -> Result<ClientResponse, ClientError> {
-        let uri = parse(url)?;
-        let request = assemble(method.clone(), uri, headers, body.into());
-        match self.pool.request(request).await {
-            Ok(response) => Ok(ClientResponse::new(response, method, url)),
-            Err(error) if error.is_connect() => Err(ClientError::connect(url, error)),
-            Err(error) => Err(ClientError::request(&method, url, error)),
-        }
+        self.send(method, url, headers, body.into()).await
+    }
+
+    /// Boxed because an `async fn` is compiled in every crate that awaits it, and this one contains hyper's client.
+    fn send<'a>(
+        &'a self,
+        method: Method,
+        url: &'a str,
+        headers: HeaderMap,
+        body: Body,
+    ) -> BoxFuture<'a, Result<ClientResponse, ClientError>> {
+        Box::pin(async move {
+            let uri = parse(url)?;
+            let request = assemble(method.clone(), uri, headers, body);
+            match self.pool.request(request).await {
+                Ok(response) => Ok(ClientResponse::new(response, method, url)),
+                Err(error) if error.is_connect() => Err(ClientError::connect(url, error)),
+                Err(error) => Err(ClientError::request(&method, url, error)),
+            }
+        })
     }
 
     /// Opens a connection of its own to the server of a URL, for requests that must go over one.

@@ -13,13 +13,14 @@ use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::watch;
 
-use crate::http::server::connection::{Server, serve_connection};
+use super::body::gzip as packing;
 use super::files::range::{self, Wanted};
-use crate::http::server::peer::Transport;
 use super::{
     Authenticator, BasicAuthenticator, Delivery, Incoming, Limits, Method, Reply, Request, Response, Service,
-    client, gzip as packing, target,
+    client, target,
 };
+use crate::http::server::connection::{Server, serve_connection};
+use crate::http::server::peer::Transport;
 
 pub(crate) use super::messages::fuzz::head;
 

@@ -6,13 +6,13 @@
 //! message all that is left goes to the HTTP server, which knows every form that a request or a message
 //! may have, and keeps the connection from there on.
 
-pub(super) mod message;
-pub(super) mod precedence;
 mod answers;
 mod date;
 #[cfg(all(any(test, fuzzing), feature = "tls"))]
 pub(super) mod fuzz;
 mod head;
+pub(super) mod message;
+pub(super) mod precedence;
 mod sender;
 
 use std::future::poll_fn;

@@ -27,10 +27,10 @@ use tokio::task::{JoinError, JoinSet};
 use tokio::time::{sleep, timeout};
 use tracing::{error, warn};
 
+use super::{Limits, Service};
 use crate::http::server::connection::{Server, serve_connection};
 use crate::http::server::crowd::Crowd;
 use crate::http::server::keep_alive::keep_alive;
-use super::{Limits, Service};
 use crate::tls::Tls;
 
 /// What one connection too many is answered with.

@@ -8,8 +8,9 @@ use parking_lot::Mutex;
 use tracing::warn;
 
 use super::Node;
+use crate::Upid;
+use crate::future::Probe;
 use crate::pid::{AnyProcess, Shared};
-use crate::{Future, Upid};
 
 #[cfg(test)]
 mod tests;
@@ -50,7 +51,7 @@ struct Wait {
     number: u64,
     waiter: Upid,
     on: Party,
-    is_pending: Box<dyn Fn() -> bool + Send>,
+    is_pending: Probe,
 }
 
 /// Notes that a handler runs on this thread, until it is dropped.
@@ -76,17 +77,18 @@ impl Asks {
     }
 
     /// Notes that the process that runs on this thread, if one does, has asked another.
-    pub(crate) fn note<T: Send + 'static>(&self, asked: &impl AnyProcess, answer: &Future<T>) {
+    pub(crate) fn note(&self, asked: &dyn AnyProcess, is_pending: Probe) {
         // Nobody runs on a thread that is about to end.
         let current = CURRENT.try_with(|current| current.borrow().clone());
         let Some(waiter) = current.ok().flatten() else { return };
-        let Some(is_pending) = answer.probe().filter(|is_pending| is_pending()) else { return };
+        if !is_pending() {
+            return;
+        }
         let on = Party::of(asked);
         let number = {
             let mut state = self.state.lock();
             state.count += 1;
-            let wait =
-                Wait { number: state.count, waiter: waiter.upid, on, is_pending: Box::new(is_pending) };
+            let wait = Wait { number: state.count, waiter: waiter.upid, on, is_pending };
             let number = wait.number;
             state.waits.entry(waiter.identity).or_default().push(wait);
             number

@@ -13,8 +13,9 @@ use once_cell::race::OnceBox;
 use parking_lot::{Mutex, MutexGuard};
 use tracing::error;
 
-use crate::mailbox::{self, Cell};
+use crate::mailbox::{self, Cell, Turn};
 use crate::node::Number;
+use crate::panic::Panic;
 use crate::routes::Routes;
 use crate::runner::Body;
 use crate::runtime::Work;
@@ -186,6 +187,19 @@ impl Shared {
         drop(removed); // After the lock: it may be the last that is known of a process.
     }
 
+    /// Removes the links that this process has set.
+    pub(crate) fn unlink_from(&self, links: HashMap<Upid, usize>) {
+        self.node.runtime().each(links, |linked, _| self.node.unlink(&linked, self.upid()));
+    }
+
+    /// Logs a panic in the destructor of something that the exited process held.
+    pub(crate) fn log_drop_panic(&self, dropped: Result<(), Panic>) {
+        if let Err(panic) = dropped {
+            let (pid, panic) = (self.upid(), panic.text());
+            error!(%pid, panic, "something that an ended process held panicked when it was dropped");
+        }
+    }
+
     /// A future of its end.
     pub(crate) fn wait(&self) -> Future<()> {
         self.await_end(|ties| &mut ties.waiters, |_exit| ())
@@ -300,24 +314,24 @@ pub(crate) fn push<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> Result<
 where
     F: FnOnce(&mut Body<P>) + Send + 'static,
 {
-    let node = &cell.node;
-    let tracks = node.tracks();
-    if tracks {
-        node.clock().begin();
+    if cell.node.tracks() {
+        cell.node.clock().begin();
     }
-    let pushed = cell.push(f);
-    match pushed {
-        Ok(None) => Ok(()),
-        Ok(Some(turn)) => {
-            cell.note_ready();
-            node.runtime().schedule(Work::from(turn));
-            Ok(())
-        }
+    match cell.push(f) {
+        Ok(None) => {}
+        Ok(Some(turn)) => schedule(cell, turn),
         Err(f) => {
-            node.clock().end(1);
-            Err(f)
+            cell.node.clock().end(1);
+            return Err(f);
         }
     }
+    Ok(())
+}
+
+/// Separate from [`push`] so that it is compiled once for each process type, not for each closure.
+fn schedule<P: Process>(cell: &Shared, turn: Turn<Shared, Body<P>>) {
+    cell.note_ready();
+    cell.node.runtime().schedule(Work::from(turn));
 }
 
 /// Sends what is handled in a span of its own where messages are traced; says whether the process was there to

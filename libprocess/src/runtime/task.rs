@@ -13,6 +13,9 @@ use tracing::error;
 use super::{Queue, Runtime, Work, worker};
 use crate::panic;
 
+/// Background futures are boxed first, so that the task machinery is compiled only once.
+pub(crate) type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
+
 /// The futures of a node that run: they end with it.
 #[derive(Default)]
 pub(crate) struct Tasks {
@@ -30,7 +33,7 @@ struct Running {
 
 impl Tasks {
     /// Has a future run in the background. After [`Tasks::close`] it is dropped.
-    pub(crate) fn spawn(&self, runtime: &Arc<Runtime>, future: impl Future<Output = ()> + Send + 'static) {
+    pub(crate) fn spawn(&self, runtime: &Arc<Runtime>, future: Task) {
         let mut running = self.running.lock();
         if running.closed {
             drop(running); // Before the future, which may hold anything.
@@ -39,7 +42,7 @@ impl Tasks {
         running.count += 1;
         let number = running.count;
         let entry = Entry { running: Arc::downgrade(&self.running), number };
-        let future = Contained(Some(Box::pin(future)));
+        let future = Contained(Some(future));
         let future = async move {
             let _entry = entry;
             future.await;
@@ -52,7 +55,7 @@ impl Tasks {
     }
 
     /// Like [`Tasks::spawn`], but on the threads of tokio, unless a scheduler decides what runs when.
-    pub(crate) fn spawn_io(&self, runtime: &Arc<Runtime>, future: impl Future<Output = ()> + Send + 'static) {
+    pub(crate) fn spawn_io(&self, runtime: &Arc<Runtime>, mut future: Task) {
         if runtime.is_own() {
             return self.spawn(runtime, future);
         }
@@ -61,7 +64,6 @@ impl Tasks {
         if self.running.lock().closed {
             return;
         }
-        let mut future = Box::pin(future);
         runtime.tokio.spawn(async move {
             let mut closing = pin!(closing);
             poll_fn(|cx| match closing.as_mut().poll(cx) {
@@ -89,9 +91,9 @@ impl Tasks {
 }
 
 /// A future that may panic when it is dropped: `async_task` would end the program.
-struct Contained<F>(Option<Pin<Box<F>>>);
+struct Contained(Option<Task>);
 
-impl<F: Future<Output = ()>> Future for Contained<F> {
+impl Future for Contained {
     type Output = ();
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
@@ -102,7 +104,7 @@ impl<F: Future<Output = ()>> Future for Contained<F> {
     }
 }
 
-impl<F> Drop for Contained<F> {
+impl Drop for Contained {
     fn drop(&mut self) {
         let future = self.0.take();
         if let Err(panic) = panic::catch(|| drop(future)) {

@@ -16,6 +16,10 @@ pub(crate) fn generate(model: &Model) -> String {
             "impl Message for {path} {{
     const FULL_NAME: &'static str = {name:?};
     fn table() -> &'static Table {{ &TABLE_{index} }}
+    #[inline(never)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError> {{ prost::Message::merge(self, bytes) }}
+    #[inline(never)]
+    fn encode_into(&self, bytes: &mut Vec<u8>) {{ prost::Message::encode_raw(self, bytes) }}
 }}
 ",
             path = message.path,

@@ -16,4 +16,12 @@ pub trait Message:
 
     #[doc(hidden)]
     fn table() -> &'static Table;
+
+    /// prost's `merge`. It is generated for each message, so that this crate compiles each decoder once.
+    #[doc(hidden)]
+    fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError>;
+
+    /// prost's `encode_raw`, generated for the same reason.
+    #[doc(hidden)]
+    fn encode_into(&self, bytes: &mut Vec<u8>);
 }

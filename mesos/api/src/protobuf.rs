@@ -31,6 +31,9 @@ use check::Finding;
 
 use crate::Message;
 
+/// Runs prost's decoder for its error.
+type Decode = fn(&[u8]) -> Result<(), prost::DecodeError>;
+
 /// Why bytes could not be read as a message.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 #[non_exhaustive]
@@ -52,23 +55,11 @@ pub enum DecodeError {
     TooLarge,
 }
 
-/// From this many bytes on, to clear the memory first costs less than what it spares.
-const LONG: usize = 1024;
-
 /// A message as bytes.
 #[must_use]
 pub fn encode<M: Message>(message: &M) -> Vec<u8> {
-    let length = message.encoded_len();
-    if length < LONG {
-        let mut bytes = Vec::with_capacity(length);
-        message.encode_raw(&mut bytes);
-        return bytes;
-    }
-    // A vector is asked before each byte whether it has to grow, a slice is not.
-    let mut bytes = vec![0; length];
-    let mut unwritten = bytes.as_mut_slice();
-    message.encode_raw(&mut unwritten);
-    debug_assert_eq!(unwritten.len(), 0, "prost writes as many bytes as it says");
+    let mut bytes = Vec::with_capacity(message.encoded_len());
+    message.encode_into(&mut bytes);
     bytes
 }
 
@@ -80,12 +71,9 @@ pub fn encode<M: Message>(message: &M) -> Vec<u8> {
 ///
 /// When the bytes are no such message, or a required field is missing anywhere in it.
 pub fn decode<M: Message>(bytes: &[u8]) -> Result<M, DecodeError> {
-    if quick::is_sound(M::table(), bytes) {
-        let mut message = M::default();
-        message.merge(bytes)?;
-        return Ok(message);
-    }
-    Ok(M::decode(&*check_unusual::<M>(bytes)?)?)
+    let mut message = M::default();
+    message.merge_slice(&check::<M>(bytes)?)?;
+    Ok(message)
 }
 
 /// Checks the bytes of a message as [`decode`] does, for those who read only a part of it, and gives them in the
@@ -105,7 +93,10 @@ pub fn decode<M: Message>(bytes: &[u8]) -> Result<M, DecodeError> {
 /// assert_eq!(error.to_string(), "missing required field 'task_id'");
 /// ```
 pub fn check<M: Message>(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
-    if quick::is_sound(M::table(), bytes) { Ok(Cow::Borrowed(bytes)) } else { check_unusual::<M>(bytes) }
+    if quick::is_sound(M::table(), bytes) {
+        return Ok(Cow::Borrowed(bytes));
+    }
+    check_unusual(M::table(), bytes, |bytes| M::default().merge_slice(bytes))
 }
 
 /// The outermost fields of a message in the order in which they stand, up to where the bytes are no protobuf.
@@ -144,7 +135,8 @@ pub fn fields_beyond(bytes: &[u8], known: impl Fn(u32) -> bool) -> Vec<u8> {
 /// assert_eq!(bytes, [0x1a, 9, 0x09, 0, 0, 0, 0, 0, 0, 0, 0]);
 /// ```
 pub fn put<M: Message>(bytes: &mut Vec<u8>, number: u32, message: &M) {
-    prost::encoding::message::encode(number, message, bytes);
+    put_head(bytes, number, message.encoded_len());
+    message.encode_into(bytes);
 }
 
 /// Appends a field that holds a message, whose encoding is given in parts that follow one another.
@@ -176,29 +168,32 @@ pub fn put_head(bytes: &mut Vec<u8>, number: u32, length: usize) {
 
 /// Checks a message in which there may be something to find.
 #[cold]
-fn check_unusual<M: Message>(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
-    let table = M::table();
+fn check_unusual<'a>(
+    table: &'static Table,
+    bytes: &'a [u8],
+    decode: Decode,
+) -> Result<Cow<'a, [u8]>, DecodeError> {
     match check::message(table, bytes) {
         Ok(()) => Ok(Cow::Borrowed(bytes)), // of a form that is rare
         Err(Finding::Unusual) => {
             let usual = normalize::message(table, bytes);
             match check::message(table, &usual) {
                 Ok(()) => Ok(Cow::Owned(usual)),
-                Err(finding) => Err(refuse::<M>(finding, &usual)),
+                Err(finding) => Err(refuse(finding, &usual, decode)),
             }
         }
-        Err(finding) => Err(refuse::<M>(finding, bytes)),
+        Err(finding) => Err(refuse(finding, bytes, decode)),
     }
 }
 
-fn refuse<M: Message>(finding: Finding, bytes: &[u8]) -> DecodeError {
+fn refuse(finding: Finding, bytes: &[u8], decode: Decode) -> DecodeError {
     match finding {
         Finding::Missing(path) => DecodeError::Missing { path },
         Finding::TooLarge => DecodeError::TooLarge,
         // prost says best what is wrong. It stops where the bytes do, so that this takes no more memory
         // than reading what is well-formed before.
         Finding::Malformed | Finding::Unusual => {
-            M::decode(bytes).map_or_else(DecodeError::Malformed, |_| DecodeError::TooDeep)
+            decode(bytes).map_or_else(DecodeError::Malformed, |()| DecodeError::TooDeep)
         }
     }
 }

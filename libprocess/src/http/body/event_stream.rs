@@ -4,8 +4,8 @@ use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-use crate::http::{Response, Writer, pipe};
 use crate::Node;
+use crate::http::{Response, Writer, pipe};
 
 /// A stream of events for a browser: what writes them, and the response to answer with.
 ///

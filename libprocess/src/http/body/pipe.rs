@@ -229,7 +229,10 @@ impl Reader {
         poll_fn(|context| self.poll_read(context)).await
     }
 
-    pub(in crate::http) fn poll_read(&mut self, context: &mut Context<'_>) -> Poll<Option<Result<Bytes, PipeError>>> {
+    pub(in crate::http) fn poll_read(
+        &mut self,
+        context: &mut Context<'_>,
+    ) -> Poll<Option<Result<Bytes, PipeError>>> {
         let mut state = self.shared.state.lock();
         if let Some(chunk) = state.pending.pop_front() {
             state.pending_bytes -= chunk.len();

@@ -1,5 +1,6 @@
 //! One connection that is kept.
 
+use futures::future::BoxFuture;
 use hyper::client::conn::http1::{self, SendRequest};
 use hyper::header::{HOST, HeaderValue};
 use hyper::{HeaderMap, Method, Uri};
@@ -27,7 +28,16 @@ pub struct Connection {
 }
 
 impl Connection {
-    pub(super) async fn open(connector: Connector, uri: Uri, url: &str) -> Result<Self, ClientError> {
+    /// Boxed so that it is compiled here, and not in every crate that connects.
+    pub(super) fn open(
+        connector: Connector,
+        uri: Uri,
+        url: &str,
+    ) -> BoxFuture<'_, Result<Self, ClientError>> {
+        Box::pin(Self::handshake(connector, uri, url))
+    }
+
+    async fn handshake(connector: Connector, uri: Uri, url: &str) -> Result<Self, ClientError> {
         let host = uri.authority().and_then(|authority| {
             // What stands before the @ is for the client.
             let host = authority.as_str().rsplit('@').next()?;

@@ -12,8 +12,8 @@ use hyper::header::USER_AGENT;
 use hyper::{HeaderMap, Method};
 use tokio::io::{AsyncRead, ReadBuf};
 
-use crate::http::target;
 use crate::Upid;
+use crate::http::target;
 use crate::trace::{TRACEPARENT, TraceContext};
 
 /// The header that makes a POST a message, and says who sends it.

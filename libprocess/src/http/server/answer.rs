@@ -11,10 +11,10 @@ use hyper::header::{
     CONNECTION, CONTENT_ENCODING, CONTENT_LENGTH, CONTENT_TYPE, ETAG, HeaderValue, TRANSFER_ENCODING, VARY,
 };
 
+use crate::http::body::gzip;
+use crate::http::body::pipe::PipeError;
 use crate::http::body::reader::Shared as Streamed;
 use crate::http::server::peer::Exchange;
-use crate::http::body::pipe::PipeError;
-use crate::http::body::gzip;
 use crate::http::{Body, Response};
 
 /// Whether the peer has left a stream is looked at whenever that pauses, and once in so many chunks while it does not.

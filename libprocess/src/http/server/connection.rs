@@ -15,11 +15,11 @@ use tokio::sync::watch;
 use tokio::time::timeout;
 use tracing::debug;
 
-use crate::http::server::budget::Budget;
-use crate::http::messages::{End, Messages};
-use crate::http::server::peer::{Peer, Transport};
 use crate::http::body::pipe::PipeError;
 use crate::http::messages::precedence::Precedence;
+use crate::http::messages::{End, Messages};
+use crate::http::server::budget::Budget;
+use crate::http::server::peer::{Peer, Transport};
 use crate::http::server::receive::Receiver;
 use crate::http::{Limits, Service};
 

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
-use crate::http::Response;
 use crate::Future;
+use crate::http::Response;
 
 /// What a [`Service`](crate::http::Service) says to the head of a request.
 #[derive(Debug)]

@@ -16,20 +16,19 @@ use hyper::{HeaderMap, Method, StatusCode, Uri};
 use tokio::time::sleep;
 use tracing::{debug, error};
 
-use crate::http::server::answer::{Answer, finish, pack};
+use crate::http::body::gzip::{self, UnpackError};
 use crate::http::body::reader::Shared as Streamed;
+use crate::http::messages::message;
+use crate::http::messages::precedence::Place;
+use crate::http::server::answer::{Answer, finish, pack};
 use crate::http::server::budget::{Exhausted, Share, UNCOUNTED_BYTES_MAX};
 use crate::http::server::connection::Server;
-use crate::http::body::gzip::{self, UnpackError};
+use crate::http::server::cross_site;
 use crate::http::server::machine::Machine;
 use crate::http::server::pace::{Pace, TooSlow};
 use crate::http::server::peer::Peer;
-use crate::http::messages::precedence::Place;
-use crate::http::messages::message;
-use crate::http::server::cross_site;
 use crate::http::{
-    Admission, BodyReader, Delivery, Incoming, Intake, Reply, Request, Response, accept,
-    target,
+    Admission, BodyReader, Delivery, Incoming, Intake, Reply, Request, Response, accept, target,
 };
 use crate::{Upid, panic, trace};
 

@@ -1,6 +1,7 @@
 //! Which rings are seen.
 
 use super::*;
+use crate::Future;
 
 #[cfg(feature = "http")]
 mod page;

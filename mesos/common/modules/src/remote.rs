@@ -5,27 +5,23 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use libprocess::Node;
-use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime, Transport};
+use libprocess_grpc::{CallOptions, CallResult, Channel, Runtime};
 use tonic::{Code, Request, Response, Status};
 use tracing::{info, warn};
 
 use crate::program::{Health, Program};
-use crate::wire::allocator_client::AllocatorClient;
-use crate::wire::authenticator_client::AuthenticatorClient;
-use crate::wire::authorizer_client::AuthorizerClient;
-use crate::wire::container_logger_client::ContainerLoggerClient;
-use crate::wire::disk_profile_adaptor_client::DiskProfileAdaptorClient;
-use crate::wire::hook_client::HookClient;
-use crate::wire::isolator_client::IsolatorClient;
-use crate::wire::module_client::ModuleClient;
-use crate::wire::qos_controller_client::QosControllerClient;
-use crate::wire::resource_estimator_client::ResourceEstimatorClient;
-use crate::wire::secret_resolver_client::SecretResolverClient;
 use crate::wire::*;
 use crate::{
     Allocator, Authenticator, Authorizer, ContainerLogger, DiskProfileAdaptor, Extension, Hook, Isolator,
     ModuleError, OnFailure, QosController, ResourceEstimator, SecretResolver,
 };
+
+/// The gRPC path of a method of `modules.proto`.
+macro_rules! path {
+    ($service:ident, $method:ident) => {
+        concat!("/mesos.ext.modules.v1.", stringify!($service), "/", stringify!($method))
+    };
+}
 
 /// How long a module may take to say who it is when the daemon starts.
 pub(crate) const START_MAX: Duration = Duration::from_secs(30);
@@ -171,25 +167,18 @@ impl Remote {
 
 impl Way {
     async fn introduce(&self) -> CallResult<GetInfoResponse> {
-        let ask = |transport, request| async move { ModuleClient::new(transport).get_info(request).await };
-        self.call(START_MAX, GetInfoRequest {}, ask).await.map(Response::into_inner)
+        self.call(START_MAX, path!(Module, GetInfo), GetInfoRequest {}).await
     }
 
-    /// Asks a question; a module that dies meanwhile is asked once more, when it is back.
-    async fn call<Q, A, F>(
-        &self,
-        deadline: Duration,
-        question: Q,
-        ask: fn(Transport, Q) -> F,
-    ) -> CallResult<A>
+    /// Calls a method. If the module dies meanwhile, the call is repeated once when it is back.
+    async fn call<Q, A>(&self, deadline: Duration, path: &'static str, question: Q) -> CallResult<A>
     where
-        Q: Clone + Send + 'static,
-        A: Send + 'static,
-        F: Future<Output = CallResult<A>> + Send + 'static,
+        Q: prost::Message + Clone + 'static,
+        A: prost::Message + Default + 'static,
     {
         let once = |question| async move {
-            let options = CallOptions::default().deadline(deadline);
-            let answer = self.runtime.run(&self.channel, options, move |transport| ask(transport, question));
+            let answer =
+                self.runtime.call(&self.channel, path, question, CallOptions::default().deadline(deadline));
             answer.await.unwrap_or_else(|error| Err(Status::internal(error.to_string())))
         };
         let watched = self.health.as_ref().map(|health| (health, health.now()));
@@ -211,52 +200,52 @@ impl Way {
 
 /// Passes the calls of a trait on to the module.
 macro_rules! pass_on {
-    ($($service:ident by $client:ident { $($method:ident($request:ident) -> $response:ident;)* })*) => {$(
+    ($($service:ident { $($method:ident $name:ident($request:ident) -> $response:ident;)* })*) => {$(
         #[tonic::async_trait]
         impl $service for Remote {
             $(async fn $method(&self, request: Request<$request>) -> CallResult<Response<$response>> {
-                let ask = |transport, request| async move { $client::new(transport).$method(request).await };
-                self.way.call(self.way.deadline, request.into_inner(), ask).await
+                let response = self.way.call(self.way.deadline, path!($service, $name), request.into_inner());
+                response.await.map(Response::new)
             })*
         }
     )*};
 }
 
 pass_on! {
-    SecretResolver by SecretResolverClient {
-        resolve_secret(ResolveSecretRequest) -> ResolveSecretResponse;
+    SecretResolver {
+        resolve_secret ResolveSecret(ResolveSecretRequest) -> ResolveSecretResponse;
     }
-    Hook by HookClient {
-        decorate_task(DecorateTaskRequest) -> DecorateTaskResponse;
-        decorate_executor(DecorateExecutorRequest) -> DecorateExecutorResponse;
-        executor_removed(ExecutorRemovedRequest) -> ExecutorRemovedResponse;
+    Hook {
+        decorate_task DecorateTask(DecorateTaskRequest) -> DecorateTaskResponse;
+        decorate_executor DecorateExecutor(DecorateExecutorRequest) -> DecorateExecutorResponse;
+        executor_removed ExecutorRemoved(ExecutorRemovedRequest) -> ExecutorRemovedResponse;
     }
-    Isolator by IsolatorClient {
-        prepare(PrepareRequest) -> PrepareResponse;
-        update(UpdateRequest) -> UpdateResponse;
-        cleanup(CleanupRequest) -> CleanupResponse;
+    Isolator {
+        prepare Prepare(PrepareRequest) -> PrepareResponse;
+        update Update(UpdateRequest) -> UpdateResponse;
+        cleanup Cleanup(CleanupRequest) -> CleanupResponse;
     }
-    ContainerLogger by ContainerLoggerClient {
-        prepare_logger(PrepareLoggerRequest) -> PrepareLoggerResponse;
+    ContainerLogger {
+        prepare_logger PrepareLogger(PrepareLoggerRequest) -> PrepareLoggerResponse;
     }
-    DiskProfileAdaptor by DiskProfileAdaptorClient {
-        get_profiles(GetProfilesRequest) -> GetProfilesResponse;
+    DiskProfileAdaptor {
+        get_profiles GetProfiles(GetProfilesRequest) -> GetProfilesResponse;
     }
-    ResourceEstimator by ResourceEstimatorClient {
-        estimate(EstimateRequest) -> EstimateResponse;
+    ResourceEstimator {
+        estimate Estimate(EstimateRequest) -> EstimateResponse;
     }
-    QosController by QosControllerClient {
-        get_corrections(GetCorrectionsRequest) -> GetCorrectionsResponse;
+    QosController {
+        get_corrections GetCorrections(GetCorrectionsRequest) -> GetCorrectionsResponse;
     }
-    Authenticator by AuthenticatorClient {
-        authenticate(AuthenticateRequest) -> AuthenticateResponse;
-        verify_digest(VerifyDigestRequest) -> VerifyDigestResponse;
+    Authenticator {
+        authenticate Authenticate(AuthenticateRequest) -> AuthenticateResponse;
+        verify_digest VerifyDigest(VerifyDigestRequest) -> VerifyDigestResponse;
     }
-    Allocator by AllocatorClient {
-        review_offers(ReviewOffersRequest) -> ReviewOffersResponse;
+    Allocator {
+        review_offers ReviewOffers(ReviewOffersRequest) -> ReviewOffersResponse;
     }
-    Authorizer by AuthorizerClient {
-        get_approver(GetApproverRequest) -> GetApproverResponse;
+    Authorizer {
+        get_approver GetApprover(GetApproverRequest) -> GetApproverResponse;
     }
 }
 

@@ -12,9 +12,9 @@ use mesos_resources::Resources;
 
 use crate::cluster::Cluster;
 use crate::frameworks::framework::Framework;
-use crate::support::id_map::{IdMap, IdSet};
 use crate::operator::observation::Observation;
 use crate::step::Step;
+use crate::support::id_map::{IdMap, IdSet};
 use crate::tasks::task::Task;
 
 /// What an agent keeps by framework: an entry goes when it holds nothing more.

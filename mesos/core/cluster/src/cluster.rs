@@ -8,21 +8,21 @@ use mesos_api::v1::{AgentId, FrameworkId, MasterInfo, TaskId};
 use stout::Time;
 
 use crate::agents::agent::Agent;
+use crate::agents::removal::Shelved;
+use crate::agents::transition::{RemovalQueue, Transition};
 use crate::bounds::Claims;
 use crate::connection::{ConnectionId, Token};
 use crate::counters::Counters;
-use crate::operator::drain::Draining;
 use crate::effect::Effect;
 use crate::frameworks::framework::Framework;
-use crate::support::ids::Ids;
 use crate::input::{FromAgent, Input, Timer};
+use crate::operator::drain::Draining;
 use crate::options::Options;
 use crate::pending::{AllocatorAnswer, Question, Write};
-use crate::agents::removal::Shelved;
 use crate::snapshot::Snapshot;
 use crate::step::Step;
+use crate::support::ids::Ids;
 use crate::tasks::task::Task;
-use crate::agents::transition::{RemovalQueue, Transition};
 
 /// Everything a master knows, and every decision it makes.
 ///

@@ -12,8 +12,8 @@ use mesos_api::v1::{
 };
 use mesos_registry::Registry;
 
-use crate::connection::{AgentPeer, ConnectionId, RequestId, SchedulerPeer, Token};
 use crate::agents::report::AgentReport;
+use crate::connection::{AgentPeer, ConnectionId, RequestId, SchedulerPeer, Token};
 
 /// One thing that happened, as [`Cluster::apply`](crate::Cluster::apply) takes it.
 ///

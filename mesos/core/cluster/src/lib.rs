@@ -30,46 +30,46 @@
 //! `pending`.
 #![forbid(unsafe_code)]
 
-mod support;
-mod operator;
-mod operations;
-mod tasks;
-mod offers;
-mod frameworks;
-mod agents;
 mod accounting;
+mod agents;
 mod bounds;
 mod capabilities;
 mod cluster;
 mod connection;
 mod counters;
 mod effect;
+mod frameworks;
 mod input;
+mod offers;
+mod operations;
+mod operator;
 mod options;
 mod pending;
 mod snapshot;
 mod step;
+mod support;
+mod tasks;
 #[cfg(test)]
 mod testing;
 pub mod validation;
 
 pub use agents::agent::{Agent, AgentState, Machine};
+pub use agents::report::{AgentReport, ReportReader};
 pub use capabilities::{AgentCapabilities, FrameworkCapabilities};
 pub use cluster::Cluster;
 pub use connection::{AgentPeer, ConnectionId, RequestId, SchedulerPeer, Token};
 pub use counters::{Counters, TaskEnd};
-pub use operator::drain::Deactivation;
 pub use effect::{Effect, Level, OperatorError, ToAgent};
 pub use frameworks::event::{HEARTBEAT_INTERVAL_SECONDS, SchedulerEvent};
 pub use frameworks::framework::{Framework, FrameworkState, roles_of};
+pub use input::{FromAgent, Input, OperatorAction, Subscribe, Timer};
+pub use mesos_registry::{Registry, RoleQuota};
+pub use offers::introduction::Introduction;
+pub use offers::offer::{Offer, OfferNumber};
+pub use operator::drain::Deactivation;
+pub use operator::observation::Observation;
+pub use options::{Options, RemovalRate};
+pub use snapshot::{MachineState, Snapshot, TaskStates};
 pub use support::history::History;
 pub use support::id_map::{IdMap, IdSet};
-pub use input::{FromAgent, Input, OperatorAction, Subscribe, Timer};
-pub use offers::introduction::Introduction;
-pub use mesos_registry::{Registry, RoleQuota};
-pub use operator::observation::Observation;
-pub use offers::offer::{Offer, OfferNumber};
-pub use options::{Options, RemovalRate};
-pub use agents::report::{AgentReport, ReportReader};
-pub use snapshot::{MachineState, Snapshot, TaskStates};
 pub use tasks::task::{STATUS_HISTORY_MAX, Task, is_removable, is_terminal};

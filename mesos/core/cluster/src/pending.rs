@@ -5,20 +5,20 @@ use mesos_api::v1::AgentId;
 use mesos_registry::Operation;
 use stout::Time;
 
-use crate::offers::acceptance::Acceptance;
-use crate::cluster::Cluster;
-use crate::connection::{ConnectionId, RequestId, Token};
-use crate::operator::drain::DeactivationWrite;
-use crate::effect::Effect;
-use crate::input::{OperatorAction, Subscribe};
-use crate::operator::maintenance::MaintenanceWrite;
-use crate::operator::resources::OperatorOperation;
-use crate::operator::quota::RoleWrite;
 use crate::agents::registration::Registration;
 use crate::agents::removal::RemovalReason;
 use crate::agents::reregistration::Reregistration;
-use crate::step::Step;
 use crate::agents::unreachable::UnreachableCause;
+use crate::cluster::Cluster;
+use crate::connection::{ConnectionId, RequestId, Token};
+use crate::effect::Effect;
+use crate::input::{OperatorAction, Subscribe};
+use crate::offers::acceptance::Acceptance;
+use crate::operator::drain::DeactivationWrite;
+use crate::operator::maintenance::MaintenanceWrite;
+use crate::operator::quota::RoleWrite;
+use crate::operator::resources::OperatorOperation;
+use crate::step::Step;
 
 /// What the authorizer was asked about.
 #[derive(Debug)]

@@ -11,12 +11,12 @@ use mesos_registry::RoleQuota;
 use stout::Time;
 
 use crate::agents::agent::{Agent, Machine};
-use crate::operator::drain::Deactivation;
 use crate::frameworks::framework::Framework;
+use crate::offers::offer::{Offer, OfferNumber};
+use crate::operator::drain::Deactivation;
+use crate::options::Options;
 use crate::support::history::History;
 use crate::support::id_map::{IdMap, IdSet};
-use crate::offers::offer::{Offer, OfferNumber};
-use crate::options::Options;
 
 /// The cluster's entities. A clone is cheap, shares everything that does not
 /// change, and stays as it is.

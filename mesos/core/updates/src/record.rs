@@ -42,7 +42,7 @@ pub fn frame(message: &[u8]) -> Vec<u8> {
 
 /// A message, encoded and framed.
 pub fn encode<M: Message>(message: &M) -> Vec<u8> {
-    frame(&message.encode_to_vec())
+    frame(&mesos_api::protobuf::encode(message))
 }
 
 /// The records of a file.

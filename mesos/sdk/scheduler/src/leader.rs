@@ -53,7 +53,7 @@ impl<S: Scheduler> SchedulerProcess<S> {
         }
         self.home.clone_from(&master);
         self.master = master;
-        self.retry_wait = self.config.retry_wait_min;
+        self.backoff.reset();
         self.connect(cx);
     }
 }

@@ -1,6 +1,7 @@
 //! The actor that keeps a framework subscribed.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use libprocess::http::Client;
 use libprocess::{Context, Node, Pid, Process, Promise, Timer};

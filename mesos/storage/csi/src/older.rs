@@ -10,7 +10,8 @@ pub(crate) mod v0_2;
 /// What lies inside, such as a capability of a volume, has not changed its numbers in any version.
 fn recast<A: Message, B: Message + Default>(message: &A) -> B {
     // Bytes that prost has written for fields of the same numbers and types.
-    B::decode(message.encode_to_vec().as_slice()).unwrap_or_default()
+    let mut converted = B::default();
+    converted.merge(message.encode_to_vec().as_slice()).map(|()| converted).unwrap_or_default()
 }
 
 fn recast_all<A: Message, B: Message + Default>(messages: &[A]) -> Vec<B> {

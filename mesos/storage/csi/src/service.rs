@@ -6,13 +6,11 @@ use std::pin::Pin;
 use std::sync::Arc;
 use std::task::{Context, Poll};
 
-use libprocess_grpc::Status;
+use libprocess_grpc::{Status, serve_unary};
 use mesos_api::csi::v1;
 use tonic::body::Body;
 use tonic::codegen::{Service, http};
 use tonic::server::NamedService;
-use tonic::{Request, Response};
-use tonic_prost::ProstCodec;
 
 use crate::calls::table;
 
@@ -78,7 +76,7 @@ macro_rules! server {
                                 let service = Arc::clone(&service);
                                 async move { service.$method(request).await }
                             };
-                            unary(request, answer).await
+                            serve_unary(request, answer).await
                         })*
                         path => Status::unimplemented(format!("CSI has no {path}")).into_http(),
                     })
@@ -89,19 +87,3 @@ macro_rules! server {
 }
 
 table!(server);
-
-async fn unary<Req, Res, F>(
-    request: http::Request<Body>,
-    answer: impl Fn(Req) -> F + Send + 'static,
-) -> http::Response<Body>
-where
-    Req: prost::Message + Default + 'static,
-    Res: prost::Message + 'static,
-    F: Future<Output = Result<Res, Status>> + Send + 'static,
-{
-    let service = tower::service_fn(move |request: Request<Req>| {
-        let answer = answer(request.into_inner());
-        async move { answer.await.map(Response::new) }
-    });
-    tonic::server::Grpc::new(ProstCodec::<Res, Req>::default()).unary(service, request).await
-}

@@ -13,10 +13,10 @@ use stout::Time;
 
 use crate::capabilities::AgentCapabilities;
 use crate::connection::{AgentPeer, Token};
-use crate::operator::drain::Deactivation;
-use crate::support::id_map::{IdMap, IdSet};
 use crate::offers::introduction::Introduction;
 use crate::offers::offer::OfferNumber;
+use crate::operator::drain::Deactivation;
+use crate::support::id_map::{IdMap, IdSet};
 
 /// A machine: agents of one host name and IP address share its maintenance.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]

@@ -10,16 +10,16 @@ use mesos_api::v1::{AgentId, ExecutorInfo, FrameworkId, FrameworkInfo, TaskState
 use mesos_resources::Resources;
 use stout::Time;
 
-use crate::cluster::Cluster;
-use crate::effect::ToAgent;
-use crate::frameworks::framework::{Framework, FrameworkState};
-use crate::support::id_map::IdMap;
 use crate::agents::registration::{AgentParts, Refusal};
 use crate::agents::report::{AgentReport, CompletedFramework};
 use crate::agents::reregistration::Reregistration;
-use crate::tasks::status;
-use crate::step::Step;
+use crate::cluster::Cluster;
+use crate::effect::ToAgent;
+use crate::frameworks::framework::{Framework, FrameworkState};
 use crate::frameworks::subscribe::update_message;
+use crate::step::Step;
+use crate::support::id_map::IdMap;
+use crate::tasks::status;
 use crate::tasks::task::Task;
 
 impl Cluster {

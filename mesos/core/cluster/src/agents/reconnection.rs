@@ -11,14 +11,14 @@ use mesos_api::v1::{AgentId, ExecutorId, ExecutorInfo, FrameworkId, TaskId, Task
 use mesos_resources::Resources;
 
 use crate::agents::agent::{Agent, AgentState};
-use crate::cluster::Cluster;
-use crate::effect::{Effect, ToAgent};
 use crate::agents::registration::{Refusal, totals};
 use crate::agents::report::AgentReport;
 use crate::agents::reregistration::Reregistration;
+use crate::agents::unreachable::UnreachableCause;
+use crate::cluster::Cluster;
+use crate::effect::{Effect, ToAgent};
 use crate::step::Step;
 use crate::tasks::task::is_terminal;
-use crate::agents::unreachable::UnreachableCause;
 
 impl Cluster {
     /// An agent that this master knows comes back, possibly changed.

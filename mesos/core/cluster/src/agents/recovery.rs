@@ -8,15 +8,15 @@ use mesos_registry::{Operation, Registry};
 use stout::Time;
 
 use crate::agents::agent::Machine;
+use crate::agents::unreachable::UnreachableCause;
 use crate::cluster::Cluster;
-use crate::operator::drain::Deactivation;
 use crate::effect::Effect;
 use crate::input::Timer;
-use crate::pending::Write;
+use crate::operator::drain::Deactivation;
 use crate::operator::quota::for_allocator;
+use crate::pending::Write;
 use crate::snapshot::MachineState;
 use crate::step::Step;
-use crate::agents::unreachable::UnreachableCause;
 
 impl Cluster {
     pub(crate) fn recover(&mut self, registry: Registry, cx: &mut Step<'_>) {

@@ -8,21 +8,21 @@ use mesos_api::internal::{
     MasterSlaveConnection, RegisterSlaveMessage, ShutdownMessage, SlaveRegisteredMessage,
 };
 use mesos_api::v1::machine_info::Mode;
-use mesos_api::v1::{AgentInfo, Unavailability, maintenance};
+use mesos_api::v1::{AgentId, AgentInfo, Unavailability, maintenance};
 use mesos_registry::Operation;
 use mesos_resources::{Resources, apply_checkpointed, format};
 
 use crate::agents::agent::{Agent, AgentState, Machine};
+use crate::agents::removal::RemovalReason;
 use crate::bounds::Claim;
 use crate::capabilities::AgentCapabilities;
 use crate::cluster::Cluster;
 use crate::connection::{AgentPeer, ConnectionId};
 use crate::effect::{Effect, ToAgent};
-use crate::support::id_map::IdSet;
 use crate::pending::{Question, Write};
-use crate::agents::removal::RemovalReason;
 use crate::snapshot::MachineState;
 use crate::step::Step;
+use crate::support::id_map::IdSet;
 use crate::support::text;
 use crate::validation;
 

@@ -9,18 +9,18 @@ use mesos_api::v1::{AgentId, FrameworkId, TaskId, TaskState};
 use mesos_registry::Operation;
 use stout::Time;
 
+use crate::agents::transition::Transition;
+use crate::agents::unreachable::UnreachableCause;
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::effect::Effect;
 use crate::frameworks::event::SchedulerEvent;
-use crate::support::id_map::{IdMap, IdSet};
 use crate::operator::observation::Observation;
 use crate::pending::Write;
-use crate::tasks::status;
 use crate::step::Step;
+use crate::support::id_map::{IdMap, IdSet};
+use crate::tasks::status;
 use crate::tasks::task::{Task, is_terminal};
-use crate::agents::transition::Transition;
-use crate::agents::unreachable::UnreachableCause;
 
 /// How an agent goes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

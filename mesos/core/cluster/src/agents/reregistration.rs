@@ -7,14 +7,14 @@ use mesos_api::v1::{AgentId, AgentInfo};
 use mesos_registry::Operation;
 use mesos_resources::Resources;
 
+use crate::agents::registration::Refusal;
+use crate::agents::report::AgentReport;
+use crate::agents::transition::Transition;
 use crate::cluster::Cluster;
 use crate::connection::AgentPeer;
 use crate::pending::{Question, Write};
-use crate::agents::registration::Refusal;
-use crate::agents::report::AgentReport;
 use crate::step::Step;
 use crate::support::text;
-use crate::agents::transition::Transition;
 
 const GONE: &str = "Agent has been marked gone";
 

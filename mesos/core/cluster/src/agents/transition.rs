@@ -6,8 +6,8 @@ use std::time::Duration;
 use mesos_api::v1::AgentId;
 use stout::Time;
 
-use crate::options::RemovalRate;
 use crate::agents::unreachable::UnreachableCause;
+use crate::options::RemovalRate;
 
 /// A change of an agent that waits for an answer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

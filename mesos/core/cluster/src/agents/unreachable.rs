@@ -7,14 +7,14 @@ use mesos_registry::Operation;
 use stout::Time;
 
 use crate::agents::agent::AgentState;
+use crate::agents::removal::Departure;
+use crate::agents::transition::Transition;
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::input::Timer;
 use crate::pending::Write;
-use crate::agents::removal::Departure;
-use crate::tasks::status;
 use crate::step::Step;
-use crate::agents::transition::Transition;
+use crate::tasks::status;
 
 /// Why an agent is taken for unreachable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -15,8 +15,8 @@ use crate::bounds::Claim;
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::effect::ToAgent;
-use crate::step::Step;
 use crate::operations::storage::used_by;
+use crate::step::Step;
 use crate::support::wire::is_uuid;
 
 /// The checked content of the message.

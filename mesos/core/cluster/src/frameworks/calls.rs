@@ -14,8 +14,8 @@ use mesos_resources::validate;
 
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
-use crate::frameworks::disconnect::DISCONNECTED;
 use crate::effect::ToAgent;
+use crate::frameworks::disconnect::DISCONNECTED;
 use crate::frameworks::event::SchedulerEvent;
 use crate::step::{Step, time_info};
 

@@ -15,10 +15,10 @@ use stout::Time;
 use crate::accounting::Presence;
 use crate::capabilities::FrameworkCapabilities;
 use crate::connection::{ConnectionId, SchedulerPeer, Token};
-use crate::support::history::History;
-use crate::support::id_map::IdMap;
 use crate::offers::offer::{Offer, OfferNumber};
 use crate::options::Options;
+use crate::support::history::History;
+use crate::support::id_map::IdMap;
 use crate::tasks::task::Task;
 
 /// How a framework's scheduler is reached.

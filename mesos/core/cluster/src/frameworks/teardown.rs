@@ -11,8 +11,8 @@ use crate::cluster::Cluster;
 use crate::connection::SchedulerPeer;
 use crate::effect::{Effect, ToAgent};
 use crate::operator::observation::Observation;
-use crate::tasks::status;
 use crate::step::Step;
+use crate::tasks::status;
 
 impl Cluster {
     /// Ends a framework: its agents shut it down, its tasks are counted as killed, and it moves to the

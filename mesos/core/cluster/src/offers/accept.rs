@@ -10,14 +10,14 @@ use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{AgentId, FrameworkId, OperationState, TaskInfo, TaskState};
 use mesos_resources::{Resources, format, validate};
 
-use crate::offers::acceptance::{Acceptance, Planned, PlannedTask};
 use crate::cluster::Cluster;
-use crate::operations::feedback::Named;
+use crate::offers::acceptance::{Acceptance, Planned, PlannedTask};
 use crate::operations::conversion::questions_about;
-use crate::pending::Question;
-use crate::tasks::status::Made;
-use crate::step::Step;
+use crate::operations::feedback::Named;
 use crate::operations::storage::use_older_name;
+use crate::pending::Question;
+use crate::step::Step;
+use crate::tasks::status::Made;
 use crate::validation;
 use crate::validation::check::infer_health_check_type;
 

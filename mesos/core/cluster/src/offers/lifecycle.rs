@@ -8,12 +8,12 @@ use mesos_api::v1::allocator::InverseOfferStatus;
 use mesos_api::v1::{AgentId, Filters, FrameworkId, InverseOffer, OfferId, Unavailability};
 use mesos_resources::Resources;
 
+use crate::agents::registration::unavailability;
 use crate::cluster::Cluster;
 use crate::frameworks::event::SchedulerEvent;
 use crate::frameworks::framework::Framework;
 use crate::input::Timer;
 use crate::offers::offer::{Offer, OfferNumber};
-use crate::agents::registration::unavailability;
 use crate::snapshot::Snapshot;
 use crate::step::Step;
 

@@ -12,9 +12,9 @@ use mesos_api::v1::{
 };
 use mesos_resources::{Resources, conversions, format, operation_provider_id};
 
-use crate::offers::acceptance::Remaining;
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
+use crate::offers::acceptance::Remaining;
 use crate::operations::feedback::{Named, check_id};
 use crate::step::Step;
 use crate::validation;

@@ -8,12 +8,12 @@ use mesos_api::v1::{self, AgentId, FrameworkId, OperationId, OperationState, Ope
 use mesos_resources::{is_over, operation_provider_id};
 
 use crate::agents::agent::Agent;
+use crate::agents::removal::Departure;
 use crate::cluster::Cluster;
 use crate::connection::SchedulerPeer;
 use crate::effect::ToAgent;
 use crate::frameworks::event::SchedulerEvent;
 use crate::frameworks::framework::Framework;
-use crate::agents::removal::Departure;
 use crate::offers::shown_offer::show_resources;
 use crate::snapshot::Snapshot;
 use crate::step::Step;

@@ -8,9 +8,9 @@ use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{self, AgentId, OperationState};
 use mesos_resources::{Conversion, Resources, consumed, is_over};
 
-use crate::offers::acceptance::Remaining;
 use crate::bounds::Claim;
 use crate::cluster::Cluster;
+use crate::offers::acceptance::Remaining;
 use crate::operations::feedback::{Named, check_id};
 use crate::step::Step;
 use crate::validation;

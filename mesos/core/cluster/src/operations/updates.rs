@@ -6,9 +6,9 @@ use mesos_api::internal::UpdateOperationStatusMessage;
 use mesos_api::v1::{self, AgentId, FrameworkId, OperationStatus};
 use mesos_resources::is_over;
 
+use crate::agents::removal::Departure;
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
-use crate::agents::removal::Departure;
 use crate::step::Step;
 
 /// How many statuses of one operation are kept.

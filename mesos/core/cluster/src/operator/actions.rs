@@ -9,14 +9,14 @@ use mesos_api::v1::{AgentId, FrameworkId, MachineId, TaskState};
 use mesos_registry::Operation;
 use stout::Time;
 
+use crate::agents::removal::Departure;
+use crate::agents::transition::Transition;
 use crate::cluster::Cluster;
 use crate::connection::RequestId;
 use crate::effect::{Effect, OperatorError, ToAgent};
 use crate::input::OperatorAction;
 use crate::pending::{Question, Write};
-use crate::agents::removal::Departure;
 use crate::step::Step;
-use crate::agents::transition::Transition;
 use crate::validation;
 
 pub(crate) const NO_AGENT: &str = "No agent found with specified ID";

@@ -15,9 +15,9 @@ use crate::agents::agent::Agent;
 use crate::cluster::Cluster;
 use crate::connection::RequestId;
 use crate::effect::{OperatorError, ToAgent};
-use crate::support::id_map::IdSet;
 use crate::pending::Write;
 use crate::step::Step;
+use crate::support::id_map::IdSet;
 use crate::tasks::task::is_terminal;
 
 /// What an operator has said of an agent on which nothing new may run.

@@ -11,11 +11,11 @@ use mesos_api::v1::{AgentId, MachineId, MachineInfo, Unavailability};
 use mesos_registry::Operation;
 
 use crate::agents::agent::Machine;
+use crate::agents::removal::RemovalReason;
 use crate::cluster::Cluster;
 use crate::connection::RequestId;
 use crate::effect::{OperatorError, ToAgent};
 use crate::pending::Write;
-use crate::agents::removal::RemovalReason;
 use crate::snapshot::MachineState;
 use crate::step::Step;
 use crate::validation;

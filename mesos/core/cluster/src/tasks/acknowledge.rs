@@ -8,8 +8,8 @@ use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::effect::ToAgent;
 use crate::step::Step;
-use crate::tasks::task::{Delivery, Task, is_terminal};
 use crate::support::wire::is_uuid;
+use crate::tasks::task::{Delivery, Task, is_terminal};
 
 impl Cluster {
     pub(crate) fn acknowledge(&mut self, id: &FrameworkId, acknowledge: Acknowledge, cx: &mut Step<'_>) {

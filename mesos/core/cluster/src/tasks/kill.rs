@@ -8,9 +8,9 @@ use mesos_api::v1::{FrameworkId, TaskId, TaskState};
 use crate::accounting::take_entry;
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
+use crate::step::Step;
 use crate::support::id_map::IdSet;
 use crate::tasks::status::Made;
-use crate::step::Step;
 
 impl Cluster {
     pub(crate) fn kill(&mut self, id: &FrameworkId, kill: &Kill, cx: &mut Step<'_>) {

@@ -8,14 +8,14 @@ use mesos_api::v1::task_status::Reason;
 use mesos_api::v1::{ExecutorInfo, FrameworkId, Task as TaskProto, TaskGroupInfo, TaskInfo, TaskState, Uuid};
 use mesos_resources::{Conversion, Resources, format};
 
-use crate::offers::acceptance::{PlannedTask, Remaining};
 use crate::agents::agent::Agent;
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
+use crate::offers::acceptance::{PlannedTask, Remaining};
 use crate::step::Step;
+use crate::support::wire::pid_or_none;
 use crate::tasks::task::Task;
 use crate::validation;
-use crate::support::wire::pid_or_none;
 
 /// A task before its first news.
 pub(crate) fn task_proto(task: &TaskInfo, framework: &FrameworkId) -> TaskProto {

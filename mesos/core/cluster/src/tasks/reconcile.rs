@@ -16,8 +16,8 @@ use crate::frameworks::event::SchedulerEvent;
 use crate::frameworks::framework::Framework;
 use crate::input::{LeftToReconcile, Reconciliation, Timer};
 use crate::snapshot::Snapshot;
-use crate::tasks::status::{Made, unreachable_since, with_details};
 use crate::step::Step;
+use crate::tasks::status::{Made, unreachable_since, with_details};
 use crate::tasks::task::Task;
 
 const LATEST: &str = "Reconciliation: Latest task state";

@@ -9,8 +9,8 @@ use mesos_resources::validate;
 use stout::Version;
 
 use super::{Verdict, executor, id, within};
-use crate::tasks::task::Task;
 use crate::support::wire::is_uuid;
+use crate::tasks::task::Task;
 
 /// The oldest agents that may register.
 const VERSION_MIN: Version = Version::new(1, 0, 0);

@@ -455,32 +455,40 @@ fn check_drained(cluster: &Cluster) {
 }
 
 fn check_history(events: Vec<Event>) {
-        let mut history = History::new();
-        for event in events {
-            history.happen(event);
-            history.world.check();
-            history.digest();
-        }
-        // Let everything that waits happen.
-        history.world.answer_authorizer(history.allows);
-        history.world.registrar_works = true;
-        history.world.answer_registrar();
-        history.world.answer_authorizer(history.allows);
-        history.world.answer_registrar();
-        history.digest();
+    let mut history = History::new();
+    for event in events {
+        history.happen(event);
         history.world.check();
-        check_allocated(&history.world.cluster, &history.world.allocator);
-        check_drained(&history.world.cluster);
-        if !history.failed_over {
-            history.check_ends();
-        }
+        history.digest();
+    }
+    // Let everything that waits happen.
+    history.world.answer_authorizer(history.allows);
+    history.world.registrar_works = true;
+    history.world.answer_registrar();
+    history.world.answer_authorizer(history.allows);
+    history.world.answer_registrar();
+    history.digest();
+    history.world.check();
+    check_allocated(&history.world.cluster, &history.world.allocator);
+    check_drained(&history.world.cluster);
+    if !history.failed_over {
+        history.check_ends();
+    }
 }
 
 #[test]
 fn agent_that_registers_after_another_is_gone_can_be_drained() {
     use Event::*;
     let subscribe = Subscribe { aware: false, checkpoint: false };
-    check_history(vec![FailOver, Register, Gone(0), subscribe, FailOver, Register, Drain { agent: 0, gone: true }]);
+    check_history(vec![
+        FailOver,
+        Register,
+        Gone(0),
+        subscribe,
+        FailOver,
+        Register,
+        Drain { agent: 0, gone: true },
+    ]);
 }
 
 proptest! {

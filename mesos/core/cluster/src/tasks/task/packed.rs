@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
+use mesos_api::Message;
 use mesos_api::protobuf::{self, Value};
 use mesos_api::v1::resource::AllocationInfo;
 use mesos_api::v1::{self, AgentId, ExecutorId, FrameworkId, Resource, TaskId, TaskState};
 use mesos_resources::{Resources, format, validate};
-use prost::Message;
 
 use super::Task;
 
@@ -28,6 +28,7 @@ pub(super) struct Packed {
 
 impl Packed {
     pub(super) fn unpack(&self, resources: &Resources) -> v1::Task {
+        let mut rest = v1::Task::default();
         v1::Task {
             task_id: (*self.id).clone(),
             framework_id: (*self.framework).clone(),
@@ -37,7 +38,7 @@ impl Packed {
             resources: resources.to_protos(),
             status_update_state: self.status_update_state.map(|state| state as i32),
             // They were checked when they came. Text that is no UTF-8 costs a task what hangs on it.
-            ..v1::Task::decode(&*self.rest).unwrap_or_default()
+            ..rest.merge_slice(&self.rest).map(|()| rest).unwrap_or_default()
         }
     }
 }

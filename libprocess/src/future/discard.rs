@@ -1,0 +1,85 @@
+//! Discard requests and their hooks. Nothing here is generic over the future's value.
+
+use std::sync::Weak;
+
+use super::nesting;
+
+/// The state of a future's discard request.
+pub(super) enum Discard {
+    /// Not requested, and nobody asked to hear of it.
+    Silent,
+    Hook(Hook),
+    Hooks(Vec<Hook>),
+    /// To be followed by the end of the future: there is nothing that would have to stop first.
+    Ends,
+    Requested,
+}
+
+impl Discard {
+    /// Adds a hook, or returns it if a request was already made or would end the future by itself.
+    pub(super) fn add(&mut self, hook: Hook) -> Option<Hook> {
+        if matches!(self, Self::Ends | Self::Requested) {
+            return Some(hook);
+        }
+        *self = match std::mem::replace(self, Self::Silent) {
+            Self::Hook(first) => Self::Hooks(vec![first, hook]),
+            Self::Hooks(mut hooks) => {
+                hooks.push(hook);
+                Self::Hooks(hooks)
+            }
+            _ => Self::Hook(hook),
+        };
+        None
+    }
+
+    /// Removes the hooks of a future that ends without a request.
+    #[inline]
+    pub(super) fn take_hooks(&mut self) -> Option<Self> {
+        matches!(self, Self::Hook(_) | Self::Hooks(_)).then(|| std::mem::replace(self, Self::Silent))
+    }
+
+    /// Runs the hooks.
+    pub(super) fn pull(self) {
+        match self {
+            Self::Hook(hook) => hook.pull(),
+            Self::Hooks(hooks) => hooks.into_iter().for_each(Hook::pull),
+            Self::Silent | Self::Ends | Self::Requested => {}
+        }
+    }
+
+    /// Drops the hooks. Their destructors may panic or end other futures.
+    pub(super) fn dispose(self) {
+        nesting::run(move || drop(self));
+    }
+}
+
+/// What a discard request sets off.
+pub(super) enum Hook {
+    Call(Box<dyn FnOnce() + Send>),
+    Upstream(Upstream),
+}
+
+impl Hook {
+    pub(super) fn pull(self) {
+        match self {
+            Self::Call(call) => nesting::run(call),
+            Self::Upstream(upstream) => nesting::run(move || upstream.discard()),
+        }
+    }
+}
+
+/// A future to which discard requests are passed on.
+#[derive(Clone)]
+pub(crate) struct Upstream(pub(super) Weak<dyn RequestDiscard>);
+
+impl Upstream {
+    pub(crate) fn discard(&self) {
+        if let Some(shared) = self.0.upgrade() {
+            shared.request_discard();
+        }
+    }
+}
+
+pub(super) trait RequestDiscard: Send + Sync {
+    fn request_discard(&self);
+}
