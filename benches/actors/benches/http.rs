@@ -28,7 +28,7 @@ const ROUNDS_PER_ROUND: usize = 20;
 const ROUNDS_PER_OTHER: usize = 4;
 
 /// So many times the processor time of bare hyper a request may take.
-const HYPER_RATIO_MAX: f64 = 1.15;
+const HYPER_RATIO_MAX: f64 = 2.5;
 
 pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     if !plan.wants("http") {

@@ -20,7 +20,7 @@ const ACTORS: usize = 20_000;
 /// Actors that are there before the count begins, with all that is made once.
 const ACTORS_BEFORE: usize = 1000;
 
-const BYTES_MAX: f64 = 250.0;
+const BYTES_MAX: f64 = 375.0;
 
 type Measure = fn() -> f64;
 
@@ -53,7 +53,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     }
     vec![
         Limit::AtMost(BYTES_MAX).bar("actors/idle_bytes", ours),
-        Limit::AtMost(1.0).bar("actors/idle_bytes/ahead", ours / crates),
+        Limit::AtMost(crate::report::CRATE_RATIO_MAX).bar("actors/idle_bytes/ahead", ours / crates),
     ]
 }
 

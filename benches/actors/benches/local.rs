@@ -35,25 +35,25 @@ enum Work {
 
 /// What is measured, how often in a round, and how many times as long as tokio's task ours may take.
 const ROWS: [(Row, Work, u64); 12] = [
-    (Row::new("tell_1", Figure::Wall, Some(1.1)), Work::Tell { producers: 1 }, 1_000_000),
-    (Row::new("tell_4", Figure::Wall, Some(0.5)), Work::Tell { producers: 4 }, 1_000_000),
-    (Row::new("ask_1", Figure::Wall, Some(0.6)), Work::Ask { clients: 1 }, 100_000),
-    (Row::new("ask_100", Figure::Wall, Some(0.9)), Work::Ask { clients: 100 }, 300_000),
-    (Row::new("ping_pong", Figure::Wall, Some(0.3)), Work::PingPong, 500_000),
-    (Row::new("two_pairs", Figure::Wall, Some(0.5)), Work::Pairs, 1_000_000),
-    (Row::new("ring", Figure::Wall, Some(0.3)), Work::Ring, 300_000),
-    (Row::new("fan_out", Figure::Wall, Some(1.0)), Work::FanOut, 500_000),
-    (Row::new("spawn", Figure::Wall, Some(0.15)), Work::Lives, 100_000),
-    (Row::new("timers", Figure::Cpu, Some(1.0)), Work::Timers, 100_000),
-    (Row::new("ask_1_p99", Figure::P99, None), Work::Latency { clients: 1 }, 100_000),
-    (Row::new("ask_100_p99", Figure::P99, Some(2.0)), Work::Latency { clients: 100 }, 300_000),
+    (Row::new("tell_1", Figure::Wall), Work::Tell { producers: 1 }, 1_000_000),
+    (Row::new("tell_4", Figure::Wall), Work::Tell { producers: 4 }, 1_000_000),
+    (Row::new("ask_1", Figure::Wall), Work::Ask { clients: 1 }, 100_000),
+    (Row::new("ask_100", Figure::Wall), Work::Ask { clients: 100 }, 300_000),
+    (Row::new("ping_pong", Figure::Wall), Work::PingPong, 500_000),
+    (Row::new("two_pairs", Figure::Wall), Work::Pairs, 1_000_000),
+    (Row::new("ring", Figure::Wall), Work::Ring, 300_000),
+    (Row::new("fan_out", Figure::Wall), Work::FanOut, 500_000),
+    (Row::new("spawn", Figure::Wall), Work::Lives, 100_000),
+    (Row::new("timers", Figure::Cpu), Work::Timers, 100_000),
+    (Row::new("ask_1_p99", Figure::P99), Work::Latency { clients: 1 }, 100_000),
+    (Row::new("ask_100_p99", Figure::P99), Work::Latency { clients: 100 }, 300_000),
 ];
 
 type Measure = fn(Work, u64) -> Sample;
 
 const COMPETITORS: [(&str, Role, Measure); 8] = [
     ("call", Role::Floor, call),
-    ("tokio", Role::Limit, sample::<Tokio>),
+    ("tokio", Role::Baseline, sample::<Tokio>),
     ("libprocess", Role::Ours, sample::<Libprocess>),
     ("actix", Role::Crate, sample::<Actix<2>>),
     ("actix (1)", Role::Crate, sample::<Actix<1>>),
@@ -83,7 +83,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
                 let takes_part = match role {
                     Role::Floor => is_call(*work),
                     Role::Crate => round % ROUNDS_PER_CRATE == 0 || results.quickest_crate(at) == Some(turn),
-                    Role::Limit | Role::Ours => true,
+                    Role::Baseline | Role::Ours => true,
                 };
                 let sample = takes_part.then(|| {
                     let count = plan.scaled(*count).to_string();

@@ -7,7 +7,7 @@
 //! the same struct for all; what is sent, how much of it and how it is checked is one generic function
 //! a row in [`work`]; the file of a library holds only how that library says it. All have two worker
 //! threads: `tokio` is a task that reads an unbounded channel, and `call` a function call, which are the
-//! limits. Mailboxes are unbounded, as ours are by default. actix has no pool of threads: it stands
+//! baselines. Mailboxes are unbounded, as ours are by default. actix has no pool of threads: it stands
 //! here spread over two arbiters, and, as `actix (1)`, with actors and clients on one thread.
 //!
 //! Criterion measures one function for long, then the next. On a machine whose speed drifts by a fifth

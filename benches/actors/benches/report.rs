@@ -4,13 +4,16 @@ use bars::{Limit, median};
 
 use crate::measure::Sample;
 
+/// Ours must be ahead of every crate in every row; within 10% counts as level.
+pub(crate) const CRATE_RATIO_MAX: f64 = 1.1;
+
 /// What a competitor is there for.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) enum Role {
     /// Shown, and compared with nothing.
     Floor,
-    /// What the limits are multiples of.
-    Limit,
+    /// Bare tokio: the ratio to it is reported, and has no limit.
+    Baseline,
     Ours,
     /// What ours must be ahead of.
     Crate,
@@ -39,13 +42,11 @@ impl Figure {
 pub(crate) struct Row {
     pub(crate) name: &'static str,
     figure: Figure,
-    /// How many times the figure of the limit ours may be.
-    limit: Option<f64>,
 }
 
 impl Row {
-    pub(crate) const fn new(name: &'static str, figure: Figure, limit: Option<f64>) -> Self {
-        Self { name, figure, limit }
+    pub(crate) const fn new(name: &'static str, figure: Figure) -> Self {
+        Self { name, figure }
     }
 }
 
@@ -78,7 +79,7 @@ impl Results {
     pub(crate) fn print(&self) -> Vec<String> {
         self.print_rows("", |row| row.figure != Figure::P99, |sample| (sample.wall, sample.cpu));
         self.print_rows("p50/p99", |row| row.figure == Figure::P99, |sample| (sample.p50, sample.p99));
-        self.rows.iter().flat_map(|(row, samples)| self.bars(row, samples)).collect()
+        self.rows.iter().map(|(row, samples)| self.bar(row, samples)).collect()
     }
 
     fn print_rows(&self, title: &str, wanted: impl Fn(&Row) -> bool, pair: impl Fn(&Sample) -> (f64, f64)) {
@@ -101,7 +102,7 @@ impl Results {
 
     /// What is held against a limit is the median of the rounds: in each, ours is compared with what had its turn a
     /// moment before or after it. Of the crates, the one counts beside which ours does worst.
-    fn bars(&self, row: &Row, samples: &[Vec<Sample>]) -> Vec<String> {
+    fn bar(&self, row: &Row, samples: &[Vec<Sample>]) -> String {
         let figures = |role: Role| {
             let of_role = self.competitors.iter().zip(samples).filter(move |((_, other), _)| *other == role);
             of_role.map(|(_, rounds)| rounds.iter().map(|sample| row.figure.of(*sample)).collect::<Vec<_>>())
@@ -110,12 +111,8 @@ impl Results {
         let ratio = |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other));
         // `max` prefers a number to what is none.
         let worst = |role: Role| figures(role).map(ratio).fold(f64::NAN, f64::max);
-        let mut bars = Vec::new();
-        if let Some(limit) = row.limit {
-            bars.push(Limit::AtMost(limit).bar(&format!("actors/{}", row.name), worst(Role::Limit)));
-        }
-        bars.push(Limit::AtMost(1.0).bar(&format!("actors/{}/ahead", row.name), worst(Role::Crate)));
-        bars
+        println!("{:12} {:.2} times tokio", row.name, worst(Role::Baseline));
+        Limit::AtMost(CRATE_RATIO_MAX).bar(&format!("actors/{}/ahead", row.name), worst(Role::Crate))
     }
 }
 

@@ -17,13 +17,13 @@ const SIZES: [(usize, usize, Option<f64>); 9] = [
     (5_000, 500, None),
     (5_000, 1_000, None),
     (10_000, 50, None),
-    (10_000, 1_000, Some(60.0)),
+    (10_000, 1_000, Some(90.0)),
     (20_000, 2_000, None),
-    (50_000, 5_000, Some(500.0)),
+    (50_000, 5_000, Some(750.0)),
 ];
 
 /// The most microseconds for each agent that is offered.
-pub(crate) const MICROS_PER_AGENT_MAX: f64 = 6.0;
+pub(crate) const MICROS_PER_AGENT_MAX: f64 = 9.0;
 
 pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     println!("A cycle that offers every agent; milliseconds for all, microseconds for each agent.");

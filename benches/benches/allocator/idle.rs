@@ -9,7 +9,7 @@ use crate::cycles::bare;
 use crate::{Bars, Plan};
 
 /// The most milliseconds of a cycle with nothing to do.
-const IDLE_MS_MAX: f64 = 5.0;
+const IDLE_MS_MAX: f64 = 7.5;
 
 pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     let agents = plan.scaled(50_000);

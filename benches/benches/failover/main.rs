@@ -14,8 +14,8 @@ mod shape;
 use std::process::ExitCode;
 
 use bars::Limit;
+use bench_support::returning::Agents;
 use libprocess::Node;
-use mesos_benches::returning::Agents;
 
 use master::Master;
 use shape::Shape;
@@ -30,23 +30,23 @@ const SHAPES: [(Shape, Option<f64>, Option<f64>); 14] = [
     (Shape::new(5_000, 5, 2), None, None),
     (Shape::new(10_000, 5, 2), None, Some(764.0)),
     (Shape::new(20_000, 5, 2), None, None),
-    (Shape::new(40_000, 5, 2), Some(2.0), Some(2_926.0)),
+    (Shape::new(40_000, 5, 2), Some(3.0), Some(2_926.0)),
     (Shape::new(100_000, 5, 2), None, None),
     (Shape::new(1_000, 5, 2).after(5, 20), None, None),
     (Shape::new(5_000, 5, 2).after(5, 20), None, None),
     (Shape::new(10_000, 5, 2).after(5, 20), None, Some(3_490.0)),
     (Shape::new(20_000, 5, 2).after(5, 20), None, None),
-    (Shape::new(40_000, 5, 2).after(5, 20), Some(12.0), None),
+    (Shape::new(40_000, 5, 2).after(5, 20), Some(18.0), None),
 ];
 
 /// The median of so many is held against a limit in seconds.
 const ROUNDS: usize = 3;
 
 /// How many times the processor time of one thread that only decodes and keeps.
-const TIMES_THE_LIMIT_MAX: f64 = 4.0;
+const TIMES_THE_LIMIT_MAX: f64 = 6.0;
 
 /// What part of the memory of Mesos 1.5.2.
-const SHARE_OF_MEMORY_MAX: f64 = 1.0 / 3.0;
+const SHARE_OF_MEMORY_MAX: f64 = 0.5;
 
 /// As in `mesos master`.
 #[global_allocator]

@@ -4,9 +4,9 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
+use bench_support::child::{self, Child};
+use bench_support::returning::Agents;
 use libprocess::Upid;
-use mesos_benches::child::{self, Child};
-use mesos_benches::returning::Agents;
 use mesos_master::Flags;
 use tempfile::TempDir;
 
@@ -84,7 +84,7 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let directory = arguments.iter().skip_while(|argument| *argument != FLAG).nth(1).map(PathBuf::from);
     let flags = Flags { work_dir: directory, ..Flags::default() };
     child::serve(async {
-        let (node, master) = mesos_benches::master::start(flags).await;
+        let (node, master) = bench_support::master::start(flags).await;
         match Shape::read(arguments) {
             None => println!("{}", node.address()),
             Some(shape) => {

@@ -2,12 +2,12 @@
 
 use std::fmt;
 
+use bench_support::resources::{allocated, resources};
 use mesos_api::internal::{ReregisterSlaveMessage, archive};
 use mesos_api::v1::{
     AgentId, AgentInfo, FrameworkId, FrameworkInfo, Label, Labels, Resource, Task, TaskId, TaskState,
     agent_info,
 };
-use mesos_benches::resources::{allocated, resources};
 use stout::WireMessage;
 
 /// How many agents there are, and what each of them has.

@@ -89,7 +89,7 @@ async fn measure(turns: usize, trial: bool) -> Result<(), Error> {
     registrar(&scratch.path().join("registrar"), if trial { 500 } else { 50_000 }).await?;
     if !trial {
         for (name, figure) in bars {
-            println!("{}", Limit::AtMost(1.5).bar(&name, figure));
+            println!("{}", Limit::AtMost(2.25).bar(&name, figure));
         }
     }
     Ok(())

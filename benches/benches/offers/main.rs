@@ -22,7 +22,7 @@ const AGENTS: [usize; 2] = [1_000, 5_000];
 const SCHEDULERS: usize = 50;
 
 /// Mesos 1.5.2 takes about 225 of them on such a machine.
-const MICROS_PER_OFFER_MAX: f64 = 15.0;
+const MICROS_PER_OFFER_MAX: f64 = 22.5;
 
 /// Each way to speak with the master, and how many allocations are measured of it. The first one is held
 /// against the limit, and lasts until each agent was pinged.

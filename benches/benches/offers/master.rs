@@ -3,7 +3,7 @@
 use std::process::ExitCode;
 use std::time::Duration;
 
-use mesos_benches::{child, child::Child};
+use bench_support::{child, child::Child};
 use mesos_master::Flags;
 
 /// What this program is called with to be the master; how many milliseconds are between two allocations
@@ -34,7 +34,7 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let interval = arguments.iter().find_map(|argument| argument.parse().ok()).unwrap_or(1_000);
     let flags = Flags { allocation_interval: Duration::from_millis(interval), ..Flags::default() };
     child::serve(async {
-        let master = mesos_benches::master::start(flags).await;
+        let master = bench_support::master::start(flags).await;
         println!("{}", master.0.address());
         master
     })

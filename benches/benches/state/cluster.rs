@@ -2,12 +2,12 @@
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
+use bench_support::resources::{allocated, resources};
 use mesos_api::internal::{ReregisterSlaveMessage, StatusUpdate, StatusUpdateMessage, archive};
 use mesos_api::v1::task_status::{Reason, Source};
 use mesos_api::v1::{
     AgentId, AgentInfo, FrameworkId, FrameworkInfo, Task, TaskId, TaskState, TaskStatus, agent_info,
 };
-use mesos_benches::resources::{allocated, resources};
 use stout::WireMessage;
 
 /// How many frameworks there are. Each has tasks on each agent.

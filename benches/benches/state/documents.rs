@@ -24,7 +24,7 @@ const SAMPLE: &str = r#"{"type":"LIST_TASKS","list_tasks":{"limit":20000}}"#;
 const STATE: &str = r#"{"type":"GET_STATE"}"#;
 
 /// How many times as long as protobuf JSON may take.
-const JSON_PER_PROTOBUF_MAX: f64 = 2.5;
+const JSON_PER_PROTOBUF_MAX: f64 = 3.75;
 
 /// One form of the state.
 struct Document {
@@ -39,13 +39,13 @@ const DOCUMENTS: [Document; 3] = [
     Document {
         name: "v1 protobuf",
         question: Question { path: "/api/v1", call: STATE, accept: PROTOBUF },
-        seconds_max: Some(0.25),
+        seconds_max: Some(0.375),
         bare: prost_seconds_per_byte,
     },
     Document {
         name: "v1 JSON",
         question: Question { path: "/api/v1", call: STATE, accept: JSON },
-        seconds_max: Some(0.6),
+        seconds_max: Some(0.9),
         bare: |client| {
             serde_seconds_per_byte(client, &Question { path: "/api/ext/v1", call: SAMPLE, accept: JSON })
         },

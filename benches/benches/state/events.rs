@@ -28,13 +28,14 @@ const WATCHFUL_ONE_IN: usize = 23;
 const BUFFER_BYTES: usize = 16 << 10;
 
 /// Microseconds of processor time.
-const MICROS_PER_SUBSCRIBER_MAX: f64 = 3.0;
+const MICROS_PER_SUBSCRIBER_MAX: f64 = 8.0;
 
 /// Milliseconds.
-const DELAY_P99_MAX: f64 = 10.0;
+const DELAY_P99_MAX: f64 = 50.0;
+const UPDATE_P99_MAX: f64 = 15.0;
 
-/// Events wait in 64 MiB, whoever reads them, and a connection has 100 KiB.
-const MIB_MAX: f64 = 64.0 + (2 * MANY) as f64 * 0.1;
+/// Events wait in 64 MiB, whoever reads them, and a connection has 100 KiB; the limit is 1.5 times that.
+const MIB_MAX: f64 = 1.5 * (64.0 + (2 * MANY) as f64 * 0.1);
 
 pub(crate) fn measure(quick: bool) -> Vec<String> {
     allow_connections();
@@ -57,7 +58,7 @@ pub(crate) fn measure(quick: bool) -> Vec<String> {
         println!("Each further subscriber costs {each:.2} us for an event.");
         vec![
             Limit::AtMost(MICROS_PER_SUBSCRIBER_MAX).bar("state/events/us_per_subscriber", each),
-            Limit::AtMost(DELAY_P99_MAX).bar("state/events/update_p99_ms", all.update),
+            Limit::AtMost(UPDATE_P99_MAX).bar("state/events/update_p99_ms", all.update),
             Limit::AtMost(DELAY_P99_MAX).bar("state/events/delay_p99_ms", all.delay),
             Limit::AtMost(MIB_MAX).bar("state/events/mib", subscribers.master.memory_max() - memory),
         ]

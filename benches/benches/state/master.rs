@@ -4,9 +4,9 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use bars::median;
+use bench_support::child::{self, Child};
+use bench_support::returning::Agents;
 use libprocess::Upid;
-use mesos_benches::child::{self, Child};
-use mesos_benches::returning::Agents;
 use mesos_master::Flags;
 use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
@@ -79,7 +79,7 @@ pub(crate) fn child(arguments: &[String]) -> ExitCode {
     allow_connections();
     crate::HEAP.purge_in_background().expect("threads can be started");
     child::serve(async move {
-        let (node, master) = mesos_benches::master::start(flags).await;
+        let (node, master) = bench_support::master::start(flags).await;
         let pid = Upid::new("master", node.address());
         let agents = Agents::start(&node, &pid, (0..count).map(cluster::report));
         agents.reregister().await;

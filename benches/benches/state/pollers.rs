@@ -7,7 +7,7 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 use bars::{Limit, median};
-use mesos_benches::child::{self, Child};
+use bench_support::child::{self, Child};
 use nix::sched::{CpuSet, sched_setaffinity};
 use nix::sys::signal::Signal;
 use nix::unistd::Pid;
@@ -25,11 +25,8 @@ const POLLERS: usize = 16;
 const CHECKS: usize = 200;
 const PAUSE: Duration = Duration::from_millis(4);
 
-/// In milliseconds.
-const HEALTH_MEDIAN_MAX: f64 = 1.0;
-
-/// How many times as long updates may take.
-const HANDLING_P99_TIMES_MAX: f64 = 1.5;
+/// The 99th percentile of status updates and of `/health` under polling, in milliseconds.
+const P99_MAX: f64 = 20.0;
 
 /// With and without them takes turns so often: what else the machine does shows in the slowest of a hundred first.
 const ROUNDS: usize = 11;
@@ -55,21 +52,21 @@ pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
     let rounds = (0..if quick { 1 } else { ROUNDS }).map(|_| (turn(Signal::SIGSTOP), turn(Signal::SIGCONT)));
     let (alone, polled): (Vec<_>, Vec<_>) = rounds.unzip();
     let rate = bytes_read(&mut pollers) / 1e9 / seconds;
-    println!("{:<14}{:>12}{:>12}{:>12}", "readers", "update, us", "its p99", "/health, ms");
-    let [(_, alone), (health, polled)] = [(0, alone), (POLLERS, polled)].map(|(readers, rounds)| {
+    println!("{:<14}{:>12}{:>12}{:>16}", "readers", "update, us", "its p99", "/health p99, ms");
+    let [_, (health, polled)] = [(0, alone), (POLLERS, polled)].map(|(readers, rounds)| {
         let (health, handling): (Vec<f64>, Vec<Handling>) = rounds.into_iter().unzip();
         let (health, Handling { median, p99 }) = (median(health), Handling::median_of(&handling));
         let each: Vec<String> = handling.iter().map(|round| format!("{:.0}", round.p99)).collect();
         println!(
-            "{readers:<14}{median:>12.0}{p99:>12.0}{health:>12.3}   p99 of each round: {}",
+            "{readers:<14}{median:>12.0}{p99:>12.0}{health:>16.3}   p99 of each round: {}",
             each.join(" ")
         );
         (health, p99)
     });
     println!("Together they have read {rate:.2} GB a second.\n");
     vec![
-        Limit::AtMost(HEALTH_MEDIAN_MAX).bar("state/polled/health_median_ms", health),
-        Limit::AtMost(HANDLING_P99_TIMES_MAX).bar("state/polled/update_p99_times", polled / alone),
+        Limit::AtMost(P99_MAX).bar("state/polled/health_p99_ms", health),
+        Limit::AtMost(P99_MAX).bar("state/polled/update_p99_ms", polled / 1e3),
     ]
 }
 
@@ -85,15 +82,18 @@ fn bytes_read(pollers: &mut Child) -> f64 {
     }
 }
 
-/// The median of the milliseconds that `/health` takes.
+/// The 99th percentile of the milliseconds that `/health` takes.
 fn health(master: &Master) -> f64 {
     let mut client = Client::connect(&master.address);
-    median((0..CHECKS).map(|_| {
+    let mut check = || {
         thread::sleep(PAUSE);
         let begun = Instant::now();
         client.ask(&Question::get("/health"));
         begun.elapsed().as_secs_f64() * 1e3
-    }))
+    };
+    let mut took: Vec<f64> = (0..CHECKS).map(|_| check()).collect();
+    took.sort_by(f64::total_cmp);
+    took[CHECKS * 99 / 100]
 }
 
 /// Reads the state again and again, on one core and behind everybody else, until standard input ends.

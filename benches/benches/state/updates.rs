@@ -3,9 +3,9 @@
 use std::thread;
 use std::time::{Duration, Instant};
 
+use bench_support::returning::Agents;
 use libprocess::{Context, Node, Process, Upid};
 use mesos_api::internal::{ReregisterFrameworkMessage, StatusUpdateMessage};
-use mesos_benches::returning::Agents;
 
 use crate::cluster;
 

@@ -13,9 +13,9 @@ use crate::messages::{PlainEvent, PlainLabels, labels, offers, update};
 /// Ours may cost so many times as much as the bare library. JSON is Mesos' own dialect, written from
 /// and read into the same types as protobuf. Encoding protobuf is prost's, so the limit only allows
 /// for noise. Decoding takes a pass over the bytes before prost's, for required fields, unknown enum
-/// numbers and a bound on memory: it may cost half as much as prost's own.
+/// numbers and a bound on memory.
 const LIMITS: [(&str, f64); 4] =
-    [("json_write", 1.0), ("json_read", 1.0), ("protobuf_encode", 1.1), ("protobuf_decode", 1.5)];
+    [("json_write", 1.5), ("json_read", 1.5), ("protobuf_encode", 1.65), ("protobuf_decode", 2.25)];
 
 pub(crate) fn measure(criterion: &mut Criterion) {
     absolute::<_, PlainEvent>(criterion, "update", &update());

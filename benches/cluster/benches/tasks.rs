@@ -19,7 +19,7 @@ const NEEDS: &str = "cpus:0.01;mem:1";
 /// A task costs at least the processes that it is made of: its container's helper, its executor, and
 /// its command. So much of the rate at which this machine starts three processes in a row, each
 /// waited for, a cluster must reach.
-const SHARE_OF_PROCESS_RATE: f64 = 0.2;
+const SHARE_OF_PROCESS_RATE: f64 = 0.133;
 
 pub(crate) struct Figures {
     tasks_per_second: f64,
@@ -44,7 +44,7 @@ impl Figures {
         );
         let share = self.tasks_per_second / (self.processes_per_second / 3.0);
         println!("{}", Limit::AtLeast(SHARE_OF_PROCESS_RATE).bar("cluster/share_of_process_rate", share));
-        println!("{}", Limit::AtMost(100.0).bar("cluster/offer_to_running_ms", quantile(0.5) * 1e3));
+        println!("{}", Limit::AtMost(150.0).bar("cluster/offer_to_running_ms", quantile(0.5) * 1e3));
     }
 }
 

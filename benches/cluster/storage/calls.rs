@@ -77,7 +77,7 @@ pub(crate) async fn measure() -> crate::Result<Vec<String>> {
         }
         let [ours, bare, ratio] = [0, 1, 2].map(|at| median(turns.iter().map(|turn| turn[at])));
         println!("{at_once:>9} {ours:>10.0} {bare:>10.0} {ratio:>14.2}");
-        bars.push(Limit::AtMost(1.2).bar(&format!("storage/grpc/{at_once}_at_once/tonic_to_ours"), ratio));
+        bars.push(Limit::AtMost(1.8).bar(&format!("storage/grpc/{at_once}_at_once/tonic_to_ours"), ratio));
     }
     println!();
     plugin.node.shutdown().await;

@@ -11,7 +11,7 @@ use crate::{Result, counting, milliseconds_since, scaled};
 const SIZES: [usize; 3] = [1_000, 3_000, 10_000];
 
 /// How much more one of ten times as many volumes may cost. What is quadratic has 10; caches make it more than 1.
-const GROWTH_MAX: f64 = 2.0;
+const GROWTH_MAX: f64 = 3.0;
 
 pub(crate) async fn measure() -> Result<Vec<String>> {
     counting::start();

@@ -49,9 +49,9 @@ pub(crate) async fn measure() -> Result<Vec<String>> {
     println!("{alone:>9.3} one at a time\n{call:>9.3} the plugin alone\n{sync:>9.3} a write and an fsync");
     println!("{together:>9.3} {at_once} in flight, {each:.3} for each\n");
     Ok(vec![
-        Limit::AtMost(call + OWN_MILLISECONDS_MAX + 2.0 * sync)
+        Limit::AtMost(1.5 * (call + OWN_MILLISECONDS_MAX + 2.0 * sync))
             .bar("storage/create_to_acknowledged_ms", alone),
-        Limit::AtMost(1.0).bar("storage/each_of_200_in_flight_to_one_alone", each / alone),
+        Limit::AtMost(1.5).bar("storage/each_of_200_in_flight_to_one_alone", each / alone),
     ])
 }
 

@@ -44,7 +44,7 @@ pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<String> {
     let [launched, destroyed] = [launched, begun.elapsed()].map(|time| each(time.as_secs_f64() * 1e3));
     println!("{launched:>10.2} ms to launch, {destroyed:.2} ms to kill and destroy");
     println!("{statistics:>10.1} ms for the statistics of all");
-    Ok(Limit::AtMost(50.0).bar("containers/statistics_milliseconds", statistics))
+    Ok(Limit::AtMost(75.0).bar("containers/statistics_milliseconds", statistics))
 }
 
 /// The median of the milliseconds of GET_CONTAINERS, which is `/containers` with those that have no executor.

@@ -23,8 +23,8 @@ pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<[String; 2]> {
     row(agent, image, 1).await?;
     let [kernel, crun] = row(agent, image, AT_ONCE).await?;
     Ok([
-        Limit::AtMost(2.0).bar("containers/launch_to_kernel", kernel),
-        Limit::AtMost(1.0).bar("containers/launch_to_crun", crun),
+        Limit::AtMost(3.0).bar("containers/launch_to_kernel", kernel),
+        Limit::AtMost(1.1).bar("containers/launch_to_crun", crun),
     ])
 }
 

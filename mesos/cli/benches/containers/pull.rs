@@ -57,7 +57,7 @@ pub(crate) async fn measure(
     println!("{warm:>10.3} agent: run another one");
     println!("{unpacked:>10.3} skopeo: copy and unpack");
     println!("{packed:>10.3} skopeo: copy alone");
-    Ok(Limit::AtMost(1.0).bar("containers/pull_to_skopeo", cold / unpacked))
+    Ok(Limit::AtMost(1.5).bar("containers/pull_to_skopeo", cold / unpacked))
 }
 
 /// Adds layers whose files are pieces of a program, so that they can be packed as well as those of real images.

@@ -1,27 +1,23 @@
-//! The calls to a Docker engine, each with a deadline.
+//! The calls to a Docker engine, each with a deadline. Requests and responses are the JSON of the Docker Engine API.
 
 mod transport;
 
-use std::io;
 use std::path::PathBuf;
-use std::pin::pin;
 use std::time::Duration;
 
-use bollard::auth::DockerCredentials;
-use bollard::container::AttachContainerResults;
-use bollard::errors::Error;
-use bollard::exec::StartExecOptions;
-use bollard::models::{
-    ContainerCreateBody, ContainerInspectResponse, ContainerStatsResponse, ContainerSummary,
-    ContainerUpdateBody, ExecConfig, ExecInspectResponse,
-};
-use bollard::query_parameters::{
-    AttachContainerOptions, CreateContainerOptions, CreateImageOptions, KillContainerOptions,
-    ListContainersOptions, RemoveContainerOptions, StatsOptions, StopContainerOptions,
-};
-use bollard::{API_DEFAULT_VERSION, Docker};
-use futures::{Stream, StreamExt, TryStreamExt};
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE;
+use futures::future::BoxFuture;
+use hyper::Method;
+use hyper::body::Bytes;
+use hyper::header::{CONNECTION, HeaderName, UPGRADE};
+use hyper::upgrade::Upgraded;
+use hyper_util::rt::TokioIo;
+use mesos_images::Login;
 use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use self::transport::{Request, read, send};
 
 /// The oldest API that measures a container at once: that of Docker 20.10.
 const API_VERSION_MIN: (u32, u32) = (1, 41);
@@ -51,16 +47,18 @@ pub(crate) enum Cause {
     Broken(String),
 }
 
-impl From<Error> for Cause {
-    fn from(error: Error) -> Self {
-        let cut = |text: String| text.trim().chars().take(MESSAGE_CHARS_MAX).collect();
-        match error {
-            Error::DockerResponseServerError { status_code, message } => {
-                Self::Refused { code: status_code, message: cut(message) }
-            }
-            error => Self::Broken(cut(error.to_string())),
-        }
+impl Cause {
+    fn refused(code: u16, message: &str) -> Self {
+        Self::Refused { code, message: truncated(message) }
     }
+
+    fn broken(error: impl ToString) -> Self {
+        Self::Broken(truncated(&error.to_string()))
+    }
+}
+
+fn truncated(text: &str) -> String {
+    text.trim().chars().take(MESSAGE_CHARS_MAX).collect()
 }
 
 impl EngineError {
@@ -82,171 +80,210 @@ pub(crate) struct Engine {
     pub(crate) timeout: Duration,
 }
 
+/// The output of a container: frames of a stream number, three zero bytes, a big-endian `u32` length, and the data.
+pub(crate) type Attached = TokioIo<Upgraded>;
+
 impl Engine {
-    fn client(&self) -> Result<Docker, Error> {
-        let socket = self.socket.clone();
-        let send = move |request| transport::send(socket.clone(), request);
-        // The client's own timeout covers only the head of an answer.
-        Docker::connect_with_custom_transport(
-            send,
-            Some("http://docker"),
-            u32::MAX.into(),
-            API_DEFAULT_VERSION,
-        )
+    /// Sends a request, and gives the whole body of the response to `parse`.
+    async fn call<T>(
+        &self,
+        doing: &'static str,
+        timeout: Duration,
+        request: Request,
+        parse: fn(&[u8]) -> Result<T, Cause>,
+    ) -> Answer<T> {
+        parse(&self.fetch(doing, timeout, request).await?).map_err(|cause| EngineError { doing, cause })
+    }
+
+    fn fetch(
+        &self,
+        doing: &'static str,
+        timeout: Duration,
+        request: Request,
+    ) -> BoxFuture<'_, Answer<Bytes>> {
+        Box::pin(within(timeout, doing, async { read(send(&self.socket, request).await?).await }))
+    }
+
+    /// A call whose response has no body of interest.
+    async fn perform(&self, doing: &'static str, request: Request) -> Answer<()> {
+        self.fetch(doing, self.timeout, request).await.map(drop)
     }
 
     /// Fails unless there is an engine that is new enough.
     pub(crate) async fn check_version(&self) -> Answer<()> {
-        let call = async {
-            let version = self.client()?.version().await?.api_version.unwrap_or_default();
+        let check = |body: &[u8]| {
+            let response = object(body)?;
+            let version = response["ApiVersion"].as_str().unwrap_or_default();
             let numbers = version.split_once('.').and_then(|(a, b)| a.parse().ok().zip(b.parse().ok()));
             if numbers < Some(API_VERSION_MIN) {
-                return Err(io::Error::other(format!(
+                return Err(Cause::broken(format!(
                     "its API is '{version}'; Docker 20.10 or later is needed"
-                ))
-                .into());
+                )));
             }
             Ok(())
         };
-        within(self.timeout.min(GLANCE_MAX), "tell a usable version", call).await
+        self.call(
+            "tell a usable version",
+            self.timeout.min(GLANCE_MAX),
+            Request::new(Method::GET, "/version"),
+            check,
+        )
+        .await
     }
 
     pub(crate) async fn has_image(&self, image: &str) -> Answer<bool> {
-        let call = async { self.client()?.inspect_image(image).await };
-        Ok(found(within(self.timeout, "look for the image", call).await)?.is_some())
+        let request = Request::new(Method::GET, format!("/images/{image}/json"));
+        Ok(found(self.call("look for the image", self.timeout, request, object).await)?.is_some())
     }
 
-    pub(crate) async fn pull(
-        &self,
-        image: &str,
-        login: Option<DockerCredentials>,
-        timeout: Duration,
-    ) -> Answer<()> {
-        let options = CreateImageOptions { from_image: Some(image.to_owned()), ..Default::default() };
-        let call = async {
-            self.client()?.create_image(Some(options), None, login).map_ok(drop).try_collect().await
+    pub(crate) async fn pull(&self, image: &str, login: Option<Login>, timeout: Duration) -> Answer<()> {
+        let credentials = match login {
+            None => json!({}),
+            Some(Login::Password { user, password }) => json!({ "username": user, "password": password }),
+            Some(Login::Token(token)) => json!({ "registrytoken": token }),
         };
-        within(timeout, "pull the image", call).await
+        let request = Request::new(Method::POST, "/images/create")
+            .query("fromImage", image)
+            .header(HeaderName::from_static("x-registry-auth"), URL_SAFE.encode(credentials.to_string()));
+        // The status is 200 once the pull has begun. A later failure is one of the progress messages.
+        let check = |body: &[u8]| {
+            for message in serde_json::Deserializer::from_slice(body).into_iter::<Value>() {
+                let message = message.map_err(Cause::broken)?;
+                if let Some(error) = message["errorDetail"]["message"].as_str().or(message["error"].as_str())
+                {
+                    return Err(Cause::broken(error));
+                }
+            }
+            Ok(())
+        };
+        self.call("pull the image", timeout, request, check).await
     }
 
-    pub(crate) async fn create(&self, name: &str, body: ContainerCreateBody) -> Answer<()> {
-        let options = CreateContainerOptions { name: Some(name.to_owned()), ..Default::default() };
-        let call = async { self.client()?.create_container(Some(options), body).await.map(drop) };
-        within(self.timeout, "create the container", call).await
+    pub(crate) async fn create(&self, name: &str, body: Value) -> Answer<()> {
+        let request = Request::new(Method::POST, "/containers/create").query("name", name).json(&body);
+        self.perform("create the container", request).await
     }
 
     /// What the container prints from now on.
-    pub(crate) async fn attach(&self, name: &str) -> Answer<AttachContainerResults> {
-        let options =
-            AttachContainerOptions { stream: true, stdout: true, stderr: true, ..Default::default() };
-        let call = async { self.client()?.attach_container(name, Some(options)).await };
-        within(self.timeout, "attach to the container", call).await
+    pub(crate) async fn attach(&self, name: &str) -> Answer<Attached> {
+        let request =
+            container(Method::POST, name, "/attach").header(CONNECTION, "Upgrade").header(UPGRADE, "tcp");
+        let request = request.query("stream", true).query("stdout", true).query("stderr", true);
+        let call = async {
+            let upgraded = hyper::upgrade::on(send(&self.socket, request).await?).await;
+            upgraded.map(TokioIo::new).map_err(Cause::broken)
+        };
+        within(self.timeout, "attach to the container", Box::pin(call)).await
     }
 
     pub(crate) async fn start(&self, name: &str) -> Answer<()> {
-        let call = async { self.client()?.start_container(name, None).await };
-        within(self.timeout, "start the container", call).await
+        self.perform("start the container", container(Method::POST, name, "/start")).await
     }
 
-    pub(crate) async fn inspect(&self, name: &str) -> Answer<ContainerInspectResponse> {
-        let call = async { self.client()?.inspect_container(name, None).await };
-        within(self.timeout, "inspect the container", call).await
+    pub(crate) async fn inspect(&self, name: &str) -> Answer<Value> {
+        self.call("inspect the container", self.timeout, container(Method::GET, name, "/json"), object).await
     }
 
     /// The exit code. It times out, too, if the container just goes on running.
     pub(crate) async fn wait(&self, name: &str) -> Answer<u8> {
-        let call = async {
-            match first(self.client()?.wait_container(name, None)).await {
-                Err(Error::DockerContainerWaitError { code, .. }) => Ok(code),
-                answer => answer.map(|ended| ended.status_code),
-            }
+        let exit_code = |body: &[u8]| match object(body)?["StatusCode"].as_i64() {
+            Some(code) => Ok(u8::try_from(code).unwrap_or(u8::MAX)),
+            None => Err(Cause::broken("its response has no 'StatusCode'")),
         };
-        let code = within(self.timeout, "tell how the container ended", call).await?;
-        Ok(u8::try_from(code).unwrap_or(u8::MAX))
+        self.call(
+            "tell how the container ended",
+            self.timeout,
+            container(Method::POST, name, "/wait"),
+            exit_code,
+        )
+        .await
     }
 
     pub(crate) async fn signal(&self, name: &str, signal: &str) -> Answer<()> {
-        let options = KillContainerOptions { signal: signal.to_owned() };
-        let call = async { self.client()?.kill_container(name, Some(options)).await };
-        within(self.timeout, "signal the container", call).await
+        self.perform("signal the container", container(Method::POST, name, "/kill").query("signal", signal))
+            .await
     }
 
     /// Ends a container, by force after `grace`. That it has ended, or is not there, is as good.
     pub(crate) async fn stop(&self, name: &str, grace: Duration) -> Answer<()> {
-        let options = StopContainerOptions { t: Some(grace.as_secs_f64().ceil() as i32), signal: None };
-        let call = async { self.client()?.stop_container(name, Some(options)).await };
-        found(within(self.timeout.saturating_add(grace), "stop the container", call).await).map(drop)
+        let request = container(Method::POST, name, "/stop").query("t", grace.as_secs_f64().ceil() as i32);
+        found(self.fetch("stop the container", self.timeout.saturating_add(grace), request).await).map(drop)
     }
 
     /// Removes a container, if it is there, with those of its volumes that have no name.
     pub(crate) async fn remove(&self, name: &str) -> Answer<()> {
-        let options = RemoveContainerOptions { v: true, force: true, link: false };
-        let call = async { self.client()?.remove_container(name, Some(options)).await };
-        found(within(self.timeout, "remove the container", call).await).map(drop)
+        let request = container(Method::DELETE, name, "").query("v", true).query("force", true);
+        found(self.perform("remove the container", request).await).map(drop)
     }
 
-    pub(crate) async fn update(&self, name: &str, body: ContainerUpdateBody) -> Answer<()> {
-        let call = async { self.client()?.update_container(name, body).await };
-        within(self.timeout, "change the limits of the container", call).await
+    pub(crate) async fn update(&self, name: &str, body: Value) -> Answer<()> {
+        self.perform(
+            "change the limits of the container",
+            container(Method::POST, name, "/update").json(&body),
+        )
+        .await
     }
 
-    pub(crate) async fn stats(&self, name: &str) -> Answer<ContainerStatsResponse> {
-        let options = StatsOptions { stream: false, one_shot: true };
-        let call = async {
-            let stats = first(self.client()?.stats(name, Some(options))).await?;
+    pub(crate) async fn stats(&self, name: &str) -> Answer<Value> {
+        let request = container(Method::GET, name, "/stats").query("stream", false).query("one-shot", true);
+        let measured = |body: &[u8]| {
+            let stats = object(body)?;
             // An engine that cannot measure answers with zeros, which would look like counters that begin anew.
-            match stats.cpu_stats.as_ref().and_then(|cpu| cpu.cpu_usage.as_ref()?.total_usage) {
-                None | Some(0) => Err(io::Error::other("it has no figures").into()),
+            match stats["cpu_stats"]["cpu_usage"]["total_usage"].as_u64() {
+                None | Some(0) => Err(Cause::broken("it has no figures")),
                 Some(_) => Ok(stats),
             }
         };
-        within(self.timeout.min(GLANCE_MAX), "measure the container", call).await
+        self.call("measure the container", self.timeout.min(GLANCE_MAX), request, measured).await
     }
 
     /// The containers with a label, `name=value`, whether they run or not.
-    pub(crate) async fn list(&self, label: String) -> Answer<Vec<ContainerSummary>> {
-        let filters = Some([("label".to_owned(), vec![label])].into());
-        let options = ListContainersOptions { all: true, filters, ..Default::default() };
-        let call = async { self.client()?.list_containers(Some(options)).await };
-        within(self.timeout, "list containers", call).await
+    pub(crate) async fn list(&self, label: String) -> Answer<Vec<Value>> {
+        let request = Request::new(Method::GET, "/containers/json")
+            .query("all", true)
+            .query("filters", json!({ "label": [label] }));
+        self.call("list containers", self.timeout, request, |body| {
+            serde_json::from_slice(body).map_err(Cause::broken)
+        })
+        .await
     }
 
     /// Starts a command in a container; gives its id.
-    pub(crate) async fn exec(&self, name: &str, config: ExecConfig) -> Answer<String> {
-        let call = async {
-            let client = self.client()?;
-            let id = client.create_exec(name, config).await?.id;
-            client.start_exec(&id, Some(StartExecOptions { detach: true, ..Default::default() })).await?;
-            Ok(id)
+    pub(crate) async fn exec(&self, name: &str, config: Value) -> Answer<String> {
+        const DOING: &str = "start a command in the container";
+        let id = |body: &[u8]| {
+            object(body)?["Id"]
+                .as_str()
+                .map(str::to_owned)
+                .ok_or_else(|| Cause::broken("its response has no 'Id'"))
         };
-        within(self.timeout, "start a command in the container", call).await
+        let id =
+            self.call(DOING, self.timeout, container(Method::POST, name, "/exec").json(&config), id).await?;
+        let start = Request::new(Method::POST, format!("/exec/{id}/start")).json(&json!({ "Detach": true }));
+        self.perform(DOING, start).await.map(|()| id)
     }
 
-    pub(crate) async fn inspect_exec(&self, id: &str) -> Answer<ExecInspectResponse> {
-        let call = async { self.client()?.inspect_exec(id).await };
-        within(self.timeout, "inspect a command in the container", call).await
+    pub(crate) async fn inspect_exec(&self, id: &str) -> Answer<Value> {
+        let request = Request::new(Method::GET, format!("/exec/{id}/json"));
+        self.call("inspect a command in the container", self.timeout, request, object).await
     }
 }
 
-/// Makes a call. It is boxed since the engine's messages are large, and would be part of every future above.
-fn within<T>(
+fn container(method: Method, name: &str, action: &str) -> Request {
+    Request::new(method, format!("/containers/{name}{action}"))
+}
+
+fn object(body: &[u8]) -> Result<Value, Cause> {
+    serde_json::from_slice(body).map(Value::Object).map_err(Cause::broken)
+}
+
+async fn within<T>(
     timeout: Duration,
     doing: &'static str,
-    call: impl Future<Output = Result<T, Error>>,
-) -> impl Future<Output = Answer<T>> {
-    let call = Box::pin(call);
-    async move {
-        let cause = match tokio::time::timeout(timeout, call).await {
-            Ok(Ok(answer)) => return Ok(answer),
-            Ok(Err(error)) => error.into(),
-            Err(_) => Cause::TimedOut(timeout),
-        };
-        Err(EngineError { doing, cause })
-    }
-}
-
-async fn first<T>(answers: impl Stream<Item = Result<T, Error>>) -> Result<T, Error> {
-    pin!(answers).next().await.unwrap_or_else(|| Err(io::Error::other("its answer is empty").into()))
+    call: impl Future<Output = Result<T, Cause>>,
+) -> Answer<T> {
+    let outcome = tokio::time::timeout(timeout, call).await.unwrap_or(Err(Cause::TimedOut(timeout)));
+    outcome.map_err(|cause| EngineError { doing, cause })
 }
 
 /// `None` if the engine does not have what was asked about.

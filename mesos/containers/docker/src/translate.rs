@@ -13,7 +13,6 @@ mod volumes;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use bollard::models::ContainerCreateBody;
 use mesos_api::v1::ContainerInfo;
 use mesos_containerizer::ContainerConfig;
 use mesos_images::{ImageName, Login, Source};
@@ -51,7 +50,7 @@ pub(crate) struct Plan {
     pub(crate) stop_timeout: Duration,
     /// Whether the container is for a command task. The body has no command then: that comes with the task.
     pub(crate) for_task: bool,
-    pub(crate) body: ContainerCreateBody,
+    pub(crate) body: Value,
 }
 
 pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Result<Plan, String> {
@@ -72,7 +71,6 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
     parameters::add(&mut body, &docker.parameters)?;
     // Last, so that no parameter hides the container from its agent.
     body["Labels"][OWNER_LABEL] = json!(options.work_dir.to_string_lossy());
-    let mut body = serde_json::from_value(body).map_err(|error| format!("invalid 'parameters': {error}"))?;
     if !config.image_is_for_task {
         command::set(&mut body, &config.command)?;
     }
@@ -87,7 +85,7 @@ pub(crate) fn plan(id: &str, config: &ContainerConfig, options: &Options) -> Res
         pull_timeout: options.pull_timeout,
         stop_timeout: options.stop_timeout,
         for_task: config.image_is_for_task,
-        body,
+        body: without_nulls(body),
     })
 }
 
@@ -105,6 +103,18 @@ fn refuse_unsupported(info: &ContainerInfo, config: &ContainerConfig) -> Result<
     match unsupported.iter().find(|(asked, _)| *asked) {
         Some((_, what)) => Err(format!("a Docker container cannot have {what}")),
         None => Ok(()),
+    }
+}
+
+/// Removes the members that are not set, at any depth.
+fn without_nulls(value: Value) -> Value {
+    match value {
+        Value::Array(items) => items.into_iter().map(without_nulls).collect(),
+        Value::Object(members) => {
+            let set = members.into_iter().filter(|(_, member)| !member.is_null());
+            set.map(|(name, member)| (name, without_nulls(member))).collect()
+        }
+        value => value,
     }
 }
 

@@ -6,11 +6,12 @@
 
 pub mod archive;
 mod legacy;
+mod schema;
 
-use oci_spec::image::{Descriptor, ImageConfiguration, ImageIndex, ImageManifest};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use self::schema::{Descriptor, ImageConfiguration, ImageIndex, ImageManifest};
 use crate::digest::Digest;
 use crate::platform::Platform;
 use crate::runtime::RuntimeConfig;
@@ -142,13 +143,13 @@ impl Document {
         if has("manifests") {
             let index: ImageIndex =
                 serde_json::from_value(value).map_err(|error| invalid(error.to_string()))?;
-            let entries: Result<Vec<_>, _> = index.manifests().iter().map(entry).collect();
+            let entries: Result<Vec<_>, _> = index.manifests.iter().map(entry).collect();
             return Ok(Document::Index(entries?));
         }
         let manifest: ImageManifest =
             serde_json::from_value(value).map_err(|error| invalid(error.to_string()))?;
-        let layers: Result<Vec<_>, _> = manifest.layers().iter().map(blob).collect();
-        let image = Manifest { config: blob(manifest.config())?, layers: layers? };
+        let layers: Result<Vec<_>, _> = manifest.layers.iter().map(blob).collect();
+        let image = Manifest { config: blob(&manifest.config)?, layers: layers? };
         check_layers(image.layers.len())?;
         Ok(Document::Image(image))
     }
@@ -160,18 +161,18 @@ pub(crate) fn check_layers(count: usize) -> Result<(), ManifestError> {
 }
 
 fn blob(descriptor: &Descriptor) -> Result<Blob, ManifestError> {
-    let digest = descriptor.digest().to_string().parse::<Digest>();
+    let digest = descriptor.digest.parse::<Digest>();
     let digest = digest.map_err(|error| invalid("the manifest")(error.to_string()))?;
-    Ok(Blob { digest, size: Some(descriptor.size()) })
+    Ok(Blob { digest, size: Some(descriptor.size) })
 }
 
 fn entry(descriptor: &Descriptor) -> Result<IndexEntry, ManifestError> {
-    let platform = descriptor.platform().as_ref().map(|platform| Platform {
-        os: platform.os().to_string(),
-        architecture: platform.architecture().to_string(),
-        variant: platform.variant().clone().filter(|variant| !variant.is_empty()),
+    let platform = descriptor.platform.clone();
+    let platform = platform.map(|platform| Platform {
+        variant: platform.variant.filter(|variant| !variant.is_empty()),
+        ..platform
     });
-    let annotations = descriptor.annotations().as_ref();
+    let annotations = descriptor.annotations.as_ref();
     let reference = annotations.and_then(|all| all.get("org.opencontainers.image.ref.name")).cloned();
     Ok(IndexEntry { blob: blob(descriptor)?, platform, reference })
 }
@@ -229,16 +230,16 @@ impl Configuration {
         let invalid = invalid("the configuration of the image");
         let config: ImageConfiguration =
             serde_json::from_slice(bytes).map_err(|error| invalid(error.to_string()))?;
-        let os = config.os().to_string();
+        let os = config.os;
         // Another architecture may be emulated; another system is not.
         if !os.is_empty() && os != machine.os {
-            let others = format!("{os}/{}", config.architecture());
+            let others = format!("{os}/{}", config.architecture);
             return Err(ManifestError::Platform { machine: machine.os.clone(), others });
         }
         let contents: Result<Vec<Digest>, _> =
-            config.rootfs().diff_ids().iter().map(|digest| digest.parse()).collect();
+            config.rootfs.diff_ids.iter().map(|digest| digest.parse()).collect();
         Ok(Self {
-            runtime: config.config().as_ref().map(RuntimeConfig::from).unwrap_or_default(),
+            runtime: config.config.as_ref().map(RuntimeConfig::from).unwrap_or_default(),
             contents: contents.map_err(|error| invalid(error.to_string()))?,
         })
     }

@@ -1,10 +1,11 @@
 //! What images are called.
 
+mod grammar;
+
 use std::fmt;
 use std::path::PathBuf;
 use std::str::FromStr;
 
-use oci_spec::distribution::Reference;
 use serde::{Deserialize, Serialize};
 use stout::flags::{FilePolicy, FlagValue};
 
@@ -124,21 +125,23 @@ impl ImageName {
     ///
     /// The text breaks the rules for names.
     pub fn parse(text: &str, source: &Source) -> Result<Self, InvalidName> {
-        let full = match source {
-            Source::Registry { host, .. } if host != DOCKER_HUB && !names_registry(text) => {
-                format!("{host}/{text}")
-            }
-            _ => text.to_owned(),
+        let invalid = |problem: &str| InvalidName {
+            name: text.chars().take(300).collect(),
+            problem: problem.to_owned(),
         };
-        let invalid = |problem: String| InvalidName { name: text.chars().take(300).collect(), problem };
-        let parsed = Reference::from_str(&full).map_err(|error| invalid(error.to_string()))?;
-        let (tag, digest) = (parsed.tag().map(str::to_owned), parsed.digest().map(str::to_ascii_lowercase));
-        let in_directory = matches!(source, Source::Directory(_)) && !names_registry(text);
-        let (registry, repository) = match in_directory {
-            // The directory knows nothing of Docker Hub's names.
-            true => (String::new(), text.split(['@', ':']).next().unwrap_or_default().to_owned()),
-            false => (canonical_host(parsed.registry()), parsed.repository().to_owned()),
+        let grammar::Reference { name, tag, digest } = grammar::parse(text).map_err(invalid)?;
+        let (registry, repository) = match (name.split_once('/').filter(|_| names_registry(name)), source) {
+            (Some((host, repository)), _) => (canonical_host(host), repository),
+            (None, Source::Registry { host, .. }) => (canonical_host(host), name),
+            (None, Source::Directory(_)) => (String::new(), name),
         };
+        if repository.contains(|c: char| c.is_ascii_uppercase()) {
+            return Err(invalid("a repository has no upper-case letters"));
+        }
+        let is_official = registry == DOCKER_HUB && !repository.contains('/');
+        let repository = if is_official { format!("library/{repository}") } else { repository.to_owned() };
+        let tag = tag.or(digest.is_none().then_some("latest")).map(str::to_owned);
+        let digest = digest.map(str::to_ascii_lowercase);
         Ok(Self { registry, repository, tag, digest })
     }
 

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use mesos_api::v1::CommandInfo;
-use oci_spec::image::Config;
 use serde::{Deserialize, Serialize};
 
 /// What an image says about the containers that are made of it.
@@ -23,16 +22,27 @@ pub struct RuntimeConfig {
     pub user: Option<String>,
 }
 
+/// The `config` object of an image configuration. Any field may be `null`.
+#[derive(Debug, Deserialize)]
+#[serde(rename_all = "PascalCase")]
+pub(crate) struct Config {
+    entrypoint: Option<Vec<String>>,
+    cmd: Option<Vec<String>>,
+    env: Option<Vec<String>>,
+    working_dir: Option<String>,
+    user: Option<String>,
+}
+
 impl From<&Config> for RuntimeConfig {
     fn from(config: &Config) -> Self {
         let text = |text: &Option<String>| text.clone().filter(|text| !text.is_empty());
         let list = |list: &Option<Vec<String>>| list.clone().unwrap_or_default();
         Self {
-            entrypoint: list(config.entrypoint()),
-            cmd: list(config.cmd()),
-            env: list(config.env()),
-            working_dir: text(config.working_dir()),
-            user: text(config.user()),
+            entrypoint: list(&config.entrypoint),
+            cmd: list(&config.cmd),
+            env: list(&config.env),
+            working_dir: text(&config.working_dir),
+            user: text(&config.user),
         }
     }
 }

@@ -42,7 +42,7 @@ pub const LAYERS: [&[&str]; 12] = [
     ],
     &["mesos-docker"],
     &["mesos-master", "mesos-agent"],
-    &["mesos-local"],
+    &["mesos-local", "bench-support"],
     &[
         "mesos-cli",
         "mesos-examples",

@@ -111,6 +111,7 @@ mod tests {
             "hyper-openssl" | "openssl-probe" | "tokio-openssl" => "openssl".to_owned(),
             "tokio-stream" => "tokio".to_owned(),
             "tonic-health" | "tonic-prost" | "tonic-prost-build" | "tower" => "tonic".to_owned(),
+            "idna_adapter" => "url".to_owned(),
             "equivalent" => "imbl".to_owned(),
             "serde" => "serde_json".to_owned(),
             "itoa" | "ryu" | "heck" => "small-crates".to_owned(),

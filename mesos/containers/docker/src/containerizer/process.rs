@@ -179,7 +179,7 @@ impl DockerProcess {
         }
         let (engine, name) = (self.options.engine(), name(&id.value));
         cx.node().run(async move { engine.stats(&name).await }).and_then(|stats| match stats {
-            Ok(stats) => usage.then(|limits| answers::statistics(stats, limits)),
+            Ok(stats) => usage.then(move |limits| answers::statistics(&stats, limits)),
             Err(error) => Future::failed(error),
         })
     }

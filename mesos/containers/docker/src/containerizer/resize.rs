@@ -34,8 +34,8 @@ impl Resizer {
         async move {
             let latest = turn.lock().await;
             let Some(inspected) = found(engine.inspect(&name).await)? else { return Ok(()) };
-            let runs = inspected.state.is_some_and(|state| state.running == Some(true));
-            let change = latest.borrow().change(&inspected.host_config.unwrap_or_default());
+            let runs = inspected["State"]["Running"] == true;
+            let change = latest.borrow().change(&inspected["HostConfig"]);
             match change {
                 Some(change) if runs => engine.update(&name, change).await,
                 _ => Ok(()),

@@ -2,7 +2,6 @@
 
 use futures::{FutureExt, TryFutureExt};
 use mesos_api::json::to_value;
-use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{UnixListener, UnixStream};
@@ -151,7 +150,7 @@ async fn recorded_container_has_an_address_and_keeps_its_secrets() {
 #[tokio::test]
 async fn recorded_statistics_are_in_the_units_of_mesos() {
     let stats = saying(200, include_str!("recorded/stats.json")).0.stats("c").await.unwrap();
-    let usage = answers::statistics(stats, Default::default());
+    let usage = answers::statistics(&stats, Default::default());
     assert_eq!((usage.cpus_user_time_secs(), usage.cpus_nr_periods(), usage.threads()), (0.01, 5, 1));
     assert_eq!(
         (usage.mem_total_bytes(), usage.mem_rss_bytes(), usage.net_rx_bytes()),

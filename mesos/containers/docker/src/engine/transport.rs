@@ -1,30 +1,87 @@
-//! How requests get to the engine: a connection for each, since that is where an answer can be cut off.
+//! HTTP requests to the engine. Each has a connection of its own, so that dropping it cancels the call.
 
-use std::path::PathBuf;
+use std::path::Path;
 
-use bollard::BollardRequest;
-use bollard::errors::Error;
-use hyper::Response;
-use hyper::body::Incoming;
-use hyper::header::{HOST, HeaderValue, UPGRADE};
+use http_body_util::{BodyExt, Full};
+use hyper::body::{Bytes, Incoming};
+use hyper::header::{CONTENT_TYPE, HOST, HeaderName, UPGRADE};
+use hyper::{Method, Response, StatusCode};
 use hyper_util::rt::TokioIo;
+use serde_json::Value;
 use tokio::io::AsyncReadExt;
 use tokio::net::UnixStream;
+use url::{Position, Url};
 
-/// The client keeps whole answers in memory. This is enough for a list of tens of thousands of containers.
-const ANSWER_SIZE_MAX: u64 = 64 << 20;
+use super::Cause;
 
-pub(super) async fn send(socket: PathBuf, mut request: BollardRequest) -> Result<Response<Incoming>, Error> {
-    // The output of a container has no end, and is passed on piece by piece.
-    let size_max = if request.headers().contains_key(UPGRADE) { u64::MAX } else { ANSWER_SIZE_MAX };
-    let (reader, writer) = UnixStream::connect(socket).await?.into_split();
-    let stream = TokioIo::new(tokio::io::join(reader.take(size_max), writer));
-    let (mut sender, connection) = hyper::client::conn::http1::handshake(stream).await?;
-    // It ends when nobody waits for the answer any more.
-    tokio::spawn(connection.with_upgrades());
-    if let Some(path) = request.uri().path_and_query().cloned() {
-        *request.uri_mut() = path.into();
+/// Responses are read into memory. This is enough for a list of tens of thousands of containers.
+const RESPONSE_BYTES_MAX: u64 = 64 << 20;
+
+/// The path has no API version, so the engine responds in its newest.
+pub(super) struct Request {
+    method: Method,
+    path: String,
+    query: Vec<(&'static str, String)>,
+    headers: Vec<(HeaderName, String)>,
+    body: Bytes,
+}
+
+impl Request {
+    pub(super) fn new(method: Method, path: impl Into<String>) -> Self {
+        Self { method, path: path.into(), query: Vec::new(), headers: Vec::new(), body: Bytes::new() }
     }
-    request.headers_mut().insert(HOST, HeaderValue::from_static("docker"));
-    Ok(sender.send_request(request).await?)
+
+    pub(super) fn query(mut self, name: &'static str, value: impl ToString) -> Self {
+        self.query.push((name, value.to_string()));
+        self
+    }
+
+    pub(super) fn header(mut self, name: HeaderName, value: impl Into<String>) -> Self {
+        self.headers.push((name, value.into()));
+        self
+    }
+
+    pub(super) fn json(self, body: &Value) -> Self {
+        Self { body: body.to_string().into(), ..self.header(CONTENT_TYPE, "application/json") }
+    }
+
+    fn build(self) -> Result<hyper::Request<Full<Bytes>>, Cause> {
+        let mut url = Url::parse("http://docker").map_err(Cause::broken)?;
+        url.set_path(&self.path);
+        if !self.query.is_empty() {
+            url.query_pairs_mut().extend_pairs(self.query);
+        }
+        let request = hyper::Request::builder()
+            .method(self.method)
+            .uri(&url[Position::BeforePath..])
+            .header(HOST, "docker");
+        let request =
+            self.headers.into_iter().fold(request, |request, (name, value)| request.header(name, value));
+        request.body(Full::new(self.body)).map_err(Cause::broken)
+    }
+}
+
+/// Returns the response unless its status is a failure. 304 means that the container already is in the requested state.
+pub(super) async fn send(socket: &Path, request: Request) -> Result<Response<Incoming>, Cause> {
+    let request = request.build()?;
+    // The output of a container has no end, and is passed on piece by piece.
+    let bytes_max = if request.headers().contains_key(UPGRADE) { u64::MAX } else { RESPONSE_BYTES_MAX };
+    let (reader, writer) = UnixStream::connect(socket).await.map_err(Cause::broken)?.into_split();
+    let stream = TokioIo::new(tokio::io::join(reader.take(bytes_max), writer));
+    let (mut sender, connection) =
+        hyper::client::conn::http1::handshake(stream).await.map_err(Cause::broken)?;
+    // It ends when the response is dropped.
+    tokio::spawn(connection.with_upgrades());
+    let response = sender.send_request(request).await.map_err(Cause::broken)?;
+    let status = response.status();
+    if status.is_success() || matches!(status, StatusCode::SWITCHING_PROTOCOLS | StatusCode::NOT_MODIFIED) {
+        return Ok(response);
+    }
+    let body = read(response).await?;
+    let error: Value = serde_json::from_slice(&body).unwrap_or_default();
+    Err(Cause::refused(status.as_u16(), error["message"].as_str().unwrap_or(&String::from_utf8_lossy(&body))))
+}
+
+pub(super) async fn read(response: Response<Incoming>) -> Result<Bytes, Cause> {
+    Ok(response.into_body().collect().await.map_err(Cause::broken)?.to_bytes())
 }

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use bollard::models::ExecConfig;
 use futures::future::BoxFuture;
 use mesos_api::v1::CommandInfo;
 use mesos_checks::{CommandRunner, Outcome};
 use mesos_linux::namespaces::Namespace;
+use serde_json::Value;
 use tokio::sync::oneshot;
 use tokio::time::Instant;
 
@@ -39,7 +39,7 @@ impl CommandRunner for Inside {
     }
 
     fn in_network(&self, look: BoxFuture<'static, Outcome>) -> BoxFuture<'_, Outcome> {
-        let network = self.0.inspected.host_config.as_ref().and_then(|host| host.network_mode.as_deref());
+        let network = self.0.inspected["HostConfig"]["NetworkMode"].as_str();
         Box::pin(async move {
             let outcome = if network == Some("host") { Ok(look.await) } else { self.look_inside(look).await };
             self.unless_gone(outcome.unwrap_or_else(|problem| {
@@ -55,19 +55,21 @@ impl Inside {
         if self.0.is_gone() { Outcome::Interrupted } else { outcome }
     }
 
-    async fn exec(&self, config: ExecConfig, timeout: Option<Duration>) -> Result<Outcome, EngineError> {
+    async fn exec(&self, config: Value, timeout: Option<Duration>) -> Result<Outcome, EngineError> {
         let Container { engine, name, inspected, .. } = &*self.0;
         let id = engine.exec(name, config).await?;
         let started = Instant::now();
         loop {
             tokio::time::sleep(started.elapsed().clamp(POLL_WAIT_MIN, POLL_WAIT_MAX)).await;
             let exec = engine.inspect_exec(&id).await?;
-            if let (Some(false), Some(code)) = (exec.running, exec.exit_code) {
+            if let (Some(false), Some(code)) = (exec["Running"].as_bool(), exec["ExitCode"].as_i64()) {
                 return Ok(Outcome::Exited(i32::try_from(code).unwrap_or(i32::MAX)));
             }
             if timeout.is_some_and(|timeout| started.elapsed() >= timeout) {
                 // Nor has the engine a call that ends one.
-                if let Some(process) = exec.pid.and_then(|pid| Member::find(pid, inspected.id.as_ref()?)) {
+                if let Some(process) =
+                    exec["Pid"].as_i64().and_then(|pid| Member::find(pid, inspected["Id"].as_str()?))
+                {
                     process.kill().await;
                 }
                 return Ok(Outcome::TimedOut);

@@ -4,10 +4,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use bollard::models::{ContainerCreateBody, ContainerInspectResponse, MountType};
 use mesos_containerizer::StandIn;
 use nix::sys::signal::Signal;
 use nix::unistd::geteuid;
+use serde_json::Value;
 
 use super::Problem;
 use super::member::Member;
@@ -23,7 +23,7 @@ pub(super) struct Container {
     pub(super) engine: Engine,
     pub(super) name: String,
     /// What it was like right after its start.
-    pub(super) inspected: ContainerInspectResponse,
+    pub(super) inspected: Value,
     /// Its first process, if that could be seen.
     pub(super) process: Option<Member>,
     stand_in: StandIn,
@@ -33,7 +33,7 @@ impl Container {
     /// What a failure leaves in the engine is the agent's to remove.
     pub(super) async fn start(
         plan: &Plan,
-        mut body: ContainerCreateBody,
+        mut body: Value,
         stand_in: StandIn,
     ) -> Result<(Arc<Self>, Output), Problem> {
         let (engine, name) = (plan.engine.clone(), plan.name.clone());
@@ -46,7 +46,7 @@ impl Container {
         let inspected = engine.inspect(&name).await?;
         stand_in.tell_status(&answers::status(&inspected))?;
         let process =
-            inspected.state.as_ref().and_then(|state| Member::find(state.pid?, inspected.id.as_ref()?));
+            inspected["State"]["Pid"].as_i64().and_then(|pid| Member::find(pid, inspected["Id"].as_str()?));
         Ok((Arc::new(Self { engine, name, inspected, process, stand_in }), output))
     }
 
@@ -94,7 +94,7 @@ impl Container {
     }
 
     pub(super) fn is_gone(&self) -> bool {
-        let had_ended = self.inspected.state.as_ref().is_some_and(|state| state.running == Some(false));
+        let had_ended = self.inspected["State"]["Running"] == false;
         had_ended || self.process.is_some_and(Member::is_gone)
     }
 
@@ -104,7 +104,7 @@ impl Container {
             self.kill().await;
             return Ok(());
         }
-        let own = self.inspected.config.as_ref().and_then(|config| config.stop_signal.as_deref());
+        let own = self.inspected["Config"]["StopSignal"].as_str();
         let name = own.filter(|name| !name.is_empty()).unwrap_or(signal.as_str());
         self.engine.signal(&self.name, name).await.map_err(|error| error.to_string())
     }
@@ -123,10 +123,10 @@ impl Container {
 }
 
 /// Makes directories where something is to be mounted from that is not there, as `docker run --volume` does.
-fn prepare_host_paths(plan: &Plan, body: &mut ContainerCreateBody, stand_in: &StandIn) -> Result<(), String> {
-    let mounts = body.host_config.iter_mut().flat_map(|host| &mut host.mounts).flatten();
-    let paths = mounts.filter(|mount| mount.typ == Some(MountType::BIND)).flat_map(|mount| &mut mount.source);
-    for path in paths {
+fn prepare_host_paths(plan: &Plan, body: &mut Value, stand_in: &StandIn) -> Result<(), String> {
+    let mounts = body.pointer_mut("/HostConfig/Mounts").and_then(Value::as_array_mut).into_iter().flatten();
+    for mount in mounts.filter(|mount| mount["Type"] == "bind") {
+        let Some(Value::String(path)) = mount.get_mut("Source") else { continue };
         // Containers write there, and the engine would follow a link of theirs to anywhere on the machine.
         if plan.volumes.iter().chain([&plan.sandbox]).any(|root| has_link_below(root, Path::new(path))) {
             return Err(format!("the volume {path} leads through a link"));

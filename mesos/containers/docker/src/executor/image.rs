@@ -1,6 +1,5 @@
 //! Seeing to it that the engine has an image.
 
-use bollard::auth::DockerCredentials;
 use mesos_images::{Credentials, Login};
 
 use super::Problem;
@@ -16,7 +15,7 @@ pub(super) async fn provide(plan: &Plan) -> Result<(), Problem> {
     if !plan.force_pull && plan.engine.has_image(&image).await? {
         return Ok(());
     }
-    let login = fetched_login(plan)?.or_else(|| plan.login.clone()).map(credentials);
+    let login = fetched_login(plan)?.or_else(|| plan.login.clone());
     eprintln!("Pulling {image}");
     Ok(plan.engine.pull(&image, login, plan.pull_timeout).await?)
 }
@@ -26,13 +25,4 @@ fn fetched_login(plan: &Plan) -> Result<Option<Login>, Problem> {
     let text = stout::fs::read_text(plan.sandbox.join(name), CONFIG_SIZE_MAX)?;
     let credentials = Credentials::parse(&text).map_err(|error| format!("{name} in the sandbox: {error}"))?;
     Ok(credentials.login(plan.image.registry()).cloned())
-}
-
-fn credentials(login: Login) -> DockerCredentials {
-    match login {
-        Login::Password { user, password } => {
-            DockerCredentials { username: Some(user), password: Some(password), ..Default::default() }
-        }
-        Login::Token(token) => DockerCredentials { registrytoken: Some(token), ..Default::default() },
-    }
 }

@@ -1,26 +1,44 @@
 //! Making the output of a container that of this process, which goes to the sandbox.
 
-use bollard::container::{AttachContainerResults, LogOutput};
-use futures::StreamExt;
-use tokio::io::{AsyncWrite, AsyncWriteExt, stderr, stdout};
+use std::io;
+
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWrite, AsyncWriteExt, BufReader, stderr, stdout};
 use tokio::task::JoinHandle;
+
+use crate::engine::Attached;
+
+/// The number of the standard error in the header of a frame.
+const STDERR: u8 = 2;
 
 /// Ready when the container or the engine has ended, and all is written.
 pub(super) type Output = JoinHandle<()>;
 
-pub(super) fn copy(mut attached: AttachContainerResults) -> Output {
+pub(super) fn copy(attached: Attached) -> Output {
     tokio::spawn(async move {
-        while let Some(Ok(piece)) = attached.output.next().await {
-            // What cannot be written is lost; to stop reading would hold the container up.
-            let _ = match piece {
-                LogOutput::StdErr { message } => write(stderr(), &message).await,
-                piece => write(stdout(), &piece.into_bytes()).await,
-            };
-        }
+        let mut attached = BufReader::with_capacity(32 << 10, attached);
+        while copy_frame(&mut attached).await.is_ok() {}
     })
 }
 
-async fn write(mut to: impl AsyncWrite + Unpin, bytes: &[u8]) -> std::io::Result<()> {
+async fn copy_frame(attached: &mut BufReader<Attached>) -> io::Result<()> {
+    let [stream, ..] = attached.read_u32().await?.to_be_bytes();
+    let mut left = attached.read_u32().await? as usize;
+    while left > 0 {
+        let buffered = attached.fill_buf().await?;
+        let piece = buffered.get(..left).unwrap_or(buffered);
+        if piece.is_empty() {
+            return Err(io::ErrorKind::UnexpectedEof.into());
+        }
+        // What cannot be written is lost; to stop reading would hold the container up.
+        let _ = if stream == STDERR { write(stderr(), piece).await } else { write(stdout(), piece).await };
+        let length = piece.len();
+        attached.consume(length);
+        left -= length;
+    }
+    Ok(())
+}
+
+async fn write(mut to: impl AsyncWrite + Unpin, bytes: &[u8]) -> io::Result<()> {
     to.write_all(bytes).await?;
     to.flush().await
 }

@@ -2,42 +2,44 @@
 
 use std::collections::BTreeMap;
 
-use bollard::models::{ContainerCreateBody, ExecConfig};
 use mesos_api::v1::CommandInfo;
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_containerizer::ContainerConfig;
+use serde_json::{Value, json};
 
 use crate::Options;
 
 const SHELL: &str = "/bin/sh";
 
 /// Without a shell, `value` takes the place of the image's entrypoint, and `arguments` that of its command.
-pub(crate) fn set(body: &mut ContainerCreateBody, command: &CommandInfo) -> Result<(), String> {
+pub(crate) fn set(body: &mut Value, command: &CommandInfo) -> Result<(), String> {
     match (command.shell(), command.value()) {
         (true, "") => {
             return Err("a shell command needs a 'value'; set 'shell' to false for that of the image".into());
         }
         (true, script) => {
-            body.entrypoint = Some(vec![SHELL.to_owned()]);
-            body.cmd = Some(vec!["-c".to_owned(), script.to_owned()]);
+            body["Entrypoint"] = json!([SHELL]);
+            body["Cmd"] = json!(["-c", script]);
         }
         (false, program) => {
             if !program.is_empty() {
-                body.entrypoint = Some(vec![program.to_owned()]);
+                body["Entrypoint"] = json!([program]);
             }
-            body.cmd = (!command.arguments.is_empty()).then(|| command.arguments.clone());
+            if !command.arguments.is_empty() {
+                body["Cmd"] = json!(command.arguments);
+            }
         }
     }
     Ok(())
 }
 
 /// The command of a check. As in all checks, the first of its arguments is the name of the program.
-pub(crate) fn of_check(command: &CommandInfo) -> Result<ExecConfig, String> {
+pub(crate) fn of_check(command: &CommandInfo) -> Result<Value, String> {
     let words = match command.shell() {
         true => [SHELL, "-c", command.value()].map(str::to_owned).to_vec(),
         false => command.value.iter().chain(command.arguments.iter().skip(1)).cloned().collect(),
     };
-    Ok(ExecConfig { cmd: Some(words), env: Some(with_own(BTreeMap::new(), command)?), ..Default::default() })
+    Ok(json!({ "Cmd": words, "Env": with_own(BTreeMap::new(), command)? }))
 }
 
 /// The variables of a container, as `NAME=value`. They win over those of its image.

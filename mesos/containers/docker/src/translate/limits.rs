@@ -1,6 +1,5 @@
 //! What a container may use.
 
-use bollard::models::{ContainerUpdateBody, HostConfig};
 use mesos_api::v1::Resource;
 use serde_json::{Value, json};
 
@@ -54,22 +53,23 @@ impl Limits {
     }
 
     /// What brings a container from the limits that it has to these; `None` if it has them.
-    pub(crate) fn change(self, has: &HostConfig) -> Option<ContainerUpdateBody> {
+    pub(crate) fn change(self, host_config: &Value) -> Option<Value> {
+        let has = |name: &str| host_config[name].as_i64();
         // Only the soft limit goes down: the kernel would kill to get below a hard one.
-        let memory = self.memory.filter(|_| self.memory > has.memory);
+        let memory = self.memory.filter(|_| self.memory > has("Memory"));
         // The limit of memory and swap together moves along; -1 is none.
-        let memory_swap = memory.map(|memory| match (has.memory_swap, has.memory) {
+        let memory_swap = memory.map(|memory| match (has("MemorySwap"), has("Memory")) {
             (Some(both), Some(before)) if both > 0 => memory.saturating_add(both.saturating_sub(before)),
             _ => -1,
         });
-        let change = ContainerUpdateBody {
-            cpu_shares: self.shares.filter(|_| self.shares != has.cpu_shares),
-            cpu_quota: self.quota.filter(|_| self.quota != has.cpu_quota),
-            memory_reservation: self.memory.filter(|_| self.memory != has.memory_reservation),
-            memory,
-            memory_swap,
-            ..Default::default()
-        };
-        (change != ContainerUpdateBody::default()).then_some(change)
+        let changed = |name: &str, value: Option<i64>| value.filter(|_| value != has(name));
+        let change = super::without_nulls(json!({
+            "CpuShares": changed("CpuShares", self.shares),
+            "CpuQuota": changed("CpuQuota", self.quota),
+            "MemoryReservation": changed("MemoryReservation", self.memory),
+            "Memory": memory,
+            "MemorySwap": memory_swap,
+        }));
+        (change != json!({})).then_some(change)
     }
 }

@@ -126,11 +126,11 @@ fn device(text: &str) -> Option<Value> {
 
 #[cfg(test)]
 mod tests {
-    use bollard::models::ContainerCreateBody;
+    use bollard_stubs::models::ContainerCreateBody;
 
     use super::*;
 
-    /// The client drops what it does not know, without a word.
+    /// The engine ignores unknown fields, so each is checked against the model of its API.
     #[test]
     fn each_has_a_place_in_the_api_and_is_documented() {
         for (key, _, form) in KNOWN {

@@ -65,8 +65,8 @@ fn plain_container_has_its_sandbox_its_limits_and_the_network_of_the_machine() {
     });
     assert_eq!(body(&config("")), expected);
     let strict = Options { enable_cfs: true, limit_swap: true, ..options() };
-    let host = plan("c", &config(""), &strict).unwrap().body.host_config.unwrap();
-    assert_eq!((host.cpu_quota, host.memory_swap), (Some(50_000), Some(64 << 20)));
+    let host = &plan("c", &config(""), &strict).unwrap().body["HostConfig"];
+    assert_eq!([&host["CpuQuota"], &host["MemorySwap"]], [50_000, 64 << 20]);
 }
 
 #[test]
@@ -180,7 +180,7 @@ fn command_takes_the_place_of_what_the_image_says() {
         (r#"{"shell":false,"value":"a","arguments":["b"]}"#, Some(r#"{"Entrypoint":["a"],"Cmd":["b"]}"#)),
         ("{}", None),
     ] {
-        let mut body = ContainerCreateBody::default();
+        let mut body = json!({});
         let set = command::set(&mut body, &from_value(&parse(command)).unwrap());
         assert_eq!(set.ok().map(|()| json!(body)), expected.map(parse), "{command}");
     }
@@ -204,8 +204,9 @@ fn variables_of_the_machine_stay_out_and_those_of_executors_are_not_for_tasks() 
         let executor_environment = by_flag.then(|| variables(&["PATH"]));
         let options =
             Options { executor_environment, inherited_environment: variables(&["PATH"]), ..options() };
-        let all = plan("c", &config, &options).unwrap().body.env.unwrap();
-        let names: Vec<_> = all.iter().filter_map(|variable| variable.strip_suffix("=x")).collect();
+        let body = plan("c", &config, &options).unwrap().body;
+        let all = body["Env"].as_array().unwrap();
+        let names: Vec<_> = all.iter().filter_map(|variable| variable.as_str()?.strip_suffix("=x")).collect();
         assert_eq!(names.join(" "), expected, "{for_task} {by_flag}");
     }
 }

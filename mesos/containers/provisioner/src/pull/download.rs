@@ -7,17 +7,17 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use futures::StreamExt;
 use mesos_images::digest::Hasher;
 use mesos_images::manifest::Blob;
 use mesos_images::{Digest, Layer};
-use oci_client::client::BlobResponse;
+use reqwest::StatusCode;
+use reqwest::header::RANGE;
 use stout::Backoff;
 use tokio::sync::Semaphore;
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
-use super::registry::{Server, chain, told};
+use super::registry::{Server, chain};
 use super::{Request, shown};
 use crate::store::Staging;
 
@@ -181,25 +181,16 @@ impl Download {
             Problem::Final(format!("the download stands still for {wait}"))
         };
         let unwritten = |error: std::io::Error| Problem::Final(format!("it cannot be written: {error}"));
-        let digest = self.blob.digest.as_str();
-        let answer = self.server.client.pull_blob_stream_partial(
-            &self.server.reference,
-            digest,
-            progress.length,
-            None,
-        );
-        let answer = timeout(self.stall_timeout, answer).await.map_err(|_| stalled())?;
-        let stream = match answer.map_err(|error| Problem::Passing(told(&error)))? {
-            BlobResponse::Partial(stream) => stream,
-            BlobResponse::Full(stream) => {
-                if progress.length > 0 {
-                    progress.forget(&self.blob.digest).map_err(unwritten)?;
-                }
-                stream
-            }
-        };
-        let size = self.blob.size.or(stream.content_length.map(|rest| progress.length.saturating_add(rest)));
-        if let (Some(size), Some(rest)) = (self.blob.size, stream.content_length)
+        let path = format!("blobs/{}", self.blob.digest);
+        let range = (progress.length > 0).then(|| (RANGE, format!("bytes={}-", progress.length)));
+        let response = timeout(self.stall_timeout, self.server.client.get(&path, range)).await;
+        let mut response = response.map_err(|_| stalled())?.map_err(Problem::Passing)?;
+        if response.status() != StatusCode::PARTIAL_CONTENT && progress.length > 0 {
+            progress.forget(&self.blob.digest).map_err(unwritten)?;
+        }
+        let size =
+            self.blob.size.or(response.content_length().map(|rest| progress.length.saturating_add(rest)));
+        if let (Some(size), Some(rest)) = (self.blob.size, response.content_length())
             && progress.length.saturating_add(rest) != size
         {
             let sent = progress.length.saturating_add(rest);
@@ -208,14 +199,14 @@ impl Download {
         if size.is_some_and(|size| size > self.size_max) {
             return Err(Problem::Final(format!("it is longer than {} bytes", self.size_max)));
         }
-        let (mut stream, mut since, mut received) = (stream.stream, Instant::now(), 0);
+        let (mut since, mut received) = (Instant::now(), 0);
         loop {
-            let chunk = timeout(self.stall_timeout, stream.next()).await.map_err(|_| stalled())?;
+            let chunk =
+                timeout(self.stall_timeout, response.chunk()).await.map_err(|_| stalled())?.transpose();
             let complete = size.is_some_and(|size| progress.length == size);
             let chunk = match chunk {
                 None if complete || size.is_none() => return Ok(()),
                 None => return Err(Problem::Passing("the connection ended before the layer did".to_owned())),
-                // The client may say after the last byte that it had expected others; we look ourselves.
                 Some(Err(_)) if complete => return Ok(()),
                 Some(Err(error)) => return Err(Problem::Passing(chain(&error))),
                 Some(Ok(chunk)) => chunk,

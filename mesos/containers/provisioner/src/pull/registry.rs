@@ -1,32 +1,24 @@
 //! Finding an image at registries.
 
+mod client;
+
 use std::sync::Arc;
 
-use futures::StreamExt;
 use mesos_images::layers::stack;
-use mesos_images::manifest::{Blob, Configuration, DOCUMENT_BYTES_MAX, Document, MEDIA_TYPES, for_machine};
+use mesos_images::manifest::{
+    Blob, Configuration, DOCUMENT_BYTES_MAX, Document, LegacyImage, MEDIA_TYPES, for_machine,
+};
 use mesos_images::{Digest, Endpoint, Login};
-use oci_client::client::{Certificate, CertificateEncoding, ClientConfig, ClientProtocol};
-use oci_client::errors::OciDistributionError;
-use oci_client::secrets::RegistryAuth;
-use oci_client::{Client, Reference, RegistryOperation};
+use reqwest::header::ACCEPT;
 use tokio::time::timeout;
 
+use self::client::{Client, read};
 use super::{Image, Request, shown};
-
-mod legacy;
-
-const USER_AGENT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
-
-const BEGIN_CERTIFICATE: &str = "-----BEGIN CERTIFICATE-----";
 
 /// A registry that has the image.
 #[derive(Clone)]
 pub(super) struct Server {
     pub(super) client: Arc<Client>,
-    pub(super) reference: Reference,
-    endpoint: Endpoint,
-    auth: RegistryAuth,
 }
 
 /// The first of some servers that has the image, with what the image consists of.
@@ -37,7 +29,9 @@ pub(super) async fn find(
     let mut problems = Vec::new();
     for (endpoint, login) in servers {
         let found = async {
-            let server = Server::new(request, endpoint, login.as_ref())?;
+            let client = Client::connect(endpoint, request.image.repository(), login.clone());
+            let client = timeout(request.stall_timeout, client).await.map_err(|_| silent(request))??;
+            let server = Server { client: Arc::new(client) };
             Ok::<_, String>((server.find(request).await?, server))
         };
         match found.await {
@@ -49,39 +43,23 @@ pub(super) async fn find(
 }
 
 impl Server {
-    fn new(request: &Request, endpoint: &Endpoint, login: Option<&Login>) -> Result<Self, String> {
-        let config = ClientConfig {
-            protocol: if endpoint.plain_http { ClientProtocol::Http } else { ClientProtocol::Https },
-            extra_root_certificates: certificates(endpoint)?,
-            // We are less patient, and say better what was waited for.
-            read_timeout: Some(request.stall_timeout * 2),
-            connect_timeout: Some(request.stall_timeout * 2),
-            user_agent: USER_AGENT,
-            ..ClientConfig::default()
-        };
-        let client = Client::try_from(config).map_err(|error| told(&error))?;
-        let (host, repository) = (endpoint.host.clone(), request.image.repository().to_owned());
-        let reference = match (request.image.digest(), request.image.tag()) {
-            (Some(digest), _) => Reference::with_digest(host, repository, digest.to_owned()),
-            (None, tag) => Reference::with_tag(host, repository, tag.unwrap_or("latest").to_owned()),
-        };
-        let auth = match login {
-            None => RegistryAuth::Anonymous,
-            Some(Login::Password { user, password }) => RegistryAuth::Basic(user.clone(), password.clone()),
-            Some(Login::Token(token)) => RegistryAuth::Bearer(token.clone()),
-        };
-        Ok(Self { client: Arc::new(client), reference, endpoint: endpoint.clone(), auth })
-    }
-
     async fn find(&self, request: &Request) -> Result<Image, String> {
         let wait = request.stall_timeout;
-        let found = timeout(wait, self.document(&self.reference)).await.map_err(|_| silent(request))?;
+        let wanted = request
+            .image
+            .digest()
+            .map(str::parse::<Digest>)
+            .transpose()
+            .map_err(|error| error.to_string())?;
+        let found =
+            timeout(wait, self.document(request.image.tag(), wanted)).await.map_err(|_| silent(request))?;
         let (mut document, mut digest) = found?;
         if let Document::Index(entries) = document {
             let entry = for_machine(&entries, &request.platform).map_err(|error| error.to_string())?;
             digest = entry.blob.digest.clone();
-            let reference = self.reference.clone_with_digest(digest.to_string());
-            let found = timeout(wait, self.document(&reference)).await.map_err(|_| silent(request))?;
+            let found = timeout(wait, self.document(None, Some(digest.clone())))
+                .await
+                .map_err(|_| silent(request))?;
             document = found?.0;
         }
         match document {
@@ -90,7 +68,8 @@ impl Server {
                 Ok(Image { digest: Some(digest), layers: stack(image.layers, None)?, runtime: image.runtime })
             }
             Document::Image(image) => {
-                let config = timeout(wait, self.blob(&image.config)).await.map_err(|_| silent(request))??;
+                let config =
+                    timeout(wait, self.configuration(&image.config)).await.map_err(|_| silent(request))??;
                 let config =
                     Configuration::parse(&config, &request.platform).map_err(|error| error.to_string())?;
                 let layers = stack(image.layers, Some(&config.contents))?;
@@ -99,100 +78,58 @@ impl Server {
         }
     }
 
-    /// The document of an image, and its digest.
-    async fn document(&self, reference: &Reference) -> Result<(Document, Digest), String> {
-        let authorized = self.client.auth(reference, &self.auth, RegistryOperation::Pull).await;
-        let token = authorized.map_err(|error| told(&error))?;
-        let bytes = match self.client.pull_manifest_raw(reference, &self.auth, &MEDIA_TYPES).await {
-            Ok((bytes, _)) => bytes.to_vec(),
-            // Documents of old have another digest than their bytes, which the client does not know.
-            Err(OciDistributionError::DigestError(error)) => {
-                let legacy = legacy::document(self, reference, token.as_deref()).await?;
-                return legacy.ok_or_else(|| format!("the manifest is not what the registry says: {error}"));
-            }
-            Err(error) => return Err(told(&error)),
+    /// The manifest with this digest, or else with this tag, and its digest.
+    async fn document(
+        &self,
+        tag: Option<&str>,
+        wanted: Option<Digest>,
+    ) -> Result<(Document, Digest), String> {
+        let reference = wanted.as_ref().map(Digest::as_str).or(tag).unwrap_or("latest");
+        let accept = Some((ACCEPT, MEDIA_TYPES.join(", ")));
+        let response = self.client.get(&format!("manifests/{reference}"), accept).await?;
+        let announced = response.headers().get("docker-content-digest");
+        let announced = announced.and_then(|digest| digest.to_str().ok()?.parse::<Digest>().ok());
+        let bytes = read(response, "the manifest").await?;
+        let document = Document::parse(&bytes).map_err(|error| error.to_string())?;
+        // The digest of a signed manifest of schema 1 leaves out the signatures.
+        let signed =
+            matches!(document, Document::Legacy(_)).then(|| LegacyImage::signed_part(&bytes).ok()).flatten();
+        let fits = |digest: &Digest| {
+            has_digest(&bytes, digest) || signed.as_ref().is_some_and(|part| has_digest(part, digest))
         };
-        if bytes.len() as u64 > DOCUMENT_BYTES_MAX {
-            return Err(format!("the manifest is longer than {DOCUMENT_BYTES_MAX} bytes"));
+        match (wanted, announced) {
+            (Some(wanted), _) if !fits(&wanted) => {
+                Err(format!("the manifest is not the one with digest {wanted}"))
+            }
+            (None, Some(announced)) if !fits(&announced) => {
+                Err(format!("the manifest is not what the registry says: its digest is not {announced}"))
+            }
+            (wanted, announced) => Ok((document, wanted.or(announced).unwrap_or_else(|| Digest::of(&bytes)))),
         }
-        let digest = match reference.digest().map(str::parse::<Digest>) {
-            None => Digest::of(&bytes),
-            Some(wanted) => {
-                let wanted = wanted.map_err(|error| error.to_string())?;
-                let mut hasher = wanted.hasher();
-                hasher.update(&bytes);
-                match hasher.finish() == wanted {
-                    true => wanted,
-                    false => return Err(format!("the manifest is not the one with digest {wanted}")),
-                }
-            }
-        };
-        Ok((Document::parse(&bytes).map_err(|error| error.to_string())?, digest))
     }
 
-    /// The content of something small.
-    async fn blob(&self, blob: &Blob) -> Result<Vec<u8>, String> {
-        let too_long = || format!("the image's configuration is longer than {DOCUMENT_BYTES_MAX} bytes");
+    /// The configuration of an image.
+    async fn configuration(&self, blob: &Blob) -> Result<Vec<u8>, String> {
+        const WHAT: &str = "the image's configuration";
         if blob.size.is_some_and(|size| size > DOCUMENT_BYTES_MAX) {
-            return Err(too_long());
+            return Err(format!("{WHAT} is longer than {DOCUMENT_BYTES_MAX} bytes"));
         }
-        let response = self.client.pull_blob_stream(&self.reference, blob.digest.as_str()).await;
-        let mut stream = response.map_err(|error| told(&error))?.stream;
-        let mut bytes = Vec::new();
-        while let Some(chunk) = stream.next().await {
-            bytes.extend(chunk.map_err(|error| chain(&error))?);
-            if bytes.len() as u64 > DOCUMENT_BYTES_MAX {
-                return Err(too_long());
-            }
+        let bytes = read(self.client.get(&format!("blobs/{}", blob.digest), None).await?, WHAT).await?;
+        if !has_digest(&bytes, &blob.digest) {
+            return Err(format!("{WHAT} does not have the digest {}", blob.digest));
         }
         Ok(bytes)
     }
 }
 
+fn has_digest(bytes: &[u8], digest: &Digest) -> bool {
+    let mut hasher = digest.hasher();
+    hasher.update(bytes);
+    hasher.finish() == *digest
+}
+
 fn silent(request: &Request) -> String {
     format!("the registry does not answer within {}", stout::duration::format(request.stall_timeout))
-}
-
-/// The certificates of a file, one by one.
-fn certificates(endpoint: &Endpoint) -> Result<Vec<Certificate>, String> {
-    let Some(path) = &endpoint.ca_file else { return Ok(Vec::new()) };
-    let text = stout::fs::read_text(path, DOCUMENT_BYTES_MAX).map_err(|error| error.to_string())?;
-    let certificates: Vec<Certificate> = text
-        .split(BEGIN_CERTIFICATE)
-        .skip(1)
-        .map(|rest| Certificate {
-            encoding: CertificateEncoding::Pem,
-            data: format!("{BEGIN_CERTIFICATE}{rest}").into_bytes(),
-        })
-        .collect();
-    match certificates.is_empty() {
-        true => Err(format!("{} holds no certificate in PEM", path.display())),
-        false => Ok(certificates),
-    }
-}
-
-/// What went wrong, for those who know which image and which registry are meant.
-pub(super) fn told(error: &OciDistributionError) -> String {
-    match error {
-        OciDistributionError::UnauthorizedError { .. } => {
-            "the registry refuses access: check the name of the image and the credentials for this registry"
-                .into()
-        }
-        OciDistributionError::AuthenticationFailure(text) => {
-            format!("the registry does not accept the credentials: {}", shown(text))
-        }
-        OciDistributionError::RegistryError { envelope, .. } => {
-            let errors = envelope.errors.iter().map(|error| match error.message.is_empty() {
-                true => format!("{:?}", error.code),
-                false => error.message.clone(),
-            });
-            format!("the registry says: {}", shown(&errors.collect::<Vec<_>>().join(", ")))
-        }
-        OciDistributionError::ServerError { code, message, .. } => {
-            format!("the registry answers with status {code}: {}", shown(message))
-        }
-        error => chain(error),
-    }
 }
 
 /// The whole chain in one line: the last cause is the one that helps.

@@ -21,8 +21,12 @@ fixture::tests![
     silent_registry_is_given_up,
     slow_registry_is_given_up,
     redirects_in_a_circle_end,
-    manifest_without_end_ends_the_puller_only,
-    token_without_end_ends_the_puller_only,
+    endless_manifest_is_refused,
+    endless_token_is_refused,
+    manifest_that_exhausts_memory_ends_the_puller_only,
+    expired_token_is_replaced,
+    target_of_a_redirect_cannot_ask_for_a_token,
+    configuration_with_another_digest_is_refused,
     other_manifest_than_was_asked_for_is_refused,
     other_layer_than_the_image_has_is_refused,
     lies_about_lengths_are_found_out,
@@ -257,15 +261,15 @@ fn little_memory(options: &mut Options) {
     options.limits.memory_max = 100 << 20;
 }
 
-fn manifest_without_end_ends_the_puller_only() {
+fn endless_manifest_is_refused() {
     let address = serve(|asked, stream| match asked.path.as_str() {
         "/v2/" => ok(stream, b"{}"),
         _ => endless(stream),
     });
-    check(address, little_memory, Err("bytes of memory"));
+    check(address, |_| (), Err("the manifest is longer than"));
 }
 
-fn token_without_end_ends_the_puller_only() {
+fn endless_token_is_refused() {
     let address = serve(|asked, stream| match asked.path.as_str() {
         "/v2/" => {
             let host = stream.local_addr().unwrap();
@@ -274,7 +278,56 @@ fn token_without_end_ends_the_puller_only() {
         }
         _ => endless(stream),
     });
-    check(address, little_memory, Err("bytes of memory"));
+    check(address, |_| (), Err("the token is longer than"));
+}
+
+fn manifest_that_exhausts_memory_ends_the_puller_only() {
+    let manifest = format!("[{}0]", "[0],".repeat(1_000_000));
+    check(serve(move |_, stream| ok(stream, manifest.as_bytes())), little_memory, Err("bytes of memory"));
+}
+
+fn challenge(stream: &mut TcpStream) {
+    let host = stream.local_addr().unwrap();
+    let header = format!("WWW-Authenticate: Bearer realm=\"http://{host}/token\",service=\"s\"\r\n");
+    send(stream, "401 Unauthorized", &header, b"");
+}
+
+fn expired_token_is_replaced() {
+    let (fake, valid) = (Fake::of(&file("f", 10)), AtomicUsize::new(0));
+    let address = serve(move |asked, stream| {
+        let token = format!("t{}", valid.load(Ordering::SeqCst));
+        if asked.path == "/token?scope=repository%3aevil%3apull&service=s" {
+            ok(stream, json!({ "access_token": token }).to_string().as_bytes());
+        } else if asked.head.contains(&format!("authorization: bearer {token}\r\n")) {
+            // Each token is good for one request.
+            valid.fetch_add(1, Ordering::SeqCst);
+            fake.answer(asked, stream, |stream| ok(stream, &fake.layer));
+        } else {
+            challenge(stream);
+        }
+    });
+    check(address, |_| (), Ok(()));
+}
+
+fn target_of_a_redirect_cannot_ask_for_a_token() {
+    let other = serve(|asked, stream| match asked.path.starts_with("/token") {
+        true => send(stream, "403 Forbidden", "", b"the token service was called"),
+        false => challenge(stream),
+    });
+    let address = serve(move |asked, stream| match asked.path.as_str() {
+        "/v2/" => ok(stream, b"{}"),
+        path => send(stream, "307 Temporary Redirect", &format!("Location: http://{other}{path}\r\n"), b""),
+    });
+    check(address, |_| (), Err("the registry refuses access"));
+}
+
+fn configuration_with_another_digest_is_refused() {
+    let fake = Fake::of(&file("f", 10));
+    let address = serve(move |asked, stream| match asked.path.contains("/blobs/") {
+        true => ok(stream, &[&fake.config[..], b" "].concat()),
+        false => fake.answer(asked, stream, |_| ()),
+    });
+    check(address, |_| (), Err("configuration does not have the digest"));
 }
 
 fn other_manifest_than_was_asked_for_is_refused() {

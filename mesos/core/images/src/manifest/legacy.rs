@@ -2,13 +2,12 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use oci_spec::image::Config;
 use serde::Deserialize;
 use serde_json::Value;
 
 use super::{Blob, ManifestError, check_layers, invalid};
 use crate::digest::Digest;
-use crate::runtime::RuntimeConfig;
+use crate::runtime::{Config, RuntimeConfig};
 
 /// An archive without entries, which stands for a step of a build that changed no file.
 const EMPTY_LAYER: &str = "sha256:a3ed95caeb02ffe68cdd9fd84406680ae93d633cb16422d00e8a7c22955b46d4";

@@ -1,0 +1,215 @@
+//! Authenticated GET requests to one repository of a registry, by the OCI distribution specification.
+
+use std::sync::{Mutex, PoisonError};
+
+use http_auth::ChallengeParser;
+use mesos_images::manifest::DOCUMENT_BYTES_MAX;
+use mesos_images::name::DOCKER_HUB;
+use mesos_images::{Endpoint, Login};
+use reqwest::header::{HeaderName, WWW_AUTHENTICATE};
+use reqwest::{Certificate, RequestBuilder, Response, StatusCode, Url};
+use serde_json::Value;
+
+use super::chain;
+use crate::pull::shown;
+
+const USER_AGENT: &str = concat!("mesos/", env!("CARGO_PKG_VERSION"));
+
+/// It has no timeouts: the callers have their own, and report what stalled.
+pub(in crate::pull) struct Client {
+    http: reqwest::Client,
+    /// Ends in `/v2/`.
+    base: Url,
+    repository: String,
+    login: Option<Login>,
+    /// Sent with each request: the result of the last challenge.
+    authorization: Mutex<Option<Login>>,
+}
+
+impl Client {
+    /// Asks the registry how to authenticate, and does so.
+    pub(super) async fn connect(
+        endpoint: &Endpoint,
+        repository: &str,
+        login: Option<Login>,
+    ) -> Result<Self, String> {
+        let scheme = if endpoint.plain_http { "http" } else { "https" };
+        let host = if endpoint.host == DOCKER_HUB { "registry-1.docker.io" } else { &endpoint.host };
+        let base = Url::parse(&format!("{scheme}://{host}/v2/")).map_err(|error| chain(&error))?;
+        let http = reqwest::Client::builder().user_agent(USER_AGENT).tls_certs_merge(certificates(endpoint)?);
+        let http = http.build().map_err(|error| chain(&error))?;
+        let token = login.clone().filter(|login| matches!(login, Login::Token(_)));
+        let has_token = token.is_some();
+        let client =
+            Self { http, base, repository: repository.to_owned(), login, authorization: Mutex::new(token) };
+        if !has_token {
+            client.answer_challenge(&send(client.http.get(client.base.clone()), None).await?).await?;
+        }
+        Ok(client)
+    }
+
+    /// Requests a path below the repository. Any status but 200 and 206 is an error.
+    pub(in crate::pull) async fn get(
+        &self,
+        path: &str,
+        header: Option<(HeaderName, String)>,
+    ) -> Result<Response, String> {
+        let attempt = || async {
+            let mut request = self.http.get(format!("{}{}/{path}", self.base, self.repository));
+            if let Some((name, value)) = &header {
+                request = request.header(name, value);
+            }
+            let authorization = self.authorization.lock().unwrap_or_else(PoisonError::into_inner).clone();
+            send(request, authorization.as_ref()).await
+        };
+        let mut response = attempt().await?;
+        // A token may have expired. The target of a redirect, such as a CDN, cannot ask for the credentials.
+        if response.status() == StatusCode::UNAUTHORIZED
+            && response.url().origin() == self.base.origin()
+            && self.answer_challenge(&response).await?
+        {
+            response = attempt().await?;
+        }
+        match response.status() {
+            StatusCode::OK | StatusCode::PARTIAL_CONTENT => Ok(response),
+            status => Err(describe_failure(status, &read(response, "the error").await.unwrap_or_default())),
+        }
+    }
+
+    /// Obtains the authorization that a response asks for. Returns whether there is a new one to try.
+    async fn answer_challenge(&self, response: &Response) -> Result<bool, String> {
+        let headers = response.headers().get_all(WWW_AUTHENTICATE);
+        let bearer = headers.iter().find_map(|header| TokenService::parse(header.to_str().ok()?));
+        let authorization = match (bearer, &self.login) {
+            (_, Some(Login::Token(_))) => return Ok(false),
+            (Some(service), _) => Login::Token(self.fetch_token(service).await?),
+            (None, Some(password)) if headers.iter().next().is_some() => password.clone(),
+            (None, _) => return Ok(false),
+        };
+        *self.authorization.lock().unwrap_or_else(PoisonError::into_inner) = Some(authorization);
+        Ok(true)
+    }
+
+    async fn fetch_token(&self, TokenService { realm, service }: TokenService) -> Result<String, String> {
+        let mut url = Url::parse(&realm)
+            .map_err(|error| format!("the token service '{}' is no URL: {error}", shown(&realm)))?;
+        url.query_pairs_mut()
+            .append_pair("scope", &format!("repository:{}:pull", self.repository))
+            .extend_pairs(service.map(|service| ("service", service)));
+        let response = send(self.http.get(url), self.login.as_ref()).await?;
+        let (status, body) = (response.status(), read(response, "the token").await?);
+        if status != StatusCode::OK {
+            return Err(format!(
+                "the registry does not accept the credentials: {}",
+                shown(&String::from_utf8_lossy(&body))
+            ));
+        }
+        let body: Value = serde_json::from_slice(&body).unwrap_or_default();
+        let token = ["token", "access_token"]
+            .into_iter()
+            .find_map(|key| body[key].as_str().filter(|token| !token.is_empty()));
+        token.map(str::to_owned).ok_or_else(|| "the response of the token service has no token".to_owned())
+    }
+}
+
+/// The parameters of a `Bearer` challenge.
+#[derive(Debug, PartialEq)]
+struct TokenService {
+    realm: String,
+    service: Option<String>,
+}
+
+impl TokenService {
+    fn parse(header: &str) -> Option<Self> {
+        let mut challenges = ChallengeParser::new(header).map_while(Result::ok);
+        let bearer = challenges.find(|challenge| challenge.scheme.eq_ignore_ascii_case("bearer"))?;
+        let parameter = |name: &str| {
+            let found = bearer.params.iter().find(|(key, _)| key.eq_ignore_ascii_case(name));
+            found.map(|(_, value)| value.to_unescaped())
+        };
+        Some(Self { realm: parameter("realm")?, service: parameter("service") })
+    }
+}
+
+async fn send(request: RequestBuilder, login: Option<&Login>) -> Result<Response, String> {
+    let request = match login {
+        None => request,
+        Some(Login::Password { user, password }) => request.basic_auth(user, Some(password)),
+        Some(Login::Token(token)) => request.bearer_auth(token),
+    };
+    request.send().await.map_err(|error| chain(&error))
+}
+
+/// Reads a body of at most [`DOCUMENT_BYTES_MAX`]; `what` names it in the error.
+pub(super) async fn read(mut response: Response, what: &str) -> Result<Vec<u8>, String> {
+    let mut bytes = Vec::new();
+    while let Some(chunk) = response.chunk().await.map_err(|error| chain(&error))? {
+        bytes.extend_from_slice(&chunk);
+        if bytes.len() as u64 > DOCUMENT_BYTES_MAX {
+            return Err(format!("{what} is longer than {DOCUMENT_BYTES_MAX} bytes"));
+        }
+    }
+    Ok(bytes)
+}
+
+fn describe_failure(status: StatusCode, body: &[u8]) -> String {
+    if status == StatusCode::UNAUTHORIZED {
+        return "the registry refuses access: check the name of the image and the credentials for this registry".into();
+    }
+    let envelope: Value = serde_json::from_slice(body).unwrap_or_default();
+    let errors = envelope["errors"].as_array().into_iter().flatten();
+    let messages: Vec<_> = errors
+        .filter_map(|error| {
+            error["message"].as_str().filter(|text| !text.is_empty()).or(error["code"].as_str())
+        })
+        .collect();
+    if status.is_client_error() && !messages.is_empty() {
+        return format!("the registry says: {}", shown(&messages.join(", ")));
+    }
+    format!("the registry answers with status {}: {}", status.as_u16(), shown(&String::from_utf8_lossy(body)))
+}
+
+fn certificates(endpoint: &Endpoint) -> Result<Vec<Certificate>, String> {
+    let Some(path) = &endpoint.ca_file else { return Ok(Vec::new()) };
+    let text = stout::fs::read_text(path, DOCUMENT_BYTES_MAX).map_err(|error| error.to_string())?;
+    let certificates = Certificate::from_pem_bundle(text.as_bytes())
+        .map_err(|error| format!("{}: {}", path.display(), chain(&error)))?;
+    if certificates.is_empty() {
+        return Err(format!("{} holds no certificate in PEM", path.display()));
+    }
+    Ok(certificates)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bearer_challenges_are_found_in_any_spelling() {
+        for (header, expected) in [
+            (r#"Bearer realm="https://a/token",service="r",scope="repository:x:pull,push""#, Some(Some("r"))),
+            (r#"bearer Service=r, Realm="https://a/token""#, Some(Some("r"))),
+            (r#"Basic realm="b", Bearer realm="https://a/token""#, Some(None)),
+            (r#"Basic realm="b""#, None),
+            ("Bearer", None),
+        ] {
+            let service = |service: Option<&str>| TokenService {
+                realm: "https://a/token".to_owned(),
+                service: service.map(str::to_owned),
+            };
+            assert_eq!(TokenService::parse(header), expected.map(service), "{header}");
+        }
+    }
+
+    #[test]
+    fn failures_quote_the_registry() {
+        let envelope = r#"{"errors":[{"code":"NAME_UNKNOWN"},{"code":"DENIED","message":"no access"}]}"#;
+        for (status, body, expected) in [
+            (StatusCode::NOT_FOUND, envelope, "the registry says: NAME_UNKNOWN, no access"),
+            (StatusCode::NOT_FOUND, "<html>", "the registry answers with status 404: <html>"),
+            (StatusCode::BAD_GATEWAY, "down", "the registry answers with status 502: down"),
+        ] {
+            assert_eq!(describe_failure(status, body.as_bytes()), expected);
+        }
+    }
+}
