@@ -22,4 +22,5 @@ mod partitions;
 mod returning;
 mod rotation;
 mod storage;
+mod stored;
 mod webui;

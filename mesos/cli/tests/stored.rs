@@ -1,0 +1,156 @@
+//! Data that earlier releases stored must open whole. `stored/generate.py` writes each fixture with that release's binary.
+
+use std::fs;
+use std::os::unix::fs::symlink;
+use std::path::Path;
+use std::process::Command;
+
+use mesos_testing::{free_port, skip};
+use serde_json::{Value, json};
+
+use crate::harness::{Daemon, Framework, Scratch, finish, get, get_json, mesos, post_json, until};
+
+/// Written by commit 2048281.
+const FORMAT_1: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/stored/format-1.tar.gz");
+
+/// The directory in which the fixture was written. The agent's `latest` links are absolute.
+const WRITTEN_IN: &str = "/tmp/mesos-stored";
+
+/// The flags that the agent's checkpoint must match. The port is outside the range of [`free_port`].
+const AGENT_IDENTITY: [&str; 5] = [
+    "--ip=127.0.0.1",
+    "--port=29051",
+    "--hostname=stored.example",
+    "--resources=cpus:4;mem:1024;disk:1024;ports:[31000-31009]",
+    "--attributes=rack:r1",
+];
+
+fn unpack(archive: &str) -> Scratch {
+    let scratch = Scratch::new();
+    let done =
+        finish(Command::new("tar").args(["-xzf", archive, "--no-same-owner", "-C"]).arg(scratch.path()));
+    assert_eq!(done.code, Some(0), "{done:?}");
+    relocate_links(scratch.path(), scratch.path());
+    scratch
+}
+
+fn relocate_links(directory: &Path, root: &Path) {
+    for path in fs::read_dir(directory).unwrap().map(|entry| entry.unwrap().path()) {
+        if let Ok(target) = fs::read_link(&path) {
+            fs::remove_file(&path).unwrap();
+            symlink(root.join(target.strip_prefix(WRITTEN_IN).unwrap()), &path).unwrap();
+        } else if path.is_dir() {
+            relocate_links(&path, root);
+        }
+    }
+}
+
+/// Starts a daemon on its stored work directory, and waits until `/state` is served.
+fn start(scratch: &Scratch, daemon: &str, address: &str, flags: &[&str]) -> Daemon {
+    let work_dir = format!("--work_dir={}", scratch.join(daemon));
+    let arguments: Vec<_> = [daemon, &work_dir].iter().chain(flags).map(|flag| (*flag).to_owned()).collect();
+    let mut daemon = Daemon::start(scratch, daemon, &arguments);
+    until("the daemon to recover", || {
+        assert!(daemon.is_running(), "{}", daemon.log());
+        std::net::TcpStream::connect(address).ok()?;
+        (get(address, "/state").status == 200).then_some(())
+    });
+    daemon
+}
+
+fn start_master(scratch: &Scratch) -> (Daemon, String) {
+    let port = free_port();
+    let address = format!("127.0.0.1:{port}");
+    let daemon = start(scratch, "master", &address, &["--ip=127.0.0.1", &format!("--port={port}")]);
+    until("the master to lead", || (get(&address, "/weights").status == 200).then_some(()));
+    (daemon, address)
+}
+
+fn call(address: &str, path: &str, kind: &str) -> Value {
+    post_json(address, path, &json!({ "type": kind })).json()[kind.to_lowercase()].clone()
+}
+
+#[test]
+fn registry_of_format_1_keeps_agents_quotas_weights_and_maintenance() {
+    let scratch = unpack(FORMAT_1);
+    let (_master, address) = start_master(&scratch);
+    let agents = call(&address, "/api/v1", "GET_AGENTS");
+    assert_eq!(agents["recovered_agents"][0]["hostname"], "stored.example", "{agents}");
+    assert_eq!(get_json(&address, "/weights"), json!([{ "role": "web", "weight": 2.5 }]));
+    let window = &get_json(&address, "/maintenance/schedule")["windows"][0];
+    assert_eq!(window["machine_ids"][0]["hostname"], "other.example");
+    assert_eq!(window["unavailability"]["start"]["nanoseconds"], 7);
+    let quotas = finish(mesos(&scratch).args(["quota", "list", "--master", &address])).stdout;
+    let row: Vec<_> = quotas.lines().skip(1).flat_map(str::split_whitespace).take(3).collect();
+    assert_eq!(row, ["batch", "cpus:0.5", "cpus:2"]);
+}
+
+#[test]
+fn agent_of_format_1_keeps_its_id_reservations_volume_and_unacknowledged_update() {
+    let scratch = unpack(FORMAT_1);
+    let (_master, address) = start_master(&scratch);
+    let id = call(&address, "/api/v1", "GET_AGENTS")["recovered_agents"][0]["id"]["value"].clone();
+    let flags = [format!("--master={address}"), format!("--runtime_dir={}", scratch.join("runtime"))];
+    let flags = [&[&flags[0], &flags[1], "--launcher=posix"][..], &AGENT_IDENTITY].concat();
+
+    // Subscribed first, so that it gets the update when the agent sends it for the first time.
+    let frameworks = scratch.join("agent/meta/slaves/latest/frameworks");
+    let framework_id = fs::read_dir(frameworks).unwrap().next().unwrap().unwrap().file_name();
+    let info = json!({
+        "id": { "value": framework_id.to_str() },
+        "user": "root",
+        "name": "stored",
+        "roles": ["db"],
+        "checkpoint": true,
+        "capabilities": [{ "type": "MULTI_ROLE" }, { "type": "RESERVATION_REFINEMENT" }],
+    });
+    let mut framework = Framework::subscribe(&address, info);
+    let _agent = start(&scratch, "agent", "127.0.0.1:29051", &flags);
+    let status = framework.update_of("writer");
+    assert_eq!((&status["state"], &status["agent_id"]["value"]), (&json!("TASK_FINISHED"), &id));
+
+    let agent = &get_json(&address, "/slaves")["slaves"][0];
+    assert_eq!(agent["id"], id);
+    let reserved = &agent["reserved_resources"]["db"];
+    assert_eq!([&reserved["cpus"], &reserved["mem"], &reserved["disk"]], [1.0, 128.0, 64.0]);
+    let resources = agent["reserved_resources_full"]["db"].as_array().unwrap();
+    assert!(resources.iter().any(|resource| resource["disk"]["persistence"]["id"] == "data"), "{agent}");
+    assert_eq!(fs::read_to_string(scratch.join("agent/volumes/roles/db/data/file")).unwrap(), "precious\n");
+}
+
+#[test]
+fn image_store_of_format_1_runs_a_container_without_a_registry() {
+    if !nix::unistd::geteuid().is_root() || !Path::new("/bin/busybox").exists() {
+        return skip("a container of the stored image needs root and busybox-static");
+    }
+    let scratch = unpack(FORMAT_1);
+    fs::remove_dir_all(scratch.join("agent")).unwrap();
+    let port = free_port();
+    let address = format!("127.0.0.1:{port}");
+    let flags = [
+        "--standalone",
+        "--ip=127.0.0.1",
+        &format!("--port={port}"),
+        &format!("--runtime_dir={}", scratch.join("runtime")),
+        &format!("--cgroups_root={}", scratch.cgroups_root()),
+        "--image_providers=docker",
+        "--isolation=filesystem/linux,docker/runtime",
+        // An empty directory: there is nothing to pull from.
+        &format!("--docker_registry={}", scratch.temporary().display()),
+        &format!("--docker_store_dir={}", scratch.join("images")),
+    ];
+    let _agent = start(&scratch, "agent", &address, &flags);
+    let containers = |arguments: &[&str]| {
+        let done = finish(mesos(&scratch).arg("containers").args(arguments).env("MESOS_AGENT", &address));
+        assert_eq!(done.code, Some(0), "{arguments:?}: {done:?}");
+        done.stdout
+    };
+    let launch = ["launch", "--id=c", "--image=stored", "--volume=/bin/busybox:/busybox:ro", "--"];
+    containers(
+        &[&launch[..], &["/busybox", "sh", "-c", "/busybox cat /lower /upper; echo $STORED"]].concat(),
+    );
+    containers(&["wait", "c"]);
+    assert_eq!(containers(&["logs", "c"]), "lower layer\nupper layer\nenvironment\n");
+    let is_mounted = || fs::read_to_string("/proc/mounts").unwrap().contains(&scratch.join(""));
+    until("the root file system to be unmounted", || (!is_mounted()).then_some(()));
+}
