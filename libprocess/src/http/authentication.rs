@@ -1,8 +1,8 @@
 //! Who sends a request: realms and the authenticators that guard them.
 
+#[cfg(feature = "tls")]
 mod basic;
 mod combined;
-#[cfg(feature = "tls")]
 pub(super) mod principal;
 
 #[cfg(feature = "tls")]
