@@ -78,6 +78,23 @@ fn resources_are_free_when_the_latest_state_is_terminal() {
 }
 
 #[test]
+fn task_is_counted_once_when_only_its_latest_state_is_terminal() {
+    let mut world = World::new();
+    let (agent, link) = world.agent("cpus:4;mem:1024");
+    let (id, connection) = world.framework(plain());
+    world.launch(connection, &id, &["t"]);
+    let uuid = world.uuid();
+    let latest = Some(TaskState::TaskFinished);
+    let update = status_update(&id, &agent, "t", TaskState::TaskRunning, latest, &uuid);
+    world.agent_says(link, FromAgent::StatusUpdate(StatusUpdateMessage { update, pid: None }));
+    assert_eq!(world.cluster.counters().tasks_finished, 1);
+    world.acknowledge(connection, &id, &agent, "t", &uuid);
+    world.update(link, &id, &agent, "t", TaskState::TaskFinished);
+    assert_eq!(world.cluster.counters().tasks_finished, 1);
+    world.check();
+}
+
+#[test]
 fn a_task_that_has_ended_stays_ended() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
