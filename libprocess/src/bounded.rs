@@ -1,16 +1,17 @@
-//! Processes for which only so much may wait.
+//! Bounded mailboxes, for backpressure and load shedding.
 //!
-//! The queue of a process has no bound, and [`Pid::tell`](crate::Pid::tell) never waits and never fails. That is
-//! right where senders are few, or wait for answers. For a process that others can drown in work, there is a
-//! [`Bound`], given when it is [spawned](crate::Node::spawn_bounded): what waits then is at most so much, and what comes when
-//! that is reached [waits](Bound::wait), is [refused](Bound::refuse), or takes the place of
-//! [the oldest](Bound::drop_oldest). The handle on such a process is a [`BoundedPid`].
+//! By default an actor's mailbox is unbounded, and [`Pid::tell`](crate::Pid::tell) never waits and never
+//! fails. That works well when there are few senders or when they wait for replies. If senders can outpace an
+//! actor, [spawn](crate::Node::spawn_bounded) it with a [`Bound`], which limits the number of queued
+//! messages. When the mailbox is full, a send [waits](Bound::wait) (backpressure), is
+//! [rejected](Bound::refuse), or [evicts the oldest message](Bound::drop_oldest). The handle to such an actor
+//! is a [`BoundedPid`].
 //!
-//! What is counted is what others send: closures through a [`BoundedPid`], and messages of other processes, which
-//! are refused where closures would wait, since whoever delivers them has others to serve. What the process has
-//! set in motion itself (timers, futures, what it tells its own [`Context::pid`](crate::Context::pid)) is not,
-//! so that it never stands in its own way; nor are HTTP requests, which the
-//! [limits](crate::http::Limits) of the server bound.
+//! The limit counts closures sent through a [`BoundedPid`] and wire messages from other processes. Wire
+//! messages are rejected where a closure would wait, because their delivery must not stall other recipients.
+//! The limit does not count events that the actor triggers itself (timers, futures, and closures sent to its
+//! own [`Context::pid`](crate::Context::pid)), so an actor cannot deadlock on its own mailbox. It also does
+//! not count HTTP requests, which are subject to the server's [limits](crate::http::Limits).
 //!
 //! ```
 //! use libprocess::bounded::{Bound, Refused};
@@ -22,7 +23,7 @@
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! # tokio::runtime::Runtime::new()?.block_on(async {
 //! # let node = Node::builder().start().await?;
-//! // Each of these waits until no more than nine others do.
+//! // Each send waits until fewer than ten messages are queued.
 //! let printer = node.spawn_bounded(Printer(Vec::new()), Bound::wait(10));
 //! for page in 0..100 {
 //!     printer.send(move |printer, _cx| printer.0.push(page)).await?;
@@ -33,7 +34,7 @@
 //! # let (release, held) = std::sync::mpsc::channel::<()>();
 //! # let (started, starts) = tokio::sync::oneshot::channel();
 //! picky.try_tell(move |_picky, _cx| {
-//!     // It is busy here.
+//!     // The actor is busy in this handler.
 //! #   let _ = (started.send(()), held.recv());
 //! })?;
 //! # starts.await?;
@@ -56,9 +57,9 @@ pub use pid::BoundedPid;
 pub(crate) use process::Bounded;
 pub use refused::Refused;
 
-/// How much may wait for a process, and what happens to what is more.
+/// The capacity of a bounded mailbox, and the policy that applies when it is full.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[must_use = "it bounds the process that is spawned with it"]
+#[must_use = "a `Bound` does nothing unless a process is spawned with it"]
 pub struct Bound {
     waiting_max: usize,
     policy: Policy,
@@ -72,46 +73,47 @@ enum Policy {
 }
 
 impl Bound {
-    /// At most so much waits, and whoever [sends](BoundedPid::send) more waits for room, in the order in which
-    /// they came.
+    /// Queues up to `waiting_max` messages. When the mailbox is full, [senders](BoundedPid::send) wait for
+    /// capacity in FIFO order.
     pub const fn wait(waiting_max: usize) -> Self {
         Self::new(waiting_max, Policy::Wait)
     }
 
-    /// At most so much waits, and what is more is given back.
+    /// Queues up to `waiting_max` messages. When the mailbox is full, a new message is rejected and returned
+    /// to the sender.
     pub const fn refuse(waiting_max: usize) -> Self {
         Self::new(waiting_max, Policy::Refuse)
     }
 
-    /// At most so much waits, and what is more takes the place of what has waited for the longest time, which is
-    /// dropped: for what is worth less the older it is.
+    /// Queues up to `waiting_max` messages. When the mailbox is full, a new message evicts the oldest one.
+    /// Use this for data that loses value as it ages.
     pub const fn drop_oldest(waiting_max: usize) -> Self {
         Self::new(waiting_max, Policy::DropOldest)
     }
 
-    /// Nothing could be sent where nothing may wait.
+    /// Raises a capacity of zero to one, because nothing could be sent otherwise.
     const fn new(waiting_max: usize, policy: Policy) -> Self {
         let waiting_max = if waiting_max == 0 { 1 } else { waiting_max };
         Self { waiting_max, policy }
     }
 
-    /// How much may wait: what was asked for, but at least one.
+    /// Returns the capacity of the mailbox, which is at least one.
     pub const fn waiting_max(&self) -> usize {
         self.waiting_max
     }
 }
 
 impl Node {
-    /// Starts a process under a generated id, like [`Node::spawn`], for which only so much may wait.
+    /// Spawns an actor with a bounded mailbox and a generated id. See [`Node::spawn`].
     pub fn spawn_bounded<P: Process>(&self, process: P, bound: Bound) -> BoundedPid<P> {
         BoundedPid { bounded: self.spawn_generated(process, |cell| Bounded::new(cell, bound)) }
     }
 
-    /// Starts a process under an id, like [`Node::spawn_as`], for which only so much may wait.
+    /// Spawns an actor with a bounded mailbox and the given id. See [`Node::spawn_as`].
     ///
     /// # Errors
     ///
-    /// Fails like [`Node::spawn_as`].
+    /// Fails in the same cases as [`Node::spawn_as`].
     pub fn spawn_bounded_as<P: Process>(
         &self,
         id: &str,

@@ -1,4 +1,4 @@
-//! The one clock that timers, delays and timeouts read.
+//! The clock behind all timers, delays and timeouts.
 
 mod driver;
 mod timers;
@@ -18,12 +18,11 @@ use tokio::sync::Notify;
 use crate::{Future, Promise};
 use timers::{Callback, TimerKey, Timers};
 
-/// What time it is, and what happens when it has come.
+/// A source of time, timers and timeouts, either real or virtual.
 ///
-/// A [system clock](Clock::system) follows the machine's. A [test clock](Clock::paused) stands
-/// still until the test [advances](Clock::advance) it; [`Clock::settle`] then waits until no process
-/// on any node with this clock has anything left to do. Cloning gives another handle on the same
-/// clock.
+/// A [system clock](Clock::system) follows the machine's time. A [test clock](Clock::paused) provides virtual
+/// time: it stays paused until the test [advances](Clock::advance) it, and [`Clock::settle`] waits until all
+/// actors on all nodes that use the clock are idle. Cloning returns another handle to the same clock.
 ///
 /// ```
 /// use std::time::Duration;
@@ -51,15 +50,14 @@ use timers::{Callback, TimerKey, Timers};
 #[derive(Clone)]
 pub struct Clock {
     shared: Arc<Shared>,
-    // Dropped with the last handle; the driver's thread holds only `shared`, and ends then.
+    // Dropped with the last handle, which stops the driver thread. That thread holds only `shared`.
     _keeper: Arc<Keeper>,
 }
 
 struct Shared {
     began: Instant,
     began_at: Time,
-    /// A clock that can be paused counts the work of its processes, to know when they settle; the
-    /// system clock spares them that.
+    /// Whether pending work is counted so that `settle` can wait for it. Only test clocks pay this cost.
     tracks: bool,
     state: Mutex<State>,
     changed: Condvar,
@@ -68,11 +66,11 @@ struct Shared {
 }
 
 struct State {
-    /// The time at which the clock stands, or how to read it while it runs.
+    /// The current time if the clock is paused, or the origin to compute it from if it is running.
     reading: Reading,
     timers: Timers,
     driven: bool,
-    /// When the thread that fires timers looks at them again by itself, while it sleeps until then.
+    /// The time at which the driver thread wakes up next, if it is in a timed sleep.
     wakes_at: Option<Time>,
     closed: bool,
 }
@@ -80,7 +78,7 @@ struct State {
 #[derive(Clone, Copy)]
 enum Reading {
     Standing(Time),
-    /// Runs since the instant, from the time.
+    /// The instant at which the clock started running, and its time at that instant.
     Running(Instant, Time),
 }
 
@@ -115,13 +113,13 @@ impl Shared {
 }
 
 impl Clock {
-    /// The clock of the machine: the date when it was made, and then as much later as the machine's
-    /// monotonic clock says, so that it never jumps.
+    /// Creates a monotonic system clock. It starts at the current wall-clock time and then follows the
+    /// machine's monotonic clock, so it never jumps.
     pub fn system() -> Self {
         Self::new(system_time(), false, None)
     }
 
-    /// A clock that stands at `at` until it is advanced or resumed.
+    /// Creates a test clock that is paused at `at` until it is advanced or resumed.
     pub fn paused(at: Time) -> Self {
         Self::new(at, true, Some(at))
     }
@@ -148,7 +146,7 @@ impl Clock {
         Self { _keeper: Arc::new(Keeper(Arc::clone(&shared))), shared }
     }
 
-    /// What time it is.
+    /// Returns the current time.
     pub fn now(&self) -> Time {
         if !self.shared.tracks {
             return self.shared.began_at + self.shared.began.elapsed();
@@ -157,18 +155,18 @@ impl Clock {
         self.shared.now(state.reading)
     }
 
-    /// Stops the clock where it is.
+    /// Pauses the clock at the current time.
     ///
     /// # Panics
     ///
-    /// Panics on a [system clock](Clock::system), which cannot be stopped.
+    /// Panics on a [system clock](Clock::system), which cannot be paused.
     pub fn pause(&self) {
         self.assert_test_clock("paused");
         let mut state = self.shared.state.lock();
         state.reading = Reading::Standing(self.shared.now(state.reading));
     }
 
-    /// Lets a paused clock run on in step with the machine's.
+    /// Resumes a paused clock, which then advances in real time.
     pub fn resume(&self) {
         let mut state = self.shared.state.lock();
         if let Reading::Standing(at) = state.reading {
@@ -178,19 +176,19 @@ impl Clock {
         }
     }
 
-    /// When the next timer is due.
+    /// Returns the deadline of the next timer, if there is one.
     ///
     /// # Panics
     ///
     /// Panics on a [system clock](Clock::system), which fires its timers itself.
     pub fn next_timer(&self) -> Option<Time> {
-        self.assert_test_clock("asked for its timers");
+        self.assert_test_clock("queried for its next timer");
         self.shared.state.lock().timers.next_due()
     }
 
-    /// Moves a paused clock forward to `time`, and fires each timer that falls due on the way, but does not
-    /// wait for what that sets off: for who runs the processes itself, as a simulator does. Everybody else
-    /// [advances](Clock::advance) it.
+    /// Moves a paused clock forward to `time` and fires every timer that expires on the way, without waiting
+    /// for the work they trigger. This is for callers that run the actors themselves, such as a simulator.
+    /// Other callers should use [`Clock::advance`].
     ///
     /// ```
     /// use std::time::Duration;
@@ -206,7 +204,7 @@ impl Clock {
     ///
     /// # Panics
     ///
-    /// Panics on a [system clock](Clock::system), and on one that is not paused.
+    /// Panics on a [system clock](Clock::system), or if the clock is not paused.
     pub fn advance_to(&self, time: Time) {
         self.assert_test_clock("advanced");
         while let Some(callbacks) = self.pass(time) {
@@ -214,23 +212,27 @@ impl Clock {
         }
     }
 
-    /// Moves the clock to the next timer that is due by then, and gives the callbacks of that instant;
-    /// `None` when there is none, and the clock stands at the time.
+    /// Moves the clock to the next deadline at or before `target` and returns the callbacks due at that
+    /// instant. If there is none, moves the clock to `target` and returns `None`.
     fn pass(&self, target: Time) -> Option<Vec<Callback>> {
         let mut state = self.shared.state.lock();
-        assert!(matches!(state.reading, Reading::Standing(_)), "a clock is advanced only while it is paused");
+        assert!(
+            matches!(state.reading, Reading::Standing(_)),
+            "the clock must be paused before it is advanced"
+        );
         let due = state.timers.next_due().filter(|due| *due <= target);
         let at = due.unwrap_or(target);
         state.reading = Reading::Standing(at.max(self.shared.now(state.reading)));
         due.map(|at| state.timers.take_due(at))
     }
 
-    /// Moves a paused clock forward by `duration`, once all has [settled](Clock::settle), stopping at each timer that
-    /// falls due on the way: it fires, and what it sets off settles, before time goes on.
+    /// Waits for the actors to [settle](Clock::settle), then moves a paused clock forward by `duration`. The
+    /// clock stops at each deadline on the way, fires the timer, and lets the resulting work settle before it
+    /// continues.
     ///
     /// # Panics
     ///
-    /// Panics on a [system clock](Clock::system), and on one that is not paused.
+    /// Panics on a [system clock](Clock::system), or if the clock is not paused.
     pub async fn advance(&self, duration: Duration) {
         self.assert_test_clock("advanced");
         self.settle().await;
@@ -241,16 +243,19 @@ impl Clock {
         }
     }
 
-    /// Waits until no process on a node with this clock has an event to handle, and no future
-    /// given to [`Context::run`](crate::Context::run) or [`Node::run`](crate::Node::run) can go on
-    /// by itself; on a paused clock, also until no timer is due. Timers that are due later do not count, nor does what
-    /// is on its way through a socket or waits for one.
+    /// Waits until all nodes that use this clock are idle.
     ///
-    /// It is for the test, outside of the nodes: what a node runs would wait for itself.
+    /// Idle means that no actor has an event to handle, no future passed to
+    /// [`Context::run`](crate::Context::run) or [`Node::run`](crate::Node::run) is runnable, and, on a paused
+    /// clock, no timer is due. Future timers, data in flight on a socket and tasks waiting for a socket are
+    /// not counted.
+    ///
+    /// Call this from the test itself. A future that runs on one of the nodes would deadlock waiting for
+    /// itself.
     ///
     /// # Panics
     ///
-    /// Panics on a [system clock](Clock::system), which keeps no such count.
+    /// Panics on a [system clock](Clock::system), which does not track pending work.
     pub async fn settle(&self) {
         self.assert_test_clock("settled");
         loop {
@@ -267,7 +272,7 @@ impl Clock {
         }
     }
 
-    /// The callbacks whose time it is on a clock that stands.
+    /// Takes the earliest expired callbacks of a paused clock.
     fn due(&self) -> Option<Vec<Callback>> {
         let mut state = self.shared.state.lock();
         let Reading::Standing(now) = state.reading else { return None };
@@ -275,7 +280,7 @@ impl Clock {
         Some(state.timers.take_due(due))
     }
 
-    /// Calls `f` once `duration` has passed, on a thread of the clock: `f` must be short.
+    /// Calls `f` on the clock's thread after `duration`. `f` must return quickly.
     pub(crate) fn after(&self, duration: Duration, f: impl FnOnce() + Send + 'static) -> Timer {
         self.add_timer(duration, Box::new(f))
     }
@@ -287,27 +292,28 @@ impl Clock {
         if !state.driven {
             self.drive(&mut state);
         } else if state.wakes_at.is_none_or(|wakes_at| due < wakes_at) {
-            // Not for each of many deadlines that are set and cancelled one after the other.
+            // Wake the driver only for an earlier deadline, not for every timeout that is set and canceled.
             self.shared.changed.notify_all();
         }
         Timer { shared: Arc::downgrade(&self.shared), key }
     }
 
-    /// Sees to it that the timers of a running clock fire. One that stands needs no thread for that.
+    /// Starts the driver thread if the clock is running and has timers. A paused clock needs no thread.
     fn drive(&self, state: &mut State) {
         if !state.driven && matches!(state.reading, Reading::Running(..)) && state.timers.next_due().is_some()
         {
             driver::start(Arc::clone(&self.shared));
-            state.driven = true; // Only now: there may be no thread to be had.
+            state.driven = true; // Set last, because spawning the thread can fail.
         }
     }
 
-    /// A future that is ready once `duration` has passed. Discarding it cancels the timer; who only drops it, as
-    /// a `select!` does, leaves the timer there until its time has come. To wait for something else no longer than that,
-    /// there is [`Clock::timeout`].
+    /// Returns a future that completes after `duration`.
     ///
-    /// What is left to be done [when it is ready](Future::on_any) runs on the thread of the clock, and holds up all other
-    /// timers: it must be short.
+    /// Discarding the future cancels the timer. Dropping it, as `select!` does, leaves the timer in place
+    /// until it expires. To put a time limit on another future, use [`Clock::timeout`].
+    ///
+    /// [Callbacks](Future::on_any) on the future run on the clock's thread and delay all other timers, so
+    /// keep them short.
     pub fn sleep(&self, duration: Duration) -> Future<()> {
         let promise = Promise::new();
         let future = promise.future();
@@ -322,7 +328,7 @@ impl Clock {
         if let Some(promise) = &*slot.lock() {
             let slot = Arc::downgrade(&slot);
             promise.on_discard(move || {
-                // Cancelling drops the callback, and with it the other hold on the slot.
+                // Canceling drops the callback, and with it the other reference to the slot.
                 let promise = slot.upgrade().and_then(|slot| slot.lock().take());
                 timer.cancel();
                 if let Some(promise) = promise {
@@ -333,8 +339,7 @@ impl Clock {
         future
     }
 
-    /// Waits for `future`, but not longer than `duration`: `None` when it was late. It is dropped
-    /// then.
+    /// Awaits `future` with a timeout. If `duration` elapses first, drops the future and returns `None`.
     pub async fn timeout<F: StdFuture>(&self, duration: Duration, future: F) -> Option<F::Output> {
         let mut sleep = Sleep(self.sleep(duration));
         let mut future = pin!(future);
@@ -349,18 +354,18 @@ impl Clock {
         self.shared.tracks
     }
 
-    /// Notes a piece of work that [`Clock::settle`] waits for.
+    /// Registers one unit of work for [`Clock::settle`] to wait for.
     pub(crate) fn begin(&self) {
         self.shared.begin(1);
     }
 
-    /// Notes the end of what [`Clock::begin`] noted.
+    /// Marks units of work registered with [`Clock::begin`] as finished.
     pub(crate) fn end(&self, pieces: usize) {
         self.shared.end(pieces);
     }
 
     fn assert_test_clock(&self, action: &str) {
-        assert!(self.shared.tracks, "only a test clock can be {action}; this is the system's");
+        assert!(self.shared.tracks, "only a test clock can be {action}, but this is a system clock");
     }
 }
 
@@ -370,7 +375,7 @@ impl std::fmt::Debug for Clock {
     }
 }
 
-/// A sleep whose timer goes with whoever sleeps.
+/// A sleep that cancels its timer when dropped.
 struct Sleep(Future<()>);
 
 impl Drop for Sleep {
@@ -379,9 +384,9 @@ impl Drop for Sleep {
     }
 }
 
-/// A callback that waits for its time.
+/// A handle to a scheduled callback.
 ///
-/// Dropping it changes nothing; the callback still runs.
+/// Dropping the handle does not cancel the callback.
 #[derive(Debug)]
 pub struct Timer {
     shared: std::sync::Weak<Shared>,
@@ -395,7 +400,7 @@ impl std::fmt::Debug for Shared {
 }
 
 impl Timer {
-    /// Cancels the callback; says whether that was in time.
+    /// Cancels the timer. Returns `false` if it has already fired or been canceled.
     pub fn cancel(&self) -> bool {
         let Some(shared) = self.shared.upgrade() else { return false };
         let callback = shared.state.lock().timers.remove(self.key);

@@ -1,4 +1,4 @@
-//! What a process can do while it handles an event.
+//! The context passed to an actor's handlers.
 
 mod monitor;
 #[cfg(feature = "http")]
@@ -25,21 +25,23 @@ use monitor::Monitored;
 
 type MessageHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, &Upid, &Bytes) + Send + Sync>;
 
-/// The world as a process sees it while it handles an event: its own address, its node, and all
-/// that it can set in motion.
+/// An actor's interface to the runtime, passed to every handler.
+///
+/// Use it to get the actor's own address and node, send messages, set timers, run background work, and watch
+/// other actors.
 pub struct Context<P> {
     own: Own<Shared, Body<P>>,
-    /// What few processes have.
+    /// Rarely used state, allocated on demand.
     more: Option<Box<More<P>>>,
 }
 
 struct More<P> {
     messages: HashMap<String, MessageHandler<P>>,
-    /// For how many links to a process its exit is still to be handled: more than one where a link was
-    /// set anew while the exit for the one before it waited.
+    /// The number of unhandled exit notifications per linked process. It exceeds one if the link was set
+    /// again while the notification for the previous link was still queued.
     links: HashMap<Upid, usize>,
     monitors: BTreeMap<u64, Monitored<P>>,
-    /// Why it ends, if something has gone wrong.
+    /// The exit reason, if the actor failed or panicked.
     exit: Option<Exit>,
 }
 
@@ -59,28 +61,28 @@ impl<P: Process> Context<P> {
         })
     }
 
-    /// The process itself.
+    /// Returns a handle to this actor.
     pub fn pid(&self) -> Pid<P> {
         Pid { shared: Arc::clone(&self.own) }
     }
 
-    /// The address of the process itself.
+    /// Returns the address of this actor.
     pub fn upid(&self) -> &Upid {
         self.own.upid()
     }
 
-    /// The node on which the process runs.
+    /// Returns the node that this actor runs on.
     pub fn node(&self) -> &Node {
         &self.own.node
     }
 
-    /// What time it is on the node's clock.
+    /// Returns the current time on the node's clock.
     pub fn now(&self) -> Time {
         self.node().now()
     }
 
-    /// Handles messages of type `M` from other processes, under their name on the wire. A message
-    /// that cannot be decoded, or lacks a required field, is logged and dropped.
+    /// Installs a handler for messages of type `M`, identified by their wire name. A message that fails to
+    /// decode or lacks a required field is logged and dropped.
     pub fn install<M: WireMessage>(
         &mut self,
         handler: impl Fn(&mut P, &mut Context<P>, &Upid, M) + Send + Sync + 'static,
@@ -91,7 +93,7 @@ impl<P: Process> Context<P> {
         });
     }
 
-    /// Handles messages called `name` as the bytes that came.
+    /// Installs a handler that receives the undecoded body of messages named `name`.
     pub fn install_raw(
         &mut self,
         name: &str,
@@ -100,15 +102,16 @@ impl<P: Process> Context<P> {
         self.more().messages.insert(name.to_owned(), Arc::new(handler));
     }
 
-    /// Asks to be told once, by [`Process::exited`], when `pid` is gone: when it ends, or, on
-    /// another node, when the connection to it breaks or cannot be made. A link is one-way, and
-    /// setting it twice is the same as once, until one was told.
+    /// Links this actor to `pid`, so that [`Process::exited`] is called once when `pid` terminates. For a
+    /// remote process, it is called when the connection to its node breaks or cannot be established.
     ///
-    /// As with C++ libprocess, a process on another node that ends while its node goes on is not told of: a
-    /// [monitor](Context::monitor) tells that, too.
+    /// Links are one-way. Linking is idempotent until the notification is delivered.
     ///
-    /// A link to another node also keeps one connection to it open, over which all messages to it
-    /// travel in order.
+    /// As in C++ libprocess, a link does not report a remote process that terminates while its node keeps
+    /// running. Use a [monitor](Context::monitor) to detect that.
+    ///
+    /// A link to a remote process also keeps a connection to its node open. All messages to that node use
+    /// this connection and arrive in order.
     pub fn link(&mut self, pid: &Upid) {
         let linker = Arc::clone(&self.own) as Arc<dyn AnyProcess>;
         if self.node().link(pid, linker) {
@@ -116,25 +119,25 @@ impl<P: Process> Context<P> {
         }
     }
 
-    /// Sends a message to a process on any node: at most once, and silently not at all when it
-    /// cannot be delivered.
+    /// Sends a message to a local or remote process. Delivery is at most once, and an undeliverable message
+    /// is dropped silently.
     pub fn send<M: WireMessage>(&self, to: &Upid, message: &M) {
         self.send_raw(to, M::wire_name(), message.encode_wire());
     }
 
-    /// Sends bytes under a name, like [`Context::send`].
+    /// Sends an already encoded message named `name`. See [`Context::send`].
     pub fn send_raw(&self, to: &Upid, name: &str, body: Vec<u8>) {
         self.node().send_raw(self.upid(), to, name, body);
     }
 
-    /// Runs `f` in the process once `duration` has passed on the node's clock. When the process has
-    /// ended by then, `f` is dropped.
+    /// Sets a timer that runs `f` on this actor after `duration` on the node's clock. If the actor has
+    /// terminated by then, `f` is dropped.
     pub fn delay(
         &self,
         duration: Duration,
         f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static,
     ) -> Timer {
-        // A timer that is still to fire does not keep an ended process and its node in memory.
+        // A pending timer must not keep a terminated actor and its node in memory.
         let pid = self.weak_pid();
         let origin = trace::origin();
         self.node().clock().after(duration, move || {
@@ -145,9 +148,10 @@ impl<P: Process> Context<P> {
         })
     }
 
-    /// Runs `future` in the background, and brings its output back to the process. It runs on when the
-    /// process ends, and its output is dropped then; if it panics, nothing comes back. One that is to end with the process
-    /// waits for [that](Pid::wait), too.
+    /// Runs an asynchronous task in the background, then calls `f` on this actor with its output.
+    ///
+    /// If the actor terminates, `future` keeps running and its output is dropped. To stop it with the actor,
+    /// make it also await [`Pid::wait`]. If `future` panics, `f` is not called.
     pub fn run<F>(&self, future: F, f: impl FnOnce(&mut P, &mut Context<P>, F::Output) + Send + 'static)
     where
         F: StdFuture + Send + 'static,
@@ -162,8 +166,7 @@ impl<P: Process> Context<P> {
         }));
     }
 
-    /// Runs `work`, which may block, on a thread made for that, and brings what it returns back to
-    /// the process.
+    /// Runs `work` on the blocking thread pool, then calls `f` on this actor with its result.
     pub fn run_blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -173,7 +176,7 @@ impl<P: Process> Context<P> {
         let pid = self.pid();
         let origin = trace::origin();
         done.on_any(move |outcome| {
-            // A panic in `work` was logged where it happened; there is nothing to bring back.
+            // A panic in `work` has already been logged, and there is no result to deliver.
             if let Ok(output) = outcome {
                 let _there = origin.as_deref().map(trace::Origin::enter);
                 pid.tell(move |process, cx| f(process, cx, output));
@@ -181,13 +184,13 @@ impl<P: Process> Context<P> {
         });
     }
 
-    /// Ends the process after this event; what waits behind it is dropped.
+    /// Terminates the actor after the current event. Queued messages are dropped.
     pub fn terminate(&mut self) {
         self.own.set_ending();
     }
 
-    /// Ends the process after this event, because of `failure`, which is logged, and told to those who
-    /// [monitor](Context::monitor) or supervise it.
+    /// Terminates the actor after the current event with `failure` as its exit reason. The failure is logged
+    /// and reported to the actor's [monitors](Context::monitor) and supervisor.
     pub fn fail(&mut self, failure: impl Into<Failure>) {
         self.more().exit = Some(Exit::Failed(failure.into()));
         self.own.set_ending();
@@ -198,8 +201,8 @@ impl<P: Process> Context<P> {
         self.own.set_ending();
     }
 
-    /// Sees that a handler has left it where it belongs: there are ways to exchange two of them, and neither would keep the
-    /// other's process in memory.
+    /// Aborts if a handler swapped this context with another actor's. Safe code can do that, and neither
+    /// context would keep the other actor's memory alive.
     #[inline]
     pub(crate) fn assert_of(&self, cell: &Cell<Shared, Body<P>>) {
         if !std::ptr::eq(Arc::as_ptr(&self.own), cell) {
@@ -207,7 +210,7 @@ impl<P: Process> Context<P> {
         }
     }
 
-    /// What has gone wrong, if it ends because of that.
+    /// Returns the exit reason if the actor failed or panicked.
     pub(crate) fn exit(&self) -> Option<&Exit> {
         self.more.as_ref()?.exit.as_ref()
     }
@@ -241,18 +244,18 @@ impl<P: Process> Context<P> {
 // Logging is kept out of the generic functions above: each `tracing` macro expands to a lot of code.
 
 fn log_undecodable(name: &str, from: &Upid, to: &Upid, error: &str) {
-    warn!(name, %from, %to, %error, "dropping a message");
+    warn!(name, %from, %to, %error, "dropping a message that failed to decode");
 }
 
 fn log_unhandled(name: &str, from: &Upid, to: &Upid) {
-    debug!(name, %from, %to, "dropping a message that nobody handles");
+    debug!(name, %from, %to, "dropping a message that has no handler");
 }
 
 impl<P> Drop for Context<P> {
-    /// Takes back the links and monitors that are still set, and tells that the process has ended.
+    /// Removes the remaining links and monitors, and reports the actor's exit.
     fn drop(&mut self) {
         let shared: &Shared = &self.own;
-        // The process is dropped just before this.
+        // The actor's state is dropped just before its context.
         let mut exit = match std::thread::panicking() {
             true => Exit::Panicked("in its destructor".into()),
             false => Exit::Normal,
@@ -260,7 +263,8 @@ impl<P> Drop for Context<P> {
         if let Some(more) = self.more.take() {
             let More { messages, links, monitors, exit: known } = *more;
             shared.unlink_from(links);
-            // What the process was to call holds anything, whose end is not to keep others from hearing of this one.
+            // Callbacks can own arbitrary values. A panic in their destructors must not suppress the exit
+            // notification.
             for monitored in monitors.into_values() {
                 shared.log_drop_panic(panic::catch(|| monitored.take_back(&shared.node)));
             }
@@ -280,9 +284,8 @@ impl<P: Process> fmt::Debug for Context<P> {
 
 #[cold]
 fn abort_for_exchange(pid: &Upid) -> ! {
-    // A subscriber that panics must not lead past the abort.
-    let _ = panic::catch(
-        || error!(%pid, "a handler has exchanged its context for another one: ending the program"),
-    );
+    // A panic in the tracing subscriber must not skip the abort.
+    let _ =
+        panic::catch(|| error!(%pid, "a handler swapped its context with that of another process; aborting"));
     std::process::abort()
 }

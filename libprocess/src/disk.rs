@@ -1,24 +1,22 @@
-//! What a process keeps for its next start: a few operations on files, and a seam for a disk that a test
-//! makes up.
+//! Durable file storage behind a trait that tests can replace with a simulated disk.
 //!
-//! A process that takes a [`Disk`] instead of a path can run on a [`Directory`] of the machine, and in
-//! a simulation on a disk that forgets in a crash all that was not synced. The operations are those whose
-//! durability has to be thought about, and no more:
+//! An actor that takes a [`Disk`] instead of a path can use a real [`Directory`] in production and, in a
+//! simulation, a disk that loses unsynced data in a crash. The trait has only the operations that matter for
+//! durability:
 //!
-//! * What was [written](Disk::write) or [appended](Disk::append) survives a crash once the file was
+//! * Data that was [written](Disk::write) or [appended](Disk::append) survives a crash once the file is
 //!   [synced](Disk::sync).
-//! * That a file exists, under which name, or does not any more, survives once its directory
-//!   [was](Disk::sync_dir). A [rename](Disk::rename) is seen wholly or not at all.
+//! * The creation, renaming or removal of a file survives a crash once its [directory is
+//!   synced](Disk::sync_dir). A [rename](Disk::rename) is atomic.
 //!
-//! Names are relative, with `/` between their parts, and directories are made as they are needed. The
-//! operations block: where that matters, they belong into
-//! [`Context::run_blocking`](crate::Context::run_blocking).
+//! Names are relative paths separated by `/`, and directories are created on demand. All operations block;
+//! where that matters, call them from [`Context::run_blocking`](crate::Context::run_blocking).
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::{Component, Path, PathBuf};
 
-/// Where files are kept.
+/// A file store with explicit durability.
 ///
 /// ```
 /// use libprocess::disk::{Directory, Disk};
@@ -30,24 +28,24 @@ use std::path::{Component, Path, PathBuf};
 /// assert_eq!(disk.read("meta/epoch")?, b"7");
 /// disk.append("log", b"one\n")?;
 /// disk.sync("log")?;
-/// disk.sync_dir("")?; // Else the new file may be gone after a crash.
+/// disk.sync_dir("")?; // Otherwise a crash may lose the new file.
 /// assert_eq!(disk.list("")?, ["log", "meta"]);
 /// # Ok(()) }
 /// ```
 pub trait Disk: Send + Sync + 'static {
-    /// The contents of a file.
+    /// Reads the contents of a file.
     ///
     /// # Errors
     ///
-    /// As of all operations here: those of the system, and what concerns a name that is empty, absolute or
-    /// climbs upwards.
+    /// Like every operation of this trait, fails on an I/O error or if the name is empty, absolute or
+    /// contains `..`.
     fn read(&self, name: &str) -> io::Result<Vec<u8>>;
 
-    /// So many bytes of a file, from an offset on.
+    /// Reads exactly `length` bytes of a file, starting at `offset`.
     ///
     /// # Errors
     ///
-    /// See [`Disk::read`]; [`io::ErrorKind::UnexpectedEof`] when the file ends before.
+    /// See [`Disk::read`]. Returns [`io::ErrorKind::UnexpectedEof`] if the file is too short.
     fn read_at(&self, name: &str, offset: u64, length: usize) -> io::Result<Vec<u8>> {
         let contents = self.read(name)?;
         let rest = usize::try_from(offset).ok().and_then(|offset| contents.get(offset..));
@@ -55,36 +53,38 @@ pub trait Disk: Send + Sync + 'static {
         Ok(part.to_vec())
     }
 
-    /// Makes a file have these contents and no others.
+    /// Creates or overwrites a file.
     ///
     /// # Errors
     ///
     /// See [`Disk::read`].
     fn write(&self, name: &str, contents: &[u8]) -> io::Result<()>;
 
-    /// Adds to the end of a file, which is made if there is none.
+    /// Appends to a file, creating it if it does not exist.
     ///
     /// # Errors
     ///
     /// See [`Disk::read`].
     fn append(&self, name: &str, contents: &[u8]) -> io::Result<()>;
 
-    /// Writes over a part of a file, and beyond its end if need be, where a gap reads as zeros. A file that has not grown
-    /// is synced sooner; until it is, a crash may leave any parts of the new bytes among the old ones.
+    /// Overwrites part of a file, extending it if necessary. Any gap reads as zeros.
+    ///
+    /// Syncing is faster if the file has not grown. Until the file is synced, a crash may leave any mix of
+    /// old and new bytes.
     ///
     /// # Errors
     ///
-    /// There is no such file, or the disk fails or is full.
+    /// Fails if the file does not exist, or if the disk fails or is full.
     fn write_at(&self, name: &str, offset: u64, contents: &[u8]) -> io::Result<()>;
 
-    /// Makes the contents of a file survive a crash.
+    /// Makes the contents of a file durable.
     ///
     /// # Errors
     ///
-    /// See [`Disk::read`]. What was written before may be lost then, even if a later call succeeds.
+    /// See [`Disk::read`]. After a failure, earlier writes may be lost even if a later call succeeds.
     fn sync(&self, name: &str) -> io::Result<()>;
 
-    /// Gives a file another name, taking the place of the file that has it.
+    /// Renames a file, replacing `to` if it exists.
     ///
     /// # Errors
     ///
@@ -98,22 +98,22 @@ pub trait Disk: Send + Sync + 'static {
     /// See [`Disk::read`].
     fn remove(&self, name: &str) -> io::Result<()>;
 
-    /// Makes the names in a directory, or in the topmost if it is empty, survive a crash.
+    /// Makes the entries of a directory durable. An empty name refers to the root.
     ///
     /// # Errors
     ///
     /// See [`Disk::read`].
     fn sync_dir(&self, directory: &str) -> io::Result<()>;
 
-    /// What is in a directory, or in the topmost if it is empty: the names of files and directories, sorted.
-    /// A directory that does not exist holds nothing.
+    /// Returns the sorted names of the files and subdirectories in a directory. An empty name refers to the
+    /// root. A missing directory is treated as empty.
     ///
     /// # Errors
     ///
     /// See [`Disk::read`].
     fn list(&self, directory: &str) -> io::Result<Vec<String>>;
 
-    /// Makes a file have these contents for good: after a crash it has them, or those from before.
+    /// Replaces a file atomically and durably. After a crash, it has either the old or the new contents.
     ///
     /// # Errors
     ///
@@ -127,35 +127,35 @@ pub trait Disk: Send + Sync + 'static {
     }
 }
 
-/// The directory of a file.
+/// Returns the directory part of a file name.
 pub fn parent(name: &str) -> &str {
     name.rsplit_once('/').map_or("", |(directory, _)| directory)
 }
 
-/// Checks a name as all disks must.
+/// Validates a file name. Every [`Disk`] implementation must apply this check.
 ///
 /// # Errors
 ///
-/// Fails with [`io::ErrorKind::InvalidInput`] for one that is empty, absolute, or has empty parts or such as
-/// `..`.
+/// Returns [`io::ErrorKind::InvalidInput`] if the name is empty or absolute, or has a component that is empty
+/// or special, such as `..`.
 pub fn check_name(name: &str) -> io::Result<()> {
     let plain = |part: &str| matches!(part, "" | "." | "..") || part.contains(['\\', '\0']);
     let path_is_plain = Path::new(name).components().all(|part| matches!(part, Component::Normal(_)));
     if name.split('/').any(plain) || !path_is_plain {
-        let text = format!("'{name}' is not the name of a file: it must be relative, without '..'");
+        let text = format!("invalid file name '{name}': expected a relative path without '..'");
         return Err(io::Error::new(io::ErrorKind::InvalidInput, text));
     }
     Ok(())
 }
 
-/// Files below a directory of the machine.
+/// A [`Disk`] backed by a directory of the local file system.
 #[derive(Debug, Clone)]
 pub struct Directory {
     root: PathBuf,
 }
 
 impl Directory {
-    /// The files below a directory, which is made when something is written.
+    /// Creates a disk rooted at `root`. The directory is created on the first write.
     pub fn new(root: impl Into<PathBuf>) -> Self {
         Self { root: root.into() }
     }
@@ -169,7 +169,7 @@ impl Directory {
         if name.is_empty() { Ok(self.root.clone()) } else { self.path(name) }
     }
 
-    /// Does something that needs the directory of a file, which it makes durably if it is not there.
+    /// Runs `act`. If the parent directory of `path` is missing, creates it durably and retries.
     fn in_parent<T>(&self, path: &Path, act: impl Fn() -> io::Result<T>) -> io::Result<T> {
         match act() {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
@@ -181,7 +181,7 @@ impl Directory {
     }
 }
 
-/// Makes a directory and those above it, and has all of them survive a crash.
+/// Durably creates a directory and its missing ancestors.
 fn make_dirs(path: &Path) -> io::Result<()> {
     if path.is_dir() {
         return Ok(());
@@ -196,7 +196,7 @@ fn make_dirs(path: &Path) -> io::Result<()> {
 }
 
 fn sync_directory(path: &Path) -> io::Result<()> {
-    // Elsewhere a directory cannot be opened, and its names are durable by themselves.
+    // On other platforms a directory cannot be opened, and its entries are durable without a sync.
     if cfg!(unix) { File::open(path)?.sync_all() } else { Ok(()) }
 }
 
@@ -231,14 +231,15 @@ impl Disk for Directory {
     }
 
     fn sync(&self, name: &str) -> io::Result<()> {
-        // Its length is a part of that; when it was changed is not, and would take a second write.
+        // `sync_data` covers the file's length. It skips the modification time, which would cost a second
+        // write.
         OpenOptions::new().append(true).open(self.path(name)?)?.sync_data()
     }
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
         let (from, to) = (self.path(from)?, self.path(to)?);
         if from.is_dir() {
-            return Err(io::Error::new(io::ErrorKind::IsADirectory, "only files are renamed"));
+            return Err(io::Error::new(io::ErrorKind::IsADirectory, "cannot rename a directory"));
         }
         match fs::rename(&from, &to) {
             Err(error) if error.kind() == io::ErrorKind::NotFound && from.exists() => {
@@ -262,7 +263,7 @@ impl Disk for Directory {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
             entries => entries?,
         };
-        // What others have put there under names that are not text cannot be asked for here.
+        // Skip names that are not valid UTF-8: this interface cannot refer to them.
         let names = entries.map(|entry| Ok(entry?.file_name().into_string().ok()));
         let names: io::Result<Vec<Option<String>>> = names.collect();
         let mut names: Vec<String> = names?.into_iter().flatten().collect();
@@ -276,7 +277,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_that_lead_elsewhere_are_refused() {
+    fn invalid_names_are_rejected() {
         let directory = tempfile::tempdir().unwrap();
         let disk = Directory::new(directory.path().join("root"));
         for name in ["", "/etc/passwd", "../a", "a/../b", "a//b", "a/", "./a", "a\\b", "a\0"] {
@@ -288,7 +289,7 @@ mod tests {
     }
 
     #[test]
-    fn directories_are_made_as_they_are_needed() {
+    fn directories_are_created_on_demand() {
         let directory = tempfile::tempdir().unwrap();
         let disk = Directory::new(directory.path().join("deep/root"));
         assert_eq!(disk.list("").unwrap(), Vec::<String>::new());

@@ -1,4 +1,4 @@
-//! Why a process is gone.
+//! Exit reasons.
 
 use std::error::Error;
 use std::fmt;
@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use crate::Failure;
 
-/// Why a process is gone, as far as who hears of it can know.
+/// The exit reason of an actor, as seen by its monitors and supervisor.
 ///
 /// ```
 /// use libprocess::{Exit, Node, Process};
@@ -24,21 +24,21 @@ use crate::Failure;
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub enum Exit {
-    /// It terminated itself, somebody terminated it, or its node shut down.
+    /// The actor terminated itself, was terminated by another caller, or its node shut down.
     Normal,
-    /// It [failed](crate::Context::fail).
+    /// The actor [failed](crate::Context::fail).
     Failed(Failure),
-    /// It panicked, with this text.
+    /// The actor panicked with this message.
     Panicked(Arc<str>),
-    /// It runs on another node, to which the connection broke or could not be made. Whether the process
-    /// itself has ended is not known.
+    /// The connection to the remote actor's node broke or could not be established. The actor itself may
+    /// still be running.
     ConnectionLost,
-    /// There was no such process when somebody asked for its end.
+    /// The actor did not exist when it was monitored.
     NoSuchProcess,
 }
 
 impl Exit {
-    /// Whether it ended as it was meant to.
+    /// Returns `true` if the actor terminated normally.
     ///
     /// ```
     /// use libprocess::Exit;
@@ -57,7 +57,7 @@ impl fmt::Display for Exit {
             Self::Normal => f.write_str("it terminated"),
             Self::Failed(failure) => failure.fmt(f),
             Self::Panicked(text) => write!(f, "it panicked: {text}"),
-            Self::ConnectionLost => f.write_str("the connection to its node is lost"),
+            Self::ConnectionLost => f.write_str("the connection to its node was lost"),
             Self::NoSuchProcess => f.write_str("there is no such process"),
         }
     }

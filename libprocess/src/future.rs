@@ -1,4 +1,4 @@
-//! Results that are not there yet.
+//! Futures and promises with cooperative cancellation.
 
 mod after;
 mod chain;
@@ -31,13 +31,14 @@ type Outcome<T> = Result<T, FutureError>;
 /// Returns whether a future is still pending and awaited.
 pub(crate) type Probe = Box<dyn Fn() -> bool + Send>;
 
-/// The result of an operation that may still be under way.
+/// The result of an asynchronous operation, with support for cancellation.
 ///
-/// It ends in one of four ways: ready with a value, [failed](FutureError::Failed),
-/// [discarded](FutureError::Discarded), or [abandoned](FutureError::Abandoned) when the
-/// [`Promise`] was dropped unfulfilled. It has one consumer: who awaits it, or hangs a callback on
-/// it, takes the outcome. That is why it is not `Clone`; where several want a value that is, the
-/// `shared` of `futures::FutureExt` gives them a copy each:
+/// A future completes in one of four ways: ready with a value, [failed](FutureError::Failed),
+/// [discarded](FutureError::Discarded) (canceled), or [abandoned](FutureError::Abandoned) if its [`Promise`]
+/// was dropped unfulfilled.
+///
+/// A future has a single consumer, which takes the outcome by awaiting it or attaching a callback, so it is
+/// not `Clone`. To give several consumers a copy of a cloneable value, use `futures::FutureExt::shared`:
 ///
 /// ```
 /// use futures::FutureExt;
@@ -52,22 +53,22 @@ pub(crate) type Probe = Box<dyn Fn() -> bool + Send>;
 /// # });
 /// ```
 ///
-/// [`Future::discard`] tells the producer that nobody wants the result any more; the producer
-/// decides whether it stops. The request travels through [`Future::then`],
-/// [`Future::and_then`] and the like to the operation that is pending at the moment.
+/// [`Future::discard`] requests cancellation. Cancellation is cooperative: the producer decides whether to
+/// stop. The request propagates through [`Future::then`], [`Future::and_then`] and similar combinators to the
+/// operation that is currently pending.
 ///
-/// It is a future of std, too, so that `async` blocks, `tokio::select!` and all of `futures`, such as
-/// `try_join_all`, work with it. The way back is [`Promise::fulfil`].
+/// This type implements [`std::future::Future`], so it works with `async` blocks, `tokio::select!` and the
+/// combinators of the `futures` crate, such as `try_join_all`. To convert in the other direction, use
+/// [`Promise::fulfil`].
 ///
-/// Callbacks run on the thread that ends the future, or on the caller's when it has ended. A panic in
-/// one is logged and ends there: whoever produces a value does not pay for what its consumer does with
-/// it.
+/// A callback runs on the thread that completes the future, or on the calling thread if the future is already
+/// complete. A panic in a callback is caught and logged, so a consumer cannot crash the producer.
 ///
 /// # Cancel safety
 ///
 /// Dropping a `Future` neither stops the operation nor discards it.
 pub struct Future<T> {
-    /// Until the outcome was taken.
+    /// `None` once the outcome has been taken.
     shared: Option<Arc<Shared<T>>>,
     handle: Handle,
 }
@@ -81,37 +82,36 @@ impl<T> Future<T> {
         Self { shared: Some(shared), handle }
     }
 
-    /// A future that is ready with `value`.
+    /// Creates a future that is ready with `value`.
     #[must_use]
     pub fn ready(value: T) -> Self {
         Self::ended(Ok(value))
     }
 
-    /// A future that has failed.
+    /// Creates a future that has already failed.
     #[must_use]
     pub fn failed(failure: impl Into<Failure>) -> Self {
         Self::ended(Err(FutureError::Failed(failure.into())))
     }
 
-    /// How far the operation is.
+    /// Returns the current state of the future.
     pub fn state(&self) -> FutureState {
         self.shared.as_ref().map_or(FutureState::Taken, |shared| shared.state())
     }
 
-    /// Whether the operation is still under way.
+    /// Returns `true` if the operation has not completed yet.
     pub fn is_pending(&self) -> bool {
         self.state() == FutureState::Pending
     }
 
-    /// Asks the producer to stop, since nobody wants the result. A future that has ended stays as
-    /// it is.
+    /// Requests cancellation of the operation. Has no effect if the future is already complete.
     pub fn discard(&self) {
         if let Some(shared) = &self.shared {
             shared.request_discard();
         }
     }
 
-    /// The outcome if the operation has ended, or this future if it has not.
+    /// Returns the outcome if the operation has completed, or the future itself otherwise.
     fn outcome(self) -> Result<Outcome<T>, Self> {
         match self.shared {
             Some(shared) if shared.has_ended() => Ok(shared.take().unwrap_or(Err(FutureError::Abandoned))),
@@ -122,17 +122,17 @@ impl<T> Future<T> {
 }
 
 impl<T: Send + 'static> Future<T> {
-    /// Says whether somebody still waits for an outcome; it keeps nothing of it.
+    /// Returns a probe that checks whether the outcome is still awaited, without keeping the future alive.
     pub(crate) fn probe(&self) -> Option<Probe> {
         let shared = self.shared.as_ref().map(Arc::downgrade)?;
         Some(Box::new(move || {
             let Some(shared) = shared.upgrade() else { return false };
-            // The promise has one, and this.
+            // The promise holds one reference, and this closure holds another.
             !shared.has_ended() && (Arc::strong_count(&shared) > 2 || shared.has_callback())
         }))
     }
 
-    /// A way to ask the producer to stop that does not need the future.
+    /// Returns a handle that can request cancellation without owning the future.
     pub(crate) fn upstream(&self) -> Option<Upstream> {
         self.shared.as_ref().map(Shared::upstream)
     }
@@ -150,7 +150,7 @@ impl<T> std::future::Future for Future<T> {
             }
             _ => self.shared.take().and_then(Shared::take),
         };
-        // Nobody has it twice.
+        // The outcome can be taken only once.
         Poll::Ready(outcome.unwrap_or(Err(FutureError::Abandoned)))
     }
 }

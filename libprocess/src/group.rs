@@ -1,4 +1,4 @@
-//! Processes that are talked to together.
+//! Process groups, for broadcast and round-robin dispatch.
 
 use std::any::{Any, TypeId};
 use std::collections::{BTreeMap, HashMap, hash_map};
@@ -14,11 +14,11 @@ use crate::{Context, Future, FutureError, Node, Pid, Process};
 #[cfg(test)]
 mod tests;
 
-/// A named group of processes of one type on a node.
+/// A named group of actors of one type, for broadcast and round-robin dispatch.
 ///
-/// Processes join and leave, and those that end leave by themselves. Groups have an order, that of joining. All
-/// handles that [`Node::group`] gives for a name and a type are on one group; it is there as long as it has a
-/// member, or somebody has a handle.
+/// Actors can join and leave at any time, and leave automatically when they terminate. Members are ordered by
+/// when they joined. [`Node::group`] returns handles to the same group for the same name and type. A group
+/// exists as long as it has a member or a handle.
 ///
 /// ```
 /// use libprocess::{Node, Process};
@@ -36,7 +36,7 @@ mod tests;
 /// for _ in 0..3 {
 ///     workers.join(&node.spawn(Worker::default()));
 /// }
-/// // One after the other gets a job.
+/// // Jobs are distributed round-robin.
 /// for _ in 0..6 {
 ///     workers.tell_one(|worker, _cx| worker.jobs += 1);
 /// }
@@ -57,31 +57,32 @@ struct Inner<P> {
     members: Mutex<Members<P>>,
 }
 
-/// By the numbers under which they joined.
+/// The members, keyed by join sequence number.
 struct Members<P> {
     all: BTreeMap<u64, Member<P>>,
-    /// By identity.
+    /// The sequence numbers, keyed by process identity.
     numbers: HashMap<usize, u64>,
     joined: u64,
-    /// Whose turn it was.
+    /// The sequence number of the member that was selected last.
     last: u64,
 }
 
 struct Member<P> {
     pid: Pid<P>,
-    /// Of what waits for its end.
+    /// The number of the exit hook that removes this member.
     hook: u64,
 }
 
-/// The type of the members, and the name.
+/// The member type and the group name.
 type Key = (TypeId, String);
 
-/// The groups of a node. Each keeps itself, in what waits for the end of its members.
+/// The groups of a node. Each group is kept alive by the exit hooks of its members.
 #[derive(Default)]
 pub(crate) struct Groups(Mutex<HashMap<Key, Weak<dyn Any + Send + Sync>>>);
 
 impl Node {
-    /// The group of processes `P` that has this name. Groups of other types are others, whatever their names.
+    /// Returns the group of `P` actors with this name, creating it if necessary. Groups with different member
+    /// types are distinct, even if they have the same name.
     pub fn group<P: Process>(&self, name: &str) -> Group<P> {
         let mut groups = self.groups().0.lock();
         let key = (TypeId::of::<P>(), name.to_owned());
@@ -98,27 +99,28 @@ impl Node {
 }
 
 impl<P: Process> Group<P> {
-    /// What the group is called.
+    /// Returns the name of the group.
     pub fn name(&self) -> &str {
         &self.inner.key.1
     }
 
-    /// Adds a process, and says whether it was not there yet. One that has ended is gone again at once.
+    /// Adds an actor to the group. Returns `false` if it was already a member. An actor that has terminated
+    /// is removed again immediately.
     ///
-    /// The group knows nothing of a [bound](crate::bounded) that a process may have.
+    /// Messages sent through the group bypass any [mailbox limit](crate::bounded) of a member.
     pub fn join(&self, pid: &Pid<P>) -> bool {
         let (hook, identity) = (pid.node().next_number(), pid.shared.identity());
         let Some(number) = self.inner.members.lock().add(pid, hook) else { return false };
         let group = Arc::clone(&self.inner);
         let ended = move |_exit| {
             let removed = group.members.lock().remove(identity, |joined| joined == number);
-            drop(removed); // After the lock: it may be the last that is known of a node.
+            drop(removed); // Outside the lock: this may be the last reference to a node.
         };
         pid.shared.watch(hook, Box::new(ended));
         true
     }
 
-    /// Takes a process out, and says whether it was there.
+    /// Removes an actor from the group. Returns `false` if it was not a member.
     pub fn leave(&self, pid: &Pid<P>) -> bool {
         let removed = self.inner.members.lock().remove(pid.shared.identity(), |_| true);
         let Some(member) = removed else { return false };
@@ -126,13 +128,13 @@ impl<P: Process> Group<P> {
         true
     }
 
-    /// The processes in it at this moment, in the order in which they joined.
+    /// Returns the current members in the order they joined.
     pub fn members(&self) -> Vec<Pid<P>> {
         let members = self.inner.members.lock();
         members.all.values().filter(|member| member.is_there()).map(|member| member.pid.clone()).collect()
     }
 
-    /// Has each member run `f`, and says how many that are.
+    /// Sends `f` to every member and returns the number of members.
     pub fn broadcast(&self, f: impl Fn(&mut P, &mut Context<P>) + Send + Sync + 'static) -> usize {
         let members = self.members();
         let f = Arc::new(f);
@@ -143,15 +145,15 @@ impl<P: Process> Group<P> {
         members.len()
     }
 
-    /// Has one member run `f`, a different one each time until all had their turn. Says whether there was one;
-    /// when not, `f` is dropped.
+    /// Sends `f` to one member, chosen round-robin. If the group is empty, drops `f` and returns `false`.
     pub fn tell_one(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
         let Some(member) = self.next() else { return false };
         member.tell(f);
         true
     }
 
-    /// [Asks](Pid::ask) one member, like [`Group::tell_one`]. The future is abandoned where there is none.
+    /// [Asks](Pid::ask) one member, chosen as in [`Group::tell_one`]. The future is abandoned if the group is
+    /// empty.
     pub fn ask_one<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
@@ -162,7 +164,7 @@ impl<P: Process> Group<P> {
         }
     }
 
-    /// The member whose turn it is.
+    /// Returns the next member in round-robin order.
     fn next(&self) -> Option<Pid<P>> {
         let mut members = self.inner.members.lock();
         let behind = members.all.range(members.last + 1..);
@@ -174,7 +176,7 @@ impl<P: Process> Group<P> {
 }
 
 impl<P: Process> Members<P> {
-    /// Adds a process unless it is there, and gives the number under which it joined.
+    /// Adds a process and returns its sequence number, or `None` if it is already a member.
     fn add(&mut self, pid: &Pid<P>, hook: u64) -> Option<u64> {
         let hash_map::Entry::Vacant(free) = self.numbers.entry(pid.shared.identity()) else { return None };
         self.joined += 1;
@@ -183,7 +185,7 @@ impl<P: Process> Members<P> {
         Some(self.joined)
     }
 
-    /// Takes a process out, for the caller to drop without the lock, if this is so of the number under which it joined.
+    /// Removes a process if its sequence number satisfies `is_it`. The caller drops it outside the lock.
     fn remove(&mut self, identity: usize, is_it: impl FnOnce(u64) -> bool) -> Option<Member<P>> {
         let number = self.numbers.get(&identity).copied().filter(|number| is_it(*number))?;
         self.numbers.remove(&identity);
@@ -192,7 +194,7 @@ impl<P: Process> Members<P> {
 }
 
 impl<P: Process> Member<P> {
-    /// Others may know of its end before the group does.
+    /// Other observers may see the exit before the group's hook has run.
     fn is_there(&self) -> bool {
         !self.pid.shared.has_ended()
     }
@@ -208,7 +210,7 @@ impl<P> Drop for Inner<P> {
     fn drop(&mut self) {
         let Some(node) = self.node.upgrade() else { return };
         let mut groups = node.groups().0.lock();
-        // Somebody may have begun a new one meanwhile.
+        // A new group with the same key may have been created in the meantime.
         if groups.get(&self.key).is_some_and(|group| group.strong_count() == 0) {
             groups.remove(&self.key);
         }

@@ -1,23 +1,26 @@
-//! A guide, from the first actor to two machines.
+//! A guide to libprocess, from a first actor to a distributed system.
 //!
-//! * [The first actor](#the-first-actor)
-//! * [Asking](#asking)
-//! * [What takes time](#what-takes-time)
-//! * [Failing](#failing)
-//! * [Finding others](#finding-others)
-//! * [Too much work](#too-much-work)
+//! * [Your first actor](#your-first-actor)
+//! * [Request and reply](#request-and-reply)
+//! * [Cancellation and timeouts](#cancellation-and-timeouts)
+//! * [Async tasks, blocking work and timers](#async-tasks-blocking-work-and-timers)
+//! * [Failure handling and supervision](#failure-handling-and-supervision)
+//! * [Named actors and groups](#named-actors-and-groups)
+//! * [Backpressure and bounded mailboxes](#backpressure-and-bounded-mailboxes)
 //! * [HTTP](#http)
-//! * [Two machines](#two-machines)
-//! * [Following a message](#following-a-message)
+//! * [Remote actors](#remote-actors)
+//! * [Distributed tracing](#distributed-tracing)
 //! * [Testing with virtual time](#testing-with-virtual-time)
-//! * [No more than needed](#no-more-than-needed)
+//! * [Feature flags](#feature-flags)
 //! * [Coming from actix, ractor, kameo or C++ libprocess](#coming-from-actix-ractor-kameo-or-c-libprocess)
 //!
-//! # The first actor
+//! # Your first actor
 //!
-//! An actor is a struct. What it does is written as methods on `&mut self`, as for any struct; what makes it
-//! an actor is that it is given to a [`Node`](crate::Node), which from then on runs one piece of work on it at a
-//! time. Others hold a [`Pid`](crate::Pid), and send it closures.
+//! An actor is a struct that implements [`Process`](crate::Process). As in Erlang and C++ libprocess, the API
+//! calls actors *processes*; they are not operating system processes. You write an actor's behavior as
+//! ordinary methods on `&mut self` and spawn it on a [`Node`](crate::Node), which returns a
+//! [`Pid`](crate::Pid). Other code uses the `Pid` to send closures to the actor's mailbox, and the node runs
+//! them one at a time.
 //!
 //! ```
 //! use libprocess::{Node, Process};
@@ -42,16 +45,17 @@
 //! }
 //! ```
 //!
-//! There are no message types to declare: the closure is the message, the compiler checks it, and a reader finds
-//! what it does where it is sent. From one sender, closures run in the order in which they were sent.
+//! There are no message types to declare. The closure is the message: the compiler type-checks it, and its
+//! logic is visible at the call site. Closures from one sender run in the order they were sent.
 //!
-//! This is a whole program; it needs `libprocess` and nothing else. [`run`](crate::run) is for those that have no other
-//! use for tokio; a node starts in any tokio runtime, such as that of `#[tokio::main]`.
+//! This is a complete program, and `libprocess` is its only dependency. [`run`](crate::run) starts a tokio
+//! runtime for programs that do not otherwise use one. A node also starts in any existing tokio runtime, such
+//! as the one from `#[tokio::main]`.
 //!
-//! # Asking
+//! # Request and reply
 //!
-//! [`ask`](crate::Pid::ask) gives a [`Future`](crate::Future) of what the closure returns. Code outside of actors
-//! awaits it:
+//! [`tell`](crate::Pid::tell) is fire-and-forget. [`ask`](crate::Pid::ask) returns a
+//! [`Future`](crate::Future) of the closure's result, which code outside an actor can await:
 //!
 //! ```
 //! # use libprocess::{Node, Process};
@@ -65,8 +69,9 @@
 //! # });
 //! ```
 //!
-//! An actor never waits, or it could not do anything else meanwhile. It says what is to happen with the answer, and
-//! goes on; the answer comes back to it as another piece of work, by [`Context::run`](crate::Context::run):
+//! Handlers are synchronous and never await, because an actor that waited could not handle other messages.
+//! Instead, a handler passes the future and a callback to [`Context::run`](crate::Context::run) and returns.
+//! The reply arrives later as another message:
 //!
 //! ```
 //! use libprocess::{Context, Node, Pid, Process, Promise};
@@ -92,7 +97,7 @@
 //!             enough
 //!         });
 //!         cx.run(paid, |shop, _cx, paid| {
-//!             // An error would mean that the customer is gone.
+//!             // An error means that the customer has terminated.
 //!             let paid = paid.unwrap_or(false);
 //!             shop.sold += u32::from(paid);
 //!             done.set(paid);
@@ -115,19 +120,29 @@
 //! # });
 //! ```
 //!
-//! Since nobody waits, two actors that ask each other do not lock up. But if each has the other's answer depend on its
-//! own, neither ever comes; [`NodeBuilder::watch_asks`](crate::NodeBuilder::watch_asks) finds such rings.
+//! Because handlers never block, two actors can ask each other without deadlocking. However, if each reply
+//! depends on the other one, neither ever arrives.
+//! [`NodeBuilder::watch_asks`](crate::NodeBuilder::watch_asks) detects such cycles.
 //!
-//! A future can be [discarded](crate::Future::discard): that asks whoever works on it to stop, and the wish travels
-//! up through everything that was chained to it. One whose producer is gone is
-//! [abandoned](crate::FutureError::Abandoned) rather than pending for ever.
+//! # Cancellation and timeouts
 //!
-//! # What takes time
+//! To cancel an operation, [discard](crate::Future::discard) its future. Cancellation is cooperative: the
+//! request propagates back through any chained futures to the producer, which decides whether to stop.
+//! Dropping a future does not cancel it. If the producer goes away, the future completes as
+//! [abandoned](crate::FutureError::Abandoned) instead of staying pending forever.
 //!
-//! * a `std` future of any kind, such as a request to a server: [`Context::run`](crate::Context::run);
-//! * work that blocks or computes for long: [`Context::run_blocking`](crate::Context::run_blocking), on a thread made
-//!   for that;
-//! * waiting: [`Context::delay`](crate::Context::delay), on the clock of the node.
+//! To set a timeout, use [`Clock::timeout`](crate::Clock::timeout) in `async` code or
+//! [`Future::after`](crate::Future::after) in a chain of futures. Both take their time from a
+//! [`Clock`](crate::Clock), so they also work with [virtual time](#testing-with-virtual-time).
+//!
+//! # Async tasks, blocking work and timers
+//!
+//! A handler should return quickly. Hand off anything slow, and receive the result as a message:
+//!
+//! * [`Context::run`](crate::Context::run) runs any `std` future, such as a request to a server.
+//! * [`Context::run_blocking`](crate::Context::run_blocking) runs blocking or CPU-intensive work on the
+//!   blocking thread pool.
+//! * [`Context::delay`](crate::Context::delay) sets a timer on the node's clock.
 //!
 //! ```
 //! use std::time::Duration;
@@ -152,11 +167,12 @@
 //! }
 //! ```
 //!
-//! # Failing
+//! # Failure handling and supervision
 //!
-//! An actor that panics ends; no other one does, and the program goes on. Its futures are abandoned, and those who
-//! [linked](crate::Context::link) to it are told by [`Process::exited`](crate::Process::exited). The same call comes
-//! when the node of a process on another machine ends, or the connection to it breaks.
+//! A panic terminates only the actor that panicked; other actors and the program keep running. The actor's
+//! pending futures are abandoned, and every actor [linked](crate::Context::link) to it is notified through
+//! [`Process::exited`](crate::Process::exited). For a remote actor, the same method is called when its node
+//! shuts down or the connection breaks.
 //!
 //! ```
 //! use libprocess::{Context, FutureError, Node, Process, Promise, Upid};
@@ -186,23 +202,23 @@
 //! # let node = Node::builder().start().await.unwrap();
 //! let clumsy = node.spawn(Clumsy);
 //! let gone = Promise::new();
-//! let told = gone.future();
+//! let exited = gone.future();
 //! node.spawn(Watcher { watched: clumsy.upid().clone(), gone: Some(gone) });
 //!
 //! let answer = clumsy.ask(|_clumsy, _cx| -> u32 { panic!("oops") });
 //! assert_eq!(answer.await, Err(FutureError::Abandoned));
-//! assert_eq!(told.await.as_ref(), Ok(clumsy.upid()));
+//! assert_eq!(exited.await.as_ref(), Ok(clumsy.upid()));
 //! # });
 //! ```
 //!
-//! Who must also know why sets a [monitor](crate::Context::monitor), which is told an [`Exit`](crate::Exit): that it
-//! terminated, its failure, the text of its panic, or that the connection is lost. From outside of actors,
-//! [`Pid::exit`](crate::Pid::exit) is a future of the same.
+//! To learn why an actor exited, use a [monitor](crate::Context::monitor). It receives an
+//! [`Exit`](crate::Exit): normal termination, a failure, a panic message, or a lost connection. Outside an
+//! actor, [`Pid::exit`](crate::Pid::exit) returns a future of the same value.
 //!
-//! Mostly, though, nobody should have to deal with a failure but by beginning anew, from a state that is known to be
-//! good. That is what a [supervisor](crate::supervision) is for: it has children, which it starts in order and begins
-//! anew when they end, with a strategy that says which of them lean on each other. It waits longer each time that
-//! it did not help, and at last fails itself, which is for the supervisor above it to deal with.
+//! Usually the best way to handle a failure is to restart from a known good state. A
+//! [supervisor](crate::supervision) starts its children in order and restarts them when they exit, following
+//! a strategy that describes how they depend on each other. It backs off after repeated failures and
+//! eventually fails itself, which escalates the problem to its own supervisor.
 //!
 //! ```
 //! use std::time::Duration;
@@ -230,19 +246,20 @@
 //! first.tell(|cache, _cx| cache.entries.push("bad"));
 //! first.tell(|_cache, _cx| panic!("an entry is bad"));
 //! clock.settle().await;
-//! assert_eq!(cache.pid(), None, "it is given a second");
+//! assert_eq!(cache.pid(), None, "the restart is delayed by one second");
 //! clock.advance(second).await;
 //! assert_eq!(cache.ask(|cache, _cx| cache.entries.len()).await?, 0);
 //! # Ok(()) })
 //! # }
 //! ```
 //!
-//! # Finding others
+//! # Named actors and groups
 //!
-//! An actor that was [spawned under an id](crate::Node::spawn_as) is [found](crate::Node::find) by it, with its type. A
-//! [group](crate::Group) has several actors of a type under one name, to tell all of them something, or give each its share
-//! of the work; who ends is in it no more. Across machines, the id and the address of the node are enough: see
-//! [below](#two-machines).
+//! An actor that is [spawned with an id](crate::Node::spawn_as) can be [looked up](crate::Node::find) by that
+//! id and its type. A [group](crate::Group) collects actors of one type under a name, so that you can
+//! broadcast to them or distribute work round-robin. An actor leaves its groups when it terminates. To reach
+//! an actor on another machine, you only need its id and its node's address; see [Remote
+//! actors](#remote-actors).
 //!
 //! ```
 //! use libprocess::{Context, Node, Process};
@@ -259,18 +276,23 @@
 //! # tokio::runtime::Runtime::new()?.block_on(async {
 //! # let node = Node::builder().start().await?;
 //! let worker = node.spawn_as("worker", Worker)?;
-//! worker.ask(|_worker, _cx| ()).await?; // It has joined.
+//! worker.ask(|_worker, _cx| ()).await?; // Wait until it has joined.
 //! assert_eq!(node.find::<Worker>("worker"), Some(worker.clone()));
 //! assert_eq!(node.group::<Worker>("workers").members(), [worker]);
 //! # Ok(()) })
 //! # }
 //! ```
 //!
-//! # Too much work
+//! # Backpressure and bounded mailboxes
 //!
-//! Telling never waits: what an actor has not come to is kept. That is right for most, and wrong for one that others can
-//! give work faster than it does it. Who asks, and goes on when the answer is there, is slowed down by that; for the rest
-//! there are [bounds](crate::bounded), which have a sender wait, give it back what is too much, or drop what is oldest.
+//! Mailboxes are unbounded by default, so `tell` never waits. That suits most actors, but the mailbox grows
+//! without limit if senders produce messages faster than the actor handles them. A sender that awaits each
+//! `ask` gets backpressure automatically. For other senders, give the actor a [bounded
+//! mailbox](crate::bounded) and choose what happens when it is full:
+//!
+//! * [`Bound::wait`](crate::bounded::Bound::wait) makes the sender wait for capacity.
+//! * [`Bound::refuse`](crate::bounded::Bound::refuse) rejects the message and returns it to the sender.
+//! * [`Bound::drop_oldest`](crate::bounded::Bound::drop_oldest) evicts the oldest queued message.
 //!
 //! ```
 //! use libprocess::bounded::Bound;
@@ -281,7 +303,7 @@
 //!
 //! # tokio::runtime::Runtime::new().unwrap().block_on(async {
 //! # let node = Node::builder().start().await.unwrap();
-//! // However slow it is, it shows none but the last ten values.
+//! // However slow the actor is, only the ten newest values stay queued.
 //! let gauge = node.spawn_bounded(Gauge(0.0), Bound::drop_oldest(10));
 //! for value in 0..1000 {
 //!     gauge.try_tell(move |gauge, _cx| gauge.0 = f64::from(value)).unwrap();
@@ -292,9 +314,10 @@
 //!
 //! # HTTP
 //!
-//! Each node has a server, and each process can have routes below its id. [`route`](crate::Context::route) answers
-//! within the actor, with its state at hand; [`serve`](crate::Context::serve) answers on the task of the connection,
-//! for what is shared and read-only, so that readers do not keep the actor from its work.
+//! Every node runs an HTTP server, and every actor can add routes under its id. A
+//! [`route`](crate::Context::route) handler runs on the actor and has access to its state. A
+//! [`serve`](crate::Context::serve) handler runs on the connection's task; use it for shared, read-only data,
+//! so that readers do not compete with the actor's other work.
 //!
 //! ```
 //! use libprocess::http::{Client, HeaderMap, Method, Response};
@@ -306,7 +329,7 @@
 //!
 //! impl Process for Visits {
 //!     fn initialize(&mut self, cx: &mut Context<Self>) {
-//!         cx.route("count", "Counts who asks.", |visits, _cx, _request| {
+//!         cx.route("count", "Counts requests.", |visits, _cx, _request| {
 //!             visits.count += 1;
 //!             Response::text(visits.count.to_string())
 //!         });
@@ -319,27 +342,29 @@
 //! node.spawn_as("visits", Visits { count: 0 })?;
 //!
 //! let url = format!("http://{}/visits/count", node.address());
-//! let answer = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await?;
-//! assert_eq!(answer.bytes(100).await?, "1");
+//! let response = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await?;
+//! assert_eq!(response.bytes(100).await?, "1");
 //! # Ok(()) })
 //! # }
 //! ```
 //!
-//! An answer that goes on, such as a stream of events, is a [`pipe`](crate::http::pipe); files of a directory are
-//! [`files`](crate::http::files). What a client may take of the server is bounded by [`Limits`](crate::http::Limits).
-//! With [`Logging`](crate::Logging) an operator turns up the log at `/logging/toggle` for a while.
-//! `/help` lists all routes, `/__processes__` all processes, `/metrics/snapshot` all metrics.
+//! Use a [`pipe`](crate::http::pipe) for a streaming response, such as an event stream, and
+//! [`files`](crate::http::files) to serve a directory. [`Limits`](crate::http::Limits) caps the resources
+//! that a client can consume. [`Logging`](crate::Logging) adds `/logging/toggle`, which lets an operator
+//! raise the log level temporarily. `/help` lists all routes, `/__processes__` all actors, and
+//! `/metrics/snapshot` all metrics.
 //!
-//! # Two machines
+//! # Remote actors
 //!
-//! Closures do not travel; messages do. A message has a name and bytes, and a process says which names it handles.
-//! Types that implement [`WireMessage`](crate::WireMessage) do so once, mostly in generated code. A
-//! [`Upid`](crate::Upid), `id@ip:port`, names a process from anywhere.
+//! Closures cannot cross the network, so actors on different nodes exchange wire messages. A wire message has
+//! a name and a body, and an actor installs a handler for each name that it accepts. The
+//! [`WireMessage`](crate::WireMessage) trait defines a type's name and encoding, and is usually implemented
+//! by generated code. A [`Upid`](crate::Upid), written `id@ip:port`, addresses an actor from any node.
 //!
 //! ```
 //! use libprocess::{Context, Node, Process, Promise, Upid, WireMessage};
 //!
-//! /// How many are asked for.
+//! /// The number of items ordered.
 //! struct Order(u32);
 //!
 //! impl WireMessage for Order {
@@ -353,7 +378,7 @@
 //!
 //!     fn decode_wire(bytes: &[u8]) -> Result<Self, String> {
 //!         let text = std::str::from_utf8(bytes).map_err(|error| error.to_string())?;
-//!         text.parse().map(Order).map_err(|error| format!("the number: {error}"))
+//!         text.parse().map(Order).map_err(|error| format!("invalid quantity: {error}"))
 //!     }
 //! }
 //!
@@ -394,21 +419,23 @@
 //! # }
 //! ```
 //!
-//! A message arrives at most once, and those from one process to another in their order. Where a connection breaks, some
-//! may be lost, and what is sent next comes after all that are not. Whoever must know that links to the other side; whoever
-//! must know why a process there has ended sets a [monitor](crate::Context::monitor). [`tls`](crate::tls) encrypts all of it.
+//! Delivery is at most once, and messages from one actor to another arrive in order. If a connection breaks,
+//! some messages may be lost, but later messages never overtake the ones that are delivered. To detect a
+//! broken connection, link to the remote actor. To learn why a remote actor exited, use a
+//! [monitor](crate::Context::monitor). Enable [`tls`](crate::tls) to encrypt all traffic.
 //!
-//! # Following a message
+//! # Distributed tracing
 //!
-//! Which order made the oven bake this? When a subscriber of [`tracing`] wants to see [`trace::TARGET`](crate::trace::TARGET)
-//! at level `TRACE`, each message is handled inside a span whose parent is the span in which it was sent: what is told,
-//! asked, delayed, deferred and sent by name, requests, and what [`Context::run`](crate::Context::run) brings back. The
-//! events of a handler are then below all that led to it, and a span that a handler opens itself is in between.
+//! Tracing shows which message caused which. When a [`tracing`] subscriber enables
+//! [`trace::TARGET`](crate::trace::TARGET) at level `TRACE`, each message is handled in a span whose parent
+//! is the span it was sent from. This covers `tell`, `ask`, `delay`, `defer`, wire messages, HTTP requests,
+//! and the results of [`Context::run`](crate::Context::run). A handler's events are therefore nested under
+//! everything that led to them, including any spans that handlers open themselves.
 //!
-//! Over the wire go ids, as [W3C Trace Context](https://www.w3.org/TR/trace-context/) has them, with messages to other
-//! nodes and requests of the client; what asks a node over HTTP may say them, too. [`current`](crate::trace::current) is
-//! the context that a handler is in, for a log or for another system; [`scope`](crate::trace::TraceContext::scope) goes
-//! on with one from there.
+//! Trace ids are propagated in the [W3C Trace Context](https://www.w3.org/TR/trace-context/) format with
+//! messages to other nodes and with HTTP client requests, and are accepted on incoming HTTP requests.
+//! [`current`](crate::trace::current) returns a handler's trace context, so that you can log it or pass it to
+//! another system. [`scope`](crate::trace::TraceContext::scope) continues a trace that started elsewhere.
 //!
 //! ```standalone_crate
 //! use libprocess::trace::{TraceContext, current};
@@ -419,31 +446,35 @@
 //!
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! # tokio::runtime::Runtime::new()?.block_on(async {
-//! // As RUST_LOG=libprocess::message=trace says it for many programs.
+//! // Many programs take this filter from RUST_LOG=libprocess::message=trace.
 //! tracing_subscriber::fmt().with_env_filter("libprocess::message=trace").init();
 //!
 //! let node = Node::builder().start().await?;
 //! let oven = node.spawn(Oven);
 //! let order: TraceContext = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01".parse()?;
 //! let baking = order.scope(|| oven.ask(|_oven, _cx| current()));
-//! let place = baking.await?.expect("somebody has subscribed");
-//! assert_eq!(place.trace_id(), order.trace_id());
-//! assert_ne!(place.span_id(), order.span_id());
+//! let context = baking.await?.expect("tracing is enabled");
+//! assert_eq!(context.trace_id(), order.trace_id());
+//! assert_ne!(context.span_id(), order.span_id());
 //! # Ok(()) })
 //! # }
 //! ```
 //!
-//! Without a subscriber that costs nothing to speak of. `examples/actors/trace.rs` prints a trace over two machines. For whom
-//! has to wait and why, `/__processes__` tells of each process what waits (`dispatches`, `messages`, `http_requests`), how
-//! long its handlers have run (`busy_secs`), and how long it had something to do and waited for its turn (`waited_secs`).
-//! Both times are counted in steps of 10 ms at which a process was seen so: a sum of a second is right to about a
-//! tenth, that of a minute to about a second, and a single short run or wait mostly counts as none.
+//! Without a subscriber, the overhead is negligible. `examples/actors/trace.rs` prints a trace that spans two
+//! nodes.
+//!
+//! To diagnose latency, `/__processes__` reports each actor's queue lengths (`dispatches`, `messages`,
+//! `http_requests`), the time spent in its handlers (`busy_secs`), and the time it was runnable but waiting
+//! for a worker (`waited_secs`). Both times are sampled every 10 ms. A total of one second is accurate to
+//! about a tenth of a second and a total of one minute to about a second; a single short run or wait usually
+//! counts as zero.
 //!
 //! # Testing with virtual time
 //!
-//! A test gives its node a clock that stands still. [`advance`](crate::Clock::advance) moves it, running what is due on the
-//! way; [`settle`](crate::Clock::settle) waits until no process has anything left to do. Neither sleeps, so a test of
-//! an hour takes a moment, and what it sees is the same each time.
+//! In a test, give the node a paused clock. [`advance`](crate::Clock::advance) moves the clock forward and
+//! fires the timers that expire, and [`settle`](crate::Clock::settle) waits until all actors are idle.
+//! Neither sleeps, so a test that covers an hour finishes almost instantly, with the same result on every
+//! run.
 //!
 //! ```
 //! use std::time::Duration;
@@ -465,7 +496,7 @@
 //! let clock = Clock::paused(Time::EPOCH);
 //! let node = Node::builder().clock(clock.clone()).start().await?;
 //! let session = node.spawn(Session { open: true });
-//! clock.settle().await; // It has set its timer.
+//! clock.settle().await; // The actor has now set its timer.
 //!
 //! clock.advance(Duration::from_secs(3599)).await;
 //! assert!(session.ask(|session, _cx| session.open).await?);
@@ -475,43 +506,46 @@
 //! # }
 //! ```
 //!
-//! Many nodes, a network that fails, crashes and disks that forget, all from one seed: that is the crate `libprocess-test`.
+//! The `libprocess-test` crate adds deterministic simulation: many nodes, network faults, crashes and loss of
+//! unsynced disk writes, all reproducible from one seed.
 //!
-//! # No more than needed
+//! # Feature flags
 //!
-//! HTTP, other nodes, TLS and metrics are [features](crate#features), all on unless a manifest says otherwise:
+//! HTTP, remote messaging, TLS and metrics are [Cargo features](crate#features), all enabled by default. To
+//! use only the actor core, disable them:
 //!
 //! ```toml
 //! libprocess = { version = "0.1", default-features = false }
 //! ```
 //!
-//! What actors are and do is the same. Without `http` a node listens nowhere; without `remote` it is as if the network
-//! were down: what is sent to other nodes is lost, and who links to a process there hears that it is gone.
+//! Actors behave the same with any set of features. Without `http`, a node does not listen on a socket.
+//! Without `remote`, the network appears to be down: messages to other nodes are dropped, and a link to a
+//! remote actor reports that it has exited.
 //!
 //! # Coming from actix, ractor, kameo or C++ libprocess
 //!
-//! | there | here |
+//! | Other libraries | libprocess |
 //! |---|---|
 //! | `Actor`, `ractor::Actor` | [`Process`](crate::Process) |
-//! | a message struct and `Handler<M>`, an enum of messages | a closure, checked where it is written |
+//! | a message struct and `Handler<M>`, an enum of messages | a closure, type-checked at the call site |
 //! | `Addr<A>`, `ActorRef<A>`, `PID<T>` | [`Pid<P>`](crate::Pid); untyped, across machines: [`Upid`](crate::Upid) |
 //! | `do_send`, `cast`, `tell`, `dispatch` without a result | [`Pid::tell`](crate::Pid::tell) |
 //! | `send`, `call`, `ask`, `dispatch` | [`Pid::ask`](crate::Pid::ask) |
-//! | `ctx.spawn`, `wait`, async handlers | [`Context::run`](crate::Context::run): the handler returns, the answer comes back |
+//! | `ctx.spawn`, `wait`, async handlers | [`Context::run`](crate::Context::run): the handler returns, and the result arrives as a message |
 //! | `run_later`, `send_after`, `delay` | [`Context::delay`](crate::Context::delay) |
 //! | `started`, `pre_start`, `on_start`, `initialize` | [`Process::initialize`](crate::Process::initialize) |
 //! | `stopped`, `post_stop`, `on_stop`, `finalize` | [`Process::finalize`](crate::Process::finalize) |
 //! | supervision events, links, `exited` | [`Context::link`](crate::Context::link) and [`Process::exited`](crate::Process::exited) |
-//! | Erlang's monitors, `handle_supervisor_evt` | [`Context::monitor`](crate::Context::monitor), which tells why |
+//! | Erlang's monitors, `handle_supervisor_evt` | [`Context::monitor`](crate::Context::monitor), which reports the exit reason |
 //! | Erlang's supervisors, `Supervised`, restart policies | [`supervision`](crate::supervision): [`Supervisor`](crate::supervision::Supervisor), [`ChildSpec`](crate::supervision::ChildSpec) |
 //! | `Registry`, `SystemService`, named actors | [`Node::spawn_as`](crate::Node::spawn_as) and [`Node::find`](crate::Node::find) |
 //! | process groups, `pg` | [`Group`](crate::Group) |
 //! | `set_mailbox_capacity`, bounded mailboxes, `try_send` | [`bounded`](crate::bounded) |
-//! | `Arbiter`, a runtime for each actor | none: all cores share the work |
+//! | `Arbiter`, a runtime for each actor | not needed: all actors share one pool of worker threads |
 //! | `defer(self(), ...)` | [`Pid::defer`](crate::Pid::defer) |
-//! | `Clock::pause`, `advance`, `settle` | the same, of a clock that belongs to the test: [`Clock`](crate::Clock) |
+//! | `Clock::pause`, `advance`, `settle` | the same methods, on a [`Clock`](crate::Clock) owned by the test |
 //! | `install<M>`, `send`, `route` | [`Context::install`](crate::Context::install), [`send`](crate::Context::send), [`route`](crate::Context::route) |
 //!
-//! From C++: a process belongs to its node, so that there is no global state and a test can have several nodes; a
-//! future has one consumer and gives its value away; and nobody blocks in `Future::get` or `process::wait`: both are
-//! awaited.
+//! There are three main differences from C++ libprocess. A process belongs to a node, so there is no global
+//! state and a test can run several nodes. A future has a single consumer, which takes ownership of the
+//! value. And there is no blocking `Future::get` or `process::wait`; you await both instead.

@@ -1,11 +1,15 @@
-//! Actors that work across machines.
+//! An actor library for concurrent and distributed programs, built on tokio.
 //!
-//! A [`Process`] is a struct whose methods run one at a time, on `&mut self`, whenever an event
-//! arrives: a closure that somebody [told](Pid::tell) or [asked](Pid::ask) it, a protobuf message
-//! from a process on another machine, an HTTP request on one of its routes, a timer, or the news
-//! that a process it [linked](Context::link) to is gone. Processes live on a [`Node`], which has an
-//! address, a clock, an HTTP server and metrics; a [`Upid`] (`id@ip:port`) names a process from
-//! anywhere, and the wire format is the one of C++ libprocess.
+//! An actor is a struct that implements [`Process`]; this API uses "process" to mean an actor, not an
+//! operating system process. Each actor has a mailbox and handles one event at a time with exclusive access
+//! to its state. An event can be a closure sent with [`tell`](Pid::tell) or [`ask`](Pid::ask), a protobuf
+//! message from a remote actor, an HTTP request to one of its routes, a timer, or the exit of a
+//! [linked](Context::link) actor.
+//!
+//! Actors run on a [`Node`], which provides an address, a clock, an HTTP server and metrics. A [`Upid`]
+//! (`id@ip:port`) addresses an actor from any machine, and the wire format is compatible with C++ libprocess.
+//!
+//! # Example
 //!
 //! ```
 //! use libprocess::{Node, Process};
@@ -28,48 +32,53 @@
 //! # }
 //! ```
 //!
-//! Where to look next:
+//! # A tour of libprocess
 //!
-//! * the [guide], from the first actor to two machines;
-//! * [`Process`], [`Context`] and [`Pid`]: writing actors and talking to them;
-//! * [`supervision`]: processes that are begun anew when they fail; [`Context::monitor`]: why one ended;
-//! * [`Node::find`] and [`Group`]: processes by their names, and several at once;
-//! * [`bounded`]: processes for which only so much may wait;
-//! * [`Future`] and [`Promise`]: results that are not there yet, and can be discarded; [`collect`],
-//!   [`await_all`], [`select`] and [`repeat`] make one of many;
-//! * [`sync`]: queues, locks, sequences and limits that are waited for with futures;
-//! * [`subprocess`]: programs that run beside this one;
-//! * [`disk`]: files that survive a crash, and a seam for those of a test;
-//! * [`Clock`]: time that a test pauses, advances and settles;
-//! * [`Context::link`] and [`remote`]: other nodes, their faults, and a seam for a network of one's own;
-//! * [`http`]: requests, responses, streams, and the client;
-//! * [`tls`]: certificates and keys, for nodes and clients;
-//! * [`metrics`]: counters, gauges and timers behind `/metrics/snapshot`;
-//! * [`trace`]: which message was sent because of which, across actors and machines.
+//! If you are new to the library, start with the [guide].
+//!
+//! * **Actors:** [`Process`], [`Context`] and [`Pid`] define actors and send them messages.
+//! * **Supervision:** [`supervision`] restarts failed actors, and [`Context::monitor`] reports exit reasons.
+//! * **Named actors and groups:** [`Node::find`] looks up an actor by id, and a [`Group`] addresses several
+//!   at once.
+//! * **Backpressure:** [`bounded`] limits the size of a mailbox.
+//! * **Futures and cancellation:** [`Future`] and [`Promise`] carry asynchronous results that can be
+//!   canceled. [`collect`], [`await_all`], [`select`] and [`repeat`] combine them.
+//! * **Timers and timeouts:** [`Clock`] provides real time, or virtual time that a test controls.
+//! * **Synchronization:** [`sync`] has asynchronous queues, locks, sequences, and rate and concurrency
+//!   limiters.
+//! * **Child processes:** [`subprocess`] runs external programs.
+//! * **Durable storage:** [`disk`] has crash-safe file operations that a test can simulate.
+//! * **Remote actors:** [`Context::link`] and [`remote`] cover other nodes, fault injection and custom
+//!   networks.
+//! * **HTTP:** [`http`] has requests, responses, streaming and a client.
+//! * **TLS:** [`tls`] configures certificates and keys for nodes and clients.
+//! * **Metrics:** [`metrics`] has the counters, gauges and timers served at `/metrics/snapshot`.
+//! * **Distributed tracing:** [`trace`] follows messages across actors and machines.
 //!
 //! # Features
 //!
-//! All are on by default. Without them (`default-features = false`) there are actors, futures, the clock,
-//! supervision, groups, monitors, bounds, [`sync`], [`subprocess`] and [`disk`], for a program of one node;
-//! messages and links to other nodes are as if the network were down. A feature only adds: what is there
-//! without it is there with it, and means the same.
+//! All features are enabled by default. With `default-features = false` you get a single-node library with
+//! actors, futures, the clock, supervision, groups, monitors, bounded mailboxes, [`sync`], [`subprocess`] and
+//! [`disk`]. Messages and links to other nodes then behave as if the network were down. Features are
+//! additive: enabling one does not remove or change any API.
 //!
-//! | feature | brings | its main crates |
+//! | Feature | Enables | Main dependencies |
 //! |---|---|---|
-//! | `http` | [`http`]: the server, routes on actors, the node's own pages, the client | hyper, flate2, socket2, futures |
-//! | `remote` (with `http`, which its messages are) | [`remote`]: messages and links between nodes | none |
-//! | `tls` (with `http`) | [`tls`]; `https` in the client; `BasicAuthenticator`, which keeps digests of secrets | openssl, tokio-openssl, hyper-openssl |
-//! | `metrics` | [`metrics`], and with `http` its pages | futures |
+//! | `http` | [`http`]: the server, actor routes, built-in endpoints and the client | hyper, flate2, socket2, futures |
+//! | `remote` (implies `http`, its transport) | [`remote`]: messages and links between nodes | none |
+//! | `tls` (implies `http`) | [`tls`], `https` in the client, and `BasicAuthenticator`, which stores digests of secrets | openssl, tokio-openssl, hyper-openssl |
+//! | `metrics` | [`metrics`] and, with `http`, the metrics endpoints | futures |
 //!
-//! Without `http` nothing listens at the [address](Node::address) of a node: it only tells the PIDs of nodes apart.
+//! Without `http`, nothing listens on a node's [address](Node::address), which then only distinguishes the
+//! PIDs of different nodes.
 
 #![cfg_attr(docsrs, feature(doc_cfg))]
-// Without a feature, links lead to what it would bring.
+// With a feature disabled, doc links to its items do not resolve.
 #![cfg_attr(
     not(all(feature = "http", feature = "metrics", feature = "remote", feature = "tls")),
     allow(rustdoc::broken_intra_doc_links, rustdoc::private_intra_doc_links)
 )]
-#![deny(unsafe_code)] // But in `mailbox`, which says why.
+#![deny(unsafe_code)] // Allowed only in `mailbox`, which documents its invariants.
 
 pub mod bounded;
 #[cfg(feature = "http")]
@@ -79,11 +88,11 @@ mod context;
 pub mod disk;
 mod exit;
 mod future;
-#[cfg(all(any(test, fuzzing), feature = "tls"))] // What has all parsers.
+#[cfg(all(any(test, fuzzing), feature = "tls"))] // This feature enables all of the parsers.
 #[doc(hidden)]
 pub mod fuzz;
 mod group;
-#[cfg(all(feature = "remote", feature = "tls"))] // Its programs need both.
+#[cfg(all(feature = "remote", feature = "tls"))] // Its examples need both features.
 pub mod guide;
 #[cfg(feature = "http")]
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
@@ -143,7 +152,7 @@ pub use runtime::run;
 pub use stout::{Time, WireMessage};
 pub use upid::{ParseUpidError, Upid};
 
-/// Its program is compiled, and run, like every other one.
+/// Compiles and runs the README's example as a doctest.
 #[cfg(doctest)]
 #[doc = include_str!("../README.md")]
 struct Readme;

@@ -1,23 +1,25 @@
-//! Where the messages of an actor wait, and who may run it.
+//! The lock-free mailbox, which also determines which thread may run an actor.
 //!
-//! This is the one place of the crate with `unsafe` code. A [`Cell`] is the memory of an actor: what all
-//! its handles share, its mailbox, and its body, which only who runs it may touch. All of its
-//! synchronisation is one word:
+//! This is the only module of the crate with `unsafe` code. A [`Cell`] is an actor's allocation. It holds the
+//! state shared by the actor's handles, its mailbox, and its body, which only the thread running the actor
+//! may access. All synchronization goes through one atomic word, which is in one of three states:
 //!
-//! * `IDLE`: nothing waits, and nobody runs the actor. It keeps itself alive by a handle on itself, which is in the word.
-//! * the newest message: somebody runs the actor, or will. Each message knows the one before it.
-//! * `CLOSED`: the actor has ended, and takes no more.
+//! * `IDLE`: the mailbox is empty and the actor is not running. The word holds a reference that keeps the
+//!   actor alive.
+//! * A pointer to the newest message: the actor is running or scheduled. Each message links to the previous
+//!   one.
+//! * `CLOSED`: the actor has terminated and accepts no more messages.
 //!
-//! Sending is one exchange of that word. The one that finds it idle gets the [`Turn`]: the right, and the
-//! duty, to have the actor run. While it runs, the word stays on the newest message that was taken: what
-//! was pushed meanwhile is the list from the word down to that one, and is turned round, since the newest
-//! comes first in it. So taking a batch is one load, and going idle is one exchange, which fails when
-//! something has come. The message that the word is on keeps its node until then: its address must
-//! not be that of another message.
+//! A send is a single compare-and-swap on that word. The sender that finds the actor idle receives the
+//! [`Turn`]: the exclusive right, and the obligation, to run the actor. While the actor runs, the word keeps
+//! pointing to the newest message taken. Messages pushed since then form a list from the word down to that
+//! message, newest first, which the consumer reverses. Taking a batch is therefore one load, and going idle
+//! is one compare-and-swap, which fails if a message has arrived. The node that the word points to is not
+//! freed until then, so that no other message can reuse its address (the ABA problem).
 //!
-//! The bits that an address does not have count what was pushed, for the depth of the mailbox.
+//! The unused upper bits of the pointer count the pushes, which gives the mailbox depth.
 //!
-//! Models of the mailbox and of the [slot](slot) under all interleavings are in `mailbox/models.rs`.
+//! `mailbox/models.rs` has loom models that check the mailbox and the [slot](slot) under all interleavings.
 
 mod node;
 mod ready;
@@ -44,29 +46,30 @@ pub(crate) use ready::{Drive, Host, Ready};
 pub(crate) use spare::give_back;
 pub(crate) use turn::{Own, Turn};
 
-const _: () = assert!(usize::BITS == 64, "the mailbox keeps a count in the upper bits of an address");
+const _: () =
+    assert!(usize::BITS == 64, "the mailbox stores a counter in the upper bits of a 64-bit pointer");
 
-/// Where the count begins.
+/// The bit offset of the push counter.
 const COUNT_SHIFT: u32 = 48;
 const ADDRESS_MASK: usize = (1 << COUNT_SHIFT) - 1;
-/// No node has this address, nor the next: they are aligned.
+/// Nodes are aligned, so neither this value nor `CLOSED` is a valid node address.
 const IDLE: usize = 1;
 const CLOSED: usize = 2;
 
-/// The memory of an actor; `S` is what its handles share, `B` is its body.
+/// An actor's allocation. `S` is the state shared by its handles, and `B` is its body.
 ///
-/// In this order, so that who sends and who runs the actor do not write to one line of the processor's cache.
+/// The field order keeps senders and the running actor from writing to the same cache line.
 #[repr(C)]
 pub(crate) struct Cell<S, B> {
-    /// The state, with the count of what was pushed above it.
+    /// The state, with the push counter in the upper bits.
     word: AtomicPtr<Node<B>>,
-    /// How often the count has begun anew.
+    /// The number of times the push counter has wrapped around.
     counts: AtomicU32,
     ends_at_once: AtomicBool,
     shared: S,
-    /// What was taken out, in all. Only the owner writes it.
+    /// The total number of messages taken. Only the holder of the turn writes it.
     taken: AtomicU64,
-    /// Belongs to who has the turn.
+    /// Owned by the holder of the turn.
     owned: UnsafeCell<Owned<B>>,
 }
 
@@ -74,41 +77,41 @@ pub(crate) struct Cell<S, B> {
 struct Closed;
 
 struct Owned<B> {
-    /// What was taken from the list and not handed out, oldest first.
+    /// Messages taken from the list but not yet handled, oldest first.
     batch: *mut Node<B>,
-    /// The message that the word was on when the last batch was taken; null before the first one.
+    /// The message that the word pointed to when the last batch was taken. Null before the first batch.
     last: *mut Node<B>,
     body: Option<B>,
 }
 
-// SAFETY: `owned` is reached by who has the turn only, and the turn passes on with release and acquire:
-// the body and the messages in it are sent, never shared.
+// SAFETY: only the holder of the turn accesses `owned`, and the turn is transferred with release/acquire
+// ordering, so the body and the messages are sent between threads but never shared.
 unsafe impl<S: Send + Sync, B: Send> Sync for Cell<S, B> {}
 // SAFETY: as above.
 unsafe impl<S: Send + Sync, B: Send> Send for Cell<S, B> {}
 
-/// Has the processor fetch what is at an address. Memory that is used again was mostly freed by another core, and the
-/// exchange that follows a write to it waits until it has come from there.
+/// Prefetches an address for writing. Recycled memory was usually freed by another core, and the
+/// compare-and-swap that follows a write to it stalls until the cache line has been transferred.
 #[inline]
 fn will_write(address: usize) {
     #[cfg(target_arch = "x86_64")]
-    // SAFETY: it is a hint, which changes nothing and is no fault at any address.
+    // SAFETY: a prefetch is only a hint. It has no side effects and does not fault on any address.
     unsafe {
         std::arch::asm!("prefetchw [{}]", in(reg) address, options(nomem, nostack, preserves_flags));
     }
     let _ = address;
 }
 
-/// Has the kernel put pages behind memory that has none yet.
+/// Asks the kernel to populate the pages of `memory` in advance.
 pub(crate) fn will_use(memory: &mut [MaybeUninit<u8>]) {
     #[cfg(target_os = "linux")]
     {
         use nix::sys::mman::{MmapAdvise, madvise};
-        // Where pages are larger the kernel may refuse, as one before 5.14 does: then they come one by one.
+        // This may fail with larger pages, and fails before Linux 5.14. The pages then fault in one by one.
         const PAGE_BYTES: usize = 4096;
         let Some(pages) = memory.get_mut(memory.as_ptr().align_offset(PAGE_BYTES)..) else { return };
         let bytes = pages.len() / PAGE_BYTES * PAGE_BYTES;
-        // SAFETY: the pages are borrowed, and what is in them stays as it is.
+        // SAFETY: the pages are borrowed, and this advice does not change their contents.
         let _ = unsafe { madvise(NonNull::from(pages).cast(), bytes, MmapAdvise::MADV_POPULATE_WRITE) };
     }
     #[cfg(not(target_os = "linux"))]
@@ -119,7 +122,7 @@ fn address<B>(word: *mut Node<B>) -> usize {
     word.addr() & ADDRESS_MASK
 }
 
-/// The pointer in a word that is neither idle nor closed.
+/// Returns the node pointer in a word that is neither idle nor closed.
 fn node<B>(word: *mut Node<B>) -> *mut Node<B> {
     word.map_addr(|word| word & ADDRESS_MASK)
 }
@@ -141,8 +144,9 @@ impl<S, B> Deref for Cell<S, B> {
 }
 
 impl<S, B> Cell<S, B> {
-    /// An actor without a body, together with its turn: it is idle once that rests.
-    #[inline(always)] // Else it is put together on the stack, and copied twice.
+    /// Allocates an actor without a body and returns its turn. The actor becomes idle when the turn is
+    /// parked.
+    #[inline(always)] // Otherwise the cell is built on the stack and copied twice.
     pub(crate) fn with_turn(shared: S) -> Turn<S, B> {
         let owned = Owned { batch: ptr::null_mut(), last: ptr::null_mut(), body: None };
         let cell = spare::make(Self {
@@ -156,11 +160,11 @@ impl<S, B> Cell<S, B> {
         Turn(cell)
     }
 
-    /// Sends a message. Whoever gets a turn must see to it that the actor runs.
+    /// Enqueues a message. If this returns a turn, the caller must run or schedule the actor.
     ///
     /// # Errors
     ///
-    /// Gives the message back when the actor has ended.
+    /// Returns the message if the actor has terminated.
     #[inline]
     pub(crate) fn push<F>(&self, f: F) -> Result<Option<Turn<S, B>>, F>
     where
@@ -188,10 +192,10 @@ impl<S, B> Cell<S, B> {
         F: FnOnce(&mut B) + Send + 'static,
     {
         let new = Node::with(f);
-        // SAFETY: the node was just made, and only this thread has it.
+        // SAFETY: the node was just created, and only this thread can access it.
         match unsafe { self.link(new) } {
             Ok(turn) => Ok(turn),
-            // SAFETY: the node was made from `f` above, and was not published.
+            // SAFETY: the node was created from `f` above and was not published.
             Err(Closed) => Err(unsafe { Node::into_closure(new) }),
         }
     }
@@ -201,25 +205,26 @@ impl<S, B> Cell<S, B> {
     ///
     /// # Safety
     ///
-    /// The node holds a payload and belongs to the caller, who keeps it if the mailbox is closed.
+    /// The node must hold a payload and be owned by the caller, which retains ownership if the mailbox is
+    /// closed.
     unsafe fn link(&self, new: NonNull<Node<B>>) -> Result<Option<Turn<S, B>>, Closed> {
         let mut word = self.word.load(Ordering::Relaxed);
         while address(word) != CLOSED {
             let idle = address(word) == IDLE;
             let next = if idle { ptr::null_mut() } else { node(word) };
-            // SAFETY: the node is not published yet, so that only this thread has it.
+            // SAFETY: the node is not published yet, so only this thread can access it.
             unsafe { (*new.as_ptr()).next = next };
             let pushed = count(word).wrapping_add(1) & (usize::MAX >> COUNT_SHIFT);
             let desired = with_count(new.as_ptr(), pushed);
-            // Release publishes the message; acquire, for who finds the actor idle, is the other end of
-            // `Turn::rest`. Since all changes are exchanges, who reads one message has also acquired
-            // those before it.
+            // Release publishes the message. Acquire pairs with `Turn::park` if the actor was idle. Every
+            // update is a read-modify-write, so a thread that acquires one message has also acquired all
+            // earlier ones.
             match self.word.compare_exchange_weak(word, desired, Ordering::AcqRel, Ordering::Relaxed) {
                 Ok(_) => {
                     if pushed == 0 {
                         self.counts.fetch_add(1, Ordering::Relaxed);
                     }
-                    // SAFETY: the exchange led out of idle, so that nobody has the turn but us.
+                    // SAFETY: this exchange left the idle state, so no other thread holds the turn.
                     return Ok(if idle { Some(unsafe { self.wake(word) }) } else { None });
                 }
                 Err(now) => word = now,
@@ -228,20 +233,21 @@ impl<S, B> Cell<S, B> {
         Err(Closed)
     }
 
-    /// Makes the turn of an actor that was idle.
+    /// Creates the turn of an actor that was idle.
     ///
     /// # Safety
     ///
-    /// The caller has led the word out of idle, which it was on.
+    /// The caller must have just moved the word out of the idle state `word`.
     #[inline]
     unsafe fn wake(&self, word: *mut Node<B>) -> Turn<S, B> {
-        // `Turn::rest` has left a handle in the word, but for its address.
+        // `Turn::park` stored a reference in the word, with its address replaced. Restore the address.
         let own = word.cast_const().cast::<Self>().with_addr(ptr::from_ref(self).addr());
-        // SAFETY: as the caller says, so that the handle is ours.
+        // SAFETY: by the caller's guarantee, this thread now owns that reference.
         Turn(unsafe { Arc::from_raw(own) })
     }
 
-    /// Has the actor end after the message at hand, whatever waits. A message must follow to wake it.
+    /// Makes the actor terminate after the current message, skipping queued ones. The caller must then send a
+    /// message to wake it.
     pub(crate) fn end_at_once(&self) {
         self.ends_at_once.store(true, Ordering::Release);
     }
@@ -254,12 +260,12 @@ impl<S, B> Cell<S, B> {
         address(self.word.load(Ordering::Relaxed)) == CLOSED
     }
 
-    /// How many messages were taken up so far.
+    /// Returns the number of messages taken so far.
     pub(crate) fn taken(&self) -> u64 {
         self.taken.load(Ordering::Relaxed)
     }
 
-    /// How many messages wait, with those that were taken in one batch with the one at hand.
+    /// Returns the number of queued messages, including the rest of the current batch.
     pub(crate) fn depth(&self) -> u64 {
         let taken = self.taken();
         let counts = u64::from(self.counts.load(Ordering::Relaxed));
@@ -268,7 +274,7 @@ impl<S, B> Cell<S, B> {
             return 0;
         }
         let pushed = (counts << (usize::BITS - COUNT_SHIFT)) + count(word) as u64;
-        // Who begins the count anew notes it a moment later.
+        // The sender that wraps the counter records the wraparound slightly later.
         let missing = if pushed < taken { 1 << (usize::BITS - COUNT_SHIFT) } else { 0 };
         (pushed + missing).saturating_sub(taken)
     }

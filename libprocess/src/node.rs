@@ -1,4 +1,4 @@
-//! One machine as far as actors are concerned: an address, a clock, and the processes there.
+//! Nodes: an address, a clock and a set of actors.
 
 mod asks;
 mod builder;
@@ -38,48 +38,47 @@ pub(crate) use family::Number;
 use server::Server;
 use table::Table;
 
-/// Where processes live: it listens at an address, has a clock and metrics, and knows its processes
-/// by their ids.
+/// An actor system: it spawns and runs actors, looks them up by id, listens on an address, and has a clock
+/// and metrics.
 ///
-/// Most programs have one. A test, or a cluster in one program, has several, which talk to each
-/// other as if they were machines. Cloning gives another handle on the same node.
+/// Most programs have one node. A test or an in-process cluster can have several, which communicate as if
+/// they were separate machines. Cloning returns another handle to the same node.
 ///
-/// A node lives until it is [shut down](Node::shutdown), or the tokio runtime in which it was started
-/// is: dropping the handles ends neither its processes nor its server.
+/// A node runs until it is [shut down](Node::shutdown) or the tokio runtime that it was started in shuts
+/// down. Dropping all handles does not stop its actors or its server.
 #[derive(Clone)]
 pub struct Node {
     inner: Arc<Inner>,
 }
 
-/// In lines of the processor's cache of its own: each process that comes and goes writes to the count of the handles,
-/// which is in front.
+/// Aligned to avoid false sharing with the preceding reference count, which every spawn and exit writes to.
 #[repr(align(128))]
 struct Inner {
     address: SocketAddr,
     hostname: String,
     clock: Clock,
-    /// Whether the clock counts what there is to do.
+    /// Whether the clock tracks pending work.
     tracks: bool,
     #[cfg(feature = "metrics")]
     metrics: crate::metrics::Metrics,
     #[cfg(feature = "tls")]
     tls: Option<crate::tls::Tls>,
     runtime: Arc<Runtime>,
-    /// The futures in the background.
+    /// The background tasks.
     tasks: Tasks,
     remote: Remote,
     server: Server,
     processes: Table,
     groups: Groups,
-    /// Who waits for whom, if that is kept watch of.
+    /// The wait-for graph, if deadlock detection is enabled.
     asks: Option<Asks>,
-    /// How many numbers were given to who waits for an end, and to what is traced.
+    /// The counter for the ids of exit hooks and traced events.
     numbers: AtomicU64,
-    /// Set when the tokio runtime is gone: processes end without another word.
+    /// Set when the tokio runtime has shut down. Actors then terminate silently.
     abandoned: AtomicBool,
 }
 
-/// A [`Node`] that does not keep it alive: what servers and peers hold.
+/// A weak reference to a [`Node`], held by servers and peers.
 #[derive(Clone)]
 pub(crate) struct WeakNode(Weak<Inner>);
 
@@ -89,13 +88,13 @@ impl WeakNode {
     }
 }
 
-/// Why a process could not be spawned.
+/// The error returned when an actor cannot be spawned.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum SpawnError {
-    /// Another process has the id.
+    /// Another actor already has this id.
     IdInUse(String),
-    /// The id is empty: no message would find it.
+    /// The id is empty, so no message could be addressed to the actor.
     EmptyId,
     /// The node is shutting down.
     ShuttingDown,
@@ -114,49 +113,49 @@ impl fmt::Display for SpawnError {
 impl std::error::Error for SpawnError {}
 
 impl Node {
-    /// Starts to describe a node.
+    /// Returns a builder for configuring and starting a node.
     pub fn builder() -> NodeBuilder {
         NodeBuilder::default()
     }
 
-    /// The address that other nodes reach this one at. Without the feature `http` nobody does: it only names
-    /// the node.
+    /// Returns the address at which other nodes reach this one. Without the `http` feature nothing listens
+    /// there, and the address only identifies the node.
     pub fn address(&self) -> SocketAddr {
         self.inner.address
     }
 
-    /// The name of the machine, as it is told to people and in links.
+    /// Returns the hostname that is displayed to users and used in links.
     pub fn hostname(&self) -> &str {
         &self.inner.hostname
     }
 
-    /// The clock of all timers, delays and timeouts on this node.
+    /// Returns the clock used for all timers, delays and timeouts on this node.
     pub fn clock(&self) -> &Clock {
         &self.inner.clock
     }
 
-    /// What time it is.
+    /// Returns the current time on the node's clock.
     pub fn now(&self) -> Time {
         self.inner.clock.now()
     }
 
-    /// What is counted and measured on this node.
+    /// Returns the node's metrics registry.
     #[cfg(feature = "metrics")]
     #[cfg_attr(docsrs, doc(cfg(feature = "metrics")))]
     pub fn metrics(&self) -> &crate::metrics::Metrics {
         &self.inner.metrics
     }
 
-    /// Starts a process under a generated id, such as `process(1)`.
+    /// Spawns an actor with a generated id, such as `process(1)`.
     ///
-    /// On a node that is shutting down the process is dropped, and the handle is that of one that
-    /// has ended.
+    /// If the node is shutting down, `process` is dropped and the returned handle refers to a terminated
+    /// actor.
     #[inline]
     pub fn spawn<P: Process>(&self, process: P) -> Pid<P> {
         Pid { shared: self.spawn_generated(process, Arc::clone) }
     }
 
-    /// Starts a process that stands in the table of processes as `entry` says.
+    /// Spawns an actor with a generated id. `entry` creates its process table entry.
     #[inline]
     pub(crate) fn spawn_generated<P: Process, E: AnyProcess>(
         &self,
@@ -175,7 +174,7 @@ impl Node {
                 }
                 Err(error) => {
                     drop(turn);
-                    // Others may have found it in the table for a moment.
+                    // It may have been briefly visible in the table, so notify any observers.
                     entry.shared().ended(Exit::Normal);
                     if error == SpawnError::ShuttingDown {
                         return entry;
@@ -185,12 +184,12 @@ impl Node {
         }
     }
 
-    /// Starts a process under the id that others know it by. One that talks to other nodes has an id of visible ASCII
-    /// characters: answers from there would not find back to any other.
+    /// Spawns an actor with the given id. An actor that communicates with other nodes needs an id of visible
+    /// ASCII characters; otherwise replies cannot reach it.
     ///
     /// # Errors
     ///
-    /// Fails when the id is in use or empty, or the node is shutting down.
+    /// Fails if the id is empty or in use, or if the node is shutting down.
     pub fn spawn_as<P: Process>(&self, id: &str, process: P) -> Result<Pid<P>, SpawnError> {
         Ok(Pid { shared: self.spawn_named(id, process, Arc::clone)? })
     }
@@ -211,7 +210,7 @@ impl Node {
         Ok(entry)
     }
 
-    /// Has a process initialized, and handle what came since it was entered in the table.
+    /// Schedules the actor to initialize and then handle any messages sent since it was added to the table.
     #[inline(always)]
     fn start<P: Process>(&self, mut turn: Turn<Shared, Body<P>>, process: P) {
         turn.embody(|own| Body::new(process, Context::new(own)));
@@ -220,11 +219,12 @@ impl Node {
         self.inner.runtime.schedule_last(Work::from(turn));
     }
 
-    /// An id that was not generated on this node before: `prefix(1)`, `prefix(2)` and so on.
+    /// Generates an id that is unique on this node: `prefix(1)`, `prefix(2)` and so on.
     ///
     /// # Panics
     ///
-    /// Panics when a program makes up more than 65,536 prefixes: they are for kinds of processes, not for names.
+    /// Panics if the program uses more than 65,536 distinct prefixes. A prefix should name a kind of actor,
+    /// not an instance.
     pub fn generate_id(&self, prefix: &'static str) -> String {
         self.id_of(self.inner.processes.next(prefix))
     }
@@ -233,8 +233,8 @@ impl Node {
         self.inner.processes.id(number)
     }
 
-    /// Runs a future in the background; what it returns is ready in the result. Discarding that
-    /// does not stop the future.
+    /// Runs `future` as a background task and returns a future of its output. Discarding the returned future
+    /// does not cancel the task.
     pub fn run<F>(&self, future: F) -> Future<F::Output>
     where
         F: StdFuture + Send + 'static,
@@ -245,9 +245,11 @@ impl Node {
         result
     }
 
-    /// Runs a future that mostly waits for sockets, or for tasks of tokio, where these are: on the threads of tokio. That
-    /// spares it a change of threads each time that it goes on. As with [`Node::run`], it ends with the node, a test
-    /// clock waits for it to settle, and a [scheduler of the node's own](NodeBuilder::scheduler) runs it.
+    /// Runs an I/O-bound future on tokio's threads. For a future that mostly waits for sockets or tokio
+    /// tasks, this avoids a thread switch on every wakeup.
+    ///
+    /// As with [`Node::run`], the task is dropped when the node shuts down, a test clock waits for it to
+    /// settle, and a [custom scheduler](NodeBuilder::scheduler) runs it if there is one.
     pub fn run_io(&self, future: impl StdFuture<Output = ()> + Send + 'static) {
         self.inner.tasks.spawn_io(&self.inner.runtime, self.instrument(Box::pin(future)));
     }
@@ -265,8 +267,9 @@ impl Node {
         if self.inner.tracks { Box::pin(Tracked::new(self.inner.clock.clone(), task)) } else { task }
     }
 
-    /// Runs `work`, which may block, on a thread made for that. The future is abandoned when it
-    /// panics. On a node with a [scheduler of its own](NodeBuilder::scheduler) the scheduler runs it.
+    /// Runs `work` on the blocking thread pool and returns a future of its result. The future is abandoned if
+    /// `work` panics. On a node with a [custom scheduler](NodeBuilder::scheduler), the scheduler runs it
+    /// instead.
     pub fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Future<T> {
         let (promise, result) = Promise::pair();
         self.spawn_blocking(Box::new(move || promise.set(work())));
@@ -285,12 +288,12 @@ impl Node {
         };
         match self.inner.runtime.blocking_time() {
             None => drop(self.inner.runtime.tokio.spawn_blocking(work)),
-            // Who decides what runs when decides that of this, too.
+            // A custom scheduler also controls when blocking work runs.
             Some(time) => self.inner.tasks.spawn(
                 &self.inner.runtime,
                 Box::pin(async move {
                     if !time.is_zero() {
-                        // It fails with the node only.
+                        // The sleep only fails when the node shuts down.
                         let _ = clock.sleep(time).await;
                     }
                     work();
@@ -299,13 +302,13 @@ impl Node {
         }
     }
 
-    /// Sends a message on behalf of `from`, to a process on any node: at most once, and silently
-    /// not at all when it cannot be delivered.
+    /// Sends a message on behalf of `from` to a local or remote process. Delivery is at most once, and an
+    /// undeliverable message is dropped silently.
     pub fn send<M: WireMessage>(&self, from: &Upid, to: &Upid, message: &M) {
         self.send_raw(from, to, M::wire_name(), message.encode_wire());
     }
 
-    /// Sends bytes under a name, like [`Node::send`].
+    /// Sends an already encoded message named `name`. See [`Node::send`].
     pub fn send_raw(&self, from: &Upid, to: &Upid, name: &str, body: Vec<u8>) {
         if to.is_nobody() {
             return;
@@ -317,12 +320,12 @@ impl Node {
         }
     }
 
-    /// Gives a message to a process of this node; says whether it was there.
+    /// Delivers a message to a local process. Returns `false` if there is no such process.
     pub(crate) fn deliver(&self, from: Upid, id: &str, name: String, body: Bytes) -> bool {
         self.process(id).is_some_and(|process| process.message(from, name, body))
     }
 
-    /// A number that nobody else on this node has.
+    /// Returns a number that is unique on this node.
     pub(crate) fn next_number(&self) -> u64 {
         self.inner.numbers.fetch_add(1, Ordering::Relaxed)
     }
@@ -340,19 +343,19 @@ impl Node {
         self.inner.processes.find(id)
     }
 
-    /// The process that has this identity, as long as it lives.
+    /// Returns the live process with this identity, if any.
     pub(crate) fn process_with(&self, identity: usize) -> Option<Arc<dyn AnyProcess>> {
         self.inner.processes.all().into_iter().find(|process| process.identity() == identity)
     }
 
-    /// Whether the node shuts down, or has.
+    /// Returns `true` if the node is shutting down or has shut down.
     #[cfg(feature = "remote")]
     pub(crate) fn is_closing(&self) -> bool {
         self.inner.processes.is_closed()
     }
 
-    /// Refuses new processes, and gives those there are, to be ended: where the order matters, in one
-    /// that is the same in every run.
+    /// Rejects further spawns and returns the existing processes for the caller to terminate. With a custom
+    /// scheduler, their order is deterministic.
     fn close(&self) -> Vec<Arc<dyn AnyProcess>> {
         let mut processes = self.inner.processes.close();
         if self.inner.runtime.is_own() {
@@ -366,7 +369,7 @@ impl Node {
         &self.inner.remote
     }
 
-    /// Sets a link; says whether that is a new one, for which there will be an exit of its own.
+    /// Links `linker` to `pid`. Returns `true` if the link is new and will produce its own exit notification.
     pub(crate) fn link(&self, pid: &Upid, linker: Arc<dyn AnyProcess>) -> bool {
         let link = if pid.address() != self.inner.address {
             self.inner.remote.link(pid, Arc::clone(&linker))
@@ -387,12 +390,12 @@ impl Node {
         }
     }
 
-    /// Frees the id of a process that ends.
+    /// Releases the id of a terminating process.
     pub(crate) fn forget(&self, process: &Shared) {
         self.inner.processes.remove(process);
     }
 
-    /// Drops ended processes, all of one node, from its table.
+    /// Removes terminated processes, which must all belong to one node, from that node's table.
     pub(crate) fn clear(ended: &[Arc<dyn AnyProcess>]) {
         if let Some(process) = ended.first() {
             process.shared().node.inner.processes.clear(ended);
@@ -408,7 +411,7 @@ impl Node {
         &self.inner.runtime
     }
 
-    /// Whether the clock counts what there is to do.
+    /// Returns `true` if the clock tracks pending work.
     #[inline]
     pub(crate) fn tracks(&self) -> bool {
         self.inner.tracks
@@ -418,7 +421,7 @@ impl Node {
         self.inner.abandoned.load(Ordering::Relaxed)
     }
 
-    /// Ends all processes and futures, since the tokio runtime is gone.
+    /// Terminates all actors and background tasks because the tokio runtime has shut down.
     fn abandon(&self) {
         self.inner.abandoned.store(true, Ordering::Relaxed);
         self.close().iter().for_each(|process| process.terminate(true));
@@ -429,25 +432,28 @@ impl Node {
         WeakNode(Arc::downgrade(&self.inner))
     }
 
-    /// Ends all processes and stops listening. Ready when every process has ended, what they have sent
-    /// is on its way as far as that takes no longer than a second, and the address is free again.
+    /// Shuts down the node: terminates all actors and stops listening.
     ///
-    /// Futures that the node [runs](Node::run) go on until then, and are dropped where they next wait for something. A
-    /// process may start this with [`Context::run`](crate::Context::run): it ends with the others.
+    /// Completes when every actor has terminated, outgoing messages have been flushed (for at most one
+    /// second), and the address has been released.
+    ///
+    /// [Background tasks](Node::run) keep running until then and are dropped at their next await point. An
+    /// actor can initiate the shutdown through [`Context::run`](crate::Context::run), and terminates along
+    /// with the others.
     ///
     /// # Cancel safety
     ///
-    /// Once polled, the node shuts down even when the future is dropped.
+    /// Once this future has been polled, the node shuts down even if the future is dropped.
     pub async fn shutdown(&self) {
         let processes = self.close();
         self.inner.server.stop();
         let ends: Vec<_> = processes.iter().map(|process| process.shared().wait()).collect();
         processes.iter().for_each(|process| process.terminate(true));
         for end in ends {
-            // A wait ends with the process, in whatever way.
+            // Any outcome means that the process has terminated.
             let _ = end.await;
         }
-        // Meanwhile the server ends on its own.
+        // The server shuts down concurrently.
         self.inner.remote.close().await;
         self.inner.server.stopped().await;
         self.inner.tasks.close();
@@ -458,7 +464,7 @@ fn sort(processes: &mut [Arc<dyn AnyProcess>]) {
     processes.sort_by(|a, b| a.shared().upid().cmp(b.shared().upid()));
 }
 
-/// Ends the piece of work on the clock even when the work panics, or the runtime never runs it.
+/// A guard that marks a unit of work as finished on the clock, even if the work panics or never runs.
 struct EndOfWork(Clock);
 
 impl Drop for EndOfWork {

@@ -1,18 +1,18 @@
-//! Panics that end what they are in, and nothing else.
+//! Panic isolation.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// What was thrown by something that panicked. That may panic in turn when it is dropped, which must not
-/// reach the thread either: all others hang on it.
+/// The payload of a caught panic. Dropping a payload can itself panic, so that is caught as well: other
+/// actors depend on the thread.
 pub(crate) struct Panic(Box<dyn Any + Send>);
 
-/// Runs `f`, and gives what it threw if it panics.
+/// Runs `f`, catching any panic.
 pub(crate) fn catch<R>(f: impl FnOnce() -> R) -> Result<R, Panic> {
     catch_unwind(AssertUnwindSafe(f)).map_err(Panic)
 }
 
-/// Waits for a future, and gives what it threw if it panics.
+/// Awaits `future`, catching any panic.
 #[cfg(any(feature = "http", feature = "metrics"))]
 pub(crate) async fn catch_async<F: Future>(future: F) -> Result<F::Output, Panic> {
     use std::task::Poll;
@@ -26,7 +26,7 @@ pub(crate) async fn catch_async<F: Future>(future: F) -> Result<F::Output, Panic
 }
 
 impl Panic {
-    /// The text that the panic was given, as far as there is one.
+    /// Returns the panic message, or a placeholder if the payload is not a string.
     pub(crate) fn text(&self) -> &str {
         text(&*self.0)
     }
@@ -36,13 +36,13 @@ impl Drop for Panic {
     fn drop(&mut self) {
         let thrown = std::mem::replace(&mut self.0, Box::new(()));
         if let Err(again) = catch_unwind(AssertUnwindSafe(|| drop(thrown))) {
-            // It could go on like this: it is better lost.
+            // Dropping this payload could panic again, so leak it.
             std::mem::forget(again);
         }
     }
 }
 
-/// The text that a panic was given, as far as there is one.
+/// Returns the message of a panic payload, or a placeholder if it is not a string.
 fn text(panic: &(dyn Any + Send)) -> &str {
     panic
         .downcast_ref::<&str>()

@@ -1,4 +1,4 @@
-//! The typed handle on a process.
+//! Typed handles to local actors.
 
 mod hooks;
 #[cfg(feature = "http")]
@@ -20,43 +20,43 @@ pub(crate) use hooks::Hooks;
 pub(crate) use requests::request;
 pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared, push, push_message, tell};
 
-/// A handle on a process of type `P`, on this node.
+/// A typed handle to a local actor, used to send it messages.
 ///
-/// It sends closures, which run inside the process with its state at hand, one at a time and in the
-/// order in which they were sent from one place. Cloning is cheap; dropping it does not end the
-/// process.
+/// A message is a closure that runs on the actor with mutable access to its state. Messages run one at a
+/// time, and those from one sender run in the order they were sent. Cloning a `Pid` is cheap, and dropping it
+/// does not stop the actor.
 pub struct Pid<P> {
     pub(crate) shared: ProcessCell<P>,
 }
 
-/// The memory of a process, which its handles, its node and its turn hold.
+/// An actor's allocation, shared by its handles, its node and its turn.
 pub(crate) type ProcessCell<P> = Arc<Cell<Shared, Body<P>>>;
 
 impl<P: Process> Pid<P> {
-    /// The address of the process.
+    /// Returns the address of the actor.
     pub fn upid(&self) -> &Upid {
         self.shared.upid()
     }
 
-    /// The node on which the process runs.
+    /// Returns the node that the actor runs on.
     pub fn node(&self) -> &Node {
         &self.shared.node
     }
 
-    /// Has the process run `f`. When it is gone, `f` is dropped.
+    /// Sends `f` to the actor's mailbox without waiting for a result. If the actor has terminated, `f` is
+    /// dropped.
     ///
-    /// The queue of a process has no bound unless it was [spawned with one](crate::bounded), so that this never
-    /// waits. What can produce faster than the process works [asks](Pid::ask), and waits for the answer before it
-    /// goes on.
+    /// This never waits, because the mailbox is unbounded. If a sender can outpace the actor, apply
+    /// backpressure by awaiting [`Pid::ask`] instead, or use a [bounded mailbox](crate::bounded).
     pub fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) {
         tell(&*self.shared, move |body: &mut Body<P>| f(&mut body.process, &mut body.cx));
     }
 
-    /// Has the process run `f`, and gives back what it returns. The future is abandoned when the
-    /// process ends first, and discarding it does not keep `f` from running.
+    /// Sends `f` to the actor and returns a future of its result. The future is abandoned if the actor
+    /// terminates first. Discarding the future does not prevent `f` from running.
     ///
-    /// From outside it is awaited. A process does not wait: it gives the future of another one to
-    /// [`Context::run`], or hangs on it what [`Pid::defer`] makes.
+    /// Code outside an actor can await the future. A handler cannot, so it passes the future to
+    /// [`Context::run`] or attaches a callback created with [`Pid::defer`].
     pub fn ask<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
@@ -67,7 +67,7 @@ impl<P: Process> Pid<P> {
         future
     }
 
-    /// Like [`Pid::ask`], for an `f` that starts an operation of its own.
+    /// Like [`Pid::ask`], for an `f` that starts an asynchronous operation and returns its future.
     pub fn ask_future<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> Future<R> + Send + 'static,
@@ -78,7 +78,7 @@ impl<P: Process> Pid<P> {
         future
     }
 
-    /// Lets a node that keeps watch of that know who waits for whom.
+    /// Records the ask in the node's wait-for graph, if deadlock detection is enabled.
     #[inline]
     fn note_question<R: Send + 'static>(&self, answer: &Future<R>) {
         if let Some(asks) = self.shared.node.asks()
@@ -88,8 +88,8 @@ impl<P: Process> Pid<P> {
         }
     }
 
-    /// A callback that brings its argument onto the process: what to give to
-    /// [`Future::on_any`] and the like, which run on any thread.
+    /// Returns a callback that runs `f` on this actor with the callback's argument. Pass it to
+    /// [`Future::on_any`] and similar methods, whose callbacks can run on any thread.
     pub fn defer<T: Send + 'static>(
         &self,
         f: impl Fn(&mut P, &mut Context<P>, T) + Send + Sync + 'static,
@@ -104,55 +104,57 @@ impl<P: Process> Pid<P> {
         }
     }
 
-    /// Ends the process after the event it is handling; what waits behind it is dropped, and the
-    /// futures of those who asked are abandoned.
+    /// Terminates the actor after the event it is currently handling. Queued messages are dropped, and
+    /// pending asks are abandoned.
     pub fn terminate(&self) {
         AnyProcess::terminate(&*self.shared, true);
     }
 
-    /// Ends the process once it has handled what waits now.
+    /// Terminates the actor after it has handled the messages that are already queued.
     pub fn terminate_after_queued(&self) {
         AnyProcess::terminate(&*self.shared, false);
     }
 
-    /// A future that is ready once the process has ended, and all that it held was dropped. A process
-    /// that waits for itself never sees it.
+    /// Returns a future that completes when the actor has terminated and its state has been dropped. An actor
+    /// cannot observe its own termination this way.
     pub fn wait(&self) -> Future<()> {
         self.shared.wait()
     }
 
-    /// A future of why the process has ended, ready once it has, and all that it held was dropped. It is there
-    /// also for one that ended long ago; of [`Exit`], it is `Normal`, `Failed` or `Panicked`.
+    /// Returns a future of the actor's exit reason, which completes when the actor has terminated and its
+    /// state has been dropped. This also works long after the exit. The reason is [`Exit::Normal`],
+    /// [`Exit::Failed`] or [`Exit::Panicked`].
     ///
-    /// A process that is to hear of it gives the future to [`Context::run`], or sets a
+    /// To receive the reason in another actor, pass the future to [`Context::run`] or use a
     /// [monitor](Context::monitor).
     pub fn exit(&self) -> Future<Exit> {
         self.shared.exit()
     }
 
-    /// Asks the process to end once it has handled what waits now, in whatever way it
-    /// [shuts down](Process::shutdown): mostly that is at once, but it may have something to finish.
+    /// Requests a graceful shutdown. After handling the messages that are already queued, the actor runs
+    /// [`Process::shutdown`], which by default terminates it immediately but can finish outstanding work
+    /// first.
     pub fn shutdown(&self) {
         self.tell(|process, cx| process.shutdown(cx));
     }
 
-    /// How many closures wait to be run.
+    /// Returns the number of closures in the mailbox.
     pub fn queued_dispatches(&self) -> usize {
         self.shared.queued().dispatches
     }
 
-    /// How many messages of other processes wait to be handled.
+    /// Returns the number of wire messages in the mailbox.
     pub fn queued_messages(&self) -> usize {
         self.shared.queued().messages
     }
 
-    /// How many HTTP requests wait to be handled.
+    /// Returns the number of HTTP requests in the mailbox.
     pub fn queued_http_requests(&self) -> usize {
         self.shared.queued().http_requests
     }
 }
 
-/// A [`Pid`] that keeps nothing of an ended process, for what may outlive it.
+/// A weak [`Pid`], for holders that may outlive the actor and must not keep its resources alive.
 pub(crate) struct WeakPid<P>(Weak<Cell<Shared, Body<P>>>);
 
 impl<P> WeakPid<P> {
@@ -171,8 +173,8 @@ impl<P> Clone for Pid<P> {
     }
 }
 
-/// Two handles are equal when they are on the same process, and not on one and a later one that has
-/// the same id.
+/// Two handles are equal if they refer to the same actor. A later actor with the same id is a different
+/// actor.
 impl<P> PartialEq for Pid<P> {
     fn eq(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.shared, &other.shared)

@@ -1,37 +1,37 @@
-//! What an actor is.
+//! The trait that defines an actor.
 
 use crate::{Context, Upid};
 
-/// An actor: state that only it touches, and what it does when events arrive.
+/// An actor: private state that handles the events in its mailbox one at a time.
 ///
-/// One event is handled at a time, in the order in which each sender sent them. A handler must not
-/// block and must not wait: what takes time is a future given to [`Context::run`], whose result
-/// comes back as another event.
+/// Events from one sender are handled in the order they were sent. Handlers are synchronous and must not
+/// block. Pass asynchronous work to [`Context::run`], which delivers the result as another event.
 ///
-/// A process lives until it [terminates](Context::terminate) itself, somebody
-/// [terminates](crate::Pid::terminate) it, or its node shuts down; that nobody holds its
-/// [`Pid`](crate::Pid) any more does not end it. A panic in a handler ends the process that
-/// panicked, and no other.
+/// An actor runs until it [terminates itself](Context::terminate), is [terminated](crate::Pid::terminate)
+/// through a handle, or its node shuts down. Dropping every [`Pid`](crate::Pid) does not stop it. A panic in
+/// a handler terminates only the actor that panicked.
 pub trait Process: Sized + Send + 'static {
-    /// What generated ids begin with: `slave` gives `slave(1)`, `slave(2)` and so on.
+    /// The prefix of generated ids. For example, `slave` produces `slave(1)`, `slave(2)` and so on.
     const ID_PREFIX: &'static str = "process";
 
-    /// Runs before the first event: the place to install handlers, routes and links.
+    /// Called before the first event. Install message handlers, routes and links here.
     fn initialize(&mut self, _cx: &mut Context<Self>) {}
 
-    /// A process that this one linked to is gone: it ended, or the connection to it broke. Called
-    /// once for each link that was set.
+    /// Called once per link when a linked process has terminated or the connection to it has broken.
     fn exited(&mut self, _cx: &mut Context<Self>, _pid: &Upid) {}
 
-    /// Somebody [asks](crate::Pid::shutdown) the process to end, as a [supervisor](crate::supervision) does that
-    /// ends or begins anew: what waited before that was handled. Unless it says otherwise it
-    /// [terminates](Context::terminate) now. One that has something to finish first begins that here, and
-    /// terminates when it is done; a supervisor ends it when it takes too long.
+    /// Called when a graceful shutdown is [requested](crate::Pid::shutdown), for example by a
+    /// [supervisor](crate::supervision) that is stopping or restarting. All messages queued before the
+    /// request have been handled.
+    ///
+    /// The default implementation [terminates](Context::terminate) the actor. To finish outstanding work
+    /// first, start it here and terminate when it completes. A supervisor terminates a child that exceeds its
+    /// shutdown timeout.
     fn shutdown(&mut self, cx: &mut Context<Self>) {
         cx.terminate();
     }
 
-    /// Runs after the last event, before those who linked are told: also if that was a panic, even one in
-    /// [`initialize`](Process::initialize), but not when the tokio runtime of the node is gone.
+    /// Called after the last event, before linked actors are notified. It also runs after a panic, even one
+    /// in [`initialize`](Process::initialize), but not if the node's tokio runtime has shut down.
     fn finalize(&mut self, _cx: &mut Context<Self>) {}
 }

@@ -1,4 +1,4 @@
-//! What a process does with its turn.
+//! The event loop that runs an actor for one turn.
 
 use std::sync::Arc;
 
@@ -11,8 +11,8 @@ use crate::pid::Shared;
 use crate::runtime::{Runtime, Slice, ended, ticks};
 use crate::{Context, Exit, Process};
 
-/// What only who runs a process touches. The process is dropped before its context, which tells others
-/// that it has ended.
+/// The part of an actor that only the running thread accesses. `process` is dropped before `cx`, whose
+/// destructor reports the exit.
 pub(crate) struct Body<P> {
     pub(crate) process: P,
     pub(crate) cx: Context<P>,
@@ -24,14 +24,15 @@ impl<P: Process> Body<P> {
     }
 }
 
-/// What comes after the messages that were handled.
+/// The next step after a batch of messages.
 enum Then {
     Rest,
-    /// There may be more, but others have their turn first.
+    /// The time slice is used up, but more messages may be queued.
     Yield,
-    /// So many pieces of work are to be ended on the clock when the process has: before that, nothing is settled.
+    /// Terminate. Contains the units of work to mark as finished afterward, so that the clock does not settle
+    /// before the exit.
     End(usize),
-    /// The same after a handler that panicked, one piece being its own.
+    /// Terminate after a panic. The handler's one unit of work is still open.
     Panicked(Panic),
 }
 
@@ -62,7 +63,7 @@ impl<P: Process> Drive<Body<P>> for Shared {
                 Then::Panicked(panic) => {
                     let cell = Arc::clone(turn.cell());
                     finish(turn, true, 1);
-                    // Last, since a scheduler may panic in turn.
+                    // Do this last, because the scheduler may itself panic.
                     cell.node.runtime().panicked(Some(cell.upid()), panic.text());
                     return None;
                 }
@@ -83,7 +84,7 @@ impl<P: Process> Drive<Body<P>> for Shared {
     }
 }
 
-/// Handles what waits. A panic in a handler ends this process and no other.
+/// Handles queued messages. A panic in a handler terminates only this actor.
 fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Then {
     let (mut inbox, mut place) = turn.parts();
     let cell = inbox.cell();
@@ -95,7 +96,7 @@ fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Th
             cell.set_begun();
             body.process.initialize(&mut body.cx);
             cell.set_initialized();
-            // `Node::start` began a piece of work for it.
+            // `Node::start` registered one unit of work for the initialization.
             if cell.is_ending() {
                 return Then::End(1);
             }
@@ -120,14 +121,14 @@ fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Th
     });
     body.cx.assert_of(cell);
     handled.unwrap_or_else(|panic| {
-        // In place of an earlier failure, which may panic in turn when it is dropped.
+        // This replaces any earlier failure, whose destructor may itself panic.
         let _ = panic::catch(|| body.cx.panicked(panic.text()));
         Then::Panicked(panic)
     })
 }
 
-/// Ends a process: all that it held is gone when others hear of it. So many pieces of its work have not been
-/// ended on the clock.
+/// Terminates an actor, dropping everything it owns before observers are notified. `pieces` is the number of
+/// its units of work that are still open on the clock.
 fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, pieces: usize) {
     let (mut inbox, mut place) = turn.parts();
     let cell = inbox.cell();
@@ -137,7 +138,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, pieces: 
     }
     let mut pending = 1 + pieces;
     if let Some(Body { process, cx }) = place.body() {
-        // A process that is not to run any more may not have been initialized.
+        // An actor whose turn was dropped may never have been initialized.
         pending += usize::from(!cell.has_begun());
         if finalizes
             && !cell.node.is_abandoned()
@@ -146,7 +147,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, pieces: 
             let panic = panic.text();
             match cx.exit() {
                 None => cx.panicked(panic),
-                // The first cause is the one to tell.
+                // Keep the first failure as the exit reason.
                 Some(_) => log_second_failure(cell, panic),
             }
         }
@@ -164,9 +165,9 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, pieces: 
 }
 
 fn log_failure(process: &Shared, failure: &Exit) {
-    error!(pid = %process.upid(), %failure, "a process failed");
+    error!(pid = %process.upid(), %failure, "process failed");
 }
 
 fn log_second_failure(process: &Shared, panic: &str) {
-    error!(pid = %process.upid(), panic, "a process that failed panicked as it ended");
+    error!(pid = %process.upid(), panic, "failed process also panicked in `finalize`");
 }

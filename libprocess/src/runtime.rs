@@ -1,30 +1,33 @@
-//! Where processes and background futures run.
+//! The work-stealing runtime that runs actors and background tasks.
 //!
-//! A node runs on the tokio runtime that it was started in, for sockets, files, subprocesses and tokio's
-//! timers, and on a run queue for its processes. That is a pool of worker threads, one for each core, which
-//! all nodes of the program share (`LIBPROCESS_NUM_WORKER_THREADS` changes their number); or a
-//! [`Scheduler`] that the node was built with, such as one that draws the order from a seed.
+//! A node uses the tokio runtime that it was started in for sockets, files, subprocesses and tokio timers,
+//! and a separate run queue for its actors. By default that is a pool of worker threads shared by all nodes
+//! of the program, with one thread per core (set `LIBPROCESS_NUM_WORKER_THREADS` to override this). A node
+//! can instead be built with a custom [`Scheduler`], such as one that derives the execution order from a
+//! seed.
 //!
-//! Of the pool:
+//! # Scheduling
 //!
-//! * Whoever wakes a process on a worker has it run there: what it needs is in the cache of that core, and
-//!   crossing to another thread costs more than most handlers. Where nothing else waits it is put in a slot of the
-//!   worker, which others do not take from; else it goes to the end of the worker's queue. So all that waits has its
-//!   turn in the order in which it came, and a process that many ask handles many questions a turn.
-//! * Who has nothing to do takes half of another worker's queue. Only one searches at a time, and
-//!   wakes the next one when it has found something and there is more, so that a burst does not wake everybody.
-//! * A process has 128 messages handled, more if they take less than 50 µs, fewer if they take 10 to 20 ms; then it
-//!   goes to the end of the line.
-//! * A handler that takes long holds up its worker and nothing else: a monitor sees to it that other
-//!   workers take what waits behind it, and after five seconds logs whose handler it is.
-//!   When such handlers have held up all
-//!   workers for a fifth of a second, it starts another one; what blocks for long belongs on a
-//!   [thread of its own](crate::Context::run_blocking).
-//! * Long, low-priority work belongs on a thread that has called [`give_way`].
+//! * An actor that is woken from a worker runs on that worker, because the data it needs is in that core's
+//!   cache and a thread switch costs more than most handlers. If the worker's queue is empty, the actor goes
+//!   into a slot that other workers do not steal from; otherwise it goes to the back of the queue. Runnable
+//!   actors therefore run in FIFO order, and an actor with many senders handles many messages per turn.
+//! * An idle worker steals half of another worker's queue. Sleeping workers are woken one at a time: a
+//!   searching worker wakes the next one only after it finds work and more remains, so a burst does not wake
+//!   them all.
+//! * An actor handles 128 messages per turn before it goes to the back of the queue. It handles more if they
+//!   take less than 50 µs, and fewer if the turn reaches 10 to 20 ms.
+//! * A slow handler stalls only its own worker. A monitor thread lets other workers take the work queued
+//!   behind it, and logs the actor's address after five seconds. If slow handlers stall all workers for 200
+//!   ms, the monitor starts another worker. Move long blocking calls to the [blocking thread
+//!   pool](crate::Context::run_blocking).
+//! * Run long, low-priority work on a thread that has called [`lower_priority`].
 //!
-//! The handle of the node's tokio runtime is entered wherever its processes and futures run, so that they
-//! may use tokio as they would on one of its threads. A future that mostly waits for sockets is quicker on those threads
-//! themselves: [`Node::run_io`](crate::Node::run_io).
+//! # Using tokio
+//!
+//! Actors and background tasks run in the context of the node's tokio runtime, so they can use tokio as they
+//! would on one of its threads. A future that mostly waits for sockets is faster on tokio's own threads; see
+//! [`Node::run_io`](crate::Node::run_io).
 
 mod background;
 pub(crate) mod ended;
@@ -55,7 +58,8 @@ use crate::Upid;
 use crate::mailbox::{Host, Ready};
 use pool::Pool;
 
-/// Runs a program to its end, in a tokio runtime made for it: for a `main` that has no other use for tokio.
+/// Runs a future to completion on a new tokio runtime. Use it in a `main` function that has no other need for
+/// tokio.
 ///
 /// ```
 /// use libprocess::Node;
@@ -72,16 +76,16 @@ use pool::Pool;
 ///
 /// # Errors
 ///
-/// Fails when the system gives no threads or no poller.
+/// Fails if the runtime's threads or I/O driver cannot be created.
 ///
 /// # Panics
 ///
-/// Panics within another tokio runtime, which it would block.
+/// Panics if called from within another tokio runtime, which it would block.
 pub fn run<F: Future>(program: F) -> std::io::Result<F::Output> {
     Ok(tokio::runtime::Runtime::new()?.block_on(program))
 }
 
-/// What the actors and futures of a node run on.
+/// The tokio handle and run queue of a node.
 pub(crate) struct Runtime {
     pub(crate) tokio: tokio::runtime::Handle,
     queue: Queue,
@@ -92,16 +96,16 @@ enum Queue {
     Own(Arc<dyn Scheduler>),
 }
 
-/// No actor has this address.
+/// The identity of background tasks. No actor has this address.
 const FUTURE: usize = 1;
 
-/// What a run queue holds.
+/// A run queue entry.
 pub(crate) type Work = Ready<Runtime>;
 
 impl Runtime {
     /// # Errors
     ///
-    /// Without a scheduler: the system refuses to start the threads of the workers.
+    /// Fails if there is no custom scheduler and the worker pool cannot be started.
     pub(crate) fn new(
         tokio: tokio::runtime::Handle,
         scheduler: Option<Arc<dyn Scheduler>>,
@@ -113,12 +117,12 @@ impl Runtime {
         Ok(Self { tokio, queue })
     }
 
-    /// Whether a [`Scheduler`] decides what runs when.
+    /// Returns `true` if the node uses a custom [`Scheduler`].
     pub(crate) fn is_own(&self) -> bool {
         matches!(self.queue, Queue::Own(_))
     }
 
-    /// How long work that may block takes, where a [`Scheduler`] decides that.
+    /// Returns the simulated duration of blocking work, if the node uses a custom [`Scheduler`].
     pub(crate) fn blocking_time(&self) -> Option<Duration> {
         match &self.queue {
             Queue::Pool(_) => None,
@@ -126,8 +130,7 @@ impl Runtime {
         }
     }
 
-    /// Goes through a table; where a scheduler decides what happens, in an order that is the same in every
-    /// run.
+    /// Calls `f` for each entry of `table`. With a custom scheduler, the order is deterministic.
     pub(crate) fn each<V>(&self, table: HashMap<Upid, V>, mut f: impl FnMut(Upid, V)) {
         if !self.is_own() {
             return table.into_iter().for_each(|(pid, value)| f(pid, value));
@@ -137,21 +140,21 @@ impl Runtime {
         entries.into_iter().for_each(|(pid, value)| f(pid, value));
     }
 
-    /// Tells a scheduler of a panic, which was logged.
+    /// Reports an already logged panic to the custom scheduler, if any.
     pub(crate) fn panicked(&self, process: Option<&Upid>, text: &str) {
         if let Queue::Own(scheduler) = &self.queue {
             scheduler.panicked(process, text);
         }
     }
 
-    /// Has slow handlers of a node reported by the name of their process.
+    /// Registers a node with the monitor, so that its slow handlers are logged with their actor's address.
     pub(crate) fn watch(&self, node: crate::node::WeakNode) {
         if let Queue::Pool(pool) = &self.queue {
             pool.monitor.watch(node);
         }
     }
 
-    /// Has something run soon.
+    /// Schedules `work` to run soon.
     #[inline]
     pub(crate) fn schedule(&self, work: Work) {
         match &self.queue {
@@ -160,7 +163,7 @@ impl Runtime {
         }
     }
 
-    /// Calls a handler of a process outside of its turn, where the monitor sees it if it takes long.
+    /// Calls an actor's handler outside its turn, while letting the monitor detect if it is slow.
     #[cfg(feature = "http")]
     pub(crate) fn watched<T>(&self, identity: usize, handler: impl FnOnce() -> T) -> T {
         let _watch = match &self.queue {
@@ -170,7 +173,7 @@ impl Runtime {
         handler()
     }
 
-    /// Has something new run behind what waits: who starts it may start many.
+    /// Schedules new work at the back of the queue, because the caller may be spawning in bulk.
     #[inline]
     pub(crate) fn schedule_last(&self, work: Work) {
         match &self.queue {
@@ -187,7 +190,7 @@ impl Host for Runtime {
 }
 
 impl Work {
-    /// What distinguishes an actor from all others while it lives; [`FUTURE`] for a future.
+    /// Returns a value that uniquely identifies a live actor, or [`FUTURE`] for a future.
     #[inline]
     fn identity(&self) -> usize {
         self.actor().unwrap_or(FUTURE)

@@ -1,4 +1,4 @@
-//! Programs that run beside this one.
+//! Spawning and managing operating system child processes.
 
 mod error;
 mod signal;
@@ -19,15 +19,14 @@ use tokio::process::{Child, ChildStderr, ChildStdin, ChildStdout};
 use crate::{Future, Promise};
 use signal::Reach;
 
-/// A program that was started, and is reaped when it ends, whether or not anybody waits for it.
+/// A running child program. It is reaped when it exits, whether or not its status is awaited.
 ///
-/// What it runs with, its arguments, environment, directory, and what its standard streams are, is said
-/// by the [`Command`] of std. The ends of the streams that are piped are had from here, to be read and
-/// written with `tokio::io`. Dropping this closes those that nobody took, and lets the program run on. It is the tokio
-/// runtime at hand that waits for its end.
+/// Configure the arguments, environment, working directory and standard streams with a [`Command`]. Piped
+/// streams can be taken from this handle and used with `tokio::io`. Dropping the handle closes any streams
+/// that were not taken and leaves the program running. The current tokio runtime reaps it.
 ///
-/// Its end is waited for with [`Subprocess::status`], whose future kills the program when it is
-/// discarded. A test clock does not wait for programs.
+/// Use [`Subprocess::status`] to wait for the program to exit; discarding that future kills the program. A
+/// test clock does not wait for subprocesses.
 ///
 /// ```
 /// use std::process::{Command, Stdio};
@@ -59,42 +58,42 @@ pub struct Subprocess {
 
 struct Shared {
     reach: Reach,
-    /// Reaped and signalled under one lock: no signal goes to a number that is somebody else's by now.
+    /// Reaping and signaling share this lock, so a signal is never sent to a reused process id.
     child: Mutex<Child>,
     life: Mutex<Life>,
 }
 
 enum Life {
     Running(Vec<Promise<ExitStatus>>),
-    /// Somebody who discarded the status has had it killed.
+    /// The program was killed because a status future was discarded.
     Killed(Vec<Promise<ExitStatus>>),
     Ended(Result<ExitStatus, SubprocessError>),
 }
 
 impl Subprocess {
-    /// Starts a program. Signals go to it alone.
+    /// Spawns a program. Signals are sent only to the program itself.
     ///
     /// # Errors
     ///
-    /// When it cannot be started, or this is called outside of a tokio runtime.
+    /// Fails if the program cannot be started, or if called outside a tokio runtime.
     ///
     /// # Panics
     ///
-    /// Panics in a tokio runtime without I/O.
+    /// Panics if the tokio runtime does not have I/O enabled.
     pub fn spawn(command: Command) -> Result<Self, SubprocessError> {
         Self::start(command, Reach::Process)
     }
 
-    /// Starts a program in a process group of its own. Signals go to the whole group: to the program
-    /// and to those that it started in turn, as long as it has not ended itself.
+    /// Spawns a program in a new process group. Until the program exits, signals are sent to the whole group,
+    /// which includes the processes that it starts.
     ///
     /// # Errors
     ///
-    /// When it cannot be started, or this is called outside of a tokio runtime.
+    /// Fails if the program cannot be started, or if called outside a tokio runtime.
     ///
     /// # Panics
     ///
-    /// Panics in a tokio runtime without I/O.
+    /// Panics if the tokio runtime does not have I/O enabled.
     pub fn spawn_group(command: Command) -> Result<Self, SubprocessError> {
         Self::start(command, Reach::Group)
     }
@@ -118,32 +117,33 @@ impl Subprocess {
         Ok(Self { id, shared, stdin, stdout, stderr })
     }
 
-    /// The number of the process. It may be another one's once this has ended.
+    /// Returns the operating system's process id, which may be reused after the program exits.
     pub fn id(&self) -> u32 {
         self.id
     }
 
-    /// The end to write to, if the program's standard input is piped and nobody has taken it. The program
-    /// sees the end of its input when this is dropped.
+    /// Takes the program's standard input, if it is piped and has not been taken yet. The program sees end of
+    /// file when the returned handle is dropped.
     pub fn take_stdin(&mut self) -> Option<ChildStdin> {
         self.stdin.take()
     }
 
-    /// The end to read from, if the program's standard output is piped and nobody has taken it. A
-    /// program whose output nobody reads stops when the pipe is full.
+    /// Takes the program's standard output, if it is piped and has not been taken yet. If the output is not
+    /// read, the program blocks once the pipe is full.
     pub fn take_stdout(&mut self) -> Option<ChildStdout> {
         self.stdout.take()
     }
 
-    /// The end to read from, if the program's standard error is piped and nobody has taken it. A
-    /// program whose output nobody reads stops when the pipe is full.
+    /// Takes the program's standard error, if it is piped and has not been taken yet. If the output is not
+    /// read, the program blocks once the pipe is full.
     pub fn take_stderr(&mut self) -> Option<ChildStderr> {
         self.stderr.take()
     }
 
-    /// How the program ended, once it has; any number may wait for that.
+    /// Returns a future of the program's exit status. This can be called any number of times.
     ///
-    /// A discard request kills the program; the future ends as discarded when it is gone and was reaped.
+    /// Discarding the future kills the program. The future then completes as discarded once the program has
+    /// been reaped.
     ///
     /// ```
     /// use std::process::Command;
@@ -166,7 +166,7 @@ impl Subprocess {
         let mut life = self.shared.life.lock();
         match &mut *life {
             Life::Running(waiting) | Life::Killed(waiting) => {
-                // Who has dropped the future hears nothing; who has discarded it, hears when it is done.
+                // Prune dropped futures. Discarded ones must still complete when the program exits.
                 waiting.retain(|waiting| waiting.discard_requested() || waiting.is_wanted());
                 waiting.push(promise);
             }
@@ -179,11 +179,12 @@ impl Subprocess {
         future
     }
 
-    /// Sends a signal; says whether the program was still there to get it.
+    /// Sends a signal. Returns `false` if the program has already exited.
     ///
     /// # Errors
     ///
-    /// When the system refuses, as for a program that has become another user's.
+    /// Fails if the operating system rejects the signal, for example because the program now runs as another
+    /// user.
     pub fn signal(&self, signal: Signal) -> Result<bool, SubprocessError> {
         self.shared.signal(signal)
     }
@@ -200,7 +201,7 @@ fn kill(shared: &Weak<Shared>) {
     if let Err(error) = shared.signal(KILL) {
         tracing::warn!(
             error = &error as &dyn std::error::Error,
-            "a program whose status was discarded runs on"
+            "failed to kill a subprocess whose status future was discarded"
         );
     }
 }
@@ -222,17 +223,17 @@ impl Shared {
     }
 }
 
-/// Waits for the end of the program and tells it.
+/// Waits for the program to exit and notifies the waiters.
 async fn reap(reaper: Reaper) {
     let status = poll_fn(|cx| {
         let mut child = reaper.shared.child.lock();
-        // Made anew for each poll, which loses nothing: it can be cancelled safely.
+        // `wait` is cancel safe, so it can be recreated for each poll.
         pin!(child.wait()).poll(cx)
     });
     reaper.end(status.await);
 }
 
-/// Who waits for the end of a program. It tells those who wait for it, too, when it is dropped before.
+/// Publishes a program's exit status. If it is dropped first, it fails the waiters instead.
 struct Reaper {
     shared: Arc<Shared>,
     id: u32,
@@ -263,7 +264,7 @@ impl Reaper {
 
 impl Drop for Reaper {
     fn drop(&mut self) {
-        self.end(Err(io::Error::other("the tokio runtime that waited for it is gone")));
+        self.end(Err(io::Error::other("the tokio runtime that was waiting for it has shut down")));
     }
 }
 

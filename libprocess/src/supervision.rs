@@ -1,13 +1,16 @@
-//! Processes that are begun anew when they end, by others that look after them.
+//! Supervision trees, which restart actors that fail.
 //!
-//! A [`Supervisor`] is a process with children. It starts them in order, each by a closure that makes the child's
-//! process; when one ends, it begins that one, or more, anew from that closure, by its [`Strategy`]. A child that
-//! fails again and again is given more time by the [`Backoff`], and when there have been too many restarts within a
-//! period, the supervisor ends its children, the last one first, and fails in turn, with [`TooManyRestarts`]: so that
-//! what a restart does not mend is told to whoever monitors or supervises it.
+//! A [`Supervisor`] is an actor that manages child actors. It starts its children in order, creating each one
+//! with a closure. When a child exits, the supervisor restarts it, and possibly others, according to its
+//! [`Strategy`]. A [`Backoff`] delays the restart of a child that keeps failing. If there are too many
+//! restarts within a period, the supervisor stops its children in reverse order and fails with
+//! [`TooManyRestarts`], which escalates the problem to its own supervisor or monitors.
 //!
-//! A child keeps its id, and with it its address, across restarts. A [`Pid`](crate::Pid) is a handle on one process, and of
-//! no use once that has ended; a [`Child`] is one on whatever process is the child's at the moment.
+//! A child keeps its id, and therefore its address, across restarts. A [`Pid`](crate::Pid) refers to one
+//! instance and is useless once that instance terminates, whereas a [`Child`] always refers to the current
+//! instance.
+//!
+//! # Examples
 //!
 //! ```
 //! use std::time::Duration;
@@ -43,7 +46,7 @@
 //! assert_ne!(first, second);
 //! assert_eq!(first.upid(), second.upid());
 //!
-//! // Ends the children in reverse order, and then itself.
+//! // Stop the children in reverse order, and then the supervisor.
 //! supervisor.shutdown();
 //! supervisor.wait().await?;
 //! assert_eq!(handle.pid(), None);
@@ -51,8 +54,8 @@
 //! # }
 //! ```
 //!
-//! A supervisor can be the child of another, and so be begun anew with all below it. Children made from clones of
-//! one [`ChildSpec`] share its handle:
+//! A supervisor can be the child of another supervisor, which then restarts the whole subtree. Children
+//! created from clones of one [`ChildSpec`] share its handle:
 //!
 //! ```
 //! use libprocess::supervision::{ChildSpec, Strategy, Supervisor};
@@ -74,13 +77,13 @@
 //! # }).unwrap();
 //! ```
 //!
-//! # How a tree ends
+//! # Graceful shutdown
 //!
-//! [`Pid::shutdown`](crate::Pid::shutdown) of a supervisor ends its children one after the other, the last one that
-//! was started first: each is asked to [shut down](crate::Process::shutdown) after what waits for it, and is terminated
-//! at once when it takes longer than its [`Shutdown`] says. A supervisor below does the same before it is the turn of the
-//! next. [`Pid::terminate`](crate::Pid::terminate) of a supervisor ends the whole tree at once, without waiting
-//! for anything.
+//! Calling [`Pid::shutdown`](crate::Pid::shutdown) on a supervisor stops its children one at a time, in
+//! reverse start order. Each child is asked to [shut down](crate::Process::shutdown) after its queued
+//! messages, and is terminated if it exceeds its [`Shutdown`] timeout. A nested supervisor stops its whole
+//! subtree before the next sibling is stopped. Calling [`Pid::terminate`](crate::Pid::terminate) on a
+//! supervisor terminates the whole tree immediately, without waiting.
 
 mod backoff;
 mod child;
@@ -101,46 +104,46 @@ pub use handle::Handle;
 pub use spec::ChildSpec;
 pub use supervisor::{ChildState, Supervisor};
 
-/// Which children are begun anew when one has ended that is.
+/// The restart strategy, which selects the children to restart when one of them needs a restart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Strategy {
-    /// That one, and no other.
+    /// Restart only the child that exited.
     OneForOne,
-    /// All: the others are ended first, the last one first.
+    /// Restart all children. The others are stopped first, in reverse order.
     OneForAll,
-    /// That one, and those that were started after it, which are ended first.
+    /// Restart the child that exited and those started after it, which are stopped first.
     RestForOne,
 }
 
-/// Whether a child that has ended is begun anew.
+/// The restart policy, which determines whether a child is restarted after it exits.
 ///
-/// A child that is not is forgotten by its supervisor. One that ended because its supervisor began all anew is
-/// started again, unless it is temporary.
+/// A child that is not restarted is removed from its supervisor. A child that was stopped as part of a
+/// sibling's restart is started again unless it is temporary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Default)]
 pub enum Restart {
-    /// Whenever it ends.
+    /// Always restart the child.
     #[default]
     Permanent,
-    /// When it failed or panicked, and not when it terminated.
+    /// Restart the child if it failed or panicked, but not after a normal exit.
     Transient,
-    /// Never.
+    /// Never restart the child.
     Temporary,
 }
 
-/// How long a child may take to end that was asked to.
+/// The shutdown timeout: how long a child may take to stop.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Shutdown {
-    /// It is not asked, and what waits for it is dropped.
+    /// Terminate the child immediately, dropping its queued messages.
     AtOnce,
-    /// It is asked to [shut down](crate::Process::shutdown), and terminated at once when it still runs after this
-    /// time.
+    /// Ask the child to [shut down](crate::Process::shutdown), and terminate it if it is still running after
+    /// this timeout.
     Within(Duration),
-    /// As long as it likes: for supervisors, which hold their own children to a time.
+    /// Wait indefinitely. This is meant for supervisors, which enforce timeouts on their own children.
     Patient,
 }
 
 impl Default for Shutdown {
-    /// Within five seconds.
+    /// Returns a timeout of five seconds.
     fn default() -> Self {
         Self::Within(Duration::from_secs(5))
     }

@@ -1,9 +1,9 @@
-//! Queues, locks and limits that are waited for with futures.
+//! Asynchronous synchronization primitives: queues, locks, sequences and rate limiters.
 //!
-//! Nothing here blocks a thread, so all of it may be used inside a process: what is not to be had yet
-//! comes as a [`Future`](crate::Future), whose callback brings it back to the process by
-//! [`Pid::defer`](crate::Pid::defer). Everybody is served in the order in which they came. Who loses
-//! interest discards the future, or drops it, and is passed over.
+//! Nothing here blocks a thread, so all of it is safe to use inside an actor. An operation that cannot
+//! complete yet returns a pending [`Future`](crate::Future), and a callback created with
+//! [`Pid::defer`](crate::Pid::defer) delivers the result to the actor. Waiters are served in FIFO order. To
+//! cancel a wait, discard or drop its future.
 //!
 //! ```
 //! use libprocess::sync::Mutex;

@@ -1,4 +1,4 @@
-//! Futures whose work a test clock can wait for.
+//! Tracking of background tasks, so that a test clock can wait for them.
 
 use std::future::Future;
 use std::pin::Pin;
@@ -11,8 +11,8 @@ use parking_lot::Mutex;
 use crate::Clock;
 use crate::runtime::Task;
 
-/// Counts as work for [`Clock::settle`] from each wake-up until the poll that answers it: what only
-/// waits does not count.
+/// A future that counts as pending work for [`Clock::settle`] from each wakeup until the following poll
+/// returns. A future that is only waiting does not count.
 pub(crate) struct Tracked {
     future: Task,
     signal: Arc<Signal>,
@@ -20,19 +20,19 @@ pub(crate) struct Tracked {
 
 struct Signal {
     clock: Clock,
-    /// Whether there is a wake-up that no poll has answered; each is one piece of work.
+    /// Whether a wakeup has not been followed by a poll yet. Such a wakeup is one unit of work.
     woken: AtomicBool,
     task: Mutex<Option<Waker>>,
 }
 
 impl Wake for Signal {
     fn wake(self: Arc<Self>) {
-        // Begun before anybody can see it, and answer it.
+        // Register the work before another thread can see the flag and finish it.
         self.clock.begin();
         if self.woken.swap(true, Ordering::AcqRel) {
             self.clock.end(1);
         }
-        // It may run at once, or be dropped with all that it holds: not under the lock.
+        // Wake outside the lock: the task may run, or be dropped, immediately.
         let task = self.task.lock().clone();
         if let Some(task) = task {
             task.wake();
@@ -54,14 +54,14 @@ impl Future for Tracked {
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         *self.signal.task.lock() = Some(cx.waker().clone());
         let answered = self.signal.woken.swap(false, Ordering::AcqRel);
-        // Also when the future panics.
+        // A guard, so that the work is also finished if the future panics.
         let _end = Answered { clock: self.signal.clock.clone(), wake_ups: usize::from(answered) };
         let waker = Waker::from(Arc::clone(&self.signal));
         self.future.as_mut().poll(&mut Context::from_waker(&waker))
     }
 }
 
-/// Ends the work of wake-ups that a poll answers.
+/// A guard that marks the wakeups handled by a poll as finished.
 struct Answered {
     clock: Clock,
     wake_ups: usize,
@@ -75,7 +75,7 @@ impl Drop for Answered {
 
 impl Drop for Tracked {
     fn drop(&mut self) {
-        // No wake-up counts from now on, since nobody will answer it.
+        // Stop counting wakeups, because the future will not be polled again.
         let woken = self.signal.woken.swap(true, Ordering::AcqRel);
         self.signal.clock.end(usize::from(woken));
     }

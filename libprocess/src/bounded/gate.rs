@@ -1,4 +1,4 @@
-//! Who gets into the mailbox of a process with a bound.
+//! Admission control for bounded mailboxes.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -9,11 +9,11 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use super::{Bound, Policy};
 use crate::runner::Body;
 
-/// The two ways to hold a bound.
+/// The mechanism that enforces a mailbox's capacity.
 pub(super) enum Gate<P> {
-    /// What waits holds a place each.
+    /// Each queued message holds a permit.
     Places(Places),
-    /// What waits is here, and the mailbox holds a token for each.
+    /// Messages are queued here, and the mailbox holds one token for each.
     Recent(Arc<Recent<P>>),
 }
 
@@ -29,34 +29,34 @@ impl<P> Gate<P> {
     }
 }
 
-/// Places for what waits.
+/// A semaphore with one permit per mailbox slot.
 pub(super) struct Places {
     places: Arc<Semaphore>,
     waits: bool,
 }
 
-/// A place that is taken, until this is dropped.
-pub(super) struct Place(#[expect(dead_code, reason = "it is held")] OwnedSemaphorePermit);
+/// A mailbox slot, released on drop.
+pub(super) struct Place(#[expect(dead_code, reason = "held only to be dropped")] OwnedSemaphorePermit);
 
 impl Places {
     pub(super) fn take(&self) -> Option<Place> {
         Arc::clone(&self.places).try_acquire_owned().ok().map(Place)
     }
 
-    /// Waits for a place, if that is what one does here.
+    /// Acquires a permit, waiting for one only if the policy is to wait.
     pub(super) async fn wait(&self) -> Option<Place> {
         if !self.waits {
             return self.take();
         }
-        // Nobody closes it.
+        // The semaphore is never closed.
         Arc::clone(&self.places).acquire_owned().await.ok().map(Place)
     }
 }
 
-/// Something for a process to do.
+/// A boxed message for an actor.
 pub(super) type Job<P> = Box<dyn FnOnce(&mut Body<P>) + Send>;
 
-/// What waits, oldest first, without what was too much. There is always a token on its way for each.
+/// The most recent messages, oldest first. Each has a token in the mailbox or about to enter it.
 pub(super) struct Recent<P> {
     jobs: Mutex<VecDeque<Job<P>>>,
     waiting_max: usize,
@@ -67,7 +67,7 @@ impl<P> Recent<P> {
         Self { jobs: Mutex::default(), waiting_max }
     }
 
-    /// Adds a job.
+    /// Appends a job, evicting the oldest one if the queue is full.
     pub(super) fn push(self: &Arc<Self>, job: Job<P>) -> Pushed<P> {
         let mut jobs = self.jobs.lock();
         let oldest = if jobs.len() >= self.waiting_max { jobs.pop_front() } else { None };
@@ -83,15 +83,15 @@ impl<P> Recent<P> {
     }
 }
 
-/// What came of adding a job.
+/// The result of appending a job.
 pub(super) enum Pushed<P> {
-    /// A token for it must get into the mailbox.
+    /// The queue grew; the caller must push this token into the mailbox.
     With(Token<P>),
-    /// It took the place of this one, and its token.
+    /// The new job evicted this one and reuses its token.
     Instead(Job<P>),
 }
 
-/// The right to run the oldest job; dropped unspent, it takes that along.
+/// The right to run the oldest job. Dropping an unspent token drops that job.
 pub(super) struct Token<P> {
     recent: Arc<Recent<P>>,
     spent: bool,

@@ -1,4 +1,4 @@
-//! The handle on a process with a bound.
+//! The handle to an actor with a bounded mailbox.
 
 use std::fmt;
 use std::future::Future as StdFuture;
@@ -12,40 +12,41 @@ use crate::pid::{AnyProcess, tell};
 use crate::runner::Body;
 use crate::{Context, Exit, Failure, Future, FutureError, Node, Pid, Process, Promise, Upid, trace};
 
-/// A handle on a process for which only so much may wait.
+/// A handle to an actor with a bounded mailbox.
 ///
-/// It is to such a process what [`Pid`](crate::Pid) is to one without a [bound](crate::bounded). Cloning is cheap;
-/// dropping it does not end the process. What is sent from one place runs in the order in which it was sent.
+/// This is the [bounded](crate::bounded) counterpart of [`Pid`](crate::Pid). Cloning it is cheap, and
+/// dropping it does not stop the actor. Messages from one sender run in the order they were sent.
 pub struct BoundedPid<P> {
     pub(crate) bounded: Arc<Bounded<P>>,
 }
 
 impl<P: Process> BoundedPid<P> {
-    /// The handle for what is not counted.
+    /// Returns a handle that bypasses the capacity limit.
     pub(crate) fn unbounded(&self) -> Pid<P> {
         Pid { shared: Arc::clone(&self.bounded.cell) }
     }
 
-    /// The address of the process.
+    /// Returns the address of the actor.
     pub fn upid(&self) -> &Upid {
         self.bounded.cell.upid()
     }
 
-    /// The node on which the process runs.
+    /// Returns the node that the actor runs on.
     pub fn node(&self) -> &Node {
         &self.bounded.cell.node
     }
 
-    /// How much may wait, and what happens to what is more.
+    /// Returns the capacity and overflow policy of the mailbox.
     pub fn bound(&self) -> Bound {
         self.bounded.bound
     }
 
-    /// Has the process run `f`, and does not wait for room.
+    /// Sends `f` to the actor without waiting for capacity.
     ///
     /// # Errors
     ///
-    /// Gives `f` back when as much waits as may, unless the oldest makes room for it.
+    /// Returns `f` in [`Refused::Full`] if the mailbox is full, unless the policy is to evict the oldest
+    /// message. Returns [`Refused::Ended`] if the actor has terminated.
     pub fn try_tell<F>(&self, f: F) -> Result<(), Refused<F>>
     where
         F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
@@ -63,17 +64,20 @@ impl<P: Process> BoundedPid<P> {
         }
     }
 
-    /// Has the process run `f`, once there is room for it in the queue: after those who began to wait earlier.
+    /// Sends `f` to the actor, waiting until the mailbox has capacity. Waiting senders are served in FIFO
+    /// order.
     ///
-    /// A process that sends gives the future to [`Context::run`], since it does not wait itself.
+    /// A handler cannot await, so an actor passes the returned future to [`Context::run`].
     ///
     /// # Errors
     ///
-    /// Gives `f` back when as much waits as may and the bound is one that [refuses](Bound::refuse).
+    /// Returns `f` in [`Refused::Full`] if the mailbox is full and the policy is to [reject](Bound::refuse).
+    /// Returns [`Refused::Ended`] if the actor has terminated.
     ///
     /// # Cancel safety
     ///
-    /// Dropped before it is ready, it sends nothing, and leaves its place among those who wait.
+    /// If the future is dropped before it completes, nothing is sent and the sender loses its place in the
+    /// queue.
     pub fn send<F>(&self, f: F) -> impl StdFuture<Output = Result<(), Refused<F>>> + Send + use<P, F>
     where
         F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
@@ -88,12 +92,13 @@ impl<P: Process> BoundedPid<P> {
         }
     }
 
-    /// Has the process run `f`, and gives back what it returns, like [`Pid::ask`](crate::Pid::ask). It does not
-    /// wait for room. The future is abandoned when the process ends first, or `f` makes room for something newer.
+    /// Sends `f` to the actor without waiting for capacity, and returns a future of its result, like
+    /// [`Pid::ask`](crate::Pid::ask). The future is abandoned if the actor terminates first or `f` is evicted
+    /// by a newer message.
     ///
     /// # Errors
     ///
-    /// Refuses what [`BoundedPid::try_tell`] does.
+    /// Fails in the same cases as [`BoundedPid::try_tell`].
     pub fn try_ask<R: Send + 'static, F>(&self, f: F) -> Result<Future<R>, Refused<F>>
     where
         F: FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
@@ -109,13 +114,14 @@ impl<P: Process> BoundedPid<P> {
         if told { Ok(future) } else { Err(Refused::Ended) }
     }
 
-    /// Asks the process, once there is room in its queue, and waits for the answer. Nothing is sent before this is first
-    /// polled.
+    /// Waits until the mailbox has capacity, sends `f` to the actor, and waits for its result. Nothing is
+    /// sent until the future is first polled.
     ///
     /// # Errors
     ///
-    /// Fails when as much waits as may and the bound is one that [refuses](Bound::refuse); it is abandoned when
-    /// the process ends before it answers, or the question makes room for something newer.
+    /// Fails if the mailbox is full and the policy is to [reject](Bound::refuse). Returns
+    /// [`FutureError::Abandoned`] if the actor terminates before it replies or `f` is evicted by a newer
+    /// message.
     pub fn ask<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
@@ -126,7 +132,7 @@ impl<P: Process> BoundedPid<P> {
         async move {
             match sent.await {
                 Err(Refused::Full(_)) => {
-                    let full = format!("cannot ask {upid}: as much waits for it as may");
+                    let full = format!("failed to ask {upid}: its mailbox is full");
                     Err(FutureError::Failed(Failure::from(full)))
                 }
                 Err(Refused::Ended) => Err(FutureError::Abandoned),
@@ -140,7 +146,7 @@ impl<P: Process> BoundedPid<P> {
         F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
     {
         let told = tell(&*self.bounded.cell, move |body: &mut Body<P>| {
-            drop(place); // What is being done does not wait any more.
+            drop(place); // A running message no longer counts as queued.
             f(&mut body.process, &mut body.cx);
         });
         if told { Ok(()) } else { Err(Refused::Ended) }
@@ -154,37 +160,37 @@ impl<P: Process> BoundedPid<P> {
         Err(Refused::Full(f))
     }
 
-    /// How many closures and messages were refused so far because as much waited as may.
+    /// Returns the number of closures and messages rejected so far because the mailbox was full.
     pub fn refused(&self) -> u64 {
         self.bounded.refused.load(Ordering::Relaxed)
     }
 
-    /// How many closures and messages were dropped so far to make room for newer ones.
+    /// Returns the number of closures and messages evicted so far by newer ones.
     pub fn dropped(&self) -> u64 {
         self.bounded.dropped.load(Ordering::Relaxed)
     }
 
-    /// Ends the process like [`Pid::terminate`](crate::Pid::terminate).
+    /// Terminates the actor, like [`Pid::terminate`](crate::Pid::terminate).
     pub fn terminate(&self) {
         self.bounded.terminate(true);
     }
 
-    /// Ends the process once it has handled what waits now.
+    /// Terminates the actor after it has handled the messages that are already queued.
     pub fn terminate_after_queued(&self) {
         self.bounded.terminate(false);
     }
 
-    /// Asks the process to end once it has handled what waits now, like [`Pid::shutdown`](crate::Pid::shutdown).
+    /// Requests a graceful shutdown after the queued messages, like [`Pid::shutdown`](crate::Pid::shutdown).
     pub fn shutdown(&self) {
         self.unbounded().shutdown();
     }
 
-    /// A future that is ready once the process has ended, like [`Pid::wait`](crate::Pid::wait).
+    /// Returns a future that completes when the actor has terminated, like [`Pid::wait`](crate::Pid::wait).
     pub fn wait(&self) -> Future<()> {
         self.bounded.cell.wait()
     }
 
-    /// A future of why the process has ended, like [`Pid::exit`](crate::Pid::exit).
+    /// Returns a future of the actor's exit reason, like [`Pid::exit`](crate::Pid::exit).
     pub fn exit(&self) -> Future<Exit> {
         self.bounded.cell.exit()
     }
@@ -196,7 +202,7 @@ impl<P> Clone for BoundedPid<P> {
     }
 }
 
-/// Two handles are equal when they are on the same process.
+/// Two handles are equal if they refer to the same actor.
 impl<P> PartialEq for BoundedPid<P> {
     fn eq(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.bounded, &other.bounded)

@@ -1,4 +1,4 @@
-//! How the node and the wire see a process with a bound.
+//! The process table entry of an actor with a bounded mailbox.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -15,17 +15,17 @@ use crate::pid::{AnyProcess, ProcessCell, Queued, Shared, push, push_message};
 use crate::runner::Body;
 use crate::{Future, Process, Upid, trace};
 
-/// So often at most is it logged that messages are lost.
+/// The minimum interval between warnings about lost messages.
 const COMPLAINT_EVERY: Duration = Duration::from_secs(10);
 
-/// A process and its bound; it stands in the table of processes instead of the process itself.
+/// An actor and its mailbox limit. The process table holds this wrapper in place of the actor itself.
 pub(crate) struct Bounded<P> {
     pub(super) cell: ProcessCell<P>,
     pub(super) bound: Bound,
     pub(super) gate: Gate<P>,
     pub(super) refused: AtomicU64,
     pub(super) dropped: AtomicU64,
-    /// When it was last logged that messages are lost.
+    /// The time of the last warning about lost messages.
     complained: Mutex<Option<Time>>,
 }
 
@@ -41,7 +41,7 @@ impl<P: Process> Bounded<P> {
         })
     }
 
-    /// Adds a job where the oldest makes room; says whether the process was there to take it.
+    /// Completes a push under the drop-oldest policy. Returns `false` if the actor has terminated.
     pub(super) fn push_job(&self, pushed: Pushed<P>) -> bool {
         match pushed {
             Pushed::Instead(oldest) => {
@@ -72,12 +72,12 @@ impl<P: Process> Bounded<P> {
             waiting_max = self.bound.waiting_max,
             refused = self.refused.load(Ordering::Relaxed),
             dropped = self.dropped.load(Ordering::Relaxed),
-            "losing messages: as much waits for the process as may"
+            "dropping messages: the mailbox is full"
         );
     }
 }
 
-/// One of the messages that wait, until this is dropped.
+/// A guard that counts one message as queued until it is dropped.
 struct Waiting<P: Process>(ProcessCell<P>);
 
 impl<P: Process> Drop for Waiting<P> {
@@ -98,7 +98,7 @@ impl<P: Process> AnyProcess for Bounded<P> {
                 None => {
                     self.refused.fetch_add(1, Ordering::Relaxed);
                     self.complain();
-                    // The process is there; that is all that the sender can be told.
+                    // The sender only learns whether the process exists.
                     !self.cell.is_closed()
                 }
             },

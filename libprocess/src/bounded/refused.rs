@@ -1,19 +1,19 @@
-//! Why a bounded process did not take something.
+//! The error for a failed send to a bounded mailbox.
 
 use std::fmt;
 
-/// Why a closure was not sent to a process with a bound.
+/// The error returned when a closure cannot be sent to an actor with a bounded mailbox.
 #[derive(Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Refused<F> {
-    /// As much waits as may. Here is the closure.
+    /// The mailbox is full. Contains the closure that was not sent.
     Full(F),
-    /// The process has ended, and the closure was dropped.
+    /// The actor has terminated, and the closure was dropped.
     Ended,
 }
 
 impl<F> Refused<F> {
-    /// The closure, if it is still there.
+    /// Returns the unsent closure, or `None` if it was dropped.
     pub fn into_inner(self) -> Option<F> {
         match self {
             Self::Full(f) => Some(f),
@@ -34,8 +34,8 @@ impl<F> fmt::Debug for Refused<F> {
 impl<F> fmt::Display for Refused<F> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
-            Self::Full(_) => "as much waits for the process as may",
-            Self::Ended => "the process has ended",
+            Self::Full(_) => "the mailbox is full",
+            Self::Ended => "the process has terminated",
         })
     }
 }

@@ -1,4 +1,4 @@
-//! Bounds hold, whoever sends.
+//! Tests that the mailbox capacity is enforced for every kind of sender.
 
 use std::sync::mpsc;
 
@@ -20,11 +20,11 @@ struct Held {
     clock: Clock,
     node: Node,
     pid: BoundedPid<Worker>,
-    /// Dropped, it lets the worker go on.
+    /// Dropping this unblocks the worker.
     release: mpsc::Sender<()>,
 }
 
-/// A worker with a handler that does not come back yet, and nothing that waits.
+/// Returns a worker that is blocked in a handler and has an empty mailbox.
 async fn held(bound: Bound) -> Held {
     let clock = Clock::paused(Time::EPOCH);
     let node = Node::builder().clock(clock.clone()).start().await.unwrap();
@@ -45,7 +45,7 @@ fn job(number: u32) -> impl FnOnce(&mut Worker, &mut Context<Worker>) + Send + '
 }
 
 #[tokio::test]
-async fn what_is_more_than_may_wait_is_given_back() {
+async fn full_mailbox_returns_the_message() {
     let held = held(Bound::refuse(2)).await;
     held.pid.try_tell(job(1)).unwrap();
     held.pid.send(job(2)).await.unwrap();
@@ -64,15 +64,15 @@ async fn what_is_more_than_may_wait_is_given_back() {
 }
 
 #[tokio::test]
-async fn who_waits_for_room_gets_it_in_order() {
+async fn waiting_senders_get_capacity_in_order() {
     let held = held(Bound::wait(1)).await;
     held.pid.send(job(0)).await.unwrap();
     let mut waiting: Vec<_> = (1..=4).map(|number| Box::pin(held.pid.send(job(number)))).collect();
     for sending in &mut waiting {
         assert!(futures::poll!(sending.as_mut()).is_pending());
     }
-    drop(waiting.remove(1)); // It sends nothing.
-    assert!(held.pid.try_tell(job(9)).is_err(), "nobody passes those who wait");
+    drop(waiting.remove(1)); // A canceled send delivers nothing.
+    assert!(held.pid.try_tell(job(9)).is_err(), "a new sender must not overtake waiting senders");
     drop(held.release);
     for sending in waiting {
         sending.await.unwrap();
@@ -82,7 +82,7 @@ async fn who_waits_for_room_gets_it_in_order() {
 }
 
 #[tokio::test]
-async fn who_waits_hears_of_the_end_of_the_process() {
+async fn waiting_senders_fail_when_the_process_terminates() {
     let held = held(Bound::wait(1)).await;
     held.pid.send(job(0)).await.unwrap();
     let mut sending: Vec<_> = (0..3).map(|number| Box::pin(held.pid.send(job(number)))).collect();
@@ -99,7 +99,7 @@ async fn who_waits_hears_of_the_end_of_the_process() {
 }
 
 #[tokio::test]
-async fn newest_takes_the_place_of_the_oldest() {
+async fn newest_message_evicts_the_oldest() {
     let held = held(Bound::drop_oldest(3)).await;
     let lost = held.pid.try_ask(|_worker, _cx| ()).unwrap();
     for number in 1..=5 {
@@ -116,7 +116,7 @@ async fn newest_takes_the_place_of_the_oldest() {
 }
 
 #[tokio::test]
-async fn end_of_the_process_drops_what_was_kept_for_it() {
+async fn termination_drops_queued_messages() {
     let held = held(Bound::drop_oldest(3)).await;
     let lost: Vec<_> = (0..3).map(|_| held.pid.try_ask(|_worker, _cx| ()).unwrap()).collect();
     held.pid.terminate();
@@ -129,7 +129,7 @@ async fn end_of_the_process_drops_what_was_kept_for_it() {
 }
 
 #[tokio::test]
-async fn messages_of_other_processes_are_held_to_the_bound() {
+async fn wire_messages_count_against_the_capacity() {
     for (bound, expected) in [
         (Bound::wait(2), (vec![1, 2], 3, 0)),
         (Bound::refuse(2), (vec![1, 2], 3, 0)),
@@ -152,10 +152,10 @@ async fn messages_of_other_processes_are_held_to_the_bound() {
 }
 
 #[tokio::test]
-async fn process_with_a_bound_is_found_as_what_it_is() {
+async fn bounded_process_is_only_found_by_find_bounded() {
     let held = held(Bound::wait(7)).await;
     assert_eq!(held.node.find_bounded::<Worker>("worker"), Some(held.pid.clone()));
-    assert_eq!(held.node.find::<Worker>("worker"), None, "not past its bound");
+    assert_eq!(held.node.find::<Worker>("worker"), None, "`find` must not bypass the capacity limit");
     assert_eq!((held.pid.bound(), Bound::wait(0).waiting_max()), (Bound::wait(7), 1));
     let other = held.node.spawn_bounded(Worker::default(), Bound::refuse(1));
     assert_eq!(other.upid().id(), "process(1)");
@@ -165,9 +165,9 @@ async fn process_with_a_bound_is_found_as_what_it_is() {
     assert_eq!(held.node.find_bounded::<Worker>("process(1)"), None);
 }
 
-/// What a process tells itself is not counted: it would stand in its own way.
+/// Counting an actor's messages to itself could deadlock it.
 #[tokio::test]
-async fn process_may_always_tell_itself() {
+async fn messages_to_self_bypass_the_capacity() {
     let held = held(Bound::refuse(1)).await;
     held.pid.try_tell(|_worker, cx| (1..=5).for_each(|number| cx.pid().tell(job(number)))).unwrap();
     let Held { clock, pid, release, .. } = held;

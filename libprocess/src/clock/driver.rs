@@ -7,10 +7,10 @@ use tracing::error;
 use super::{Reading, Shared};
 use crate::panic;
 
-/// Starts the thread; it ends once the last handle on the clock is gone.
+/// Starts the driver thread, which exits when the last handle to the clock is dropped.
 pub(super) fn start(shared: Arc<Shared>) {
     let thread = std::thread::Builder::new().name("clock".into());
-    thread.spawn(move || drive(&shared)).expect("the system refuses to start a thread for the clock");
+    thread.spawn(move || drive(&shared)).expect("failed to spawn the clock thread");
 }
 
 fn drive(shared: &Shared) {
@@ -27,14 +27,14 @@ fn drive(shared: &Shared) {
                     continue;
                 }
                 let callbacks = state.timers.take_due(now);
-                // A clock that is paused from now on does not settle before these have fired.
+                // If the clock is paused now, `settle` must still wait for these callbacks.
                 let pieces = callbacks.len();
                 shared.begin(pieces);
                 drop(state);
                 for callback in callbacks {
-                    // All other timers hang on this thread.
+                    // A panic must not kill this thread, which all other timers depend on.
                     if let Err(panic) = panic::catch(callback) {
-                        error!("the callback of a timer panicked: {}", panic.text());
+                        error!("timer callback panicked: {}", panic.text());
                     }
                 }
                 shared.end(pieces);

@@ -1,4 +1,4 @@
-//! What the clocks promise.
+//! Tests of the system and test clocks.
 
 use super::*;
 use std::sync::mpsc;
@@ -8,7 +8,7 @@ fn secs(n: u64) -> Duration {
 }
 
 #[tokio::test]
-async fn timers_fire_in_order_when_time_passes_and_not_before() {
+async fn timers_fire_in_order_and_never_early() {
     let clock = Clock::paused(Time::EPOCH);
     let (tx, rx) = mpsc::channel();
     for n in [20, 10, 30] {
@@ -24,7 +24,7 @@ async fn timers_fire_in_order_when_time_passes_and_not_before() {
 }
 
 #[test]
-fn clock_that_stands_needs_no_thread_until_it_runs() {
+fn paused_clock_starts_no_thread_until_resumed() {
     let clock = Clock::paused(Time::EPOCH);
     let (tx, rx) = mpsc::channel();
     for n in [2, 1, 3] {
@@ -42,7 +42,7 @@ fn clock_that_stands_needs_no_thread_until_it_runs() {
 }
 
 #[tokio::test]
-async fn cancelled_timer_stays_silent() {
+async fn canceled_timer_does_not_fire() {
     let clock = Clock::paused(Time::EPOCH);
     let timer = clock.after(secs(1), || panic!("cancelled"));
     assert!(timer.cancel());
@@ -51,7 +51,7 @@ async fn cancelled_timer_stays_silent() {
 }
 
 #[tokio::test]
-async fn timeout_gives_up_when_its_time_has_come() {
+async fn timeout_returns_none_at_the_deadline() {
     let clock = Clock::paused(Time::EPOCH);
     let waiting = tokio::spawn({
         let clock = clock.clone();
@@ -64,7 +64,7 @@ async fn timeout_gives_up_when_its_time_has_come() {
 }
 
 #[tokio::test]
-async fn sleep_that_nobody_wants_any_more_leaves_no_timer() {
+async fn canceled_sleep_removes_its_timer() {
     let clock = Clock::paused(Time::EPOCH);
     let timers = || clock.shared.state.lock().timers.next_due();
     let sleep = clock.sleep(secs(5));
@@ -82,14 +82,14 @@ async fn sleep_that_nobody_wants_any_more_leaves_no_timer() {
 }
 
 #[tokio::test]
-async fn panic_in_a_timer_stops_no_other() {
+async fn panic_in_a_timer_does_not_stop_other_timers() {
     let clock = Clock::system();
     clock.after(Duration::ZERO, || panic!("on purpose"));
     clock.sleep(Duration::from_millis(5)).await.unwrap();
 }
 
 #[tokio::test]
-async fn system_clock_fires_by_itself() {
+async fn system_clock_fires_timers_automatically() {
     let clock = Clock::system();
     let before = clock.now();
     clock.sleep(Duration::from_millis(5)).await.unwrap();
@@ -97,7 +97,7 @@ async fn system_clock_fires_by_itself() {
 }
 
 #[tokio::test]
-async fn what_was_told_before_time_goes_on_is_done_before() {
+async fn advance_handles_queued_messages_before_moving_time() {
     struct Sleeper(mpsc::Sender<()>);
     impl crate::Process for Sleeper {}
     let clock = Clock::paused(Time::EPOCH);
@@ -114,7 +114,7 @@ async fn what_was_told_before_time_goes_on_is_done_before() {
 }
 
 #[tokio::test]
-async fn nothing_is_due_once_all_has_settled() {
+async fn no_timer_is_due_after_settle() {
     let clock = Clock::paused(Time::EPOCH);
     let again = clock.clone();
     let (promise, done) = Promise::pair();
@@ -125,7 +125,7 @@ async fn nothing_is_due_once_all_has_settled() {
 }
 
 #[tokio::test]
-async fn timer_fires_before_the_cancelled_one_for_which_the_clock_sleeps() {
+async fn earlier_timer_wakes_a_driver_sleeping_for_a_canceled_one() {
     let clock = Clock::system();
     let far = clock.after(secs(100_000), || {});
     while clock.shared.state.lock().wakes_at.is_none() {

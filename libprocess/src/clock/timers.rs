@@ -1,4 +1,4 @@
-//! Callbacks in the order in which they fall due.
+//! Timer storage, ordered by deadline.
 
 use std::collections::BTreeMap;
 
@@ -8,15 +8,15 @@ use super::wheel::{Wheel, WheelKey};
 
 pub(super) type Callback = Box<dyn FnOnce() + Send>;
 
-/// The timers of a clock. Those of a test clock fire exactly at their time, those of the system's within the
-/// millisecond after it, and are cheaper for that; those of one instant fire in the order in which they
-/// were set.
+/// The timers of a clock. A test clock fires timers exactly at their deadline. The system clock uses a
+/// cheaper timer wheel, which fires up to a millisecond later. Timers with the same deadline fire in
+/// insertion order.
 pub(super) enum Timers {
     Exact { waiting: BTreeMap<ExactKey, Callback>, count: u64 },
     Wheel(Box<Wheel>),
 }
 
-/// When a timer is due, and its number among all timers.
+/// A timer's deadline and sequence number.
 type ExactKey = (Time, u64);
 
 #[derive(Debug, Clone, Copy)]
@@ -54,7 +54,7 @@ impl Timers {
         }
     }
 
-    /// When something is to be taken: no timer is due earlier.
+    /// Returns the next time to call `take_due`. No timer expires earlier.
     pub(super) fn next_due(&self) -> Option<Time> {
         match self {
             Self::Exact { waiting, .. } => waiting.first_key_value().map(|((due, _), _)| *due),
@@ -62,7 +62,7 @@ impl Timers {
         }
     }
 
-    /// Takes what is due at `now`, earliest first.
+    /// Removes and returns the callbacks that are due at `now`, earliest first.
     pub(super) fn take_due(&mut self, now: Time) -> Vec<Callback> {
         match self {
             Self::Exact { waiting, .. } => {

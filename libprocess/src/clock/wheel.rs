@@ -1,9 +1,9 @@
-//! Very many timers, to the millisecond.
+//! A hierarchical timer wheel with millisecond resolution.
 //!
-//! Six wheels of 64 places each. A place of the first one stands for a millisecond, one of the next for a
-//! whole turn of the one before. A timer waits on the wheel on which its due time and the present differ
-//! first, and moves inwards as its time comes nearer: setting, cancelling and firing it take a few
-//! steps, however many there are.
+//! There are six wheels of 64 slots each. A slot of the first wheel spans one millisecond, and a slot of each
+//! further wheel spans a full rotation of the previous one. A timer is stored on the highest wheel where its
+//! deadline differs from the current time, and cascades to lower wheels as the deadline approaches.
+//! Inserting, canceling and firing take constant time.
 
 use std::time::Duration;
 
@@ -14,11 +14,11 @@ use super::timers::Callback;
 const PLACES: usize = 64;
 const PLACE_BITS: u32 = 6;
 const WHEELS: usize = 6;
-/// What is due later than the wheels reach, more than two years ahead, goes round until its time comes.
+/// The range of the wheels, just over two years. A timer beyond it is reinserted until it is in range.
 const TICKS_MAX: u64 = (PLACES as u64 - 1) << (PLACE_BITS * (WHEELS as u32 - 1));
 const NOWHERE: u32 = u32::MAX;
 
-/// A timer: where it is kept, and its number among all timers, since places are used again.
+/// A timer's index in `entries`, plus a sequence number because entries are reused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct WheelKey {
     index: u32,
@@ -26,9 +26,9 @@ pub(super) struct WheelKey {
 }
 
 pub(super) struct Wheel {
-    /// When the first tick is.
+    /// The time of tick zero.
     began: Time,
-    /// All due timers up to this tick were taken.
+    /// The tick up to which all expired timers have been taken.
     elapsed: u64,
     wheels: [Places; WHEELS],
     entries: Vec<Entry>,
@@ -38,12 +38,12 @@ pub(super) struct Wheel {
 
 #[derive(Clone, Copy)]
 struct Places {
-    /// A bit for each place where a timer waits.
+    /// A bitmap of the nonempty slots.
     occupied: u64,
     lists: [List; PLACES],
 }
 
-/// Entries in the order in which they came.
+/// A linked list of entries in insertion order.
 #[derive(Clone, Copy)]
 struct List {
     first: u32,
@@ -53,7 +53,7 @@ struct List {
 const EMPTY: List = List { first: NOWHERE, last: NOWHERE };
 
 struct Entry {
-    /// None: the entry is free.
+    /// `None` if the entry is free.
     callback: Option<Callback>,
     due: Time,
     number: u64,
@@ -70,7 +70,7 @@ impl Wheel {
         Self { began, elapsed: 0, wheels, entries: Vec::new(), free: NOWHERE, count: 0 }
     }
 
-    /// The tick at which what is due then fires: not before.
+    /// Converts a deadline to a tick, rounding up so that timers never fire early.
     fn tick(&self, due: Time) -> u64 {
         let nanos = due.checked_duration_since(self.began).unwrap_or_default().as_nanos();
         u64::try_from(nanos.div_ceil(1_000_000)).unwrap_or(u64::MAX)
@@ -99,13 +99,13 @@ impl Wheel {
             index
         } else {
             self.entries.push(entry);
-            u32::try_from(self.entries.len() - 1).expect("memory ends before four thousand million timers")
+            u32::try_from(self.entries.len() - 1).expect("memory runs out before there are 2^32 timers")
         };
         self.enlist(index);
         WheelKey { index, number }
     }
 
-    /// Has an entry wait where its due time and the present differ first.
+    /// Links an entry into the highest wheel where its deadline differs from the current time.
     fn enlist(&mut self, index: u32) {
         let due = self.tick(self.entries[index as usize].due);
         let due = due.clamp(self.elapsed, self.elapsed.saturating_add(TICKS_MAX));
@@ -154,7 +154,7 @@ impl Wheel {
         self.free = index;
     }
 
-    /// The first place where something waits, and the tick at which it is to be looked at.
+    /// Returns the wheel and index of the first nonempty slot, and the tick at which to process it.
     fn next(&self) -> Option<(usize, usize, u64)> {
         let wheel = self.wheels.iter().position(|places| places.occupied != 0)?;
         let now = place(self.elapsed, wheel);
@@ -162,18 +162,18 @@ impl Wheel {
         let place = (now + ahead) % PLACES;
         let shift = PLACE_BITS * wheel as u32;
         let turn = (PLACES as u64) << shift;
-        // What is due on a later turn is on a later wheel; but the last wheel has its next turn, too.
+        // A timer for a later rotation is on a higher wheel, except on the last wheel, which wraps around.
         let begin = self.elapsed & !(turn - 1);
         let begin = if place < now { begin.saturating_add(turn) } else { begin };
         Some((wheel, place, begin.saturating_add((place as u64) << shift)))
     }
 
-    /// When something is to be taken: no timer is due earlier.
+    /// Returns the next time to call `take_due`. No timer expires earlier.
     pub(super) fn next_due(&self) -> Option<Time> {
         self.next().map(|(_, _, tick)| self.time(tick))
     }
 
-    /// Takes what is due at `now`, earliest first.
+    /// Removes and returns the callbacks that are due at `now`, earliest first.
     pub(super) fn take_due(&mut self, now: Time) -> Vec<Callback> {
         let passed = now.checked_duration_since(self.began).unwrap_or_default().as_millis();
         let now = u64::try_from(passed).unwrap_or(u64::MAX).max(self.elapsed);
@@ -195,7 +195,7 @@ impl Wheel {
                 due.extend(entry.callback.take().map(|callback| (entry.due, callback)));
                 self.release(at);
             }
-            // Of one millisecond, in order too.
+            // Also order the timers within one millisecond.
             due[first..].sort_by_key(|(due, _)| *due);
         }
         self.elapsed = now;
@@ -221,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn timer_fires_at_the_first_tick_that_is_not_before_it() {
+    fn deadline_is_rounded_up_to_the_next_tick() {
         let mut wheel = Wheel::new(Time::EPOCH);
         wheel.insert(Time::EPOCH + Duration::from_micros(1500), Box::new(|| {}));
         assert_eq!(wheel.next_due(), Some(millis(2)));
@@ -231,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn timer_beyond_the_wheels_waits_for_its_time() {
+    fn timer_beyond_the_wheel_range_fires_on_time() {
         let mut wheel = Wheel::new(Time::EPOCH);
         let years = millis(3 * TICKS_MAX + 12_345);
         wheel.insert(years, Box::new(|| {}));
@@ -261,7 +261,7 @@ mod tests {
     }
 
     proptest! {
-        /// What a sorted map of the same timers would do.
+        /// Compares the wheel with a sorted map of the same timers.
         #[test]
         fn timers_fire_in_order_and_when_they_are_due(steps in prop::collection::vec(step(), 0..200)) {
             let mut wheel = Wheel::new(Time::EPOCH);
@@ -275,7 +275,7 @@ mod tests {
                         let due = now + Duration::from_micros(micros);
                         let fired = fired.clone();
                         let key = wheel.insert(due, Box::new(move || fired.send(number).unwrap()));
-                        // Fires when the millisecond that it falls into is over.
+                        // The timer fires at the end of the millisecond that contains its deadline.
                         model.insert((due, number), ());
                         keys.push((key, due, number));
                     }

@@ -1,4 +1,4 @@
-//! Monitors: to be told why another process is gone.
+//! Monitors, which report the exit reason of another process.
 
 use std::net::SocketAddr;
 use std::sync::Weak;
@@ -7,9 +7,9 @@ use super::Context;
 use crate::pid::{AnyProcess, Hook};
 use crate::{Exit, Node, Process, Upid};
 
-/// A monitor that was set by [`Context::monitor`].
+/// A handle to a monitor created by [`Context::monitor`].
 ///
-/// Dropping it changes nothing; the monitor stays.
+/// Dropping the handle does not remove the monitor; use [`Context::demonitor`] for that.
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
 pub struct Monitor {
     pid: Upid,
@@ -17,13 +17,13 @@ pub struct Monitor {
 }
 
 impl Monitor {
-    /// The process that is monitored.
+    /// Returns the address of the monitored process.
     pub fn pid(&self) -> &Upid {
         &self.pid
     }
 }
 
-/// Monitors that a process has set.
+/// An active monitor, as stored by the monitoring actor.
 pub(super) struct Monitored<P> {
     watch: Option<Watch>,
     call: Callback<P>,
@@ -31,29 +31,30 @@ pub(super) struct Monitored<P> {
 
 type Callback<P> = Box<dyn FnOnce(&mut P, &mut Context<P>, Exit) + Send>;
 
-/// Where a hook waits for an end.
+/// The registration of an exit hook, needed to remove it.
 pub(crate) struct Watch {
     number: u64,
     place: Place,
 }
 
 enum Place {
-    /// At this very process, and not at a later one with the same id.
+    /// A specific local process, as opposed to a later one with the same id.
     Near(Weak<dyn AnyProcess>),
     Far(SocketAddr),
 }
 
 impl<P: Process> Context<P> {
-    /// Calls `f` in this process, once, when `pid` is gone, with the reason.
+    /// Monitors `pid`: when it exits, calls `f` once on this actor with the exit reason.
     ///
-    /// Like a [link](Context::link), a monitor is one-way: nothing befalls this process, and the other does
-    /// not know of it. Unlike links, monitors are all on their own: two on one process are told both, and
-    /// each is [taken back](Context::demonitor) by itself. They go with the process that set them.
+    /// Like a [link](Context::link), a monitor is one-way: the exit does not terminate this actor, and the
+    /// monitored process is unaware of the monitor. Unlike links, monitors are independent of each other: two
+    /// monitors on one process both fire, and each is [removed](Context::demonitor) separately. An actor's
+    /// monitors are removed when it terminates.
     ///
-    /// `f` hears that it terminated, its failure, the text of its panic, or that there is no process with this
-    /// id now; of a process on another node also [`Exit::ConnectionLost`], when that shuts down, or the
-    /// connection there breaks or cannot be made. Like a link, a monitor keeps the connection open. A node of C++
-    /// libprocess does not tell of the end of a process while it lives on itself.
+    /// The [`Exit`] reports normal termination, a failure, a panic message, or that no process has this id.
+    /// For a remote process it can also be [`Exit::ConnectionLost`], if its node shuts down or the connection
+    /// breaks or cannot be established. Like a link, a monitor keeps the connection open. A C++ libprocess
+    /// node does not report the exit of an individual process while the node keeps running.
     ///
     /// ```
     /// use libprocess::{Context, Exit, Node, Process, Promise, Upid};
@@ -91,7 +92,7 @@ impl<P: Process> Context<P> {
         Monitor { pid: pid.clone(), number }
     }
 
-    /// A hook that has this process run `f`, if it is still there.
+    /// Returns an exit hook that runs `f` on this actor, unless the actor has terminated.
     pub(crate) fn hook(&self, f: impl FnOnce(&mut P, &mut Context<P>, Exit) + Send + 'static) -> Hook {
         let own = self.weak_pid();
         Box::new(move |exit| {
@@ -101,8 +102,8 @@ impl<P: Process> Context<P> {
         })
     }
 
-    /// Takes a monitor of this process back, and says whether that was in time. Afterwards its function is not
-    /// called any more, not even if the other process is gone by now.
+    /// Removes a monitor. Returns `false` if it has already fired or been removed. Its callback is never
+    /// called afterward, even if the monitored process has already exited.
     pub fn demonitor(&mut self, monitor: &Monitor) -> bool {
         let monitored = self.more.as_mut().and_then(|more| more.monitors.remove(&monitor.number));
         let Some(monitored) = monitored else { return false };
@@ -111,7 +112,7 @@ impl<P: Process> Context<P> {
     }
 
     fn down(&mut self, process: &mut P, number: u64, exit: Exit) {
-        // It may have been taken back since.
+        // The monitor may have been removed in the meantime.
         let monitored = self.more.as_mut().and_then(|more| more.monitors.remove(&number));
         if let Some(monitored) = monitored {
             (monitored.call)(process, self, exit);
@@ -126,8 +127,8 @@ impl<P> Monitored<P> {
 }
 
 impl Node {
-    /// Has a hook called when a process is gone; at once if there is none. The number is the node's
-    /// [next](Node::next_number).
+    /// Registers a hook to call when a process exits, or calls it immediately if there is no such process.
+    /// `number` must come from [`Node::next_number`].
     fn watch(&self, pid: &Upid, number: u64, hook: Hook) -> Option<Watch> {
         let place = if pid.address() != self.address() {
             self.watch_far(pid, number, hook).then(|| Place::Far(pid.address()))

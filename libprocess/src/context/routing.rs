@@ -1,4 +1,4 @@
-//! What a process answers over HTTP.
+//! Registration of an actor's HTTP routes.
 
 use std::sync::Arc;
 
@@ -8,11 +8,11 @@ use crate::pid::AnyProcess;
 use crate::routes::ActorHandler;
 use crate::{Process, pid, trace};
 
-/// With the feature `http`.
+/// HTTP routes. Requires the `http` feature.
 #[cfg_attr(docsrs, doc(cfg(feature = "http")))]
 impl<P: Process> Context<P> {
-    /// Answers HTTP requests at `/<id of the process>/<path>`, and below it where no longer path
-    /// is routed, inside the process. `help` says what the path is for.
+    /// Adds an HTTP route whose handler runs on the actor. It serves `/<process id>/<path>` and any path
+    /// below it that no longer route matches. `help` describes the endpoint.
     pub fn route<R: Into<Reply>>(
         &mut self,
         path: &str,
@@ -22,9 +22,9 @@ impl<P: Process> Context<P> {
         self.route_with(Route::new(path).help(help), handler);
     }
 
-    /// Answers HTTP requests like [`Context::route`], but on the task of the connection, without
-    /// a turn of the process: for reads from what is shared and immutable. A handler that blocks holds up
-    /// a thread of tokio, and is reported like any that takes long.
+    /// Adds an HTTP route like [`Context::route`], but runs the handler on the connection's task, bypassing
+    /// the mailbox. Use it to serve shared, immutable data. A handler that blocks stalls a tokio thread and
+    /// is reported like any other slow handler.
     pub fn serve<R: Into<Reply>>(
         &mut self,
         path: &str,
@@ -34,9 +34,9 @@ impl<P: Process> Context<P> {
         self.serve_with(Route::new(path).help(help), handler);
     }
 
-    /// Answers HTTP requests like [`Context::route`], to a path of a realm: if the node has an
-    /// [`Authenticator`](crate::http::Authenticator) for it, the handler finds who asks in
-    /// [`Request::principal`], and sees no request of anybody else.
+    /// Adds an HTTP route like [`Context::route`], in an authentication realm. If the node has an
+    /// [`Authenticator`](crate::http::Authenticator) for the realm, the handler only receives authenticated
+    /// requests, and [`Request::principal`] identifies the client.
     ///
     /// ```
     /// use libprocess::http::Response;
@@ -46,9 +46,9 @@ impl<P: Process> Context<P> {
     ///
     /// impl Process for Printer {
     ///     fn initialize(&mut self, cx: &mut Context<Self>) {
-    ///         cx.route_in("printers", "whoami", "Who asks.", |_printer, _cx, request| {
+    ///         cx.route_in("printers", "whoami", "Returns the principal.", |_printer, _cx, request| {
     ///             let principal = request.principal.map(|principal| principal.to_string());
-    ///             Response::text(principal.unwrap_or_else(|| "anybody".to_owned()))
+    ///             Response::text(principal.unwrap_or_else(|| "anonymous".to_owned()))
     ///         });
     ///     }
     /// }
@@ -63,7 +63,7 @@ impl<P: Process> Context<P> {
         self.route_with(Route::new(path).help(help).realm(realm), handler);
     }
 
-    /// Answers HTTP requests inside the process, in the order in which they came.
+    /// Adds a [`Route`] whose handler runs on the actor. Requests are handled in arrival order.
     pub fn route_with<R: Into<Reply>>(
         &mut self,
         route: Route,
@@ -80,9 +80,9 @@ impl<P: Process> Context<P> {
         pid.shared.add_route(route, true, Arc::new(queue));
     }
 
-    /// Answers HTTP requests on the task of the connection, without a turn of the process: for reads
-    /// from what is shared and immutable. Only those that have to be authenticated wait for others to
-    /// the same process that came before them.
+    /// Adds a [`Route`] whose handler runs on the connection's task, bypassing the mailbox. Use it to serve
+    /// shared, immutable data. Only requests that need authentication wait for earlier requests to the same
+    /// actor.
     pub fn serve_with<R: Into<Reply>>(
         &mut self,
         route: Route,

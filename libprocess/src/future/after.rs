@@ -1,4 +1,4 @@
-//! Futures that somebody waits for only so long.
+//! Timeouts for futures.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,9 +9,9 @@ use super::{Future, Promise, nesting};
 use crate::Clock;
 
 impl<T: Send + 'static> Future<T> {
-    /// Gives the operation `duration` on `clock`; then `f` decides how to go on. It gets the future
-    /// that was late, to discard it, to wait on, or both. When the operation ends in time its outcome
-    /// passes through.
+    /// Adds a timeout to the future. If the operation completes within `duration` on `clock`, its outcome
+    /// passes through. Otherwise `f` is called with the pending future and returns the future to continue
+    /// with. It can discard the pending future, keep waiting for it, or both.
     ///
     /// In an `async` block, [`Clock::timeout`] is simpler.
     ///
@@ -31,7 +31,7 @@ impl<T: Send + 'static> Future<T> {
     /// assert_eq!(answer.await.unwrap_err().to_string(), "no answer within 5 s");
     /// # });
     /// ```
-    #[must_use = "to act on the outcome and no more, use `on_any`"]
+    #[must_use = "use `on_any` if you only need a callback on the outcome"]
     pub fn after(
         self,
         clock: &Clock,
@@ -43,7 +43,7 @@ impl<T: Send + 'static> Future<T> {
         }
         let (promise, future) = Promise::following(self.upstream());
         let (relay, late) = Promise::following(self.upstream());
-        // Whoever takes the promise first decides: the outcome, or the timer.
+        // The outcome and the timer race to take the promise.
         let waiting = Arc::new(Mutex::new(Some(promise)));
         let timer = clock.after(duration, {
             let waiting = Arc::clone(&waiting);
@@ -54,7 +54,7 @@ impl<T: Send + 'static> Future<T> {
                 }
             }
         });
-        // The clock is to go on as long as somebody waits, whoever else drops it.
+        // Keep the clock running while the future is pending, even if all other handles are dropped.
         let clock = clock.clone();
         self.on_any(move |outcome| {
             let _clock = clock;
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn outcome_in_time_passes_through_and_stops_the_timer() {
+    async fn timely_outcome_passes_through_and_cancels_the_timer() {
         let clock = Clock::paused(Time::EPOCH);
         let (promise, future) = Promise::pair();
         let future = future.after(&clock, WAIT, |_| panic!("must not run"));
@@ -96,14 +96,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn clock_that_nobody_else_has_goes_on() {
+    async fn pending_timeout_keeps_the_clock_alive() {
         let (_promise, future) = Promise::<u8>::pair();
         let future = future.after(&Clock::system(), Duration::from_millis(1), late);
         assert_eq!(future.await, Err(FutureError::Failed("late".into())));
     }
 
     #[tokio::test]
-    async fn late_future_may_be_waited_on() {
+    async fn timed_out_future_can_still_be_awaited() {
         let clock = Clock::paused(Time::EPOCH);
         let (promise, future) = Promise::pair();
         let future = future.after(&clock, WAIT, |late| late.then(|n: u8| n + 1));
@@ -140,7 +140,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn panic_in_the_timeout_abandons_and_stops_no_other_timer() {
+    async fn panic_in_the_timeout_callback_abandons_only_its_future() {
         let clock = Clock::paused(Time::EPOCH);
         let (_promise, future) = Promise::<u8>::pair();
         let future = future.after(&clock, WAIT, |_| panic!("on purpose"));

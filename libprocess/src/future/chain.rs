@@ -1,10 +1,10 @@
-//! Futures made of other futures and what to do with their outcomes.
+//! Combinators that chain futures.
 
 use super::{Failure, Future, FutureError, Outcome, Promise, Shared};
 
 impl<T: Send + 'static> Future<T> {
-    /// Calls `f` with the outcome: now if there is one, else on the thread that sets it. To get
-    /// back onto an actor, make `f` from [`Pid::defer`](crate::Pid::defer).
+    /// Calls `f` with the outcome: immediately if the future is complete, otherwise on the thread that
+    /// completes it. To run the callback on an actor, create it with [`Pid::defer`](crate::Pid::defer).
     ///
     /// ```
     /// use libprocess::Promise;
@@ -19,8 +19,8 @@ impl<T: Send + 'static> Future<T> {
         Shared::on_any(self.shared, Box::new(f));
     }
 
-    /// Applies `f` to the value; every other end passes through. If a discard was requested before
-    /// the value came, the result is discarded and `f` does not run.
+    /// Maps the value with `f`; errors pass through unchanged. If a discard was requested before the value
+    /// arrived, `f` does not run and the result is discarded.
     ///
     /// ```
     /// use libprocess::Future;
@@ -29,7 +29,7 @@ impl<T: Send + 'static> Future<T> {
     /// assert_eq!(Future::ready(20).then(|n| n + 1).await, Ok(21));
     /// # });
     /// ```
-    #[must_use = "to act on the outcome and no more, use `on_any`"]
+    #[must_use = "use `on_any` if you only need a callback on the outcome"]
     pub fn then<U: Send + 'static>(self, f: impl FnOnce(T) -> U + Send + 'static) -> Future<U> {
         self.chain(|outcome, promise| match outcome {
             Ok(_) if promise.discard_requested() => promise.discard(),
@@ -38,11 +38,11 @@ impl<T: Send + 'static> Future<T> {
         })
     }
 
-    /// Like [`Future::then`], for an `f` that starts another operation; a discard request reaches
-    /// whichever of the two is pending.
+    /// Chains another asynchronous operation, like [`Future::then`] for an `f` that returns a future. A
+    /// discard request reaches whichever of the two operations is pending.
     ///
-    /// A chain may be as long as memory allows: it ends step by step, not in nested calls. What turns
-    /// round and round is better written with [`repeat`](crate::repeat), which keeps no chain.
+    /// The length of a chain is limited only by memory, because completing it does not recurse without limit.
+    /// For loops, prefer [`repeat`](crate::repeat), which does not build a chain.
     ///
     /// ```
     /// use libprocess::{Future, Promise};
@@ -58,7 +58,7 @@ impl<T: Send + 'static> Future<T> {
     /// assert_eq!(length.await, Ok(5));
     /// # });
     /// ```
-    #[must_use = "to act on the outcome and no more, use `on_any`"]
+    #[must_use = "use `on_any` if you only need a callback on the outcome"]
     pub fn and_then<U: Send + 'static>(self, f: impl FnOnce(T) -> Future<U> + Send + 'static) -> Future<U> {
         self.chain(|outcome, promise| match outcome {
             Ok(_) if promise.discard_requested() => promise.discard(),
@@ -67,7 +67,7 @@ impl<T: Send + 'static> Future<T> {
         })
     }
 
-    /// Runs `f` when the operation ended without a value, whatever the reason.
+    /// Continues with the future returned by `f` if the operation failed, was discarded or was abandoned.
     ///
     /// ```
     /// use libprocess::{Future, FutureError, Promise};
@@ -82,7 +82,7 @@ impl<T: Send + 'static> Future<T> {
     /// assert_eq!(answer.await, Ok(0));
     /// # });
     /// ```
-    #[must_use = "to act on the outcome and no more, use `on_any`"]
+    #[must_use = "use `on_any` if you only need a callback on the outcome"]
     pub fn recover(self, f: impl FnOnce(FutureError) -> Future<T> + Send + 'static) -> Future<T> {
         self.chain(|outcome, promise| match outcome {
             Ok(value) => promise.set(value),
@@ -90,8 +90,8 @@ impl<T: Send + 'static> Future<T> {
         })
     }
 
-    /// Runs `f` when the operation failed; a discarded or abandoned one stays so, as nothing is there
-    /// to repair.
+    /// Continues with the future returned by `f` if the operation failed. Unlike with [`Future::recover`], a
+    /// discarded or abandoned outcome passes through.
     ///
     /// ```
     /// use libprocess::Future;
@@ -101,7 +101,7 @@ impl<T: Send + 'static> Future<T> {
     /// assert_eq!(failed.repair(|_failure| Future::ready(0)).await, Ok(0));
     /// # });
     /// ```
-    #[must_use = "to act on the outcome and no more, use `on_any`"]
+    #[must_use = "use `on_any` if you only need a callback on the outcome"]
     pub fn repair(self, f: impl FnOnce(Failure) -> Future<T> + Send + 'static) -> Future<T> {
         self.chain(|outcome, promise| match outcome {
             Err(FutureError::Failed(failure)) => promise.continue_with(f(failure)),
@@ -109,8 +109,8 @@ impl<T: Send + 'static> Future<T> {
         })
     }
 
-    /// The same outcome, but no discard request gets through to the producer: for an operation that
-    /// has to come to its end even if this consumer loses interest.
+    /// Returns a future with the same outcome that does not forward discard requests. Use it for an operation
+    /// that must finish even if this consumer cancels.
     ///
     /// ```
     /// use libprocess::Promise;
@@ -120,7 +120,7 @@ impl<T: Send + 'static> Future<T> {
     /// written.discard();
     /// assert!(!promise.discard_requested());
     /// ```
-    #[must_use = "the future that this was made of is gone"]
+    #[must_use = "this consumes the original future and returns a new one"]
     pub fn undiscardable(self) -> Future<T> {
         let (promise, future) = Promise::pair();
         self.on_any(move |outcome| promise.complete(outcome));
@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn discard_before_the_second_operation_keeps_it_from_starting() {
+    async fn early_discard_prevents_the_second_operation() {
         let first = Promise::<u8>::new();
         let chain = first.future().and_then(|_| -> Future<u8> { panic!("must not run") });
         chain.discard();
@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn recover_sees_every_end_but_ready() {
+    async fn recover_handles_every_error() {
         assert_eq!(Future::<u8>::failed("boom").recover(|_| Future::ready(3)).await, Ok(3));
         let abandoned = Promise::<u8>::new().future();
         assert_eq!(abandoned.recover(|_| Future::ready(4)).await, Ok(4));
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn discard_request_reaches_what_recovers() {
+    async fn discard_request_reaches_the_recovery_future() {
         let (failing, failed) = Promise::<u8>::pair();
         let (recovering, recovery) = Promise::pair();
         let chain = failed.recover(|_| recovery);
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn repair_sees_failures_only() {
+    async fn repair_handles_only_failures() {
         assert_eq!(Future::<u8>::failed("boom").repair(|_| Future::ready(3)).await, Ok(3));
         let abandoned = Promise::<u8>::new().future();
         assert_eq!(abandoned.repair(|_| Future::ready(4)).await, Err(FutureError::Abandoned));
@@ -226,7 +226,7 @@ mod tests {
     const LONG: usize = 200_000;
 
     #[tokio::test]
-    async fn long_chain_ends_without_a_deep_stack() {
+    async fn long_chain_completes_without_stack_overflow() {
         let (promise, mut chain) = Promise::<usize>::pair();
         for _ in 0..LONG {
             chain = chain.then(|n| n + 1);
@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn long_chain_is_abandoned_and_discarded_without_a_deep_stack() {
+    async fn long_chain_is_abandoned_and_discarded_without_stack_overflow() {
         let (promise, mut chain) = Promise::<usize>::pair();
         for _ in 0..LONG {
             chain = chain.and_then(Future::ready);

@@ -6,17 +6,17 @@ use super::nesting;
 
 /// The state of a future's discard request.
 pub(super) enum Discard {
-    /// Not requested, and nobody asked to hear of it.
+    /// Not requested, and no hook is registered.
     Silent,
     Hook(Hook),
     Hooks(Vec<Hook>),
-    /// To be followed by the end of the future: there is nothing that would have to stop first.
+    /// A request completes the future immediately, because there is no operation to stop.
     Ends,
     Requested,
 }
 
 impl Discard {
-    /// Adds a hook, or returns it if a request was already made or would end the future by itself.
+    /// Adds a hook, or returns it if a request was already made or would complete the future directly.
     pub(super) fn add(&mut self, hook: Hook) -> Option<Hook> {
         if matches!(self, Self::Ends | Self::Requested) {
             return Some(hook);
@@ -32,7 +32,7 @@ impl Discard {
         None
     }
 
-    /// Removes the hooks of a future that ends without a request.
+    /// Removes the hooks of a future that completes without a discard request.
     #[inline]
     pub(super) fn take_hooks(&mut self) -> Option<Self> {
         matches!(self, Self::Hook(_) | Self::Hooks(_)).then(|| std::mem::replace(self, Self::Silent))
@@ -47,13 +47,13 @@ impl Discard {
         }
     }
 
-    /// Drops the hooks. Their destructors may panic or end other futures.
+    /// Drops the hooks. Their destructors may panic or complete other futures.
     pub(super) fn dispose(self) {
         nesting::run(move || drop(self));
     }
 }
 
-/// What a discard request sets off.
+/// An action triggered by a discard request.
 pub(super) enum Hook {
     Call(Box<dyn FnOnce() + Send>),
     Upstream(Upstream),
@@ -68,7 +68,7 @@ impl Hook {
     }
 }
 
-/// A future to which discard requests are passed on.
+/// A weak handle to the future that discard requests are forwarded to.
 #[derive(Clone)]
 pub(crate) struct Upstream(pub(super) Weak<dyn RequestDiscard>);
 

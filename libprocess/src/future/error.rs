@@ -1,4 +1,4 @@
-//! How a future can end without a value.
+//! The error types of futures.
 
 use std::error::Error;
 use std::fmt;
@@ -6,12 +6,12 @@ use std::sync::Arc;
 
 use crate::panic;
 
-/// Why an operation failed: the text for the person who reads it, or the error behind it.
+/// The cause of a failed operation: a message or an underlying error.
 #[derive(Clone)]
 pub struct Failure(Arc<dyn Error + Send + Sync>);
 
 impl Failure {
-    /// The error behind the failure.
+    /// Returns the underlying error.
     pub fn error(&self) -> &(dyn Error + Send + Sync + 'static) {
         &*self.0
     }
@@ -25,9 +25,9 @@ impl<E: Into<Box<dyn Error + Send + Sync>>> From<E> for Failure {
 
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        // Failures are told to processes that are not to end because of them.
+        // A panicking `Display` impl must not crash the actor that the failure is reported to.
         let written = panic::catch(|| fmt::Display::fmt(&self.0, f));
-        written.unwrap_or_else(|_| f.write_str("an error that panics when it is to be written"))
+        written.unwrap_or_else(|_| f.write_str("an error whose Display implementation panicked"))
     }
 }
 
@@ -43,14 +43,14 @@ impl PartialEq for Failure {
     }
 }
 
-/// How a [`Future`](crate::Future) ended, when it has no value.
+/// The reason a [`Future`](crate::Future) completed without a value.
 #[derive(Debug, Clone, PartialEq)]
 pub enum FutureError {
     /// The operation failed.
     Failed(Failure),
-    /// The producer stopped because it was asked to.
+    /// The operation was canceled: the producer honored a discard request.
     Discarded,
-    /// The producer is gone; nobody will ever answer.
+    /// The promise was dropped, so no value will ever arrive.
     Abandoned,
 }
 

@@ -1,4 +1,4 @@
-//! Futures of std that fulfil promises.
+//! Adapters that fulfill a promise from a standard future.
 
 use std::future::{Future as StdFuture, poll_fn};
 use std::pin::pin;
@@ -10,13 +10,12 @@ use tokio::sync::Notify;
 use super::{Failure, Promise};
 
 impl<T> Promise<T> {
-    /// Runs `future` and fulfils this promise with what it returns. If a discard is requested, `future`
-    /// is dropped where it is, and the result is discarded; so everything that was awaited in it is
-    /// cancelled.
+    /// Runs `future` and fulfills this promise with its output. If a discard is requested, `future` is
+    /// dropped, which cancels everything it was awaiting, and the promise completes as discarded.
     ///
-    /// This is the way from an `async` block to a [`Future`](crate::Future); the other way needs nothing,
-    /// as a [`Future`](crate::Future) can be awaited. Give it to [`Node::run`](crate::Node::run), whose
-    /// clock then counts it as work, or to tokio:
+    /// This converts an `async` block into a [`Future`](crate::Future). The reverse needs no adapter, because
+    /// a [`Future`](crate::Future) can be awaited. Spawn the returned future on tokio, or pass it to
+    /// [`Node::run`](crate::Node::run) so that the node's clock tracks it:
     ///
     /// ```
     /// use libprocess::{FutureError, Promise};
@@ -35,7 +34,7 @@ impl<T> Promise<T> {
     ///
     /// # Cancel safety
     ///
-    /// Dropped before its end, it abandons the promise.
+    /// Dropping the returned future before it completes abandons the promise.
     pub async fn fulfil<F: StdFuture<Output = T>>(self, future: F) {
         match self.until_discarded(future).await {
             Some(value) => self.set(value),
@@ -43,7 +42,7 @@ impl<T> Promise<T> {
         }
     }
 
-    /// Like [`Promise::fulfil`], for a future whose error is the failure of the operation.
+    /// Like [`Promise::fulfil`], for a future that returns a `Result`. An `Err` fails the promise.
     ///
     /// ```
     /// use libprocess::Promise;
@@ -66,7 +65,8 @@ impl<T> Promise<T> {
         }
     }
 
-    /// What `future` returns, or `None` when a discard came first; the future is gone either way.
+    /// Returns the output of `future`, or `None` if a discard is requested first. Drops `future` in both
+    /// cases.
     async fn until_discarded<F: StdFuture>(&self, future: F) -> Option<F::Output> {
         let discarded = Arc::new(Notify::new());
         let told = Arc::downgrade(&discarded);
@@ -91,7 +91,7 @@ mod tests {
     use crate::FutureError;
 
     #[tokio::test]
-    async fn discard_drops_what_is_awaited_before_the_result_is_discarded() {
+    async fn discard_drops_the_inner_future_before_completing() {
         let held = Arc::new(());
         let seen = Arc::downgrade(&held);
         let (promise, future) = Promise::<()>::pair();
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn dropped_task_abandons() {
+    async fn dropped_task_abandons_the_promise() {
         let (promise, future) = Promise::<()>::pair();
         drop(promise.fulfil(std::future::pending()));
         assert_eq!(future.await, Err(FutureError::Abandoned));

@@ -1,4 +1,4 @@
-//! Many futures as one.
+//! Combinators over collections of futures.
 
 use std::sync::Arc;
 
@@ -6,11 +6,11 @@ use parking_lot::Mutex;
 
 use super::{Future, FutureError, Outcome, Promise, Upstream};
 
-/// Waits for the values of all `futures`, and gives them in the order of the futures.
+/// Waits for all `futures` and returns their values in input order.
 ///
-/// The first one that ends without a value ends the whole in the same way, and the others, whose values
-/// nobody can get any more, are asked to stop. A discard request goes to all of them and ends the whole
-/// at once, whether or not they honour it.
+/// If one completes with an error, the result completes with the same error and the remaining futures are
+/// discarded. A discard request is forwarded to all inputs and completes the result immediately, whether or
+/// not they honor it.
 ///
 /// ```
 /// use libprocess::{Future, collect};
@@ -24,10 +24,10 @@ pub fn collect<T: Send + 'static>(futures: impl IntoIterator<Item = Future<T>>) 
     gather(futures, |outcome| outcome)
 }
 
-/// Waits until all `futures` have ended, in whatever way, and gives their outcomes in the order of the
-/// futures.
+/// Waits for all `futures` to complete, successfully or not, and returns their outcomes in input order.
 ///
-/// A discard request goes to all of them and ends the whole at once, whether or not they honour it.
+/// A discard request is forwarded to all inputs and completes the result immediately, whether or not they
+/// honor it.
 ///
 /// ```
 /// use libprocess::{Future, await_all};
@@ -45,26 +45,26 @@ pub fn await_all<T: Send + 'static>(
     gather(futures, Ok)
 }
 
-/// Waits for the first of `futures` that has a value, and gives its place among them with it.
+/// Waits for the first of `futures` to produce a value, and returns its index and the value.
 ///
-/// One that ends without a value is passed over, unless it is the last: its end is then the end of the
-/// whole. When there is a value, the other futures are asked to stop, since nobody can get theirs any
-/// more. A discard request goes to all of them and ends the whole at once, whether or not they honour it.
+/// Errors are ignored unless every future fails, in which case the result is the last error. Once there is a
+/// value, the remaining futures are discarded. A discard request is forwarded to all inputs and completes the
+/// result immediately, whether or not they honor it.
 ///
 /// ```
 /// use libprocess::{Future, Promise, select};
 ///
 /// # tokio::runtime::Runtime::new().unwrap().block_on(async {
 /// let (slow, answer) = Promise::pair();
-/// let first = select([answer, Future::failed("broken"), Future::ready("quick")]);
-/// assert_eq!(first.await, Ok((2, "quick")));
+/// let first = select([answer, Future::failed("broken"), Future::ready("fast")]);
+/// assert_eq!(first.await, Ok((2, "fast")));
 /// assert!(slow.discard_requested());
 /// # });
 /// ```
 pub fn select<T: Send + 'static>(futures: impl IntoIterator<Item = Future<T>>) -> Future<(usize, T)> {
     let futures: Vec<_> = futures.into_iter().collect();
     if futures.is_empty() {
-        return Future::failed("there is no future to select from");
+        return Future::failed("cannot select from an empty set of futures");
     }
     let (group, selected) = Group::new(&futures, futures.len());
     for (index, future) in futures.into_iter().enumerate() {
@@ -85,7 +85,7 @@ pub fn select<T: Send + 'static>(futures: impl IntoIterator<Item = Future<T>>) -
     selected
 }
 
-/// Gathers what `admit` makes of the outcomes; the first error of that is the end.
+/// Collects the outcomes as mapped by `admit`, stopping at the first error that it returns.
 fn gather<T: Send + 'static, V: Send + 'static>(
     futures: impl IntoIterator<Item = Future<T>>,
     admit: impl Fn(Outcome<T>) -> Outcome<V> + Copy + Send + 'static,
@@ -116,7 +116,7 @@ struct Places<V> {
 }
 
 impl<V> Places<V> {
-    /// Fills a place; gives all values back when it was the last one.
+    /// Stores one value. Returns all values if it was the last one missing.
     fn put(&mut self, index: usize, value: V) -> Option<Vec<V>> {
         if let Some(place) = self.values.get_mut(index) {
             *place = Some(value);
@@ -126,7 +126,7 @@ impl<V> Places<V> {
     }
 }
 
-/// Futures that end one promise, and what is known of them so far.
+/// A set of futures that complete one promise, and their progress so far.
 struct Group<S, R> {
     progress: Mutex<S>,
     promise: Mutex<Option<Promise<R>>>,
@@ -152,8 +152,8 @@ impl<S: Send + 'static, R: Send + 'static> Group<S, R> {
         f(&mut self.progress.lock())
     }
 
-    /// Asks all members to stop, of which those that have ended take no notice, and then ends the
-    /// whole: who sees that can rely on the requests having been made.
+    /// Discards all members, which is a no-op for completed ones, and then completes the promise. In this
+    /// order, a consumer that sees the outcome can rely on the discard requests having been made.
     fn end(&self, outcome: Outcome<R>) {
         let promise = self.promise.lock().take();
         if let Some(promise) = promise {
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn collect_ends_with_the_first_failure_and_stops_the_rest() {
+    async fn collect_fails_on_the_first_failure_and_discards_the_rest() {
         let (mut promises, futures) = pairs(3);
         let all = collect(futures);
         promises.remove(1).fail("boom");
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn await_all_waits_for_every_end() {
+    async fn await_all_waits_for_every_outcome() {
         let (mut promises, futures) = pairs(3);
         let all = await_all(futures);
         promises.remove(0).fail("boom");
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn discard_of_the_whole_reaches_all_and_does_not_wait_for_them() {
+    async fn discard_reaches_all_inputs_without_waiting_for_them() {
         let (promises, futures) = pairs(2);
         let all = await_all(futures);
         all.discard();
@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn select_passes_over_failures_until_there_is_no_other_future() {
+    async fn select_ignores_failures_until_all_futures_fail() {
         let (mut promises, futures) = pairs(2);
         let first = select(futures);
         promises.remove(0).fail("boom");
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn group_is_gone_when_it_has_ended() {
+    async fn completed_group_is_freed() {
         let (promises, futures) = pairs(2);
         let held = Arc::new(());
         let futures = futures.into_iter().map(|future| {

@@ -1,8 +1,9 @@
-//! Callbacks that end other futures, without a deep stack.
+//! A trampoline that limits the stack depth of nested callbacks.
 //!
-//! A callback may end a promise, which calls the callback of that one's future, and so on. Up to a
-//! depth each runs inside the other, so that whoever ends a promise finds its callback done when it
-//! goes on. Deeper ones wait in a queue of the thread until the one at that depth has returned.
+//! A callback may complete a promise, which runs the callback of that promise's future, and so on. Up to a
+//! fixed depth callbacks run inline, so a promise's callback has finished by the time the completing call
+//! returns. Deeper callbacks go into a thread-local queue, which is drained when the callback at the depth
+//! limit returns.
 
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -11,7 +12,7 @@ use tracing::error;
 
 use crate::panic;
 
-/// So many callbacks at most run inside each other.
+/// The maximum nesting depth of callbacks.
 const NESTED_MAX: usize = 16;
 
 thread_local! {
@@ -19,7 +20,7 @@ thread_local! {
     static QUEUED: RefCell<VecDeque<Box<dyn FnOnce()>>> = const { RefCell::new(VecDeque::new()) };
 }
 
-/// Runs `f`: now, or once the callbacks that it would be nested in have returned.
+/// Runs `f` now or, at the depth limit, after the enclosing callback returns.
 pub(crate) fn run(f: impl FnOnce() + 'static) {
     // This function is compiled once for each callback type, so the logic is in the non-generic ones below.
     if NESTED.get() >= NESTED_MAX {
@@ -35,7 +36,7 @@ pub(crate) fn run(f: impl FnOnce() + 'static) {
 
 fn defer(f: Box<dyn FnOnce()>) {
     let mut f = Some(f);
-    // The queue is gone on a thread that is ending: then there is no other way than deeper.
+    // The queue is already destroyed on an exiting thread, so nesting deeper is the only option.
     let _ = QUEUED.try_with(|queued| queued.borrow_mut().extend(f.take()));
     if let Some(f) = f {
         contain(f);
@@ -54,10 +55,10 @@ fn nest(f: &mut dyn FnMut()) {
     NESTED.set(depth);
 }
 
-/// Runs what one side of a future has left to run when the other side does something.
+/// Runs a callback, catching and logging any panic so that it does not reach the other side of the future.
 fn contain(f: impl FnOnce()) {
     if let Err(panic) = panic::catch(f) {
-        error!("a callback of a future panicked: {}", panic.text());
+        error!("future callback panicked: {}", panic.text());
     }
 }
 
@@ -76,14 +77,14 @@ mod tests {
     }
 
     #[test]
-    fn all_that_was_nested_has_run_in_order_when_the_outermost_returns() {
+    fn nested_callbacks_run_in_order_before_the_outermost_returns() {
         let order = Rc::default();
         nest(100_000, Rc::clone(&order));
         assert!(order.borrow().iter().rev().copied().eq(0..=100_000));
     }
 
     #[test]
-    fn panic_ends_only_the_callback_that_it_is_in() {
+    fn panic_affects_only_its_own_callback() {
         let ran = Rc::new(Cell::new(0));
         for _ in 0..2 * NESTED_MAX {
             let ran = Rc::clone(&ran);

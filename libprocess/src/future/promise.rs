@@ -1,4 +1,4 @@
-//! The producer's side of a future.
+//! The producer side of a future.
 
 use std::sync::Arc;
 
@@ -6,11 +6,11 @@ use super::discard::Upstream;
 use super::shared::Shared;
 use super::{Failure, Future, FutureError, Outcome};
 
-/// The producer's side of a [`Future`]. Dropped unfulfilled, it abandons the future.
+/// The producer side of a [`Future`]. Dropping an unfulfilled promise abandons the future.
 ///
-/// Ending it runs the consumer's callback, if there is one, before it returns; only where callbacks
-/// that end promises are nested deep in each other, the inner ones run a little later, one after the
-/// other.
+/// Completing a promise runs the consumer's callback, if any, before returning. The exception is deeply
+/// nested callbacks that complete further promises: the innermost ones are queued and run sequentially
+/// shortly afterward.
 ///
 /// ```
 /// use libprocess::Promise;
@@ -28,13 +28,13 @@ pub struct Promise<T> {
 }
 
 impl<T> Promise<T> {
-    /// A promise that is not fulfilled yet.
+    /// Creates a pending promise.
     #[must_use]
     pub fn new() -> Self {
         Self { shared: Arc::new(Shared::pending()), armed: true }
     }
 
-    /// A promise and its future.
+    /// Creates a promise and its future.
     ///
     /// ```
     /// use libprocess::{Future, Promise};
@@ -48,7 +48,8 @@ impl<T> Promise<T> {
         Self::sharing(Shared::pending())
     }
 
-    /// A pair for who only watches something that goes on without him: a discard request ends the future at once.
+    /// Creates a promise and its future for an event that the consumer only observes. There is no operation
+    /// to stop, so a discard request completes the future immediately.
     ///
     /// ```
     /// use libprocess::{Future, FutureState, Promise};
@@ -63,7 +64,7 @@ impl<T> Promise<T> {
         Self::sharing(Shared::watching())
     }
 
-    /// A pair whose discard requests go to `upstream`.
+    /// Creates a promise and a future whose discard requests are forwarded to `upstream`.
     pub(crate) fn following(upstream: Option<Upstream>) -> (Self, Future<T>) {
         Self::sharing(upstream.map_or_else(Shared::pending, Shared::following))
     }
@@ -73,15 +74,16 @@ impl<T> Promise<T> {
         (Self { shared: Arc::clone(&shared), armed: true }, Future::of(shared, 0))
     }
 
-    /// The future that this promise fulfils. There is one outcome, whatever the number of futures: it
-    /// goes to one consumer, a callback before who awaits, and every other one finds the future
-    /// [abandoned](FutureError::Abandoned).
+    /// Returns a future for this promise.
+    ///
+    /// If there are several futures, only one consumer receives the outcome, and a callback takes precedence
+    /// over an awaiting task. The others see their future as [abandoned](FutureError::Abandoned).
     #[must_use]
     pub fn future(&self) -> Future<T> {
         Future::of(Arc::clone(&self.shared), self.shared.next_handle())
     }
 
-    /// Fulfils the promise with a value.
+    /// Fulfills the promise with a value.
     pub fn set(self, value: T) {
         self.complete(Ok(value));
     }
@@ -91,33 +93,33 @@ impl<T> Promise<T> {
         self.complete(Err(FutureError::Failed(failure.into())));
     }
 
-    /// Ends the future as discarded: what a producer does that honours a discard request.
+    /// Completes the future as discarded. A producer calls this to honor a discard request.
     pub fn discard(self) {
         self.complete(Err(FutureError::Discarded));
     }
 
-    /// Ends the future in any way.
+    /// Completes the future with the given outcome.
     pub fn complete(mut self, outcome: Result<T, FutureError>) {
         self.armed = false;
         self.shared.complete(outcome);
     }
 
-    /// Whether the consumer has asked to stop.
+    /// Returns `true` if the consumer has requested cancellation.
     pub fn discard_requested(&self) -> bool {
         self.shared.discard_requested()
     }
 
-    /// Whether an outcome would reach anybody: somebody holds a future of this promise or has left a
-    /// callback for it, and has not asked to stop. Once this is false it stays so, unless another
-    /// [future](Promise::future) is made.
+    /// Returns `true` if a consumer holds a future of this promise or has attached a callback, and has not
+    /// requested cancellation. Once this returns `false` it stays `false`, unless another
+    /// [future](Promise::future) is created.
     pub fn is_wanted(&self) -> bool {
         !self.shared.has_ended()
             && !self.discard_requested()
             && (Arc::strong_count(&self.shared) > 1 || self.shared.has_callback())
     }
 
-    /// Calls `f` once when the consumer asks to stop: now, if it already has. Never when the promise
-    /// ends first.
+    /// Calls `f` once when the consumer requests cancellation, or immediately if it already has. `f` is not
+    /// called if the promise completes first.
     ///
     /// ```
     /// use libprocess::Promise;
@@ -132,7 +134,7 @@ impl<T> Promise<T> {
         self.shared.on_discard(Box::new(f));
     }
 
-    /// Has discard requests go to `upstream` and nowhere else.
+    /// Forwards discard requests to `upstream`, replacing any other hooks.
     pub(crate) fn follow_only(&self, upstream: Option<Upstream>) {
         if let Some(upstream) = upstream {
             self.shared.follow_only(upstream);
@@ -141,7 +143,7 @@ impl<T> Promise<T> {
 }
 
 impl<T: Send + 'static> Promise<T> {
-    /// Ties this promise to `future`: its outcome becomes ours, and discard requests go to it.
+    /// Completes this promise with the outcome of `future`, and forwards discard requests to `future`.
     ///
     /// ```
     /// use libprocess::Promise;
@@ -166,8 +168,8 @@ impl<T: Send + 'static> Promise<T> {
         }
     }
 
-    /// Like [`Promise::associate`], for a promise whose discard requests went to an operation that has
-    /// ended.
+    /// Like [`Promise::associate`], for a promise that was forwarding discard requests to an operation that
+    /// has since completed.
     pub(super) fn continue_with(self, future: Future<T>) {
         match future.outcome() {
             Ok(outcome) => self.complete(outcome),
@@ -204,7 +206,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn outcome_is_wanted_while_somebody_holds_the_future_or_left_a_callback() {
+    fn promise_is_wanted_while_a_future_or_callback_exists() {
         let (promise, future) = Promise::<u8>::pair();
         assert!(promise.is_wanted());
         let kept = future.then(|n| n + 1);
@@ -218,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn promise_that_has_ended_forgets_what_a_discard_would_call() {
+    fn completed_promise_drops_its_discard_hooks() {
         let held = Arc::new(());
         let (promise, future) = Promise::<u8>::pair();
         for _ in 0..3 {

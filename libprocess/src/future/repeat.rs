@@ -1,4 +1,4 @@
-//! Loops whose turns take time.
+//! Asynchronous loops.
 
 use std::ops::ControlFlow;
 use std::sync::Arc;
@@ -8,15 +8,15 @@ use parking_lot::Mutex;
 use super::{Future, FutureError, Outcome, Promise, nesting};
 use crate::{Context, Pid, Process};
 
-/// Gets a value from `next` and gives it to `body`, again and again, until `body` says
-/// [`ControlFlow::Break`]; what it breaks with is the value of the whole. `body` returns a control flow
-/// or a future of one.
+/// Runs an asynchronous loop: gets a value from `next` and passes it to `body` until `body` returns
+/// [`ControlFlow::Break`]. The break value becomes the result. `body` returns either a [`ControlFlow`] or a
+/// future of one.
 ///
-/// The first future that ends without a value ends the loop in the same way. A discard request goes to
-/// the future that is pending, and no turn is begun after it. Turns whose futures are ready follow each
-/// other on one stack, and the loop holds no more memory after a million turns than after one.
+/// If a future completes with an error, the loop stops with that error. A discard request is forwarded to the
+/// pending future, and no further iteration starts. The loop uses constant stack and memory, however many
+/// iterations it runs.
 ///
-/// Where nothing needs a [`Future`], an `async` block with a `loop` in it reads better.
+/// If you do not need a [`Future`], an `async` block with a `loop` is easier to read.
 ///
 /// ```
 /// use std::ops::ControlFlow;
@@ -50,9 +50,8 @@ where
     future
 }
 
-/// Like [`repeat`], with `next` and `body` run in a process: each call is a dispatch of its own, so that
-/// other events of the process get their turn in between. When the process is gone, the future is
-/// abandoned.
+/// Like [`repeat`], but runs `next` and `body` on an actor. Each call is a separate message, so the actor can
+/// handle other events in between. If the actor terminates, the future is abandoned.
 ///
 /// ```
 /// use std::ops::ControlFlow;
@@ -89,7 +88,7 @@ where
     B: Send + 'static,
     R: Into<Future<ControlFlow<B>>>,
 {
-    // Only one of the calls is ever under way; the locks show that to the compiler.
+    // The calls never run concurrently; the locks only satisfy the compiler.
     let (next, body) = (Arc::new(Mutex::new(next)), Arc::new(Mutex::new(body)));
     let (here, there) = (pid.clone(), pid.clone());
     repeat(
@@ -110,7 +109,7 @@ impl<B> From<ControlFlow<B>> for Future<ControlFlow<B>> {
     }
 }
 
-/// A loop between two steps.
+/// The state of a loop between steps.
 struct Turns<N, F, B> {
     next: N,
     body: F,
@@ -125,7 +124,7 @@ where
     T: Send + 'static,
     R: Into<Future<ControlFlow<B>>>,
 {
-    /// Turns until a future is pending, or the loop has ended.
+    /// Iterates until a future is pending or the loop finishes.
     fn go_on(mut self: Box<Self>) {
         loop {
             if self.promise.discard_requested() {
@@ -151,7 +150,7 @@ where
         }
     }
 
-    /// Runs the body; gives the loop back if it goes on at once.
+    /// Runs the body once. Returns the loop if it can continue immediately.
     fn turn(mut self: Box<Self>, value: T) -> Option<Box<Self>> {
         match (self.body)(value).into().outcome() {
             Ok(Ok(ControlFlow::Continue(()))) => return Some(self),
@@ -195,12 +194,12 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn million_ready_turns_do_not_grow_the_stack() {
+    async fn million_ready_iterations_do_not_grow_the_stack() {
         assert_eq!(repeat(|| Future::ready(0), count_to(MANY)).await, Ok(MANY));
     }
 
     #[tokio::test]
-    async fn turns_that_wait_keep_no_memory_of_each_other() {
+    async fn pending_iterations_do_not_accumulate() {
         let queue = Queue::new();
         let source = queue.clone();
         let end = repeat(move || source.get(), count_to(10_000));
@@ -212,7 +211,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn body_may_take_time() {
+    async fn body_can_be_asynchronous() {
         let (promise, flow) = Promise::pair();
         let mut flow = Some(flow);
         let end = repeat(
@@ -225,7 +224,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn failure_of_either_ends_the_loop() {
+    async fn failure_of_next_or_body_stops_the_loop() {
         let end = repeat(|| Future::<u8>::failed("boom"), |_| ControlFlow::<()>::Continue(()));
         assert_eq!(end.await, Err(FutureError::Failed("boom".into())));
         let end = repeat(|| Future::ready(1), |_| Future::<ControlFlow<()>>::failed("boom"));
@@ -235,11 +234,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn discard_reaches_the_pending_future_and_no_turn_follows() {
+    async fn discard_reaches_the_pending_future_and_stops_the_loop() {
         let (first, value) = Promise::<u8>::pair();
         let mut value = Some(value);
         let end = repeat(
-            move || value.take().expect("only one turn"),
+            move || value.take().expect("only one iteration should run"),
             |_| -> ControlFlow<()> { panic!("must not run") },
         );
         end.discard();
@@ -267,11 +266,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn turns_in_a_process_leave_room_for_its_other_events() {
+    async fn loop_on_a_process_does_not_starve_other_events() {
         let node = Node::builder().start().await.unwrap();
         let pid = node.spawn(Countdown(usize::MAX));
         let end = count_down(&pid);
-        // Without that room this would never be run.
+        // This would never run if the loop starved the mailbox.
         pid.tell(|countdown, _cx| countdown.0 = 10);
         assert_eq!(end.await, Ok("lift-off"));
         node.shutdown().await;

@@ -1,4 +1,4 @@
-//! What a promise and its futures share: one allocation.
+//! The state shared by a promise and its futures, in a single allocation.
 
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
 use std::sync::{Arc, Weak};
@@ -9,12 +9,12 @@ use parking_lot::{Mutex, MutexGuard};
 use super::discard::{Discard, Hook, RequestDiscard, Upstream};
 use super::{FutureError, FutureState, Outcome, nesting};
 
-/// The cell in which an outcome goes from a promise to a consumer.
+/// The cell that passes an outcome from a promise to its consumer.
 pub(super) struct Shared<T> {
     state: Mutex<State<T>>,
-    /// Whether there is an outcome, or was: to see that without the lock.
+    /// Whether the future has completed. Readable without the lock.
     ended: AtomicBool,
-    /// How many handles were given out: each has its number, under which it leaves its waker.
+    /// The number of future handles created so far. Each handle registers its waker under its own number.
     handles: AtomicU32,
 }
 
@@ -23,9 +23,9 @@ struct State<T> {
     discard: Discard,
 }
 
-/// Everything before [`Progress::Ended`] is pending.
+/// All variants before [`Progress::Ended`] are pending states.
 enum Progress<T> {
-    /// Nobody waits yet.
+    /// No consumer is registered yet.
     Awaited,
     Callback(Callback<T>),
     Task(Handle, Waker),
@@ -34,7 +34,7 @@ enum Progress<T> {
     Taken,
 }
 
-/// The number of a future among those of one promise.
+/// The number that distinguishes the futures of one promise.
 pub(super) type Handle = u32;
 
 type Consumer<T> = Box<dyn FnOnce(Outcome<T>) + Send>;
@@ -42,7 +42,7 @@ type Consumer<T> = Box<dyn FnOnce(Outcome<T>) + Send>;
 /// A consumer, boxed so that the code which calls it is compiled once for each `T` and not for each closure.
 struct Callback<T> {
     consumer: Consumer<T>,
-    /// [`call_nested`], which needs a bound on `T` that the producer's side does not have.
+    /// [`call_nested`], which needs a bound on `T` that the producer side does not have.
     caller: fn(Consumer<T>, Outcome<T>),
 }
 
@@ -56,8 +56,8 @@ fn call_nested<T: 'static>(consumer: Consumer<T>, outcome: Outcome<T>) {
     nesting::run(move || consumer(outcome));
 }
 
-/// Who waits where the futures of one promise are in several hands: one of them gets the outcome, the
-/// others hear that there is none for them.
+/// The consumers of a promise that has several futures. One receives the outcome, and the others see the
+/// future as abandoned.
 struct Consumers<T> {
     callbacks: Vec<Callback<T>>,
     tasks: Wakers,
@@ -89,7 +89,7 @@ impl<T: Send> RequestDiscard for Shared<T> {
 }
 
 impl<T> Consumers<T> {
-    /// Ends a future in several hands: a callback comes first.
+    /// Completes a future that has several consumers. A callback takes precedence over tasks.
     fn end(self, mut state: MutexGuard<'_, State<T>>, outcome: Outcome<T>) {
         let mut callbacks = self.callbacks.into_iter();
         match callbacks.next() {
@@ -114,7 +114,7 @@ impl<T> State<T> {
         !matches!(self.progress, Progress::Ended(_) | Progress::Taken)
     }
 
-    /// The outcome of a future that has ended. Whoever comes too late for it is told so.
+    /// Takes the outcome of a completed future. Later callers get `Abandoned`.
     fn take(&mut self) -> Option<Outcome<T>> {
         if self.is_pending() {
             return None;
@@ -125,7 +125,7 @@ impl<T> State<T> {
         }
     }
 
-    /// The consumers as a list, for one more of them.
+    /// Converts the consumers to a list so that another one can be added.
     fn several(&mut self) -> &mut Consumers<T> {
         if !matches!(self.progress, Progress::Several(_)) {
             let mut several = Box::new(Consumers { callbacks: Vec::new(), tasks: Wakers::default() });
@@ -166,16 +166,16 @@ impl<T> Shared<T> {
         }
     }
 
-    /// The number for one more handle; the first has 0.
+    /// Returns the number for a new handle. The first handle is 0.
     pub(super) fn next_handle(&self) -> Handle {
         self.handles.fetch_add(1, Ordering::Relaxed)
     }
 
-    /// Sets the outcome unless there is one. Callbacks run on this thread, outside the lock.
+    /// Sets the outcome unless it is already set. Callbacks run on this thread, outside the lock.
     pub(super) fn complete(&self, outcome: Outcome<T>) {
         let mut state = self.state.lock();
         if !state.is_pending() {
-            return drop(state); // Before the outcome, which is somebody else's code.
+            return drop(state); // Unlock before the outcome's destructor runs user code.
         }
         self.ended.store(true, Ordering::Release);
         let hooks = state.discard.take_hooks();
@@ -219,12 +219,12 @@ impl<T> Shared<T> {
         self.add_hook(Hook::Call(call));
     }
 
-    /// Passes discard requests on to `upstream`, too.
+    /// Also forwards discard requests to `upstream`.
     pub(super) fn follow(&self, upstream: Upstream) {
         self.add_hook(Hook::Upstream(upstream));
     }
 
-    /// Passes discard requests on to `upstream`, and to nothing else from now on.
+    /// Forwards discard requests to `upstream`, replacing any other hooks.
     pub(super) fn follow_only(&self, upstream: Upstream) {
         let mut state = self.state.lock();
         if matches!(state.discard, Discard::Requested) {
@@ -239,11 +239,11 @@ impl<T> Shared<T> {
     fn add_hook(&self, hook: Hook) {
         let mut state = self.state.lock();
         if !state.is_pending() {
-            return drop(state); // Before the hook.
+            return drop(state); // Unlock before dropping the hook.
         }
         let requested = matches!(state.discard, Discard::Requested);
         let rejected = state.discard.add(hook);
-        drop(state); // Before the hook.
+        drop(state); // Unlock before running or dropping the hook.
         if requested && let Some(hook) = rejected {
             hook.pull();
         }
@@ -254,7 +254,7 @@ impl<T> Shared<T> {
         state.is_pending() && matches!(state.discard, Discard::Requested)
     }
 
-    /// Whether somebody has left something to do when the outcome comes.
+    /// Returns `true` if a callback is registered for the outcome.
     pub(super) fn has_callback(&self) -> bool {
         match &self.state.lock().progress {
             Progress::Callback(_) => true,
@@ -263,13 +263,13 @@ impl<T> Shared<T> {
         }
     }
 
-    /// Takes the outcome, or leaves the waker of who holds `handle`, in place of its earlier one.
+    /// Takes the outcome, or registers `waker` for `handle`, replacing its previous waker.
     pub(super) fn take_or_wait(&self, handle: Handle, waker: &Waker) -> Poll<Outcome<T>> {
         let mut state = self.state.lock();
         if let Some(outcome) = state.take() {
             return Poll::Ready(outcome);
         }
-        // A waker is somebody else's code: the earlier one is dropped outside the lock.
+        // Dropping a waker runs user code, so the previous one is dropped outside the lock.
         let _earlier = match &mut state.progress {
             Progress::Awaited => {
                 state.progress = Progress::Task(handle, waker.clone());
@@ -286,7 +286,7 @@ impl<T> Shared<T> {
         self.ended.load(Ordering::Acquire)
     }
 
-    /// The outcome, if there is one. The last one to hold the cell needs no lock.
+    /// Takes the outcome, if any. The last owner of the cell skips the lock.
     pub(super) fn take(self: Arc<Self>) -> Option<Outcome<T>> {
         match Arc::try_unwrap(self) {
             Ok(shared) => shared.state.into_inner().take(),
@@ -311,8 +311,8 @@ fn replace_waker(earlier: &mut Waker, waker: &Waker) -> Option<Waker> {
 }
 
 impl<T: Send + 'static> Shared<T> {
-    /// Calls `consumer` with the outcome: now if there is one, else when it comes. `this` is `None` once the outcome
-    /// has been taken.
+    /// Calls `consumer` with the outcome, immediately or on completion. `this` is `None` once the outcome has
+    /// been taken.
     pub(super) fn on_any(this: Option<Arc<Self>>, consumer: Consumer<T>) {
         let this = match this {
             Some(this) if !this.has_ended() => this,

@@ -1,26 +1,26 @@
-//! How far a future is.
+//! The observable state of a future.
 
 use std::fmt;
 
-/// What a [`Future`](crate::Future) looks like from outside at one moment.
+/// A snapshot of the state of a [`Future`](crate::Future).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum FutureState {
-    /// The operation is under way.
+    /// The operation is in progress.
     Pending,
-    /// There is a value.
+    /// The operation produced a value.
     Ready,
     /// The operation failed.
     Failed,
-    /// The producer stopped because it was asked to.
+    /// The operation was canceled: the producer honored a discard request.
     Discarded,
-    /// The producer is gone without an answer.
+    /// The promise was dropped unfulfilled.
     Abandoned,
-    /// It had ended, and a consumer has the outcome.
+    /// The operation completed, and a consumer has taken the outcome.
     Taken,
 }
 
 impl FutureState {
-    /// Whether nothing will change any more but who has the outcome.
+    /// Returns `true` if the future has completed, that is, it is no longer pending.
     pub fn has_ended(self) -> bool {
         self != Self::Pending
     }

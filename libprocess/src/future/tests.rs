@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use super::*;
 
 #[tokio::test]
-async fn value_reaches_who_awaits() {
+async fn await_returns_the_value() {
     let promise = Promise::new();
     let future = promise.future();
     assert!(future.is_pending());
@@ -16,13 +16,13 @@ async fn value_reaches_who_awaits() {
 }
 
 #[tokio::test]
-async fn dropped_promise_abandons() {
+async fn dropped_promise_abandons_the_future() {
     let future = Promise::<()>::new().future();
     assert_eq!(future.await, Err(FutureError::Abandoned));
 }
 
 #[tokio::test]
-async fn producer_may_answer_in_spite_of_a_discard() {
+async fn producer_can_ignore_a_discard_request() {
     let promise = Promise::<u8>::new();
     let future = promise.future();
     future.discard();
@@ -31,7 +31,7 @@ async fn producer_may_answer_in_spite_of_a_discard() {
 }
 
 #[test]
-fn states_are_told_apart() {
+fn each_state_is_reported_distinctly() {
     fn check(end: impl FnOnce(Promise<u8>), text: &str) {
         let (promise, mut future) = Promise::pair();
         assert_eq!(format!("{promise:?} {future:?}"), "Promise(pending) Future(pending)");
@@ -48,7 +48,7 @@ fn states_are_told_apart() {
 }
 
 #[tokio::test]
-async fn of_two_consumers_one_gets_the_outcome_and_none_is_forgotten() {
+async fn one_of_two_consumers_gets_the_outcome_and_both_complete() {
     let promise = Promise::new();
     let tasks = [promise.future(), promise.future()].map(tokio::spawn);
     tokio::task::yield_now().await;
@@ -80,7 +80,7 @@ impl Wake for Count {
 }
 
 #[test]
-fn future_that_moves_from_task_to_task_wakes_the_last_one_and_keeps_no_other() {
+fn future_moved_between_tasks_keeps_only_the_last_waker() {
     let (promise, mut future) = Promise::<u8>::pair();
     let tasks: Vec<_> = (0..3).map(|_| Arc::new(Count(AtomicUsize::new(0)))).collect();
     for task in &tasks {
@@ -95,7 +95,7 @@ fn future_that_moves_from_task_to_task_wakes_the_last_one_and_keeps_no_other() {
 }
 
 #[test]
-fn callbacks_are_called_on_the_thread_that_ends_the_future() {
+fn callbacks_run_on_the_completing_thread() {
     let (promise, future) = Promise::pair();
     let (tx, rx) = std::sync::mpsc::channel();
     future.on_any(move |outcome| tx.send((outcome, std::thread::current().id())).unwrap());
@@ -106,13 +106,13 @@ fn callbacks_are_called_on_the_thread_that_ends_the_future() {
 }
 
 #[tokio::test]
-async fn failure_says_why() {
+async fn failure_displays_its_message() {
     let error = Future::<()>::failed("disk is full").await.unwrap_err();
     assert_eq!(error.to_string(), "disk is full");
 }
 
 #[test]
-fn outcome_crosses_threads_whatever_comes_first() {
+fn outcome_is_delivered_when_set_races_with_await() {
     for round in 0..2_000_u32 {
         let (promise, future) = Promise::pair();
         let setter = std::thread::spawn(move || promise.set(round));
@@ -122,7 +122,7 @@ fn outcome_crosses_threads_whatever_comes_first() {
 }
 
 #[test]
-fn discard_that_races_with_the_outcome_is_heard_once_or_not_at_all() {
+fn discard_racing_with_the_outcome_runs_the_hook_at_most_once() {
     for round in 0..2_000_u32 {
         let (promise, future) = Promise::pair();
         let heard = Arc::new(Count(AtomicUsize::new(0)));
@@ -191,7 +191,7 @@ impl Link {
         }
     }
 
-    /// What the link makes of an outcome.
+    /// Returns the expected output of this combinator for `outcome`.
     fn make(self, outcome: Outcome<u8>) -> Outcome<u8> {
         match (self, outcome) {
             (Self::Then, outcome) => outcome.map(|n| n.wrapping_add(1)),
@@ -218,9 +218,9 @@ fn link() -> impl Strategy<Value = Link> {
 }
 
 proptest! {
-    /// Whichever of the operations ends first, and whether that is before or after the chain is made.
+    /// Covers operations that complete in either order, before or after the chain is built.
     #[test]
-    fn chain_ends_as_its_links_say_in_whatever_order_the_operations_end(
+    fn chain_outcome_is_independent_of_completion_order(
         first in end(),
         links in prop::collection::vec(link(), 0..40),
         ended_before in any::<bool>(),

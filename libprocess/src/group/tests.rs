@@ -1,4 +1,4 @@
-//! Who is in a group, and for how long.
+//! Tests of group membership and dispatch.
 
 use super::*;
 use crate::{Clock, Time};
@@ -21,24 +21,24 @@ async fn paused_node() -> (Clock, Node) {
 }
 
 #[tokio::test]
-async fn members_that_end_leave_by_themselves() {
+async fn terminated_members_leave_automatically() {
     let (clock, node) = paused_node().await;
     let group = node.group("workers");
     let workers: Vec<_> = (0..3).map(|_| node.spawn(Worker::default())).collect();
     assert!(workers.iter().all(|worker| group.join(worker)));
-    assert!(!group.join(&workers[0]), "it is there already");
+    assert!(!group.join(&workers[0]), "it is already a member");
     workers[1].tell(|_worker, _cx| panic!("on purpose"));
     clock.settle().await;
     assert_eq!(group.members(), [workers[0].clone(), workers[2].clone()]);
     assert!(group.leave(&workers[0]));
     assert!(!group.leave(&workers[0]));
-    assert_eq!(workers[0].shared.hooks(), 0, "nothing is left of it there");
-    assert!(group.join(&workers[1]), "it has ended, so that it leaves at once");
+    assert_eq!(workers[0].shared.hooks(), 0, "leaving removes the exit hook");
+    assert!(group.join(&workers[1]), "a terminated process joins and leaves immediately");
     assert_eq!(group.members(), [workers[2].clone()]);
 }
 
 #[tokio::test]
-async fn one_member_after_the_other_has_its_turn() {
+async fn members_are_selected_round_robin() {
     let (_clock, node) = paused_node().await;
     let group = node.group("workers");
     assert!(!group.tell_one(|_worker, _cx| {}));
@@ -59,11 +59,15 @@ async fn one_member_after_the_other_has_its_turn() {
 }
 
 #[tokio::test]
-async fn group_is_there_while_it_has_members_and_no_longer() {
+async fn group_exists_only_while_it_has_members() {
     let (clock, node) = paused_node().await;
     let worker = node.spawn(Worker::default());
     node.group("workers").join(&worker);
-    assert_eq!(node.group("workers").members(), std::slice::from_ref(&worker), "nobody held the group");
+    assert_eq!(
+        node.group("workers").members(),
+        std::slice::from_ref(&worker),
+        "the group outlives its handles"
+    );
     assert_eq!(node.group::<Worker>("others").members(), []);
     assert_eq!(node.group::<Other>("workers").members(), []);
     assert_eq!(node.groups().0.lock().len(), 1);
@@ -73,10 +77,10 @@ async fn group_is_there_while_it_has_members_and_no_longer() {
 }
 
 #[tokio::test]
-async fn members_of_two_nodes_are_told_apart() {
+async fn members_on_different_nodes_are_distinct() {
     let ((clock, node), (other_clock, other)) = (paused_node().await, paused_node().await);
     let group = node.group("workers");
-    // What the nodes count goes on in step.
+    // Both nodes generate the same sequence of numbers.
     let pairs: Vec<_> =
         (0..10).map(|_| (node.spawn(Worker::default()), other.spawn(Worker::default()))).collect();
     for (one, another) in &pairs {

@@ -1,7 +1,8 @@
-//! The mailbox and the slot under all interleavings; `CONTRIBUTING.md` says how to run this.
+//! Loom models that check the mailbox and the slot under all interleavings. See `CONTRIBUTING.md` for how to
+//! run them.
 //!
-//! What the messages and the body hold is in cells of loom, which fail where one thread reads what another
-//! one wrote without having acquired it.
+//! The messages and the body keep their data in loom cells, which fail the test if a thread reads another
+//! thread's write without acquiring it.
 
 use loom::cell::UnsafeCell as Tracked;
 use loom::model::Builder;
@@ -9,7 +10,7 @@ use loom::thread;
 
 use super::*;
 
-/// A body: what it was sent, in order.
+/// An actor body that records the messages it receives, in order.
 struct Seen(Tracked<Vec<(usize, usize)>>);
 
 type Model = Arc<Cell<(), Seen>>;
@@ -28,15 +29,15 @@ fn idle() -> Model {
     cell
 }
 
-/// Sends something that was written before; runs the actor if that falls to this thread.
+/// Writes a value and sends it, then runs the actor if this thread receives the turn.
 fn send(cell: &Model, from: usize, number: usize) {
     let value = Tracked::new(0);
-    // SAFETY: only this thread has it.
+    // SAFETY: only this thread can access the value.
     value.with_mut(|value| unsafe { *value = number });
     let pushed = cell.push(move |seen: &mut Seen| {
-        // SAFETY: only this closure has it.
+        // SAFETY: only this closure can access the value.
         let number = value.with(|value| unsafe { *value });
-        // SAFETY: only who runs the actor has the body.
+        // SAFETY: only the thread running the actor can access the body.
         seen.0.with_mut(|seen| unsafe { (*seen).push((from, number)) });
     });
     if let Ok(Some(turn)) = pushed {
@@ -65,7 +66,7 @@ fn seen(cell: &Model) -> Vec<(usize, usize)> {
         let seen = seen.0.with_mut(|seen| unsafe { std::mem::take(&mut *seen) });
         sender.send(seen).unwrap();
     });
-    run(pushed.ok().flatten().expect("an actor that nobody runs is idle"));
+    run(pushed.ok().flatten().expect("the actor should be idle"));
     receiver.recv().unwrap()
 }
 
@@ -90,7 +91,7 @@ fn models_each_message_is_handled_once_and_each_sender_keeps_its_order() {
 }
 
 #[test]
-fn models_closed_mailbox_drops_or_refuses_each_message_once() {
+fn models_closed_mailbox_drops_or_rejects_each_message_once() {
     check(|| {
         let cell = idle();
         let held = Arc::new(());
@@ -106,7 +107,7 @@ fn models_closed_mailbox_drops_or_refuses_each_message_once() {
         };
         let (mut inbox, mut place) = turn.parts();
         inbox.next().unwrap().call(place.body().unwrap());
-        let dropped = turn.close(|_| panic!("nothing panics"));
+        let dropped = turn.close(|_| panic!("no destructor should panic"));
         assert!(dropped <= 2);
         drop(turn);
         sender.join().unwrap();
@@ -116,7 +117,7 @@ fn models_closed_mailbox_drops_or_refuses_each_message_once() {
 }
 
 #[test]
-fn models_value_in_a_slot_goes_to_one() {
+fn models_slot_value_is_taken_exactly_once() {
     check(|| {
         let (owner, thief) = slot::slot::<(Box<Tracked<usize>>, usize)>();
         let owning = thread::spawn(move || {
@@ -139,7 +140,7 @@ fn models_value_in_a_slot_goes_to_one() {
 }
 
 fn read(values: Vec<(Box<Tracked<usize>>, usize)>) -> Vec<usize> {
-    // SAFETY: the vector has the only handle on each.
+    // SAFETY: the vector is the sole owner of each cell.
     let value = |cell: &Tracked<usize>| cell.with(|value| unsafe { *value });
     values
         .iter()

@@ -1,20 +1,19 @@
-//! One message: a closure, stored in its node when it is small.
+//! Mailbox nodes. Each holds one closure, inline if it is small enough.
 
 use std::mem::{self, ManuallyDrop, MaybeUninit};
 use std::ptr::{self, NonNull};
 
 use super::slab;
 
-/// So many words of a closure fit into a node; a longer closure is boxed.
+/// The inline capacity of a node in words. Larger closures are boxed.
 const WORDS: usize = 6;
 
-/// A message and its place in the list of its mailbox; a line of the processor's cache.
+/// A message and its link in the mailbox's list, sized to one cache line.
 #[repr(C, align(64))]
 pub(super) struct Node<B> {
-    /// Owned by whoever pushes until the node is published, and by the owner of the mailbox from
-    /// then on.
+    /// Owned by the sender until the node is published, and by the mailbox's consumer afterward.
     pub(super) next: *mut Node<B>,
-    /// A constant.
+    /// A pointer to a static vtable.
     actions: *const Actions<B>,
     payload: MaybeUninit<[u64; WORDS]>,
 }
@@ -22,32 +21,32 @@ pub(super) struct Node<B> {
 const _: () = assert!(mem::size_of::<Node<()>>() == slab::NODE_BYTES);
 const _: () = assert!(mem::align_of::<Node<()>>() == slab::NODE_BYTES);
 
-/// What can be done with the payload of one type; both consume it, and free the node first if told
-/// so, for the messages that the payload sends.
+/// The vtable for one payload type. Both functions consume the payload. If `free` is set they free the node
+/// first, so that messages sent by the payload can reuse it.
 struct Actions<B> {
     call: unsafe fn(NonNull<Node<B>>, free: bool, &mut B),
     discard: unsafe fn(NonNull<Node<B>>, free: bool),
 }
 
 impl<B> Node<B> {
-    /// Whether a closure is stored in the node itself.
+    /// Returns `true` if a closure of type `F` can be stored inline.
     pub(super) const fn fits<F>() -> bool {
         mem::size_of::<F>() <= mem::size_of::<[u64; WORDS]>()
             && mem::align_of::<F>() <= mem::align_of::<u64>()
     }
 
-    /// A node that holds `f`, which must fit.
+    /// Allocates a node that holds `f`, which must fit inline.
     #[inline]
     pub(super) fn with<F: FnOnce(&mut B) + Send + 'static>(f: F) -> NonNull<Self>
     where
         B: 'static,
     {
-        // Folded away by the compiler.
-        assert!(Self::fits::<F>(), "a closure that does not fit is boxed by the caller");
+        // The compiler evaluates and removes this check.
+        assert!(Self::fits::<F>(), "the caller must box a closure that does not fit inline");
         let node = slab::take().cast::<Self>();
         let actions: &'static _ = const { &Actions::<B> { call: call::<B, F>, discard: discard::<B, F> } };
-        // SAFETY: `slab::take` gives memory of the size and alignment of a node (asserted above) that
-        // nobody else has, and `f` fits into the payload in size and alignment.
+        // SAFETY: `slab::take` returns exclusively owned memory with the size and alignment of a node
+        // (asserted above), and `f` fits the payload's size and alignment.
         unsafe {
             let node = node.as_ptr();
             (&raw mut (*node).next).write(ptr::null_mut());
@@ -57,26 +56,25 @@ impl<B> Node<B> {
         node
     }
 
-    /// Takes the closure out of a node that was not published, and frees the node.
+    /// Moves the closure out of an unpublished node and frees the node.
     ///
     /// # Safety
     ///
-    /// The node comes from [`Node::with`] of the same `F`, and nobody else has it.
+    /// The node must come from [`Node::with`] for the same `F`, and the caller must own it exclusively.
     pub(super) unsafe fn into_closure<F>(node: NonNull<Self>) -> F {
-        // SAFETY: as the caller says.
+        // SAFETY: guaranteed by the caller.
         unsafe { payload(node, true) }
     }
 }
 
-/// Moves the payload out, and frees the node if told so.
+/// Moves the payload out, and frees the node if `free` is set.
 ///
 /// # Safety
 ///
-/// The node holds a payload of type `F` that nobody takes twice, and is not used again when it is
-/// freed.
+/// The node must hold a payload of type `F` that is taken only once, and must not be used after it is freed.
 #[inline]
 unsafe fn payload<B, F>(node: NonNull<Node<B>>, free: bool) -> F {
-    // SAFETY: as the caller says.
+    // SAFETY: guaranteed by the caller.
     unsafe {
         let f = (&raw const (*node.as_ptr()).payload).cast::<F>().read();
         if free {
@@ -88,32 +86,33 @@ unsafe fn payload<B, F>(node: NonNull<Node<B>>, free: bool) -> F {
 
 /// # Safety
 ///
-/// As for [`payload`].
+/// See [`payload`].
 unsafe fn call<B, F: FnOnce(&mut B)>(node: NonNull<Node<B>>, free: bool, body: &mut B) {
-    // SAFETY: as the caller says.
+    // SAFETY: guaranteed by the caller.
     let f: F = unsafe { payload(node, free) };
     f(body);
 }
 
 /// # Safety
 ///
-/// As for [`payload`].
+/// See [`payload`].
 unsafe fn discard<B, F>(node: NonNull<Node<B>>, free: bool) {
-    // SAFETY: as the caller says.
+    // SAFETY: guaranteed by the caller.
     drop(unsafe { payload::<B, F>(node, free) });
 }
 
-/// A message that was taken out of its mailbox, to be called or dropped.
+/// A dequeued message, which is either called or dropped.
 pub(crate) struct Message<B> {
     node: NonNull<Node<B>>,
-    /// Not for the last one of a batch: the mailbox recognises by it what came later.
+    /// Whether to free the node. False for the last node of a batch, which marks where newer messages begin.
     free: bool,
 }
 
 impl<B> Message<B> {
     /// # Safety
     ///
-    /// The node holds a payload, which belongs to the caller, and so does the node if `free` is set.
+    /// The node must hold a payload that the caller owns. If `free` is set, the caller must also own the
+    /// node.
     #[inline]
     pub(super) unsafe fn new(node: NonNull<Node<B>>, free: bool) -> Self {
         Self { node, free }
@@ -123,14 +122,14 @@ impl<B> Message<B> {
     #[inline]
     pub(crate) fn call(self, body: &mut B) {
         let message = ManuallyDrop::new(self);
-        // SAFETY: `Message::new` was promised a payload, and this message is not used again.
+        // SAFETY: the caller of `Message::new` guaranteed a payload, and this message is not used again.
         unsafe { ((*(*message.node.as_ptr()).actions).call)(message.node, message.free, body) }
     }
 }
 
 impl<B> Drop for Message<B> {
     fn drop(&mut self) {
-        // SAFETY: as for `call`.
+        // SAFETY: as in `call`.
         unsafe { ((*(*self.node.as_ptr()).actions).discard)(self.node, self.free) }
     }
 }

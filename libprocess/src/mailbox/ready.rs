@@ -1,4 +1,4 @@
-//! Turns of actors of any type, and futures that can go on, for run queues.
+//! Type-erased run queue entries: runnable actors and futures.
 
 use std::mem::ManuallyDrop;
 use std::ptr::NonNull;
@@ -8,44 +8,44 @@ use async_task::Runnable;
 
 use super::{Cell, Turn};
 
-/// How an actor is run; what all its handles share implements it.
+/// The interface for running an actor, implemented by the state that its handles share.
 pub(crate) trait Drive<B>: Send + Sync + Sized + 'static {
-    /// Where it runs.
+    /// The runtime that the actor runs on.
     type Place: Host;
 
-    /// Has the actor handle what waits, up to a bound. A turn that comes back goes to the end of
-    /// the line.
+    /// Handles a limited number of queued messages. A returned turn goes to the back of the run queue.
     fn run(turn: Turn<Self, B>) -> Option<Turn<Self, B>>;
 
-    /// Ends an actor that is not to run any more.
+    /// Terminates an actor that will not be run again.
     fn end(turn: Turn<Self, B>);
 
-    /// Where it wants to run.
+    /// Returns the runtime that the actor belongs to.
     fn place(&self) -> &Arc<Self::Place>;
 }
 
-/// Where actors and futures run.
+/// A runtime that hosts actors and futures.
 pub(crate) trait Host: Send + Sync + Sized + 'static {
-    /// Polls a future of this place.
+    /// Polls a future that belongs to this runtime.
     fn poll(&self, future: Runnable<Arc<Self>>);
 }
 
-/// What a run queue holds: the turn of an actor whose type does not matter, or a future that can go on.
+/// A run queue entry: the type-erased turn of an actor, or a runnable future.
 ///
-/// Dropping it ends the actor, or the future.
+/// Dropping it terminates the actor or cancels the future.
 ///
-/// It is two plain words, which are passed in registers. An enum of the two is passed in memory, written by words and
-/// read in one piece, for which the processor waits.
+/// It consists of two plain words so that it is passed in registers. An enum would be passed in memory,
+/// written word by word and read as a whole, which stalls the CPU.
 pub(crate) struct Ready<L: Host> {
-    /// Owned, as the type for which `kind` was made.
+    /// An owning pointer to the type that `kind` was created for.
     at: NonNull<()>,
     kind: &'static Kind<L>,
 }
 
-// SAFETY: it is a turn whose body is `Send`, or a `Runnable` whose metadata is `Send` and `Sync`; both are.
+// SAFETY: this is either a turn whose body is `Send` or a `Runnable` whose metadata is `Send` and `Sync`.
+// Both are `Send`.
 unsafe impl<L: Host> Send for Ready<L> {}
 
-/// What can be done with the pointer of a [`Ready`]. The first two take over what it owns.
+/// The vtable of a [`Ready`]. `run` and `end` take ownership of the pointer.
 struct Kind<L: Host> {
     run: unsafe fn(NonNull<()>, &L) -> Option<Ready<L>>,
     end: unsafe fn(NonNull<()>),
@@ -55,9 +55,9 @@ struct Kind<L: Host> {
 
 /// # Safety
 ///
-/// `at` is what has become of a turn of these types, and is not used any more.
+/// `at` must have been created from a turn of these types, and must not be used afterward.
 unsafe fn turn<S, B>(at: NonNull<()>) -> Turn<S, B> {
-    // SAFETY: as the caller says.
+    // SAFETY: guaranteed by the caller.
     Turn(unsafe { Arc::from_raw(at.cast().as_ptr()) })
 }
 
@@ -66,16 +66,16 @@ impl<S: Drive<B>, B: Send + 'static> From<Turn<S, B>> for Ready<S::Place> {
     fn from(own: Turn<S, B>) -> Self {
         let kind = &const {
             Kind {
-                // SAFETY: the pointer is that from below, and is given up.
+                // SAFETY: this is the pointer created below, and the call consumes it.
                 run: |at, _| S::run(unsafe { turn(at) }).map(Self::from),
                 // SAFETY: as above.
                 end: |at| S::end(unsafe { turn(at) }),
-                // SAFETY: the pointer is that from below, which keeps the cell alive.
+                // SAFETY: this is the pointer created below, which keeps the cell alive.
                 place: |at| unsafe { at.cast::<Cell<S, B>>().as_ref() }.shared.place(),
                 is_actor: true,
             }
         };
-        // SAFETY: no `Arc` is at null.
+        // SAFETY: an `Arc` pointer is never null.
         let at = unsafe { NonNull::new_unchecked(Arc::into_raw(own.into_cell()).cast_mut()) };
         Self { at: at.cast(), kind }
     }
@@ -87,14 +87,14 @@ impl<L: Host> From<Runnable<Arc<L>>> for Ready<L> {
         let kind = &const {
             Kind {
                 run: |at, place: &L| {
-                    // SAFETY: the pointer is that from below, and is given up.
+                    // SAFETY: this is the pointer created below, and the call consumes it.
                     place.poll(unsafe { Runnable::from_raw(at) });
                     None
                 },
                 // SAFETY: as above.
                 end: |at| drop(unsafe { Runnable::<Arc<L>>::from_raw(at) }),
-                // SAFETY: the pointer is that from below, and stays the owner. The metadata is in the task, not in this
-                // handle on it.
+                // SAFETY: this is the pointer created below, and it retains ownership. The metadata lives in
+                // the task, not in this temporary handle.
                 place: |at| ManuallyDrop::new(unsafe { Runnable::<Arc<L>>::from_raw(at) }).metadata(),
                 is_actor: false,
             }
@@ -104,23 +104,24 @@ impl<L: Host> From<Runnable<Arc<L>>> for Ready<L> {
 }
 
 impl<L: Host> Ready<L> {
-    /// Has it run at its place; what comes back goes to the end of the line. The caller holds the place: all that runs
-    /// would else write to the one count of its handles.
+    /// Runs the entry. A returned entry goes to the back of the run queue. The caller supplies the runtime,
+    /// because cloning it for each run would contend on its reference count.
     #[inline]
     pub(crate) fn run(self, place: &L) -> Option<Self> {
         let ready = ManuallyDrop::new(self);
-        // SAFETY: the two belong together, and are not used any more.
+        // SAFETY: `kind` matches `at`, and neither is used afterward.
         unsafe { (ready.kind.run)(ready.at, place) }
     }
 
-    /// Where it wants to run.
+    /// Returns the runtime that the entry belongs to.
     #[inline]
     pub(crate) fn place(&self) -> &Arc<L> {
-        // SAFETY: the two belong together; the handle on the place lives as long as what this owns.
+        // SAFETY: `kind` matches `at`, and the runtime handle lives as long as the object that `at` owns.
         unsafe { &*(self.kind.place)(self.at) }
     }
 
-    /// What distinguishes an actor from all others while it lives: the address of its cell. None for a future.
+    /// Returns the address of the actor's cell, which is unique while the actor lives, or `None` for a
+    /// future.
     #[inline]
     pub(crate) fn actor(&self) -> Option<usize> {
         self.kind.is_actor.then(|| self.at.addr().get())
@@ -129,7 +130,7 @@ impl<L: Host> Ready<L> {
 
 impl<L: Host> Drop for Ready<L> {
     fn drop(&mut self) {
-        // SAFETY: as for `run`.
+        // SAFETY: as in `run`.
         unsafe { (self.kind.end)(self.at) }
     }
 }

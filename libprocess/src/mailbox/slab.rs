@@ -1,14 +1,15 @@
-//! Memory for nodes, in pages: nodes are taken from a page one after the other, and a page is used again when all
-//! of its nodes are free.
+//! A slab allocator for mailbox nodes. Nodes are allocated sequentially from a page, and a page is reused
+//! once all of its nodes are free.
 //!
-//! So the messages that wait for an actor lie in memory as they were sent, and the processor fetches them
-//! ahead, however long the program runs. Lists of single free nodes get out of order with time, and then each message
-//! of a long mailbox is a miss. The price is that a message which waits for long keeps its page.
+//! Queued messages are therefore laid out in send order, which the CPU can prefetch however long the program
+//! has run. A free list of individual nodes would fragment over time, making every message of a long mailbox
+//! a cache miss. The tradeoff is that a message that stays queued pins its whole page.
 //!
-//! Each thread has a page that it takes nodes from, and a few free ones. Behind them is a depot, so that nodes which one
-//! thread takes and another one frees find their way back at the price of one lock for many messages. The depot keeps the
-//! pages of the blocks that came first, and few others: the rest go home to their block, which is freed once all its pages
-//! are back. (To keep any pages up to a number would keep a block for each.)
+//! Each thread has a current page and a few free pages, backed by a global depot. Nodes allocated on one
+//! thread and freed on another return through the depot, at the cost of one lock per many messages. The depot
+//! retains the pages of the earliest blocks and only a few others. The rest are returned to their block,
+//! which is freed once all of its pages are back. (Retaining arbitrary pages up to a limit could pin one
+//! block per page.)
 
 #[cfg(not(libprocess_loom))]
 pub(super) use cached::{give_back, take};
@@ -29,10 +30,10 @@ mod cached {
     use super::NODE_BYTES;
     use crate::mailbox::will_write;
 
-    /// So many nodes are on their way into the cache before they are taken.
+    /// The prefetch distance in nodes.
     const FETCHED_AHEAD: u32 = 6;
     const PAGE_BYTES: usize = 4 << 10;
-    /// The first place of a page is its header.
+    /// The number of nodes per page. The first slot holds the page header.
     const PAGE_NODES: u32 = (PAGE_BYTES / NODE_BYTES) as u32 - 1;
     const BLOCK_PAGES: u32 = 16;
     const BLOCK_BYTES: usize = BLOCK_PAGES as usize * PAGE_BYTES;
@@ -40,60 +41,65 @@ mod cached {
         Ok(layout) => layout,
         Err(_) => panic!("the layout of a block is valid"),
     };
-    /// So many free pages stay with a thread.
+    /// The maximum number of free pages cached per thread.
     const KEPT_PAGES: usize = 8;
-    /// So many blocks are never freed: 64 MiB.
+    /// The number of blocks that are never freed (64 MiB).
     const LASTING_BLOCKS: usize = 1 << 10;
-    /// A depot that has fewer pages keeps those of other blocks, too: 16 MiB, if each is of another one.
+    /// Below this size, the depot also retains pages of other blocks. That pins at most 16 MiB, if each page
+    /// is from a different block.
     const DEPOT_PAGES_MIN: usize = 256;
-    /// Of so many pages a thread counts what it frees before it tells the page: several threads send to one actor.
+    /// The number of pages for which a thread batches its frees. Several are needed because several threads
+    /// may send to one actor.
     const TALLIES: usize = 8;
-    /// A mailbox keeps a count where addresses have no bits.
+    /// The number of usable address bits. The mailbox stores a counter in the rest.
     const ADDRESS_BITS: u32 = 48;
 
     struct Header {
-        /// How many nodes of the page were taken and are free again, as far as it was told.
+        /// The number of this page's nodes that have been freed, excluding unflushed tallies.
         free: AtomicU32,
-        /// In the first page of a block: how many of its pages have come home. One that has is not used again.
+        /// In a block's first page, the number of pages returned to the block. A returned page is never
+        /// reused.
         home: AtomicU32,
-        /// Whether its block is never freed. Written once, before anybody has the page.
+        /// Whether the block is never freed. Written once, before the page is shared.
         lasts: bool,
     }
 
-    /// A page whose nodes are all free, or one that is not known to be used.
+    /// A pointer to a page, which is either entirely free or not known to be in use.
     type Page = NonNull<Header>;
 
     #[inline]
     fn page_of(node: NonNull<u8>) -> Page {
-        // No page is at address 0, since a node comes after its header.
+        // The page address is never 0, since a node always follows its page's header.
         let begin =
             |address: NonZero<usize>| NonZero::new(address.get() & !(PAGE_BYTES - 1)).unwrap_or(address);
         node.map_addr(begin).cast()
     }
 
-    /// Says that so many more nodes of a page are free, and whether that is all of them.
+    /// Adds `nodes` to a page's free count. Returns `true` if the whole page is now free.
     ///
     /// # Safety
     ///
-    /// They are nodes of the page, and are not used any more.
+    /// That many nodes of the page must have been freed and must not be used again.
     unsafe fn add_free(page: Page, nodes: u32) -> bool {
-        // SAFETY: a page lives as long as some of its nodes are not free. Release hands what was done with them to
-        // who finds the page free, and acquire is the other end of that.
+        // SAFETY: a page stays allocated while any of its nodes is not counted as free. Release/acquire makes
+        // all accesses to the nodes visible to the thread that finds the page free.
         nodes == PAGE_NODES
             || unsafe { page.as_ref() }.free.fetch_add(nodes, Ordering::AcqRel) + nodes == PAGE_NODES
     }
 
-    /// Gives a page back to its block.
+    /// Returns a page to its block, and frees the block if that was the last page.
     fn go_home(page: Page) {
         let block = page.as_ptr().map_addr(|address| address & !(BLOCK_BYTES - 1));
-        // SAFETY: a block begins with a page, and lives until all its pages are home; this one is not yet.
+        // SAFETY: a block starts with a page header and stays allocated until all of its pages are returned,
+        // and this page has not been returned yet.
         if unsafe { (*block).home.fetch_add(1, Ordering::AcqRel) } + 1 == BLOCK_PAGES {
-            // SAFETY: it was allocated with this layout, and who comes home last frees it.
+            // SAFETY: the block was allocated with this layout, and only the thread that returns the last
+            // page frees it.
             unsafe { dealloc(block.cast(), BLOCK_LAYOUT) };
         }
     }
 
-    /// The part of a page that was not taken yet.
+    /// The unallocated remainder of a page.
     struct Rest {
         next: *mut u8,
         nodes: u32,
@@ -102,9 +108,10 @@ mod cached {
     impl Rest {
         const NONE: Self = Self { next: ptr::null_mut(), nodes: 0 };
 
-        /// Goes on with a free page: gives its first node.
+        /// Switches to a free page and returns its first node.
         fn refill(&mut self, page: Page) -> NonNull<u8> {
-            // SAFETY: the page is free, so that it is ours with all its nodes; it is larger than two of them.
+            // SAFETY: the page is free, so this thread owns it and all of its nodes. It is larger than two
+            // nodes.
             unsafe {
                 (*page.as_ptr()).free = AtomicU32::new(0);
                 let first = page.cast::<u8>().add(NODE_BYTES);
@@ -115,7 +122,7 @@ mod cached {
             }
         }
 
-        /// Upwards, as the processor fetches ahead.
+        /// Allocates in ascending address order, which suits the hardware prefetcher.
         #[inline]
         fn take(&mut self) -> Option<NonNull<u8>> {
             self.nodes = self.nodes.checked_sub(1)?;
@@ -128,16 +135,16 @@ mod cached {
         }
     }
 
-    /// Free pages that no thread has.
+    /// The global pool of free pages.
     struct Depot {
         pages: Vec<Page>,
-        /// How many more blocks are to last.
+        /// The number of further blocks to mark as permanent.
         lasting: usize,
-        /// For threads whose cache is gone.
+        /// The current page for threads whose cache has been destroyed.
         rest: Rest,
     }
 
-    // SAFETY: all of it is free memory that belongs to the depot.
+    // SAFETY: the pointers refer to free memory that the depot owns.
     unsafe impl Send for Depot {}
 
     static DEPOT: Mutex<Depot> =
@@ -148,18 +155,19 @@ mod cached {
             if let Some(page) = self.pages.pop() {
                 return page;
             }
-            // SAFETY: the layout is not empty.
+            // SAFETY: the layout has a nonzero size.
             let Some(block) = NonNull::new(unsafe { alloc(BLOCK_LAYOUT) }) else {
                 handle_alloc_error(BLOCK_LAYOUT)
             };
             assert!(
                 (block.addr().get() + BLOCK_BYTES - 1) >> ADDRESS_BITS == 0,
-                "memory above 2^{ADDRESS_BITS}"
+                "the allocator returned an address above 2^{ADDRESS_BITS}"
             );
             let lasts = self.lasting > 0;
             self.lasting -= usize::from(lasts);
             for page in (0..BLOCK_PAGES as usize).rev() {
-                // SAFETY: the page lies in the block, which is new, and is aligned and larger than the header.
+                // SAFETY: the page lies within the newly allocated block, is aligned, and is larger than the
+                // header.
                 let page = unsafe { block.add(page * PAGE_BYTES).cast::<Header>() };
                 // SAFETY: as above.
                 unsafe { page.write(Header { free: AtomicU32::new(0), home: AtomicU32::new(0), lasts }) };
@@ -179,13 +187,13 @@ mod cached {
         }
 
         fn keep(&mut self, page: Page) {
-            // SAFETY: a page lives until it has gone home.
+            // SAFETY: a page stays allocated until it is returned to its block.
             let lasts = unsafe { page.as_ref() }.lasts;
             if lasts || self.pages.len() < DEPOT_PAGES_MIN { self.pages.push(page) } else { go_home(page) }
         }
     }
 
-    /// How many nodes of a page a thread has freed and not told the page.
+    /// The number of a page's nodes that a thread has freed but not yet added to the page's count.
     #[derive(Clone, Copy)]
     struct Tally {
         page: Option<Page>,
@@ -195,14 +203,14 @@ mod cached {
     impl Tally {
         const NONE: Self = Self { page: None, nodes: 0 };
 
-        /// Tells the page; gives it back if it is free.
+        /// Adds the tally to the page's count. Returns the page if it is now entirely free.
         fn tell(self) -> Option<Page> {
-            // SAFETY: so many nodes of the page were given back to this thread.
+            // SAFETY: this thread freed that many nodes of the page.
             self.page.filter(|page| unsafe { add_free(*page, self.nodes) })
         }
     }
 
-    /// What one thread has.
+    /// The per-thread cache.
     struct Cache {
         rest: Rest,
         tallies: [Tally; TALLIES],
@@ -228,7 +236,7 @@ mod cached {
             self.settle(before);
         }
 
-        /// Tells a page what was freed of it, and keeps it if that is all.
+        /// Flushes a tally, and caches the page if it is now entirely free.
         #[cold]
         fn settle(&mut self, tally: Tally) {
             let Some(page) = tally.tell() else { return };
@@ -241,7 +249,7 @@ mod cached {
     }
 
     impl Drop for Cache {
-        /// A thread that ends leaves what it has to the others.
+        /// Returns an exiting thread's pages to the depot.
         fn drop(&mut self) {
             let mut free: Vec<_> = self.tallies.iter().filter_map(|tally| tally.tell()).collect();
             free.append(&mut self.kept);
@@ -258,16 +266,16 @@ mod cached {
             const { UnsafeCell::new(Cache { rest: Rest::NONE, tallies: [Tally::NONE; TALLIES], kept: Vec::new() }) };
     }
 
-    /// Memory for one node.
+    /// Allocates memory for one node.
     #[inline]
     pub(in super::super) fn take() -> NonNull<u8> {
         let taken = CACHE.try_with(|cache| {
-            // SAFETY: the cell is only reached here and in `give_back`, by its own thread, and
-            // nothing that runs meanwhile calls either of them.
+            // SAFETY: only the owning thread accesses the cell, here and in `give_back`, and neither is
+            // reentered.
             let cache = unsafe { &mut *cache.get() };
             cache.rest.take().unwrap_or_else(|| cache.refill())
         });
-        // The thread is ending, and its cache is gone.
+        // The fallback is for an exiting thread whose cache has been destroyed.
         taken.unwrap_or_else(|_| take_from_depot())
     }
 
@@ -276,11 +284,11 @@ mod cached {
         DEPOT.lock().take()
     }
 
-    /// Takes memory back that came from [`take`].
+    /// Frees memory allocated by [`take`].
     ///
     /// # Safety
     ///
-    /// It comes from `take`, and is not used any more.
+    /// `node` must come from `take` and must not be used afterward.
     #[inline]
     pub(in super::super) unsafe fn give_back(node: NonNull<u8>) {
         let kept = CACHE.try_with(|cache| {
@@ -312,13 +320,13 @@ mod cached {
         fn give_many_back(taken: impl IntoIterator<Item = usize>) {
             for address in taken {
                 let node = NonNull::new(ptr::with_exposed_provenance_mut(address)).unwrap();
-                // SAFETY: it was taken, and handed over.
+                // SAFETY: the node came from `take`, and the caller transferred ownership.
                 unsafe { give_back(node) };
             }
         }
 
         #[test]
-        fn nodes_that_other_threads_free_are_used_again_in_order() {
+        fn nodes_freed_by_other_threads_are_reused_sequentially() {
             let mut known = HashSet::new();
             let mut fewest_new = usize::MAX;
             for _ in 0..20 {
@@ -326,7 +334,10 @@ mod cached {
                 assert!(taken.iter().all(|address| address.is_multiple_of(NODE_BYTES)));
                 assert_eq!(taken.iter().collect::<HashSet<_>>().len(), taken.len());
                 let follow = taken.windows(2).filter(|pair| pair[1] == pair[0] + NODE_BYTES).count();
-                assert!(follow > taken.len() * 9 / 10, "{follow} are where the processor expects them");
+                assert!(
+                    follow > taken.len() * 9 / 10,
+                    "only {follow} nodes are adjacent to their predecessor"
+                );
                 let new = taken.iter().filter(|address| known.insert(**address)).count();
                 fewest_new = fewest_new.min(new);
                 let (even, odd): (Vec<_>, Vec<_>) =
@@ -334,12 +345,12 @@ mod cached {
                 let freeing = [even, odd].map(|part| std::thread::spawn(move || give_many_back(part)));
                 freeing.into_iter().for_each(|thread| thread.join().unwrap());
             }
-            // Other tests take nodes, too, but not in every round.
-            assert!(fewest_new < 10_000, "{fewest_new} nodes and more are new in each round");
+            // Concurrent tests also allocate nodes, but not in every round.
+            assert!(fewest_new < 10_000, "every round allocated at least {fewest_new} new nodes");
         }
 
         #[test]
-        fn few_blocks_stay_after_a_burst_in_whatever_order_its_pages_are_freed() {
+        fn few_blocks_are_retained_after_a_burst_in_any_free_order() {
             let mut depot = Depot { pages: Vec::new(), lasting: 10, rest: Rest::NONE };
             let mut pages: Vec<_> = (0..1000 * BLOCK_PAGES).map(|_| depot.page()).collect();
             pages.sort_by_key(|page| page.addr().get() % BLOCK_BYTES);
@@ -350,17 +361,17 @@ mod cached {
         }
 
         #[test]
-        fn block_whose_pages_are_all_home_is_freed() {
+        fn block_is_freed_when_all_its_pages_are_returned() {
             let mut depot = Depot { pages: Vec::new(), lasting: 0, rest: Rest::NONE };
             let pages: Vec<_> = (0..BLOCK_PAGES).map(|_| depot.page()).collect();
             assert!(depot.pages.is_empty());
-            // A leak checker sees it otherwise.
+            // A leak checker reports the block if this does not free it.
             pages.into_iter().for_each(go_home);
         }
     }
 }
 
-/// Without a cache, so that loom sees what is freed and used again.
+/// An allocator without caching, so that loom observes every free and reuse.
 #[cfg(libprocess_loom)]
 mod plain {
     use std::alloc::{Layout, alloc, dealloc};
@@ -372,15 +383,15 @@ mod plain {
     };
 
     pub(in super::super) fn take() -> NonNull<u8> {
-        // SAFETY: the layout is not empty.
-        NonNull::new(unsafe { alloc(LAYOUT) }).expect("memory for a model")
+        // SAFETY: the layout has a nonzero size.
+        NonNull::new(unsafe { alloc(LAYOUT) }).expect("failed to allocate a node")
     }
 
     /// # Safety
     ///
-    /// The memory comes from `take`, and is not used any more.
+    /// The memory must come from `take` and must not be used afterward.
     pub(in super::super) unsafe fn give_back(place: NonNull<u8>) {
-        // SAFETY: as the caller says.
+        // SAFETY: guaranteed by the caller.
         unsafe { dealloc(place.as_ptr(), LAYOUT) };
     }
 }

@@ -1,4 +1,4 @@
-//! A place for one value, which its owner fills and anybody may empty.
+//! A single-value slot that only its owner can fill and that other threads can steal from.
 
 use std::marker::PhantomData;
 use std::mem::MaybeUninit;
@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use super::sync::{AtomicU8, Ordering, UnsafeCell};
 
-/// Nothing is there; the owner may write.
+/// The slot is empty, and the owner may write to it.
 const EMPTY: u8 = 0;
-/// A value is there; who changes this to something else has it.
+/// The slot holds a value. The thread that changes this state takes ownership of the value.
 const FULL: u8 = 1;
-/// A thief is reading the value.
+/// A stealer is reading the value.
 const LEAVING: u8 = 2;
 
 struct Slot<T> {
@@ -18,8 +18,8 @@ struct Slot<T> {
     value: UnsafeCell<MaybeUninit<T>>,
 }
 
-// SAFETY: the value goes from one thread to another, and only one reaches it at a time: the owner while
-// the state is EMPTY, and who took it out of FULL.
+// SAFETY: the value moves between threads, and only one thread accesses it at a time: the owner while the
+// state is EMPTY, or the thread that changed the state from FULL.
 unsafe impl<T: Send> Sync for Slot<T> {}
 // SAFETY: as above.
 unsafe impl<T: Send> Send for Slot<T> {}
@@ -27,25 +27,26 @@ unsafe impl<T: Send> Send for Slot<T> {}
 impl<T> Drop for Slot<T> {
     fn drop(&mut self) {
         if self.state.load(Ordering::Acquire) == FULL {
-            // SAFETY: nobody else has the slot any more, and FULL says that there is a value.
+            // SAFETY: access is exclusive during drop, and FULL means that the value is initialized.
             self.value.with_mut(|value| unsafe { (*value).assume_init_drop() });
         }
     }
 }
 
-/// The owner's side: it stays on one thread.
+/// The owner's handle, used by one thread at a time.
 pub(crate) struct Owner<T> {
     slot: Arc<Slot<T>>,
     _one_thread: PhantomData<*const ()>,
 }
 
-// SAFETY: it may move to another thread; since it is not `Sync` or `Clone`, one thread has it at a time.
+// SAFETY: it may move between threads, but it is neither `Sync` nor `Clone`, so only one thread uses it at a
+// time.
 unsafe impl<T: Send> Send for Owner<T> {}
 
-/// The side of those who may take the value away.
+/// The handle that other threads use to steal the value.
 pub(crate) struct Thief<T>(Arc<Slot<T>>);
 
-/// Makes an empty slot.
+/// Creates an empty slot.
 pub(crate) fn slot<T: Send>() -> (Owner<T>, Thief<T>) {
     let slot = Slot { state: AtomicU8::new(EMPTY), value: UnsafeCell::new(MaybeUninit::uninit()) };
     let slot = Arc::new(slot);
@@ -53,39 +54,39 @@ pub(crate) fn slot<T: Send>() -> (Owner<T>, Thief<T>) {
 }
 
 impl<T> Owner<T> {
-    /// Puts a value into an empty slot, or gives it back.
+    /// Stores a value, or returns it if the slot is not empty.
     #[inline]
     pub(crate) fn put(&self, value: T) -> Result<(), T> {
-        // Acquire: a thief has read the value before it said so.
+        // Acquire pairs with the release in `steal`, which has finished reading the previous value.
         if self.slot.state.load(Ordering::Acquire) != EMPTY {
             return Err(value);
         }
-        // SAFETY: only the owner, which is on one thread, leads out of EMPTY, so that nobody else
-        // reaches the value; and there is none that would be lost.
+        // SAFETY: only the owner, on a single thread, changes the state from EMPTY, so access is exclusive.
+        // There is no previous value to leak.
         self.slot.value.with_mut(|place| unsafe { (*place).write(value) });
         self.slot.state.store(FULL, Ordering::Release);
         Ok(())
     }
 
-    /// Takes the value, if it is still there.
+    /// Takes the value, unless the slot is empty or the value was stolen.
     #[inline]
     pub(crate) fn take(&self) -> Option<T> {
         if self.slot.state.load(Ordering::Relaxed) != FULL {
             return None;
         }
         self.slot.state.compare_exchange(FULL, EMPTY, Ordering::Acquire, Ordering::Relaxed).ok()?;
-        // SAFETY: FULL said that there is a value, which is ours with the exchange; only the owner itself,
-        // which is here, could write another one.
+        // SAFETY: FULL meant that the value is initialized, and the exchange transferred ownership of it.
+        // Only the owner, which is this thread, could write another one.
         Some(self.slot.value.with_mut(|place| unsafe { (*place).assume_init_read() }))
     }
 }
 
 impl<T> Thief<T> {
-    /// Takes the value away from the owner, if it is still there.
+    /// Steals the value, if there is one.
     pub(crate) fn steal(&self) -> Option<T> {
         self.0.state.compare_exchange(FULL, LEAVING, Ordering::Acquire, Ordering::Relaxed).ok()?;
-        // SAFETY: FULL said that there is a value, which is ours with the exchange; until LEAVING is over
-        // nobody writes.
+        // SAFETY: FULL meant that the value is initialized, and the exchange transferred ownership of it.
+        // Nothing writes to the slot while the state is LEAVING.
         let value = self.0.value.with_mut(|place| unsafe { (*place).assume_init_read() });
         self.0.state.store(EMPTY, Ordering::Release);
         Some(value)

@@ -1,8 +1,9 @@
-//! The memory of actors that have ended, for those that start.
+//! A pool that recycles the allocations of terminated actors.
 //!
-//! Mostly one thread starts an actor and another one ends it, for which an allocator takes a lock; and after many have
-//! ended it gives their pages back to the kernel, which hands them out again one by one. Together that was a quarter of
-//! what the life of an actor cost. So each thread collects cells by their size, and they go from one to the other in batches.
+//! An actor is usually spawned on one thread and freed on another, which makes the allocator take a lock.
+//! After many actors terminate, the allocator also returns their pages to the kernel, which later faults them
+//! in again one by one. Without the pool, these costs are a quarter of an actor's total lifecycle cost. Each
+//! thread therefore collects cells by size, and cells move between threads in batches.
 
 use std::cell::RefCell;
 use std::mem::MaybeUninit;
@@ -16,27 +17,27 @@ use super::slab::NODE_BYTES;
 use super::will_write;
 
 const WORD_BYTES: usize = size_of::<usize>();
-/// Cells of fewer words than this are kept.
+/// Only cells smaller than this many words are pooled.
 const SIZES: usize = 64;
 const BATCH_CELLS: usize = 128;
-/// So much waits for all threads together; what comes then is freed.
+/// The capacity of the global depot. Further batches are freed.
 const DEPOT_BYTES_MAX: usize = 16 << 20;
-/// The cell that is taken so much later is fetched already.
+/// The prefetch distance in cells.
 const AHEAD_CELLS: usize = 4;
 
 /// Empty cells of one size.
 struct Batch {
-    /// Each is an `Arc` as a pointer, of which there is no other handle, and whose value was dropped.
+    /// Raw pointers to uniquely owned `Arc` allocations whose values have been dropped.
     cells: Vec<NonNull<()>>,
     free: unsafe fn(NonNull<()>),
 }
 
-// SAFETY: it is memory that nobody else has, with nothing in it.
+// SAFETY: a batch exclusively owns its memory, which holds no values.
 unsafe impl Send for Batch {}
 
 impl Drop for Batch {
     fn drop(&mut self) {
-        // SAFETY: the function was made for this size, and the cells are not used any more.
+        // SAFETY: `free` was created for this cell size, and the cells are not used afterward.
         self.cells.drain(..).for_each(|cell| unsafe { (self.free)(cell) });
     }
 }
@@ -45,38 +46,40 @@ thread_local! {
     static OWN: RefCell<[Option<Batch>; SIZES]> = const { RefCell::new([const { None }; SIZES]) };
 }
 
-/// Full batches by size; how many there are of each, to know without the lock; and their bytes.
+/// Full batches by cell size. `BATCHES` mirrors their counts for lock-free reads, and `BYTES` is their total
+/// size.
 static DEPOT: Mutex<[Vec<Batch>; SIZES]> = Mutex::new([const { Vec::new() }; SIZES]);
 static BATCHES: [AtomicUsize; SIZES] = [const { AtomicUsize::new(0) }; SIZES];
 static BYTES: AtomicUsize = AtomicUsize::new(0);
 
-/// Its words, if its memory can be that of any other type with as many.
+/// Returns the size of `T` in words, if its allocation is interchangeable with others of that size.
 const fn size<T>() -> Option<usize> {
     let words = size_of::<T>() / WORD_BYTES;
     if align_of::<T>() == WORD_BYTES && words < SIZES { Some(words) } else { None }
 }
 
-/// Like `Arc::new`.
-#[inline(always)] // Else the value is put together on the stack, and copied.
+/// Like `Arc::new`, but reuses a pooled allocation if possible.
+#[inline(always)] // Otherwise the value is built on the stack and copied.
 pub(super) fn make<T>(value: T) -> Arc<T> {
     let cell = match const { size::<T>() }.and_then(take) {
         Some(cell) => cell.cast::<T>().as_ptr(),
         None => Arc::into_raw(Arc::<T>::new_uninit()).cast::<T>().cast_mut(),
     };
-    // SAFETY: either way it is the only handle on an `Arc` with the size and the alignment of `T`, and without a value.
+    // SAFETY: in both cases this is a uniquely owned, uninitialized `Arc` with the size and alignment of `T`.
     unsafe {
         cell.write(value);
         Arc::from_raw(cell)
     }
 }
 
-/// Like `drop`; the memory is kept if this is the last handle.
+/// Drops `handle`, and pools its allocation if it was the last reference.
 pub(crate) fn give_back<T>(mut handle: Arc<T>) {
     let Some(size) = const { size::<T>() }.filter(|_| Arc::get_mut(&mut handle).is_some()) else { return };
     let Some(cell) = NonNull::new(Arc::into_raw(handle).cast_mut()) else { return };
-    // SAFETY: nobody else has the value, which is not used any more. After a panic in there the memory is lost.
+    // SAFETY: the value is uniquely owned and is not used afterward. If its destructor panics, the memory
+    // leaks.
     unsafe { ptr::drop_in_place(cell.as_ptr()) };
-    // SAFETY: as `Batch::cells` says; what may be uninitialized is not dropped.
+    // SAFETY: see `Batch::cells`. `MaybeUninit` prevents the value from being dropped again.
     let free = |cell: NonNull<()>| drop(unsafe { Arc::from_raw(cell.cast::<MaybeUninit<T>>().as_ptr()) });
     let kept = OWN.try_with(|own| {
         let own = &mut own.borrow_mut()[size];
@@ -88,7 +91,7 @@ pub(crate) fn give_back<T>(mut handle: Arc<T>) {
             .push(cell.cast());
     });
     if kept.is_err() {
-        free(cell.cast()); // The thread ends.
+        free(cell.cast()); // The thread is exiting.
     }
 }
 
@@ -100,7 +103,7 @@ fn take(size: usize) -> Option<NonNull<()>> {
         }
         let cells = &mut own.as_mut()?.cells;
         if let Some(ahead) = cells.iter().nth_back(AHEAD_CELLS) {
-            // The counts of its handles are before it.
+            // The reference counts precede the value.
             let begin = ahead.addr().get() - 2 * WORD_BYTES;
             (0..3).for_each(|line| will_write(begin + line * NODE_BYTES));
         }
@@ -139,10 +142,10 @@ fn withdraw(size: usize) -> Option<Batch> {
 mod tests {
     use super::*;
 
-    // Each test has a size that no actor of another one has.
+    // Each test uses a cell size that no actor in another test has.
 
     #[test]
-    fn memory_of_the_last_handle_serves_another_type_of_its_size() {
+    fn freed_cell_is_reused_for_another_type_of_the_same_size() {
         let held = Arc::new(());
         let first = make((Arc::clone(&held), 1_usize));
         let (at, second) = (Arc::as_ptr(&first).addr(), Arc::clone(&first));
@@ -157,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn what_one_thread_gives_back_another_takes_up_to_a_bound() {
+    fn cells_move_between_threads_up_to_the_depot_capacity() {
         const WORDS: usize = SIZES - 1;
         let most = DEPOT_BYTES_MAX / batch_bytes(WORDS) + 1;
         let cells: Vec<_> = (0..2 * most * BATCH_CELLS).map(|number| make([number; WORDS])).collect();

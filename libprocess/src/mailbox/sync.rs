@@ -1,4 +1,4 @@
-//! Atomics and cells, which the models replace by those of loom.
+//! Atomics and cells, replaced by loom's versions in the models.
 
 #[cfg(not(libprocess_loom))]
 pub(super) use std::sync::atomic::{AtomicBool, AtomicPtr, AtomicU8, AtomicU32, AtomicU64, Ordering};
@@ -6,7 +6,7 @@ pub(super) use std::sync::atomic::{AtomicBool, AtomicPtr, AtomicU8, AtomicU32, A
 #[cfg(libprocess_loom)]
 pub(super) use loom::sync::atomic::{AtomicBool, AtomicPtr, AtomicU8, AtomicU32, AtomicU64, Ordering};
 
-/// A cell whose users keep each other out; loom checks that they do.
+/// A cell whose users guarantee mutual exclusion. Loom's version verifies that.
 #[derive(Debug)]
 #[cfg(not(libprocess_loom))]
 pub(super) struct UnsafeCell<T>(std::cell::UnsafeCell<T>);

@@ -1,4 +1,4 @@
-//! What a mailbox promises, on one thread and on several; see `models.rs` for all interleavings.
+//! Single-threaded and multithreaded mailbox tests. See `models.rs` for the exhaustive loom models.
 
 use std::sync::mpsc;
 
@@ -6,7 +6,7 @@ use super::*;
 
 type Seen = Vec<(u64, u64)>;
 
-/// An actor that is idle.
+/// Returns an idle actor.
 fn idle() -> Arc<Cell<(), Seen>> {
     let mut turn = Cell::with_turn(());
     turn.embody(|_| Seen::new());
@@ -15,7 +15,7 @@ fn idle() -> Arc<Cell<(), Seen>> {
     cell
 }
 
-/// Runs the actor until it rests.
+/// Runs the actor until it is idle.
 fn run(mut turn: Turn<(), Seen>) {
     loop {
         let (mut inbox, mut place) = turn.parts();
@@ -30,7 +30,7 @@ fn run(mut turn: Turn<(), Seen>) {
     }
 }
 
-/// What the actor has seen; it must be idle.
+/// Returns the messages that the actor has received. The actor must be idle.
 fn seen(cell: &Cell<(), Seen>) -> Seen {
     let (sender, receiver) = mpsc::channel();
     let turn = cell.push(move |seen: &mut Seen| sender.send(std::mem::take(seen)).unwrap());
@@ -53,7 +53,7 @@ fn first_of_several_pushes_gets_the_turn_and_order_is_kept() {
 }
 
 #[test]
-fn messages_that_come_while_it_runs_follow() {
+fn messages_sent_while_running_are_handled_in_order() {
     let cell = idle();
     let inner = Arc::clone(&cell);
     let turn = cell.push(move |seen: &mut Seen| {
@@ -76,7 +76,7 @@ fn closure_that_does_not_fit_is_boxed() {
 }
 
 #[test]
-fn depth_is_exact_beyond_what_the_word_counts() {
+fn depth_is_exact_after_the_counter_wraps() {
     let cell = idle();
     let turn = cell.push(|_: &mut Seen| {}).ok().flatten();
     for _ in 1..200_000 {
@@ -88,7 +88,7 @@ fn depth_is_exact_beyond_what_the_word_counts() {
 }
 
 #[test]
-fn close_drops_what_waits_and_refuses_what_comes() {
+fn close_drops_queued_messages_and_rejects_new_ones() {
     for taken in 0..3 {
         let cell = idle();
         let held = Arc::new(());
@@ -100,17 +100,17 @@ fn close_drops_what_waits_and_refuses_what_comes() {
             inbox.next().unwrap().call(place.body().unwrap());
         }
         assert!(push(Arc::clone(&held)).is_ok());
-        assert_eq!(turn.close(|_| panic!("nothing panics")), 3 - taken);
+        assert_eq!(turn.close(|_| panic!("no destructor should panic")), 3 - taken);
         assert_eq!(Arc::strong_count(&held), 1);
         assert!(push(Arc::clone(&held)).is_err());
-        assert_eq!(Arc::strong_count(&held), 1, "what was refused came back, and was dropped");
+        assert_eq!(Arc::strong_count(&held), 1, "the rejected message was returned and dropped");
         drop(turn);
         assert_eq!(Arc::strong_count(&cell), 1);
     }
 }
 
 #[test]
-fn panic_in_what_is_dropped_is_told_and_the_rest_is_dropped() {
+fn close_reports_a_destructor_panic_and_drops_the_rest() {
     struct Bomb;
     impl Drop for Bomb {
         fn drop(&mut self) {
@@ -128,7 +128,7 @@ fn panic_in_what_is_dropped_is_told_and_the_rest_is_dropped() {
 }
 
 #[test]
-fn dropped_turn_ends_the_actor() {
+fn dropping_the_turn_terminates_the_actor() {
     let mut turn = Cell::<(), Arc<()>>::with_turn(());
     let held = Arc::new(());
     turn.embody(|_| Arc::clone(&held));

@@ -1,4 +1,4 @@
-//! The right to run an actor, and what comes with it.
+//! The exclusive right to run an actor, and the access to its mailbox and body that this grants.
 
 use std::mem::ManuallyDrop;
 use std::ops::Deref;
@@ -10,10 +10,10 @@ use super::sync::Ordering;
 use super::{CLOSED, Cell, IDLE, Owned, count, node, slab, with_count};
 use crate::panic::{self, Panic};
 
-/// The right to run an actor, and the duty to: there is one for each actor that is not idle, and it
-/// passes from who wakes the actor, through a run queue, to who runs it.
+/// The exclusive right, and the obligation, to run an actor. Every actor that is not idle has exactly one
+/// turn, which passes from the thread that wakes the actor, through a run queue, to the thread that runs it.
 ///
-/// Dropping it ends the actor: its body and what waits for it are dropped.
+/// Dropping the turn terminates the actor, dropping its body and its queued messages.
 pub(crate) struct Turn<S, B>(pub(super) Arc<Cell<S, B>>);
 
 impl<S, B> Turn<S, B> {
@@ -21,35 +21,34 @@ impl<S, B> Turn<S, B> {
         &self.0
     }
 
-    /// Gives the actor a body, which is made with a handle on the actor.
+    /// Initializes the actor's body. `make` receives the body's handle to its own actor.
     pub(crate) fn embody(&mut self, make: impl FnOnce(Own<S, B>) -> B) {
-        // SAFETY: the handle is not counted, and is not dropped; that it is valid for as long as it is there,
-        // see `Own`.
+        // SAFETY: the copy is not counted and is never dropped. See `Own` for why it remains valid.
         let own = Own(ManuallyDrop::new(unsafe { ptr::read(&self.0) }));
         let body = make(own);
         *self.parts().1.0 = Some(body);
     }
 
-    /// What waits for the actor, and its body.
+    /// Returns the actor's inbox and body.
     #[inline]
     pub(crate) fn parts(&mut self) -> (Inbox<'_, S, B>, Place<'_, B>) {
         let cell: &Cell<S, B> = &self.0;
-        // SAFETY: `owned` belongs to the turn, which is borrowed for as long as the references live.
+        // SAFETY: the turn owns `owned` and stays borrowed for as long as the references live.
         let owned = cell.owned.with_mut(|owned| unsafe { &mut *owned });
         let Owned { batch, last, body, .. } = owned;
         (Inbox { cell, batch, last }, Place(body))
     }
 
-    /// Lets the actor be until somebody sends to it.
+    /// Makes the actor idle until the next message arrives.
     ///
     /// # Errors
     ///
-    /// Gives the turn back when something waits.
+    /// Returns the turn if messages are queued.
     #[inline]
     pub(crate) fn rest(self) -> Result<(), Self> {
         let cell = Arc::as_ptr(&self.0);
-        // SAFETY: the turn is ours, and with it `owned`; the handle that keeps the cell alive is in `self`
-        // or, from then on, in the word.
+        // SAFETY: this thread holds the turn and therefore owns `owned`. The reference that keeps the cell
+        // alive is first in `self` and then in the word.
         unsafe {
             let word = (*cell).word.load(Ordering::Relaxed);
             let (batch, last) = (*cell).owned.with_mut(|owned| ((*owned).batch, (*owned).last));
@@ -59,12 +58,12 @@ impl<S, B> Turn<S, B> {
             let own = Arc::into_raw(self.into_cell());
             (*cell).owned.with_mut(|owned| (*owned).last = ptr::null_mut());
             let idle = with_count(own.cast_mut().cast::<Node<B>>().with_addr(IDLE), count(word));
-            // Release hands all that the turn owns to who wakes the actor. From then on the actor may be
-            // gone.
+            // Release publishes everything the turn owns to the thread that wakes the actor. After this
+            // exchange the actor may be freed at any time.
             match (*cell).word.compare_exchange(word, idle, Ordering::Release, Ordering::Relaxed) {
                 Ok(_) => {
                     if let Some(last) = NonNull::new(last) {
-                        // Its payload is gone, and no word has its address any more.
+                        // The payload has been consumed, and the word no longer points to this node.
                         slab::give_back(last.cast());
                     }
                     Ok(())
@@ -77,23 +76,23 @@ impl<S, B> Turn<S, B> {
         }
     }
 
-    /// What is left of an actor whose [inbox was closed](Inbox::close) and whose body was taken: memory that others
-    /// may have handles on.
+    /// Consumes the turn of an actor whose [inbox is closed](Inbox::close) and whose body has been dropped.
+    /// Returns the cell, which other handles may still reference.
     pub(crate) fn end(self) -> Arc<Cell<S, B>> {
-        debug_assert!(self.0.is_closed(), "it may still be sent to");
+        debug_assert!(self.0.is_closed(), "the mailbox is still open");
         self.into_cell()
     }
 
-    /// Ends the mailbox, like [`Inbox::close`].
+    /// Closes the mailbox. See [`Inbox::close`].
     #[cfg(test)]
     pub(crate) fn close(&mut self, panicked: impl FnMut(Panic)) -> usize {
         self.parts().0.close(panicked)
     }
 
-    /// The cell without the turn: it must get it back.
+    /// Unwraps the cell without terminating the actor. The caller must recreate the turn later.
     pub(super) fn into_cell(self) -> Arc<Cell<S, B>> {
         let turn = ManuallyDrop::new(self);
-        // SAFETY: the turn is not used or dropped any more.
+        // SAFETY: the turn is neither used nor dropped afterward.
         unsafe { ptr::read(&turn.0) }
     }
 }
@@ -106,9 +105,10 @@ impl<S, B> Drop for Turn<S, B> {
     }
 }
 
-/// The handle that the body of an actor has on the actor. It is not counted, and so costs nothing: a body is where
-/// only a [`Turn`] reaches it, and goes before the last one does. Who lets others change the body sees, before the turn
-/// passes on, that this is still the handle on its own actor.
+/// The handle from an actor's body to its own cell. It is not reference counted and so costs nothing. This is
+/// sound because a body is only reachable through a [`Turn`] and is dropped before the last turn is. Code
+/// that lets a handler mutate the body must verify, before releasing the turn, that this handle still points
+/// to the same actor.
 pub(crate) struct Own<S, B>(ManuallyDrop<Arc<Cell<S, B>>>);
 
 impl<S, B> Deref for Own<S, B> {
@@ -119,7 +119,7 @@ impl<S, B> Deref for Own<S, B> {
     }
 }
 
-/// Where the body of an actor is, which cannot be taken away from there.
+/// A borrow of an actor's body that does not allow moving the body out.
 pub(crate) struct Place<'a, B>(&'a mut Option<B>);
 
 impl<B> Place<'_, B> {
@@ -130,12 +130,12 @@ impl<B> Place<'_, B> {
 
     /// Drops the body.
     pub(crate) fn clear(&mut self) {
-        // It is gone from there even if that panics.
+        // `take` removes the body even if its destructor panics.
         drop(self.0.take());
     }
 }
 
-/// What waits for the actor whose turn it is, in the order of each sender.
+/// The queued messages of the running actor, in FIFO order per sender.
 pub(crate) struct Inbox<'a, S, B> {
     cell: &'a Cell<S, B>,
     batch: &'a mut *mut Node<B>,
@@ -147,7 +147,7 @@ impl<'a, S, B> Inbox<'a, S, B> {
         self.cell
     }
 
-    /// The next message.
+    /// Dequeues the next message.
     #[inline]
     pub(crate) fn next(&mut self) -> Option<Message<B>> {
         if self.batch.is_null() {
@@ -162,21 +162,21 @@ impl<'a, S, B> Inbox<'a, S, B> {
 
     fn pop(&mut self) -> Option<Message<B>> {
         let next = NonNull::new(*self.batch)?;
-        // SAFETY: nodes of a batch are ours. The last of the batch, which the word may be on, keeps its
-        // node; that of every other one goes with its message.
+        // SAFETY: this inbox owns the nodes of the batch. The last node stays allocated because the word may
+        // point to it. Every other node is freed with its message.
         let message = unsafe {
             *self.batch = (*next.as_ptr()).next;
             Message::new(next, next.as_ptr() != *self.last)
         };
-        // Nobody else writes it.
+        // There is no other writer.
         self.cell.taken.store(self.cell.taken.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
         Some(message)
     }
 
-    /// Takes the list that begins with `newest` and ends where the last batch began, as the next batch.
+    /// Takes the messages from `newest` back to the end of the previous batch as the next batch.
     fn turn_round(&mut self, newest: *mut Node<B>) {
-        // SAFETY: the list was read from the word with acquire, and the batch is used up, so that the
-        // payload of its last node is gone and the word has moved on from it.
+        // SAFETY: the list was loaded from the word with acquire ordering. The previous batch is exhausted,
+        // so the payload of its last node has been consumed, and the word no longer points to that node.
         unsafe {
             *self.batch = reversed(newest, *self.last);
             if let Some(last) = NonNull::new(std::mem::replace(self.last, newest)) {
@@ -185,7 +185,7 @@ impl<'a, S, B> Inbox<'a, S, B> {
         }
     }
 
-    /// Ends the mailbox: nothing is taken any more, and what waited is dropped. Says how much that was.
+    /// Closes the mailbox to new messages and drops the queued ones. Returns the number dropped.
     pub(crate) fn close(&mut self, mut panicked: impl FnMut(Panic)) -> usize {
         let mut dropped = 0;
         while let Some(message) = self.close_and_next() {
@@ -197,15 +197,15 @@ impl<'a, S, B> Inbox<'a, S, B> {
         dropped
     }
 
-    /// Closes the mailbox if it is open; then gives what is left in it.
+    /// Closes the mailbox if it is open, then dequeues the next remaining message.
     fn close_and_next(&mut self) -> Option<Message<B>> {
         if !self.cell.is_closed() {
             let closed = ptr::without_provenance_mut(CLOSED);
             let newest = node(self.cell.word.swap(closed, Ordering::AcqRel));
-            // The word is on no message any more: all nodes go with their messages from here on.
+            // The word no longer points to a node, so from now on every node is freed with its message.
             let last = std::mem::replace(self.last, ptr::null_mut());
-            // SAFETY: the list was read from the word with acquire; the last node is in the batch, or its
-            // payload is gone.
+            // SAFETY: the list was loaded from the word with acquire ordering. The last node is either in the
+            // batch or its payload has been consumed.
             unsafe {
                 let later = reversed(newest, last);
                 match NonNull::new(*self.batch) {
@@ -223,15 +223,15 @@ impl<'a, S, B> Inbox<'a, S, B> {
     }
 }
 
-/// The list from `newest` down to `end`, which is not in it, the other way round.
+/// Reverses the list from `newest` up to, but excluding, `end`.
 ///
 /// # Safety
 ///
-/// The nodes of the list were read from the word of a mailbox by who has its turn.
+/// The caller must hold the mailbox's turn and must have loaded the list from its word.
 unsafe fn reversed<B>(newest: *mut Node<B>, end: *mut Node<B>) -> *mut Node<B> {
     let (mut node, mut oldest) = (newest, ptr::null_mut());
     while node != end {
-        // SAFETY: as the caller says; nobody but the owner reads or writes `next` of a published node.
+        // SAFETY: guaranteed by the caller. Only the holder of the turn accesses `next` of a published node.
         let next = unsafe { std::mem::replace(&mut (*node).next, oldest) };
         oldest = node;
         node = next;

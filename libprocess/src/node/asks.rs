@@ -1,4 +1,4 @@
-//! Who waits for whom, on nodes that keep watch of that.
+//! Optional deadlock detection: finds cycles of actors that wait for each other's replies.
 
 use std::cell::RefCell;
 use std::collections::{HashMap, HashSet};
@@ -16,11 +16,11 @@ use crate::pid::{AnyProcess, Shared};
 mod tests;
 
 thread_local! {
-    /// The process whose handler runs on this thread, if its node keeps watch.
+    /// The actor whose handler is running on this thread, if its node detects deadlocks.
     static CURRENT: RefCell<Option<Party>> = const { RefCell::new(None) };
 }
 
-/// A process that waits, or is waited for.
+/// A vertex of the wait-for graph.
 #[derive(Clone)]
 struct Party {
     identity: usize,
@@ -33,16 +33,16 @@ impl Party {
     }
 }
 
-/// The questions of processes that are not answered yet.
+/// The wait-for graph of pending asks between actors.
 pub(crate) struct Asks {
-    /// A ring that is there for so long is reported.
+    /// How long a cycle must persist before it is reported.
     patience: Duration,
     state: Mutex<State>,
 }
 
 #[derive(Default)]
 struct State {
-    /// By who waits.
+    /// The pending asks, keyed by the identity of the waiting actor.
     waits: HashMap<usize, Vec<Wait>>,
     count: u64,
 }
@@ -54,7 +54,7 @@ struct Wait {
     is_pending: Probe,
 }
 
-/// Notes that a handler runs on this thread, until it is dropped.
+/// A guard that records which actor's handler is running on this thread.
 pub(crate) struct Running;
 
 impl Running {
@@ -76,9 +76,9 @@ impl Asks {
         Self { patience, state: Mutex::default() }
     }
 
-    /// Notes that the process that runs on this thread, if one does, has asked another.
+    /// Records that the actor running on this thread, if any, has asked `asked`.
     pub(crate) fn note(&self, asked: &dyn AnyProcess, is_pending: Probe) {
-        // Nobody runs on a thread that is about to end.
+        // The thread-local is unavailable on an exiting thread, where no actor runs.
         let current = CURRENT.try_with(|current| current.borrow().clone());
         let Some(waiter) = current.ok().flatten() else { return };
         if !is_pending() {
@@ -104,14 +104,14 @@ impl Asks {
         });
     }
 
-    /// Reports the ring that a question has closed, if it is there still.
+    /// Logs the cycle that this ask closed, if it still exists.
     fn look_after(&self, waiter: usize, number: u64) {
         if let Some(ring) = self.ring_closed_by(waiter, number) {
-            warn!(ring = %ring.join(" -> "), "processes wait for each other's answers in a ring");
+            warn!(ring = %ring.join(" -> "), "possible deadlock: processes are waiting for each other's replies in a cycle");
         }
     }
 
-    /// The ring of which a question is the latest one.
+    /// Returns the cycle in which this ask is the most recent one, if any.
     fn ring_closed_by(&self, waiter: usize, number: u64) -> Option<Vec<String>> {
         let mut state = self.state.lock();
         state.prune(waiter);
@@ -120,8 +120,8 @@ impl Asks {
         (latest == Some(number)).then(|| ring_names(&ring))
     }
 
-    /// The ids of those whose answers a process waits for, and the ring that it is in.
-    #[cfg_attr(not(feature = "http"), allow(dead_code))] // A page tells it.
+    /// Returns the ids of the actors that `process` is waiting for, and the cycle that it is part of, if any.
+    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Only an HTTP endpoint uses it.
     pub(crate) fn report(&self, process: &dyn AnyProcess) -> (Vec<String>, Option<Vec<String>>) {
         let mut state = self.state.lock();
         state.prune(process.identity());
@@ -132,13 +132,13 @@ impl Asks {
     }
 }
 
-/// Who waits for whom, once round.
+/// Returns the ids of the actors in a cycle, in order.
 fn ring_names(ring: &[&Wait]) -> Vec<String> {
     ring.iter().map(|wait| wait.waiter.id().to_owned()).collect()
 }
 
 impl State {
-    /// Forgets what was answered to one who waited.
+    /// Removes the asks of `waiter` that are no longer pending.
     fn prune(&mut self, waiter: usize) {
         let Some(waits) = self.waits.get_mut(&waiter) else { return };
         waits.retain(|wait| (wait.is_pending)());
@@ -147,9 +147,9 @@ impl State {
         }
     }
 
-    /// The shortest ring of questions that leads from a process back to it.
+    /// Returns the shortest cycle of pending asks through `start`.
     fn ring(&self, start: usize) -> Option<Vec<&Wait>> {
-        // Each with the place of the one that led to it.
+        // Breadth-first search. Each ask is stored with the index of its predecessor.
         let mut found: Vec<(&Wait, Option<usize>)> = Vec::new();
         let mut seen = HashSet::new();
         let mut next = 0;

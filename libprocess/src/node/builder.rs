@@ -1,4 +1,4 @@
-//! How a node comes to be.
+//! Node configuration and startup.
 
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, UdpSocket};
@@ -15,7 +15,7 @@ use crate::runtime::{Runtime, Scheduler, Tasks};
 use crate::tls::Tls;
 use crate::{Clock, remote};
 
-/// Describes a [`Node`] before it starts.
+/// A builder for configuring and starting a [`Node`].
 ///
 /// ```
 /// # tokio::runtime::Runtime::new().unwrap().block_on(async {
@@ -28,7 +28,7 @@ use crate::{Clock, remote};
 /// # std::io::Result::Ok(()) }).unwrap();
 /// ```
 #[derive(Debug)]
-#[must_use = "a node begins with `start`"]
+#[must_use = "a builder does nothing until you call `start`"]
 pub struct NodeBuilder {
     bind: SocketAddr,
     advertise_ip: Option<IpAddr>,
@@ -42,7 +42,7 @@ pub struct NodeBuilder {
     pub(crate) remote: remote::Settings,
 }
 
-/// A scheduler of the node's own, which has no text.
+/// A wrapper that implements `Debug` for a custom scheduler.
 struct Own(Arc<dyn Scheduler>);
 
 impl std::fmt::Debug for Own {
@@ -69,66 +69,68 @@ impl Default for NodeBuilder {
 }
 
 impl NodeBuilder {
-    /// Where to listen: by default a free port of the loopback address. Without the feature `http` nothing
-    /// listens, and the address only names the node.
+    /// Sets the address to listen on. The default is a free port on the loopback interface. Without the
+    /// `http` feature nothing listens, and the address only identifies the node.
     pub fn bind(mut self, address: SocketAddr) -> Self {
         self.bind = address;
         self
     }
 
-    /// The IP address that others reach the node at, where it differs from the one it listens at.
+    /// Sets the IP address to advertise to other nodes, if it differs from the bound one.
     pub fn advertise_ip(mut self, ip: IpAddr) -> Self {
         self.advertise_ip = Some(ip);
         self
     }
 
-    /// The port that others reach the node at, where it differs from the one it listens at.
+    /// Sets the port to advertise to other nodes, if it differs from the bound one.
     pub fn advertise_port(mut self, port: u16) -> Self {
         self.advertise_port = Some(port);
         self
     }
 
-    /// The name of the machine, as people and links are told it: by default the IP address.
+    /// Sets the hostname that is displayed to users and used in links. The default is the IP address.
     pub fn hostname(mut self, hostname: impl Into<String>) -> Self {
         self.hostname = Some(hostname.into());
         self
     }
 
-    /// The clock of the node: by default the system's.
+    /// Sets the node's clock. The default is the system clock.
     pub fn clock(mut self, clock: Clock) -> Self {
         self.clock = Some(clock);
         self
     }
 
-    /// Who decides what runs when, instead of the worker threads of the program: for a simulation.
+    /// Runs the node on a custom scheduler instead of the program's worker threads, for example in a
+    /// simulation.
     pub fn scheduler(mut self, scheduler: Arc<dyn Scheduler>) -> Self {
         self.scheduler = Some(Own(scheduler));
         self
     }
 
-    /// Keeps watch of which process waits for the answer of which other, and warns of a ring of them that is there
-    /// for longer than `patience`: each waits for the next one, and, unless one is answered in another way, none
-    /// will ever have its answer. `/__processes__` then has for each process whom it waits for, and its ring.
+    /// Enables deadlock detection: logs a warning if actors wait for each other's replies in a cycle for
+    /// longer than `timeout`. Unless one of them is answered some other way, none will ever get its reply.
+    /// `/__processes__` then also shows which actors each actor is waiting for, and any cycle that it is part
+    /// of.
     ///
-    /// What counts is what a handler [asks](crate::Pid::ask) and somebody still wants to know. Questions from
-    /// futures that are given to [`Context::run`](crate::Context::run), and answers to messages, are not seen.
-    /// It costs a little for each question, and is for tests and for who looks for a fault.
+    /// Only [asks](crate::Pid::ask) that are made from a handler and whose result is still wanted are
+    /// tracked. Asks from futures passed to [`Context::run`](crate::Context::run) and replies to wire
+    /// messages are not. Detection adds a small cost to each ask and is intended for tests and debugging.
     pub fn watch_asks(mut self, patience: Duration) -> Self {
         self.asks_patience = Some(patience);
         self
     }
 
-    /// Starts the node: it listens, and its own pages (`/metrics`, `/metrics/snapshot`,
-    /// `/help`, `/__processes__`) answer. Without the feature `http` it does neither.
+    /// Starts the node. It listens on its address and serves the built-in endpoints (`/metrics`,
+    /// `/metrics/snapshot`, `/help`, `/__processes__`). Without the `http` feature it does neither.
     ///
     /// # Errors
     ///
-    /// Fails when the address cannot be listened at, a network of the node's own refuses it, or the system
-    /// refuses to start the threads that processes run on.
+    /// Fails if the address cannot be bound, a custom network rejects the node, or the worker threads cannot
+    /// be spawned.
     ///
     /// # Panics
     ///
-    /// Panics outside of a tokio runtime.
+    /// Panics if called outside a tokio runtime.
     pub async fn start(self) -> io::Result<Node> {
         let listener = Listener::bind(self.bind, !self.remote.has_network())?;
         let bound = listener.address;
@@ -168,7 +170,7 @@ impl NodeBuilder {
     }
 }
 
-/// Dropped with the tokio runtime, which ends the node.
+/// A guard that is dropped with the tokio runtime and then stops the node.
 struct Lost(WeakNode);
 
 impl Drop for Lost {
@@ -179,8 +181,8 @@ impl Drop for Lost {
     }
 }
 
-/// The address that others reach a node at that listens at `ip`: where that is all addresses, the
-/// one that the machine would send from.
+/// Returns the address to advertise for a node bound to `ip`. For a wildcard address, that is the machine's
+/// default source address.
 fn reachable(ip: IpAddr) -> IpAddr {
     if !ip.is_unspecified() {
         return ip;

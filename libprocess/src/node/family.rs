@@ -1,21 +1,21 @@
-//! The numbers in ids that are generated, such as that of `process(3)`.
+//! The numbering of generated ids, such as `process(3)`.
 
 use std::num::NonZeroU64;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, AtomicUsize, Ordering};
 
-/// Where a program has types of processes by the hundred, some of them share a chain.
+/// The number of hash chains. In a program with hundreds of prefixes, some share a chain.
 const CHAINS: usize = 32;
 
-/// A number that no other process of its node has: in the upper bits is its family, below them how many of that
-/// family came before it, and one.
+/// A process number that is unique on its node. The upper bits identify the id prefix, and the lower bits are
+/// a sequence number, starting at 1, for that prefix.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Number(NonZeroU64);
 
 const FAMILY_SHIFT: u32 = 48;
 
-/// The families of a node, in chains. None is ever removed, so that looking for one takes no lock, and no handle on
-/// it.
+/// A chained hash table of a node's id prefixes. Entries are never removed, so lookups need no lock or
+/// reference count.
 #[derive(Default)]
 pub(super) struct Families {
     chains: [Link; CHAINS],
@@ -29,10 +29,10 @@ struct Linked {
     next: Link,
 }
 
-/// The processes whose ids begin with one prefix.
+/// The counter for ids with one prefix.
 pub(super) struct Family {
     prefix: &'static str,
-    /// How many families came before it.
+    /// The index of this prefix, in order of first use.
     place: usize,
     count: AtomicU64,
 }
@@ -55,7 +55,7 @@ impl Families {
         &self.chains[(prefix.len() + first + 5 * last) % CHAINS]
     }
 
-    /// The family with a prefix, which may be new.
+    /// Returns the counter for `prefix`, creating it if necessary.
     pub(super) fn of(&self, prefix: &'static str) -> &Family {
         let mut link = self.chain(prefix);
         loop {
@@ -64,7 +64,7 @@ impl Families {
                 let family = Family { prefix, place, count: AtomicU64::new(0) };
                 Box::new(Linked { family, next: Link::new() })
             });
-            // Mostly it is the same text, which needs no look at it.
+            // The pointers are usually equal, which avoids comparing the strings.
             if std::ptr::eq(linked.family.prefix, prefix) || linked.family.prefix == prefix {
                 return &linked.family;
             }
@@ -72,13 +72,14 @@ impl Families {
         }
     }
 
-    /// The number in an id that was generated, or would be.
+    /// Returns the number that corresponds to the id `prefix(number)`, whether or not it has been generated
+    /// yet.
     pub(super) fn number(&self, prefix: &str, number: u64) -> Option<Number> {
         let family = in_chain(self.chain(prefix)).find(|family| family.prefix == prefix)?;
         Number::new(family.place, number)
     }
 
-    /// The id with a number.
+    /// Formats the id that corresponds to `number`.
     pub(super) fn id(&self, number: Number) -> String {
         let place = (number.get() >> FAMILY_SHIFT) as usize;
         let mut all = self.chains.iter().flat_map(in_chain);
@@ -92,15 +93,15 @@ fn in_chain(first: &Link) -> impl Iterator<Item = &Family> {
 }
 
 impl Family {
-    /// A number that no process had.
+    /// Returns an unused number.
     ///
     /// # Panics
     ///
-    /// Panics where a program has more than 65,536 prefixes, which are in its text, or after 2^48 processes.
+    /// Panics if the program has more than 65,536 prefixes, which are static strings, or after 2^48
+    /// processes.
     pub(super) fn next(&self) -> Number {
         let number = self.count.fetch_add(1, Ordering::Relaxed) + 1;
-        Number::new(self.place, number)
-            .expect("a program has no more than 65,536 prefixes, and no time for 2^48 processes")
+        Number::new(self.place, number).expect("exceeded the limit of 65,536 id prefixes or 2^48 processes")
     }
 }
 
@@ -109,7 +110,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_are_found_by_the_ids_they_are_in() {
+    fn numbers_and_ids_round_trip() {
         let families = Families::default();
         // Some of them share a chain.
         let prefixes: Vec<&'static str> = (0..200).map(|n| &*format!("p{n}").leak()).collect();

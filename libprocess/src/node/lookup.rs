@@ -1,4 +1,4 @@
-//! Processes by their ids, with their types.
+//! Typed lookup of actors by id.
 
 use std::any::Any;
 use std::sync::Arc;
@@ -9,8 +9,8 @@ use crate::pid::ProcessCell;
 use crate::{Pid, Process};
 
 impl Node {
-    /// The process of this node that has the id now, if it is a `P` that was spawned without a
-    /// [bound](crate::bounded).
+    /// Looks up a local actor by id. Returns `None` unless the actor exists, has type `P`, and was spawned
+    /// without a [bounded mailbox](crate::bounded).
     ///
     /// ```
     /// use libprocess::{Node, Process};
@@ -35,7 +35,8 @@ impl Node {
         Some(Pid { shared })
     }
 
-    /// The process of this node that has the id now, if it is a `P` that was spawned with a bound.
+    /// Looks up a local actor by id. Returns `None` unless the actor exists, has type `P`, and was spawned
+    /// with a bounded mailbox.
     pub fn find_bounded<P: Process>(&self, id: &str) -> Option<BoundedPid<P>> {
         Some(BoundedPid { bounded: self.found::<Bounded<P>>(id)? })
     }

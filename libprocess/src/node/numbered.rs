@@ -1,4 +1,4 @@
-//! Processes by the numbers in their ids.
+//! The table of processes with generated ids, indexed by number.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
@@ -9,12 +9,12 @@ use parking_lot::Mutex;
 use super::Number;
 use crate::pid::AnyProcess;
 
-/// So many locks; pages go round.
+/// The number of lock shards. Pages are assigned to them round-robin.
 const SHARDS: u64 = 8;
-/// So many numbers that follow one another share a page: where one process of each page stays, that is
-/// half a kilobyte each; where all do, as good as nothing beside their handles.
+/// The number of consecutive process numbers per page. A process costs half a kilobyte if it is the only
+/// survivor in its page, and little more than its handle if the page is full.
 const PAGE_PLACES: u64 = 32;
-/// A table that has become this much too large is made smaller.
+/// A shard shrinks when its capacity exceeds its length by this factor.
 const SPARSE: usize = 8;
 const KEPT_PLACES_MAX: usize = 1024;
 
@@ -22,7 +22,7 @@ const KEPT_PLACES_MAX: usize = 1024;
 #[derive(Default)]
 pub(super) struct Numbered([Mutex<Shard>; SHARDS as usize]);
 
-/// Pages by the number of their first place.
+/// The pages of one shard, keyed by page number.
 #[derive(Default)]
 struct Shard(HashMap<u64, Box<Page>, BuildHasherDefault<NumberHasher>>);
 
@@ -32,7 +32,7 @@ struct Page {
     used: u32,
 }
 
-/// Spreads numbers that follow one another.
+/// A fast hasher for consecutive numbers.
 #[derive(Default)]
 struct NumberHasher(u64);
 
@@ -46,7 +46,7 @@ impl Hasher for NumberHasher {
     }
 
     fn write_u64(&mut self, number: u64) {
-        // An odd constant without a pattern; the upper bits tell the places of a table apart, too.
+        // Multiply by an odd, patternless constant. The hash table also uses the upper bits.
         self.0 = (self.0 ^ number).wrapping_mul(0x9e37_79b9_7f4a_7c15).rotate_left(26);
     }
 }
@@ -56,7 +56,7 @@ fn place(number: Number) -> (u64, usize) {
 }
 
 impl Shard {
-    /// Takes out what is at some places of a page.
+    /// Clears the given slots of a page.
     fn remove(&mut self, at: u64, places: impl Iterator<Item = usize>) {
         let Some(page) = self.0.get_mut(&at) else { return };
         for place in places {
@@ -77,7 +77,7 @@ impl Numbered {
         &self.0[(page % SHARDS) as usize]
     }
 
-    /// Enters a process if `may`, which is asked while nobody can look at the place.
+    /// Inserts a process if `may` returns `true`. `may` is called with the shard locked.
     pub(super) fn insert(
         &self,
         number: Number,
@@ -89,7 +89,7 @@ impl Numbered {
         let may = may();
         if may {
             let page = shard.0.entry(at).or_default();
-            // No two processes have one number.
+            // Numbers are unique, so the slot is empty.
             page.used += 1;
             page.places[place] = Some(process);
         }
@@ -103,7 +103,8 @@ impl Numbered {
             .filter(|process| !process.shared().has_ended())
     }
 
-    /// Takes out processes, of which the caller has handles. Those whose numbers are near each other are best together.
+    /// Removes processes that the caller holds handles to. This is fastest if nearby numbers are adjacent in
+    /// the slice.
     pub(super) fn remove(&self, processes: &[Arc<dyn AnyProcess>]) {
         let place = |process: &Arc<dyn AnyProcess>| process.shared().number().map(place);
         let page = |process: &Arc<dyn AnyProcess>| place(process).map(|(at, _)| at);

@@ -1,4 +1,4 @@
-//! Room for processes that are started by the thousand.
+//! Heap preallocation for programs that spawn actors by the thousand.
 
 use std::hint::black_box;
 
@@ -7,16 +7,17 @@ use crate::mailbox::{Cell, will_use};
 use crate::pid::Shared;
 use crate::runner::Body;
 
-/// Less than what an allocator gives back to the system at once.
+/// The preallocation size, below the threshold at which allocators return memory to the system.
 const BYTES: usize = 64 << 10;
 
-/// What a process takes beside its cell: the counts of its handles, what the allocator notes, its place in the table.
+/// The per-actor overhead besides its cell: reference counts, allocator metadata and its table slot.
 const BESIDE_BYTES: usize = 56;
 
-/// Has the allocator make room for the next processes in one step, now and then.
+/// Periodically grows the heap in one step for the next batch of actors.
 ///
-/// That of glibc grows what a thread has by a page at a time, with a system call each, which takes as long as starting the
-/// processes that fit there. Others lose nothing by it. And the kernel hands out pages sooner together than at a fault each.
+/// glibc's allocator grows a thread's arena one page at a time, and each system call takes as long as
+/// spawning the actors that fit in the page. The kernel also populates pages faster in bulk than with one
+/// fault each. Other allocators are not slowed down by this.
 pub(super) fn make<P>(number: Number) {
     let processes = const { BYTES / (size_of::<Cell<Shared, Body<P>>>() + BESIDE_BYTES) };
     if processes > 0 && number.get().is_multiple_of(processes as u64) {

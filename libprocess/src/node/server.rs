@@ -1,4 +1,4 @@
-//! The HTTP server of a node, and what is said of it before the node starts.
+//! The node's HTTP server and its configuration.
 
 mod firewall;
 mod realms;
@@ -20,10 +20,10 @@ use firewall::Firewall;
 use realms::Realms;
 use service::NodeService;
 
-/// How many connections may wait to be accepted; the system has a bound of its own.
+/// The listen backlog. The kernel may apply a lower limit.
 const BACKLOG: i32 = 4096;
 
-/// What a builder is told of the server.
+/// The server settings collected by the builder.
 #[derive(Debug, Default)]
 pub(super) struct Settings {
     delegate: Option<String>,
@@ -32,23 +32,23 @@ pub(super) struct Settings {
     limits: Limits,
 }
 
-/// Where a node is, and its socket there unless its network is its own.
+/// A node's address and listening socket. There is no socket if the node uses a custom network.
 pub(super) struct Listener {
     pub(super) address: SocketAddr,
     socket: Option<TcpListener>,
 }
 
-/// What a node keeps of its server.
+/// A node's handle to its server.
 pub(super) struct Server {
-    /// Gets requests whose path names no process.
+    /// The process that handles requests whose path names no process.
     delegate: Option<String>,
     realms: Realms,
     stopping: watch::Sender<bool>,
-    /// Closed once the server has ended.
+    /// Closed once the server has stopped.
     served: watch::Receiver<()>,
 }
 
-/// A server whose node is about to be.
+/// A server that is waiting for its node to be constructed.
 pub(super) struct Opening {
     socket: Option<TcpListener>,
     firewall: Firewall,
@@ -76,12 +76,12 @@ impl Server {
         (Self { delegate, realms, stopping, served }, opening)
     }
 
-    /// Has the server take nothing more.
+    /// Signals the server to stop accepting requests.
     pub(super) fn stop(&self) {
         self.stopping.send_replace(true);
     }
 
-    /// Waits until it has ended.
+    /// Waits until the server has stopped.
     pub(super) async fn stopped(&self) {
         let mut served = self.served.clone();
         while served.changed().await.is_ok() {}
@@ -89,14 +89,14 @@ impl Server {
 }
 
 impl Opening {
-    /// Puts up the node's own pages, and has the server answer.
+    /// Registers the built-in endpoints and starts serving.
     pub(super) fn start(self, node: &Node, tls: Option<Tls>) {
         let Self { socket, firewall, limits, mut stop, serving } = self;
         builtin::spawn(node);
         let Some(socket) = socket else { return };
         let service = Arc::new(NodeService::new(node, firewall));
         let stopped = async move {
-            // Only an error when the node is gone.
+            // This only fails if the node has been dropped.
             let _ = stop.wait_for(|stopping| *stopping).await;
         };
         node.inner.runtime.tokio.spawn(async move {
@@ -107,7 +107,7 @@ impl Opening {
 }
 
 impl Node {
-    /// How the node speaks TLS, if it does.
+    /// Returns the node's TLS configuration, if TLS is enabled.
     #[cfg(feature = "tls")]
     #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
     pub fn tls(&self) -> Option<&Tls> {
@@ -118,7 +118,7 @@ impl Node {
         self.inner.server.delegate.as_deref()
     }
 
-    /// All processes, in the order of their ids.
+    /// Returns all processes, sorted by id.
     pub(crate) fn processes(&self) -> Vec<Arc<dyn AnyProcess>> {
         let mut processes = self.inner.processes.all();
         sort(&mut processes);
@@ -127,38 +127,42 @@ impl Node {
 }
 
 impl NodeBuilder {
-    /// The process that gets requests whose path names no process: with `master`, `/state` is
-    /// `/master/state`. Before it has started and after it has ended, they are answered with 503.
+    /// Sets the process that handles requests whose path names no process. For example, with `master`,
+    /// `/state` is served as `/master/state`. While that process is not running, such requests receive a 503
+    /// response.
     pub fn delegate(mut self, id: impl Into<String>) -> Self {
         self.server.delegate = Some(id.into());
         self
     }
 
-    /// Has an authenticator look at all requests to routes of a realm, from the first one on:
-    /// [`Node::set_authenticator`] for a node that has not started.
+    /// Sets the authenticator for all routes in a realm. Unlike [`Node::set_authenticator`], it is in effect
+    /// from the very first request.
     pub fn authenticator(self, realm: impl Into<String>, authenticator: Arc<dyn Authenticator>) -> Self {
         self.server.realms.set(realm.into(), authenticator);
         self
     }
 
-    /// The realm of the node's own pages that tell about what runs there (`/metrics`,
-    /// `/metrics/snapshot`, `/__processes__`). `/help` is open to anybody.
+    /// Sets the authentication realm of the read-only built-in endpoints (`/metrics`, `/metrics/snapshot`,
+    /// `/__processes__`). `/help` never requires authentication.
     pub fn pages_realm(mut self, realm: impl Into<String>) -> Self {
         self.server.realms.pages = Some(realm.into());
         self
     }
 
-    /// The realm of the node's own pages that change something: [`/logging/toggle`](crate::Logging). Without it that is
-    /// the one of its [other pages](NodeBuilder::pages_realm).
+    /// Sets the authentication realm of the built-in endpoints that change state, namely
+    /// [`/logging/toggle`](crate::Logging). The default is the realm of the [read-only
+    /// endpoints](NodeBuilder::pages_realm).
     pub fn settings_realm(mut self, realm: impl Into<String>) -> Self {
         self.server.realms.settings = Some(realm.into());
         self
     }
 
-    /// Answers no requests to these paths, such as `/files/browse`, but 403, whoever asks. A path is that
-    /// of an endpoint, and says nothing about those below it; what leads to the endpoint by another path
-    /// (that of a [delegate](NodeBuilder::delegate), or a longer one that no other route answers) is
-    /// refused too. Messages between processes are no requests.
+    /// Disables the endpoints at these paths, such as `/files/browse`, so that every client receives a 403
+    /// response.
+    ///
+    /// A path disables one endpoint, not the endpoints below it. Requests that reach the endpoint by another
+    /// path (through the [delegate](NodeBuilder::delegate), or a longer path that no other route matches) are
+    /// also rejected. Messages between processes are not affected.
     ///
     /// ```
     /// # tokio::runtime::Runtime::new().unwrap().block_on(async {
@@ -171,13 +175,13 @@ impl NodeBuilder {
         self
     }
 
-    /// The bounds of the HTTP server.
+    /// Sets the limits of the HTTP server.
     pub fn limits(mut self, limits: Limits) -> Self {
         self.server.limits = limits;
         self
     }
 
-    /// Speaks TLS, with the clients of the HTTP server and with other nodes.
+    /// Enables TLS for the HTTP server and for connections to other nodes.
     #[cfg(feature = "tls")]
     #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
     pub fn tls(mut self, tls: Tls) -> Self {

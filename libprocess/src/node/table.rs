@@ -1,4 +1,4 @@
-//! Which processes a node has.
+//! A node's process table.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -11,18 +11,19 @@ use super::numbered::Numbered;
 use super::{Number, SpawnError};
 use crate::pid::{AnyProcess, Shared};
 
-/// The processes by their ids; those whose ids were generated, which may be very many and come and go, by number.
+/// The processes by id. Those with generated ids, which can be numerous and short-lived, are indexed by
+/// number.
 #[derive(Default)]
 pub(super) struct Table {
     named: RwLock<HashMap<String, Arc<dyn AnyProcess>>>,
-    /// How many named ids look like generated ones.
+    /// The number of explicit ids that look like generated ones.
     lookalikes: AtomicUsize,
     numbered: Numbered,
     families: Families,
     closed: AtomicBool,
 }
 
-/// The parts of an id that looks generated, such as `slave(1)`.
+/// Splits an id that looks generated, such as `slave(1)`, into its prefix and number.
 fn split(id: &str) -> Option<(&str, u64)> {
     let (prefix, number) = id.strip_suffix(')')?.rsplit_once('(')?;
     let canonical = number.bytes().all(|digit| digit.is_ascii_digit()) && !number.starts_with('0');
@@ -30,23 +31,23 @@ fn split(id: &str) -> Option<(&str, u64)> {
 }
 
 impl Table {
-    /// A number in an id that no process had, and none that is generated will have.
+    /// Returns a number that has not been generated before and will not be generated again.
     pub(super) fn next(&self, prefix: &'static str) -> Number {
         self.families.of(prefix).next()
     }
 
-    /// The id with a number.
+    /// Formats the id that corresponds to `number`.
     pub(super) fn id(&self, number: Number) -> String {
         self.families.id(number)
     }
 
-    /// Enters a process whose id was generated. Somebody may have given a process this id by name.
+    /// Inserts a process with a generated id. Fails if a process was explicitly given the same id.
     pub(super) fn enter_generated(
         &self,
         number: Number,
         process: Arc<dyn AnyProcess>,
     ) -> Result<(), SpawnError> {
-        // Who closes looks at the place after that.
+        // `close` scans the shards after setting the flag, so it cannot miss this process.
         if !self.numbered.insert(number, process, || !self.closed.load(Ordering::SeqCst)) {
             return Err(SpawnError::ShuttingDown);
         }
@@ -95,8 +96,8 @@ impl Table {
         self.named.read().get(id).cloned()
     }
 
-    /// Drops a process that ends: another one may have its name. One whose id was generated is found no more from when it
-    /// has ended, and its place can be [cleared](Table::clear) later.
+    /// Removes a terminating process so that its id can be reused. A process with a generated id is hidden
+    /// from lookups as soon as it terminates, and its slot can be [cleared](Table::clear) later.
     pub(super) fn remove(&self, shared: &Shared) {
         if shared.number().is_some() {
             return;
@@ -111,15 +112,15 @@ impl Table {
         }
         let removed = named.remove(id);
         drop(named);
-        drop(removed); // After the lock.
+        drop(removed); // Drop it outside the lock.
     }
 
-    /// Clears the places of processes that have ended, of which the caller has handles.
+    /// Clears the slots of terminated processes that the caller holds handles to.
     pub(super) fn clear(&self, ended: &[Arc<dyn AnyProcess>]) {
         self.numbered.remove(ended);
     }
 
-    /// All processes, in no order.
+    /// Returns all processes in arbitrary order.
     pub(super) fn all(&self) -> Vec<Arc<dyn AnyProcess>> {
         let mut all: Vec<_> = self.named.read().values().cloned().collect();
         self.numbered.add_all_to(&mut all);
@@ -131,7 +132,7 @@ impl Table {
         self.closed.load(Ordering::SeqCst)
     }
 
-    /// Refuses new processes, and gives those there are.
+    /// Rejects further insertions and returns the existing processes.
     pub(super) fn close(&self) -> Vec<Arc<dyn AnyProcess>> {
         self.closed.store(true, Ordering::SeqCst);
         self.all()
@@ -143,7 +144,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn id_that_looks_generated_is_the_one_that_would_be() {
+    fn split_accepts_only_canonical_generated_ids() {
         for (id, expected) in [
             ("slave(1)", Some(("slave", 1))),
             ("a(b)(12)", Some(("a(b)", 12))),

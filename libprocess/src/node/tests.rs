@@ -1,4 +1,4 @@
-//! Processes on nodes: order, ends, links, time.
+//! Tests of message order, termination, links and timers on a node.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -67,7 +67,7 @@ async fn events_of_one_sender_keep_their_order() {
 }
 
 #[tokio::test]
-async fn handles_are_equal_when_they_are_on_the_same_process() {
+async fn handles_are_equal_only_for_the_same_process() {
     let node = node().await;
     let first = node.spawn_as("x", Recorder::default()).unwrap();
     assert_eq!(first, first.clone());
@@ -79,7 +79,7 @@ async fn handles_are_equal_when_they_are_on_the_same_process() {
 }
 
 #[tokio::test]
-async fn generated_ids_count_and_named_ones_are_unique() {
+async fn generated_ids_are_sequential_and_explicit_ids_are_unique() {
     let node = node().await;
     assert_eq!(node.spawn(Recorder::default()).upid().id(), "recorder(1)");
     assert_eq!(node.spawn(Recorder::default()).upid().id(), "recorder(2)");
@@ -90,13 +90,13 @@ async fn generated_ids_count_and_named_ones_are_unique() {
 }
 
 #[tokio::test]
-async fn terminate_skips_what_waits_and_the_other_kind_does_not() {
+async fn terminate_skips_queued_messages_unless_told_to_drain() {
     for (at_once, expected) in [(true, 0), (false, 3)] {
         let node = node().await;
         let count = Arc::new(Mutex::new(0));
         let pid = node.spawn(Recorder::default());
         let held = pid.clone();
-        // Inside a handler, so that all is queued before the process goes on.
+        // Send from a handler, so that everything is queued before the actor continues.
         let done = Arc::clone(&count);
         pid.tell(move |_recorder, _cx| {
             for _ in 0..3 {
@@ -108,7 +108,7 @@ async fn terminate_skips_what_waits_and_the_other_kind_does_not() {
             } else {
                 held.terminate_after_queued()
             }
-            held.tell(|_recorder, _cx| panic!("nothing runs after the end"));
+            held.tell(|_recorder, _cx| panic!("no message may run after termination"));
         });
         pid.wait().await.unwrap();
         assert_eq!(*count.lock(), expected);
@@ -117,7 +117,7 @@ async fn terminate_skips_what_waits_and_the_other_kind_does_not() {
 }
 
 #[tokio::test]
-async fn finalize_runs_before_linkers_hear_of_the_end() {
+async fn finalize_runs_before_linked_processes_are_notified() {
     let (clock, node) = paused_node().await;
     let finalized = Arc::new(Mutex::new(false));
     let ending = node.spawn(Recorder { finalized: Some(Arc::clone(&finalized)), ..Recorder::default() });
@@ -132,13 +132,13 @@ async fn finalize_runs_before_linkers_hear_of_the_end() {
     clock.settle().await;
     assert!(*finalized.lock());
     let exits = linker.ask(|recorder, _cx| recorder.exits.clone()).await.unwrap();
-    assert_eq!(exits, [ending.upid().clone()], "once, though linked twice");
+    assert_eq!(exits, [ending.upid().clone()], "linking twice notifies only once");
 }
 
 #[tokio::test]
-async fn process_that_has_ended_is_not_found_and_gives_its_id_back() {
+async fn terminated_process_is_not_found_and_releases_its_id() {
     let node = node().await;
-    // On a worker, which may keep what is left of a process for a while.
+    // Run on a worker, which may defer the cleanup of a terminated process.
     let found = node.run({
         let node = node.clone();
         async move {
@@ -154,7 +154,7 @@ async fn process_that_has_ended_is_not_found_and_gives_its_id_back() {
 }
 
 #[tokio::test]
-async fn link_to_one_that_is_gone_says_so() {
+async fn link_to_a_missing_process_reports_an_exit() {
     let (clock, node) = paused_node().await;
     let linker = node.spawn(Recorder::default());
     let nobody = Upid::new("nobody", node.address());
@@ -165,7 +165,7 @@ async fn link_to_one_that_is_gone_says_so() {
 }
 
 #[tokio::test]
-async fn panic_ends_the_process_that_panicked_and_no_other() {
+async fn panic_terminates_only_the_panicking_process() {
     let node = node().await;
     let (failing, other) = (node.spawn(Recorder::default()), node.spawn(Recorder::default()));
     let answer = failing.ask(|_recorder, _cx| -> u8 { panic!("on purpose") });
@@ -175,7 +175,7 @@ async fn panic_ends_the_process_that_panicked_and_no_other() {
 }
 
 #[tokio::test]
-async fn delay_waits_for_the_clock_of_the_node() {
+async fn delay_uses_the_node_clock() {
     let (clock, node) = paused_node().await;
     let pid = node.spawn(Recorder::default());
     pid.tell(|_recorder, cx| {
@@ -200,12 +200,12 @@ async fn settle_waits_for_chains_of_dispatches_and_futures() {
     let pid = node.spawn(Recorder::default());
     pid.tell(again);
     clock.settle().await;
-    // Nothing is left to wait for: the answer is there at the next turn of the process.
+    // The chain has finished, so the very next message sees the final count.
     assert_eq!(pid.ask(|recorder, _cx| recorder.seen.len()).await, Ok(100));
 }
 
 #[tokio::test]
-async fn blocking_work_comes_back_to_the_process() {
+async fn blocking_result_is_delivered_to_the_process() {
     let (clock, node) = paused_node().await;
     let pid = node.spawn(Recorder::default());
     pid.tell(|_recorder, cx| cx.run_blocking(|| 42, |recorder, _cx, n| recorder.seen.push(n)));
@@ -243,7 +243,7 @@ async fn shutdown_waits_for_every_process() {
 }
 
 #[tokio::test]
-async fn who_waits_for_an_end_may_stop_waiting() {
+async fn wait_and_exit_futures_can_be_discarded() {
     let node = node().await;
     let process = node.spawn(Recorder::default());
     let (wait, exit) = (process.wait(), process.exit());
@@ -253,7 +253,7 @@ async fn who_waits_for_an_end_may_stop_waiting() {
 }
 
 #[tokio::test]
-async fn future_beside_the_sockets_runs_on_tokio_is_waited_for_and_ends_with_the_node() {
+async fn io_task_runs_on_tokio_is_settled_and_stops_with_the_node() {
     let (clock, node) = paused_node().await;
     let ((begun, thread), (kept, dropped)) = (crate::Promise::pair(), crate::Promise::<()>::pair());
     node.run_io(async move {

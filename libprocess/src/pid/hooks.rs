@@ -1,14 +1,14 @@
-//! What is called when something ends.
+//! Exit hooks.
 
 use std::collections::BTreeMap;
 
 use crate::Exit;
 
-/// Hears why something has ended. It may run with a handler of the process that hears of it under way, on any
-/// thread: it tells, and does no more.
+/// A callback that receives an exit reason. It can run on any thread, concurrently with a handler of the
+/// observing actor, so it should only send a message.
 pub(crate) type Hook = Box<dyn FnOnce(Exit) + Send>;
 
-/// Hooks by the numbers that their node gave them, called in that order.
+/// Hooks keyed by their node-assigned numbers and called in that order.
 #[derive(Default)]
 pub(crate) struct Hooks(BTreeMap<u64, Hook>);
 
@@ -17,7 +17,7 @@ impl Hooks {
         self.0.insert(number, hook);
     }
 
-    /// Takes one out, for the caller to drop where no lock is held.
+    /// Removes a hook. The caller must drop it outside any lock.
     pub(crate) fn remove(&mut self, number: u64) -> Option<Hook> {
         self.0.remove(&number)
     }

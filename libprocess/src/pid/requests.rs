@@ -1,4 +1,4 @@
-//! What a process is asked over HTTP, and what the pages of its node tell of it.
+//! An actor's HTTP routes and the queuing of requests to them.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -11,18 +11,18 @@ use crate::runner::Body;
 use crate::{Process, trace};
 
 impl Shared {
-    /// Adds a route, whose handler may run inside the process.
+    /// Adds a route. `in_process` indicates whether its handler runs on the actor.
     pub(crate) fn add_route(&self, route: Route, in_process: bool, handler: Handler) {
         let routes = Arc::clone(self.ties().routes.get_or_insert_default());
         routes.add(route, in_process, handler);
     }
 
-    /// The routes, if there are any.
+    /// Returns the actor's routes, if it has any.
     pub(crate) fn routes(&self) -> Option<Arc<Routes>> {
         self.known_ties()?.routes.clone()
     }
 
-    /// What answers a path of the process.
+    /// Returns the endpoint that serves `path`, relative to the actor.
     pub(crate) fn endpoint(&self, path: &str) -> Option<Arc<Endpoint>> {
         self.known_ties()?.routes.as_ref()?.find(path)
     }
@@ -32,7 +32,7 @@ impl Shared {
     }
 }
 
-/// Queues a request; the reply comes when the process has handled it.
+/// Queues a request in the actor's mailbox and returns a reply that completes once it has been handled.
 pub(crate) fn request<P: Process>(
     cell: &Cell<Shared, Body<P>>,
     handler: ActorHandler<P>,
@@ -43,7 +43,7 @@ pub(crate) fn request<P: Process>(
     cell.more().requests.fetch_add(1, Ordering::Relaxed);
     let handle = move |body: &mut Body<P>| {
         body.cx.shared().more().requests.fetch_sub(1, Ordering::Relaxed);
-        // Whoever asked may have hung up meanwhile.
+        // The client may have disconnected in the meantime.
         let _ = reply.send(handler(&mut body.process, &mut body.cx, request));
     };
     if push(cell, handle).is_err() {
@@ -54,7 +54,7 @@ pub(crate) fn request<P: Process>(
         match answer.await {
             Ok(Reply::Now(response)) => response,
             Ok(Reply::Later(response)) => response.await,
-            Err(_) => Response::internal_server_error("the process ended before it answered"),
+            Err(_) => Response::internal_server_error("the process terminated before it responded"),
         }
     })
 }

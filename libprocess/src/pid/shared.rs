@@ -1,4 +1,4 @@
-//! What all handles on a process share, and how its node sees it.
+//! The state shared by all handles to an actor, and the actor's type-erased interface.
 
 mod figures;
 
@@ -24,40 +24,41 @@ use crate::{Exit, Future, Node, Process, Promise, Upid, panic, trace};
 
 use super::hooks::{Hook, Hooks};
 
-/// What the process, its node and all handles on it share.
+/// The state shared by an actor, its node and all handles to it.
 pub(crate) struct Shared {
-    /// Of its id, if that was generated.
+    /// The number in the actor's id, if the id was generated.
     number: Option<Number>,
     pub(crate) node: Node,
     more: OnceBox<More>,
-    /// Whether it has begun to initialize itself. Who has the turn writes it, and the next one.
+    /// Whether initialization has started. Only the holder of the turn writes this field and the next one.
     begun: AtomicBool,
-    /// Whether its routes are set.
+    /// Whether initialization has finished, so that the routes are registered.
     pub(super) initialized: AtomicBool,
-    /// Whether it ends after the event at hand. Who has the turn writes it.
+    /// Whether the actor terminates after the current event. Only the holder of the turn writes it.
     ending: AtomicBool,
-    /// If there is [`More`], written with the lock on its ties. Who reads that it has sees all that the process did.
+    /// Whether the actor has terminated. If [`Extra`] exists, this is written while holding the `attachments`
+    /// lock. A thread that reads `true` sees all of the actor's writes.
     ended: AtomicBool,
-    /// For how long it has had handlers running, in ticks of the monitor.
+    /// The time spent in handlers, in monitor ticks.
     busy: AtomicU32,
-    /// For how long it has had something to do and was not run, in ticks. Who has the turn writes it.
+    /// The time spent runnable but not running, in ticks. Only the holder of the turn writes it.
     waited: AtomicU32,
-    /// The tick at which it got something to do, or had its turn and was not done. Who has the turn writes it.
+    /// The tick at which the actor became runnable or last yielded. Only the holder of the turn writes it.
     ready_at: AtomicU32,
 }
 
-/// What few processes have, if there are very many.
+/// Rarely used state, allocated on demand to keep large numbers of actors small.
 #[derive(Default)]
 pub(super) struct More {
-    /// Written out when somebody asks for it, if the id was generated.
+    /// For a generated id, this is formatted on first use.
     upid: OnceLock<Upid>,
     ties: Mutex<Ties>,
-    /// How many of what waits is a message, and a request.
+    /// The numbers of queued wire messages and HTTP requests.
     messages: AtomicU32,
     pub(super) requests: AtomicU32,
 }
 
-/// What others have to do with a process.
+/// The routes, links, waiters and exit hooks attached to an actor.
 #[derive(Default)]
 pub(super) struct Ties {
     pub(super) routes: Option<Arc<Routes>>,
@@ -65,31 +66,31 @@ pub(super) struct Ties {
     waiters: Waiters<Promise<()>>,
     exits: Waiters<Promise<Exit>>,
     hooks: Hooks,
-    /// Once it has ended; none is also a normal end.
+    /// The exit reason once the actor has terminated. `None` then means a normal exit.
     exit: Option<Exit>,
 }
 
-/// A process whose type does not matter: how nodes, links and the wire see it.
+/// The type-erased interface of an actor, used by nodes, links and the network layer.
 pub(crate) trait AnyProcess: Any + Send + Sync {
     fn shared(&self) -> &Shared;
-    /// Delivers a message; says whether the process was there to take it.
+    /// Delivers a wire message. Returns `false` if the actor has terminated.
     fn message(&self, from: Upid, name: String, body: Bytes) -> bool;
     fn exited(&self, pid: Upid);
     fn terminate(&self, at_once: bool);
-    /// Ready once the process is initialized.
-    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Requests wait for it.
+    /// Returns a future that completes when the actor is initialized.
+    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Only HTTP requests wait for it.
     fn initialized(&self) -> Future<()>;
     fn queued(&self) -> Queued;
-    /// How many events it has taken up so far.
-    #[cfg_attr(not(feature = "http"), allow(dead_code))] // A page tells it.
+    /// Returns the number of events dequeued so far.
+    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Only an HTTP endpoint uses it.
     fn handled(&self) -> u64;
-    /// What distinguishes the process from others while it lives.
+    /// Returns a value that uniquely identifies the actor while it lives.
     fn identity(&self) -> usize;
-    /// Drops a handle on a process that has ended.
+    /// Drops a handle to a terminated actor.
     fn release(self: Arc<Self>) {}
 }
 
-/// How many events of each kind wait.
+/// The number of queued events of each kind.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Queued {
     pub(crate) dispatches: usize,
@@ -97,18 +98,18 @@ pub(crate) struct Queued {
     pub(crate) http_requests: usize,
 }
 
-/// What became of a link.
+/// The result of creating a link.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Link {
-    /// It is set now, and was not before: one exit will be told for it.
+    /// The link is new and will produce one exit notification.
     Set,
-    /// It was set already.
+    /// The link already existed.
     Known,
-    /// There is nothing to link to.
+    /// The target does not exist or has terminated.
     Gone,
 }
 
-/// The id of a process to be.
+/// The id of an actor that is being spawned.
 pub(crate) enum Id<'a> {
     Named(&'a str),
     Generated(Number),
@@ -149,25 +150,26 @@ impl Shared {
         self.more.get_or_init(Box::default)
     }
 
-    /// The number of the id, if that was generated.
+    /// Returns the number in the actor's id, if the id was generated.
     pub(crate) fn number(&self) -> Option<Number> {
         self.number
     }
 
-    /// What others have to do with the process, to tie something to it unless it has ended.
+    /// Locks the attachments, allocating them if necessary. The caller must check for termination before
+    /// adding one.
     pub(super) fn ties(&self) -> MutexGuard<'_, Ties> {
         let more = self.more();
-        // The other one is in `Shared::ended`: one of the two sees what the other has written.
+        // Pairs with the fence in `Shared::ended`, so that at least one side sees the other's write.
         fence(Ordering::SeqCst);
         more.ties.lock()
     }
 
-    /// What others have to do with the process, if anybody ever had.
+    /// Locks the attachments if they have been allocated.
     pub(super) fn known_ties(&self) -> Option<MutexGuard<'_, Ties>> {
         self.more.get().map(|more| more.ties.lock())
     }
 
-    /// Notes who must be told when this process ends.
+    /// Registers `linker` to be notified when this actor terminates.
     pub(crate) fn link(&self, linker: Arc<dyn AnyProcess>) -> Link {
         let mut ties = self.ties();
         if self.ended.load(Ordering::Acquire) {
@@ -184,28 +186,28 @@ impl Shared {
 
     pub(crate) fn unlink(&self, linker: &Upid) {
         let removed = self.known_ties().and_then(|mut ties| ties.linkers.remove(linker));
-        drop(removed); // After the lock: it may be the last that is known of a process.
+        drop(removed); // Outside the lock: this may be the last reference to an actor.
     }
 
-    /// Removes the links that this process has set.
+    /// Removes the links that this actor has created.
     pub(crate) fn unlink_from(&self, links: HashMap<Upid, usize>) {
         self.node.runtime().each(links, |linked, _| self.node.unlink(&linked, self.upid()));
     }
 
-    /// Logs a panic in the destructor of something that the exited process held.
+    /// Logs a panic in the destructor of a value that the terminated actor owned.
     pub(crate) fn log_drop_panic(&self, dropped: Result<(), Panic>) {
         if let Err(panic) = dropped {
             let (pid, panic) = (self.upid(), panic.text());
-            error!(%pid, panic, "something that an ended process held panicked when it was dropped");
+            error!(%pid, panic, "a value owned by a terminated process panicked in its destructor");
         }
     }
 
-    /// A future of its end.
+    /// Returns a future that completes when the actor has terminated.
     pub(crate) fn wait(&self) -> Future<()> {
         self.await_end(|ties| &mut ties.waiters, |_exit| ())
     }
 
-    /// A future of why the process has ended.
+    /// Returns a future of the actor's exit reason.
     pub(crate) fn exit(&self) -> Future<Exit> {
         self.await_end(|ties| &mut ties.exits, |exit| exit)
     }
@@ -226,7 +228,8 @@ impl Shared {
         future
     }
 
-    /// Has a hook called when the process has ended; now, if it has. Says whether it waits.
+    /// Registers an exit hook and returns `true`. If the actor has already terminated, calls the hook
+    /// immediately and returns `false`.
     pub(crate) fn watch(&self, number: u64, hook: Hook) -> bool {
         let mut ties = self.ties();
         if !self.ended.load(Ordering::Acquire) {
@@ -241,7 +244,7 @@ impl Shared {
 
     pub(crate) fn unwatch(&self, number: u64) {
         let removed = self.known_ties().and_then(|mut ties| ties.hooks.remove(number));
-        drop(removed); // After the lock: it may be the last that is known of a process.
+        drop(removed); // Outside the lock: this may be the last reference to an actor.
     }
 
     #[cfg(test)]
@@ -254,11 +257,11 @@ impl Shared {
         self.known_ties().map_or(0, |ties| ties.waiters.len() + ties.exits.len())
     }
 
-    /// Marks the process as ended, and tells those who linked to it or wait for it.
+    /// Marks the actor as terminated and notifies its links, hooks and waiters.
     pub(crate) fn ended(&self, exit: Exit) {
         if exit.is_normal() && self.more.get().is_none() {
             self.ended.store(true, Ordering::Release);
-            // The other one is in `Shared::ties`.
+            // Pairs with the fence in `Shared::attachments`.
             fence(Ordering::SeqCst);
             if self.more.get().is_none() {
                 return;
@@ -273,7 +276,7 @@ impl Shared {
         if let Some(routes) = routes
             && let Err(panic) = panic::catch(|| routes.clear())
         {
-            error!(pid = %self.upid(), panic = panic.text(), "a handler of requests panicked when it was dropped");
+            error!(pid = %self.upid(), panic = panic.text(), "an HTTP handler panicked in its destructor");
         }
         self.node.runtime().each(linkers, |_, linker| linker.exited(self.upid().clone()));
         hooks.call(&exit);
@@ -281,7 +284,7 @@ impl Shared {
         exits.take_all().for_each(|waiter| waiter.set(exit.clone()));
     }
 
-    /// Whether the process has ended, as far as the caller can have heard of it.
+    /// Returns `true` if the actor has terminated. This is set before any observer is notified.
     pub(crate) fn has_ended(&self) -> bool {
         self.ended.load(Ordering::Acquire)
     }
@@ -308,7 +311,7 @@ impl Shared {
     }
 }
 
-/// Sends to a process, and has it run soon if it was idle.
+/// Enqueues a message, and schedules the actor if it was idle.
 #[inline]
 pub(crate) fn push<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> Result<(), F>
 where
@@ -334,8 +337,7 @@ fn schedule<P: Process>(cell: &Shared, turn: Turn<Shared, Body<P>>) {
     cell.node.runtime().schedule(Work::from(turn));
 }
 
-/// Sends what is handled in a span of its own where messages are traced; says whether the process was there to
-/// take it.
+/// Enqueues a closure, in its own span if tracing is enabled. Returns `false` if the actor has terminated.
 #[inline]
 pub(crate) fn tell<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> bool
 where
@@ -344,7 +346,7 @@ where
     if trace::enabled() { tell_traced(cell, f) } else { push(cell, f).is_ok() }
 }
 
-/// Away from what is quick.
+/// Kept out of line, off the fast path.
 #[cold]
 #[inline(never)]
 fn tell_traced<P: Process, F>(cell: &Cell<Shared, Body<P>>, f: F) -> bool
@@ -354,7 +356,8 @@ where
     push(cell, trace::dispatch(Box::new(f))).is_ok()
 }
 
-/// Delivers a message; says whether the process was there to take it. What it holds goes when it is taken up.
+/// Enqueues a wire message. Returns `false` if the actor has terminated. `held` is dropped when the message
+/// is dequeued.
 pub(crate) fn push_message<P: Process, H: Send + 'static>(
     cell: &Cell<Shared, Body<P>>,
     from: Upid,
@@ -405,7 +408,7 @@ impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
         if at_once {
             self.end_at_once();
         }
-        // It wakes the process up, and is the last one either way.
+        // This message wakes the actor and, in either mode, is the last one that it can handle.
         let _ = push(self, |body: &mut Body<P>| body.cx.terminate());
     }
 

@@ -1,13 +1,13 @@
-//! Low-priority threads for long work.
+//! Low-priority threads for long-running work.
 
 use super::worker;
 
-/// Permanently lowers the scheduling priority of this thread, as [`stout::give_way`] does. Does nothing on a worker,
-/// which all processes share.
+/// Permanently lowers the scheduling priority of the current thread. Does nothing on a worker thread, because
+/// all actors share those.
 ///
 /// ```
 /// let adding = std::thread::spawn(|| {
-///     libprocess::runtime::give_way();
+///     libprocess::runtime::lower_priority();
 ///     (1..=1_000).sum::<u32>()
 /// });
 /// assert_eq!(adding.join().ok(), Some(500_500));
@@ -19,7 +19,7 @@ pub fn give_way() {
 }
 
 /// Has no effect: the operating system schedules low-priority threads.
-#[deprecated(note = "has no effect; `give_way` alone lowers the priority of a thread")]
+#[deprecated(note = "has no effect; use `lower_priority` alone to lower the priority of a thread")]
 #[inline]
 pub fn step_aside() {}
 
@@ -27,14 +27,14 @@ pub fn step_aside() {}
 mod tests {
     use super::*;
 
-    /// The nice value of this thread: field 19 in proc_pid_stat(5).
+    /// Returns the nice value of this thread, field 19 in proc_pid_stat(5).
     fn niceness() -> i32 {
         let stat = std::fs::read_to_string("/proc/thread-self/stat").unwrap();
         stat.rsplit_once(')').unwrap().1.split_whitespace().nth(19 - 3).unwrap().parse().unwrap()
     }
 
     #[tokio::test]
-    async fn priority_is_lowered_on_any_thread_but_a_worker() {
+    async fn priority_is_lowered_on_any_thread_except_a_worker() {
         let before_and_after = || {
             let before = niceness();
             give_way();

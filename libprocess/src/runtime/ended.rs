@@ -1,8 +1,9 @@
-//! What is left of processes that have ended: their memory, and their places in the tables of their nodes.
+//! Batched cleanup of terminated actors: their memory and their process table slots.
 //!
-//! An allocator has one lock for what a thread has allocated and others free, and a table has locks, too. Where very many
-//! processes end at a time, the workers would spend more of it on these than on ending them. So each keeps what it has,
-//! and they free it in turns, many at a time.
+//! An allocator takes a lock to free memory that another thread allocated, and the process table has locks
+//! too. When many actors terminate at once, workers would spend more time contending for these locks than
+//! terminating actors. Each worker therefore collects terminated actors, and the workers take turns freeing
+//! them in batches.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -14,7 +15,7 @@ use super::worker;
 use crate::pid::AnyProcess;
 use crate::{Node, panic};
 
-/// After each so much more that a worker has kept, it looks whether it can free that.
+/// A worker tries to free its batch each time the batch grows by this many actors.
 const KEPT_PER_LOOK: usize = 128;
 const KEPT_MAX: usize = 2048;
 
@@ -22,10 +23,10 @@ thread_local! {
     static KEPT: RefCell<Vec<Arc<dyn AnyProcess>>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Held by who frees.
+/// Held by the worker that is currently freeing a batch.
 static FREEING: Mutex<()> = Mutex::new(());
 
-/// Frees what is left of a process, soon. Nothing is in it any more.
+/// Frees a terminated actor's allocation, now or in a later batch. Its body has already been dropped.
 pub(crate) fn free(process: Arc<dyn AnyProcess>) {
     if !worker::is_one() {
         Node::clear(&[process]);
@@ -40,27 +41,27 @@ pub(crate) fn free(process: Arc<dyn AnyProcess>) {
     }
 }
 
-/// Whether this thread has kept something.
+/// Returns `true` if this thread has actors waiting to be freed.
 pub(super) fn has_kept() -> bool {
     KEPT.with_borrow(|kept| !kept.is_empty())
 }
 
-/// Frees what this thread has kept: before it sleeps, too, and at each tick.
+/// Frees this thread's batch. A worker also calls this before it sleeps and on every tick.
 pub(super) fn free_all() {
     let mut kept = KEPT.take();
     if kept.is_empty() {
         return;
     }
-    // It is only to keep out of each other's way.
+    // The lock only reduces contention, so failing to get it is harmless.
     let _turn = FREEING.try_lock();
     kept.chunk_by(|one, next| one.shared().node.is(&next.shared().node)).for_each(Node::clear);
     for process in kept.drain(..) {
-        // It may be the last that held a node, with all that others have given to that.
+        // This may be the last reference to a node, whose destructor runs user code.
         if let Err(panic) = panic::catch(|| process.release()) {
-            error!(panic = panic.text(), "something that an ended node held panicked when it was dropped");
+            error!(panic = panic.text(), "a value owned by a stopped node panicked in its destructor");
         }
     }
-    // With its room.
+    // Reuse the vector's capacity.
     KEPT.with_borrow_mut(|now| {
         if now.is_empty() {
             *now = kept;

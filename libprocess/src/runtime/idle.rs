@@ -1,13 +1,13 @@
-//! Which workers sleep, and who is to wake one.
+//! Tracks idle workers and decides which one to wake.
 
 use super::sync::{AtomicUsize, Mutex, Ordering, fence};
 
-/// Counts the workers that sleep and those that search, so that who adds work knows whether to wake one.
+/// Counts sleeping and searching workers, so that a thread that adds work knows whether to wake one.
 ///
-/// Work is added first and the state is read then; a worker that goes to sleep enters that in the state
-/// first and looks for work then. So one of the two sees the other.
+/// A producer adds work and then reads the state, while a worker records that it is going to sleep and then
+/// checks for work. At least one of them therefore sees the other, and no wakeup is lost.
 pub(super) struct Idle {
-    /// How many are awake, and above that how many of them search.
+    /// The number of awake workers in the low bits, and the number of searching workers above them.
     state: AtomicUsize,
     sleepers: Mutex<Vec<usize>>,
     workers: AtomicUsize,
@@ -24,26 +24,26 @@ fn searching(state: usize) -> usize {
 }
 
 impl Idle {
-    /// All workers are awake, and none searches.
+    /// Creates the state with all workers awake and none searching.
     pub(super) fn new(workers: usize) -> Self {
         let sleepers = Mutex::new(Vec::with_capacity(workers));
         Self { state: AtomicUsize::new(workers), sleepers, workers: AtomicUsize::new(workers) }
     }
 
-    /// How many workers there are.
+    /// Returns the number of workers.
     pub(super) fn workers(&self) -> usize {
         self.workers.load(Ordering::SeqCst)
     }
 
-    /// There is another worker, which is awake and does not search.
-    #[cfg_attr(libprocess_loom, allow(dead_code))] // The models have as many as they begin with.
+    /// Adds a worker that is awake and not searching.
+    #[cfg_attr(libprocess_loom, allow(dead_code))] // The models have a fixed number of workers.
     pub(super) fn add_worker(&self) {
         self.state.fetch_add(1, Ordering::SeqCst);
         self.workers.fetch_add(1, Ordering::SeqCst);
     }
 
-    /// The worker that is to be woken since work was added: none if all are awake, or one searches, who
-    /// will find it. The worker that is returned counts as searching.
+    /// Picks a worker to wake after work was added, and marks it as searching. Returns `None` if all workers
+    /// are awake or if one is already searching and will find the work.
     pub(super) fn worker_to_wake(&self) -> Option<usize> {
         fence(Ordering::SeqCst);
         let wanted = |state| searching(state) == 0 && awake(state) < self.workers();
@@ -59,7 +59,7 @@ impl Idle {
         Some(worker)
     }
 
-    /// Whether the worker may search: half of them at most do.
+    /// Marks a worker as searching, unless half of the workers already are. Returns whether it may search.
     pub(super) fn start_search(&self) -> bool {
         let state = self.state.load(Ordering::SeqCst);
         if 2 * searching(state) >= self.workers() {
@@ -69,13 +69,14 @@ impl Idle {
         true
     }
 
-    /// The worker does something else than to search. It must look once more whether there is work for others.
+    /// Marks a worker as no longer searching. It must then check again whether there is work for other
+    /// workers.
     pub(super) fn end_search(&self) {
         self.state.fetch_sub(SEARCHING, Ordering::SeqCst);
         fence(Ordering::SeqCst);
     }
 
-    /// Enters a worker as sleeping. It must look for work once more before it sleeps.
+    /// Marks a worker as sleeping. It must check for work once more before it parks.
     pub(super) fn sleep(&self, worker: usize, searches: bool) {
         let mut sleepers = self.sleepers.lock();
         self.state.fetch_sub(if searches { 1 + SEARCHING } else { 1 }, Ordering::SeqCst);
@@ -84,7 +85,7 @@ impl Idle {
         fence(Ordering::SeqCst);
     }
 
-    /// Whether any worker is awake.
+    /// Returns `true` if any worker is awake.
     pub(super) fn any_awake(&self) -> bool {
         awake(self.state.load(Ordering::SeqCst)) > 0
     }

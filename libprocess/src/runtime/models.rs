@@ -1,4 +1,5 @@
-//! Who sleeps and who wakes whom, under all interleavings: no work waits while a worker sleeps.
+//! Loom models of the sleep and wakeup protocol: in no interleaving does work stay queued while a worker
+//! sleeps.
 
 use std::sync::Arc;
 
@@ -10,7 +11,7 @@ use loom::thread;
 use super::idle::Idle;
 
 struct Pool {
-    /// A run queue, as far as it matters here.
+    /// The run queue, reduced to its length.
     queued: AtomicUsize,
     idle: Idle,
     woken: Vec<(Mutex<bool>, Condvar)>,
@@ -46,7 +47,8 @@ impl Pool {
         false
     }
 
-    /// As a worker does it; returns with one piece of work, and is busy with that for ever.
+    /// Searches for work like a real worker. Returns after taking one item, as if it then stayed busy
+    /// forever.
     fn find(&self, worker: usize) {
         let mut searches = self.idle.start_search();
         loop {
@@ -72,7 +74,7 @@ impl Pool {
     }
 }
 
-/// A worker that sleeps on while there is work hangs, which loom reports.
+/// A lost wakeup leaves a worker sleeping forever, which loom reports as a deadlock.
 fn check(workers: usize, adders: usize) {
     let mut builder = Builder::new();
     builder.preemption_bound = Some(2);
@@ -94,16 +96,16 @@ fn check(workers: usize, adders: usize) {
 }
 
 #[test]
-fn models_one_worker_finds_what_is_added() {
+fn models_no_lost_wakeup_with_one_worker() {
     check(1, 1);
 }
 
 #[test]
-fn models_two_workers_find_what_one_adds() {
+fn models_no_lost_wakeup_with_two_workers_and_one_producer() {
     check(2, 1);
 }
 
 #[test]
-fn models_two_workers_find_what_two_add() {
+fn models_no_lost_wakeup_with_two_workers_and_two_producers() {
     check(2, 2);
 }

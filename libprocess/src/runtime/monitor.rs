@@ -1,4 +1,4 @@
-//! The thread that watches for handlers that take long, and keeps the coarse time.
+//! The monitor thread, which detects slow handlers and maintains a coarse tick counter.
 
 #[cfg_attr(not(feature = "http"), allow(dead_code))] // Only HTTP handlers run outside the workers.
 pub(super) mod external;
@@ -19,19 +19,19 @@ use super::worker::Worker;
 use crate::node::WeakNode;
 use crate::{Node, Upid};
 
-/// How long a tick is. Handling times are counted in them: a run that a tick falls into gets one.
+/// The length of a tick. Handler time is sampled: a run is charged for each tick that falls within it.
 pub(crate) const TICK: Duration = Duration::from_millis(10);
-/// The monitor sleeps when all workers have slept at so many ticks in a row: to wake a thread takes longer than most
-/// programs need for what they do between two ticks.
+/// The monitor sleeps only after all workers have been asleep for this many consecutive ticks, because waking
+/// it costs more than most programs do between two ticks.
 const IDLE_TICKS: u32 = 3;
-/// A handler that has run for so many ticks holds its worker up.
+/// A worker counts as stalled once its handler has run for this many ticks.
 const HELD_UP_TICKS: u32 = 20;
-/// A handler that has run for so many ticks is reported.
+/// A handler is logged as slow once it has run for this many ticks.
 const SLOW_TICKS: u32 = 500;
 
 static TICKS: AtomicU64 = AtomicU64::new(0);
 
-/// How many ticks have passed while any worker was awake.
+/// Returns the number of ticks that have passed while any worker was awake.
 #[inline]
 pub(crate) fn ticks() -> u64 {
     TICKS.load(Ordering::Relaxed)
@@ -41,28 +41,28 @@ pub(crate) fn ticks() -> u64 {
 pub(super) struct Monitor {
     thread: OnceLock<Thread>,
     sleeps: AtomicBool,
-    /// To know whose handler takes long.
+    /// Used to find the actor that a slow handler belongs to.
     nodes: Mutex<Vec<WeakNode>>,
     external_threads: Mutex<Vec<(Weak<ExternalThread>, Seen)>>,
 }
 
 impl Monitor {
-    /// Looks for slow handlers among the processes of a node, too.
+    /// Registers a node, so that its actors can be identified in slow handler warnings.
     pub(super) fn watch(&self, node: WeakNode) {
         let mut nodes = self.nodes.lock();
         nodes.retain(|node| node.upgrade().is_some());
         nodes.push(node);
     }
 
-    /// Watches a thread that is no worker, too, until it ends.
+    /// Monitors a thread that is not a worker, until that thread exits.
     fn register_thread(&self) -> Arc<ExternalThread> {
         let thread = Arc::new(ExternalThread::default());
         self.external_threads.lock().push((Arc::downgrade(&thread), Seen::default()));
         thread
     }
 
-    /// Looks at the threads that are no workers; says whether one of them has run something since the last look, and
-    /// adds what it is if that is to be reported.
+    /// Samples the non-worker threads and appends their slow handlers to `slow`. Returns `true` if any of
+    /// them has run a handler since the last sample.
     fn check_external_threads(&self, slow: &mut Vec<usize>) -> bool {
         let (mut runs_something, mut held_up) = (false, false);
         self.external_threads.lock().retain_mut(|(thread, seen)| {
@@ -78,7 +78,8 @@ impl Monitor {
             true
         });
         if held_up {
-            // It may be the thread that tokio last had look at the sockets, and its others sleep until they get a task.
+            // The stalled thread may be the one that last polled tokio's I/O driver. Spawning a task wakes
+            // another tokio thread.
             self.nodes().iter().for_each(|node| drop(node.runtime().tokio.spawn(async {})));
         }
         runs_something
@@ -96,18 +97,18 @@ impl Monitor {
             .any(|thread| thread.running.load(Ordering::SeqCst) != 0)
     }
 
-    /// The process that has this identity.
+    /// Returns the address of the actor with this identity.
     fn process(&self, identity: usize) -> Option<Upid> {
         let process = self.nodes().iter().find_map(|node| node.process_with(identity))?;
         Some(process.shared().upid().clone())
     }
 
-    /// Says which thread to wake.
+    /// Records the monitor's thread so that it can be woken.
     pub(super) fn set_thread(&self, thread: Thread) {
         let _ = self.thread.set(thread);
     }
 
-    /// Has it watch again, when a worker wakes up.
+    /// Wakes the monitor if it is sleeping. Called when a worker wakes up.
     pub(super) fn wake(&self) {
         if self.sleeps.load(Ordering::SeqCst)
             && self.sleeps.swap(false, Ordering::SeqCst)
@@ -118,7 +119,7 @@ impl Monitor {
     }
 }
 
-/// What the thread of the monitor does. It has the workers in reserve, to start them when they are needed.
+/// The main loop of the monitor thread. It owns the reserve workers and starts them when needed.
 pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
     let mut reserve = VecDeque::from(reserve);
     let mut seen: Vec<Seen> = pool.workers.iter().map(|_| Seen::default()).collect();
@@ -158,7 +159,8 @@ pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
     }
 }
 
-/// Ticks are at times that have nothing to do with what woke the monitor: else none would fall into a short run.
+/// Returns the time until the next tick. Ticks follow a fixed schedule, independent of the monitor's wakeups;
+/// otherwise none would ever fall within a short run.
 fn until_tick(since_first: Duration) -> Duration {
     TICK - Duration::from_nanos((since_first.as_nanos() % TICK.as_nanos()) as u64)
 }
@@ -166,9 +168,9 @@ fn until_tick(since_first: Duration) -> Duration {
 fn report(pool: &Pool, running: usize) {
     let took = TICK * SLOW_TICKS;
     match pool.monitor.process(running) {
-        Some(process) => warn!(%process, ?took, "a handler takes long; it holds up a thread"),
-        None if running == FUTURE => warn!(?took, "a background future blocks; it holds up a thread"),
-        None => warn!(?took, "the handler of a process that is gone takes long; it holds up a thread"),
+        Some(process) => warn!(%process, ?took, "slow handler is blocking a thread"),
+        None if running == FUTURE => warn!(?took, "background future is blocking a thread"),
+        None => warn!(?took, "slow handler of a terminated process is blocking a thread"),
     }
 }
 
@@ -191,7 +193,7 @@ struct Seen {
 }
 
 impl Seen {
-    /// For how many whole ticks one run has gone on.
+    /// Records a sample and returns the number of whole ticks that the current run has lasted.
     fn look(&mut self, runs: u64, running: usize) -> u32 {
         let goes_on = running != 0 && self.runs == runs && self.running == running;
         *self = Self { runs, running, ticks: if goes_on { self.ticks + 1 } else { 0 } };

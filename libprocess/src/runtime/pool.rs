@@ -1,4 +1,4 @@
-//! The worker threads of the program.
+//! The program-wide pool of worker threads.
 
 use std::collections::VecDeque;
 use std::ffi::OsStr;
@@ -17,44 +17,44 @@ use super::worker::Worker;
 use super::{Work, monitor};
 use crate::mailbox::slot;
 
-/// Overrides how many workers there are: as for C++ libprocess.
+/// The environment variable that overrides the number of workers, as in C++ libprocess.
 const WORKERS_VARIABLE: &str = "LIBPROCESS_NUM_WORKER_THREADS";
 const WORKERS_MAX: usize = 1024;
 
-/// So many more start, one after the other, while handlers that take long hold up all there are.
+/// The maximum number of extra workers, started one at a time while slow handlers stall all others.
 const RESERVE: usize = 32;
 
-/// What all workers share.
+/// The state shared by all workers.
 pub(super) struct Pool {
-    /// What other threads add, and what waits behind a slow handler.
+    /// The global queue, for work from other threads and work taken from a stalled worker.
     pub(super) injector: Injector<Work>,
-    /// Those in reserve are the last ones.
+    /// All workers, with the reserve workers last.
     pub(super) workers: Box<[Remote]>,
     pub(super) idle: Idle,
     pub(super) monitor: Monitor,
 }
 
-/// A worker as the others see it; in lines of the processor's cache of its own.
+/// The part of a worker that other threads access, aligned to avoid false sharing.
 #[repr(align(128))]
 pub(super) struct Remote {
     pub(super) stealer: Stealer<Work>,
     pub(super) next: slot::Thief<Work>,
     thread: OnceLock<Thread>,
     woken: AtomicBool,
-    /// How many times it has run something.
+    /// The number of runs that the worker has started.
     pub(super) runs: AtomicU64,
-    /// The identity of what it runs; 0 if that is nothing.
+    /// The identity of the actor or future that it is running, or 0.
     pub(super) running: AtomicUsize,
 }
 
 static POOL: OnceLock<&'static Pool> = OnceLock::new();
 
-/// The pool; its threads start when it is asked for first.
+/// Returns the pool, starting its threads on first use.
 ///
 /// # Errors
 ///
-/// The system refuses to start a single worker, or the monitor; or the environment asks for a number of workers that
-/// is none. A later call tries again.
+/// Fails if the monitor thread or the first worker cannot be spawned, or if the environment sets an invalid
+/// number of workers. A later call retries.
 pub(super) fn get() -> io::Result<&'static Pool> {
     static STARTING: Mutex<()> = Mutex::new(());
     let _one_at_a_time = STARTING.lock();
@@ -66,7 +66,7 @@ pub(super) fn get() -> io::Result<&'static Pool> {
     Ok(POOL.get_or_init(|| started))
 }
 
-/// A thread that has nothing to do yet: it ends when this is dropped.
+/// A spawned thread that is waiting for its argument. It exits if this sender is dropped first.
 type Hired<T> = std::sync::mpsc::Sender<T>;
 
 fn hire<T: Send + 'static>(
@@ -92,7 +92,7 @@ fn start(wanted: usize) -> io::Result<&'static Pool> {
             Ok((hand, _)) => hands.push(hand),
             Err(error) if hands.is_empty() => return Err(error),
             Err(error) => {
-                warn!(wanted, started = hands.len(), %error, "going on with fewer workers than were wanted");
+                warn!(wanted, started = hands.len(), %error, "failed to spawn all worker threads; continuing with fewer");
                 break;
             }
         }
@@ -100,17 +100,17 @@ fn start(wanted: usize) -> io::Result<&'static Pool> {
     let (pool, mut workers) = Pool::new(hands.len());
     let reserve = workers.split_off(hands.len());
     pool.monitor.set_thread(thread);
-    // It has threads, and they never end.
+    // The pool's threads never exit.
     let pool: &'static Pool = Box::leak(Box::new(pool));
     for (hand, worker) in hands.into_iter().zip(workers) {
-        // Nobody is gone: each waits for this.
+        // This cannot fail: every thread is waiting for its argument.
         let _ = hand.send((worker, pool));
     }
     let _ = monitor.send((pool, reserve));
     Ok(pool)
 }
 
-/// How many workers the variable asks for, if it is set.
+/// Parses the number of workers from the environment variable, if it is set.
 fn wanted(text: Option<&OsStr>) -> io::Result<Option<usize>> {
     let Some(text) = text.filter(|text| !text.is_empty()) else { return Ok(None) };
     let workers = text.to_str().and_then(|text| text.parse().ok());
@@ -118,11 +118,11 @@ fn wanted(text: Option<&OsStr>) -> io::Result<Option<usize>> {
         return Ok(workers);
     }
     let text = text.display();
-    let reason = format!("{WORKERS_VARIABLE} is '{text}', which is no number from 1 to {WORKERS_MAX}");
+    let reason = format!("invalid {WORKERS_VARIABLE} '{text}': expected a number from 1 to {WORKERS_MAX}");
     Err(io::Error::new(io::ErrorKind::InvalidInput, reason))
 }
 
-/// How many cores the program may use.
+/// Returns the number of cores available to the program.
 fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, std::num::NonZero::get).min(WORKERS_MAX)
 }
@@ -154,35 +154,35 @@ impl Pool {
         (pool, workers)
     }
 
-    /// Starts the first worker in reserve.
+    /// Starts the next reserve worker.
     pub(super) fn call_in(&'static self, reserve: &mut VecDeque<Worker>) {
         let Some(worker) = reserve.pop_front() else { return };
         let count = self.idle.workers();
         match hire(format!("worker-{count}"), move |worker: Worker| worker.run(self)) {
             Ok((hand, _)) => {
                 self.idle.add_worker();
-                // It waits for this.
+                // This cannot fail: the thread is waiting for its argument.
                 let _ = hand.send(worker);
             }
             Err(error) => {
-                warn!(%error, "handlers that take long hold up all workers, and no other can be started");
+                warn!(%error, "slow handlers are blocking all workers, and spawning another worker failed");
                 reserve.clear();
             }
         }
     }
 
-    /// The workers that have started.
+    /// Returns the workers that have been started.
     fn started(&self) -> &[Remote] {
         &self.workers[..self.idle.workers()]
     }
 
-    /// Adds work from outside of the workers.
+    /// Adds work to the global queue.
     pub(super) fn inject(&self, work: Work) {
         self.injector.push(work);
         self.wake_one();
     }
 
-    /// Wakes a worker if one sleeps that would not find by itself what was added.
+    /// Wakes a sleeping worker, unless a searching worker will find the new work anyway.
     pub(super) fn wake_one(&self) {
         if let Some(index) = self.idle.worker_to_wake() {
             self.monitor.wake();
@@ -194,7 +194,7 @@ impl Pool {
         }
     }
 
-    /// A worker searches no more. Nobody was woken for what was added meanwhile.
+    /// Ends a worker's search. Work added during the search did not wake another worker, so check for it.
     pub(super) fn end_search(&self) {
         self.idle.end_search();
         if self.has_work() {
@@ -202,13 +202,13 @@ impl Pool {
         }
     }
 
-    /// Whether there is something that a worker could take.
+    /// Returns `true` if there is work that a worker could steal.
     pub(super) fn has_work(&self) -> bool {
         !self.injector.is_empty() || self.started().iter().any(|worker| !worker.stealer.is_empty())
     }
 
-    /// Takes half of what another worker has, if that is so much at least, beginning behind the one that asks; or what was
-    /// added from outside.
+    /// Steals half the queue of another worker that has at least `at_least` entries, starting with the worker
+    /// after `thief`. Falls back to the global queue.
     pub(super) fn steal(
         &self,
         thief: usize,
@@ -239,12 +239,12 @@ impl Pool {
 }
 
 impl Remote {
-    /// To be called by the worker itself, before it sleeps for the first time.
+    /// Records the current thread as this worker's. The worker must call this before it first sleeps.
     pub(super) fn introduce(&self) {
         let _ = self.thread.set(std::thread::current());
     }
 
-    /// Sleeps until somebody wakes this worker.
+    /// Parks until this worker is woken.
     pub(super) fn sleep(&self) {
         while !self.woken.swap(false, Ordering::Acquire) {
             std::thread::park();
@@ -257,12 +257,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn number_of_workers_that_is_none_is_refused_by_the_name_of_its_variable() {
+    fn invalid_worker_count_is_rejected_with_the_variable_name() {
         let wanted = |text: &str| wanted(Some(OsStr::new(text))).map_err(|error| error.to_string());
         assert_eq!((wanted("1"), wanted("1024"), wanted("")), (Ok(Some(1)), Ok(Some(1024)), Ok(None)));
         for text in ["0", "1025", "-1", "four"] {
             let expected =
-                format!("LIBPROCESS_NUM_WORKER_THREADS is '{text}', which is no number from 1 to 1024");
+                format!("invalid LIBPROCESS_NUM_WORKER_THREADS '{text}': expected a number from 1 to 1024");
             assert_eq!(wanted(text), Err(expected));
         }
     }

@@ -1,4 +1,4 @@
-//! The seam for a run queue of one's own.
+//! The extension point for custom schedulers.
 
 use std::fmt;
 use std::sync::Arc;
@@ -7,11 +7,11 @@ use std::time::Duration;
 use super::Work;
 use crate::Upid;
 
-/// A run queue of a node, in place of the worker threads of the program.
+/// A custom run queue for a node, which replaces the program's worker threads.
 ///
-/// It gets everything that has something to do, and decides what runs when, and on which thread: a
-/// simulator draws the order from a seed, and runs all of it on one thread. Work that
-/// [may block](crate::Node::run_blocking) is among it.
+/// The scheduler receives every runnable actor and future, including [blocking
+/// work](crate::Node::run_blocking), and decides when and on which thread each one runs. A deterministic
+/// simulator, for example, derives the order from a seed and runs everything on one thread.
 ///
 /// ```
 /// use std::collections::VecDeque;
@@ -48,27 +48,27 @@ use crate::Upid;
 /// # std::io::Result::Ok(()) }).unwrap();
 /// ```
 pub trait Scheduler: Send + Sync + 'static {
-    /// Takes something that can run. It is called from any thread, also while something
-    /// [runs](Runnable::run).
+    /// Accepts a runnable actor or future. This can be called from any thread, including from within
+    /// [`Runnable::run`].
     fn schedule(&self, runnable: Runnable);
 
-    /// How long work that [may block](crate::Node::run_blocking) takes, asked once for each: it is done when that time
-    /// has passed. A simulator so has slow disks.
+    /// Returns the simulated duration of [blocking work](crate::Node::run_blocking). It is called once per
+    /// job, and the job runs when that time has passed. A simulator can use this to model slow disks.
     fn blocking_time(&self) -> Duration {
         Duration::ZERO
     }
 
-    /// A handler of a process has panicked, or a future in the background has. That was its end, and is in
-    /// the log; a test that has assertions in its processes wants to fail there, too.
+    /// Called after a panic has terminated an actor or a background future and has been logged. A test with
+    /// assertions inside its actors can use this to fail as well.
     fn panicked(&self, process: Option<&Upid>, text: &str) {
         let _ = (process, text);
     }
 }
 
-/// A process with events to handle, or a future that can go on.
+/// An actor with events to handle, or a future that is ready to be polled.
 ///
-/// Dropping it instead of running it ends the process, or drops the future.
-#[must_use = "a process or a future ends when this is dropped"]
+/// Dropping it without running it terminates the actor or cancels the future.
+#[must_use = "dropping a `Runnable` terminates its process or cancels its future"]
 pub struct Runnable(Work);
 
 impl Runnable {
@@ -76,8 +76,8 @@ impl Runnable {
         Self(work)
     }
 
-    /// Has the process handle events, up to a bound, or polls the future. When there is more to do, the
-    /// scheduler gets it again.
+    /// Lets the actor handle a limited number of events, or polls the future. If work remains, it is passed
+    /// to the scheduler again.
     pub fn run(self) {
         let runtime = Arc::clone(self.0.place());
         let _entered = runtime.tokio.enter();

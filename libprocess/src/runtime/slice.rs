@@ -1,40 +1,42 @@
-//! How long a process may go on before others have their turn.
+//! Time slices, which limit how long an actor runs before it yields.
 
 use std::time::{Duration, Instant};
 
 use super::{Runtime, ticks};
 
-/// After so many messages it is looked at how a turn goes. None is over at the first look: the time is taken only then.
+/// The number of messages between checks of the slice. The first check only records the time, so it never
+/// ends the slice.
 const MESSAGES_PER_LOOK: u32 = 64;
-/// For so long a process whose handlers are quick goes on. One that gets through its mailbox is next run where it is sent
-/// to: so those that talk to each other come together on one core.
+/// How long an actor with fast handlers may keep running. An actor that drains its mailbox runs next on its
+/// sender's worker, so actors that talk to each other migrate to the same core.
 const TIME_MAX: Duration = Duration::from_micros(50);
-/// No message is begun after so many ticks: a run that takes long is one handler then.
+/// No new message is started after this many ticks, so any longer run is a single slow handler.
 const TICKS_MAX: u64 = 2;
 
-/// What is left of a turn. Where a scheduler of one's own decides, nothing depends on the time: it is 128 messages.
+/// The remaining budget of a turn. With a custom scheduler it does not depend on time and is always 128
+/// messages.
 pub(crate) struct Slice {
-    /// Until the next look.
+    /// The number of messages until the next check.
     messages: u32,
     tick: u64,
     first_look: Option<Instant>,
 }
 
 impl Slice {
-    /// One that begins at this tick.
+    /// Creates a slice that starts at `tick`.
     #[inline]
     pub(crate) fn new(tick: u64) -> Self {
         Self { messages: MESSAGES_PER_LOOK, tick, first_look: None }
     }
 
-    /// Counts a message that was handled; says whether it is time for a [look](Self::is_over).
+    /// Counts a handled message. Returns `true` if it is time to call [`is_over`](Self::is_over).
     #[inline]
     pub(crate) fn count(&mut self) -> bool {
         self.messages -= 1;
         self.messages == 0 || ticks().wrapping_sub(self.tick) >= TICKS_MAX
     }
 
-    /// Whether it is the turn of others.
+    /// Returns `true` if the actor must yield.
     #[cold]
     pub(crate) fn is_over(&mut self, runtime: &Runtime) -> bool {
         if self.messages > 0 {

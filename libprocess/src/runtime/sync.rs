@@ -1,4 +1,4 @@
-//! Atomics and locks, which the models replace by those of loom.
+//! Atomics and locks, replaced by loom's versions in the models.
 
 #[cfg(not(libprocess_loom))]
 pub(super) use std::sync::atomic::{AtomicUsize, Ordering, fence};
@@ -9,7 +9,7 @@ pub(super) use loom::sync::atomic::{AtomicUsize, Ordering, fence};
 #[cfg(not(libprocess_loom))]
 pub(super) use parking_lot::Mutex;
 
-/// As that of `parking_lot`, as far as it is used.
+/// The subset of the `parking_lot` mutex API that this module uses.
 #[cfg(libprocess_loom)]
 pub(super) struct Mutex<T>(loom::sync::Mutex<T>);
 
@@ -20,6 +20,6 @@ impl<T> Mutex<T> {
     }
 
     pub(super) fn lock(&self) -> loom::sync::MutexGuard<'_, T> {
-        self.0.lock().expect("no model panics with a lock")
+        self.0.lock().expect("a model panicked while holding the lock")
     }
 }

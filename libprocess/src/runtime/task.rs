@@ -1,4 +1,4 @@
-//! Futures that run in the background: on the workers, or beside the sockets.
+//! Background tasks, which run on the workers or on tokio's threads.
 
 use std::collections::HashMap;
 use std::future::{Future, poll_fn};
@@ -16,11 +16,11 @@ use crate::panic;
 /// Background futures are boxed first, so that the task machinery is compiled only once.
 pub(crate) type Task = Pin<Box<dyn Future<Output = ()> + Send>>;
 
-/// The futures of a node that run: they end with it.
+/// The background tasks of a node, which are canceled when it shuts down.
 #[derive(Default)]
 pub(crate) struct Tasks {
     running: Arc<Mutex<Running>>,
-    /// Tells those that run on tokio of the end.
+    /// Cancels the tasks that run on tokio.
     closing: Arc<Notify>,
 }
 
@@ -32,11 +32,11 @@ struct Running {
 }
 
 impl Tasks {
-    /// Has a future run in the background. After [`Tasks::close`] it is dropped.
+    /// Spawns a background task. After [`Tasks::close`], the future is dropped instead.
     pub(crate) fn spawn(&self, runtime: &Arc<Runtime>, future: Task) {
         let mut running = self.running.lock();
         if running.closed {
-            drop(running); // Before the future, which may hold anything.
+            drop(running); // Unlock before the future's destructor runs user code.
             return;
         }
         running.count += 1;
@@ -54,12 +54,12 @@ impl Tasks {
         runnable.schedule();
     }
 
-    /// Like [`Tasks::spawn`], but on the threads of tokio, unless a scheduler decides what runs when.
+    /// Like [`Tasks::spawn`], but runs on tokio's threads unless the node has a custom scheduler.
     pub(crate) fn spawn_io(&self, runtime: &Arc<Runtime>, mut future: Task) {
         if runtime.is_own() {
             return self.spawn(runtime, future);
         }
-        // It hears of every close from now on, also before it is polled.
+        // This receives every later notification, even before it is first polled.
         let closing = Arc::clone(&self.closing).notified_owned();
         if self.running.lock().closed {
             return;
@@ -74,7 +74,7 @@ impl Tasks {
         });
     }
 
-    /// Drops all futures, as soon as none of them is being polled.
+    /// Cancels all tasks. A task that is being polled is dropped when the poll returns.
     pub(crate) fn close(&self) {
         let tasks = {
             let mut running = self.running.lock();
@@ -82,15 +82,15 @@ impl Tasks {
             std::mem::take(&mut running.tasks)
         };
         self.closing.notify_waiters();
-        // After the lock: each takes itself off the list. In the order in which they began, so that what
-        // that sets off is the same in every run.
+        // Drop the tasks outside the lock, because each one removes itself from the map. Drop them in spawn
+        // order, so that the side effects are deterministic.
         let mut tasks: Vec<_> = tasks.into_iter().collect();
         tasks.sort_unstable_by_key(|(number, _)| *number);
         drop(tasks);
     }
 }
 
-/// A future that may panic when it is dropped: `async_task` would end the program.
+/// A wrapper that catches a panic in the future's destructor, on which `async_task` would abort the program.
 struct Contained(Option<Task>);
 
 impl Future for Contained {
@@ -99,7 +99,7 @@ impl Future for Contained {
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         match &mut self.0 {
             Some(future) => future.as_mut().poll(cx),
-            None => Poll::Ready(()), // It is there until it is dropped.
+            None => Poll::Ready(()), // Unreachable: the future is only taken on drop.
         }
     }
 }
@@ -108,12 +108,12 @@ impl Drop for Contained {
     fn drop(&mut self) {
         let future = self.0.take();
         if let Err(panic) = panic::catch(|| drop(future)) {
-            error!(panic = panic.text(), "a background future panicked when it was dropped");
+            error!(panic = panic.text(), "background future panicked in its destructor");
         }
     }
 }
 
-/// Takes its future off the list when that ends.
+/// A guard that removes its task from the map when the task finishes.
 struct Entry {
     running: Weak<Mutex<Running>>,
     number: u64,
@@ -139,11 +139,11 @@ fn schedule(runnable: async_task::Runnable<Arc<Runtime>>) {
     }
 }
 
-/// Polls a future of a runtime. A panic in it is its end.
+/// Polls a background task. A panic terminates only that task.
 pub(super) fn run(runnable: async_task::Runnable<Arc<Runtime>>, runtime: &Runtime) {
     if let Err(panic) = panic::catch(|| runnable.run()) {
         let text = panic.text();
-        error!("a background future panicked: {text}");
+        error!("background future panicked: {text}");
         runtime.panicked(None, text);
     }
 }

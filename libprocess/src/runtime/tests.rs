@@ -1,4 +1,4 @@
-//! What the pool and the seam promise to processes and futures.
+//! Tests of the worker pool and of custom schedulers.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -18,9 +18,9 @@ async fn node() -> Node {
     Node::builder().start().await.unwrap()
 }
 
-/// A process that was woken where nothing waits is in the slot of a worker that is held up.
+/// The woken actor lands in the stalled worker's slot, from which the monitor must take it.
 #[tokio::test]
-async fn slow_handler_holds_up_no_other_process() {
+async fn slow_handler_does_not_block_other_processes() {
     let node = node().await;
     let (slow, other) = (node.spawn(Quiet), node.spawn(Quiet));
     let (release, held) = mpsc::channel::<()>();
@@ -37,12 +37,12 @@ async fn slow_handler_holds_up_no_other_process() {
 }
 
 #[tokio::test]
-async fn handlers_that_hold_up_all_workers_hold_up_no_other_process() {
+async fn reserve_workers_start_when_all_workers_are_blocked() {
     let node = node().await;
     let workers = std::thread::available_parallelism().unwrap().get();
     let (release, held) = mpsc::channel::<()>();
     let held = Arc::new(Mutex::new(held));
-    // More than there are, since another test may have had some added.
+    // Block a few extra workers, because another test may have started reserve workers.
     let slow: Vec<_> = (0..workers + 2)
         .map(|_| {
             let held = Arc::clone(&held);
@@ -72,7 +72,7 @@ async fn handlers_and_background_futures_may_use_tokio() {
 }
 
 #[tokio::test]
-async fn busy_pair_leaves_room_for_others() {
+async fn busy_pairs_do_not_starve_other_processes() {
     fn hit(pid: crate::Pid<Quiet>, other: crate::Pid<Quiet>) {
         let to = pid.clone();
         to.tell(move |_quiet, _cx| hit(other, pid));
@@ -115,7 +115,7 @@ impl Queue {
 }
 
 #[tokio::test]
-async fn own_scheduler_runs_processes_and_futures_on_its_thread() {
+async fn custom_scheduler_runs_processes_and_futures_on_its_thread() {
     let queue = Arc::new(Queue::default());
     let node = Node::builder().scheduler(Arc::clone(&queue) as Arc<dyn Scheduler>).start().await.unwrap();
     let pid = node.spawn(Quiet);
@@ -129,7 +129,7 @@ async fn own_scheduler_runs_processes_and_futures_on_its_thread() {
     assert_eq!(task.await, Ok(Ok(here)));
 }
 
-/// Lets so many ticks pass, which they do while a handler runs somewhere.
+/// Waits for `count` ticks. Ticks only advance while a handler is running somewhere.
 fn pass(count: u64) {
     let until = ticks() + count;
     while ticks() < until {
@@ -138,7 +138,7 @@ fn pass(count: u64) {
 }
 
 #[tokio::test]
-async fn wait_for_a_turn_is_counted_and_handling_is_not() {
+async fn wait_time_counts_scheduling_delay_but_not_handling() {
     let (release, held) = mpsc::channel::<()>();
     let running = node().await.spawn(Quiet);
     running.tell(move |_quiet, _cx| held.recv().unwrap());
@@ -154,13 +154,13 @@ async fn wait_for_a_turn_is_counted_and_handling_is_not() {
 
     pid.tell(|_quiet, _cx| {});
     pass(2);
-    pid.tell(|_quiet, _cx| {}); // It waits already.
+    pid.tell(|_quiet, _cx| {}); // The actor is already runnable.
     pass(2);
     queue.run_all();
     let idle = waited();
     assert!(idle >= initialized + 4 * TICK, "{idle:?}");
 
-    // More than one turn may handle.
+    // More messages than fit in one turn.
     (0..200).for_each(|_| pid.tell(|_quiet, _cx| {}));
     let turn = queue.0.lock().pop_front().unwrap();
     turn.run();
@@ -184,7 +184,7 @@ async fn wait_for_a_turn_is_counted_and_handling_is_not() {
 }
 
 #[tokio::test]
-async fn own_scheduler_runs_blocking_work_and_hears_of_panics() {
+async fn custom_scheduler_runs_blocking_work_and_is_notified_of_panics() {
     let queue = Arc::new(Queue::default());
     let node = Node::builder().scheduler(Arc::clone(&queue) as Arc<dyn Scheduler>).start().await.unwrap();
     let here = std::thread::current().id();
@@ -199,7 +199,7 @@ async fn own_scheduler_runs_blocking_work_and_hears_of_panics() {
 }
 
 #[tokio::test]
-async fn runnable_that_is_dropped_ends_its_process() {
+async fn dropping_a_runnable_terminates_its_process() {
     let queue = Arc::new(Queue::default());
     let node = Node::builder().scheduler(Arc::clone(&queue) as Arc<dyn Scheduler>).start().await.unwrap();
     let pid = node.spawn(Quiet);
@@ -212,7 +212,7 @@ async fn runnable_that_is_dropped_ends_its_process() {
 }
 
 #[tokio::test]
-async fn process_with_a_backlog_is_seen_to_be_busy_and_no_longer_than_it_was() {
+async fn busy_time_is_accurate_for_a_process_with_a_backlog() {
     let node = node().await;
     let pid = node.spawn(Quiet);
     let began = ticks();

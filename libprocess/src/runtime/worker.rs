@@ -1,4 +1,4 @@
-//! One worker thread.
+//! The worker thread loop.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -12,15 +12,15 @@ use super::{FUTURE, Work, ended};
 use crate::mailbox::slot;
 use crate::panic;
 
-/// After so many runs what other threads added goes before the worker's own.
+/// The number of runs after which a worker checks the global queue before its own.
 const RUNS_PER_LOOK_OUTSIDE: u64 = 61;
-/// When a run has added so much to the queue it has a second worker woken, if one sleeps; then each time it has doubled
-/// that, but at least after so much more. Who wakes up often for little is of no help.
+/// Limits on the number of entries that a run adds to the queue between wakeups of another worker. The
+/// interval doubles from the minimum to the maximum, because waking a worker for little work does not help.
 const ADDED_PER_WAKE_MIN: u32 = 64;
 const ADDED_PER_WAKE_MAX: u32 = 1024;
-/// A worker looks around so often before it sleeps: waking it costs more than that. At first it leaves alone what others
-/// have little of, then half of that, and in the end nothing: who fills a queue still writes to what was added last, and
-/// would be held up by who follows on its heels.
+/// The number of steal attempts before a worker sleeps, since a wakeup costs more than the attempts do. The
+/// first attempt skips short queues, and each further one halves that threshold until no queue is skipped.
+/// This avoids contending with a producer that is still writing to its newest entries.
 const SEARCHES: u32 = 6;
 const SPINS_PER_SEARCH: u32 = 16;
 
@@ -28,25 +28,25 @@ pub(super) struct Worker {
     index: usize,
     queue: crossbeam_deque::Worker<Work>,
     next: slot::Owner<Work>,
-    /// What the run at hand has added to the queue.
+    /// The number of entries that the current run has added to the queue.
     added: Cell<u32>,
-    /// With how much added it has the next worker woken.
+    /// The value of `added` at which to wake another worker.
     wakes_at: Cell<u32>,
-    /// The tick at which it last took what other threads added.
+    /// The tick at which the worker last checked the global queue.
     looked_at: Cell<u64>,
 }
 
 thread_local! {
-    /// The worker that this thread is. A worker never ends.
+    /// The worker running on this thread, if any. Workers never exit.
     static WORKER: Cell<Option<&'static Worker>> = const { Cell::new(None) };
 }
 
-/// Whether this thread is a worker.
+/// Returns `true` if this thread is a worker.
 pub(super) fn is_one() -> bool {
     WORKER.get().is_some()
 }
 
-/// Has something run soon: next on this thread if that is a worker, else on any worker.
+/// Schedules `work` on this thread if it is a worker, and on the global queue otherwise.
 #[inline]
 pub(super) fn schedule(pool: &'static Pool, work: Work) {
     match WORKER.get() {
@@ -55,7 +55,7 @@ pub(super) fn schedule(pool: &'static Pool, work: Work) {
     }
 }
 
-/// Has something run when what waits on this thread has run.
+/// Like [`schedule`], but always places `work` at the back of the queue.
 #[inline]
 pub(super) fn schedule_last(pool: &'static Pool, work: Work) {
     match WORKER.get() {
@@ -70,16 +70,16 @@ impl Worker {
         Self { index, queue, next, added, wakes_at, looked_at }
     }
 
-    /// Runs what there is, for ever.
+    /// Runs the worker loop forever.
     pub(super) fn run(self, pool: &'static Pool) {
         let worker: &'static Self = Box::leak(Box::new(self));
         WORKER.set(Some(worker));
         let remote: &'static Remote = &pool.workers[worker.index];
         remote.introduce();
-        // All that runs here contains its panics. If something gets through all the same, the thread is not to be lost.
+        // Everything that runs here catches its own panics. If one escapes anyway, keep the thread alive.
         while let Err(panic) = panic::catch(|| worker.work(pool, remote)) {
             remote.running.store(0, Ordering::Relaxed);
-            let _ = panic::catch(|| error!(panic = panic.text(), "a worker panicked, and goes on"));
+            let _ = panic::catch(|| error!(panic = panic.text(), "worker thread panicked; continuing"));
         }
     }
 
@@ -91,7 +91,7 @@ impl Worker {
         }
     }
 
-    /// Adds work of this thread. Where nothing waits it runs next, and here.
+    /// Schedules work on this worker. If the queue is empty, it goes into the slot and runs next.
     #[inline]
     fn add(&self, pool: &Pool, work: Work) {
         let left = if self.queue.is_empty() { self.next.put(work) } else { Err(work) };
@@ -112,8 +112,8 @@ impl Worker {
         self.added.set(added.wrapping_add(1));
     }
 
-    /// Runs one thing after the other while they belong to one tokio runtime; gives the first one of
-    /// another.
+    /// Runs entries for as long as they belong to the same runtime. Returns the first entry of a different
+    /// runtime, if any.
     fn run_in_runtime(&self, pool: &Pool, remote: &Remote, first: Work) -> Option<Work> {
         let runtime = Arc::clone(first.place());
         let _entered = runtime.tokio.enter();
@@ -127,7 +127,7 @@ impl Worker {
             let more = work.run(&runtime);
             remote.running.store(0, Ordering::Relaxed);
             if self.added.get() > 1 && !self.queue.is_empty() {
-                // Who was woken for the first of it may sleep again.
+                // The worker that was woken for the first entry may have gone back to sleep.
                 pool.wake_one();
             }
             if let Some(more) = more {
@@ -140,7 +140,7 @@ impl Worker {
         }
     }
 
-    /// What was interrupted goes behind all that waits; others may have it if there is more than this.
+    /// Requeues work that yielded at the back, and wakes another worker if it is not the only entry.
     fn enqueue_last(&self, pool: &Pool, work: Work) {
         let alone = self.queue.is_empty();
         self.queue.push(work);
@@ -154,10 +154,11 @@ impl Worker {
         let now = ticks();
         let ticked = self.looked_at.replace(now) != now;
         if ticked {
-            // It may never have nothing to do.
+            // Also clean up on ticks, because a busy worker may never become idle.
             self.free_ended(remote);
         }
-        // Runs may be long: what comes from outside, such as a timer, is not to wait for so many of them.
+        // Runs can be long, so also check on every tick. External work such as a timer should not wait for
+        // that many runs.
         if (ticked || runs.is_multiple_of(RUNS_PER_LOOK_OUTSIDE))
             && let Some(work) = pool.injector.steal_batch_and_pop(&self.queue).success()
         {
@@ -166,7 +167,8 @@ impl Worker {
         self.next.take().or_else(|| self.queue.pop())
     }
 
-    /// Frees what is left of processes: other people's code, which may take as long as a handler.
+    /// Frees terminated actors. This runs user destructors, which can be as slow as a handler, so the monitor
+    /// tracks it.
     #[cold]
     fn free_ended(&self, remote: &Remote) {
         remote.running.store(FUTURE, Ordering::Relaxed);
@@ -175,7 +177,7 @@ impl Worker {
         remote.running.store(0, Ordering::Relaxed);
     }
 
-    /// Waits for something to do. The worker has nothing itself.
+    /// Searches or sleeps until there is work. The worker's own queue is empty.
     #[cold]
     fn find(&self, pool: &Pool, remote: &Remote) -> Work {
         let mut searches = pool.idle.start_search();
@@ -194,7 +196,7 @@ impl Worker {
                     pool.end_search();
                 }
                 self.free_ended(remote);
-                // What has gone there may have left something to do.
+                // The destructors may have scheduled work.
                 if let Some(work) = self.next.take().or_else(|| self.queue.pop()) {
                     return work;
                 }
@@ -203,11 +205,11 @@ impl Worker {
             }
             pool.idle.sleep(self.index, searches);
             if pool.has_work() {
-                // Maybe this worker.
+                // This may wake the current worker.
                 pool.wake_one();
             }
             remote.sleep();
-            // Who wakes a worker enters it as searching.
+            // The waking thread has marked this worker as searching.
             searches = true;
         }
     }

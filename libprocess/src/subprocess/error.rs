@@ -1,4 +1,4 @@
-//! What can go wrong with a program.
+//! The subprocess error type.
 
 use std::error::Error;
 use std::ffi::OsString;
@@ -6,7 +6,7 @@ use std::fmt;
 use std::io;
 use std::sync::Arc;
 
-/// Why a program was not started, waited for or signalled.
+/// The error returned when a program cannot be started, waited for or signaled.
 #[derive(Clone, Debug)]
 pub struct SubprocessError {
     attempt: Attempt,
@@ -37,8 +37,8 @@ impl SubprocessError {
         Self { attempt: Attempt::Signal(id, signal), source: Arc::new(source) }
     }
 
-    /// The error of the system, where it comes from there: its kind tells a program that is not there
-    /// from one that may not be run.
+    /// Returns the underlying I/O error, if any. Its kind distinguishes a missing program from a permission
+    /// problem.
     pub fn io_error(&self) -> Option<&io::Error> {
         self.source.downcast_ref()
     }
@@ -48,7 +48,7 @@ impl fmt::Display for SubprocessError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.attempt {
             Attempt::Start(program) => write!(f, "failed to start '{}'", program.display()),
-            Attempt::Wait(id) => write!(f, "failed to learn how process {id} ended"),
+            Attempt::Wait(id) => write!(f, "failed to wait for process {id}"),
             Attempt::Signal(id, signal) => write!(f, "failed to send signal {signal} to process {id}"),
         }
     }

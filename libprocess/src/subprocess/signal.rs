@@ -1,4 +1,4 @@
-//! Signals, and how far they reach.
+//! Signals and their targets.
 
 use std::os::unix::process::CommandExt;
 use std::process::Command;
@@ -8,16 +8,16 @@ use nix::unistd::Pid;
 
 use super::SubprocessError;
 
-/// The number of a signal, such as [`TERMINATE`].
+/// A signal number, such as [`TERMINATE`].
 pub type Signal = i32;
 
-/// Asks a program to end, which it may refuse: `SIGTERM`.
+/// `SIGTERM`, a request to exit that the program can handle or ignore.
 pub const TERMINATE: Signal = signal::Signal::SIGTERM as Signal;
 
-/// Ends a program without its doing: `SIGKILL`.
+/// `SIGKILL`, which kills the program unconditionally.
 pub const KILL: Signal = signal::Signal::SIGKILL as Signal;
 
-/// Whom a signal goes to.
+/// The recipient of a signal: the process alone or its whole group.
 #[derive(Clone, Copy)]
 pub(super) enum Reach {
     Process,
@@ -31,11 +31,11 @@ impl Reach {
         }
     }
 
-    /// Says whether there was somebody to get it.
+    /// Sends a signal. Returns `false` if the target does not exist.
     pub(super) fn signal(self, id: u32, signal: Signal) -> Result<bool, SubprocessError> {
         let failed = |errno: nix::Error| SubprocessError::signal(id, signal, errno.into());
         let known = signal::Signal::try_from(signal).map_err(failed)?;
-        // No process has such a number.
+        // No process id is that large.
         let Ok(pid) = i32::try_from(id).map(Pid::from_raw) else { return Ok(false) };
         let sent = match self {
             Self::Process => kill(pid, known),

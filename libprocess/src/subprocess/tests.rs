@@ -14,7 +14,7 @@ fn shell(script: &str) -> Command {
 }
 
 #[tokio::test]
-async fn status_tells_exit_codes_and_signals_to_all_who_wait() {
+async fn status_reports_exit_codes_and_signals_to_all_waiters() {
     let program = Subprocess::spawn(shell("exit 3")).unwrap();
     let (one, other) = (program.status(), program.status());
     assert_eq!(one.await.unwrap().code(), Some(3));
@@ -28,7 +28,7 @@ async fn status_tells_exit_codes_and_signals_to_all_who_wait() {
 }
 
 #[tokio::test]
-async fn streams_are_piped_and_files_of_this_program_are_not_handed_down() {
+async fn streams_are_piped_and_other_descriptors_are_not_inherited() {
     let file = tempfile::NamedTempFile::new().unwrap();
     let mut command = shell("cat; echo \"$GREETING\" >&2; ls -l /proc/self/fd >&2");
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -48,7 +48,7 @@ async fn streams_are_piped_and_files_of_this_program_are_not_handed_down() {
 }
 
 #[tokio::test]
-async fn discarded_status_ends_when_the_whole_group_is_killed() {
+async fn discarding_the_status_kills_the_whole_group() {
     let mut command = shell("trap '' TERM; sleep 1000 & echo ready; wait");
     command.stdout(Stdio::piped());
     let mut program = Subprocess::spawn_group(command).unwrap();
@@ -59,7 +59,7 @@ async fn discarded_status_ends_when_the_whole_group_is_killed() {
     status.discard();
     assert_eq!(status.await, Err(FutureError::Discarded));
     assert_eq!(other.await.unwrap().signal(), Some(KILL));
-    // The pipe ends when the last one that has it is gone.
+    // The pipe reaches EOF only when every process that holds it has exited.
     let mut rest = Vec::new();
     stdout.read_to_end(&mut rest).await.unwrap();
     assert_eq!(rest, b"");
@@ -79,11 +79,11 @@ async fn signal_reaches_the_program() {
 }
 
 #[tokio::test]
-async fn program_that_nobody_waits_for_is_reaped() {
+async fn program_is_reaped_without_a_waiter() {
     let program = Subprocess::spawn(shell("exit 0")).unwrap();
     let (shared, id) = (Arc::downgrade(&program.shared), program.id());
     drop(program);
-    // The task that reaps it is the last to hold it.
+    // The reaper task holds the last reference.
     while shared.strong_count() > 0 {
         tokio::task::yield_now().await;
     }
@@ -92,7 +92,7 @@ async fn program_that_nobody_waits_for_is_reaped() {
 }
 
 #[tokio::test]
-async fn many_programs_end_side_by_side() {
+async fn many_programs_run_concurrently() {
     let programs: Vec<_> =
         (0..50).map(|code| Subprocess::spawn(shell(&format!("exit {code}"))).unwrap()).collect();
     let statuses = crate::collect(programs.iter().map(Subprocess::status)).await.unwrap();
@@ -100,7 +100,7 @@ async fn many_programs_end_side_by_side() {
 }
 
 #[test]
-fn errors_say_what_was_tried() {
+fn errors_name_the_failed_operation() {
     let error = Subprocess::spawn(shell("exit 0")).unwrap_err();
     assert_eq!(error.to_string(), "failed to start 'sh'");
     assert!(error.io_error().is_none());
@@ -112,7 +112,7 @@ fn errors_say_what_was_tried() {
 }
 
 #[test]
-fn program_whose_runtime_is_gone_is_not_waited_for() {
+fn status_fails_after_the_runtime_shuts_down() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let program = runtime.block_on(async { Subprocess::spawn(shell("exec sleep 1000")).unwrap() });
     let early = program.status();
@@ -120,6 +120,6 @@ fn program_whose_runtime_is_gone_is_not_waited_for() {
     assert!(program.signal(KILL).unwrap());
     for status in [early, program.status()] {
         let error = futures::executor::block_on(status).unwrap_err().to_string();
-        assert!(error.starts_with("failed to learn how process"), "{error}");
+        assert!(error.starts_with("failed to wait for process"), "{error}");
     }
 }

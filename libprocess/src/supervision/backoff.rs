@@ -1,13 +1,12 @@
-//! How long to wait before a child is begun anew.
+//! Restart delays.
 
 use std::fmt;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How long a supervisor waits before it begins a child anew that has ended: twice as long each time that it
-/// fails without having run for long.
+/// Exponential backoff for restarts. The delay doubles each time a child fails again soon after it started.
 ///
-/// The waits begin anew once a child has run for as long as the longest of them.
+/// The delay resets once a child has run for at least the maximum delay.
 ///
 /// ```
 /// use std::time::Duration;
@@ -17,7 +16,7 @@ use std::time::Duration;
 /// let backoff = Backoff::exponential(second, 10 * second);
 /// let waits: Vec<_> = (1..=5).map(|failures| backoff.wait(failures).as_secs()).collect();
 /// assert_eq!(waits, [1, 2, 4, 8, 10]);
-/// // What draws the numbers is up to the caller, so that a test can.
+/// // The caller supplies the randomness, so a test can make it deterministic.
 /// assert_eq!(backoff.jitter(|| 0.5).wait(1), second * 3 / 4);
 /// ```
 #[derive(Clone, Default)]
@@ -27,24 +26,24 @@ pub struct Backoff {
 }
 
 impl Backoff {
-    /// No wait at all.
+    /// Restarts without delay.
     pub fn none() -> Self {
         Self::default()
     }
 
-    /// Waits that begin with `wait_min` and double up to `wait_max`.
+    /// Starts with a delay of `wait_min` and doubles it up to `wait_max`.
     pub fn exponential(wait_min: Duration, wait_max: Duration) -> Self {
         Self { delays: stout::Backoff::new(wait_min, wait_max), jitter: None }
     }
 
-    /// Shortens each wait by up to a half, so that what failed together does not come back together. `source`
-    /// draws numbers from 0, for half of the wait, to 1, for all of it.
+    /// Adds jitter, which shortens each delay by up to half so that children that fail together do not
+    /// restart together. `source` returns random numbers between 0 (half the delay) and 1 (the full delay).
     #[must_use]
     pub fn jitter(self, source: impl Fn() -> f64 + Send + Sync + 'static) -> Self {
         Self { jitter: Some(Arc::new(source)), ..self }
     }
 
-    /// The wait after so many failures one after the other.
+    /// Returns the delay after `failures` consecutive failures.
     pub fn wait(&self, failures: u32) -> Duration {
         let wait = self.delays.nth(failures);
         match &self.jitter {
@@ -53,13 +52,13 @@ impl Backoff {
         }
     }
 
-    /// A child that has run for so long has not failed again, but for the first time.
+    /// Returns how long a child must run for its failure count to reset.
     pub(super) fn calm(&self) -> Duration {
         self.delays.max()
     }
 }
 
-/// The number as one between 0 and 1, whatever came.
+/// Clamps `number` to the range from 0 to 1, treating NaN as 1.
 fn unit(number: f64) -> f64 {
     if number.is_nan() { 1.0 } else { number.clamp(0.0, 1.0) }
 }
@@ -81,7 +80,7 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     #[test]
-    fn jitter_keeps_the_wait_between_its_half_and_all_of_it_whatever_is_drawn() {
+    fn jitter_stays_between_half_and_the_full_delay_for_any_input() {
         for (drawn, expected) in [(0.0, 2), (1.0, 4), (-7.0, 2), (7.0, 4), (f64::NAN, 4), (f64::INFINITY, 4)]
         {
             let backoff = Backoff::exponential(4 * SECOND, 60 * SECOND).jitter(move || drawn);
@@ -90,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn wait_after_very_many_failures_is_the_longest() {
+    fn delay_saturates_at_the_maximum() {
         let backoff = Backoff::exponential(SECOND, 60 * SECOND);
         assert_eq!(backoff.wait(u32::MAX), 60 * SECOND);
         assert_eq!(backoff.wait(0), SECOND);

@@ -1,4 +1,4 @@
-//! The handle on a child, which outlives its processes.
+//! The handle to a supervised child, which stays valid across restarts.
 
 use std::fmt;
 use std::marker::PhantomData;
@@ -10,15 +10,17 @@ use super::handle::Handle;
 use crate::sync::waiters::Waiters;
 use crate::{Context, Future, FutureError, Pid, Process, Promise};
 
-/// A handle on the child of a supervisor, whatever process that is at the moment.
+/// A handle to a supervised child that always refers to its current instance.
 ///
-/// It comes from [`ChildSpec::handle`](super::ChildSpec::handle). Cloning is cheap; dropping it ends nothing. `H` is the
-/// handle on one process: a [`BoundedPid`](crate::bounded::BoundedPid) where only so much may [wait](super::ChildSpec::bounded).
+/// Get one from [`ChildSpec::handle`](super::ChildSpec::handle). Cloning it is cheap, and dropping it does
+/// not stop the child. `H` is the type of handle to one instance, which is a
+/// [`BoundedPid`](crate::bounded::BoundedPid) if the child has a [bounded
+/// mailbox](super::ChildSpec::bounded).
 pub struct Child<P, H = Pid<P>> {
     pub(super) slot: Arc<Slot<P, H>>,
 }
 
-/// A slot that a supervisor may still fill: all clones of a description share one of these.
+/// A guard that keeps a slot open for supervisors to fill. All clones of a `ChildSpec` share one.
 pub(super) struct Open<P: Process, H: Handle<P>>(pub(super) Arc<Slot<P, H>>);
 
 impl<P: Process, H: Handle<P>> Drop for Open<P, H> {
@@ -27,7 +29,7 @@ impl<P: Process, H: Handle<P>> Drop for Open<P, H> {
     }
 }
 
-/// Where the process of a child is found.
+/// The shared location of a child's current instance.
 pub(super) struct Slot<P, H> {
     name: String,
     state: Mutex<State<H>>,
@@ -35,19 +37,20 @@ pub(super) struct Slot<P, H> {
 }
 
 struct State<H> {
-    /// With the number of the hook that waits for its end.
+    /// The current instance and the number of its exit hook.
     current: Option<(u64, H)>,
-    /// Who waits for a process that is not started yet.
+    /// Waiters for an instance that has not been started yet.
     waiting: Waiters<Promise<H>>,
-    /// Who waited when the latest one was put there. Whoever has come to wait since has seen that end, and is not to be
-    /// told of it.
+    /// Waiters that were registered before the latest instance was stored. Any later waiter has already seen
+    /// that instance exit and must not receive it.
     next_to_hear: Waiters<Promise<H>>,
-    /// Whether no supervisor is to start it, as far as is known.
+    /// Whether no supervisor is expected to start the child again.
     closed: bool,
 }
 
 impl<H> State<H> {
-    /// The process that is there: others may know of its end before its hook has emptied the slot.
+    /// Returns the current instance if it is alive. Other observers may see its exit before the hook clears
+    /// the slot.
     fn alive<P: Process>(&self) -> Option<&H>
     where
         H: Handle<P>,
@@ -75,18 +78,18 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         self.state.lock().alive().cloned()
     }
 
-    /// Puts a process there that is about to start.
+    /// Stores an instance that is about to start.
     pub(super) fn fill(&self, number: u64, pid: H) {
         let mut state = self.state.lock();
         let State { current, waiting, next_to_hear, .. } = &mut *state;
         let before = current.replace((number, pid));
         let gone: Vec<_> = waiting.take_all().flat_map(|waiter| next_to_hear.push(waiter)).collect();
         drop(state);
-        drop(before); // After the lock.
+        drop(before); // Drop it outside the lock.
         gone.into_iter().for_each(Promise::discard);
     }
 
-    /// Tells those who wait for a process that there is one.
+    /// Notifies the waiters that an instance has started.
     pub(super) fn announce(&self, pid: &H) {
         let mut waiting = {
             let mut state = self.state.lock();
@@ -96,37 +99,38 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         waiting.take_all().for_each(|promise| promise.set(pid.clone()));
     }
 
-    /// Empties it, unless another process is there by now.
+    /// Clears the slot, unless it already holds a newer instance.
     pub(super) fn clear(&self, number: u64) {
         let cleared = self.state.lock().current.take_if(|(current, _)| *current == number);
-        drop(cleared); // After the lock.
+        drop(cleared); // Drop it outside the lock.
     }
 
-    /// Has nobody wait any longer, as there will be no other process.
+    /// Abandons all waiters, because there will be no further instance.
     pub(super) fn close(&self) {
         let waiting = {
             let mut state = self.state.lock();
             state.closed = true;
             (std::mem::take(&mut state.next_to_hear), std::mem::take(&mut state.waiting))
         };
-        drop(waiting); // After the lock: others hear of it.
+        drop(waiting); // Drop them outside the lock, because this runs their callbacks.
     }
 }
 
 impl<P: Process, H: Handle<P>> Child<P, H> {
-    /// What the child is called.
+    /// Returns the name of the child.
     pub fn name(&self) -> &str {
         self.slot.name()
     }
 
-    /// The process of the child, if there is one now: not before its supervisor has started it, nor between its end and
-    /// its restart.
+    /// Returns the current instance, or `None` if the child has not been started yet or is waiting to be
+    /// restarted.
     pub fn pid(&self) -> Option<H> {
         self.slot.current()
     }
 
-    /// The process of the child, as soon as there is one. It is abandoned when its supervisor does not begin the child
-    /// anew, or nobody has a description of it any more, so that there will be no other process.
+    /// Returns a future of the child's current instance, which completes as soon as there is one. The future
+    /// is abandoned if there will be no further instance, because the supervisor does not restart the child
+    /// or all of its specs have been dropped.
     pub fn up(&self) -> Future<H> {
         let mut state = self.slot.state.lock();
         if let Some(pid) = state.alive() {
@@ -144,14 +148,15 @@ impl<P: Process, H: Handle<P>> Child<P, H> {
 }
 
 impl<P: Process> Child<P> {
-    /// Has the child run `f`, and says whether there was a process to tell; when not, `f` is dropped.
+    /// Sends `f` to the current instance. If there is none, drops `f` and returns `false`.
     pub fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) -> bool {
         let Some(pid) = self.pid() else { return false };
         pid.tell(f);
         true
     }
 
-    /// [Asks](Pid::ask) the child. The future is abandoned when there is no process, or it ends before it answers.
+    /// [Asks](Pid::ask) the current instance. The future is abandoned if there is none or if it terminates
+    /// before it replies.
     pub fn ask<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
@@ -184,7 +189,7 @@ mod tests {
     impl Process for Idle {}
 
     #[tokio::test]
-    async fn who_has_seen_a_process_end_is_not_told_of_it_by_a_slow_supervisor() {
+    async fn late_announcement_does_not_deliver_an_instance_known_to_be_dead() {
         let node = Node::builder().start().await.unwrap();
         let child: Child<Idle> = Child { slot: Arc::new(Slot::new("a".to_owned())) };
         let (first, second) = (node.spawn(Idle), node.spawn(Idle));

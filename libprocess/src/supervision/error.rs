@@ -1,4 +1,4 @@
-//! When restarts do not help.
+//! The error that a supervisor fails with.
 
 use std::error::Error;
 use std::fmt;
@@ -6,18 +6,18 @@ use std::time::Duration;
 
 use crate::Exit;
 
-/// Why a supervisor failed: its children had to be begun anew too often. It is the error behind the
-/// [`Failure`](crate::Failure) that those hear who monitor it.
+/// The error that a supervisor fails with when it exceeds its restart intensity. Its monitors receive it
+/// inside a [`Failure`](crate::Failure).
 #[derive(Debug, Clone, PartialEq)]
 #[non_exhaustive]
 pub struct TooManyRestarts {
-    /// The child whose end was one too many.
+    /// The name of the child whose exit exceeded the limit.
     pub child: String,
-    /// Why that one ended.
+    /// The exit reason of that child.
     pub last: Exit,
-    /// How many restarts there may be.
+    /// The maximum number of restarts within the period.
     pub restarts_max: usize,
-    /// In how long.
+    /// The length of the period.
     pub within: Duration,
 }
 
@@ -26,8 +26,8 @@ impl fmt::Display for TooManyRestarts {
         let Self { child, last, restarts_max, within } = self;
         write!(
             f,
-            "more than {restarts_max} restarts of children within {within:?} would be needed; \
-             the last that ended is '{child}': {last}"
+            "exceeded the limit of {restarts_max} restarts within {within:?}; child '{child}' exited \
+             last: {last}"
         )
     }
 }

@@ -1,4 +1,4 @@
-//! The handles that there are on the process of a child.
+//! The kinds of handle to an instance of a child.
 
 use std::sync::Arc;
 
@@ -6,12 +6,13 @@ use crate::bounded::{Bound, Bounded, BoundedPid};
 use crate::pid::{AnyProcess, ProcessCell};
 use crate::{Node, Pid, Process, SpawnError};
 
-/// A handle on one process: a [`Pid`], or a [`BoundedPid`]. There are no others.
+/// A handle to one actor instance: a [`Pid`] or a [`BoundedPid`]. This trait is sealed.
 pub trait Handle<P: Process>: sealed::Handle + Clone + Send + Sync + 'static {
-    /// How much may wait for the process.
+    /// The type that describes the mailbox limit.
     type Bound: Copy + Send + Sync + 'static;
 
-    /// Starts a process, under this id or a generated one. `before` gets the handle before the process runs.
+    /// Spawns an actor with the given id or a generated one. `before` receives the handle before the actor
+    /// runs.
     #[doc(hidden)]
     fn spawn(
         node: &Node,
@@ -21,7 +22,7 @@ pub trait Handle<P: Process>: sealed::Handle + Clone + Send + Sync + 'static {
         before: impl Fn(Self),
     ) -> Result<Self, SpawnError>;
 
-    /// The handle without a bound.
+    /// Returns a handle that bypasses any mailbox limit.
     fn pid(&self) -> Pid<P>;
 }
 

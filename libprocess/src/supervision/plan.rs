@@ -1,4 +1,4 @@
-//! What a supervisor decides, without processes and clocks.
+//! A supervisor's decision logic, as a state machine without actors or clocks.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
@@ -11,26 +11,26 @@ use crate::Exit;
 #[cfg(test)]
 mod tests;
 
-/// A child, by the order in which they were added.
+/// The key of a child. Keys increase in the order that children are added.
 pub(super) type Key = u64;
 
-/// What a supervisor is to do now.
+/// An action for the supervisor to perform.
 #[derive(Debug, Clone, PartialEq)]
 pub(super) enum Effect {
     Start(Key),
-    /// It is to end; that it has is told to the plan.
+    /// Stop the child, and report its exit to the plan.
     End(Key),
-    /// It ended for good.
+    /// Remove the child, which has exited permanently.
     Forget(Key),
-    /// Something may be due then.
+    /// Consult the plan again at this time.
     Wake(Time),
-    /// All children have ended, and so must the supervisor: because of this, or because it was asked to.
+    /// All children have exited. Terminate the supervisor, with this error unless it was asked to stop.
     Finish(Option<TooManyRestarts>),
 }
 
-/// The children of a supervisor, and what is to become of them.
+/// The state of a supervisor's children and the actions planned for them.
 ///
-/// Events go in by methods; what follows from them comes out of [`Plan::next`], one at a time.
+/// Methods feed events in, and [`Plan::next`] returns the resulting effects one at a time.
 #[derive(Debug)]
 pub(super) struct Plan {
     pub(super) strategy: Strategy,
@@ -40,9 +40,10 @@ pub(super) struct Plan {
     course: Course,
     members: BTreeMap<Key, Member>,
     keys: Key,
-    /// When children failed, within the period.
+    /// The times of the restarts within the current period.
     restarts: VecDeque<Time>,
-    /// The members that are held, and those that are doomed; how many are ending.
+    /// Indexes by state: the waiting members, the members that are due to stop, and the number that are
+    /// stopping.
     held: BTreeSet<(Time, Key)>,
     doomed: BTreeSet<Key>,
     ending: usize,
@@ -61,25 +62,25 @@ enum Course {
 struct Member {
     name: String,
     restart: Restart,
-    /// How often it has failed without having run for long in between.
+    /// The number of consecutive failures without a stable run in between.
     failures: u32,
     state: State,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum State {
-    /// It does not run, and is to be started when it is time.
+    /// Not running, and due to start at `until`.
     Held {
         until: Time,
     },
     Running {
         since: Time,
     },
-    /// It runs, and is to end when it is its turn: to be held until then, or for good.
+    /// Running, but queued to be stopped. It then restarts at `again`, or is removed if that is `None`.
     Doomed {
         again: Option<Time>,
     },
-    /// It was told to end.
+    /// Asked to stop, and not yet exited.
     Ending {
         again: Option<Time>,
     },
@@ -104,7 +105,7 @@ impl Plan {
         }
     }
 
-    /// Adds a child, which is to be started, as the last one.
+    /// Appends a child and schedules it to start.
     pub(super) fn add(&mut self, name: String, restart: Restart, now: Time) -> Key {
         let key = self.keys;
         self.keys += 1;
@@ -119,7 +120,7 @@ impl Plan {
         key
     }
 
-    /// A child is to end, for good.
+    /// Schedules a child to stop permanently.
     pub(super) fn end(&mut self, key: Key) {
         match self.members.get(&key).map(|member| member.state) {
             Some(State::Held { .. }) => self.forget(key),
@@ -131,7 +132,7 @@ impl Plan {
         }
     }
 
-    /// All are to end, and the supervisor then.
+    /// Schedules all children to stop, and then the supervisor.
     pub(super) fn stop(&mut self) {
         if matches!(self.course, Course::Runs) {
             self.stop_because(None);
@@ -144,7 +145,7 @@ impl Plan {
         keys.into_iter().for_each(|key| self.end(key));
     }
 
-    /// A child has ended, or could not be started.
+    /// Records that a child exited or failed to start.
     pub(super) fn ended(&mut self, key: Key, exit: &Exit, now: Time) {
         let Some(member) = self.members.get_mut(&key) else { return };
         let since = match member.state {
@@ -181,7 +182,7 @@ impl Plan {
         }
     }
 
-    /// Counts a restart.
+    /// Records a restart. Returns `true` if it exceeds the restart intensity.
     fn is_one_too_many(&mut self, now: Time) -> bool {
         self.restarts.push_back(now);
         while self.restarts.front().is_some_and(|at| now - *at > self.within) {
@@ -190,7 +191,7 @@ impl Plan {
         self.restarts.len() > self.restarts_max
     }
 
-    /// Dooms those that run, from a key on, to be held until then.
+    /// Schedules the running children from `from` onward to stop and to restart at `until`.
     fn doom(&mut self, from: Key, until: Time) {
         let running =
             self.members.range(from..).filter(|(_, member)| matches!(member.state, State::Running { .. }));
@@ -219,7 +220,7 @@ impl Plan {
         }
     }
 
-    /// Takes a member out of the index of its state.
+    /// Removes a member from the index of its state.
     fn strike(&mut self, key: Key, state: State) {
         match state {
             State::Held { until } => _ = self.held.remove(&(until, key)),
@@ -229,12 +230,12 @@ impl Plan {
         }
     }
 
-    /// What to do next, if anything is to be done now.
+    /// Returns the next effect that is due, if any.
     pub(super) fn next(&mut self, now: Time) -> Option<Effect> {
         if let Some(key) = self.forgotten.pop_front() {
             return Some(Effect::Forget(key));
         }
-        // Where children lean on each other they end one after the other, and none starts meanwhile.
+        // Children that depend on each other stop one at a time, and none starts in the meantime.
         let orderly = self.strategy != Strategy::OneForOne || !matches!(self.course, Course::Runs);
         if orderly && self.ending > 0 {
             return None;
@@ -269,7 +270,7 @@ impl Plan {
             return Some(Effect::Start(key));
         }
         if self.wake.is_some_and(|wake| wake > now && wake <= until) {
-            return None; // It comes soon enough.
+            return None; // An early enough wakeup is already scheduled.
         }
         self.wake = Some(until);
         Some(Effect::Wake(until))

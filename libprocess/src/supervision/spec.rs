@@ -1,4 +1,4 @@
-//! What a supervisor must know of a child.
+//! Child specifications.
 
 use std::fmt;
 use std::sync::Arc;
@@ -12,12 +12,12 @@ use crate::{Exit, Failure, Node, Pid, Process, SpawnError, panic};
 
 type Start<P> = Arc<dyn Fn() -> Result<P, Failure> + Send + Sync>;
 
-/// Describes a child of a [`Supervisor`]: how its process is made, and when.
+/// The specification of a [`Supervisor`]'s child: how to create it and when to restart it.
 ///
-/// Unless it says otherwise, a child is [permanent](Restart::Permanent), and has five seconds to shut down. Clones share
-/// the [handle](ChildSpec::handle), and are for a supervisor that is itself begun anew: at most one of them
-/// is to have a process at a time.
-#[must_use = "it is for a supervisor"]
+/// By default a child is [permanent](Restart::Permanent) and has five seconds to shut down. Clones share the
+/// [handle](ChildSpec::handle). They are meant for a supervisor that is itself restarted, and at most one of
+/// them should have a running instance at a time.
+#[must_use = "a `ChildSpec` does nothing unless it is added to a supervisor"]
 pub struct ChildSpec<P: Process, H: Handle<P> = Pid<P>> {
     slot: Arc<Open<P, H>>,
     start: Start<P>,
@@ -28,14 +28,14 @@ pub struct ChildSpec<P: Process, H: Handle<P> = Pid<P>> {
 }
 
 impl<P: Process> ChildSpec<P> {
-    /// A child whose process has this id, and is made by `start` each time that it is begun.
+    /// Creates a spec for a child with this id. `start` creates the actor on every start and restart.
     ///
-    /// A panic in `start` counts as an end of the child.
+    /// A panic in `start` counts as a failure of the child.
     pub fn new(id: impl Into<String>, start: impl Fn() -> P + Send + Sync + 'static) -> Self {
         Self::with(id.into(), Arc::new(move || Ok(start())))
     }
 
-    /// Like [`ChildSpec::new`], where making the process may fail. That counts as an end of the child.
+    /// Like [`ChildSpec::new`], for a `start` that can fail. An error counts as a failure of the child.
     ///
     /// ```
     /// use libprocess::Process;
@@ -64,8 +64,8 @@ impl<P: Process> ChildSpec<P> {
         }
     }
 
-    /// Has only so much wait for each process of the child. To be said before the [handle](ChildSpec::handle) is taken:
-    /// one from before is on no process.
+    /// Gives each instance of the child a bounded mailbox. Call this before [`ChildSpec::handle`], because an
+    /// earlier handle never refers to an instance.
     ///
     /// ```
     /// use libprocess::bounded::Bound;
@@ -93,30 +93,30 @@ impl<P: Process> ChildSpec<P> {
 }
 
 impl<P: Process, H: Handle<P>> ChildSpec<P, H> {
-    /// Gives each process of the child an id of its own, generated as by [`Node::spawn`]; what was given as the id
-    /// is only what the child is called.
+    /// Gives each instance its own id, generated as by [`Node::spawn`]. The id passed to the constructor then
+    /// serves only as the child's name.
     pub fn unnamed(self) -> Self {
         Self { named: false, ..self }
     }
 
-    /// Whether the child is begun anew when it ends.
+    /// Sets the restart policy.
     pub fn restart(self, restart: Restart) -> Self {
         Self { restart, ..self }
     }
 
-    /// How long the child may take to end that was asked to.
+    /// Sets the shutdown timeout.
     pub fn shutdown(self, shutdown: Shutdown) -> Self {
         Self { shutdown, ..self }
     }
 
-    /// A handle on the child, before and after it is given to a supervisor.
+    /// Returns a handle to the child. It is valid both before and after the spec is added to a supervisor.
     pub fn handle(&self) -> Child<P, H> {
         Child { slot: Arc::clone(&self.slot.0) }
     }
 }
 
 impl ChildSpec<Supervisor> {
-    /// A child that is a supervisor: it may take as long as its own children to shut down.
+    /// Creates a spec for a nested supervisor, which may take as long to shut down as its own children need.
     pub fn supervisor(id: impl Into<String>, start: impl Fn() -> Supervisor + Send + Sync + 'static) -> Self {
         Self::new(id, start).shutdown(Shutdown::Patient)
     }
@@ -140,28 +140,27 @@ impl<P: Process, H: Handle<P> + fmt::Debug> fmt::Debug for ChildSpec<P, H> {
     }
 }
 
-/// A child whose type does not matter.
+/// A type-erased child specification.
 pub(super) trait AnyChild: Send {
     fn name(&self) -> &str;
     fn restart(&self) -> Restart;
     fn shutdown(&self) -> Shutdown;
-    /// Has a hook hear of the end of a process that the child still has from before, under its id; says whether there is
-    /// one.
+    /// If a previous instance still holds the child's id, registers a hook for its exit and returns `true`.
     fn await_former(&self, ended: Hook) -> bool;
-    /// Starts a process, of whose end the hook is to hear.
+    /// Starts an instance and registers a hook for its exit.
     fn start(&self, node: &Node, ended: Hook) -> Result<(), NotStarted>;
-    /// Asks the process to end.
+    /// Requests a graceful shutdown of the current instance.
     fn end(&self);
     fn end_at_once(&self);
-    /// There will be no process any more.
+    /// Signals that there will be no further instance.
     fn close(&self);
 }
 
-/// Why a child has no process.
+/// The reason that a child could not be started.
 pub(super) enum NotStarted {
-    /// As if it had ended so.
+    /// Creating the actor failed, which counts as an exit with this reason.
     Ended(Exit),
-    /// Somebody else has its id.
+    /// Another actor has the child's id.
     IdInUse(SpawnError),
     /// The node is shutting down.
     ShuttingDown,
@@ -203,7 +202,7 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
             .map_err(|failure| NotStarted::Ended(Exit::Failed(failure)))?;
         let number = node.next_number();
         let id = self.named.then(|| self.name());
-        // Before it runs, and asks for its own handle.
+        // Fill the slot before the actor runs, because it may look up its own handle.
         let fill = |pid| self.slot.0.fill(number, pid);
         let pid = H::spawn(node, id, process, self.bound, fill).inspect_err(|_| self.slot.0.clear(number))?;
         self.slot.0.announce(&pid);

@@ -1,4 +1,4 @@
-//! The process that starts, ends and restarts its children.
+//! The actor that starts, stops and restarts its children.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -12,75 +12,77 @@ use super::spec::{AnyChild, NotStarted};
 use super::{Backoff, Child, ChildSpec, Shutdown, Strategy};
 use crate::{Context, Exit, Process, Timer};
 
-/// A child that was terminated at once and still runs after this time has a handler that does not come back: its
-/// supervisor waits no longer.
+/// How long a supervisor waits for a terminated child to exit before it assumes that a handler is stuck and
+/// moves on.
 pub(super) const STUCK_AFTER: Duration = Duration::from_secs(5);
 
-/// A process that looks after others, its children; the [module](super) says how.
+/// An actor that starts, monitors and restarts child actors. See the [module documentation](super).
 ///
-/// Unless it says otherwise, it fails when more than three restarts are needed within five seconds, and begins a child
-/// anew without a wait.
+/// By default it restarts children without delay, and fails if more than three restarts are needed within
+/// five seconds.
 pub struct Supervisor {
     plan: Plan,
     children: BTreeMap<Key, Entry>,
-    /// Until it is initialized.
+    /// The children to add when the supervisor initializes.
     to_come: Vec<Box<dyn AnyChild>>,
 }
 
 struct Entry {
     child: Box<dyn AnyChild>,
-    /// How often a process of it was started, or given up.
+    /// Incremented for each instance that is started or given up on, to recognize stale notifications.
     generation: u64,
-    /// Whether it was added while the supervisor ran, and never had a process.
+    /// Whether the child was added at run time and has never been started.
     is_new: bool,
     deadline: Option<Timer>,
 }
 
-/// What a child is doing.
+/// The state of a supervised child.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ChildState {
-    /// It has a process.
+    /// The child is running.
     Running,
-    /// It has none, and is to be started.
+    /// The child is waiting to be started or restarted.
     Waiting,
-    /// It was, or is about to be, asked to end.
+    /// The child has been, or is about to be, asked to stop.
     Ending,
 }
 
 impl Supervisor {
-    /// A supervisor without children.
+    /// Creates a supervisor with no children.
     #[must_use]
     pub fn new(strategy: Strategy) -> Self {
         Self { plan: Plan::new(strategy), children: BTreeMap::new(), to_come: Vec::new() }
     }
 
-    /// How many restarts within a period are too many: those of all children count. Zero has the first failure
-    /// be that of the supervisor.
+    /// Sets the restart intensity: the supervisor fails if its children together need more than
+    /// `restarts_max` restarts within the period. With a limit of zero, the first failure of a child fails
+    /// the supervisor.
     ///
-    /// Where the waits of the [backoff](Supervisor::backoff) are longer than the period, it is never exceeded.
+    /// The limit is never exceeded if the [backoff](Supervisor::backoff) delays are longer than the period.
     #[must_use]
     pub fn intensity(mut self, restarts_max: usize, within: Duration) -> Self {
         (self.plan.restarts_max, self.plan.within) = (restarts_max, within);
         self
     }
 
-    /// How long to wait before a child is begun anew.
+    /// Sets the delay before a child is restarted.
     #[must_use]
     pub fn backoff(mut self, backoff: Backoff) -> Self {
         self.plan.backoff = backoff;
         self
     }
 
-    /// Adds a child, which is started after those before it.
+    /// Adds a child. Children start in the order they are added.
     #[must_use]
     pub fn child<P: Process, H: Handle<P>>(mut self, spec: ChildSpec<P, H>) -> Self {
         self.to_come.push(Box::new(spec));
         self
     }
 
-    /// Adds a child while the supervisor runs, as the last one; it is started now, unless others are about to be
-    /// begun anew. One whose id somebody else has is refused: then its handle is that of a child which has ended for good.
+    /// Adds a child to a running supervisor, as its last child. The child starts immediately unless other
+    /// children are about to be restarted. If another actor has its id, the child is rejected, and the
+    /// returned handle behaves like that of a permanently stopped child.
     ///
     /// ```
     /// use libprocess::supervision::{ChildSpec, Restart, Strategy, Supervisor};
@@ -112,7 +114,7 @@ impl Supervisor {
         handle
     }
 
-    /// Ends a child for good, as in a shutdown; says whether there is one that is called so.
+    /// Gracefully stops the child with this name and removes it. Returns `false` if there is no such child.
     pub fn end_child(&mut self, cx: &mut Context<Self>, name: &str) -> bool {
         let found = self.children.iter().find(|(_, entry)| entry.child.name() == name);
         let Some((&key, _)) = found else { return false };
@@ -121,7 +123,8 @@ impl Supervisor {
         true
     }
 
-    /// The children there are, in the order in which they were added. One that has ended for good is none any more.
+    /// Returns the names and states of the children, in the order they were added. Permanently stopped
+    /// children are not included.
     pub fn children(&self) -> Vec<(&str, ChildState)> {
         let children = self.children.iter().filter_map(|(key, entry)| {
             let state = match self.plan.state(*key)? {
@@ -139,7 +142,7 @@ impl Supervisor {
         self.children.insert(key, Entry { child, generation: 0, is_new, deadline: None });
     }
 
-    /// Does what the plan says until there is nothing to do now.
+    /// Performs all effects that are currently due.
     fn run(&mut self, cx: &mut Context<Self>) {
         while let Some(effect) = self.plan.next(cx.now()) {
             match effect {
@@ -164,12 +167,13 @@ impl Supervisor {
         }
     }
 
-    /// Starts a child; says whether to go on at once.
+    /// Starts a child. Returns `true` if the supervisor can proceed to the next effect immediately.
     fn start(&mut self, cx: &mut Context<Self>, key: Key) -> bool {
         let Some(entry) = self.children.get_mut(&key) else { return true };
         entry.generation += 1;
         let generation = entry.generation;
-        // It may still be ending that had the id under a supervisor before this one, or was given up.
+        // An earlier instance may still hold the id, if it belonged to a previous supervisor or was given up
+        // on.
         let free =
             cx.hook(move |supervisor: &mut Self, cx, _exit| supervisor.start_late(cx, key, generation));
         if entry.child.await_former(free) {
@@ -181,7 +185,7 @@ impl Supervisor {
         let exit = match entry.child.start(cx.node(), ended) {
             Ok(()) => return true,
             Err(NotStarted::IdInUse(error)) if is_new => {
-                warn!(supervisor = %cx.upid(), %error, "refusing a child");
+                warn!(supervisor = %cx.upid(), %error, "rejecting a child whose id is in use");
                 self.plan.end(key);
                 self.plan.ended(key, &Exit::Normal, cx.now());
                 return true;
@@ -193,12 +197,12 @@ impl Supervisor {
                 return false;
             }
         };
-        // In another turn, so that one that can never be started does not keep a worker.
+        // Handle this as a new message, so that a child that can never start does not monopolize a worker.
         cx.pid().tell(move |supervisor, cx| supervisor.ended(cx, key, generation, &exit));
         false
     }
 
-    /// Starts a child whose id is free now, if it is still to have a process.
+    /// Starts a child whose id has just become free, if it should still be running.
     fn start_late(&mut self, cx: &mut Context<Self>, key: Key, generation: u64) {
         if self.current(key, generation).is_none() {
             return;
@@ -221,13 +225,13 @@ impl Supervisor {
         let child = entry.child.name().to_owned();
         self.plan.ended(key, exit, cx.now());
         match self.plan.state(key) {
-            Some(_) => warn!(supervisor = %cx.upid(), child, %exit, "a child ended, and is begun anew"),
-            None => info!(supervisor = %cx.upid(), child, %exit, "a child ended"),
+            Some(_) => warn!(supervisor = %cx.upid(), child, %exit, "child exited; restarting it"),
+            None => info!(supervisor = %cx.upid(), child, %exit, "child exited"),
         }
         self.run(cx);
     }
 
-    /// The child, if what is told of it is about its process of now.
+    /// Returns the child's entry, unless `generation` refers to an earlier instance.
     fn current(&mut self, key: Key, generation: u64) -> Option<&mut Entry> {
         self.children.get_mut(&key).filter(|entry| entry.generation == generation)
     }
@@ -256,11 +260,11 @@ impl Supervisor {
         }));
     }
 
-    /// Goes on without a child that does not end.
+    /// Stops waiting for a child that does not exit.
     fn give_up(&mut self, cx: &mut Context<Self>, key: Key, generation: u64) {
         let Some(entry) = self.current(key, generation) else { return };
         let child = entry.child.name().to_owned();
-        warn!(supervisor = %cx.upid(), child, "a child that was terminated does not end: going on without it");
+        warn!(supervisor = %cx.upid(), child, "terminated child did not exit in time; continuing without it");
         entry.generation += 1;
         entry.deadline = None;
         self.plan.ended(key, &Exit::Normal, cx.now());
@@ -278,13 +282,13 @@ impl Process for Supervisor {
         self.run(cx);
     }
 
-    /// Ends the children, the last one first, and then itself.
+    /// Stops the children in reverse order, and then the supervisor.
     fn shutdown(&mut self, cx: &mut Context<Self>) {
         self.plan.stop();
         self.run(cx);
     }
 
-    /// Ends the children at once, if there still are some.
+    /// Terminates any remaining children immediately.
     fn finalize(&mut self, _cx: &mut Context<Self>) {
         for entry in self.children.values().rev() {
             entry.child.end_at_once();

@@ -1,4 +1,4 @@
-//! Supervisors with real children, under virtual time.
+//! Tests of supervisors with real children, in virtual time.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
@@ -10,7 +10,7 @@ use crate::{Clock, Context, Exit, FutureError, Node, Pid, Process, Time};
 
 const SECOND: Duration = Duration::from_secs(1);
 
-/// What happened, in order.
+/// An ordered record of events.
 #[derive(Clone, Default)]
 struct Log(Arc<Mutex<Vec<String>>>);
 
@@ -24,7 +24,7 @@ impl Log {
     }
 }
 
-/// Notes that it starts and ends; a stubborn one does not end when it is asked to.
+/// A child that logs its start and exit. A stubborn worker ignores shutdown requests.
 struct Worker {
     name: &'static str,
     log: Log,
@@ -96,7 +96,7 @@ async fn child_keeps_its_address_and_its_handle_across_restarts() {
 }
 
 #[tokio::test]
-async fn all_begin_anew_in_order_after_they_ended_in_reverse() {
+async fn one_for_all_stops_children_in_reverse_and_restarts_them() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let middle = worker("b", &log);
@@ -112,14 +112,14 @@ async fn all_begin_anew_in_order_after_they_ended_in_reverse() {
     assert_eq!(sorted(all[3..].to_vec()), ["+a", "+b", "+c"]);
 }
 
-/// Processes that are spawned in order are initialized on several threads.
+/// Sorts log entries, because actors spawned in order are initialized concurrently.
 fn sorted(mut what: Vec<String>) -> Vec<String> {
     what.sort();
     what
 }
 
 #[tokio::test]
-async fn restart_waits_on_the_clock_of_the_node() {
+async fn restart_backoff_uses_the_node_clock() {
     let (clock, node) = paused_node().await;
     let spec = worker("a", &Log::default());
     let child = spec.handle();
@@ -138,7 +138,7 @@ async fn restart_waits_on_the_clock_of_the_node() {
 }
 
 #[tokio::test]
-async fn too_many_restarts_are_the_failure_of_the_supervisor() {
+async fn too_many_restarts_fail_the_supervisor() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let (spec, other) = (worker("a", &log), worker("b", &log));
@@ -150,15 +150,17 @@ async fn too_many_restarts_are_the_failure_of_the_supervisor() {
         assert!(child.tell(panics));
         clock.settle().await;
     }
-    let Exit::Failed(failure) = supervisor.exit().await.unwrap() else { panic!("it failed") };
-    let error = failure.error().downcast_ref::<TooManyRestarts>().expect("it says which child");
+    let Exit::Failed(failure) = supervisor.exit().await.unwrap() else {
+        panic!("the supervisor should have failed")
+    };
+    let error = failure.error().downcast_ref::<TooManyRestarts>().expect("the error should name the child");
     assert_eq!((error.child.as_str(), &error.last), ("a", &Exit::Panicked("on purpose".into())));
     assert_eq!((child.pid(), other.0.pid()), (None, None));
     assert_eq!(child.up().await, Err(crate::FutureError::Abandoned));
 }
 
 #[tokio::test]
-async fn failure_of_a_supervisor_begins_it_anew_with_all_below_it() {
+async fn failed_supervisor_is_restarted_with_its_subtree() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let (a, b) = (worker("a", &log), worker("b", &log));
@@ -179,7 +181,9 @@ async fn failure_of_a_supervisor_begins_it_anew_with_all_below_it() {
 
     child.tell(panics);
     clock.settle().await;
-    let Exit::Failed(failure) = top.exit().await.unwrap() else { panic!("it failed") };
+    let Exit::Failed(failure) = top.exit().await.unwrap() else {
+        panic!("the supervisor should have failed")
+    };
     let error = failure.error().downcast_ref::<TooManyRestarts>().unwrap();
     let Exit::Failed(last) = &error.last else { panic!("{:?}", error.last) };
     let below = last.error().downcast_ref::<TooManyRestarts>().unwrap();
@@ -187,7 +191,7 @@ async fn failure_of_a_supervisor_begins_it_anew_with_all_below_it() {
 }
 
 #[tokio::test]
-async fn tree_ends_in_reverse_after_what_is_queued() {
+async fn tree_shuts_down_in_reverse_after_queued_messages() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let (b, c) = (worker("b", &log), worker("c", &log));
@@ -210,7 +214,7 @@ async fn tree_ends_in_reverse_after_what_is_queued() {
 }
 
 #[tokio::test]
-async fn child_that_takes_too_long_is_terminated_at_once() {
+async fn child_is_terminated_after_its_shutdown_timeout() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let supervisor = Supervisor::new(Strategy::OneForOne)
@@ -233,7 +237,7 @@ async fn child_that_takes_too_long_is_terminated_at_once() {
 }
 
 #[tokio::test]
-async fn child_whose_handler_does_not_come_back_is_given_up() {
+async fn supervisor_gives_up_on_a_stuck_child() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let spec = worker("stuck", &log).shutdown(Shutdown::Within(SECOND));
@@ -250,10 +254,10 @@ async fn child_whose_handler_does_not_come_back_is_given_up() {
     });
     starts.await.unwrap();
     supervisor.ask(|supervisor, cx| supervisor.shutdown(cx)).await.unwrap();
-    // The clock does not settle while the handler runs; what is due has fired by then.
+    // The clock cannot settle while the handler blocks, so fire the timers with `advance_to`.
     for wait in [SECOND, supervisor::STUCK_AFTER] {
         clock.advance_to(clock.now() + wait);
-        // It has handled that once it answers, or it has ended.
+        // Once the supervisor replies or terminates, it has handled the timer.
         let _ = supervisor.ask(|_supervisor, _cx| ()).await;
     }
     assert_eq!(supervisor.exit().await, Ok(Exit::Normal));
@@ -263,7 +267,7 @@ async fn child_whose_handler_does_not_come_back_is_given_up() {
 }
 
 #[tokio::test]
-async fn terminated_supervisor_takes_its_children_along() {
+async fn terminating_a_supervisor_terminates_its_children() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let below_log = log.clone();
@@ -280,7 +284,7 @@ async fn terminated_supervisor_takes_its_children_along() {
 }
 
 #[tokio::test]
-async fn child_that_cannot_be_started_has_failed() {
+async fn failure_to_start_counts_as_a_child_failure() {
     let (clock, node) = paused_node().await;
     let tries = Arc::new(AtomicU32::new(0));
     let count = Arc::clone(&tries);
@@ -310,7 +314,7 @@ async fn child_that_cannot_be_started_has_failed() {
 }
 
 #[tokio::test]
-async fn child_that_can_never_be_started_keeps_no_worker() {
+async fn child_that_never_starts_does_not_monopolize_a_worker() {
     let (clock, node) = paused_node().await;
     let tries = Arc::new(AtomicU32::new(0));
     let count = Arc::clone(&tries);
@@ -320,7 +324,7 @@ async fn child_that_can_never_be_started_keeps_no_worker() {
     });
     let supervisor = Supervisor::new(Strategy::OneForOne).intensity(usize::MAX, SECOND).child(spec);
     let supervisor = node.spawn(supervisor);
-    // It answers all the while.
+    // The supervisor stays responsive throughout.
     assert_eq!(names(&supervisor).await.len(), 1);
     while tries.load(Ordering::SeqCst) < 1000 {
         names(&supervisor).await;
@@ -331,7 +335,7 @@ async fn child_that_can_never_be_started_keeps_no_worker() {
 }
 
 #[tokio::test]
-async fn children_come_and_go_while_the_supervisor_runs() {
+async fn children_can_be_added_and_removed_at_run_time() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let supervisor = node.spawn(Supervisor::new(Strategy::OneForOne));
@@ -358,7 +362,7 @@ async fn children_come_and_go_while_the_supervisor_runs() {
 }
 
 #[tokio::test]
-async fn node_shuts_down_with_its_trees() {
+async fn node_shutdown_stops_its_supervision_trees() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let below_log = log.clone();
@@ -368,12 +372,14 @@ async fn node_shuts_down_with_its_trees() {
     node.spawn(Supervisor::new(Strategy::OneForAll).child(worker("a", &log)).child(below));
     clock.settle().await;
     log.take();
-    tokio::time::timeout(Duration::from_secs(20), node.shutdown()).await.expect("nothing is begun anew");
+    tokio::time::timeout(Duration::from_secs(20), node.shutdown())
+        .await
+        .expect("no child should be restarted");
     assert_eq!(sorted(log.take()), ["-a", "-b", "-c"]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn handle_never_gives_a_process_whose_end_was_heard_of() {
+async fn handle_never_returns_an_instance_whose_exit_was_observed() {
     let node = Node::builder().start().await.unwrap();
     let spec = ChildSpec::new("a", || Worker { name: "a", log: Log::default(), stubborn: false });
     let child = spec.handle();
@@ -389,7 +395,7 @@ async fn handle_never_gives_a_process_whose_end_was_heard_of() {
 }
 
 #[tokio::test]
-async fn child_of_a_supervisor_begun_anew_waits_for_the_one_before_it() {
+async fn child_of_a_restarted_supervisor_waits_for_its_previous_instance() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let spec = worker("a", &log);
@@ -416,7 +422,7 @@ async fn child_of_a_supervisor_begun_anew_waits_for_the_one_before_it() {
 }
 
 #[tokio::test]
-async fn child_whose_id_is_taken_is_refused_and_the_others_live_on() {
+async fn child_with_a_taken_id_is_rejected_without_affecting_siblings() {
     let (clock, node) = paused_node().await;
     let log = Log::default();
     let _taken = node.spawn_as("b", Worker { name: "b", log: log.clone(), stubborn: false }).unwrap();
@@ -430,7 +436,7 @@ async fn child_whose_id_is_taken_is_refused_and_the_others_live_on() {
 }
 
 #[tokio::test]
-async fn child_finds_itself_by_its_handle_from_the_beginning() {
+async fn child_sees_its_own_handle_during_initialization() {
     struct Curious(Child<Self>, std::sync::mpsc::Sender<bool>);
     impl Process for Curious {
         fn initialize(&mut self, cx: &mut Context<Self>) {
@@ -455,14 +461,14 @@ async fn child_finds_itself_by_its_handle_from_the_beginning() {
 }
 
 #[tokio::test]
-async fn nobody_waits_for_a_child_that_no_supervisor_can_start_any_more() {
+async fn up_is_abandoned_when_no_supervisor_can_start_the_child() {
     let (_clock, node) = paused_node().await;
     let log = Log::default();
     let spec = worker("a", &log);
     let (child, clone) = (spec.handle(), spec.clone());
     let up = child.up();
     drop(Supervisor::new(Strategy::OneForOne).child(spec));
-    assert!(up.is_pending(), "another one may start it");
+    assert!(up.is_pending(), "another supervisor can still start it");
     node.spawn(Supervisor::new(Strategy::OneForOne).child(clone));
     assert!(up.await.is_ok());
 

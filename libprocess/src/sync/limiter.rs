@@ -1,4 +1,4 @@
-//! A limit for each.
+//! Per-principal rate limiting.
 
 use std::borrow::Borrow;
 use std::collections::HashMap;
@@ -8,31 +8,31 @@ use std::hash::Hash;
 use super::{Rate, RateLimiter};
 use crate::{Clock, Future};
 
-/// How much somebody may do.
+/// A rate limit, with an optional limit on the number of waiting requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Limit {
-    /// How much in which time; what is more waits.
+    /// The permitted rate. Requests beyond it wait.
     pub rate: Rate,
-    /// How much may wait; any amount unless it is set.
+    /// The maximum number of waiting requests, or `None` for no limit.
     pub waiting_max: Option<usize>,
 }
 
 impl Limit {
-    /// A limit on how often, but not on how much waits.
+    /// Creates a rate limit that allows any number of waiting requests.
     pub fn new(rate: Rate) -> Self {
         Self { rate, waiting_max: None }
     }
 
-    /// The same, but what would make more than so many wait is refused.
+    /// Sets the maximum number of waiting requests. Further requests are rejected.
     #[must_use]
     pub fn waiting_max(self, max: usize) -> Self {
         Self { waiting_max: Some(max), ..self }
     }
 }
 
-/// Rate limits by who it is: each principal that has a limit is held to its own, and all others together
-/// to one that they share, if there is one.
+/// A rate limiter keyed by principal. Each principal can have its own limit, and all other principals can
+/// share one.
 ///
 /// ```
 /// use std::time::Duration;
@@ -51,11 +51,11 @@ impl Limit {
 /// let waits = limiter.acquire("batch")?;
 /// assert!(waits.is_pending());
 /// let refused = limiter.acquire("batch").unwrap_err();
-/// assert_eq!(refused.to_string(), "1 wait already, which is the most that may");
+/// assert_eq!(refused.to_string(), "rate limiter queue is full (capacity 1)");
 ///
 /// assert!(!limiter.acquire("operator")?.is_pending());
-/// assert!(!limiter.acquire("somebody")?.is_pending());
-/// assert!(limiter.acquire("somebody else")?.is_pending());
+/// assert!(!limiter.acquire("alice")?.is_pending());
+/// assert!(limiter.acquire("bob")?.is_pending());
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// # }).unwrap();
 /// ```
@@ -80,12 +80,12 @@ impl Limited {
 }
 
 impl<K: Eq + Hash> Limiter<K> {
-    /// A limiter that limits nobody yet.
+    /// Creates a limiter with no limits.
     pub fn new(clock: Clock) -> Self {
         Self { clock, principals: HashMap::new(), others: None }
     }
 
-    /// Holds a principal to a limit of its own.
+    /// Sets the limit for one principal.
     #[must_use]
     pub fn limit(mut self, principal: K, limit: Limit) -> Self {
         let limited = Limited::new(&self.clock, limit);
@@ -93,26 +93,27 @@ impl<K: Eq + Hash> Limiter<K> {
         self
     }
 
-    /// Holds a principal to no limit, not even to the one for the others.
+    /// Exempts a principal from all limits, including the shared one.
     #[must_use]
     pub fn exempt(mut self, principal: K) -> Self {
         self.principals.insert(principal, None);
         self
     }
 
-    /// Holds all who have no limit of their own to one that they share.
+    /// Sets one limit that is shared by all principals without a limit of their own.
     #[must_use]
     pub fn others(mut self, limit: Limit) -> Self {
         self.others = Some(Limited::new(&self.clock, limit));
         self
     }
 
-    /// Ready when the principal may go on. Who discards it, or drops it, leaves the place to the next one;
-    /// where more than a hundred wait, that of a dropped one may be found only after some were refused.
+    /// Returns a future that completes when the principal may proceed. Discarding or dropping the future
+    /// frees its place in the queue. With more than about a hundred waiters, a dropped future may only be
+    /// noticed after some requests have been rejected.
     ///
     /// # Errors
     ///
-    /// Refuses when as many wait as may under this limit.
+    /// Fails if the maximum number of requests is already waiting under this limit.
     pub fn acquire<Q>(&self, principal: &Q) -> Result<Future<()>, OverCapacity>
     where
         K: Borrow<Q>,
@@ -124,7 +125,7 @@ impl<K: Eq + Hash> Limiter<K> {
         };
         match limited.waiting_max {
             Some(max) if limited.limiter.is_full(max) => {
-                // Nobody waits where one may go on at once.
+                // A request that can proceed immediately needs no place in the queue.
                 let admitted = limited.limiter.try_acquire();
                 if admitted { Ok(Future::ready(())) } else { Err(OverCapacity { waiting_max: max }) }
             }
@@ -133,17 +134,17 @@ impl<K: Eq + Hash> Limiter<K> {
     }
 }
 
-/// As many wait as may.
+/// The error returned when a rate limiter's queue is full.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct OverCapacity {
-    /// How many that is.
+    /// The capacity of the queue.
     pub waiting_max: usize,
 }
 
 impl fmt::Display for OverCapacity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} wait already, which is the most that may", self.waiting_max)
+        write!(f, "rate limiter queue is full (capacity {})", self.waiting_max)
     }
 }
 
@@ -158,7 +159,7 @@ mod tests {
     const SECOND: Duration = Duration::from_secs(1);
 
     #[tokio::test]
-    async fn place_is_free_again_when_somebody_has_gone_on() {
+    async fn admitted_request_frees_its_place_in_the_queue() {
         let clock = Clock::paused(Time::EPOCH);
         let limit = Limit::new(Rate::new(1, SECOND)).waiting_max(1);
         let limiter = Limiter::new(clock.clone()).limit("batch", limit);
@@ -171,7 +172,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn nobody_may_wait_but_one_may_go_on() {
+    async fn zero_capacity_still_admits_requests_that_need_not_wait() {
         let clock = Clock::paused(Time::EPOCH);
         let limit = Limit::new(Rate::new(1, SECOND)).waiting_max(0);
         let limiter = Limiter::<String>::new(clock.clone()).others(limit);
@@ -183,7 +184,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_has_gone_leaves_the_place_to_the_next_one() {
+    async fn dropped_request_frees_its_place_in_the_queue() {
         let clock = Clock::paused(Time::EPOCH);
         let limiter = Limiter::new(clock).limit("batch", Limit::new(Rate::new(1, SECOND)).waiting_max(1));
         limiter.acquire("batch").unwrap().await.unwrap();
@@ -194,13 +195,16 @@ mod tests {
     }
 
     #[test]
-    fn hundred_thousand_may_wait_and_are_not_all_looked_at_for_each() {
+    fn rejection_does_not_scan_a_large_queue_every_time() {
         const MANY: usize = 100_000;
         let limit = Limit::new(Rate::new(1, SECOND)).waiting_max(MANY);
         let limiter = Limiter::new(Clock::paused(Time::EPOCH)).limit("batch", limit);
         let mut all: Vec<_> = (0..=MANY).map(|_| limiter.acquire("batch").unwrap()).collect();
         assert!((0..MANY / 10).all(|_| limiter.acquire("batch").is_err()));
         drop(all.swap_remove(MANY / 2));
-        assert!((0..MANY / 10).any(|_| limiter.acquire("batch").is_ok()), "a dropped one is found");
+        assert!(
+            (0..MANY / 10).any(|_| limiter.acquire("batch").is_ok()),
+            "the dropped waiter is eventually noticed"
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! A value that one has at a time.
+//! An asynchronous mutex.
 
 use std::fmt;
 use std::ops::{Deref, DerefMut};
@@ -7,13 +7,13 @@ use std::sync::{Arc, Weak};
 use super::waiters::{Ticket, Waiters};
 use crate::{Future, Promise};
 
-/// A lock that is waited for with a future, over a value. Clones are the same lock.
+/// A fair asynchronous mutex. Clones refer to the same lock.
 ///
-/// Who asks first is first. The lock goes to the next one when the guard is dropped, on any thread; a
-/// guard may be kept across `await`, and taken along from one event of a process to the next. For what
-/// is done within one event, the lock of `parking_lot` or std is cheaper.
+/// Waiters acquire the lock in FIFO order. Dropping the guard, on any thread, passes the lock to the next
+/// waiter. A guard can be held across `await` points and across an actor's events. If you only hold a lock
+/// within one event, a `parking_lot` or `std` mutex is cheaper.
 ///
-/// A panic of who holds the guard releases the lock and leaves the value as it is.
+/// The mutex is not poisoned by a panic: the lock is released and the value is left as it is.
 ///
 /// ```
 /// use libprocess::sync::Mutex;
@@ -37,26 +37,26 @@ struct Shared<T> {
 }
 
 struct State<T> {
-    /// The value, when nobody holds the lock.
+    /// The value, while the mutex is unlocked.
     free: Option<T>,
     waiters: Waiters<Promise<MutexGuard<T>>>,
 }
 
-/// Holds the lock of a [`Mutex`], and releases it when it is dropped.
+/// A guard that holds a [`Mutex`] and unlocks it when dropped.
 pub struct MutexGuard<T> {
-    /// Moved out of the lock, and back at the end.
+    /// Moved out of the mutex on lock and back on unlock.
     value: Option<T>,
     shared: Arc<Shared<T>>,
 }
 
 impl<T> Mutex<T> {
-    /// A lock that nobody holds.
+    /// Creates an unlocked mutex.
     pub fn new(value: T) -> Self {
         let state = State { free: Some(value), waiters: Waiters::default() };
         Self { shared: Arc::new(Shared { state: parking_lot::Mutex::new(state) }) }
     }
 
-    /// The lock, if it is to be had now.
+    /// Acquires the lock if it is available, without waiting.
     pub fn try_lock(&self) -> Option<MutexGuard<T>> {
         let value = self.shared.state.lock().free.take()?;
         Some(self.shared.guard(value))
@@ -64,7 +64,7 @@ impl<T> Mutex<T> {
 }
 
 impl<T: Send + 'static> Mutex<T> {
-    /// The lock: now if it is free, else when all who came earlier have had it.
+    /// Returns a future that acquires the lock after all earlier waiters have released it.
     pub fn lock(&self) -> Future<MutexGuard<T>> {
         let mut state = self.shared.state.lock();
         if let Some(value) = state.free.take() {
@@ -94,7 +94,7 @@ impl<T> Shared<T> {
         MutexGuard { value: Some(value), shared: Arc::clone(self) }
     }
 
-    /// Gives the value to the next one who wants it.
+    /// Passes the value to the next live waiter, or unlocks the mutex if there is none.
     fn release(self: &Arc<Self>, value: T) {
         let mut gone = Vec::new();
         let mut state = self.state.lock();
@@ -119,7 +119,7 @@ impl<T> Shared<T> {
     }
 }
 
-const HELD: &str = "a guard has the value until it is dropped";
+const HELD: &str = "a guard holds the value until it is dropped";
 
 impl<T> Deref for MutexGuard<T> {
     type Target = T;
@@ -177,7 +177,7 @@ mod tests {
     use crate::{FutureError, FutureState};
 
     #[tokio::test]
-    async fn lock_goes_round_in_the_order_of_asking() {
+    async fn lock_is_acquired_in_fifo_order() {
         let mutex = Mutex::new(0);
         let mut held = mutex.lock().await.unwrap();
         let waiting: Vec<_> = (1..=3).map(|_| mutex.lock()).collect();
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_loses_interest_is_passed_over() {
+    async fn canceled_waiters_are_skipped() {
         let mutex = Mutex::new(());
         let held = mutex.lock().await.unwrap();
         let (discarded, dropped, wanted) = (mutex.lock(), mutex.lock(), mutex.lock());
@@ -202,13 +202,13 @@ mod tests {
         drop(dropped);
         drop(held);
         assert_eq!(wanted.state(), FutureState::Ready);
-        // A lock that is got and dropped unread is free again.
+        // Dropping a ready future without reading it releases the lock.
         drop(wanted);
         assert!(mutex.try_lock().is_some());
     }
 
     #[tokio::test]
-    async fn many_who_release_in_their_callbacks_do_not_nest() {
+    async fn releasing_in_callbacks_does_not_overflow_the_stack() {
         let mutex = Mutex::new(0);
         let held = mutex.lock().await.unwrap();
         for _ in 0..100_000 {
@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn one_at_a_time_from_many_threads() {
+    fn lock_is_exclusive_across_threads() {
         let mutex = Mutex::new(0);
         std::thread::scope(|scope| {
             for _ in 0..4 {

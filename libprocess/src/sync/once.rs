@@ -1,4 +1,4 @@
-//! What is done once, and had by all.
+//! One-time asynchronous initialization.
 
 use std::fmt;
 use std::sync::{Arc, Weak};
@@ -9,12 +9,12 @@ use super::waiters::{Ticket, Waiters};
 use crate::future::run_callback;
 use crate::{Future, FutureError, Promise};
 
-/// An operation that is done once, whatever the number of those who want its value. Clones are the same
-/// one.
+/// An asynchronous operation that runs once and shares its value with all callers. Clones refer to the same
+/// operation.
 ///
-/// The first who asks begins it, and all get a copy of the value. When it ends without one, those who
-/// waited hear why, and the next who asks begins it anew. A discard request takes only this one out of
-/// those who wait.
+/// The first caller starts the operation, and every caller receives a clone of the value. If the operation
+/// completes with an error, all waiters receive that error, and the next caller starts it again. A discard
+/// request cancels only that caller's wait.
 ///
 /// ```
 /// use libprocess::sync::Once;
@@ -24,7 +24,7 @@ use crate::{Future, FutureError, Promise};
 /// let address = Once::new();
 /// let (resolver, resolved) = Promise::pair();
 /// let one = address.run(|| resolved);
-/// let other = address.run(|| unreachable!("it is under way"));
+/// let other = address.run(|| unreachable!("already in progress"));
 /// resolver.set("10.0.0.1");
 /// assert_eq!((one.await, other.await), (Ok("10.0.0.1"), Ok("10.0.0.1")));
 /// assert_eq!(address.get(), Some("10.0.0.1"));
@@ -41,14 +41,14 @@ enum State<T> {
 }
 
 impl<T> Once<T> {
-    /// Nothing was done yet.
+    /// Creates a `Once` whose operation has not started.
     pub fn new() -> Self {
         Self { state: Arc::new(Mutex::new(State::New)) }
     }
 }
 
 impl<T: Clone> Once<T> {
-    /// The value, if it is there.
+    /// Returns the value if the operation has succeeded.
     pub fn get(&self) -> Option<T> {
         match &*self.state.lock() {
             State::Done(value) => Some(value.clone()),
@@ -58,7 +58,8 @@ impl<T: Clone> Once<T> {
 }
 
 impl<T: Clone + Send + 'static> Once<T> {
-    /// The value: of the operation that was begun earlier, or else of the one that `begin` starts now.
+    /// Returns a future of the value. Calls `begin` to start the operation unless it is in progress or has
+    /// succeeded.
     pub fn run(&self, begin: impl FnOnce() -> Future<T> + Send + 'static) -> Future<T> {
         let mut state = self.state.lock();
         let (promise, future) = Promise::pair();
@@ -75,7 +76,7 @@ impl<T: Clone + Send + 'static> Once<T> {
             }
             State::New => {
                 let mut waiters = Waiters::default();
-                // The first has nobody before it who could be gone.
+                // The queue is empty, so there are no canceled waiters to discard.
                 let _ = self.wait(&mut waiters, promise);
                 *state = State::UnderWay(waiters);
                 drop(state);
@@ -104,7 +105,8 @@ fn leave<T>(once: &Weak<Mutex<State<T>>>, ticket: Ticket) {
     }
 }
 
-/// The operation under way. Dropped without an end, as when it panics, it has been abandoned.
+/// A guard for the operation in progress. Dropping it unfinished, for example in a panic, abandons the
+/// waiters.
 struct Attempt<T: Clone> {
     once: Arc<Mutex<State<T>>>,
     armed: bool,
@@ -113,7 +115,7 @@ struct Attempt<T: Clone> {
 impl<T: Clone> Attempt<T> {
     fn end(mut self, outcome: Result<T, FutureError>) {
         self.finish(outcome);
-        self.armed = false; // Only now: to copy a value may panic.
+        self.armed = false; // Set last, because cloning the value may panic.
     }
 
     fn finish(&self, outcome: Result<T, FutureError>) {
@@ -149,7 +151,7 @@ impl<T> fmt::Debug for Once<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match &*self.state.lock() {
             State::New => "Once(new)",
-            State::UnderWay(_) => "Once(under way)",
+            State::UnderWay(_) => "Once(in progress)",
             State::Done(_) => "Once(done)",
         })
     }
@@ -160,32 +162,32 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn failure_reaches_all_who_waited_and_the_next_one_tries_again() {
+    async fn failure_reaches_all_waiters_and_the_next_call_retries() {
         let once = Once::new();
         let (promise, begun) = Promise::<u8>::pair();
-        let waiting = [once.run(|| begun), once.run(|| panic!("it is under way"))];
+        let waiting = [once.run(|| begun), once.run(|| panic!("already in progress"))];
         promise.fail("boom");
         for future in waiting {
             assert_eq!(future.await, Err(FutureError::Failed("boom".into())));
         }
         assert_eq!(once.get(), None);
         assert_eq!(once.run(|| Future::ready(2)).await, Ok(2));
-        assert_eq!(once.run(|| panic!("it is done")).await, Ok(2));
+        assert_eq!(once.run(|| panic!("already done")).await, Ok(2));
     }
 
     #[tokio::test]
-    async fn panic_does_not_leave_it_under_way() {
+    async fn panic_allows_a_retry() {
         let once = Once::<u8>::new();
         assert_eq!(once.run(|| panic!("on purpose")).await, Err(FutureError::Abandoned));
         assert_eq!(once.run(|| Future::ready(2)).await, Ok(2));
     }
 
     #[tokio::test]
-    async fn who_discards_leaves_the_others_waiting() {
+    async fn discard_cancels_only_one_waiter() {
         let once = Once::new();
         let (promise, begun) = Promise::<u8>::pair();
         let first = once.run(|| begun);
-        let second = once.run(|| panic!("it is under way"));
+        let second = once.run(|| panic!("already in progress"));
         first.discard();
         assert_eq!(first.await, Err(FutureError::Discarded));
         assert!(!promise.discard_requested());

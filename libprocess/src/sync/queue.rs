@@ -1,4 +1,4 @@
-//! Elements that come when they come.
+//! An unbounded asynchronous queue.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Weak};
@@ -8,13 +8,13 @@ use parking_lot::Mutex;
 use super::waiters::{Ticket, Waiters};
 use crate::{Future, Promise};
 
-/// A queue whose elements can be waited for. Clones are the same queue.
+/// An unbounded multi-producer, multi-consumer queue. Clones refer to the same queue.
 ///
-/// Each element goes to one [`get`](Queue::get), and they get them in the order in which they asked. The
-/// queue has no bound, so that [`put`](Queue::put) never waits: where nothing else bounds what is put,
-/// take the channel of `tokio::sync::mpsc` that has one.
+/// Each element goes to exactly one [`get`](Queue::get), and waiters are served in FIFO order. Because the
+/// queue is unbounded, [`put`](Queue::put) never waits. If you need backpressure, use a bounded
+/// `tokio::sync::mpsc` channel.
 ///
-/// When the last handle is dropped, the futures of those who wait are abandoned.
+/// Dropping the last handle abandons the futures of all waiters.
 ///
 /// ```
 /// use libprocess::sync::Queue;
@@ -33,26 +33,26 @@ use crate::{Future, Promise};
 ///
 /// # Cancel safety
 ///
-/// Who drops or discards the future of [`get`](Queue::get) while it is pending loses nothing: the next
-/// one gets the element. One that is dropped unread after it became ready takes its element along.
+/// Dropping or discarding a pending [`get`](Queue::get) future loses no element, because the next waiter
+/// receives it. Dropping a future that is already ready drops its element.
 pub struct Queue<T> {
     shared: Arc<Mutex<Shared<T>>>,
 }
 
-/// Either there are elements or somebody waits, never both.
+/// At most one of `elements` and `waiters` is nonempty.
 struct Shared<T> {
     elements: VecDeque<T>,
     waiters: Waiters<Promise<T>>,
 }
 
 impl<T> Queue<T> {
-    /// An empty queue.
+    /// Creates an empty queue.
     pub fn new() -> Self {
         let shared = Shared { elements: VecDeque::new(), waiters: Waiters::default() };
         Self { shared: Arc::new(Mutex::new(shared)) }
     }
 
-    /// Gives an element to the first who waits, or keeps it for the first who will.
+    /// Passes an element to the first waiter, or appends it to the queue if there is none.
     pub fn put(&self, element: T) {
         let mut gone = Vec::new();
         let mut shared = self.shared.lock();
@@ -70,24 +70,24 @@ impl<T> Queue<T> {
         gone.into_iter().for_each(Promise::discard);
     }
 
-    /// The first element, if there is one.
+    /// Removes and returns the first element, or `None` if the queue is empty.
     pub fn try_get(&self) -> Option<T> {
         self.shared.lock().elements.pop_front()
     }
 
-    /// How many elements there are.
+    /// Returns the number of queued elements.
     pub fn len(&self) -> usize {
         self.shared.lock().elements.len()
     }
 
-    /// Whether there is no element.
+    /// Returns `true` if the queue is empty.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 }
 
 impl<T: Send + 'static> Queue<T> {
-    /// The first element: now if there is one, else when it comes.
+    /// Returns a future that removes the first element, waiting for one if the queue is empty.
     pub fn get(&self) -> Future<T> {
         let mut shared = self.shared.lock();
         if let Some(element) = shared.elements.pop_front() {
@@ -135,7 +135,7 @@ mod tests {
     use crate::FutureError;
 
     #[tokio::test]
-    async fn elements_go_out_in_order_to_those_who_wait_in_order() {
+    async fn elements_and_waiters_are_matched_in_fifo_order() {
         let queue = Queue::new();
         let early: Vec<_> = (0..3).map(|_| queue.get()).collect();
         (0..5).for_each(|n| queue.put(n));
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_loses_interest_is_passed_over() {
+    async fn canceled_waiters_are_skipped() {
         let queue = Queue::new();
         let (discarded, dropped, wanted) = (queue.get(), queue.get(), queue.get());
         discarded.discard();
@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn attempts_that_were_given_up_leave_nothing_behind() {
+    async fn canceled_waiters_do_not_accumulate() {
         let queue = Queue::<u8>::new();
         for _ in 0..1_000 {
             drop(queue.get());
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn last_handle_abandons_who_waits() {
+    async fn dropping_the_last_handle_abandons_waiters() {
         let queue = Queue::<u8>::new();
         let (waiting, clone) = (queue.get(), queue.clone());
         drop(queue);
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn callback_of_an_element_may_use_the_queue() {
+    fn callback_can_reenter_the_queue() {
         let queue = Queue::new();
         let inner = queue.clone();
         queue.get().on_any(move |n| inner.put(n.unwrap() + 1));

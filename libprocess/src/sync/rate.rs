@@ -1,4 +1,4 @@
-//! So many in a time.
+//! Rates, expressed as permits per period.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use stout::duration;
 
-/// So many in that time, such as `2/1secs` as text.
+/// A number of permits per period, written as, for example, `2/1secs`.
 ///
 /// ```
 /// use std::time::Duration;
@@ -18,19 +18,19 @@ use stout::duration;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Rate {
-    /// How many, at least one.
+    /// The number of permits per period, at least one.
     pub permits: u32,
-    /// In which time.
+    /// The length of the period.
     pub per: Duration,
 }
 
 impl Rate {
-    /// So many in that time; none at all would be one.
+    /// Creates a rate of `permits` per period. Zero permits is treated as one.
     pub fn new(permits: u32, per: Duration) -> Self {
         Self { permits: permits.max(1), per }
     }
 
-    /// The time for each.
+    /// Returns the time between two permits.
     pub fn interval(self) -> Duration {
         self.per / self.permits.max(1)
     }
@@ -48,7 +48,7 @@ impl FromStr for Rate {
     }
 }
 
-/// The text is no rate.
+/// The error returned when a string is not a valid [`Rate`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ParseRateError {
     text: String,
@@ -56,7 +56,7 @@ pub struct ParseRateError {
 
 impl fmt::Display for ParseRateError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "expecting a rate such as '2/1secs', found '{}'", self.text)
+        write!(formatter, "invalid rate '{}': expected a rate such as '2/1secs'", self.text)
     }
 }
 
@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rates_are_read_from_text() {
+    fn rates_are_parsed_from_strings() {
         assert_eq!("2/1secs".parse(), Ok(Rate::new(2, Duration::from_secs(1))));
         assert_eq!("10/ 5mins".parse(), Ok(Rate::new(10, Duration::from_secs(300))));
         for text in ["", "2", "0/1secs", "x/1secs", "2/1", "-1/1secs"] {

@@ -1,4 +1,4 @@
-//! Who may go on, and when.
+//! A FIFO rate limiter.
 
 use std::fmt;
 use std::sync::{Arc, Weak};
@@ -11,13 +11,14 @@ use super::Rate;
 use super::waiters::{Ticket, Waiters};
 use crate::{Clock, Future, Promise, Timer};
 
-/// Lets through so many in a time, in the order in which they came. Clones share the limit.
+/// A rate limiter that admits requests in FIFO order. Clones share the same limit.
 ///
-/// They are spaced evenly: at two a second, half a second lies between one and the next. A limiter
-/// with a [burst](RateLimiter::with_burst) lets some through together when it has been quiet. The timers of the
-/// system come a little late; that is made up for, so that at more than a thousand a second some go together.
+/// Requests are spaced evenly: at two per second, they are half a second apart. A limiter with a
+/// [burst](RateLimiter::with_burst) admits several requests at once after an idle period. The limiter
+/// compensates for system timers firing slightly late, so above a thousand requests per second some are
+/// admitted together.
 ///
-/// When the last handle is dropped, the futures of those who wait are abandoned.
+/// Dropping the last handle abandons the futures of all waiters.
 ///
 /// ```
 /// use std::time::Duration;
@@ -43,39 +44,40 @@ pub struct RateLimiter {
 struct Shared {
     clock: Clock,
     interval: Duration,
-    /// How much earlier than spaced evenly one may come.
+    /// The burst tolerance: how far ahead of the even schedule a request may be admitted.
     slack: Duration,
     state: Mutex<State>,
 }
 
 struct State {
-    /// When the next one is due, if they are spaced evenly.
+    /// The time of the next admission on the even schedule.
     due: Time,
     waiters: Waiters<Promise<()>>,
     timer: Option<Timer>,
-    /// How much too late the latest timer came: so much of the past may still be used.
+    /// The lateness of the last timer, which the limiter may still make up for.
     late: Duration,
-    /// How often it was found full since those who wait were last looked at.
+    /// The number of times the queue was found full since it was last scanned for canceled waiters.
     found_full: usize,
 }
 
-/// What was lost in a longer pause is not made up for: that would be a burst.
+/// The maximum lateness to make up for. Compensating for a longer pause would cause a burst.
 const LATE_MAX: Duration = Duration::from_millis(10);
 
-/// So many of those who wait are looked at, on the whole, for each who finds no place.
+/// The amortized number of waiters scanned per rejected request.
 const LOOKS_PER_REFUSAL: usize = 64;
 
-/// A century of quiet is enough for any burst: times that are later than there are cannot be told apart.
+/// Caps the interval times the burst at a century, because times beyond the representable range would be
+/// indistinguishable.
 const QUIET_MAX: Duration = Duration::from_hours(100 * 365 * 24);
 
 impl RateLimiter {
-    /// A limiter that spaces them evenly.
+    /// Creates a limiter that spaces requests evenly.
     pub fn new(clock: Clock, rate: Rate) -> Self {
         Self::with_burst(clock, rate, 1)
     }
 
-    /// A limiter that lets up to `burst` through at once, after as long a quiet as their number takes at
-    /// this rate.
+    /// Creates a limiter that admits up to `burst` requests at once, after being idle for as long as that
+    /// many requests take at this rate.
     pub fn with_burst(clock: Clock, rate: Rate, burst: u32) -> Self {
         let interval = rate.interval().min(QUIET_MAX / burst.max(1));
         let slack = interval.saturating_mul(burst.max(1) - 1);
@@ -90,8 +92,8 @@ impl RateLimiter {
         Self { shared: Arc::new(Shared { clock, interval, slack, state }) }
     }
 
-    /// Ready when one may go on: now, or after all who came earlier. Who discards it, or drops it, leaves
-    /// the place to the next one.
+    /// Returns a future that completes when the request is admitted, after all earlier ones. Discarding or
+    /// dropping the future frees its place in the queue.
     pub fn acquire(&self) -> Future<()> {
         let shared = &self.shared;
         let mut state = shared.state.lock();
@@ -108,13 +110,13 @@ impl RateLimiter {
         future
     }
 
-    /// Whether one may go on now; if so, that is counted.
+    /// Takes a permit if one is available now. Returns `false` otherwise.
     pub fn try_acquire(&self) -> bool {
         let mut state = self.shared.state.lock();
         state.waiters.is_empty() && self.shared.admits(&mut state)
     }
 
-    /// How many wait.
+    /// Returns the number of waiting requests.
     pub fn waiting(&self) -> usize {
         let mut state = self.shared.state.lock();
         let gone = state.waiters.take_gone();
@@ -124,8 +126,8 @@ impl RateLimiter {
         waiting
     }
 
-    /// Whether so many wait. It takes a look at all to find one whose future was dropped, so that among many it is
-    /// found some refusals later.
+    /// Returns `true` if at least `waiting_max` requests are waiting. Finding dropped futures requires a full
+    /// scan, so in a long queue they are only noticed after several rejections.
     pub(super) fn is_full(&self, waiting_max: usize) -> bool {
         let mut state = self.shared.state.lock();
         if state.waiters.len() < waiting_max {
@@ -156,7 +158,7 @@ fn leave(limiter: &Weak<Shared>, ticket: Ticket) {
 }
 
 impl Shared {
-    /// When the next one may go on.
+    /// Returns the earliest time at which the next request can be admitted.
     fn opens(&self, state: &State) -> Time {
         state.due - self.slack
     }
@@ -183,7 +185,7 @@ impl Shared {
         }));
     }
 
-    /// Lets those in whose time has come, and waits for the others'.
+    /// Admits the waiters that are due and sets a timer for the rest.
     fn admit(self: Arc<Self>) {
         let (mut admitted, mut gone) = (Vec::new(), Vec::new());
         let mut state = self.state.lock();
@@ -235,7 +237,7 @@ mod tests {
         (RateLimiter::with_burst(clock.clone(), Rate::new(2, SECOND), burst), clock)
     }
 
-    /// When each of so many comes through.
+    /// Issues `count` requests and returns the times at which they are admitted.
     async fn times(limiter: &RateLimiter, clock: &Clock, count: usize) -> Vec<f64> {
         let (times, seen) = (Arc::new(Mutex::new(Vec::new())), clock.clone());
         for _ in 0..count {
@@ -247,14 +249,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn five_at_two_a_second_take_two_seconds() {
+    async fn five_requests_at_two_per_second_take_two_seconds() {
         let (limiter, clock) = limiter(1);
         assert_eq!(times(&limiter, &clock, 5).await, [0.0, 0.5, 1.0, 1.5, 2.0]);
         assert_eq!(times(&limiter, &clock, 2).await, [60.0, 60.5]);
     }
 
     #[tokio::test]
-    async fn burst_goes_through_at_once_after_a_quiet_time() {
+    async fn burst_is_admitted_at_once_after_an_idle_period() {
         let (limiter, clock) = limiter(3);
         assert_eq!(times(&limiter, &clock, 5).await, [0.0, 0.0, 0.0, 0.5, 1.0]);
         assert!(limiter.try_acquire() && limiter.try_acquire() && limiter.try_acquire());
@@ -262,7 +264,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_loses_interest_frees_the_place() {
+    async fn canceled_waiters_free_their_places() {
         let (limiter, clock) = limiter(1);
         limiter.acquire().await.unwrap();
         let (discarded, dropped, wanted) = (limiter.acquire(), limiter.acquire(), limiter.acquire());
@@ -275,11 +277,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn timer_that_comes_late_does_not_lower_the_rate() {
+    async fn late_timer_does_not_lower_the_rate() {
         let clock = Clock::paused(Time::EPOCH);
         let limiter = RateLimiter::new(clock.clone(), Rate::new(10_000, SECOND));
         let _all: Vec<_> = (0..=1000).map(|_| limiter.acquire()).collect();
-        // That of the system always does, by up to a millisecond. What was lost in a long pause is not made up for.
+        // System timers always fire up to a millisecond late. A long pause is not compensated for.
         for (after, waiting) in [(SECOND / 1000, 990), (SECOND / 1000, 980), (SECOND, 879)] {
             assert!(limiter.shared.state.lock().timer.take().unwrap().cancel());
             clock.advance(after).await;
@@ -289,13 +291,13 @@ mod tests {
     }
 
     #[test]
-    fn rate_of_next_to_never_lets_its_burst_through_and_no_more() {
+    fn near_zero_rate_admits_only_its_burst() {
         let limiter = RateLimiter::with_burst(Clock::system(), Rate::new(1, Duration::MAX), 5);
         assert_eq!((0..9).filter(|_| limiter.try_acquire()).count(), 5);
     }
 
     #[tokio::test]
-    async fn dropped_limiter_abandons_who_waits() {
+    async fn dropping_the_limiter_abandons_waiters() {
         let (limiter, clock) = limiter(1);
         limiter.acquire().await.unwrap();
         let waiting = limiter.acquire();

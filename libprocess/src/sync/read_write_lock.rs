@@ -1,4 +1,4 @@
-//! A value that many read or one writes.
+//! An asynchronous reader-writer lock.
 
 use std::fmt;
 use std::ops::{Deref, DerefMut};
@@ -9,13 +9,13 @@ use parking_lot::Mutex;
 use super::waiters::{Ticket, Waiter, Waiters};
 use crate::{Future, Promise};
 
-/// A lock that is waited for with a future, over a value that many may read at a time, or one may write.
-/// Clones are the same lock.
+/// A fair asynchronous reader-writer lock, which allows many readers or one writer at a time. Clones refer to
+/// the same lock.
 ///
-/// Nobody starves: whoever comes while others wait queues behind them, a reader too, even if others are
-/// reading at the moment. When a writer is done, all readers at the front of the queue get in together.
-/// A writer who discards its future lets those behind it go on at once; one who merely drops it, when
-/// next somebody comes or goes.
+/// The lock is FIFO, so neither readers nor writers starve: a new reader queues behind any waiters, even
+/// while other readers hold the lock. When a writer finishes, all readers at the front of the queue acquire
+/// the lock together. Discarding a writer's future unblocks the waiters behind it immediately; dropping it
+/// takes effect at the next acquire or release.
 ///
 /// ```
 /// use libprocess::sync::ReadWriteLock;
@@ -41,7 +41,7 @@ struct Shared<T> {
 }
 
 struct State<T> {
-    /// The value, while nobody writes. Beside the readers, nobody has a part in it.
+    /// The value, unless a writer holds it. Only read guards hold other references to it.
     value: Option<Arc<T>>,
     readers: usize,
     waiters: Waiters<Waiting<T>>,
@@ -52,38 +52,38 @@ enum Waiting<T> {
     Write(Promise<WriteGuard<T>>),
 }
 
-/// Reads the value of a [`ReadWriteLock`] until it is dropped.
+/// A guard that gives shared read access to a [`ReadWriteLock`] until it is dropped.
 pub struct ReadGuard<T> {
     value: Option<Arc<T>>,
     shared: Arc<Shared<T>>,
 }
 
-/// Has the value of a [`ReadWriteLock`] for itself until it is dropped.
+/// A guard that gives exclusive write access to a [`ReadWriteLock`] until it is dropped.
 pub struct WriteGuard<T> {
     value: Option<T>,
     shared: Arc<Shared<T>>,
 }
 
 impl<T> ReadWriteLock<T> {
-    /// A lock that nobody holds.
+    /// Creates an unlocked lock.
     pub fn new(value: T) -> Self {
         let state = State { value: Some(Arc::new(value)), readers: 0, waiters: Waiters::default() };
         Self { shared: Arc::new(Shared { state: Mutex::new(state) }) }
     }
 
-    /// Reads, if nobody writes or waits.
+    /// Acquires read access without waiting. Returns `None` if a writer holds the lock or there are waiters.
     pub fn try_read(&self) -> Option<ReadGuard<T>> {
         self.shared.try_enter(Shared::start_read)
     }
 
-    /// Writes, if nobody has the lock or waits.
+    /// Acquires write access without waiting. Returns `None` if the lock is held or there are waiters.
     pub fn try_write(&self) -> Option<WriteGuard<T>> {
         self.shared.try_enter(Shared::start_write)
     }
 }
 
 impl<T: Send + Sync + 'static> ReadWriteLock<T> {
-    /// Reads: now if nobody writes or waits, else when all who came earlier and write have done so.
+    /// Returns a future that acquires read access after all earlier writers have finished.
     pub fn read(&self) -> Future<ReadGuard<T>> {
         if let Some(guard) = self.try_read() {
             return Future::ready(guard);
@@ -93,7 +93,7 @@ impl<T: Send + Sync + 'static> ReadWriteLock<T> {
         future
     }
 
-    /// Writes: now if nobody has the lock, else when all who came earlier have had it.
+    /// Returns a future that acquires write access after all earlier readers and writers have finished.
     pub fn write(&self) -> Future<WriteGuard<T>> {
         if let Some(guard) = self.try_write() {
             return Future::ready(guard);
@@ -123,7 +123,7 @@ fn leave<T>(lock: &Weak<Shared<T>>, ticket: Ticket) {
     let Some(lock) = lock.upgrade() else { return };
     let mut state = lock.state.lock();
     let Some(waiter) = state.waiters.remove(ticket) else { return };
-    // Readers may have waited for nobody but the writer who leaves.
+    // Readers may have been waiting only for the canceled writer.
     let admitted = lock.admit(&mut state);
     drop(state);
     waiter.discard();
@@ -131,7 +131,7 @@ fn leave<T>(lock: &Weak<Shared<T>>, ticket: Ticket) {
 }
 
 impl<T> Shared<T> {
-    /// Lets somebody in, if nobody waits who still wants to.
+    /// Tries to acquire the lock with `start`, unless a live waiter is queued.
     fn try_enter<G>(
         self: &Arc<Self>,
         start: impl FnOnce(&Arc<Self>, &mut State<T>) -> Option<G>,
@@ -161,7 +161,7 @@ impl<T> Shared<T> {
         Some(WriteGuard { value, shared: Arc::clone(self) })
     }
 
-    /// Lets in those at the front of the queue who may have the lock now.
+    /// Grants the lock to the waiters at the front of the queue that can have it now.
     fn admit(self: &Arc<Self>, state: &mut State<T>) -> Admitted<T> {
         let mut admitted = Admitted { readers: Vec::new(), writer: None, gone: Vec::new() };
         while let Some(front) = state.waiters.front() {
@@ -193,7 +193,7 @@ impl<T> Shared<T> {
     }
 }
 
-/// Those who are let in, and those who have lost interest, to be told outside the lock.
+/// Admitted and canceled waiters, to be notified outside the lock.
 struct Admitted<T> {
     readers: Vec<(Promise<ReadGuard<T>>, ReadGuard<T>)>,
     writer: Option<(Promise<WriteGuard<T>>, WriteGuard<T>)>,
@@ -226,7 +226,7 @@ impl<T> Waiter for Waiting<T> {
     }
 }
 
-const HELD: &str = "a guard has the value until it is dropped";
+const HELD: &str = "a guard holds the value until it is dropped";
 
 impl<T> Deref for ReadGuard<T> {
     type Target = T;
@@ -238,7 +238,7 @@ impl<T> Deref for ReadGuard<T> {
 
 impl<T> Drop for ReadGuard<T> {
     fn drop(&mut self) {
-        // Before the lock is released: who writes next has the value alone.
+        // Drop the reference before unlocking, because the next writer needs sole ownership.
         self.value = None;
         self.shared.release(|state| state.readers -= 1);
     }

@@ -1,4 +1,4 @@
-//! One operation after the other.
+//! Sequential execution of asynchronous operations.
 
 use std::fmt;
 use std::sync::{Arc, Weak};
@@ -9,14 +9,15 @@ use super::waiters::{Ticket, Waiter, Waiters};
 use crate::future::{Upstream, run_callback};
 use crate::{Future, Promise};
 
-/// Runs operations one after the other, each when the one before has ended in whatever way.
+/// A queue that runs asynchronous operations one at a time. Each starts when the previous one completes,
+/// successfully or not.
 ///
-/// Who discards the future of an operation that waits takes it out; the request to stop one that is
-/// under way goes to its own future, and the next one begins when that has really ended. An operation
-/// whose future is merely dropped runs all the same. When the sequence is dropped, what waits is
-/// discarded, and what is under way is asked to stop.
+/// Discarding the future of a queued operation removes it from the queue. Discarding that of the running
+/// operation forwards the request to it, and the next operation starts only once it has completed. An
+/// operation whose future is merely dropped still runs. Dropping the sequence discards the queued operations
+/// and requests cancellation of the running one.
 ///
-/// An operation begins on the thread that ended the one before: to have it on a process, begin it with
+/// An operation starts on the thread that completed the previous one. To run it on an actor, start it with
 /// [`Pid::ask_future`](crate::Pid::ask_future).
 ///
 /// ```
@@ -51,13 +52,13 @@ struct State {
 enum Running {
     #[default]
     Nothing,
-    /// An operation has its turn, and this is where it can be asked to stop, as soon as that is known.
+    /// An operation is running. Holds its cancellation handle once that is available.
     Operation(Option<Upstream>),
-    /// The sequence is gone.
+    /// The sequence has been dropped.
     Closed,
 }
 
-/// What waits for its turn.
+/// A type-erased queued operation.
 trait Operation: Send {
     fn start(self: Box<Self>, turn: Turn);
     fn discard(self: Box<Self>);
@@ -99,7 +100,7 @@ impl<T: Send + 'static, F: FnOnce() -> Future<T> + Send> Operation for Queued<T,
     }
 }
 
-/// The turn of an operation, which ends when this is dropped: also if the operation panics, or forgets
+/// A guard for the running operation. Dropping it starts the next one, even if the operation panics or drops
 /// its promise.
 struct Turn(Arc<Shared>);
 
@@ -135,12 +136,13 @@ impl Drop for Turn {
 }
 
 impl Sequence {
-    /// A sequence without operations.
+    /// Creates an empty sequence.
     pub fn new() -> Self {
         Self { shared: Arc::new(Shared { state: Mutex::default() }) }
     }
 
-    /// Adds an operation, which `begin` starts when its turn has come: now, if nothing is under way.
+    /// Queues an operation. `begin` starts it after all earlier operations have completed, or immediately if
+    /// there are none.
     pub fn add<T: Send + 'static>(&self, begin: impl FnOnce() -> Future<T> + Send + 'static) -> Future<T> {
         let (promise, future) = Promise::pair();
         let mut state = self.shared.state.lock();
@@ -159,7 +161,7 @@ impl Sequence {
         future
     }
 
-    /// How many operations wait for their turn.
+    /// Returns the number of operations waiting to start.
     pub fn waiting(&self) -> usize {
         self.shared.state.lock().waiting.len()
     }

@@ -1,13 +1,13 @@
-//! Who waits for something, in the order in which they came.
+//! A FIFO queue of waiters that supports cancellation.
 
 use std::collections::VecDeque;
 
 use crate::Promise;
 
-/// The number of somebody who waits.
+/// The sequence number of a waiter.
 pub(crate) type Ticket = u64;
 
-/// Somebody who waits and may lose interest.
+/// A waiter that can be canceled.
 pub(crate) trait Waiter {
     fn is_wanted(&self) -> bool;
 }
@@ -18,11 +18,11 @@ impl<T> Waiter for Promise<T> {
     }
 }
 
-/// A queue from whose middle one can leave.
+/// A FIFO queue whose entries can be removed by ticket.
 pub(crate) struct Waiters<W> {
     queue: VecDeque<(Ticket, W)>,
     tickets: Ticket,
-    /// How many there are when next all are looked at.
+    /// The length at which the whole queue is next swept for canceled waiters.
     sweep_at: usize,
 }
 
@@ -35,15 +35,14 @@ impl<W> Default for Waiters<W> {
 }
 
 impl<W: Waiter> Waiters<W> {
-    /// The ticket for whoever is pushed next.
+    /// Returns the ticket that the next pushed waiter will get.
     pub(crate) fn next_ticket(&self) -> Ticket {
         self.tickets
     }
 
-    /// Adds somebody at the end, and returns those there who have lost interest, so that a loop of
-    /// attempts which are given up leaves nothing behind. Of those further ahead, too, each time that the queue has
-    /// doubled.
-    #[must_use = "they are dropped outside the lock"]
+    /// Appends a waiter. Removes and returns the canceled waiters at the back of the queue, so that a loop of
+    /// canceled attempts does not accumulate them. Each time the queue doubles, also sweeps the rest of it.
+    #[must_use = "the removed waiters must be dropped outside the lock"]
     pub(crate) fn push(&mut self, waiter: W) -> Vec<W> {
         let wanted = self.queue.iter().rposition(|(_, waiter)| waiter.is_wanted());
         let gone = self.queue.split_off(wanted.map_or(0, |last| last + 1));
@@ -57,8 +56,8 @@ impl<W: Waiter> Waiters<W> {
         gone
     }
 
-    /// Takes out all who have lost interest.
-    #[must_use = "they are dropped outside the lock"]
+    /// Removes and returns all canceled waiters.
+    #[must_use = "the removed waiters must be dropped outside the lock"]
     pub(crate) fn take_gone(&mut self) -> Vec<W> {
         if self.queue.iter().all(|(_, waiter)| waiter.is_wanted()) {
             return Vec::new();
@@ -69,7 +68,7 @@ impl<W: Waiter> Waiters<W> {
         gone.into_iter().map(|(_, waiter)| waiter).collect()
     }
 
-    /// The first, whether or not anybody still wants it.
+    /// Returns the first waiter, even if it has been canceled.
     pub(crate) fn front(&self) -> Option<&W> {
         self.queue.front().map(|(_, waiter)| waiter)
     }
@@ -78,7 +77,7 @@ impl<W: Waiter> Waiters<W> {
         self.queue.pop_front().map(|(_, waiter)| waiter)
     }
 
-    /// Takes somebody out who leaves.
+    /// Removes the waiter with this ticket.
     pub(crate) fn remove(&mut self, ticket: Ticket) -> Option<W> {
         let index = self.queue.binary_search_by_key(&ticket, |(ticket, _)| *ticket).ok()?;
         self.queue.remove(index).map(|(_, waiter)| waiter)
@@ -88,7 +87,8 @@ impl<W: Waiter> Waiters<W> {
         self.queue.is_empty()
     }
 
-    /// How many there are, with those who are gone and were not [taken out](Waiters::take_gone).
+    /// Returns the number of waiters, including canceled ones that have not been
+    /// [removed](Waiters::take_canceled) yet.
     pub(crate) fn len(&self) -> usize {
         self.queue.len()
     }
@@ -109,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn one_leaves_from_the_middle_and_the_others_keep_their_order() {
+    fn removal_from_the_middle_preserves_order() {
         let mut waiters = Waiters::default();
         let mut tickets = Vec::new();
         for n in 0..4 {
@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn those_who_lost_interest_do_not_pile_up_before_one_who_waits() {
+    fn canceled_waiters_do_not_accumulate_ahead_of_a_live_one() {
         let mut waiters = Waiters::default();
         let _ = waiters.push((0, true));
         for _ in 0..1000 {
@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn those_at_the_end_who_lost_interest_go_with_the_next_push() {
+    fn push_removes_trailing_canceled_waiters() {
         let mut waiters = Waiters::default();
         for (n, wanted) in [(0, true), (1, false), (2, false)] {
             let _ = waiters.push((n, wanted));

@@ -1,4 +1,4 @@
-//! Who hears what about whose end.
+//! Tests of monitors and exit reasons.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -47,15 +47,15 @@ fn exits(of: &Pid<Plain>) -> Future<Vec<Exit>> {
     of.ask(|plain, _cx| plain.exits.clone())
 }
 
-/// For what crosses a socket, which no clock covers.
+/// Waits in real time, because the test clock does not track socket I/O.
 async fn exit_of_remote(who: &Pid<Plain>, whom: Upid) -> Exit {
     let (promise, exit) = Promise::pair();
     who.tell(move |_plain, cx| _ = cx.monitor(&whom, move |_plain, _cx, exit| promise.set(exit)));
-    tokio::time::timeout(Duration::from_secs(20), exit).await.expect("somebody tells").unwrap()
+    tokio::time::timeout(Duration::from_secs(20), exit).await.expect("the monitor should fire").unwrap()
 }
 
 #[tokio::test]
-async fn monitor_tells_why_the_process_ended() {
+async fn monitor_reports_the_exit_reason() {
     type End = fn(&Pid<Plain>);
     let cases: [(End, Exit); 7] = [
         (|pid| pid.terminate(), Exit::Normal),
@@ -83,13 +83,13 @@ async fn monitor_tells_why_the_process_ended() {
         clock.settle().await;
         assert_eq!(exits(&watcher).await.unwrap(), std::slice::from_ref(&expected));
         assert_eq!(before.await.unwrap(), expected);
-        assert_eq!(watched.exit().await.unwrap(), expected, "also afterwards");
+        assert_eq!(watched.exit().await.unwrap(), expected, "the exit reason remains available");
         assert_eq!(watched.wait().await, Ok(()));
     }
 }
 
 #[tokio::test]
-async fn panic_at_the_very_end_is_told_too() {
+async fn panic_in_finalize_is_reported() {
     let (_clock, node) = paused_node().await;
     let pid = node.spawn(Plain { bomb: true, ..Plain::default() });
     pid.terminate();
@@ -97,7 +97,7 @@ async fn panic_at_the_very_end_is_told_too() {
 }
 
 #[tokio::test]
-async fn monitor_of_nobody_says_so() {
+async fn monitor_of_a_missing_process_reports_no_such_process() {
     let (clock, node) = paused_node().await;
     let watcher = node.spawn(Plain::default());
     let ended = node.spawn_as("ended", Plain::default()).unwrap();
@@ -110,7 +110,7 @@ async fn monitor_of_nobody_says_so() {
 }
 
 #[tokio::test]
-async fn each_monitor_is_told_but_those_that_were_taken_back() {
+async fn all_monitors_fire_except_removed_ones() {
     let (clock, node) = paused_node().await;
     let (watcher, watched) = (node.spawn(Plain::default()), node.spawn(Plain::default()));
     let mut monitors = Vec::new();
@@ -126,11 +126,11 @@ async fn each_monitor_is_told_but_those_that_were_taken_back() {
     watched.terminate();
     clock.settle().await;
     assert_eq!(exits(&watcher).await.unwrap(), [Exit::Normal, Exit::Normal]);
-    assert_eq!(watcher.ask(|plain, _cx| plain.linked.len()).await, Ok(1), "links are another matter");
+    assert_eq!(watcher.ask(|plain, _cx| plain.linked.len()).await, Ok(1), "the link is unaffected");
 }
 
 #[tokio::test]
-async fn monitor_that_is_taken_back_is_silent_also_when_the_end_came_first() {
+async fn removed_monitor_does_not_fire_for_an_earlier_exit() {
     let (clock, node) = paused_node().await;
     let (watcher, watched) = (node.spawn(Plain::default()), node.spawn(Plain::default()));
     let monitor = monitor(&watcher, watched.upid()).await.unwrap();
@@ -148,7 +148,7 @@ async fn monitor_that_is_taken_back_is_silent_also_when_the_end_came_first() {
 }
 
 #[tokio::test]
-async fn monitor_goes_with_the_process_that_set_it() {
+async fn monitor_is_removed_when_its_owner_terminates() {
     let (clock, node) = paused_node().await;
     let (watcher, watched) = (node.spawn(Plain::default()), node.spawn(Plain::default()));
     let held = Arc::new(());
@@ -165,7 +165,7 @@ async fn monitor_goes_with_the_process_that_set_it() {
 
 #[cfg(feature = "remote")]
 #[tokio::test]
-async fn process_of_another_node_ends_for_a_reason_that_is_told() {
+async fn monitor_reports_the_exit_reason_of_a_remote_process() {
     type End = fn(&mut Plain, &mut Context<Plain>);
     let cases: [(End, Exit); 3] = [
         (|_plain, cx| cx.terminate(), Exit::Normal),
@@ -179,7 +179,7 @@ async fn process_of_another_node_ends_for_a_reason_that_is_told() {
         let watched = there.spawn_as("a process (of ours)", Plain::default()).unwrap();
         let exit = exit_of_remote(&watcher, watched.upid().clone());
         let ends = async {
-            // Only then is there an end to be told.
+            // The exit is only reported once the monitor is registered.
             watched.wait_until_monitored().await;
             watched.tell(end);
         };
@@ -191,7 +191,7 @@ async fn process_of_another_node_ends_for_a_reason_that_is_told() {
 
 #[cfg(feature = "remote")]
 #[tokio::test]
-async fn monitor_that_is_taken_back_leaves_nothing_on_another_node() {
+async fn removed_monitor_is_unregistered_from_the_remote_node() {
     let here = Node::builder().start().await.unwrap();
     let there = Node::builder().start().await.unwrap();
     let watched = there.spawn(Plain::default());
@@ -200,7 +200,7 @@ async fn monitor_that_is_taken_back_leaves_nothing_on_another_node() {
     watched.wait_until_monitored().await;
     one.terminate();
     one.wait().await.unwrap();
-    // Messages to the other node keep their order: what is answered comes after what was taken back.
+    // Messages to a node are ordered, so this reply proves that the removal has been processed.
     let nobody = Upid::new("nobody", there.address());
     assert_eq!(exit_of_remote(&other, nobody).await, Exit::NoSuchProcess);
     assert_eq!(watched.shared.hooks(), 0);
@@ -208,7 +208,7 @@ async fn monitor_that_is_taken_back_leaves_nothing_on_another_node() {
 
 #[cfg(feature = "remote")]
 #[tokio::test]
-async fn who_only_says_that_a_process_has_ended_is_not_believed() {
+async fn forged_exit_notification_is_ignored() {
     let here = Node::builder().start().await.unwrap();
     let there = Node::builder().start().await.unwrap();
     let (watcher, watched) = (here.spawn(Plain::default()), there.spawn(Plain::default()));
@@ -227,7 +227,7 @@ async fn who_only_says_that_a_process_has_ended_is_not_believed() {
 }
 
 #[tokio::test]
-async fn end_of_another_node_is_a_lost_connection() {
+async fn remote_node_shutdown_is_reported_as_connection_lost() {
     let here = Node::builder().start().await.unwrap();
     let there = Node::builder().start().await.unwrap();
     let watcher = here.spawn(Plain::default());
@@ -235,15 +235,15 @@ async fn end_of_another_node_is_a_lost_connection() {
     let (promise, exit) = Promise::pair();
     let whom = watched.upid().clone();
     let set = watcher.ask(move |_plain, cx| {
-        let taken_back = cx.monitor(&whom, |_plain, _cx, _exit| panic!("it was taken back"));
+        let taken_back = cx.monitor(&whom, |_plain, _cx, _exit| panic!("a removed monitor must not fire"));
         cx.monitor(&whom, move |_plain, _cx, exit| promise.set(exit));
         cx.demonitor(&taken_back)
     });
     assert_eq!(set.await, Ok(true));
     there.shutdown().await;
     drop(there);
-    let exit = tokio::time::timeout(Duration::from_secs(20), exit).await.expect("somebody tells");
+    let exit = tokio::time::timeout(Duration::from_secs(20), exit).await.expect("the monitor should fire");
     assert_eq!(exit, Ok(Exit::ConnectionLost));
-    // Nobody listens there any more.
+    // Nothing listens at that address anymore.
     assert_eq!(exit_of_remote(&watcher, watched.upid().clone()).await, Exit::ConnectionLost);
 }

@@ -1,4 +1,4 @@
-//! Which rings are seen.
+//! Tests of deadlock detection.
 
 use super::*;
 use crate::Future;
@@ -10,7 +10,7 @@ use crate::{Clock, Pid, Process, Promise, Time};
 
 const PATIENCE: Duration = Duration::from_secs(10);
 
-/// Asks the next one when it is asked, and answers when it has the answer.
+/// An actor that forwards each ask to the next one and relays the reply.
 #[derive(Default)]
 struct Link {
     next: Option<Pid<Link>>,
@@ -48,7 +48,7 @@ fn report(node: &Node, pid: &Pid<Link>) -> (Vec<String>, Option<Vec<String>>) {
 }
 
 #[tokio::test]
-async fn chain_is_no_ring_and_is_forgotten_with_its_answer() {
+async fn chain_is_not_a_cycle_and_is_pruned_after_the_reply() {
     let (clock, node, links) = chain(3).await;
     let answer = links[0].ask_future(|link, _cx| link.question());
     clock.settle().await;
@@ -62,7 +62,7 @@ async fn chain_is_no_ring_and_is_forgotten_with_its_answer() {
     assert!(node.asks().unwrap().state.lock().waits.is_empty());
 }
 
-/// Has the last one of four ask the second one. It asks itself by way of others, and never has an answer.
+/// Closes a cycle: the last of four actors asks the second, and never receives a reply.
 fn close(links: &[Pid<Link>]) {
     let (second, last) = (links[1].clone(), &links[3]);
     last.tell(move |_link, _cx| {
@@ -77,12 +77,16 @@ fn close(links: &[Pid<Link>]) {
 }
 
 #[tokio::test]
-async fn ring_is_seen_from_each_of_its_processes() {
+async fn cycle_is_reported_for_each_of_its_processes() {
     let (clock, node, links) = chain(4).await;
     close(&links);
     let answer = links[0].ask_future(|link, _cx| link.question());
     clock.settle().await;
-    assert_eq!(report(&node, &links[0]).1, None, "it leads into the ring, and is not in it");
+    assert_eq!(
+        report(&node, &links[0]).1,
+        None,
+        "the first process leads into the cycle but is not part of it"
+    );
     for (link, expected) in [(1, [2, 3, 4]), (2, [3, 4, 2]), (3, [4, 2, 3])] {
         let ring = report(&node, &links[link]).1.unwrap();
         assert_eq!(ring, expected.map(|number| format!("process({number})")));
@@ -96,13 +100,13 @@ async fn ring_is_seen_from_each_of_its_processes() {
     assert_eq!(all.len(), 4);
     let reported: Vec<_> =
         all.into_iter().filter_map(|(waiter, number)| asks.ring_closed_by(waiter, number)).collect();
-    assert_eq!(reported.len(), 1, "once, whoever looks");
+    assert_eq!(reported.len(), 1, "the cycle is reported exactly once");
     clock.advance(PATIENCE).await;
     assert!(answer.is_pending());
 }
 
 #[tokio::test]
-async fn who_lost_interest_does_not_wait() {
+async fn dropped_ask_does_not_count_as_waiting() {
     let (clock, node, links) = chain(2).await;
     let other = links[1].clone();
     links[0].ask(move |_link, _cx| drop(other.ask_future(|link, _cx| link.question()))).await.unwrap();

@@ -1,11 +1,11 @@
-//! Endpoints that answer nobody.
+//! Rejects requests to disabled endpoints.
 
 use std::collections::HashSet;
 
 use crate::http::Request;
 use crate::routes::Endpoint;
 
-/// The endpoints that answer nobody.
+/// The set of disabled endpoints.
 #[derive(Debug, Default)]
 pub(super) struct Firewall {
     disabled: HashSet<String>,
@@ -16,20 +16,20 @@ impl Firewall {
         self.disabled.insert(canonical(path));
     }
 
-    /// Whether a request is for a disabled path, in whatever way it is spelled.
+    /// Returns `true` if the request's normalized path is disabled.
     pub(super) fn refuses(&self, request: &Request) -> bool {
         !self.disabled.is_empty() && self.disabled.contains(&canonical(&request.path))
     }
 
-    /// Whether the endpoint of a process is a disabled one, whatever path has led to it.
+    /// Returns `true` if the endpoint is disabled, regardless of the path that resolved to it.
     pub(super) fn refuses_endpoint(&self, process: &str, endpoint: &Endpoint) -> bool {
         !self.disabled.is_empty()
             && self.disabled.contains(&canonical(&format!("/{process}/{}", endpoint.route.path)))
     }
 }
 
-/// A path without what makes no difference to which route answers it: doubled slashes, and those at
-/// the end; and decoded, since the id of a process may be encoded.
+/// Normalizes a path by removing repeated and trailing slashes, which do not affect routing, and by
+/// percent-decoding it, because a process id may be encoded.
 pub(super) fn canonical(path: &str) -> String {
     let decoded = percent_encoding::percent_decode_str(path).decode_utf8_lossy();
     let mut canonical = String::with_capacity(decoded.len());

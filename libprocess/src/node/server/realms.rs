@@ -1,4 +1,4 @@
-//! Who may ask what of a node.
+//! Authentication realms and per-endpoint authorization.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -12,24 +12,24 @@ use super::firewall::canonical;
 use crate::http::{Authenticator, Request, Response, Route};
 use crate::routes::{Authorization, Endpoint, Guard};
 
-/// The authenticators of a node by their realms, and what decides over single endpoints by their paths.
+/// A node's authenticators by realm and authorization checks by endpoint path.
 #[derive(Default)]
 pub(super) struct Realms {
     authenticators: RwLock<HashMap<String, Arc<dyn Authenticator>>>,
     authorizations: RwLock<HashMap<String, Authorization>>,
-    /// The realm of the node's own pages that tell something.
+    /// The realm of the read-only built-in endpoints.
     pub(super) pages: Option<String>,
-    /// The realm of those that change something, if it is another one.
+    /// The realm of the built-in endpoints that change state, if it differs from `pages`.
     pub(super) settings: Option<String>,
 }
 
 impl Realms {
     pub(super) fn set(&self, realm: String, authenticator: Arc<dyn Authenticator>) {
         let replaced = self.authenticators.write().insert(realm, authenticator);
-        drop(replaced); // After the lock.
+        drop(replaced); // Drop it outside the lock.
     }
 
-    /// What a request to an endpoint of a process has to pass.
+    /// Returns the authentication and authorization checks for an endpoint.
     pub(super) fn guard(&self, process: &str, endpoint: &Endpoint) -> Guard {
         let realm = endpoint.route.realm.as_deref();
         let authenticator = realm.and_then(|realm| self.authenticators.read().get(realm).cloned());
@@ -56,8 +56,8 @@ impl fmt::Debug for Realms {
 }
 
 impl Node {
-    /// Has an authenticator look at all requests to routes of a realm from now on, in place of the one
-    /// that the realm has. Routes of a realm that has none are open to anybody.
+    /// Sets the authenticator for all routes in a realm, replacing any previous one. Routes in a realm that
+    /// has no authenticator are open to all clients.
     ///
     /// ```
     /// # #[cfg(feature = "tls")] {
@@ -79,15 +79,17 @@ impl Node {
         self.inner.server.realms.set(realm.into(), authenticator);
     }
 
-    /// Opens the routes of a realm to anybody.
+    /// Removes the authenticator of a realm, which opens its routes to all clients.
     pub fn unset_authenticator(&self, realm: &str) {
         let removed = self.inner.server.realms.authenticators.write().remove(realm);
-        drop(removed); // After the lock.
+        drop(removed); // Drop it outside the lock.
     }
 
-    /// Has `check` decide over all requests to one endpoint from now on, after they were authenticated and
-    /// before the handler sees them: meant for the node's own pages, such as `/metrics/snapshot`. What
-    /// it gives in place of `Ok` is the answer. If it takes more than 30 seconds, that is 503.
+    /// Sets the authorization check for one endpoint. This is intended for built-in endpoints such as
+    /// `/metrics/snapshot`.
+    ///
+    /// `check` runs after authentication and before the handler. If it returns `Err`, that response is sent
+    /// to the client. If it takes longer than 30 seconds, the response is 503.
     ///
     /// ```
     /// use libprocess::Node;
@@ -109,16 +111,16 @@ impl Node {
     {
         let check: Authorization = Arc::new(move |request| check(request).boxed());
         let replaced = self.inner.server.realms.authorizations.write().insert(canonical(path), check);
-        drop(replaced); // After the lock.
+        drop(replaced); // Drop it outside the lock.
     }
 
-    /// Puts a route beside the node's own pages that tell about what runs there, in
-    /// [their realm](crate::NodeBuilder::pages_realm) if they have one.
+    /// Places `route` in the [realm of the read-only built-in endpoints](crate::NodeBuilder::pages_realm), if
+    /// one is set.
     pub fn in_pages_realm(&self, route: Route) -> Route {
         in_realm(self.inner.server.realms.pages.as_ref(), route)
     }
 
-    /// Puts a route beside the node's own pages that change something.
+    /// Places `route` in the realm of the built-in endpoints that change state.
     pub(crate) fn in_settings_realm(&self, route: Route) -> Route {
         let realms = &self.inner.server.realms;
         in_realm(realms.settings.as_ref().or(realms.pages.as_ref()), route)

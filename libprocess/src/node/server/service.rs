@@ -1,4 +1,4 @@
-//! What the HTTP server asks of a node.
+//! The adapter between the HTTP server and a node.
 
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use crate::pid::AnyProcess;
 use crate::routes::Admitted;
 use crate::{Clock, Node, Upid};
 
-/// The node as its server sees it. It does not keep the node alive.
+/// The server's view of a node. It does not keep the node alive.
 pub(super) struct NodeService {
     node: WeakNode,
     clock: Clock,
@@ -21,7 +21,7 @@ impl NodeService {
         Self { node: node.downgrade(), clock: node.clock().clone(), firewall }
     }
 
-    /// Finds the route of the process that the path names; the delegate has those of no process.
+    /// Resolves a request to a route of the process named in its path, falling back to the delegate.
     fn find(&self, node: &Node, request: &mut Request) -> Result<Admitted, Admission> {
         let disabled = || Response::forbidden(format!("Endpoint '{}' is disabled", request.path));
         if self.firewall.refuses(request) {
@@ -29,7 +29,7 @@ impl NodeService {
         }
         let (process, path) = addressee(node, request).ok_or_else(|| no_route(node))?;
         if !process.shared().is_initialized() {
-            // It is about to set its routes.
+            // The process has not registered its routes yet.
             return Err(Admission::Waits(process.initialized()));
         }
         let endpoint = process.shared().endpoint(path).ok_or_else(|| no_route(node))?;
@@ -43,7 +43,8 @@ impl NodeService {
     }
 }
 
-/// The process that answers a request, and the path below it: where the path names no process, the delegate.
+/// Returns the process that handles a request and the path relative to it. Falls back to the delegate if the
+/// path names no process.
 fn addressee<'a>(node: &Node, request: &'a Request) -> Option<(Arc<dyn AnyProcess>, &'a str)> {
     if let Some(process) = node.process(&request.process) {
         return Some((process, &request.rest));
@@ -52,7 +53,8 @@ fn addressee<'a>(node: &Node, request: &'a Request) -> Option<(Arc<dyn AnyProces
     delegate.map(|process| (process, request.path.as_str()))
 }
 
-/// A node without its delegate is starting or ending. Clients are to try again then, and would give up on a 404.
+/// Returns the response for an unmatched request. A missing delegate means that the node is starting or
+/// stopping, so clients get a 503, which they retry, instead of a 404.
 fn no_route(node: &Node) -> Response {
     let is_away = |id: &str| node.process(id).is_none_or(|process| process.shared().has_ended());
     match node.delegate() {
@@ -89,7 +91,7 @@ impl Service for NodeService {
     }
 
     fn route(&self, mut request: Box<Request>) -> Reply {
-        // What was not admitted is for nobody.
+        // A request that was not admitted has no route.
         let Some(admitted) = request.admitted.take() else { return Response::not_found().into() };
         admitted.endpoint.answer(admitted.guard, &self.clock, request)
     }

@@ -1,10 +1,10 @@
-//! Nodes that reach no other.
+//! Tests of nodes built without the `remote` feature.
 
 use super::*;
 use crate::Exit;
 
 #[tokio::test]
-async fn process_of_another_node_is_gone_for_who_links_to_or_monitors_it() {
+async fn links_and_monitors_report_remote_processes_as_lost() {
     let ((clock, here), there) = (paused_node().await, node().await);
     let watcher = here.spawn(Recorder::default());
     let other = there.spawn(Recorder::default());
@@ -24,17 +24,17 @@ async fn process_of_another_node_is_gone_for_who_links_to_or_monitors_it() {
 
 #[cfg(not(feature = "http"))]
 #[tokio::test]
-async fn nodes_have_addresses_of_their_own_although_nobody_listens_there() {
+async fn nodes_have_distinct_addresses_without_listening() {
     assert_ne!(node().await.address(), node().await.address());
     let address = "10.0.0.1:5050".parse().unwrap();
     let [first, second] = [Node::builder().bind(address), Node::builder().bind(address)];
     assert_eq!(first.start().await.unwrap().address(), address);
-    assert_eq!(second.start().await.unwrap().address(), address, "an address is free to be named twice");
+    assert_eq!(second.start().await.unwrap().address(), address, "an unbound address can be used twice");
 }
 
 #[cfg(feature = "http")]
 #[tokio::test]
-async fn message_of_another_node_is_refused() {
+async fn message_from_another_node_is_rejected() {
     use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
     let node = node().await;

@@ -1,11 +1,11 @@
-//! What is left when processes and nodes end: nothing.
+//! Tests that terminated actors and nodes leave nothing behind.
 
 use std::sync::Weak;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use super::*;
 
-/// Notes that it was dropped.
+/// Sets a flag when it is dropped.
 struct Held(Arc<AtomicBool>);
 
 impl Drop for Held {
@@ -20,7 +20,7 @@ struct Holder {
 
 impl Process for Holder {}
 
-/// Waits until nothing holds the value any more: the last handle may go on another thread.
+/// Waits until the value has no strong references. The last one may be dropped on another thread.
 pub(super) async fn is_freed<T>(weak: &Weak<T>) -> bool {
     for _ in 0..1000 {
         if weak.strong_count() == 0 {
@@ -32,7 +32,7 @@ pub(super) async fn is_freed<T>(weak: &Weak<T>) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn process_is_dropped_before_its_end_is_told() {
+async fn process_is_dropped_before_its_exit_is_reported() {
     let node = node().await;
     for _ in 0..50 {
         let dropped = Arc::new(AtomicBool::new(false));
@@ -44,7 +44,7 @@ async fn process_is_dropped_before_its_end_is_told() {
 }
 
 #[tokio::test]
-async fn panic_in_what_a_process_leaves_behind_keeps_nobody_from_hearing_of_its_end() {
+async fn panic_in_a_dropped_message_does_not_suppress_the_exit() {
     struct Bomb;
     impl Drop for Bomb {
         fn drop(&mut self) {
@@ -65,14 +65,14 @@ async fn panic_in_what_a_process_leaves_behind_keeps_nobody_from_hearing_of_its_
 }
 
 #[tokio::test]
-async fn panic_in_a_background_future_is_the_end_of_its_work() {
+async fn clock_settles_after_a_background_future_panics() {
     let (clock, node) = paused_node().await;
     let result = node.run(async { panic!("on purpose") });
-    tokio::time::timeout(Duration::from_secs(5), clock.settle()).await.expect("nothing is left to do");
+    tokio::time::timeout(Duration::from_secs(5), clock.settle()).await.expect("the clock should settle");
     assert_eq!(result.await, Err::<(), _>(FutureError::Abandoned));
 }
 
-/// What panics when it is dropped, also as the payload of a panic.
+/// A value that panics when it is dropped, used as a panic payload.
 struct Grenade;
 
 impl Drop for Grenade {
@@ -82,7 +82,7 @@ impl Drop for Grenade {
 }
 
 #[tokio::test]
-async fn panic_whose_payload_panics_when_it_is_dropped_stops_no_thread() {
+async fn panic_payload_that_panics_on_drop_kills_no_thread() {
     let node = node().await;
     let throw = || std::panic::panic_any(Grenade);
     let threads = std::thread::available_parallelism().unwrap().get();
@@ -95,12 +95,12 @@ async fn panic_whose_payload_panics_when_it_is_dropped_stops_no_thread() {
         }
         node.spawn(Recorder::default()).ask(|_recorder, _cx| ()).await
     };
-    let last = tokio::time::timeout(Duration::from_secs(60), ends).await.expect("all threads go on");
+    let last = tokio::time::timeout(Duration::from_secs(60), ends).await.expect("all threads should survive");
     assert_eq!(last, Ok(()));
 }
 
 #[tokio::test]
-async fn generated_ids_pass_over_those_given_by_name() {
+async fn generated_ids_skip_explicit_ones() {
     let node = node().await;
     node.spawn_as("recorder(1)", Recorder::default()).unwrap();
     let generated = node.spawn(Recorder::default());
@@ -108,10 +108,10 @@ async fn generated_ids_pass_over_those_given_by_name() {
     assert_eq!(generated.ask(|_recorder, _cx| 1).await, Ok(1));
 }
 
-/// Timers that are not due, handlers that hold their process, links to the living: none of them keeps
-/// a node that was shut down.
+/// Pending timers, handlers that hold their own `Pid`, and links to live actors must not keep a stopped node
+/// in memory.
 #[tokio::test]
-async fn node_is_gone_after_its_shutdown() {
+async fn node_is_freed_after_shutdown() {
     let (_clock, node) = paused_node().await;
     let other = super::node().await;
     let linked = other.spawn(Recorder::default()).upid().clone();
@@ -132,9 +132,9 @@ async fn node_is_gone_after_its_shutdown() {
     assert!(is_freed(&inner).await);
 }
 
-/// As when a test ends without a shutdown: the clock's thread ends too.
+/// Covers a test that ends without calling `shutdown`. The clock's thread must exit too.
 #[test]
-fn node_is_gone_with_its_runtime() {
+fn node_is_freed_with_its_runtime() {
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let (inner, waiting) = runtime.block_on(async {
         let (_clock, node) = paused_node().await;
@@ -157,9 +157,9 @@ fn node_is_gone_with_its_runtime() {
     assert!(runtime.block_on(is_freed(&inner)));
 }
 
-/// The exit for the first link is still to be handled when the second one is set.
+/// The first link's exit notification is still queued when the second link is created.
 #[tokio::test]
-async fn link_set_anew_is_taken_back_with_its_process() {
+async fn renewed_link_is_removed_when_its_owner_terminates() {
     let (clock, node) = paused_node().await;
     let linker = node.spawn(Recorder::default());
     let later = Upid::new("later", node.address());
@@ -178,18 +178,18 @@ async fn link_set_anew_is_taken_back_with_its_process() {
     linker.wait().await.unwrap();
     let shared = Arc::downgrade(&linker.shared);
     drop(linker);
-    assert!(is_freed(&shared).await, "the process that was linked to still knows of it");
+    assert!(is_freed(&shared).await, "the linked process still holds a reference");
     assert_eq!(linked.ask(|recorder, _cx| recorder.exits.len()).await, Ok(0));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn end_is_told_to_who_begins_to_wait_for_it_as_it_comes() {
+async fn exit_reaches_a_waiter_that_races_with_termination() {
     let node = node().await;
     for round in 0..5000 {
         let pid = node.spawn(Recorder::default());
         let waiting = pid.clone();
         let waiter = node.run(async move {
-            // Somewhere around the end.
+            // Vary the timing relative to the termination.
             for _ in 0..round % 100 {
                 std::hint::spin_loop();
             }
@@ -201,7 +201,7 @@ async fn end_is_told_to_who_begins_to_wait_for_it_as_it_comes() {
 }
 
 #[tokio::test]
-async fn who_gives_up_waiting_for_an_end_leaves_nothing_behind() {
+async fn dropped_exit_waiters_do_not_accumulate() {
     let node = node().await;
     let pid = node.spawn(Recorder::default());
     let patient = pid.wait();

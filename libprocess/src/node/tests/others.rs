@@ -1,8 +1,8 @@
-//! Messages and links between nodes.
+//! Tests of messages and links between nodes.
 
 use super::*;
 
-/// Asks until the answer is as wanted: for what crosses a socket, which no clock covers.
+/// Polls until `read` returns the expected value, because the test clock does not track socket I/O.
 async fn eventually<R: PartialEq + std::fmt::Debug + Send + 'static>(
     pid: &Pid<Recorder>,
     read: impl Fn(&Recorder) -> R + Copy + Send + 'static,
@@ -15,7 +15,7 @@ async fn eventually<R: PartialEq + std::fmt::Debug + Send + 'static>(
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
     let last = pid.ask(move |recorder, _cx| read(recorder)).await.unwrap();
-    assert_eq!(last, wanted, "after ten seconds");
+    assert_eq!(last, wanted, "timed out after ten seconds");
 }
 
 #[tokio::test]
@@ -36,7 +36,7 @@ async fn messages_cross_nodes_in_order_over_a_link() {
 }
 
 #[tokio::test]
-async fn message_without_a_link_arrives_too() {
+async fn message_is_delivered_without_a_link() {
     let (here, there) = (node().await, node().await);
     let sender = here.spawn(Recorder::default());
     let receiver = there.spawn(Recorder::default());
@@ -52,7 +52,7 @@ async fn message_without_a_link_arrives_too() {
 }
 
 #[tokio::test]
-async fn shutdown_of_another_node_is_an_exit() {
+async fn remote_node_shutdown_triggers_exited() {
     let (here, there) = (node().await, node().await);
     let linker = here.spawn(Recorder::default());
     let linked = there.spawn(Recorder::default()).upid().clone();
@@ -65,7 +65,7 @@ async fn shutdown_of_another_node_is_an_exit() {
 }
 
 #[tokio::test]
-async fn link_to_an_address_where_nobody_listens_is_an_exit() {
+async fn link_to_a_closed_port_triggers_exited() {
     let node = node().await;
     let linker = node.spawn(Recorder::default());
     let free = std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
@@ -74,7 +74,7 @@ async fn link_to_an_address_where_nobody_listens_is_an_exit() {
 }
 
 #[tokio::test]
-async fn last_words_of_a_node_are_heard() {
+async fn message_sent_during_shutdown_is_delivered() {
     struct Parting(Upid);
     impl Process for Parting {
         fn finalize(&mut self, cx: &mut Context<Self>) {

@@ -1,4 +1,4 @@
-//! What a node and its processes answer over HTTP.
+//! Tests of the HTTP endpoints of a node and its actors.
 
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
@@ -9,12 +9,14 @@ struct Counted(u64);
 
 impl Process for Counted {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.route("seen", "How many came.", |counted, _cx, _request| Response::text(counted.0.to_string()));
+        cx.route("seen", "Returns the count.", |counted, _cx, _request| {
+            Response::text(counted.0.to_string())
+        });
     }
 }
 
 #[tokio::test]
-async fn routes_answer_with_and_without_the_name_of_the_delegate() {
+async fn routes_are_served_with_and_without_the_delegate_prefix() {
     let node = Node::builder().delegate("recorder").start().await.unwrap();
     let counted = node.spawn_as("recorder", Counted(0)).unwrap();
     counted.ask(|counted, _cx| counted.0 += 1).await.unwrap();
@@ -39,7 +41,7 @@ async fn routes_answer_with_and_without_the_name_of_the_delegate() {
 }
 
 #[tokio::test]
-async fn request_that_comes_before_the_process_is_initialized_waits_for_it() {
+async fn early_request_waits_for_process_initialization() {
     struct Slow(std::sync::mpsc::Receiver<()>);
     impl Process for Slow {
         fn initialize(&mut self, cx: &mut Context<Self>) {
@@ -51,7 +53,7 @@ async fn request_that_comes_before_the_process_is_initialized_waits_for_it() {
     let (release, held) = std::sync::mpsc::channel();
     let slow = node.spawn_as("slow", Slow(held)).unwrap();
     let asking = tokio::spawn(get(node.address(), "/slow/page"));
-    // What waits for the process to be initialized.
+    // The request queues a closure to wait for initialization.
     while slow.queued_dispatches() == 0 {
         tokio::task::yield_now().await;
     }
@@ -70,9 +72,9 @@ async fn get(address: SocketAddr, path: &str) -> String {
 }
 
 #[tokio::test]
-async fn address_is_free_after_the_shutdown() {
+async fn address_is_released_after_shutdown() {
     let first = node().await;
-    // One connection is idle, one has a request under way that nobody answers.
+    // One connection is idle, and the other has a request in flight that never gets a response.
     let _idle = tokio::net::TcpStream::connect(first.address()).await.unwrap();
     let mut asking = tokio::net::TcpStream::connect(first.address()).await.unwrap();
     struct Silent;
@@ -88,9 +90,9 @@ async fn address_is_free_after_the_shutdown() {
     assert!(get(second.address(), "/help").await.starts_with("HTTP/1.1 200"));
 }
 
-/// A handler may hold its process.
+/// A handler may hold its own actor's `Pid`.
 #[tokio::test]
-async fn routes_do_not_keep_a_node_that_was_shut_down() {
+async fn routes_do_not_keep_a_stopped_node_alive() {
     let node = node().await;
     let pid = node.spawn(Counted(0));
     pid.ask(|_counted, cx| {

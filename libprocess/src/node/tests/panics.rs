@@ -1,4 +1,4 @@
-//! Panics where nobody expects them: in destructors, and in how an error is written.
+//! Tests of panics in destructors and in `Display` implementations.
 
 use std::fmt;
 use std::sync::mpsc;
@@ -25,14 +25,14 @@ impl fmt::Display for Unspeakable {
     }
 }
 
-/// Holds something of the kind.
+/// An actor that can own values that panic on drop.
 #[derive(Default)]
 struct Holder(Vec<Bomb>);
 
 impl Process for Holder {}
 
 #[tokio::test]
-async fn end_is_told_whatever_panics_in_what_the_process_held() {
+async fn exit_is_reported_despite_panics_in_owned_values() {
     type Hold = fn(&mut Holder, &mut Context<Holder>);
     let cases: &[Hold] = &[
         |_holder, cx| {
@@ -65,13 +65,18 @@ async fn end_is_told_whatever_panics_in_what_the_process_held() {
         holder.terminate_after_queued();
         holder.wait().await.unwrap();
         let exit = exit.await.unwrap().to_string();
-        assert!(["terminated", "an error that panics"].iter().any(|told| exit.contains(told)), "{exit}");
+        assert!(
+            ["terminated", "an error whose Display implementation panicked"]
+                .iter()
+                .any(|told| exit.contains(told)),
+            "{exit}"
+        );
     }
     node.shutdown().await;
 }
 
 #[tokio::test]
-async fn process_that_panics_in_its_destructor_has_not_ended_well() {
+async fn panic_in_the_process_destructor_is_reported_as_the_exit_reason() {
     let node = Node::builder().start().await.unwrap();
     let holder = node.spawn_as("holder", Holder::default()).unwrap();
     holder.tell(|holder, _cx| holder.0.push(Bomb));
@@ -81,7 +86,7 @@ async fn process_that_panics_in_its_destructor_has_not_ended_well() {
 }
 
 #[tokio::test]
-async fn future_that_panics_when_it_is_dropped_ends_nothing_else() {
+async fn future_that_panics_on_drop_does_not_abort_shutdown() {
     let node = Node::builder().start().await.unwrap();
     let (runs, running) = mpsc::channel();
     let never = node.run(async move {

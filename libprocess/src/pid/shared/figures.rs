@@ -1,4 +1,4 @@
-//! What is counted of a process.
+//! Per-actor statistics.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use super::Shared;
 use crate::runtime::{TICK, ticks};
 
 impl Shared {
-    /// Notes that one message more waits, or one less.
+    /// Increments the number of queued wire messages if `more` is set, and decrements it otherwise.
     pub(crate) fn note_message(&self, more: bool) {
         let change = |count: u32| Some(if more { count.wrapping_add(1) } else { count.saturating_sub(1) });
         let _ = self.more().messages.fetch_update(Ordering::Relaxed, Ordering::Relaxed, change);
@@ -17,13 +17,13 @@ impl Shared {
         self.busy.fetch_add(u32::try_from(ticks).unwrap_or(u32::MAX), Ordering::Relaxed);
     }
 
-    /// Notes that the process begins to wait for its turn. It is for who has the turn, and passes it on.
+    /// Records that the actor has become runnable. The holder of the turn calls this before scheduling it.
     #[inline]
     pub(crate) fn note_ready(&self) {
         self.ready_at.store(tick(ticks()), Ordering::Relaxed);
     }
 
-    /// Notes that its turn has come at this tick.
+    /// Records that the actor started running at tick `at`.
     #[inline]
     pub(crate) fn note_run(&self, at: u64) {
         let ticks = tick(at).wrapping_sub(self.ready_at.load(Ordering::Relaxed));
@@ -32,25 +32,25 @@ impl Shared {
         }
     }
 
-    /// For how long handlers of the process have run, to the tick.
-    #[cfg_attr(not(feature = "http"), allow(dead_code))] // A page tells it.
+    /// Returns the total time spent in the actor's handlers, at tick resolution.
+    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Only an HTTP endpoint uses it.
     pub(crate) fn busy(&self) -> Duration {
         TICK * self.busy.load(Ordering::Relaxed)
     }
 
-    /// For how long the process has had something to do and waited for its turn, to the tick.
+    /// Returns the total time that the actor was runnable but waiting for a worker, at tick resolution.
     ///
-    /// A tick is a point in time, and counts when it falls into a wait: a short wait mostly counts as none,
-    /// one in so many as a whole tick, so that the sum over many is right, and each is not. What waits behind
-    /// a handler of the process itself is part of the handling time and not of this, and so is a wait that is
-    /// not over. No ticks pass while all workers sleep, nor where a scheduler of one's own is all there is.
-    #[cfg_attr(not(feature = "http"), allow(dead_code))] // A page tells it.
+    /// The time is sampled: a tick counts if it falls within a wait. A short wait usually counts as zero and
+    /// occasionally as a full tick, so only the sum of many waits is accurate. Time spent queued behind the
+    /// actor's own handlers counts as handling time instead, and a wait still in progress is not included.
+    /// Ticks do not advance while all workers sleep or if only custom schedulers are in use.
+    #[cfg_attr(not(feature = "http"), allow(dead_code))] // Only an HTTP endpoint uses it.
     pub(crate) fn waited(&self) -> Duration {
         TICK * self.waited.load(Ordering::Relaxed)
     }
 }
 
-/// A tick as processes keep it: waits are shorter than the 497 days after which these begin anew.
+/// Truncates a tick count for storage. It wraps after 497 days, which is longer than any wait.
 #[inline]
 fn tick(ticks: u64) -> u32 {
     ticks as u32

@@ -1,4 +1,4 @@
-//! What follows from what, without processes.
+//! Tests of the supervisor's state machine, without actors.
 
 use super::*;
 
@@ -10,12 +10,13 @@ fn panicked() -> Exit {
     Exit::Panicked("oops".into())
 }
 
-/// All that the plan says now.
+/// Returns all effects that are due at `now`.
 fn effects(plan: &mut Plan, now: Time) -> Vec<Effect> {
     std::iter::from_fn(|| plan.next(now)).collect()
 }
 
-/// A plan whose children run, one for each letter: permanent, transient and temporary ones.
+/// Returns a plan with one running child per character: `p` is permanent, `t` is transient, and any other is
+/// temporary.
 fn running(strategy: Strategy, kinds: &str) -> Plan {
     let mut plan = Plan::new(strategy);
     for kind in kinds.chars() {
@@ -32,7 +33,7 @@ fn running(strategy: Strategy, kinds: &str) -> Plan {
 }
 
 #[test]
-fn kind_of_restart_and_reason_say_whether_a_child_is_begun_anew() {
+fn restart_depends_on_the_policy_and_the_exit_reason() {
     for (kind, exit, again) in [
         ("p", Exit::Normal, true),
         ("p", panicked(), true),
@@ -49,12 +50,12 @@ fn kind_of_restart_and_reason_say_whether_a_child_is_begun_anew() {
     }
 }
 
-/// Ends what is to end until nothing is left to do, and notes all of it.
+/// Returns all effects that are due, reporting an immediate exit for each child that is asked to stop.
 fn effects_with_ends(plan: &mut Plan, now: Time) -> Vec<Effect> {
     let mut all = Vec::new();
     while let Some(effect) = plan.next(now) {
         if let Effect::End(key) = effect {
-            assert_eq!(plan.next(now), None, "one at a time");
+            assert_eq!(plan.next(now), None, "children stop one at a time");
             plan.ended(key, &panicked(), now);
         }
         all.push(effect);
@@ -63,7 +64,7 @@ fn effects_with_ends(plan: &mut Plan, now: Time) -> Vec<Effect> {
 }
 
 #[test]
-fn strategies_begin_anew_one_all_or_those_behind() {
+fn strategies_restart_one_all_or_the_later_children() {
     use Effect::{End, Forget, Start};
     for (strategy, expected) in [
         (Strategy::OneForOne, vec![Start(1)]),
@@ -77,22 +78,22 @@ fn strategies_begin_anew_one_all_or_those_behind() {
         plan.ended(1, &panicked(), at(1));
         let all = effects_with_ends(&mut plan, at(1));
         assert_eq!(all, expected, "{strategy:?}");
-        assert_eq!(plan.restarts.len(), 1, "those that had to end have not failed");
+        assert_eq!(plan.restarts.len(), 1, "stopped siblings do not count as restarts");
     }
 }
 
 #[test]
-fn wait_holds_all_that_are_begun_anew_together() {
+fn backoff_delays_all_children_that_restart_together() {
     let mut plan = running(Strategy::OneForAll, "pp");
     plan.backoff = Backoff::exponential(Duration::from_secs(10), Duration::from_secs(60));
     plan.ended(1, &panicked(), at(1));
     assert_eq!(effects_with_ends(&mut plan, at(1)), [Effect::End(0), Effect::Wake(at(11))]);
-    assert_eq!(effects(&mut plan, at(10)), [], "it is woken already");
+    assert_eq!(effects(&mut plan, at(10)), [], "the wakeup is already scheduled");
     assert_eq!(effects(&mut plan, at(11)), [Effect::Start(0), Effect::Start(1)]);
 }
 
 #[test]
-fn child_that_fails_meanwhile_widens_what_is_begun_anew() {
+fn failure_during_a_restart_extends_it_to_more_children() {
     let mut plan = running(Strategy::RestForOne, "pppp");
     plan.ended(2, &panicked(), at(1));
     assert_eq!(effects(&mut plan, at(1)), [Effect::End(3)]);
@@ -104,7 +105,7 @@ fn child_that_fails_meanwhile_widens_what_is_begun_anew() {
 }
 
 #[test]
-fn waits_grow_and_begin_anew_after_a_calm_time() {
+fn backoff_grows_and_resets_after_a_stable_run() {
     let mut plan = running(Strategy::OneForOne, "p");
     plan.restarts_max = usize::MAX;
     plan.backoff = Backoff::exponential(Duration::from_secs(1), Duration::from_secs(8));
@@ -119,17 +120,17 @@ fn waits_grow_and_begin_anew_after_a_calm_time() {
         assert_eq!(plan.next(now), Some(Effect::Start(0)));
         wait.as_secs()
     };
-    // It has run for so long as the first number says.
+    // Each pair is the child's run time and the expected delay, in seconds.
     for (ran, expected) in [(0, 1), (7, 2), (0, 4), (0, 8), (0, 8), (8, 1), (0, 2)] {
         assert_eq!(fail(&mut plan, ran), expected);
     }
 }
 
 #[test]
-fn one_restart_too_many_ends_all_in_reverse_and_names_the_child() {
+fn exceeding_the_intensity_stops_all_in_reverse_and_names_the_child() {
     let mut plan = running(Strategy::OneForOne, "ptp");
     (plan.restarts_max, plan.within) = (2, Duration::from_secs(10));
-    // The first one is long ago when the last one comes.
+    // The first restart has left the period by the time of the last one.
     for secs in [1, 12, 22] {
         plan.ended(1, &panicked(), at(secs));
         assert_eq!(effects(&mut plan, at(secs)), [Effect::Start(1)]);
@@ -145,20 +146,20 @@ fn one_restart_too_many_ends_all_in_reverse_and_names_the_child() {
     assert_eq!((error.child.as_str(), &error.last), ("t", &Exit::Failed("no disk".into())));
     assert_eq!(
         error.to_string(),
-        "more than 2 restarts of children within 10s would be needed; the last that ended is 't': no disk"
+        "exceeded the limit of 2 restarts within 10s; child 't' exited last: no disk"
     );
     assert_eq!(plan.next(at(99)), None);
 }
 
 #[test]
-fn stop_ends_also_what_is_about_to_be_begun_anew() {
+fn stop_cancels_pending_restarts() {
     let mut plan = running(Strategy::OneForAll, "ppp");
     plan.backoff = Backoff::exponential(Duration::from_secs(1), Duration::from_secs(8));
     plan.ended(1, &panicked(), at(1));
     assert_eq!(effects(&mut plan, at(1)), [Effect::End(2)]);
     plan.stop();
     assert_eq!(plan.next(at(1)), Some(Effect::Forget(1)));
-    assert_eq!(plan.next(at(1)), None, "it is still ending");
+    assert_eq!(plan.next(at(1)), None, "child 2 is still stopping");
     plan.ended(2, &Exit::Normal, at(1));
     let late = plan.add("late".into(), Restart::Permanent, at(1));
     let all = effects_with_ends(&mut plan, at(1));
@@ -168,12 +169,16 @@ fn stop_ends_also_what_is_about_to_be_begun_anew() {
 }
 
 #[test]
-fn child_that_is_ended_for_good_is_not_begun_anew() {
+fn stopped_child_is_not_restarted() {
     let mut plan = running(Strategy::OneForOne, "pp");
     plan.end(0);
     assert_eq!(effects(&mut plan, at(1)), [Effect::End(0)]);
     plan.ended(1, &panicked(), at(1));
-    assert_eq!(effects(&mut plan, at(1)), [Effect::Start(1)], "the other does not wait for it");
+    assert_eq!(
+        effects(&mut plan, at(1)),
+        [Effect::Start(1)],
+        "the restart does not wait for the stopping child"
+    );
     plan.ended(0, &panicked(), at(2));
     assert_eq!(effects(&mut plan, at(2)), [Effect::Forget(0)]);
     assert_eq!(plan.state(0), None);

@@ -19,7 +19,7 @@ async fn readers_share_and_a_writer_waits_for_all_of_them() {
 }
 
 #[tokio::test]
-async fn writer_who_leaves_lets_the_readers_behind_it_in() {
+async fn canceled_writer_unblocks_the_readers_behind_it() {
     let lock = ReadWriteLock::new(());
     let _reading = lock.read().await.unwrap();
     let (writing, late) = (lock.write(), lock.read());
@@ -28,7 +28,7 @@ async fn writer_who_leaves_lets_the_readers_behind_it_in() {
     assert_eq!(writing.await.unwrap_err(), FutureError::Discarded);
     assert!(late.await.is_ok());
 
-    // One that is merely dropped is in nobody's way when somebody else comes.
+    // A dropped waiter is removed at the next acquire.
     let (writing, late) = (lock.write(), lock.read());
     drop(writing);
     let later = lock.read();
@@ -36,7 +36,7 @@ async fn writer_who_leaves_lets_the_readers_behind_it_in() {
 }
 
 #[tokio::test]
-async fn many_who_release_in_their_callbacks_do_not_nest() {
+async fn releasing_in_callbacks_does_not_overflow_the_stack() {
     let lock = ReadWriteLock::new(0);
     let held = lock.write().await.unwrap();
     for _ in 0..50_000 {
@@ -51,11 +51,11 @@ async fn many_who_release_in_their_callbacks_do_not_nest() {
 enum Step {
     Read,
     Write,
-    /// Releases one of the guards that are held.
+    /// Releases one of the held guards.
     Release(usize),
-    /// Discards one of the futures that wait.
+    /// Discards one of the waiting futures.
     Discard(usize),
-    /// Drops one of the futures that wait.
+    /// Drops one of the waiting futures.
     Forget(usize),
 }
 
@@ -69,7 +69,7 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-#[expect(dead_code, reason = "the guards are held, not looked at")]
+#[expect(dead_code, reason = "the guards are only held, never read")]
 enum Held {
     Read(ReadGuard<usize>),
     Write(WriteGuard<usize>),
@@ -80,7 +80,7 @@ enum Wanted {
     Write(Future<WriteGuard<usize>>),
 }
 
-/// The lock as a queue: from its front go all readers, or one writer when nobody is in.
+/// A reference model: a FIFO queue that admits all leading readers, or one writer if the lock is free.
 #[derive(Default)]
 struct Model {
     lock: ReadWriteLock<usize>,
@@ -107,7 +107,7 @@ impl Model {
             }
             Step::Forget(which) if !self.waiting.is_empty() => {
                 drop(self.waiting.remove(which % self.waiting.len()));
-                // The lock sees that when next something happens.
+                // The lock only notices a dropped future at its next operation.
                 drop(self.lock.read());
             }
             Step::Release(_) | Step::Discard(_) | Step::Forget(_) => {}
@@ -127,12 +127,13 @@ impl Model {
             }
             let held = match self.waiting.pop_front() {
                 Some(Wanted::Read(future)) => {
-                    let guard = future.now_or_never().expect("a reader that may is in").unwrap();
+                    let guard = future.now_or_never().expect("the reader should have been admitted").unwrap();
                     assert_eq!(*guard, self.writes);
                     Held::Read(guard)
                 }
                 Some(Wanted::Write(future)) => {
-                    let mut guard = future.now_or_never().expect("a writer that may is in").unwrap();
+                    let mut guard =
+                        future.now_or_never().expect("the writer should have been admitted").unwrap();
                     *guard += 1;
                     self.writes += 1;
                     assert_eq!(*guard, self.writes);
@@ -147,17 +148,17 @@ impl Model {
                 Wanted::Read(future) => future.is_pending(),
                 Wanted::Write(future) => future.is_pending(),
             };
-            assert!(pending, "nobody gets past the front of the queue");
+            assert!(pending, "no waiter may overtake the front of the queue");
         }
     }
 }
 
 proptest! {
     #[test]
-    fn lock_is_a_queue_from_whose_front_readers_go_together(steps in prop::collection::vec(step(), 0..60)) {
+    fn lock_matches_the_fifo_model(steps in prop::collection::vec(step(), 0..60)) {
         let mut model = Model::default();
         steps.into_iter().for_each(|step| model.step(step));
-        // Everybody gets in once those before them are out.
+        // Every waiter is eventually admitted as earlier holders release the lock.
         while !model.held.is_empty() {
             model.step(Step::Release(0));
         }
@@ -168,7 +169,7 @@ proptest! {
 }
 
 #[test]
-fn writers_are_alone_and_readers_see_whole_writes_from_many_threads() {
+fn writes_are_exclusive_and_atomic_across_threads() {
     let lock = ReadWriteLock::new((0, 0));
     std::thread::scope(|scope| {
         for thread in 0..4 {

@@ -4,7 +4,7 @@ use super::*;
 use crate::{FutureError, FutureState};
 
 #[tokio::test]
-async fn discarded_operation_is_taken_out_and_the_others_run() {
+async fn discarded_operation_is_removed_and_the_others_run() {
     let sequence = Sequence::new();
     let (first, began) = Promise::pair();
     let one = sequence.add(|| began);
@@ -17,7 +17,7 @@ async fn discarded_operation_is_taken_out_and_the_others_run() {
 }
 
 #[tokio::test]
-async fn next_one_waits_until_a_discarded_one_has_really_ended() {
+async fn next_operation_waits_until_a_discarded_one_completes() {
     let sequence = Sequence::new();
     let (first, began) = Promise::<u8>::pair();
     let one = sequence.add(|| began);
@@ -30,7 +30,7 @@ async fn next_one_waits_until_a_discarded_one_has_really_ended() {
 }
 
 #[tokio::test]
-async fn operation_that_fails_panics_or_is_forgotten_does_not_stop_the_others() {
+async fn failed_panicked_or_abandoned_operation_does_not_stop_the_others() {
     let sequence = Sequence::new();
     let (first, began) = Promise::<u8>::pair();
     drop(sequence.add(|| began));
@@ -46,7 +46,7 @@ async fn operation_that_fails_panics_or_is_forgotten_does_not_stop_the_others() 
 }
 
 #[tokio::test]
-async fn dropped_sequence_asks_what_runs_to_stop_and_discards_what_waits() {
+async fn dropping_the_sequence_cancels_running_and_queued_operations() {
     let sequence = Sequence::new();
     let (first, began) = Promise::<u8>::pair();
     let one = sequence.add(|| began);
@@ -59,7 +59,7 @@ async fn dropped_sequence_asks_what_runs_to_stop_and_discards_what_waits() {
 }
 
 #[tokio::test]
-async fn many_ready_operations_do_not_nest() {
+async fn many_ready_operations_do_not_overflow_the_stack() {
     let sequence = Sequence::new();
     let (first, began) = Promise::pair();
     drop(sequence.add(|| began));
@@ -73,9 +73,9 @@ async fn many_ready_operations_do_not_nest() {
 #[derive(Clone, Copy, Debug)]
 enum Step {
     Add,
-    /// Ends the operation that is under way.
+    /// Completes the running operation.
     End,
-    /// Discards one of the operations that wait or run.
+    /// Discards one of the queued or running operations.
     Discard(usize),
 }
 
@@ -85,7 +85,7 @@ fn step() -> impl Strategy<Value = Step> {
 
 proptest! {
     #[test]
-    fn operations_run_one_at_a_time_in_order_without_the_discarded(
+    fn operations_run_in_order_one_at_a_time_unless_discarded(
         steps in prop::collection::vec(step(), 0..60)
     ) {
         let sequence = Sequence::new();
@@ -101,7 +101,7 @@ proptest! {
                     futures.push(sequence.add(move || {
                         let (promise, future) = Promise::pair();
                         let before = under_way.lock().replace((number, promise));
-                        assert!(before.is_none(), "one at a time");
+                        assert!(before.is_none(), "operations must not overlap");
                         begun.lock().push(number);
                         future
                     }));

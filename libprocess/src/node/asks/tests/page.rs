@@ -2,7 +2,7 @@ use super::*;
 use crate::http::{Client, HeaderMap, Method};
 
 #[tokio::test]
-async fn page_of_processes_tells_the_ring_of_each() {
+async fn processes_endpoint_reports_the_cycle() {
     let (clock, node, links) = chain(4).await;
     close(&links);
     let _answer = links[0].ask_future(|link, _cx| link.question());
