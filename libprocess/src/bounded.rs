@@ -60,6 +60,7 @@ pub use refused::Refused;
 /// The capacity of a bounded mailbox, and the policy that applies when it is full.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[must_use = "a `Bound` does nothing unless a process is spawned with it"]
+#[doc(alias("backpressure", "capacity"))]
 pub struct Bound {
     waiting_max: usize,
     policy: Policy,

@@ -51,7 +51,7 @@ use timers::{Callback, TimerKey, Timers};
 pub struct Clock {
     shared: Arc<Shared>,
     // Dropped with the last handle, which stops the driver thread. That thread holds only `shared`.
-    _keeper: Arc<Keeper>,
+    _driver_guard: Arc<DriverGuard>,
 }
 
 struct Shared {
@@ -62,7 +62,7 @@ struct Shared {
     state: Mutex<State>,
     changed: Condvar,
     busy: AtomicUsize,
-    quiet: Notify,
+    idle: Notify,
 }
 
 struct State {
@@ -77,14 +77,14 @@ struct State {
 
 #[derive(Clone, Copy)]
 enum Reading {
-    Standing(Time),
+    Paused(Time),
     /// The instant at which the clock started running, and its time at that instant.
     Running(Instant, Time),
 }
 
-struct Keeper(Arc<Shared>);
+struct DriverGuard(Arc<Shared>);
 
-impl Drop for Keeper {
+impl Drop for DriverGuard {
     fn drop(&mut self) {
         self.0.state.lock().closed = true;
         self.0.changed.notify_all();
@@ -92,21 +92,21 @@ impl Drop for Keeper {
 }
 
 impl Shared {
-    fn begin(&self, pieces: usize) {
+    fn begin(&self, units: usize) {
         if self.tracks {
-            self.busy.fetch_add(pieces, Ordering::AcqRel);
+            self.busy.fetch_add(units, Ordering::AcqRel);
         }
     }
 
-    fn end(&self, pieces: usize) {
-        if self.tracks && pieces > 0 && self.busy.fetch_sub(pieces, Ordering::AcqRel) == pieces {
-            self.quiet.notify_waiters();
+    fn end(&self, units: usize) {
+        if self.tracks && units > 0 && self.busy.fetch_sub(units, Ordering::AcqRel) == units {
+            self.idle.notify_waiters();
         }
     }
 
     fn now(&self, reading: Reading) -> Time {
         match reading {
-            Reading::Standing(at) => at,
+            Reading::Paused(at) => at,
             Reading::Running(since, from) => from + since.elapsed(),
         }
     }
@@ -124,9 +124,9 @@ impl Clock {
         Self::new(at, true, Some(at))
     }
 
-    fn new(began_at: Time, tracks: bool, standing: Option<Time>) -> Self {
+    fn new(began_at: Time, tracks: bool, paused_at: Option<Time>) -> Self {
         let began = Instant::now();
-        let reading = standing.map_or(Reading::Running(began, began_at), Reading::Standing);
+        let reading = paused_at.map_or(Reading::Running(began, began_at), Reading::Paused);
         let state = State {
             reading,
             timers: if tracks { Timers::exact() } else { Timers::wheel(began_at) },
@@ -141,9 +141,9 @@ impl Clock {
             state: Mutex::new(state),
             changed: Condvar::new(),
             busy: AtomicUsize::new(0),
-            quiet: Notify::new(),
+            idle: Notify::new(),
         });
-        Self { _keeper: Arc::new(Keeper(Arc::clone(&shared))), shared }
+        Self { _driver_guard: Arc::new(DriverGuard(Arc::clone(&shared))), shared }
     }
 
     /// Returns the current time.
@@ -163,13 +163,13 @@ impl Clock {
     pub fn pause(&self) {
         self.assert_test_clock("paused");
         let mut state = self.shared.state.lock();
-        state.reading = Reading::Standing(self.shared.now(state.reading));
+        state.reading = Reading::Paused(self.shared.now(state.reading));
     }
 
     /// Resumes a paused clock, which then advances in real time.
     pub fn resume(&self) {
         let mut state = self.shared.state.lock();
-        if let Reading::Standing(at) = state.reading {
+        if let Reading::Paused(at) = state.reading {
             state.reading = Reading::Running(Instant::now(), at);
             self.drive(&mut state);
             self.shared.changed.notify_all();
@@ -217,12 +217,12 @@ impl Clock {
     fn pass(&self, target: Time) -> Option<Vec<Callback>> {
         let mut state = self.shared.state.lock();
         assert!(
-            matches!(state.reading, Reading::Standing(_)),
+            matches!(state.reading, Reading::Paused(_)),
             "the clock must be paused before it is advanced"
         );
         let due = state.timers.next_due().filter(|due| *due <= target);
         let at = due.unwrap_or(target);
-        state.reading = Reading::Standing(at.max(self.shared.now(state.reading)));
+        state.reading = Reading::Paused(at.max(self.shared.now(state.reading)));
         due.map(|at| state.timers.take_due(at))
     }
 
@@ -259,10 +259,10 @@ impl Clock {
     pub async fn settle(&self) {
         self.assert_test_clock("settled");
         loop {
-            let mut quiet = pin!(self.shared.quiet.notified());
-            quiet.as_mut().enable();
+            let mut idle = pin!(self.shared.idle.notified());
+            idle.as_mut().enable();
             if self.shared.busy.load(Ordering::Acquire) > 0 {
-                quiet.await;
+                idle.await;
                 continue;
             }
             match self.due() {
@@ -275,7 +275,7 @@ impl Clock {
     /// Takes the earliest expired callbacks of a paused clock.
     fn due(&self) -> Option<Vec<Callback>> {
         let mut state = self.shared.state.lock();
-        let Reading::Standing(now) = state.reading else { return None };
+        let Reading::Paused(now) = state.reading else { return None };
         let due = state.timers.next_due().filter(|due| *due <= now)?;
         Some(state.timers.take_due(due))
     }
@@ -360,8 +360,8 @@ impl Clock {
     }
 
     /// Marks units of work registered with [`Clock::begin`] as finished.
-    pub(crate) fn end(&self, pieces: usize) {
-        self.shared.end(pieces);
+    pub(crate) fn end(&self, units: usize) {
+        self.shared.end(units);
     }
 
     fn assert_test_clock(&self, action: &str) {

@@ -15,7 +15,7 @@ use stout::{Time, WireMessage};
 use tracing::{debug, error, warn};
 
 use crate::clock::Timer;
-use crate::mailbox::{Cell, Own};
+use crate::mailbox::{Cell, SelfRef};
 use crate::pid::{AnyProcess, Shared, WeakPid};
 use crate::runner::Body;
 use crate::{Exit, Failure, Node, Pid, Process, Upid, panic, trace};
@@ -30,12 +30,12 @@ type MessageHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, &Upid, &Bytes) + Se
 /// Use it to get the actor's own address and node, send messages, set timers, run background work, and watch
 /// other actors.
 pub struct Context<P> {
-    own: Own<Shared, Body<P>>,
+    own: SelfRef<Shared, Body<P>>,
     /// Rarely used state, allocated on demand.
-    more: Option<Box<More<P>>>,
+    extra: Option<Box<Extra<P>>>,
 }
 
-struct More<P> {
+struct Extra<P> {
     messages: HashMap<String, MessageHandler<P>>,
     /// The number of unhandled exit notifications per linked process. It exceeds one if the link was set
     /// again while the notification for the previous link was still queued.
@@ -46,13 +46,13 @@ struct More<P> {
 }
 
 impl<P: Process> Context<P> {
-    pub(crate) fn new(own: Own<Shared, Body<P>>) -> Self {
-        Self { own, more: None }
+    pub(crate) fn new(own: SelfRef<Shared, Body<P>>) -> Self {
+        Self { own, extra: None }
     }
 
-    fn more(&mut self) -> &mut More<P> {
-        self.more.get_or_insert_with(|| {
-            Box::new(More {
+    fn extra(&mut self) -> &mut Extra<P> {
+        self.extra.get_or_insert_with(|| {
+            Box::new(Extra {
                 messages: HashMap::new(),
                 links: HashMap::new(),
                 monitors: BTreeMap::new(),
@@ -99,7 +99,7 @@ impl<P: Process> Context<P> {
         name: &str,
         handler: impl Fn(&mut P, &mut Context<P>, &Upid, &Bytes) + Send + Sync + 'static,
     ) {
-        self.more().messages.insert(name.to_owned(), Arc::new(handler));
+        self.extra().messages.insert(name.to_owned(), Arc::new(handler));
     }
 
     /// Links this actor to `pid`, so that [`Process::exited`] is called once when `pid` terminates. For a
@@ -115,7 +115,7 @@ impl<P: Process> Context<P> {
     pub fn link(&mut self, pid: &Upid) {
         let linker = Arc::clone(&self.own) as Arc<dyn AnyProcess>;
         if self.node().link(pid, linker) {
-            *self.more().links.entry(pid.clone()).or_default() += 1;
+            *self.extra().links.entry(pid.clone()).or_default() += 1;
         }
     }
 
@@ -132,6 +132,7 @@ impl<P: Process> Context<P> {
 
     /// Sets a timer that runs `f` on this actor after `duration` on the node's clock. If the actor has
     /// terminated by then, `f` is dropped.
+    #[doc(alias("timer", "run_later", "send_after"))]
     pub fn delay(
         &self,
         duration: Duration,
@@ -167,6 +168,7 @@ impl<P: Process> Context<P> {
     }
 
     /// Runs `work` on the blocking thread pool, then calls `f` on this actor with its result.
+    #[doc(alias = "spawn_blocking")]
     pub fn run_blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -192,12 +194,12 @@ impl<P: Process> Context<P> {
     /// Terminates the actor after the current event with `failure` as its exit reason. The failure is logged
     /// and reported to the actor's [monitors](Context::monitor) and supervisor.
     pub fn fail(&mut self, failure: impl Into<Failure>) {
-        self.more().exit = Some(Exit::Failed(failure.into()));
+        self.extra().exit = Some(Exit::Failed(failure.into()));
         self.own.set_ending();
     }
 
     pub(crate) fn panicked(&mut self, text: &str) {
-        self.more().exit = Some(Exit::Panicked(text.into()));
+        self.extra().exit = Some(Exit::Panicked(text.into()));
         self.own.set_ending();
     }
 
@@ -206,13 +208,13 @@ impl<P: Process> Context<P> {
     #[inline]
     pub(crate) fn assert_of(&self, cell: &Cell<Shared, Body<P>>) {
         if !std::ptr::eq(Arc::as_ptr(&self.own), cell) {
-            abort_for_exchange(cell.upid());
+            abort_for_swapped_context(cell.upid());
         }
     }
 
     /// Returns the exit reason if the actor failed or panicked.
     pub(crate) fn exit(&self) -> Option<&Exit> {
-        self.more.as_ref()?.exit.as_ref()
+        self.extra.as_ref()?.exit.as_ref()
     }
 
     pub(crate) fn weak_pid(&self) -> WeakPid<P> {
@@ -224,18 +226,18 @@ impl<P: Process> Context<P> {
     }
 
     pub(crate) fn message(&mut self, process: &mut P, from: &Upid, name: &str, body: &Bytes) {
-        match self.more.as_ref().and_then(|more| more.messages.get(name)) {
+        match self.extra.as_ref().and_then(|extra| extra.messages.get(name)) {
             Some(handler) => Arc::clone(handler)(process, self, from, body),
             None => log_unhandled(name, from, self.upid()),
         }
     }
 
     pub(crate) fn forget_link(&mut self, pid: &Upid) {
-        let Some(more) = &mut self.more else { return };
-        if let Some(count) = more.links.get_mut(pid) {
+        let Some(extra) = &mut self.extra else { return };
+        if let Some(count) = extra.links.get_mut(pid) {
             *count -= 1;
             if *count == 0 {
-                more.links.remove(pid);
+                extra.links.remove(pid);
             }
         }
     }
@@ -260,13 +262,13 @@ impl<P> Drop for Context<P> {
             true => Exit::Panicked("in its destructor".into()),
             false => Exit::Normal,
         };
-        if let Some(more) = self.more.take() {
-            let More { messages, links, monitors, exit: known } = *more;
+        if let Some(extra) = self.extra.take() {
+            let Extra { messages, links, monitors, exit: known } = *extra;
             shared.unlink_from(links);
             // Callbacks can own arbitrary values. A panic in their destructors must not suppress the exit
             // notification.
             for monitored in monitors.into_values() {
-                shared.log_drop_panic(panic::catch(|| monitored.take_back(&shared.node)));
+                shared.log_drop_panic(panic::catch(|| monitored.cancel(&shared.node)));
             }
             shared.log_drop_panic(panic::catch(|| drop(messages)));
             exit = known.unwrap_or(exit);
@@ -283,7 +285,7 @@ impl<P: Process> fmt::Debug for Context<P> {
 }
 
 #[cold]
-fn abort_for_exchange(pid: &Upid) -> ! {
+fn abort_for_swapped_context(pid: &Upid) -> ! {
     // A panic in the tracing subscriber must not skip the abort.
     let _ =
         panic::catch(|| error!(%pid, "a handler swapped its context with that of another process; aborting"));

@@ -105,6 +105,7 @@ impl<T> Future<T> {
     }
 
     /// Requests cancellation of the operation. Has no effect if the future is already complete.
+    #[doc(alias("cancel", "cancellation"))]
     pub fn discard(&self) {
         if let Some(shared) = &self.shared {
             shared.request_discard();

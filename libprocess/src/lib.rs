@@ -44,8 +44,7 @@
 //! * **Futures and cancellation:** [`Future`] and [`Promise`] carry asynchronous results that can be
 //!   canceled. [`collect`], [`await_all`], [`select`] and [`repeat`] combine them.
 //! * **Timers and timeouts:** [`Clock`] provides real time, or virtual time that a test controls.
-//! * **Synchronization:** [`sync`] has asynchronous queues, locks, sequences, and rate and concurrency
-//!   limiters.
+//! * **Synchronization:** [`sync`] has asynchronous queues, locks, sequences and rate limiters.
 //! * **Child processes:** [`subprocess`] runs external programs.
 //! * **Durable storage:** [`disk`] has crash-safe file operations that a test can simulate.
 //! * **Remote actors:** [`Context::link`] and [`remote`] cover other nodes, fault injection and custom
@@ -80,6 +79,7 @@
 )]
 #![deny(unsafe_code)] // Allowed only in `mailbox`, which documents its invariants.
 
+#[doc(alias("backpressure", "mailbox"))]
 pub mod bounded;
 #[cfg(feature = "http")]
 mod builtin;

@@ -21,11 +21,11 @@
 //!
 //! `mailbox/models.rs` has loom models that check the mailbox and the [slot](slot) under all interleavings.
 
+mod cell_pool;
 mod node;
 mod ready;
 mod slab;
 pub(crate) mod slot;
-mod spare;
 mod sync;
 mod turn;
 
@@ -42,9 +42,9 @@ use std::sync::Arc;
 use node::Node;
 use sync::{AtomicBool, AtomicPtr, AtomicU32, AtomicU64, Ordering, UnsafeCell};
 
+pub(crate) use cell_pool::recycle;
 pub(crate) use ready::{Drive, Host, Ready};
-pub(crate) use spare::give_back;
-pub(crate) use turn::{Own, Turn};
+pub(crate) use turn::{SelfRef, Turn};
 
 const _: () =
     assert!(usize::BITS == 64, "the mailbox stores a counter in the upper bits of a 64-bit pointer");
@@ -64,8 +64,8 @@ pub(crate) struct Cell<S, B> {
     /// The state, with the push counter in the upper bits.
     word: AtomicPtr<Node<B>>,
     /// The number of times the push counter has wrapped around.
-    counts: AtomicU32,
-    ends_at_once: AtomicBool,
+    wraps: AtomicU32,
+    terminates_now: AtomicBool,
     shared: S,
     /// The total number of messages taken. Only the holder of the turn writes it.
     taken: AtomicU64,
@@ -93,7 +93,7 @@ unsafe impl<S: Send + Sync, B: Send> Send for Cell<S, B> {}
 /// Prefetches an address for writing. Recycled memory was usually freed by another core, and the
 /// compare-and-swap that follows a write to it stalls until the cache line has been transferred.
 #[inline]
-fn will_write(address: usize) {
+fn prefetch_for_write(address: usize) {
     #[cfg(target_arch = "x86_64")]
     // SAFETY: a prefetch is only a hint. It has no side effects and does not fault on any address.
     unsafe {
@@ -103,7 +103,7 @@ fn will_write(address: usize) {
 }
 
 /// Asks the kernel to populate the pages of `memory` in advance.
-pub(crate) fn will_use(memory: &mut [MaybeUninit<u8>]) {
+pub(crate) fn prefault(memory: &mut [MaybeUninit<u8>]) {
     #[cfg(target_os = "linux")]
     {
         use nix::sys::mman::{MmapAdvise, madvise};
@@ -149,10 +149,10 @@ impl<S, B> Cell<S, B> {
     #[inline(always)] // Otherwise the cell is built on the stack and copied twice.
     pub(crate) fn with_turn(shared: S) -> Turn<S, B> {
         let owned = Owned { batch: ptr::null_mut(), last: ptr::null_mut(), body: None };
-        let cell = spare::make(Self {
+        let cell = cell_pool::make(Self {
             word: AtomicPtr::new(ptr::null_mut()),
-            counts: AtomicU32::new(0),
-            ends_at_once: AtomicBool::new(false),
+            wraps: AtomicU32::new(0),
+            terminates_now: AtomicBool::new(false),
             taken: AtomicU64::new(0),
             owned: UnsafeCell::new(owned),
             shared,
@@ -222,7 +222,7 @@ impl<S, B> Cell<S, B> {
             match self.word.compare_exchange_weak(word, desired, Ordering::AcqRel, Ordering::Relaxed) {
                 Ok(_) => {
                     if pushed == 0 {
-                        self.counts.fetch_add(1, Ordering::Relaxed);
+                        self.wraps.fetch_add(1, Ordering::Relaxed);
                     }
                     // SAFETY: this exchange left the idle state, so no other thread holds the turn.
                     return Ok(if idle { Some(unsafe { self.wake(word) }) } else { None });
@@ -248,12 +248,12 @@ impl<S, B> Cell<S, B> {
 
     /// Makes the actor terminate after the current message, skipping queued ones. The caller must then send a
     /// message to wake it.
-    pub(crate) fn end_at_once(&self) {
-        self.ends_at_once.store(true, Ordering::Release);
+    pub(crate) fn terminate_now(&self) {
+        self.terminates_now.store(true, Ordering::Release);
     }
 
-    pub(crate) fn ends_at_once(&self) -> bool {
-        self.ends_at_once.load(Ordering::Relaxed)
+    pub(crate) fn terminates_now(&self) -> bool {
+        self.terminates_now.load(Ordering::Relaxed)
     }
 
     pub(crate) fn is_closed(&self) -> bool {
@@ -268,12 +268,12 @@ impl<S, B> Cell<S, B> {
     /// Returns the number of queued messages, including the rest of the current batch.
     pub(crate) fn depth(&self) -> u64 {
         let taken = self.taken();
-        let counts = u64::from(self.counts.load(Ordering::Relaxed));
+        let wraps = u64::from(self.wraps.load(Ordering::Relaxed));
         let word = self.word.load(Ordering::Relaxed);
         if address(word) == CLOSED {
             return 0;
         }
-        let pushed = (counts << (usize::BITS - COUNT_SHIFT)) + count(word) as u64;
+        let pushed = (wraps << (usize::BITS - COUNT_SHIFT)) + count(word) as u64;
         // The sender that wraps the counter records the wraparound slightly later.
         let missing = if pushed < taken { 1 << (usize::BITS - COUNT_SHIFT) } else { 0 };
         (pushed + missing).saturating_sub(taken)

@@ -2,10 +2,10 @@
 
 mod asks;
 mod builder;
-mod family;
+mod id_prefixes;
 mod lookup;
 mod numbered;
-mod room;
+mod prealloc;
 #[cfg(feature = "http")]
 mod server;
 #[cfg(not(feature = "http"))]
@@ -34,7 +34,7 @@ use crate::tracked::Tracked;
 use crate::{Clock, Context, Exit, Future, Pid, Process, Promise, Upid, trace};
 use asks::Asks;
 pub(crate) use asks::Running;
-pub(crate) use family::Number;
+pub(crate) use id_prefixes::Number;
 use server::Server;
 use table::Table;
 
@@ -47,6 +47,7 @@ use table::Table;
 /// A node runs until it is [shut down](Node::shutdown) or the tokio runtime that it was started in shuts
 /// down. Dropping all handles does not stop its actors or its server.
 #[derive(Clone)]
+#[doc(alias = "ActorSystem")]
 pub struct Node {
     inner: Arc<Inner>,
 }
@@ -164,7 +165,7 @@ impl Node {
     ) -> Arc<E> {
         loop {
             let number = self.inner.processes.next(P::ID_PREFIX);
-            room::make::<P>(number);
+            prealloc::reserve::<P>(number);
             let turn = Cell::with_turn(Shared::new(Id::Generated(number), self.clone()));
             let entry = entry(turn.cell());
             match self.inner.processes.enter_generated(number, Arc::clone(&entry) as _) {
@@ -213,7 +214,7 @@ impl Node {
     /// Schedules the actor to initialize and then handle any messages sent since it was added to the table.
     #[inline(always)]
     fn start<P: Process>(&self, mut turn: Turn<Shared, Body<P>>, process: P) {
-        turn.embody(|own| Body::new(process, Context::new(own)));
+        turn.init_body(|own| Body::new(process, Context::new(own)));
         self.inner.clock.begin(); // Until the process is initialized.
         turn.cell().note_ready();
         self.inner.runtime.schedule_last(Work::from(turn));
@@ -270,6 +271,7 @@ impl Node {
     /// Runs `work` on the blocking thread pool and returns a future of its result. The future is abandoned if
     /// `work` panics. On a node with a [custom scheduler](NodeBuilder::scheduler), the scheduler runs it
     /// instead.
+    #[doc(alias = "spawn_blocking")]
     pub fn run_blocking<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Future<T> {
         let (promise, result) = Promise::pair();
         self.spawn_blocking(Box::new(move || promise.set(work())));

@@ -25,6 +25,7 @@ pub(crate) use shared::{AnyProcess, Id, Link, Queued, Shared, push, push_message
 /// A message is a closure that runs on the actor with mutable access to its state. Messages run one at a
 /// time, and those from one sender run in the order they were sent. Cloning a `Pid` is cheap, and dropping it
 /// does not stop the actor.
+#[doc(alias("mailbox", "ActorRef", "Addr"))]
 pub struct Pid<P> {
     pub(crate) shared: ProcessCell<P>,
 }
@@ -48,6 +49,7 @@ impl<P: Process> Pid<P> {
     ///
     /// This never waits, because the mailbox is unbounded. If a sender can outpace the actor, apply
     /// backpressure by awaiting [`Pid::ask`] instead, or use a [bounded mailbox](crate::bounded).
+    #[doc(alias("cast", "do_send", "dispatch"))]
     pub fn tell(&self, f: impl FnOnce(&mut P, &mut Context<P>) + Send + 'static) {
         tell(&*self.shared, move |body: &mut Body<P>| f(&mut body.process, &mut body.cx));
     }
@@ -57,13 +59,14 @@ impl<P: Process> Pid<P> {
     ///
     /// Code outside an actor can await the future. A handler cannot, so it passes the future to
     /// [`Context::run`] or attaches a callback created with [`Pid::defer`].
+    #[doc(alias("call", "request"))]
     pub fn ask<R: Send + 'static>(
         &self,
         f: impl FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     ) -> Future<R> {
         let (promise, future) = Promise::pair();
         self.tell(move |process, cx| promise.set(f(process, cx)));
-        self.note_question(&future);
+        self.record_ask(&future);
         future
     }
 
@@ -74,13 +77,13 @@ impl<P: Process> Pid<P> {
     ) -> Future<R> {
         let (promise, future) = Promise::pair();
         self.tell(move |process, cx| promise.associate(f(process, cx)));
-        self.note_question(&future);
+        self.record_ask(&future);
         future
     }
 
     /// Records the ask in the node's wait-for graph, if deadlock detection is enabled.
     #[inline]
-    fn note_question<R: Send + 'static>(&self, answer: &Future<R>) {
+    fn record_ask<R: Send + 'static>(&self, answer: &Future<R>) {
         if let Some(asks) = self.shared.node.asks()
             && let Some(probe) = answer.probe()
         {
@@ -106,6 +109,7 @@ impl<P: Process> Pid<P> {
 
     /// Terminates the actor after the event it is currently handling. Queued messages are dropped, and
     /// pending asks are abandoned.
+    #[doc(alias("stop", "kill"))]
     pub fn terminate(&self) {
         AnyProcess::terminate(&*self.shared, true);
     }

@@ -10,6 +10,7 @@ use crate::{Context, Upid};
 /// An actor runs until it [terminates itself](Context::terminate), is [terminated](crate::Pid::terminate)
 /// through a handle, or its node shuts down. Dropping every [`Pid`](crate::Pid) does not stop it. A panic in
 /// a handler terminates only the actor that panicked.
+#[doc(alias = "actor")]
 pub trait Process: Sized + Send + 'static {
     /// The prefix of generated ids. For example, `slave` produces `slave(1)`, `slave(2)` and so on.
     const ID_PREFIX: &'static str = "process";

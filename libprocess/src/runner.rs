@@ -8,7 +8,7 @@ use crate::mailbox::{Drive, Turn};
 use crate::node::Running;
 use crate::panic::{self, Panic};
 use crate::pid::Shared;
-use crate::runtime::{Runtime, Slice, ended, ticks};
+use crate::runtime::{Runtime, Slice, cleanup, ticks};
 use crate::{Context, Exit, Process};
 
 /// The part of an actor that only the running thread accesses. `process` is dropped before `cx`, whose
@@ -25,8 +25,8 @@ impl<P: Process> Body<P> {
 }
 
 /// The next step after a batch of messages.
-enum Then {
-    Rest,
+enum Next {
+    Park,
     /// The time slice is used up, but more messages may be queued.
     Yield,
     /// Terminate. Contains the units of work to mark as finished afterward, so that the clock does not settle
@@ -45,29 +45,29 @@ impl<P: Process> Drive<Body<P>> for Shared {
         turn.cell().note_run(began);
         let mut counted = began;
         loop {
-            let then = handle(&mut turn, &mut slice);
+            let next = handle(&mut turn, &mut slice);
             let now = ticks();
             let took = now.wrapping_sub(std::mem::replace(&mut counted, now));
-            if took > 0 && matches!(then, Then::Yield | Then::Rest) {
+            if took > 0 && matches!(next, Next::Yield | Next::Park) {
                 turn.cell().note_busy(took);
             }
-            match then {
-                Then::Yield => {
+            match next {
+                Next::Yield => {
                     turn.cell().note_ready();
                     return Some(turn);
                 }
-                Then::End(pieces) => {
-                    finish(turn, true, pieces);
+                Next::End(units) => {
+                    finish(turn, true, units);
                     return None;
                 }
-                Then::Panicked(panic) => {
+                Next::Panicked(panic) => {
                     let cell = Arc::clone(turn.cell());
                     finish(turn, true, 1);
                     // Do this last, because the scheduler may itself panic.
                     cell.node.runtime().panicked(Some(cell.upid()), panic.text());
                     return None;
                 }
-                Then::Rest => match turn.rest() {
+                Next::Park => match turn.park() {
                     Ok(()) => return None,
                     Err(again) => turn = again,
                 },
@@ -85,10 +85,10 @@ impl<P: Process> Drive<Body<P>> for Shared {
 }
 
 /// Handles queued messages. A panic in a handler terminates only this actor.
-fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Then {
+fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Next {
     let (mut inbox, mut place) = turn.parts();
     let cell = inbox.cell();
-    let Some(body) = place.body() else { return Then::End(0) };
+    let Some(body) = place.body() else { return Next::End(0) };
     let tracks = cell.node.tracks();
     let _running = Running::enter(&cell.node, cell);
     let handled = panic::catch(|| {
@@ -98,24 +98,24 @@ fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Th
             cell.set_initialized();
             // `Node::start` registered one unit of work for the initialization.
             if cell.is_ending() {
-                return Then::End(1);
+                return Next::End(1);
             }
             cell.node.clock().end(1);
         }
         loop {
-            if cell.ends_at_once() {
-                return Then::End(0);
+            if cell.terminates_now() {
+                return Next::End(0);
             }
-            let Some(message) = inbox.next() else { return Then::Rest };
+            let Some(message) = inbox.next() else { return Next::Park };
             message.call(body);
             if cell.is_ending() {
-                return Then::End(1);
+                return Next::End(1);
             }
             if tracks {
                 cell.node.clock().end(1);
             }
             if slice.count() && slice.is_over(cell.node.runtime()) {
-                return Then::Yield;
+                return Next::Yield;
             }
         }
     });
@@ -123,20 +123,20 @@ fn handle<P: Process>(turn: &mut Turn<Shared, Body<P>>, slice: &mut Slice) -> Th
     handled.unwrap_or_else(|panic| {
         // This replaces any earlier failure, whose destructor may itself panic.
         let _ = panic::catch(|| body.cx.panicked(panic.text()));
-        Then::Panicked(panic)
+        Next::Panicked(panic)
     })
 }
 
-/// Terminates an actor, dropping everything it owns before observers are notified. `pieces` is the number of
+/// Terminates an actor, dropping everything it owns before observers are notified. `units` is the number of
 /// its units of work that are still open on the clock.
-fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, pieces: usize) {
+fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, units: usize) {
     let (mut inbox, mut place) = turn.parts();
     let cell = inbox.cell();
     let clock = cell.node.tracks().then(|| cell.node.clock().clone());
     if let Some(clock) = &clock {
         clock.begin();
     }
-    let mut pending = 1 + pieces;
+    let mut pending = 1 + units;
     if let Some(Body { process, cx }) = place.body() {
         // An actor whose turn was dropped may never have been initialized.
         pending += usize::from(!cell.has_begun());
@@ -158,7 +158,7 @@ fn finish<P: Process>(mut turn: Turn<Shared, Body<P>>, finalizes: bool, pieces: 
     }
     pending += inbox.close(|panic| cell.log_drop_panic(Err(panic)));
     cell.log_drop_panic(panic::catch(|| place.clear()));
-    ended::free(turn.end());
+    cleanup::free(turn.end());
     if let Some(clock) = clock {
         clock.end(pending);
     }

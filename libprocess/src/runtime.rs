@@ -30,7 +30,7 @@
 //! [`Node::run_io`](crate::Node::run_io).
 
 mod background;
-pub(crate) mod ended;
+pub(crate) mod cleanup;
 mod idle;
 mod monitor;
 mod pool;
@@ -45,9 +45,9 @@ use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
-pub use background::give_way;
+pub use background::lower_priority;
 #[allow(deprecated)]
-pub use background::step_aside;
+pub use background::{give_way, step_aside};
 pub use scheduler::{Runnable, Scheduler};
 
 pub(crate) use monitor::{TICK, ticks};
@@ -93,7 +93,7 @@ pub(crate) struct Runtime {
 
 enum Queue {
     Pool(&'static Pool),
-    Own(Arc<dyn Scheduler>),
+    Custom(Arc<dyn Scheduler>),
 }
 
 /// The identity of background tasks. No actor has this address.
@@ -111,7 +111,7 @@ impl Runtime {
         scheduler: Option<Arc<dyn Scheduler>>,
     ) -> io::Result<Self> {
         let queue = match scheduler {
-            Some(scheduler) => Queue::Own(scheduler),
+            Some(scheduler) => Queue::Custom(scheduler),
             None => Queue::Pool(pool::get()?),
         };
         Ok(Self { tokio, queue })
@@ -119,14 +119,14 @@ impl Runtime {
 
     /// Returns `true` if the node uses a custom [`Scheduler`].
     pub(crate) fn is_own(&self) -> bool {
-        matches!(self.queue, Queue::Own(_))
+        matches!(self.queue, Queue::Custom(_))
     }
 
     /// Returns the simulated duration of blocking work, if the node uses a custom [`Scheduler`].
     pub(crate) fn blocking_time(&self) -> Option<Duration> {
         match &self.queue {
             Queue::Pool(_) => None,
-            Queue::Own(scheduler) => Some(scheduler.blocking_time()),
+            Queue::Custom(scheduler) => Some(scheduler.blocking_time()),
         }
     }
 
@@ -142,7 +142,7 @@ impl Runtime {
 
     /// Reports an already logged panic to the custom scheduler, if any.
     pub(crate) fn panicked(&self, process: Option<&Upid>, text: &str) {
-        if let Queue::Own(scheduler) = &self.queue {
+        if let Queue::Custom(scheduler) = &self.queue {
             scheduler.panicked(process, text);
         }
     }
@@ -159,7 +159,7 @@ impl Runtime {
     pub(crate) fn schedule(&self, work: Work) {
         match &self.queue {
             Queue::Pool(pool) => worker::schedule(pool, work),
-            Queue::Own(scheduler) => scheduler.schedule(Runnable::new(work)),
+            Queue::Custom(scheduler) => scheduler.schedule(Runnable::new(work)),
         }
     }
 
@@ -168,7 +168,7 @@ impl Runtime {
     pub(crate) fn watched<T>(&self, identity: usize, handler: impl FnOnce() -> T) -> T {
         let _watch = match &self.queue {
             Queue::Pool(pool) => monitor::external::Watch::begin(&pool.monitor, identity),
-            Queue::Own(_) => None,
+            Queue::Custom(_) => None,
         };
         handler()
     }
@@ -178,7 +178,7 @@ impl Runtime {
     pub(crate) fn schedule_last(&self, work: Work) {
         match &self.queue {
             Queue::Pool(pool) => worker::schedule_last(pool, work),
-            Queue::Own(scheduler) => scheduler.schedule(Runnable::new(work)),
+            Queue::Custom(scheduler) => scheduler.schedule(Runnable::new(work)),
         }
     }
 }

@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 use tokio::process::{Child, ChildStderr, ChildStdin, ChildStdout};
 
 use crate::{Future, Promise};
-use signal::Reach;
+use signal::Target;
 
 /// A running child program. It is reaped when it exits, whether or not its status is awaited.
 ///
@@ -57,13 +57,13 @@ pub struct Subprocess {
 }
 
 struct Shared {
-    reach: Reach,
+    target: Target,
     /// Reaping and signaling share this lock, so a signal is never sent to a reused process id.
     child: Mutex<Child>,
-    life: Mutex<Life>,
+    state: Mutex<Status>,
 }
 
-enum Life {
+enum Status {
     Running(Vec<Promise<ExitStatus>>),
     /// The program was killed because a status future was discarded.
     Killed(Vec<Promise<ExitStatus>>),
@@ -81,7 +81,7 @@ impl Subprocess {
     ///
     /// Panics if the tokio runtime does not have I/O enabled.
     pub fn spawn(command: Command) -> Result<Self, SubprocessError> {
-        Self::start(command, Reach::Process)
+        Self::start(command, Target::Process)
     }
 
     /// Spawns a program in a new process group. Until the program exits, signals are sent to the whole group,
@@ -95,24 +95,24 @@ impl Subprocess {
     ///
     /// Panics if the tokio runtime does not have I/O enabled.
     pub fn spawn_group(command: Command) -> Result<Self, SubprocessError> {
-        Self::start(command, Reach::Group)
+        Self::start(command, Target::Group)
     }
 
-    fn start(mut command: Command, reach: Reach) -> Result<Self, SubprocessError> {
+    fn start(mut command: Command, target: Target) -> Result<Self, SubprocessError> {
         let program = command.get_program().to_owned();
         let runtime = match tokio::runtime::Handle::try_current() {
             Ok(runtime) => runtime,
             Err(source) => return Err(SubprocessError::no_runtime(program, source)),
         };
-        reach.prepare(&mut command);
+        target.prepare(&mut command);
         let mut child = match tokio::process::Command::from(command).spawn() {
             Ok(child) => child,
             Err(source) => return Err(SubprocessError::start(program, source)),
         };
         let id = child.id().unwrap_or_default();
         let (stdin, stdout, stderr) = (child.stdin.take(), child.stdout.take(), child.stderr.take());
-        let life = Mutex::new(Life::Running(Vec::new()));
-        let shared = Arc::new(Shared { reach, child: Mutex::new(child), life });
+        let state = Mutex::new(Status::Running(Vec::new()));
+        let shared = Arc::new(Shared { target, child: Mutex::new(child), state });
         runtime.spawn(reap(Reaper { shared: Arc::clone(&shared), id }));
         Ok(Self { id, shared, stdin, stdout, stderr })
     }
@@ -163,16 +163,16 @@ impl Subprocess {
         let (promise, future) = Promise::pair();
         let shared = Arc::downgrade(&self.shared);
         promise.on_discard(move || kill(&shared));
-        let mut life = self.shared.life.lock();
-        match &mut *life {
-            Life::Running(waiting) | Life::Killed(waiting) => {
+        let mut state = self.shared.state.lock();
+        match &mut *state {
+            Status::Running(waiting) | Status::Killed(waiting) => {
                 // Prune dropped futures. Discarded ones must still complete when the program exits.
                 waiting.retain(|waiting| waiting.discard_requested() || waiting.is_wanted());
                 waiting.push(promise);
             }
-            Life::Ended(status) => {
+            Status::Ended(status) => {
                 let status = status.clone();
-                drop(life);
+                drop(state);
                 end(promise, status);
             }
         }
@@ -193,9 +193,9 @@ impl Subprocess {
 fn kill(shared: &Weak<Shared>) {
     let Some(shared) = shared.upgrade() else { return };
     {
-        let mut life = shared.life.lock();
-        if let Life::Running(waiting) = &mut *life {
-            *life = Life::Killed(std::mem::take(waiting));
+        let mut state = shared.state.lock();
+        if let Status::Running(waiting) = &mut *state {
+            *state = Status::Killed(std::mem::take(waiting));
         }
     }
     if let Err(error) = shared.signal(KILL) {
@@ -217,7 +217,7 @@ impl Shared {
     fn signal(&self, signal: Signal) -> Result<bool, SubprocessError> {
         let child = self.child.lock();
         match child.id() {
-            Some(id) => self.reach.signal(id, signal),
+            Some(id) => self.target.signal(id, signal),
             None => Ok(false),
         }
     }
@@ -243,13 +243,13 @@ impl Reaper {
     fn end(&self, status: io::Result<ExitStatus>) {
         let status = status.map_err(|source| SubprocessError::wait(self.id, source));
         let (waiting, killed) = {
-            let mut life = self.shared.life.lock();
-            let (waiting, killed) = match &mut *life {
-                Life::Running(waiting) => (std::mem::take(waiting), false),
-                Life::Killed(waiting) => (std::mem::take(waiting), true),
-                Life::Ended(_) => return,
+            let mut state = self.shared.state.lock();
+            let (waiting, killed) = match &mut *state {
+                Status::Running(waiting) => (std::mem::take(waiting), false),
+                Status::Killed(waiting) => (std::mem::take(waiting), true),
+                Status::Ended(_) => return,
             };
-            *life = Life::Ended(status.clone());
+            *state = Status::Ended(status.clone());
             (waiting, killed)
         };
         for promise in waiting {
@@ -270,9 +270,9 @@ impl Drop for Reaper {
 
 impl fmt::Debug for Subprocess {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let ended = match &*self.shared.life.lock() {
-            Life::Running(_) | Life::Killed(_) => None,
-            Life::Ended(status) => status.as_ref().ok().copied(),
+        let ended = match &*self.shared.state.lock() {
+            Status::Running(_) | Status::Killed(_) => None,
+            Status::Ended(status) => status.as_ref().ok().copied(),
         };
         f.debug_struct("Subprocess").field("id", &self.id).field("ended", &ended).finish_non_exhaustive()
     }

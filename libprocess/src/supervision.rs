@@ -132,6 +132,7 @@ pub enum Restart {
 
 /// The shutdown timeout: how long a child may take to stop.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+#[doc(alias = "timeout")]
 pub enum Shutdown {
     /// Terminate the child immediately, dropping its queued messages.
     AtOnce,

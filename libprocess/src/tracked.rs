@@ -53,21 +53,21 @@ impl Future for Tracked {
 
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
         *self.signal.task.lock() = Some(cx.waker().clone());
-        let answered = self.signal.woken.swap(false, Ordering::AcqRel);
+        let woken = self.signal.woken.swap(false, Ordering::AcqRel);
         // A guard, so that the work is also finished if the future panics.
-        let _end = Answered { clock: self.signal.clock.clone(), wake_ups: usize::from(answered) };
+        let _end = FinishGuard { clock: self.signal.clock.clone(), wake_ups: usize::from(woken) };
         let waker = Waker::from(Arc::clone(&self.signal));
         self.future.as_mut().poll(&mut Context::from_waker(&waker))
     }
 }
 
 /// A guard that marks the wakeups handled by a poll as finished.
-struct Answered {
+struct FinishGuard {
     clock: Clock,
     wake_ups: usize,
 }
 
-impl Drop for Answered {
+impl Drop for FinishGuard {
     fn drop(&mut self) {
         self.clock.end(self.wake_ups);
     }

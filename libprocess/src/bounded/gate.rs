@@ -12,7 +12,7 @@ use crate::runner::Body;
 /// The mechanism that enforces a mailbox's capacity.
 pub(super) enum Gate<P> {
     /// Each queued message holds a permit.
-    Places(Places),
+    Permits(Permits),
     /// Messages are queued here, and the mailbox holds one token for each.
     Recent(Arc<Recent<P>>),
 }
@@ -24,32 +24,32 @@ impl<P> Gate<P> {
             Policy::Refuse => false,
             Policy::DropOldest => return Self::Recent(Arc::new(Recent::new(bound.waiting_max))),
         };
-        let places = Arc::new(Semaphore::new(bound.waiting_max.min(Semaphore::MAX_PERMITS)));
-        Self::Places(Places { places, waits })
+        let permits = Arc::new(Semaphore::new(bound.waiting_max.min(Semaphore::MAX_PERMITS)));
+        Self::Permits(Permits { permits, waits })
     }
 }
 
 /// A semaphore with one permit per mailbox slot.
-pub(super) struct Places {
-    places: Arc<Semaphore>,
+pub(super) struct Permits {
+    permits: Arc<Semaphore>,
     waits: bool,
 }
 
 /// A mailbox slot, released on drop.
-pub(super) struct Place(#[expect(dead_code, reason = "held only to be dropped")] OwnedSemaphorePermit);
+pub(super) struct Permit(#[expect(dead_code, reason = "held only to be dropped")] OwnedSemaphorePermit);
 
-impl Places {
-    pub(super) fn take(&self) -> Option<Place> {
-        Arc::clone(&self.places).try_acquire_owned().ok().map(Place)
+impl Permits {
+    pub(super) fn take(&self) -> Option<Permit> {
+        Arc::clone(&self.permits).try_acquire_owned().ok().map(Permit)
     }
 
     /// Acquires a permit, waiting for one only if the policy is to wait.
-    pub(super) async fn wait(&self) -> Option<Place> {
+    pub(super) async fn wait(&self) -> Option<Permit> {
         if !self.waits {
             return self.take();
         }
         // The semaphore is never closed.
-        Arc::clone(&self.places).acquire_owned().await.ok().map(Place)
+        Arc::clone(&self.permits).acquire_owned().await.ok().map(Permit)
     }
 }
 
@@ -73,8 +73,8 @@ impl<P> Recent<P> {
         let oldest = if jobs.len() >= self.waiting_max { jobs.pop_front() } else { None };
         jobs.push_back(job);
         match oldest {
-            Some(oldest) => Pushed::Instead(oldest),
-            None => Pushed::With(Token { recent: Arc::clone(self), spent: false }),
+            Some(oldest) => Pushed::Evicted(oldest),
+            None => Pushed::Queued(Token { recent: Arc::clone(self), spent: false }),
         }
     }
 
@@ -86,9 +86,9 @@ impl<P> Recent<P> {
 /// The result of appending a job.
 pub(super) enum Pushed<P> {
     /// The queue grew; the caller must push this token into the mailbox.
-    With(Token<P>),
+    Queued(Token<P>),
     /// The new job evicted this one and reuses its token.
-    Instead(Job<P>),
+    Evicted(Job<P>),
 }
 
 /// The right to run the oldest job. Dropping an unspent token drops that job.

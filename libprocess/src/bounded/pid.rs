@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use super::gate::{Gate, Job, Place};
+use super::gate::{Gate, Job, Permit};
 use super::{Bound, Bounded, Refused};
 use crate::pid::{AnyProcess, tell};
 use crate::runner::Body;
@@ -52,8 +52,8 @@ impl<P: Process> BoundedPid<P> {
         F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
     {
         match &self.bounded.gate {
-            Gate::Places(places) => match places.take() {
-                Some(place) => self.push(place, f),
+            Gate::Permits(permits) => match permits.take() {
+                Some(permit) => self.push(permit, f),
                 None => self.refuse(f),
             },
             Gate::Recent(recent) => {
@@ -84,9 +84,9 @@ impl<P: Process> BoundedPid<P> {
     {
         let this = self.clone();
         async move {
-            let Gate::Places(places) = &this.bounded.gate else { return this.try_tell(f) };
-            match places.wait().await {
-                Some(place) => this.push(place, f),
+            let Gate::Permits(permits) = &this.bounded.gate else { return this.try_tell(f) };
+            match permits.wait().await {
+                Some(permit) => this.push(permit, f),
                 None => this.refuse(f),
             }
         }
@@ -104,14 +104,14 @@ impl<P: Process> BoundedPid<P> {
         F: FnOnce(&mut P, &mut Context<P>) -> R + Send + 'static,
     {
         let (promise, future) = Promise::pair();
-        let told = match &self.bounded.gate {
-            Gate::Places(places) => {
-                let Some(place) = places.take() else { return self.refuse(f) };
-                self.push(place, |process, cx| promise.set(f(process, cx))).is_ok()
+        let sent = match &self.bounded.gate {
+            Gate::Permits(permits) => {
+                let Some(permit) = permits.take() else { return self.refuse(f) };
+                self.push(permit, |process, cx| promise.set(f(process, cx))).is_ok()
             }
             Gate::Recent(_) => self.try_tell(|process, cx| promise.set(f(process, cx))).is_ok(),
         };
-        if told { Ok(future) } else { Err(Refused::Ended) }
+        if sent { Ok(future) } else { Err(Refused::Ended) }
     }
 
     /// Waits until the mailbox has capacity, sends `f` to the actor, and waits for its result. Nothing is
@@ -141,15 +141,15 @@ impl<P: Process> BoundedPid<P> {
         }
     }
 
-    fn push<F>(&self, place: Place, f: F) -> Result<(), Refused<F>>
+    fn push<F>(&self, permit: Permit, f: F) -> Result<(), Refused<F>>
     where
         F: FnOnce(&mut P, &mut Context<P>) + Send + 'static,
     {
-        let told = tell(&*self.bounded.cell, move |body: &mut Body<P>| {
-            drop(place); // A running message no longer counts as queued.
+        let sent = tell(&*self.bounded.cell, move |body: &mut Body<P>| {
+            drop(permit); // A running message no longer counts as queued.
             f(&mut body.process, &mut body.cx);
         });
-        if told { Ok(()) } else { Err(Refused::Ended) }
+        if sent { Ok(()) } else { Err(Refused::Ended) }
     }
 
     fn refuse<T, F>(&self, f: F) -> Result<T, Refused<F>> {

@@ -16,7 +16,7 @@ use crate::runner::Body;
 use crate::{Future, Process, Upid, trace};
 
 /// The minimum interval between warnings about lost messages.
-const COMPLAINT_EVERY: Duration = Duration::from_secs(10);
+const WARNING_INTERVAL: Duration = Duration::from_secs(10);
 
 /// An actor and its mailbox limit. The process table holds this wrapper in place of the actor itself.
 pub(crate) struct Bounded<P> {
@@ -26,7 +26,7 @@ pub(crate) struct Bounded<P> {
     pub(super) refused: AtomicU64,
     pub(super) dropped: AtomicU64,
     /// The time of the last warning about lost messages.
-    complained: Mutex<Option<Time>>,
+    warned_at: Mutex<Option<Time>>,
 }
 
 impl<P: Process> Bounded<P> {
@@ -37,19 +37,19 @@ impl<P: Process> Bounded<P> {
             gate: Gate::new(bound),
             refused: AtomicU64::new(0),
             dropped: AtomicU64::new(0),
-            complained: Mutex::new(None),
+            warned_at: Mutex::new(None),
         })
     }
 
     /// Completes a push under the drop-oldest policy. Returns `false` if the actor has terminated.
     pub(super) fn push_job(&self, pushed: Pushed<P>) -> bool {
         match pushed {
-            Pushed::Instead(oldest) => {
+            Pushed::Evicted(oldest) => {
                 drop(oldest);
                 self.dropped.fetch_add(1, Ordering::Relaxed);
                 !self.cell.is_closed()
             }
-            Pushed::With(token) => push(&*self.cell, move |body: &mut Body<P>| {
+            Pushed::Queued(token) => push(&*self.cell, move |body: &mut Body<P>| {
                 if let Some(job) = token.spend() {
                     job(body);
                 }
@@ -58,14 +58,14 @@ impl<P: Process> Bounded<P> {
         }
     }
 
-    fn complain(&self) {
+    fn warn_of_loss(&self) {
         let now = self.cell.node.clock().now();
         {
-            let mut complained = self.complained.lock();
-            if complained.is_some_and(|last| now < last + COMPLAINT_EVERY) {
+            let mut warned_at = self.warned_at.lock();
+            if warned_at.is_some_and(|last| now < last + WARNING_INTERVAL) {
                 return;
             }
-            *complained = Some(now);
+            *warned_at = Some(now);
         }
         warn!(
             to = %self.cell.upid(),
@@ -93,11 +93,11 @@ impl<P: Process> AnyProcess for Bounded<P> {
 
     fn message(&self, from: Upid, name: String, bytes: Bytes) -> bool {
         match &self.gate {
-            Gate::Places(places) => match places.take() {
-                Some(place) => push_message(&self.cell, from, name, bytes, place),
+            Gate::Permits(permits) => match permits.take() {
+                Some(permit) => push_message(&self.cell, from, name, bytes, permit),
                 None => {
                     self.refused.fetch_add(1, Ordering::Relaxed);
-                    self.complain();
+                    self.warn_of_loss();
                     // The sender only learns whether the process exists.
                     !self.cell.is_closed()
                 }
@@ -116,10 +116,10 @@ impl<P: Process> AnyProcess for Bounded<P> {
                     Some(name) => Box::new(trace::message(&name, job)),
                 };
                 let pushed = recent.push(job);
-                let full = matches!(pushed, Pushed::Instead(_));
+                let full = matches!(pushed, Pushed::Evicted(_));
                 let taken = self.push_job(pushed);
                 if full {
-                    self.complain();
+                    self.warn_of_loss();
                 }
                 taken
             }

@@ -28,8 +28,8 @@ fn drive(shared: &Shared) {
                 }
                 let callbacks = state.timers.take_due(now);
                 // If the clock is paused now, `settle` must still wait for these callbacks.
-                let pieces = callbacks.len();
-                shared.begin(pieces);
+                let units = callbacks.len();
+                shared.begin(units);
                 drop(state);
                 for callback in callbacks {
                     // A panic must not kill this thread, which all other timers depend on.
@@ -37,7 +37,7 @@ fn drive(shared: &Shared) {
                         error!("timer callback panicked: {}", panic.text());
                     }
                 }
-                shared.end(pieces);
+                shared.end(units);
                 state = shared.state.lock();
             }
             _ => shared.changed.wait(&mut state),

@@ -11,12 +11,12 @@ use stout::Time;
 
 use super::timers::Callback;
 
-const PLACES: usize = 64;
-const PLACE_BITS: u32 = 6;
+const SLOTS: usize = 64;
+const SLOT_BITS: u32 = 6;
 const WHEELS: usize = 6;
 /// The range of the wheels, just over two years. A timer beyond it is reinserted until it is in range.
-const TICKS_MAX: u64 = (PLACES as u64 - 1) << (PLACE_BITS * (WHEELS as u32 - 1));
-const NOWHERE: u32 = u32::MAX;
+const TICKS_MAX: u64 = (SLOTS as u64 - 1) << (SLOT_BITS * (WHEELS as u32 - 1));
+const NIL: u32 = u32::MAX;
 
 /// A timer's index in `entries`, plus a sequence number because entries are reused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -30,17 +30,17 @@ pub(super) struct Wheel {
     began: Time,
     /// The tick up to which all expired timers have been taken.
     elapsed: u64,
-    wheels: [Places; WHEELS],
+    wheels: [Slots; WHEELS],
     entries: Vec<Entry>,
     free: u32,
     count: u64,
 }
 
 #[derive(Clone, Copy)]
-struct Places {
+struct Slots {
     /// A bitmap of the nonempty slots.
     occupied: u64,
-    lists: [List; PLACES],
+    lists: [List; SLOTS],
 }
 
 /// A linked list of entries in insertion order.
@@ -50,7 +50,7 @@ struct List {
     last: u32,
 }
 
-const EMPTY: List = List { first: NOWHERE, last: NOWHERE };
+const EMPTY: List = List { first: NIL, last: NIL };
 
 struct Entry {
     /// `None` if the entry is free.
@@ -58,16 +58,16 @@ struct Entry {
     due: Time,
     number: u64,
     wheel: u8,
-    place: u8,
+    slot: u8,
     previous: u32,
     next: u32,
 }
 
 impl Wheel {
     pub(super) fn new(began: Time) -> Self {
-        let places = Places { occupied: 0, lists: [EMPTY; PLACES] };
-        let wheels = [places; WHEELS];
-        Self { began, elapsed: 0, wheels, entries: Vec::new(), free: NOWHERE, count: 0 }
+        let slots = Slots { occupied: 0, lists: [EMPTY; SLOTS] };
+        let wheels = [slots; WHEELS];
+        Self { began, elapsed: 0, wheels, entries: Vec::new(), free: NIL, count: 0 }
     }
 
     /// Converts a deadline to a tick, rounding up so that timers never fire early.
@@ -83,15 +83,8 @@ impl Wheel {
     pub(super) fn insert(&mut self, due: Time, callback: Callback) -> WheelKey {
         self.count += 1;
         let number = self.count;
-        let entry = Entry {
-            callback: Some(callback),
-            due,
-            number,
-            wheel: 0,
-            place: 0,
-            previous: NOWHERE,
-            next: NOWHERE,
-        };
+        let entry =
+            Entry { callback: Some(callback), due, number, wheel: 0, slot: 0, previous: NIL, next: NIL };
         let index = self.free;
         let index = if let Some(free) = self.entries.get_mut(index as usize) {
             self.free = free.next;
@@ -101,27 +94,27 @@ impl Wheel {
             self.entries.push(entry);
             u32::try_from(self.entries.len() - 1).expect("memory runs out before there are 2^32 timers")
         };
-        self.enlist(index);
+        self.link(index);
         WheelKey { index, number }
     }
 
     /// Links an entry into the highest wheel where its deadline differs from the current time.
-    fn enlist(&mut self, index: u32) {
+    fn link(&mut self, index: u32) {
         let due = self.tick(self.entries[index as usize].due);
         let due = due.clamp(self.elapsed, self.elapsed.saturating_add(TICKS_MAX));
-        let differing = (due ^ self.elapsed) | (PLACES as u64 - 1);
-        let wheel = ((differing.ilog2() / PLACE_BITS) as usize).min(WHEELS - 1);
-        let place = place(due, wheel);
-        let places = &mut self.wheels[wheel];
-        places.occupied |= 1 << place;
-        let last = std::mem::replace(&mut places.lists[place].last, index);
+        let differing = (due ^ self.elapsed) | (SLOTS as u64 - 1);
+        let wheel = ((differing.ilog2() / SLOT_BITS) as usize).min(WHEELS - 1);
+        let slot = slot(due, wheel);
+        let slots = &mut self.wheels[wheel];
+        slots.occupied |= 1 << slot;
+        let last = std::mem::replace(&mut slots.lists[slot].last, index);
         match self.entries.get_mut(last as usize) {
             Some(last) => last.next = index,
-            None => places.lists[place].first = index,
+            None => slots.lists[slot].first = index,
         }
         let entry = &mut self.entries[index as usize];
-        (entry.wheel, entry.place) = (wheel as u8, place as u8);
-        (entry.previous, entry.next) = (last, NOWHERE);
+        (entry.wheel, entry.slot) = (wheel as u8, slot as u8);
+        (entry.previous, entry.next) = (last, NIL);
     }
 
     /// Cancels a timer that has not fired.
@@ -131,9 +124,9 @@ impl Wheel {
             return None;
         }
         let callback = entry.callback.take()?;
-        let Entry { wheel, place, previous, next, .. } = *entry;
-        let places = &mut self.wheels[wheel as usize];
-        let list = &mut places.lists[place as usize];
+        let Entry { wheel, slot, previous, next, .. } = *entry;
+        let slots = &mut self.wheels[wheel as usize];
+        let list = &mut slots.lists[slot as usize];
         match self.entries.get_mut(previous as usize) {
             Some(previous) => previous.next = next,
             None => list.first = next,
@@ -142,8 +135,8 @@ impl Wheel {
             Some(next) => next.previous = previous,
             None => list.last = previous,
         }
-        if list.first == NOWHERE {
-            places.occupied &= !(1 << place);
+        if list.first == NIL {
+            slots.occupied &= !(1 << slot);
         }
         self.release(key.index);
         Some(callback)
@@ -156,16 +149,16 @@ impl Wheel {
 
     /// Returns the wheel and index of the first nonempty slot, and the tick at which to process it.
     fn next(&self) -> Option<(usize, usize, u64)> {
-        let wheel = self.wheels.iter().position(|places| places.occupied != 0)?;
-        let now = place(self.elapsed, wheel);
+        let wheel = self.wheels.iter().position(|slots| slots.occupied != 0)?;
+        let now = slot(self.elapsed, wheel);
         let ahead = self.wheels[wheel].occupied.rotate_right(now as u32).trailing_zeros() as usize;
-        let place = (now + ahead) % PLACES;
-        let shift = PLACE_BITS * wheel as u32;
-        let turn = (PLACES as u64) << shift;
+        let slot = (now + ahead) % SLOTS;
+        let shift = SLOT_BITS * wheel as u32;
+        let turn = (SLOTS as u64) << shift;
         // A timer for a later rotation is on a higher wheel, except on the last wheel, which wraps around.
         let begin = self.elapsed & !(turn - 1);
-        let begin = if place < now { begin.saturating_add(turn) } else { begin };
-        Some((wheel, place, begin.saturating_add((place as u64) << shift)))
+        let begin = if slot < now { begin.saturating_add(turn) } else { begin };
+        Some((wheel, slot, begin.saturating_add((slot as u64) << shift)))
     }
 
     /// Returns the next time to call `take_due`. No timer expires earlier.
@@ -178,17 +171,17 @@ impl Wheel {
         let passed = now.checked_duration_since(self.began).unwrap_or_default().as_millis();
         let now = u64::try_from(passed).unwrap_or(u64::MAX).max(self.elapsed);
         let mut due = Vec::new();
-        while let Some((wheel, place, tick)) = self.next().filter(|(_, _, tick)| *tick <= now) {
+        while let Some((wheel, slot, tick)) = self.next().filter(|(_, _, tick)| *tick <= now) {
             self.elapsed = tick.max(self.elapsed);
-            let places = &mut self.wheels[wheel];
-            places.occupied &= !(1 << place);
-            let mut index = std::mem::replace(&mut places.lists[place], EMPTY).first;
+            let slots = &mut self.wheels[wheel];
+            slots.occupied &= !(1 << slot);
+            let mut index = std::mem::replace(&mut slots.lists[slot], EMPTY).first;
             let first = due.len();
-            while index != NOWHERE {
+            while index != NIL {
                 let at = index;
                 index = self.entries[at as usize].next;
                 if self.tick(self.entries[at as usize].due) > self.elapsed {
-                    self.enlist(at);
+                    self.link(at);
                     continue;
                 }
                 let entry = &mut self.entries[at as usize];
@@ -203,8 +196,8 @@ impl Wheel {
     }
 }
 
-fn place(tick: u64, wheel: usize) -> usize {
-    (tick >> (PLACE_BITS * wheel as u32)) as usize % PLACES
+fn slot(tick: u64, wheel: usize) -> usize {
+    (tick >> (SLOT_BITS * wheel as u32)) as usize % SLOTS
 }
 
 #[cfg(test)]

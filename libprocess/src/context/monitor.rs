@@ -34,13 +34,13 @@ type Callback<P> = Box<dyn FnOnce(&mut P, &mut Context<P>, Exit) + Send>;
 /// The registration of an exit hook, needed to remove it.
 pub(crate) struct Watch {
     number: u64,
-    place: Place,
+    target: Target,
 }
 
-enum Place {
+enum Target {
     /// A specific local process, as opposed to a later one with the same id.
-    Near(Weak<dyn AnyProcess>),
-    Far(SocketAddr),
+    Local(Weak<dyn AnyProcess>),
+    Remote(SocketAddr),
 }
 
 impl<P: Process> Context<P> {
@@ -88,7 +88,7 @@ impl<P: Process> Context<P> {
         let number = self.node().next_number();
         let hook = self.hook(move |process, cx, exit| cx.down(process, number, exit));
         let watch = self.node().watch(pid, number, hook);
-        self.more().monitors.insert(number, Monitored { watch, call: Box::new(f) });
+        self.extra().monitors.insert(number, Monitored { watch, call: Box::new(f) });
         Monitor { pid: pid.clone(), number }
     }
 
@@ -105,7 +105,7 @@ impl<P: Process> Context<P> {
     /// Removes a monitor. Returns `false` if it has already fired or been removed. Its callback is never
     /// called afterward, even if the monitored process has already exited.
     pub fn demonitor(&mut self, monitor: &Monitor) -> bool {
-        let monitored = self.more.as_mut().and_then(|more| more.monitors.remove(&monitor.number));
+        let monitored = self.extra.as_mut().and_then(|extra| extra.monitors.remove(&monitor.number));
         let Some(monitored) = monitored else { return false };
         self.node().unwatch(monitored.watch);
         true
@@ -113,7 +113,7 @@ impl<P: Process> Context<P> {
 
     fn down(&mut self, process: &mut P, number: u64, exit: Exit) {
         // The monitor may have been removed in the meantime.
-        let monitored = self.more.as_mut().and_then(|more| more.monitors.remove(&number));
+        let monitored = self.extra.as_mut().and_then(|extra| extra.monitors.remove(&number));
         if let Some(monitored) = monitored {
             (monitored.call)(process, self, exit);
         }
@@ -121,7 +121,7 @@ impl<P: Process> Context<P> {
 }
 
 impl<P> Monitored<P> {
-    pub(super) fn take_back(self, node: &Node) {
+    pub(super) fn cancel(self, node: &Node) {
         node.unwatch(self.watch);
     }
 }
@@ -130,25 +130,25 @@ impl Node {
     /// Registers a hook to call when a process exits, or calls it immediately if there is no such process.
     /// `number` must come from [`Node::next_number`].
     fn watch(&self, pid: &Upid, number: u64, hook: Hook) -> Option<Watch> {
-        let place = if pid.address() != self.address() {
-            self.watch_far(pid, number, hook).then(|| Place::Far(pid.address()))
+        let target = if pid.address() != self.address() {
+            self.watch_far(pid, number, hook).then(|| Target::Remote(pid.address()))
         } else if let Some(process) = self.process(pid.id()) {
-            process.shared().watch(number, hook).then(|| Place::Near(std::sync::Arc::downgrade(&process)))
+            process.shared().watch(number, hook).then(|| Target::Local(std::sync::Arc::downgrade(&process)))
         } else {
             hook(Exit::NoSuchProcess);
             None
         };
-        place.map(|place| Watch { number, place })
+        target.map(|target| Watch { number, target })
     }
 
     fn unwatch(&self, watch: Option<Watch>) {
         match watch {
-            Some(Watch { number, place: Place::Near(process) }) => {
+            Some(Watch { number, target: Target::Local(process) }) => {
                 if let Some(process) = process.upgrade() {
                     process.shared().unwatch(number);
                 }
             }
-            Some(Watch { number, place: Place::Far(address) }) => self.unwatch_far(address, number),
+            Some(Watch { number, target: Target::Remote(address) }) => self.unwatch_far(address, number),
             None => {}
         }
     }

@@ -32,6 +32,7 @@ impl<T: Send + 'static> Future<T> {
     /// # });
     /// ```
     #[must_use = "use `on_any` if you only need a callback on the outcome"]
+    #[doc(alias("timeout", "deadline"))]
     pub fn after(
         self,
         clock: &Clock,

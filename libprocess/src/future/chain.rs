@@ -30,6 +30,7 @@ impl<T: Send + 'static> Future<T> {
     /// # });
     /// ```
     #[must_use = "use `on_any` if you only need a callback on the outcome"]
+    #[doc(alias = "map")]
     pub fn then<U: Send + 'static>(self, f: impl FnOnce(T) -> U + Send + 'static) -> Future<U> {
         self.chain(|outcome, promise| match outcome {
             Ok(_) if promise.discard_requested() => promise.discard(),

@@ -7,7 +7,7 @@ use super::nesting;
 /// The state of a future's discard request.
 pub(super) enum Discard {
     /// Not requested, and no hook is registered.
-    Silent,
+    NoHooks,
     Hook(Hook),
     Hooks(Vec<Hook>),
     /// A request completes the future immediately, because there is no operation to stop.
@@ -21,7 +21,7 @@ impl Discard {
         if matches!(self, Self::Ends | Self::Requested) {
             return Some(hook);
         }
-        *self = match std::mem::replace(self, Self::Silent) {
+        *self = match std::mem::replace(self, Self::NoHooks) {
             Self::Hook(first) => Self::Hooks(vec![first, hook]),
             Self::Hooks(mut hooks) => {
                 hooks.push(hook);
@@ -35,15 +35,15 @@ impl Discard {
     /// Removes the hooks of a future that completes without a discard request.
     #[inline]
     pub(super) fn take_hooks(&mut self) -> Option<Self> {
-        matches!(self, Self::Hook(_) | Self::Hooks(_)).then(|| std::mem::replace(self, Self::Silent))
+        matches!(self, Self::Hook(_) | Self::Hooks(_)).then(|| std::mem::replace(self, Self::NoHooks))
     }
 
     /// Runs the hooks.
-    pub(super) fn pull(self) {
+    pub(super) fn run(self) {
         match self {
-            Self::Hook(hook) => hook.pull(),
-            Self::Hooks(hooks) => hooks.into_iter().for_each(Hook::pull),
-            Self::Silent | Self::Ends | Self::Requested => {}
+            Self::Hook(hook) => hook.run(),
+            Self::Hooks(hooks) => hooks.into_iter().for_each(Hook::run),
+            Self::NoHooks | Self::Ends | Self::Requested => {}
         }
     }
 
@@ -60,7 +60,7 @@ pub(super) enum Hook {
 }
 
 impl Hook {
-    pub(super) fn pull(self) {
+    pub(super) fn run(self) {
         match self {
             Self::Call(call) => nesting::run(call),
             Self::Upstream(upstream) => nesting::run(move || upstream.discard()),

@@ -69,9 +69,9 @@ impl<T> Promise<T> {
     /// cases.
     async fn until_discarded<F: StdFuture>(&self, future: F) -> Option<F::Output> {
         let discarded = Arc::new(Notify::new());
-        let told = Arc::downgrade(&discarded);
+        let notify = Arc::downgrade(&discarded);
         self.on_discard(move || {
-            if let Some(discarded) = told.upgrade() {
+            if let Some(discarded) = notify.upgrade() {
                 discarded.notify_one();
             }
         });

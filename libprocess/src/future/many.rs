@@ -20,6 +20,7 @@ use super::{Future, FutureError, Outcome, Promise, Upstream};
 /// assert_eq!(squares.await, Ok(vec![1, 4, 9]));
 /// # });
 /// ```
+#[doc(alias = "try_join_all")]
 pub fn collect<T: Send + 'static>(futures: impl IntoIterator<Item = Future<T>>) -> Future<Vec<T>> {
     gather(futures, |outcome| outcome)
 }
@@ -39,6 +40,7 @@ pub fn collect<T: Send + 'static>(futures: impl IntoIterator<Item = Future<T>>) 
 /// # Ok::<(), libprocess::FutureError>(())
 /// # }).unwrap();
 /// ```
+#[doc(alias = "join_all")]
 pub fn await_all<T: Send + 'static>(
     futures: impl IntoIterator<Item = Future<T>>,
 ) -> Future<Vec<Result<T, FutureError>>> {
@@ -94,13 +96,13 @@ fn gather<T: Send + 'static, V: Send + 'static>(
     if futures.is_empty() {
         return Future::ready(Vec::new());
     }
-    let places = Places { values: futures.iter().map(|_| None).collect(), left: futures.len() };
-    let (group, gathered) = Group::new(&futures, places);
+    let slots = Slots { values: futures.iter().map(|_| None).collect(), left: futures.len() };
+    let (group, gathered) = Group::new(&futures, slots);
     for (index, future) in futures.into_iter().enumerate() {
         let group = Arc::clone(&group);
         future.on_any(move |outcome| match admit(outcome) {
             Ok(value) => {
-                if let Some(values) = group.update(|places| places.put(index, value)) {
+                if let Some(values) = group.update(|slots| slots.put(index, value)) {
                     group.end(Ok(values));
                 }
             }
@@ -110,16 +112,16 @@ fn gather<T: Send + 'static, V: Send + 'static>(
     gathered
 }
 
-struct Places<V> {
+struct Slots<V> {
     values: Vec<Option<V>>,
     left: usize,
 }
 
-impl<V> Places<V> {
+impl<V> Slots<V> {
     /// Stores one value. Returns all values if it was the last one missing.
     fn put(&mut self, index: usize, value: V) -> Option<Vec<V>> {
-        if let Some(place) = self.values.get_mut(index) {
-            *place = Some(value);
+        if let Some(slot) = self.values.get_mut(index) {
+            *slot = Some(value);
         }
         self.left -= 1;
         (self.left == 0).then(|| std::mem::take(&mut self.values).into_iter().flatten().collect())

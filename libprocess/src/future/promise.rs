@@ -130,6 +130,7 @@ impl<T> Promise<T> {
     /// download.discard();
     /// assert_eq!(stop.try_recv(), Ok("stop"));
     /// ```
+    #[doc(alias = "on_cancel")]
     pub fn on_discard(&self, f: impl FnOnce() + Send + 'static) {
         self.shared.on_discard(Box::new(f));
     }

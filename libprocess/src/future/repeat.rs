@@ -45,8 +45,8 @@ where
     R: Into<Future<ControlFlow<B>>>,
 {
     let (promise, future) = Promise::pair();
-    let turns = Box::new(Turns { next, body, promise });
-    nesting::run(move || turns.go_on());
+    let turns = Box::new(Loop { next, body, promise });
+    nesting::run(move || turns.resume());
     future
 }
 
@@ -110,13 +110,13 @@ impl<B> From<ControlFlow<B>> for Future<ControlFlow<B>> {
 }
 
 /// The state of a loop between steps.
-struct Turns<N, F, B> {
+struct Loop<N, F, B> {
     next: N,
     body: F,
     promise: Promise<B>,
 }
 
-impl<N, F, B, T, R> Turns<N, F, B>
+impl<N, F, B, T, R> Loop<N, F, B>
 where
     N: FnMut() -> Future<T> + Send + 'static,
     F: FnMut(T) -> R + Send + 'static,
@@ -125,7 +125,7 @@ where
     R: Into<Future<ControlFlow<B>>>,
 {
     /// Iterates until a future is pending or the loop finishes.
-    fn go_on(mut self: Box<Self>) {
+    fn resume(mut self: Box<Self>) {
         loop {
             if self.promise.discard_requested() {
                 return self.end(Err(FutureError::Discarded));
@@ -133,7 +133,7 @@ where
             let value = match (self.next)().outcome() {
                 Ok(Ok(value)) => value,
                 Ok(Err(error)) => return self.end(Err(error)),
-                Err(pending) => return self.wait(pending, Self::go_on_with),
+                Err(pending) => return self.wait(pending, Self::resume_with),
             };
             match self.turn(value) {
                 Some(turns) => self = turns,
@@ -142,11 +142,11 @@ where
         }
     }
 
-    fn go_on_with(self: Box<Self>, value: T) {
+    fn resume_with(self: Box<Self>, value: T) {
         if self.promise.discard_requested() {
             self.end(Err(FutureError::Discarded));
         } else if let Some(turns) = self.turn(value) {
-            turns.go_on();
+            turns.resume();
         }
     }
 
@@ -157,7 +157,7 @@ where
             Ok(Ok(ControlFlow::Break(value))) => self.end(Ok(value)),
             Ok(Err(error)) => self.end(Err(error)),
             Err(pending) => self.wait(pending, |turns, flow| match flow {
-                ControlFlow::Continue(()) => turns.go_on(),
+                ControlFlow::Continue(()) => turns.resume(),
                 ControlFlow::Break(value) => turns.end(Ok(value)),
             }),
         }

@@ -143,11 +143,11 @@ impl<T> State<T> {
 
 impl<T> Shared<T> {
     pub(super) fn pending() -> Self {
-        Self::new(Progress::Awaited, Discard::Silent, false)
+        Self::new(Progress::Awaited, Discard::NoHooks, false)
     }
 
     pub(super) fn ended(outcome: Outcome<T>) -> Self {
-        Self::new(Progress::Ended(outcome), Discard::Silent, true)
+        Self::new(Progress::Ended(outcome), Discard::NoHooks, true)
     }
 
     pub(super) fn following(upstream: Upstream) -> Self {
@@ -211,7 +211,7 @@ impl<T> Shared<T> {
         drop(state);
         match hooks {
             Discard::Ends => self.complete(Err(FutureError::Discarded)),
-            hooks => hooks.pull(),
+            hooks => hooks.run(),
         }
     }
 
@@ -229,7 +229,7 @@ impl<T> Shared<T> {
         let mut state = self.state.lock();
         if matches!(state.discard, Discard::Requested) {
             drop(state);
-            return Hook::Upstream(upstream).pull();
+            return Hook::Upstream(upstream).run();
         }
         let earlier = std::mem::replace(&mut state.discard, Discard::Hook(Hook::Upstream(upstream)));
         drop(state);
@@ -245,7 +245,7 @@ impl<T> Shared<T> {
         let rejected = state.discard.add(hook);
         drop(state); // Unlock before running or dropping the hook.
         if requested && let Some(hook) = rejected {
-            hook.pull();
+            hook.run();
         }
     }
 

@@ -167,7 +167,7 @@ enum Link {
 }
 
 impl Link {
-    fn hang_on(self, future: Future<u8>, pending: &mut Vec<(Promise<u8>, End)>) -> Future<u8> {
+    fn attach_to(self, future: Future<u8>, pending: &mut Vec<(Promise<u8>, End)>) -> Future<u8> {
         let mut later = |end| {
             let (promise, future) = Promise::pair();
             pending.push((promise, end));
@@ -235,7 +235,7 @@ proptest! {
             future
         };
         for link in &links {
-            chain = link.hang_on(chain, &mut pending);
+            chain = link.attach_to(chain, &mut pending);
         }
         if reversed {
             pending.reverse();

@@ -23,9 +23,9 @@ fn check(f: impl Fn() + Sync + Send + 'static) {
 
 fn idle() -> Model {
     let mut turn = Cell::with_turn(());
-    turn.embody(|_| Seen(Tracked::new(Vec::new())));
+    turn.init_body(|_| Seen(Tracked::new(Vec::new())));
     let cell = Arc::clone(turn.cell());
-    assert!(turn.rest().is_ok());
+    assert!(turn.park().is_ok());
     cell
 }
 
@@ -52,7 +52,7 @@ fn run(mut turn: Turn<(), Seen>) {
         while let Some(message) = inbox.next() {
             message.call(body);
         }
-        match turn.rest() {
+        match turn.park() {
             Ok(()) => return,
             Err(again) => turn = again,
         }

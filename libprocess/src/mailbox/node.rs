@@ -78,7 +78,7 @@ unsafe fn payload<B, F>(node: NonNull<Node<B>>, free: bool) -> F {
     unsafe {
         let f = (&raw const (*node.as_ptr()).payload).cast::<F>().read();
         if free {
-            slab::give_back(node.cast());
+            slab::release(node.cast());
         }
         f
     }

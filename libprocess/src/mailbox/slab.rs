@@ -12,7 +12,7 @@
 //! block per page.)
 
 #[cfg(not(libprocess_loom))]
-pub(super) use cached::{give_back, take};
+pub(super) use cached::{release, take};
 
 /// The size and alignment of a node.
 pub(super) const NODE_BYTES: usize = 64;
@@ -28,10 +28,10 @@ mod cached {
     use parking_lot::Mutex;
 
     use super::NODE_BYTES;
-    use crate::mailbox::will_write;
+    use crate::mailbox::prefetch_for_write;
 
     /// The prefetch distance in nodes.
-    const FETCHED_AHEAD: u32 = 6;
+    const PREFETCH_NODES: u32 = 6;
     const PAGE_BYTES: usize = 4 << 10;
     /// The number of nodes per page. The first slot holds the page header.
     const PAGE_NODES: u32 = (PAGE_BYTES / NODE_BYTES) as u32 - 1;
@@ -44,7 +44,7 @@ mod cached {
     /// The maximum number of free pages cached per thread.
     const KEPT_PAGES: usize = 8;
     /// The number of blocks that are never freed (64 MiB).
-    const LASTING_BLOCKS: usize = 1 << 10;
+    const PERMANENT_BLOCKS: usize = 1 << 10;
     /// Below this size, the depot also retains pages of other blocks. That pins at most 16 MiB, if each page
     /// is from a different block.
     const DEPOT_PAGES_MIN: usize = 256;
@@ -59,9 +59,9 @@ mod cached {
         free: AtomicU32,
         /// In a block's first page, the number of pages returned to the block. A returned page is never
         /// reused.
-        home: AtomicU32,
+        returned: AtomicU32,
         /// Whether the block is never freed. Written once, before the page is shared.
-        lasts: bool,
+        permanent: bool,
     }
 
     /// A pointer to a page, which is either entirely free or not known to be in use.
@@ -88,11 +88,11 @@ mod cached {
     }
 
     /// Returns a page to its block, and frees the block if that was the last page.
-    fn go_home(page: Page) {
+    fn return_to_block(page: Page) {
         let block = page.as_ptr().map_addr(|address| address & !(BLOCK_BYTES - 1));
         // SAFETY: a block starts with a page header and stays allocated until all of its pages are returned,
         // and this page has not been returned yet.
-        if unsafe { (*block).home.fetch_add(1, Ordering::AcqRel) } + 1 == BLOCK_PAGES {
+        if unsafe { (*block).returned.fetch_add(1, Ordering::AcqRel) } + 1 == BLOCK_PAGES {
             // SAFETY: the block was allocated with this layout, and only the thread that returns the last
             // page frees it.
             unsafe { dealloc(block.cast(), BLOCK_LAYOUT) };
@@ -100,12 +100,12 @@ mod cached {
     }
 
     /// The unallocated remainder of a page.
-    struct Rest {
+    struct Cursor {
         next: *mut u8,
         nodes: u32,
     }
 
-    impl Rest {
+    impl Cursor {
         const NONE: Self = Self { next: ptr::null_mut(), nodes: 0 };
 
         /// Switches to a free page and returns its first node.
@@ -115,8 +115,8 @@ mod cached {
             unsafe {
                 (*page.as_ptr()).free = AtomicU32::new(0);
                 let first = page.cast::<u8>().add(NODE_BYTES);
-                (1..=FETCHED_AHEAD as usize + 1)
-                    .for_each(|node| will_write(first.addr().get() + node * NODE_BYTES));
+                (1..=PREFETCH_NODES as usize + 1)
+                    .for_each(|node| prefetch_for_write(first.addr().get() + node * NODE_BYTES));
                 *self = Self { next: first.add(NODE_BYTES).as_ptr(), nodes: PAGE_NODES - 1 };
                 first
             }
@@ -128,8 +128,8 @@ mod cached {
             self.nodes = self.nodes.checked_sub(1)?;
             let node = NonNull::new(self.next);
             self.next = self.next.wrapping_add(NODE_BYTES);
-            if self.nodes > FETCHED_AHEAD {
-                will_write(self.next.addr() + FETCHED_AHEAD as usize * NODE_BYTES);
+            if self.nodes > PREFETCH_NODES {
+                prefetch_for_write(self.next.addr() + PREFETCH_NODES as usize * NODE_BYTES);
             }
             node
         }
@@ -139,16 +139,16 @@ mod cached {
     struct Depot {
         pages: Vec<Page>,
         /// The number of further blocks to mark as permanent.
-        lasting: usize,
+        permanent_left: usize,
         /// The current page for threads whose cache has been destroyed.
-        rest: Rest,
+        cursor: Cursor,
     }
 
     // SAFETY: the pointers refer to free memory that the depot owns.
     unsafe impl Send for Depot {}
 
     static DEPOT: Mutex<Depot> =
-        Mutex::new(Depot { pages: Vec::new(), lasting: LASTING_BLOCKS, rest: Rest::NONE });
+        Mutex::new(Depot { pages: Vec::new(), permanent_left: PERMANENT_BLOCKS, cursor: Cursor::NONE });
 
     impl Depot {
         fn page(&mut self) -> Page {
@@ -163,33 +163,39 @@ mod cached {
                 (block.addr().get() + BLOCK_BYTES - 1) >> ADDRESS_BITS == 0,
                 "the allocator returned an address above 2^{ADDRESS_BITS}"
             );
-            let lasts = self.lasting > 0;
-            self.lasting -= usize::from(lasts);
+            let permanent = self.permanent_left > 0;
+            self.permanent_left -= usize::from(permanent);
             for page in (0..BLOCK_PAGES as usize).rev() {
                 // SAFETY: the page lies within the newly allocated block, is aligned, and is larger than the
                 // header.
                 let page = unsafe { block.add(page * PAGE_BYTES).cast::<Header>() };
                 // SAFETY: as above.
-                unsafe { page.write(Header { free: AtomicU32::new(0), home: AtomicU32::new(0), lasts }) };
+                unsafe {
+                    page.write(Header { free: AtomicU32::new(0), returned: AtomicU32::new(0), permanent })
+                };
                 self.pages.push(page);
             }
             self.pages.pop().expect("a block has pages")
         }
 
         fn take(&mut self) -> NonNull<u8> {
-            match self.rest.take() {
+            match self.cursor.take() {
                 Some(node) => node,
                 None => {
                     let page = self.page();
-                    self.rest.refill(page)
+                    self.cursor.refill(page)
                 }
             }
         }
 
         fn keep(&mut self, page: Page) {
             // SAFETY: a page stays allocated until it is returned to its block.
-            let lasts = unsafe { page.as_ref() }.lasts;
-            if lasts || self.pages.len() < DEPOT_PAGES_MIN { self.pages.push(page) } else { go_home(page) }
+            let permanent = unsafe { page.as_ref() }.permanent;
+            if permanent || self.pages.len() < DEPOT_PAGES_MIN {
+                self.pages.push(page)
+            } else {
+                return_to_block(page)
+            }
         }
     }
 
@@ -204,7 +210,7 @@ mod cached {
         const NONE: Self = Self { page: None, nodes: 0 };
 
         /// Adds the tally to the page's count. Returns the page if it is now entirely free.
-        fn tell(self) -> Option<Page> {
+        fn flush(self) -> Option<Page> {
             // SAFETY: this thread freed that many nodes of the page.
             self.page.filter(|page| unsafe { add_free(*page, self.nodes) })
         }
@@ -212,7 +218,7 @@ mod cached {
 
     /// The per-thread cache.
     struct Cache {
-        rest: Rest,
+        cursor: Cursor,
         tallies: [Tally; TALLIES],
         kept: Vec<Page>,
     }
@@ -221,11 +227,11 @@ mod cached {
         #[cold]
         fn refill(&mut self) -> NonNull<u8> {
             let page = self.kept.pop().unwrap_or_else(|| DEPOT.lock().page());
-            self.rest.refill(page)
+            self.cursor.refill(page)
         }
 
         #[inline]
-        fn give_back(&mut self, node: NonNull<u8>) {
+        fn release(&mut self, node: NonNull<u8>) {
             let page = page_of(node);
             let tally = &mut self.tallies[page.addr().get() / PAGE_BYTES % TALLIES];
             if tally.page == Some(page) {
@@ -233,13 +239,13 @@ mod cached {
                 return;
             }
             let before = std::mem::replace(tally, Tally { page: Some(page), nodes: 1 });
-            self.settle(before);
+            self.flush_tally(before);
         }
 
         /// Flushes a tally, and caches the page if it is now entirely free.
         #[cold]
-        fn settle(&mut self, tally: Tally) {
-            let Some(page) = tally.tell() else { return };
+        fn flush_tally(&mut self, tally: Tally) {
+            let Some(page) = tally.flush() else { return };
             if self.kept.len() == KEPT_PAGES {
                 let mut depot = DEPOT.lock();
                 self.kept.drain(..).for_each(|page| depot.keep(page));
@@ -251,10 +257,10 @@ mod cached {
     impl Drop for Cache {
         /// Returns an exiting thread's pages to the depot.
         fn drop(&mut self) {
-            let mut free: Vec<_> = self.tallies.iter().filter_map(|tally| tally.tell()).collect();
+            let mut free: Vec<_> = self.tallies.iter().filter_map(|tally| tally.flush()).collect();
             free.append(&mut self.kept);
-            while let Some(node) = self.rest.take() {
-                free.extend(Tally { page: Some(page_of(node)), nodes: 1 }.tell());
+            while let Some(node) = self.cursor.take() {
+                free.extend(Tally { page: Some(page_of(node)), nodes: 1 }.flush());
             }
             let mut depot = DEPOT.lock();
             free.into_iter().for_each(|page| depot.keep(page));
@@ -263,17 +269,17 @@ mod cached {
 
     thread_local! {
         static CACHE: UnsafeCell<Cache> =
-            const { UnsafeCell::new(Cache { rest: Rest::NONE, tallies: [Tally::NONE; TALLIES], kept: Vec::new() }) };
+            const { UnsafeCell::new(Cache { cursor: Cursor::NONE, tallies: [Tally::NONE; TALLIES], kept: Vec::new() }) };
     }
 
     /// Allocates memory for one node.
     #[inline]
     pub(in super::super) fn take() -> NonNull<u8> {
         let taken = CACHE.try_with(|cache| {
-            // SAFETY: only the owning thread accesses the cell, here and in `give_back`, and neither is
+            // SAFETY: only the owning thread accesses the cell, here and in `release`, and neither is
             // reentered.
             let cache = unsafe { &mut *cache.get() };
-            cache.rest.take().unwrap_or_else(|| cache.refill())
+            cache.cursor.take().unwrap_or_else(|| cache.refill())
         });
         // The fallback is for an exiting thread whose cache has been destroyed.
         taken.unwrap_or_else(|_| take_from_depot())
@@ -290,19 +296,19 @@ mod cached {
     ///
     /// `node` must come from `take` and must not be used afterward.
     #[inline]
-    pub(in super::super) unsafe fn give_back(node: NonNull<u8>) {
+    pub(in super::super) unsafe fn release(node: NonNull<u8>) {
         let kept = CACHE.try_with(|cache| {
             // SAFETY: as in `take`.
-            unsafe { &mut *cache.get() }.give_back(node);
+            unsafe { &mut *cache.get() }.release(node);
         });
         if kept.is_err() {
-            give_to_depot(node);
+            release_to_depot(node);
         }
     }
 
     #[cold]
-    fn give_to_depot(node: NonNull<u8>) {
-        if let Some(page) = (Tally { page: Some(page_of(node)), nodes: 1 }).tell() {
+    fn release_to_depot(node: NonNull<u8>) {
+        if let Some(page) = (Tally { page: Some(page_of(node)), nodes: 1 }).flush() {
             DEPOT.lock().keep(page);
         }
     }
@@ -317,11 +323,11 @@ mod cached {
             (0..count).map(|_| take().as_ptr().expose_provenance()).collect()
         }
 
-        fn give_many_back(taken: impl IntoIterator<Item = usize>) {
+        fn release_many(taken: impl IntoIterator<Item = usize>) {
             for address in taken {
                 let node = NonNull::new(ptr::with_exposed_provenance_mut(address)).unwrap();
                 // SAFETY: the node came from `take`, and the caller transferred ownership.
-                unsafe { give_back(node) };
+                unsafe { release(node) };
             }
         }
 
@@ -342,7 +348,7 @@ mod cached {
                 fewest_new = fewest_new.min(new);
                 let (even, odd): (Vec<_>, Vec<_>) =
                     taken.into_iter().partition(|address| (address / NODE_BYTES).is_multiple_of(2));
-                let freeing = [even, odd].map(|part| std::thread::spawn(move || give_many_back(part)));
+                let freeing = [even, odd].map(|part| std::thread::spawn(move || release_many(part)));
                 freeing.into_iter().for_each(|thread| thread.join().unwrap());
             }
             // Concurrent tests also allocate nodes, but not in every round.
@@ -351,22 +357,22 @@ mod cached {
 
         #[test]
         fn few_blocks_are_retained_after_a_burst_in_any_free_order() {
-            let mut depot = Depot { pages: Vec::new(), lasting: 10, rest: Rest::NONE };
+            let mut depot = Depot { pages: Vec::new(), permanent_left: 10, cursor: Cursor::NONE };
             let mut pages: Vec<_> = (0..1000 * BLOCK_PAGES).map(|_| depot.page()).collect();
             pages.sort_by_key(|page| page.addr().get() % BLOCK_BYTES);
             pages.into_iter().for_each(|page| depot.keep(page));
             let blocks: HashSet<_> = depot.pages.iter().map(|page| page.addr().get() / BLOCK_BYTES).collect();
             assert!(blocks.len() <= 10 + DEPOT_PAGES_MIN, "{}", blocks.len());
-            depot.pages.into_iter().for_each(go_home);
+            depot.pages.into_iter().for_each(return_to_block);
         }
 
         #[test]
         fn block_is_freed_when_all_its_pages_are_returned() {
-            let mut depot = Depot { pages: Vec::new(), lasting: 0, rest: Rest::NONE };
+            let mut depot = Depot { pages: Vec::new(), permanent_left: 0, cursor: Cursor::NONE };
             let pages: Vec<_> = (0..BLOCK_PAGES).map(|_| depot.page()).collect();
             assert!(depot.pages.is_empty());
             // A leak checker reports the block if this does not free it.
-            pages.into_iter().for_each(go_home);
+            pages.into_iter().for_each(return_to_block);
         }
     }
 }
@@ -390,11 +396,11 @@ mod plain {
     /// # Safety
     ///
     /// The memory must come from `take` and must not be used afterward.
-    pub(in super::super) unsafe fn give_back(place: NonNull<u8>) {
+    pub(in super::super) unsafe fn release(place: NonNull<u8>) {
         // SAFETY: guaranteed by the caller.
         unsafe { dealloc(place.as_ptr(), LAYOUT) };
     }
 }
 
 #[cfg(libprocess_loom)]
-pub(super) use plain::{give_back, take};
+pub(super) use plain::{release, take};

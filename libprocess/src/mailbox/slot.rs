@@ -11,7 +11,7 @@ const EMPTY: u8 = 0;
 /// The slot holds a value. The thread that changes this state takes ownership of the value.
 const FULL: u8 = 1;
 /// A stealer is reading the value.
-const LEAVING: u8 = 2;
+const STEALING: u8 = 2;
 
 struct Slot<T> {
     state: AtomicU8,
@@ -44,13 +44,13 @@ pub(crate) struct Owner<T> {
 unsafe impl<T: Send> Send for Owner<T> {}
 
 /// The handle that other threads use to steal the value.
-pub(crate) struct Thief<T>(Arc<Slot<T>>);
+pub(crate) struct Stealer<T>(Arc<Slot<T>>);
 
 /// Creates an empty slot.
-pub(crate) fn slot<T: Send>() -> (Owner<T>, Thief<T>) {
+pub(crate) fn slot<T: Send>() -> (Owner<T>, Stealer<T>) {
     let slot = Slot { state: AtomicU8::new(EMPTY), value: UnsafeCell::new(MaybeUninit::uninit()) };
     let slot = Arc::new(slot);
-    (Owner { slot: Arc::clone(&slot), _one_thread: PhantomData }, Thief(slot))
+    (Owner { slot: Arc::clone(&slot), _one_thread: PhantomData }, Stealer(slot))
 }
 
 impl<T> Owner<T> {
@@ -81,10 +81,10 @@ impl<T> Owner<T> {
     }
 }
 
-impl<T> Thief<T> {
+impl<T> Stealer<T> {
     /// Steals the value, if there is one.
     pub(crate) fn steal(&self) -> Option<T> {
-        self.0.state.compare_exchange(FULL, LEAVING, Ordering::Acquire, Ordering::Relaxed).ok()?;
+        self.0.state.compare_exchange(FULL, STEALING, Ordering::Acquire, Ordering::Relaxed).ok()?;
         // SAFETY: FULL meant that the value is initialized, and the exchange transferred ownership of it.
         // Nothing writes to the slot while the state is LEAVING.
         let value = self.0.value.with_mut(|place| unsafe { (*place).assume_init_read() });

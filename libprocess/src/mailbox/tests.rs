@@ -9,9 +9,9 @@ type Seen = Vec<(u64, u64)>;
 /// Returns an idle actor.
 fn idle() -> Arc<Cell<(), Seen>> {
     let mut turn = Cell::with_turn(());
-    turn.embody(|_| Seen::new());
+    turn.init_body(|_| Seen::new());
     let cell = Arc::clone(turn.cell());
-    assert!(turn.rest().is_ok());
+    assert!(turn.park().is_ok());
     cell
 }
 
@@ -23,7 +23,7 @@ fn run(mut turn: Turn<(), Seen>) {
         while let Some(message) = inbox.next() {
             message.call(body);
         }
-        match turn.rest() {
+        match turn.park() {
             Ok(()) => return,
             Err(again) => turn = again,
         }
@@ -131,7 +131,7 @@ fn close_reports_a_destructor_panic_and_drops_the_rest() {
 fn dropping_the_turn_terminates_the_actor() {
     let mut turn = Cell::<(), Arc<()>>::with_turn(());
     let held = Arc::new(());
-    turn.embody(|_| Arc::clone(&held));
+    turn.init_body(|_| Arc::clone(&held));
     let cell = Arc::clone(turn.cell());
     drop(turn);
     assert_eq!(Arc::strong_count(&held), 1);

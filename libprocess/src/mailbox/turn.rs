@@ -22,21 +22,21 @@ impl<S, B> Turn<S, B> {
     }
 
     /// Initializes the actor's body. `make` receives the body's handle to its own actor.
-    pub(crate) fn embody(&mut self, make: impl FnOnce(Own<S, B>) -> B) {
-        // SAFETY: the copy is not counted and is never dropped. See `Own` for why it remains valid.
-        let own = Own(ManuallyDrop::new(unsafe { ptr::read(&self.0) }));
+    pub(crate) fn init_body(&mut self, make: impl FnOnce(SelfRef<S, B>) -> B) {
+        // SAFETY: the copy is not counted and is never dropped. See `SelfRef` for why it remains valid.
+        let own = SelfRef(ManuallyDrop::new(unsafe { ptr::read(&self.0) }));
         let body = make(own);
         *self.parts().1.0 = Some(body);
     }
 
     /// Returns the actor's inbox and body.
     #[inline]
-    pub(crate) fn parts(&mut self) -> (Inbox<'_, S, B>, Place<'_, B>) {
+    pub(crate) fn parts(&mut self) -> (Inbox<'_, S, B>, BodyRef<'_, B>) {
         let cell: &Cell<S, B> = &self.0;
         // SAFETY: the turn owns `owned` and stays borrowed for as long as the references live.
         let owned = cell.owned.with_mut(|owned| unsafe { &mut *owned });
         let Owned { batch, last, body, .. } = owned;
-        (Inbox { cell, batch, last }, Place(body))
+        (Inbox { cell, batch, last }, BodyRef(body))
     }
 
     /// Makes the actor idle until the next message arrives.
@@ -45,7 +45,7 @@ impl<S, B> Turn<S, B> {
     ///
     /// Returns the turn if messages are queued.
     #[inline]
-    pub(crate) fn rest(self) -> Result<(), Self> {
+    pub(crate) fn park(self) -> Result<(), Self> {
         let cell = Arc::as_ptr(&self.0);
         // SAFETY: this thread holds the turn and therefore owns `owned`. The reference that keeps the cell
         // alive is first in `self` and then in the word.
@@ -64,7 +64,7 @@ impl<S, B> Turn<S, B> {
                 Ok(_) => {
                     if let Some(last) = NonNull::new(last) {
                         // The payload has been consumed, and the word no longer points to this node.
-                        slab::give_back(last.cast());
+                        slab::release(last.cast());
                     }
                     Ok(())
                 }
@@ -109,9 +109,9 @@ impl<S, B> Drop for Turn<S, B> {
 /// sound because a body is only reachable through a [`Turn`] and is dropped before the last turn is. Code
 /// that lets a handler mutate the body must verify, before releasing the turn, that this handle still points
 /// to the same actor.
-pub(crate) struct Own<S, B>(ManuallyDrop<Arc<Cell<S, B>>>);
+pub(crate) struct SelfRef<S, B>(ManuallyDrop<Arc<Cell<S, B>>>);
 
-impl<S, B> Deref for Own<S, B> {
+impl<S, B> Deref for SelfRef<S, B> {
     type Target = Arc<Cell<S, B>>;
 
     fn deref(&self) -> &Self::Target {
@@ -120,9 +120,9 @@ impl<S, B> Deref for Own<S, B> {
 }
 
 /// A borrow of an actor's body that does not allow moving the body out.
-pub(crate) struct Place<'a, B>(&'a mut Option<B>);
+pub(crate) struct BodyRef<'a, B>(&'a mut Option<B>);
 
-impl<B> Place<'_, B> {
+impl<B> BodyRef<'_, B> {
     #[inline]
     pub(crate) fn body(&mut self) -> Option<&mut B> {
         self.0.as_mut()
@@ -155,7 +155,7 @@ impl<'a, S, B> Inbox<'a, S, B> {
             if newest == *self.last {
                 return None;
             }
-            self.turn_round(newest);
+            self.take_batch(newest);
         }
         self.pop()
     }
@@ -174,13 +174,13 @@ impl<'a, S, B> Inbox<'a, S, B> {
     }
 
     /// Takes the messages from `newest` back to the end of the previous batch as the next batch.
-    fn turn_round(&mut self, newest: *mut Node<B>) {
+    fn take_batch(&mut self, newest: *mut Node<B>) {
         // SAFETY: the list was loaded from the word with acquire ordering. The previous batch is exhausted,
         // so the payload of its last node has been consumed, and the word no longer points to that node.
         unsafe {
             *self.batch = reversed(newest, *self.last);
             if let Some(last) = NonNull::new(std::mem::replace(self.last, newest)) {
-                slab::give_back(last.cast());
+                slab::release(last.cast());
             }
         }
     }
@@ -213,7 +213,7 @@ impl<'a, S, B> Inbox<'a, S, B> {
                     None => {
                         *self.batch = later;
                         if let Some(last) = NonNull::new(last) {
-                            slab::give_back(last.cast());
+                            slab::release(last.cast());
                         }
                     }
                 }

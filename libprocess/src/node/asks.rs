@@ -17,17 +17,17 @@ mod tests;
 
 thread_local! {
     /// The actor whose handler is running on this thread, if its node detects deadlocks.
-    static CURRENT: RefCell<Option<Party>> = const { RefCell::new(None) };
+    static CURRENT: RefCell<Option<Vertex>> = const { RefCell::new(None) };
 }
 
 /// A vertex of the wait-for graph.
 #[derive(Clone)]
-struct Party {
+struct Vertex {
     identity: usize,
     upid: Upid,
 }
 
-impl Party {
+impl Vertex {
     fn of(process: &(impl AnyProcess + ?Sized)) -> Self {
         Self { identity: process.identity(), upid: process.shared().upid().clone() }
     }
@@ -36,7 +36,7 @@ impl Party {
 /// The wait-for graph of pending asks between actors.
 pub(crate) struct Asks {
     /// How long a cycle must persist before it is reported.
-    patience: Duration,
+    timeout: Duration,
     state: Mutex<State>,
 }
 
@@ -50,7 +50,7 @@ struct State {
 struct Wait {
     number: u64,
     waiter: Upid,
-    on: Party,
+    on: Vertex,
     is_pending: Probe,
 }
 
@@ -60,7 +60,7 @@ pub(crate) struct Running;
 impl Running {
     pub(crate) fn enter(node: &Node, process: &impl AnyProcess) -> Option<Self> {
         node.asks()?;
-        CURRENT.set(Some(Party::of(process)));
+        CURRENT.set(Some(Vertex::of(process)));
         Some(Self)
     }
 }
@@ -72,8 +72,8 @@ impl Drop for Running {
 }
 
 impl Asks {
-    pub(super) fn new(patience: Duration) -> Self {
-        Self { patience, state: Mutex::default() }
+    pub(super) fn new(timeout: Duration) -> Self {
+        Self { timeout, state: Mutex::default() }
     }
 
     /// Records that the actor running on this thread, if any, has asked `asked`.
@@ -84,7 +84,7 @@ impl Asks {
         if !is_pending() {
             return;
         }
-        let on = Party::of(asked);
+        let on = Vertex::of(asked);
         let number = {
             let mut state = self.state.lock();
             state.count += 1;
@@ -95,29 +95,29 @@ impl Asks {
         };
         let shared: &Shared = asked.shared();
         let node = shared.node.downgrade();
-        shared.node.clock().after(self.patience, move || {
+        shared.node.clock().after(self.timeout, move || {
             if let Some(node) = node.upgrade()
                 && let Some(asks) = node.asks()
             {
-                asks.look_after(waiter.identity, number);
+                asks.report_cycle(waiter.identity, number);
             }
         });
     }
 
     /// Logs the cycle that this ask closed, if it still exists.
-    fn look_after(&self, waiter: usize, number: u64) {
-        if let Some(ring) = self.ring_closed_by(waiter, number) {
+    fn report_cycle(&self, waiter: usize, number: u64) {
+        if let Some(ring) = self.cycle_closed_by(waiter, number) {
             warn!(ring = %ring.join(" -> "), "possible deadlock: processes are waiting for each other's replies in a cycle");
         }
     }
 
     /// Returns the cycle in which this ask is the most recent one, if any.
-    fn ring_closed_by(&self, waiter: usize, number: u64) -> Option<Vec<String>> {
+    fn cycle_closed_by(&self, waiter: usize, number: u64) -> Option<Vec<String>> {
         let mut state = self.state.lock();
         state.prune(waiter);
         let ring = state.ring(waiter)?;
         let latest = ring.iter().map(|wait| wait.number).max();
-        (latest == Some(number)).then(|| ring_names(&ring))
+        (latest == Some(number)).then(|| cycle_ids(&ring))
     }
 
     /// Returns the ids of the actors that `process` is waiting for, and the cycle that it is part of, if any.
@@ -127,13 +127,13 @@ impl Asks {
         state.prune(process.identity());
         let waits = state.waits.get(&process.identity());
         let waits_for = waits.into_iter().flatten().map(|wait| wait.on.upid.id().to_owned()).collect();
-        let ring = state.ring(process.identity()).map(|ring| ring_names(&ring));
+        let ring = state.ring(process.identity()).map(|ring| cycle_ids(&ring));
         (waits_for, ring)
     }
 }
 
 /// Returns the ids of the actors in a cycle, in order.
-fn ring_names(ring: &[&Wait]) -> Vec<String> {
+fn cycle_ids(ring: &[&Wait]) -> Vec<String> {
     ring.iter().map(|wait| wait.waiter.id().to_owned()).collect()
 }
 

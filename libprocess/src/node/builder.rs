@@ -35,19 +35,19 @@ pub struct NodeBuilder {
     advertise_port: Option<u16>,
     hostname: Option<String>,
     clock: Option<Clock>,
-    scheduler: Option<Own>,
-    asks_patience: Option<Duration>,
+    scheduler: Option<CustomScheduler>,
+    asks_timeout: Option<Duration>,
     pub(super) server: server::Settings,
     pub(super) tls: Option<Tls>,
     pub(crate) remote: remote::Settings,
 }
 
 /// A wrapper that implements `Debug` for a custom scheduler.
-struct Own(Arc<dyn Scheduler>);
+struct CustomScheduler(Arc<dyn Scheduler>);
 
-impl std::fmt::Debug for Own {
+impl std::fmt::Debug for CustomScheduler {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("Own")
+        f.write_str("CustomScheduler")
     }
 }
 
@@ -60,7 +60,7 @@ impl Default for NodeBuilder {
             hostname: None,
             clock: None,
             scheduler: None,
-            asks_patience: None,
+            asks_timeout: None,
             server: Default::default(),
             tls: None,
             remote: Default::default(),
@@ -103,7 +103,7 @@ impl NodeBuilder {
     /// Runs the node on a custom scheduler instead of the program's worker threads, for example in a
     /// simulation.
     pub fn scheduler(mut self, scheduler: Arc<dyn Scheduler>) -> Self {
-        self.scheduler = Some(Own(scheduler));
+        self.scheduler = Some(CustomScheduler(scheduler));
         self
     }
 
@@ -115,8 +115,9 @@ impl NodeBuilder {
     /// Only [asks](crate::Pid::ask) that are made from a handler and whose result is still wanted are
     /// tracked. Asks from futures passed to [`Context::run`](crate::Context::run) and replies to wire
     /// messages are not. Detection adds a small cost to each ask and is intended for tests and debugging.
-    pub fn watch_asks(mut self, patience: Duration) -> Self {
-        self.asks_patience = Some(patience);
+    #[doc(alias = "deadlock")]
+    pub fn watch_asks(mut self, timeout: Duration) -> Self {
+        self.asks_timeout = Some(timeout);
         self
     }
 
@@ -153,7 +154,7 @@ impl NodeBuilder {
             server,
             processes: Table::default(),
             groups: Groups::default(),
-            asks: self.asks_patience.map(Asks::new),
+            asks: self.asks_timeout.map(Asks::new),
             numbers: AtomicU64::new(0),
             abandoned: AtomicBool::new(false),
         };
@@ -161,7 +162,7 @@ impl NodeBuilder {
         node.remote().start(&node)?;
         node.inner.runtime.watch(node.downgrade());
         opening.start(&node, self.tls);
-        let lost = Lost(node.downgrade());
+        let lost = RuntimeGuard(node.downgrade());
         runtime.spawn(async move {
             let _lost = lost;
             std::future::pending::<()>().await;
@@ -171,9 +172,9 @@ impl NodeBuilder {
 }
 
 /// A guard that is dropped with the tokio runtime and then stops the node.
-struct Lost(WeakNode);
+struct RuntimeGuard(WeakNode);
 
-impl Drop for Lost {
+impl Drop for RuntimeGuard {
     fn drop(&mut self) {
         if let Some(node) = self.0.upgrade() {
             node.abandon();

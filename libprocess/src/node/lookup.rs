@@ -30,6 +30,7 @@ impl Node {
     /// # Ok(()) })
     /// # }
     /// ```
+    #[doc(alias("registry", "lookup"))]
     pub fn find<P: Process>(&self, id: &str) -> Option<Pid<P>> {
         let shared: ProcessCell<P> = self.found(id)?;
         Some(Pid { shared })

@@ -13,10 +13,10 @@ use crate::pid::AnyProcess;
 const SHARDS: u64 = 8;
 /// The number of consecutive process numbers per page. A process costs half a kilobyte if it is the only
 /// survivor in its page, and little more than its handle if the page is full.
-const PAGE_PLACES: u64 = 32;
+const PAGE_SLOTS: u64 = 32;
 /// A shard shrinks when its capacity exceeds its length by this factor.
 const SPARSE: usize = 8;
-const KEPT_PLACES_MAX: usize = 1024;
+const RETAINED_CAPACITY_MAX: usize = 1024;
 
 /// The processes of a node whose ids were generated.
 #[derive(Default)]
@@ -28,7 +28,7 @@ struct Shard(HashMap<u64, Box<Page>, BuildHasherDefault<NumberHasher>>);
 
 #[derive(Default)]
 struct Page {
-    places: [Option<Arc<dyn AnyProcess>>; PAGE_PLACES as usize],
+    slots: [Option<Arc<dyn AnyProcess>>; PAGE_SLOTS as usize],
     used: u32,
 }
 
@@ -51,20 +51,20 @@ impl Hasher for NumberHasher {
     }
 }
 
-fn place(number: Number) -> (u64, usize) {
-    (number.get() / PAGE_PLACES, (number.get() % PAGE_PLACES) as usize)
+fn slot(number: Number) -> (u64, usize) {
+    (number.get() / PAGE_SLOTS, (number.get() % PAGE_SLOTS) as usize)
 }
 
 impl Shard {
     /// Clears the given slots of a page.
-    fn remove(&mut self, at: u64, places: impl Iterator<Item = usize>) {
+    fn remove(&mut self, at: u64, slots: impl Iterator<Item = usize>) {
         let Some(page) = self.0.get_mut(&at) else { return };
-        for place in places {
-            page.used -= u32::from(page.places[place].take().is_some());
+        for slot in slots {
+            page.used -= u32::from(page.slots[slot].take().is_some());
         }
         if page.used == 0 {
             self.0.remove(&at);
-            if self.0.capacity() > KEPT_PLACES_MAX && self.0.len() < self.0.capacity() / SPARSE {
+            if self.0.capacity() > RETAINED_CAPACITY_MAX && self.0.len() < self.0.capacity() / SPARSE {
                 let kept = self.0.capacity() / 4;
                 self.0.shrink_to(kept);
             }
@@ -84,33 +84,31 @@ impl Numbered {
         process: Arc<dyn AnyProcess>,
         may: impl FnOnce() -> bool,
     ) -> bool {
-        let (at, place) = place(number);
+        let (at, slot) = slot(number);
         let mut shard = self.shard(at).lock();
         let may = may();
         if may {
             let page = shard.0.entry(at).or_default();
             // Numbers are unique, so the slot is empty.
             page.used += 1;
-            page.places[place] = Some(process);
+            page.slots[slot] = Some(process);
         }
         may
     }
 
     pub(super) fn get(&self, number: Number) -> Option<Arc<dyn AnyProcess>> {
-        let (at, place) = place(number);
-        self.shard(at).lock().0.get(&at)?.places[place]
-            .clone()
-            .filter(|process| !process.shared().has_ended())
+        let (at, slot) = slot(number);
+        self.shard(at).lock().0.get(&at)?.slots[slot].clone().filter(|process| !process.shared().has_ended())
     }
 
     /// Removes processes that the caller holds handles to. This is fastest if nearby numbers are adjacent in
     /// the slice.
     pub(super) fn remove(&self, processes: &[Arc<dyn AnyProcess>]) {
-        let place = |process: &Arc<dyn AnyProcess>| process.shared().number().map(place);
-        let page = |process: &Arc<dyn AnyProcess>| place(process).map(|(at, _)| at);
+        let slot = |process: &Arc<dyn AnyProcess>| process.shared().number().map(slot);
+        let page = |process: &Arc<dyn AnyProcess>| slot(process).map(|(at, _)| at);
         for near in processes.chunk_by(|one, next| page(one) == page(next)) {
             if let Some(at) = page(&near[0]) {
-                self.shard(at).lock().remove(at, near.iter().filter_map(place).map(|(_, place)| place));
+                self.shard(at).lock().remove(at, near.iter().filter_map(slot).map(|(_, slot)| slot));
             }
         }
     }
@@ -118,7 +116,7 @@ impl Numbered {
     pub(super) fn add_all_to(&self, all: &mut Vec<Arc<dyn AnyProcess>>) {
         for shard in &self.0 {
             let shard = shard.lock();
-            let there = shard.0.values().flat_map(|page| page.places.iter().flatten());
+            let there = shard.0.values().flat_map(|page| page.slots.iter().flatten());
             all.extend(there.filter(|process| !process.shared().has_ended()).cloned());
         }
     }

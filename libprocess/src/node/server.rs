@@ -49,7 +49,7 @@ pub(super) struct Server {
 }
 
 /// A server that is waiting for its node to be constructed.
-pub(super) struct Opening {
+pub(super) struct PendingServer {
     socket: Option<TcpListener>,
     firewall: Firewall,
     limits: Limits,
@@ -68,11 +68,11 @@ impl Listener {
 }
 
 impl Server {
-    pub(super) fn new(settings: Settings, listener: Listener) -> (Self, Opening) {
+    pub(super) fn new(settings: Settings, listener: Listener) -> (Self, PendingServer) {
         let (stopping, stop) = watch::channel(false);
         let (serving, served) = watch::channel(());
         let Settings { delegate, realms, firewall, limits } = settings;
-        let opening = Opening { socket: listener.socket, firewall, limits, stop, serving };
+        let opening = PendingServer { socket: listener.socket, firewall, limits, stop, serving };
         (Self { delegate, realms, stopping, served }, opening)
     }
 
@@ -88,7 +88,7 @@ impl Server {
     }
 }
 
-impl Opening {
+impl PendingServer {
     /// Registers the built-in endpoints and starts serving.
     pub(super) fn start(self, node: &Node, tls: Option<Tls>) {
         let Self { socket, firewall, limits, mut stop, serving } = self;

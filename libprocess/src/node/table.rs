@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use parking_lot::RwLock;
 
-use super::family::Families;
+use super::id_prefixes::Prefixes;
 use super::numbered::Numbered;
 use super::{Number, SpawnError};
 use crate::pid::{AnyProcess, Shared};
@@ -19,7 +19,7 @@ pub(super) struct Table {
     /// The number of explicit ids that look like generated ones.
     lookalikes: AtomicUsize,
     numbered: Numbered,
-    families: Families,
+    prefixes: Prefixes,
     closed: AtomicBool,
 }
 
@@ -33,12 +33,12 @@ fn split(id: &str) -> Option<(&str, u64)> {
 impl Table {
     /// Returns a number that has not been generated before and will not be generated again.
     pub(super) fn next(&self, prefix: &'static str) -> Number {
-        self.families.of(prefix).next()
+        self.prefixes.of(prefix).next()
     }
 
     /// Formats the id that corresponds to `number`.
     pub(super) fn id(&self, number: Number) -> String {
-        self.families.id(number)
+        self.prefixes.id(number)
     }
 
     /// Inserts a process with a generated id. Fails if a process was explicitly given the same id.
@@ -84,7 +84,7 @@ impl Table {
     }
 
     fn generated(&self, prefix: &str, number: u64) -> Option<Arc<dyn AnyProcess>> {
-        self.numbered.get(self.families.number(prefix, number)?)
+        self.numbered.get(self.prefixes.number(prefix, number)?)
     }
 
     pub(super) fn find(&self, id: &str) -> Option<Arc<dyn AnyProcess>> {

@@ -9,14 +9,14 @@ use tokio::sync::mpsc;
 use super::*;
 use crate::{Context, FutureError};
 
-#[cfg(not(feature = "remote"))]
-mod alone;
-mod ends;
-#[cfg(feature = "remote")]
-mod others;
 #[cfg(feature = "http")]
-mod pages;
+mod endpoints;
 mod panics;
+#[cfg(feature = "remote")]
+mod remote;
+mod termination;
+#[cfg(not(feature = "remote"))]
+mod without_remote;
 
 #[derive(Default)]
 struct Recorder {

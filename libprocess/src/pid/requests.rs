@@ -13,18 +13,18 @@ use crate::{Process, trace};
 impl Shared {
     /// Adds a route. `in_process` indicates whether its handler runs on the actor.
     pub(crate) fn add_route(&self, route: Route, in_process: bool, handler: Handler) {
-        let routes = Arc::clone(self.ties().routes.get_or_insert_default());
+        let routes = Arc::clone(self.attachments().routes.get_or_insert_default());
         routes.add(route, in_process, handler);
     }
 
     /// Returns the actor's routes, if it has any.
     pub(crate) fn routes(&self) -> Option<Arc<Routes>> {
-        self.known_ties()?.routes.clone()
+        self.existing_attachments()?.routes.clone()
     }
 
     /// Returns the endpoint that serves `path`, relative to the actor.
     pub(crate) fn endpoint(&self, path: &str) -> Option<Arc<Endpoint>> {
-        self.known_ties()?.routes.as_ref()?.find(path)
+        self.existing_attachments()?.routes.as_ref()?.find(path)
     }
 
     pub(crate) fn is_initialized(&self) -> bool {
@@ -40,14 +40,14 @@ pub(crate) fn request<P: Process>(
 ) -> Reply {
     let handler = if trace::enabled() { trace::http::handler(handler, &request) } else { handler };
     let (reply, answer) = tokio::sync::oneshot::channel();
-    cell.more().requests.fetch_add(1, Ordering::Relaxed);
+    cell.extra().requests.fetch_add(1, Ordering::Relaxed);
     let handle = move |body: &mut Body<P>| {
-        body.cx.shared().more().requests.fetch_sub(1, Ordering::Relaxed);
+        body.cx.shared().extra().requests.fetch_sub(1, Ordering::Relaxed);
         // The client may have disconnected in the meantime.
         let _ = reply.send(handler(&mut body.process, &mut body.cx, request));
     };
     if push(cell, handle).is_err() {
-        cell.more().requests.fetch_sub(1, Ordering::Relaxed);
+        cell.extra().requests.fetch_sub(1, Ordering::Relaxed);
         return Response::not_found().into();
     }
     Reply::later(async move {

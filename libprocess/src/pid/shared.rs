@@ -1,6 +1,6 @@
 //! The state shared by all handles to an actor, and the actor's type-erased interface.
 
-mod figures;
+mod stats;
 
 use std::any::Any;
 use std::collections::HashMap;
@@ -29,7 +29,7 @@ pub(crate) struct Shared {
     /// The number in the actor's id, if the id was generated.
     number: Option<Number>,
     pub(crate) node: Node,
-    more: OnceBox<More>,
+    extra: OnceBox<Extra>,
     /// Whether initialization has started. Only the holder of the turn writes this field and the next one.
     begun: AtomicBool,
     /// Whether initialization has finished, so that the routes are registered.
@@ -49,10 +49,10 @@ pub(crate) struct Shared {
 
 /// Rarely used state, allocated on demand to keep large numbers of actors small.
 #[derive(Default)]
-pub(super) struct More {
+pub(super) struct Extra {
     /// For a generated id, this is formatted on first use.
     upid: OnceLock<Upid>,
-    ties: Mutex<Ties>,
+    attachments: Mutex<Attachments>,
     /// The numbers of queued wire messages and HTTP requests.
     messages: AtomicU32,
     pub(super) requests: AtomicU32,
@@ -60,7 +60,7 @@ pub(super) struct More {
 
 /// The routes, links, waiters and exit hooks attached to an actor.
 #[derive(Default)]
-pub(super) struct Ties {
+pub(super) struct Attachments {
     pub(super) routes: Option<Arc<Routes>>,
     linkers: HashMap<Upid, Arc<dyn AnyProcess>>,
     waiters: Waiters<Promise<()>>,
@@ -118,17 +118,17 @@ pub(crate) enum Id<'a> {
 impl Shared {
     #[inline]
     pub(crate) fn new(id: Id<'_>, node: Node) -> Self {
-        let (more, number) = match id {
+        let (extra, number) = match id {
             Id::Named(id) => {
                 let upid = OnceLock::from(Upid::new(id, node.address()));
-                (OnceBox::with_value(Box::new(More { upid, ..More::default() })), None)
+                (OnceBox::with_value(Box::new(Extra { upid, ..Extra::default() })), None)
             }
             Id::Generated(number) => (OnceBox::new(), Some(number)),
         };
         Self {
             number,
             node,
-            more,
+            extra,
             begun: AtomicBool::new(false),
             initialized: AtomicBool::new(false),
             ending: AtomicBool::new(false),
@@ -140,14 +140,14 @@ impl Shared {
     }
 
     pub(crate) fn upid(&self) -> &Upid {
-        self.more().upid.get_or_init(|| {
+        self.extra().upid.get_or_init(|| {
             let id = self.number.map(|number| self.node.id_of(number)).unwrap_or_default();
             Upid::new(&id, self.node.address())
         })
     }
 
-    pub(super) fn more(&self) -> &More {
-        self.more.get_or_init(Box::default)
+    pub(super) fn extra(&self) -> &Extra {
+        self.extra.get_or_init(Box::default)
     }
 
     /// Returns the number in the actor's id, if the id was generated.
@@ -157,25 +157,25 @@ impl Shared {
 
     /// Locks the attachments, allocating them if necessary. The caller must check for termination before
     /// adding one.
-    pub(super) fn ties(&self) -> MutexGuard<'_, Ties> {
-        let more = self.more();
+    pub(super) fn attachments(&self) -> MutexGuard<'_, Attachments> {
+        let extra = self.extra();
         // Pairs with the fence in `Shared::ended`, so that at least one side sees the other's write.
         fence(Ordering::SeqCst);
-        more.ties.lock()
+        extra.attachments.lock()
     }
 
     /// Locks the attachments if they have been allocated.
-    pub(super) fn known_ties(&self) -> Option<MutexGuard<'_, Ties>> {
-        self.more.get().map(|more| more.ties.lock())
+    pub(super) fn existing_attachments(&self) -> Option<MutexGuard<'_, Attachments>> {
+        self.extra.get().map(|extra| extra.attachments.lock())
     }
 
     /// Registers `linker` to be notified when this actor terminates.
     pub(crate) fn link(&self, linker: Arc<dyn AnyProcess>) -> Link {
-        let mut ties = self.ties();
+        let mut attachments = self.attachments();
         if self.ended.load(Ordering::Acquire) {
             return Link::Gone;
         }
-        match ties.linkers.entry(linker.shared().upid().clone()) {
+        match attachments.linkers.entry(linker.shared().upid().clone()) {
             Entry::Occupied(_) => Link::Known,
             Entry::Vacant(free) => {
                 free.insert(linker);
@@ -185,7 +185,8 @@ impl Shared {
     }
 
     pub(crate) fn unlink(&self, linker: &Upid) {
-        let removed = self.known_ties().and_then(|mut ties| ties.linkers.remove(linker));
+        let removed =
+            self.existing_attachments().and_then(|mut attachments| attachments.linkers.remove(linker));
         drop(removed); // Outside the lock: this may be the last reference to an actor.
     }
 
@@ -204,75 +205,80 @@ impl Shared {
 
     /// Returns a future that completes when the actor has terminated.
     pub(crate) fn wait(&self) -> Future<()> {
-        self.await_end(|ties| &mut ties.waiters, |_exit| ())
+        self.await_end(|attachments| &mut attachments.waiters, |_exit| ())
     }
 
     /// Returns a future of the actor's exit reason.
     pub(crate) fn exit(&self) -> Future<Exit> {
-        self.await_end(|ties| &mut ties.exits, |exit| exit)
+        self.await_end(|attachments| &mut attachments.exits, |exit| exit)
     }
 
     fn await_end<T>(
         &self,
-        waiters: impl FnOnce(&mut Ties) -> &mut Waiters<Promise<T>>,
-        told: impl FnOnce(Exit) -> T,
+        waiters: impl FnOnce(&mut Attachments) -> &mut Waiters<Promise<T>>,
+        map: impl FnOnce(Exit) -> T,
     ) -> Future<T> {
-        let mut ties = self.ties();
+        let mut attachments = self.attachments();
         if self.ended.load(Ordering::Acquire) {
-            return Future::ready(told(ties.exit.clone().unwrap_or(Exit::Normal)));
+            return Future::ready(map(attachments.exit.clone().unwrap_or(Exit::Normal)));
         }
         let (promise, future) = Promise::watching();
-        let gone = waiters(&mut ties).push(promise);
-        drop(ties);
-        gone.into_iter().for_each(Promise::discard);
+        let canceled = waiters(&mut attachments).push(promise);
+        drop(attachments);
+        canceled.into_iter().for_each(Promise::discard);
         future
     }
 
     /// Registers an exit hook and returns `true`. If the actor has already terminated, calls the hook
     /// immediately and returns `false`.
     pub(crate) fn watch(&self, number: u64, hook: Hook) -> bool {
-        let mut ties = self.ties();
+        let mut attachments = self.attachments();
         if !self.ended.load(Ordering::Acquire) {
-            ties.hooks.insert(number, hook);
+            attachments.hooks.insert(number, hook);
             return true;
         }
-        let exit = ties.exit.clone().unwrap_or(Exit::Normal);
-        drop(ties);
+        let exit = attachments.exit.clone().unwrap_or(Exit::Normal);
+        drop(attachments);
         hook(exit);
         false
     }
 
     pub(crate) fn unwatch(&self, number: u64) {
-        let removed = self.known_ties().and_then(|mut ties| ties.hooks.remove(number));
+        let removed =
+            self.existing_attachments().and_then(|mut attachments| attachments.hooks.remove(number));
         drop(removed); // Outside the lock: this may be the last reference to an actor.
     }
 
     #[cfg(test)]
     pub(crate) fn hooks(&self) -> usize {
-        self.known_ties().map_or(0, |ties| ties.hooks.len())
+        self.existing_attachments().map_or(0, |attachments| attachments.hooks.len())
     }
 
     #[cfg(test)]
     pub(crate) fn awaited(&self) -> usize {
-        self.known_ties().map_or(0, |ties| ties.waiters.len() + ties.exits.len())
+        self.existing_attachments()
+            .map_or(0, |attachments| attachments.waiters.len() + attachments.exits.len())
     }
 
     /// Marks the actor as terminated and notifies its links, hooks and waiters.
     pub(crate) fn ended(&self, exit: Exit) {
-        if exit.is_normal() && self.more.get().is_none() {
+        if exit.is_normal() && self.extra.get().is_none() {
             self.ended.store(true, Ordering::Release);
             // Pairs with the fence in `Shared::attachments`.
             fence(Ordering::SeqCst);
-            if self.more.get().is_none() {
+            if self.extra.get().is_none() {
                 return;
             }
         }
-        let ties = {
-            let mut ties = self.ties();
+        let attachments = {
+            let mut attachments = self.attachments();
             self.ended.store(true, Ordering::Release);
-            std::mem::replace(&mut *ties, Ties { exit: Some(exit.clone()), ..Ties::default() })
+            std::mem::replace(
+                &mut *attachments,
+                Attachments { exit: Some(exit.clone()), ..Attachments::default() },
+            )
         };
-        let Ties { routes, linkers, mut waiters, mut exits, hooks, exit: _ } = ties;
+        let Attachments { routes, linkers, mut waiters, mut exits, hooks, exit: _ } = attachments;
         if let Some(routes) = routes
             && let Err(panic) = panic::catch(|| routes.clear())
         {
@@ -365,11 +371,11 @@ pub(crate) fn push_message<P: Process, H: Send + 'static>(
     bytes: Bytes,
     held: H,
 ) -> bool {
-    cell.more().messages.fetch_add(1, Ordering::Relaxed);
+    cell.extra().messages.fetch_add(1, Ordering::Relaxed);
     let traced_name = trace::enabled().then(|| name.clone());
     let handle = move |body: &mut Body<P>| {
         drop(held);
-        body.cx.shared().more().messages.fetch_sub(1, Ordering::Relaxed);
+        body.cx.shared().extra().messages.fetch_sub(1, Ordering::Relaxed);
         let Body { process, cx } = body;
         cx.message(process, &from, &name, &bytes);
     };
@@ -378,7 +384,7 @@ pub(crate) fn push_message<P: Process, H: Send + 'static>(
         Some(name) => push(cell, trace::message(&name, Box::new(handle))).is_ok(),
     };
     if !pushed {
-        cell.more().messages.fetch_sub(1, Ordering::Relaxed);
+        cell.extra().messages.fetch_sub(1, Ordering::Relaxed);
     }
     pushed
 }
@@ -389,7 +395,7 @@ impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
     }
 
     fn release(self: Arc<Self>) {
-        mailbox::give_back(self);
+        mailbox::recycle(self);
     }
 
     fn message(&self, from: Upid, name: String, bytes: Bytes) -> bool {
@@ -406,7 +412,7 @@ impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
 
     fn terminate(&self, at_once: bool) {
         if at_once {
-            self.end_at_once();
+            self.terminate_now();
         }
         // This message wakes the actor and, in either mode, is the last one that it can handle.
         let _ = push(self, |body: &mut Body<P>| body.cx.terminate());
@@ -419,10 +425,10 @@ impl<P: Process> AnyProcess for Cell<Shared, Body<P>> {
     }
 
     fn queued(&self) -> Queued {
-        let of = |count: fn(&More) -> &AtomicU32| {
-            self.more.get().map_or(0, |more| count(more).load(Ordering::Relaxed) as usize)
+        let of = |count: fn(&Extra) -> &AtomicU32| {
+            self.extra.get().map_or(0, |extra| count(extra).load(Ordering::Relaxed) as usize)
         };
-        let (messages, http_requests) = (of(|more| &more.messages), of(|more| &more.requests));
+        let (messages, http_requests) = (of(|extra| &extra.messages), of(|extra| &extra.requests));
         let depth = usize::try_from(self.depth()).unwrap_or(usize::MAX);
         if depth == 0 {
             return Queued::default();

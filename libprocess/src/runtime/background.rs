@@ -12,10 +12,17 @@ use super::worker;
 /// });
 /// assert_eq!(adding.join().ok(), Some(500_500));
 /// ```
-pub fn give_way() {
-    if !worker::is_one() {
+pub fn lower_priority() {
+    if !worker::is_worker_thread() {
         stout::give_way();
     }
+}
+
+/// Deprecated name of [`lower_priority`].
+#[deprecated(note = "use `lower_priority`")]
+#[doc(hidden)]
+pub fn give_way() {
+    lower_priority();
 }
 
 /// Has no effect: the operating system schedules low-priority threads.
@@ -37,7 +44,7 @@ mod tests {
     async fn priority_is_lowered_on_any_thread_except_a_worker() {
         let before_and_after = || {
             let before = niceness();
-            give_way();
+            lower_priority();
             (before, niceness())
         };
         let node = crate::Node::builder().start().await.unwrap();

@@ -25,7 +25,7 @@ pub(crate) const TICK: Duration = Duration::from_millis(10);
 /// it costs more than most programs do between two ticks.
 const IDLE_TICKS: u32 = 3;
 /// A worker counts as stalled once its handler has run for this many ticks.
-const HELD_UP_TICKS: u32 = 20;
+const STALLED_TICKS: u32 = 20;
 /// A handler is logged as slow once it has run for this many ticks.
 const SLOW_TICKS: u32 = 500;
 
@@ -43,7 +43,7 @@ pub(super) struct Monitor {
     sleeps: AtomicBool,
     /// Used to find the actor that a slow handler belongs to.
     nodes: Mutex<Vec<WeakNode>>,
-    external_threads: Mutex<Vec<(Weak<ExternalThread>, Seen)>>,
+    external_threads: Mutex<Vec<(Weak<ExternalThread>, Samples)>>,
 }
 
 impl Monitor {
@@ -57,27 +57,27 @@ impl Monitor {
     /// Monitors a thread that is not a worker, until that thread exits.
     fn register_thread(&self) -> Arc<ExternalThread> {
         let thread = Arc::new(ExternalThread::default());
-        self.external_threads.lock().push((Arc::downgrade(&thread), Seen::default()));
+        self.external_threads.lock().push((Arc::downgrade(&thread), Samples::default()));
         thread
     }
 
     /// Samples the non-worker threads and appends their slow handlers to `slow`. Returns `true` if any of
     /// them has run a handler since the last sample.
     fn check_external_threads(&self, slow: &mut Vec<usize>) -> bool {
-        let (mut runs_something, mut held_up) = (false, false);
+        let (mut runs_something, mut stalled) = (false, false);
         self.external_threads.lock().retain_mut(|(thread, seen)| {
             let Some(thread) = thread.upgrade() else { return false };
             let running = thread.running.load(Ordering::Relaxed);
             let runs = thread.runs.load(Ordering::Relaxed);
             runs_something |= running != 0 || runs != seen.runs;
-            let ticks = seen.look(runs, running);
-            held_up |= ticks.is_power_of_two();
+            let ticks = seen.sample(runs, running);
+            stalled |= ticks.is_power_of_two();
             if ticks == SLOW_TICKS {
                 slow.push(running);
             }
             true
         });
-        if held_up {
+        if stalled {
             // The stalled thread may be the one that last polled tokio's I/O driver. Spawning a task wakes
             // another tokio thread.
             self.nodes().iter().for_each(|node| drop(node.runtime().tokio.spawn(async {})));
@@ -122,21 +122,21 @@ impl Monitor {
 /// The main loop of the monitor thread. It owns the reserve workers and starts them when needed.
 pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
     let mut reserve = VecDeque::from(reserve);
-    let mut seen: Vec<Seen> = pool.workers.iter().map(|_| Seen::default()).collect();
+    let mut seen: Vec<Samples> = pool.workers.iter().map(|_| Samples::default()).collect();
     let mut idle = 0;
     let mut slow = Vec::new();
     let began = Instant::now();
     loop {
         std::thread::sleep(until_tick(began.elapsed()));
         TICKS.fetch_add(1, Ordering::Relaxed);
-        let mut held_up = 0;
+        let mut stalled = 0;
         for (worker, seen) in pool.workers.iter().zip(&mut seen) {
             let running = worker.running.load(Ordering::Relaxed);
-            let ticks = seen.look(worker.runs.load(Ordering::Relaxed), running);
+            let ticks = seen.sample(worker.runs.load(Ordering::Relaxed), running);
             if ticks == 0 {
                 continue;
             }
-            held_up += usize::from(ticks >= HELD_UP_TICKS);
+            stalled += usize::from(ticks >= STALLED_TICKS);
             if let Some(work) = worker.next.steal() {
                 pool.inject(work);
             } else if !worker.stealer.is_empty() {
@@ -146,8 +146,8 @@ pub(super) fn watch((pool, reserve): (&'static Pool, Vec<Worker>)) {
                 slow.push(running);
             }
         }
-        if held_up == pool.idle.workers() && pool.has_work() {
-            pool.call_in(&mut reserve);
+        if stalled == pool.idle.workers() && pool.has_work() {
+            pool.start_reserve_worker(&mut reserve);
         }
         let external_busy = pool.monitor.check_external_threads(&mut slow);
         slow.drain(..).for_each(|running| report(pool, running));
@@ -186,15 +186,15 @@ fn sleep(pool: &Pool) {
 }
 
 #[derive(Default)]
-struct Seen {
+struct Samples {
     runs: u64,
     running: usize,
     ticks: u32,
 }
 
-impl Seen {
+impl Samples {
     /// Records a sample and returns the number of whole ticks that the current run has lasted.
-    fn look(&mut self, runs: u64, running: usize) -> u32 {
+    fn sample(&mut self, runs: u64, running: usize) -> u32 {
         let goes_on = running != 0 && self.runs == runs && self.running == running;
         *self = Self { runs, running, ticks: if goes_on { self.ticks + 1 } else { 0 } };
         self.ticks

@@ -38,7 +38,7 @@ pub(super) struct Pool {
 #[repr(align(128))]
 pub(super) struct Remote {
     pub(super) stealer: Stealer<Work>,
-    pub(super) next: slot::Thief<Work>,
+    pub(super) next: slot::Stealer<Work>,
     thread: OnceLock<Thread>,
     woken: AtomicBool,
     /// The number of runs that the worker has started.
@@ -67,44 +67,44 @@ pub(super) fn get() -> io::Result<&'static Pool> {
 }
 
 /// A spawned thread that is waiting for its argument. It exits if this sender is dropped first.
-type Hired<T> = std::sync::mpsc::Sender<T>;
+type PendingThread<T> = std::sync::mpsc::Sender<T>;
 
-fn hire<T: Send + 'static>(
+fn spawn_pending<T: Send + 'static>(
     name: String,
     run: impl FnOnce(T) + Send + 'static,
-) -> io::Result<(Hired<T>, Thread)> {
-    let (hired, work) = std::sync::mpsc::channel();
+) -> io::Result<(PendingThread<T>, Thread)> {
+    let (sender, work) = std::sync::mpsc::channel();
     let thread = std::thread::Builder::new().name(name);
     let thread = thread.spawn(move || {
         if let Ok(work) = work.recv() {
             run(work);
         }
     })?;
-    Ok((hired, thread.thread().clone()))
+    Ok((sender, thread.thread().clone()))
 }
 
 fn start(wanted: usize) -> io::Result<&'static Pool> {
-    let (monitor, thread) = hire("monitor".to_owned(), monitor::watch)?;
-    let mut hands = Vec::new();
+    let (monitor, thread) = spawn_pending("monitor".to_owned(), monitor::watch)?;
+    let mut threads = Vec::new();
     for index in 0..wanted {
         let run = |(worker, pool): (Worker, &'static Pool)| worker.run(pool);
-        match hire(format!("worker-{index}"), run) {
-            Ok((hand, _)) => hands.push(hand),
-            Err(error) if hands.is_empty() => return Err(error),
+        match spawn_pending(format!("worker-{index}"), run) {
+            Ok((sender, _)) => threads.push(sender),
+            Err(error) if threads.is_empty() => return Err(error),
             Err(error) => {
-                warn!(wanted, started = hands.len(), %error, "failed to spawn all worker threads; continuing with fewer");
+                warn!(wanted, started = threads.len(), %error, "failed to spawn all worker threads; continuing with fewer");
                 break;
             }
         }
     }
-    let (pool, mut workers) = Pool::new(hands.len());
-    let reserve = workers.split_off(hands.len());
+    let (pool, mut workers) = Pool::new(threads.len());
+    let reserve = workers.split_off(threads.len());
     pool.monitor.set_thread(thread);
     // The pool's threads never exit.
     let pool: &'static Pool = Box::leak(Box::new(pool));
-    for (hand, worker) in hands.into_iter().zip(workers) {
+    for (sender, worker) in threads.into_iter().zip(workers) {
         // This cannot fail: every thread is waiting for its argument.
-        let _ = hand.send((worker, pool));
+        let _ = sender.send((worker, pool));
     }
     let _ = monitor.send((pool, reserve));
     Ok(pool)
@@ -155,14 +155,14 @@ impl Pool {
     }
 
     /// Starts the next reserve worker.
-    pub(super) fn call_in(&'static self, reserve: &mut VecDeque<Worker>) {
+    pub(super) fn start_reserve_worker(&'static self, reserve: &mut VecDeque<Worker>) {
         let Some(worker) = reserve.pop_front() else { return };
         let count = self.idle.workers();
-        match hire(format!("worker-{count}"), move |worker: Worker| worker.run(self)) {
-            Ok((hand, _)) => {
+        match spawn_pending(format!("worker-{count}"), move |worker: Worker| worker.run(self)) {
+            Ok((sender, _)) => {
                 self.idle.add_worker();
                 // This cannot fail: the thread is waiting for its argument.
-                let _ = hand.send(worker);
+                let _ = sender.send(worker);
             }
             Err(error) => {
                 warn!(%error, "slow handlers are blocking all workers, and spawning another worker failed");
@@ -240,7 +240,7 @@ impl Pool {
 
 impl Remote {
     /// Records the current thread as this worker's. The worker must call this before it first sleeps.
-    pub(super) fn introduce(&self) {
+    pub(super) fn register_thread(&self) {
         let _ = self.thread.set(std::thread::current());
     }
 

@@ -6,7 +6,7 @@ use super::{Runtime, ticks};
 
 /// The number of messages between checks of the slice. The first check only records the time, so it never
 /// ends the slice.
-const MESSAGES_PER_LOOK: u32 = 64;
+const MESSAGES_PER_CHECK: u32 = 64;
 /// How long an actor with fast handlers may keep running. An actor that drains its mailbox runs next on its
 /// sender's worker, so actors that talk to each other migrate to the same core.
 const TIME_MAX: Duration = Duration::from_micros(50);
@@ -19,14 +19,14 @@ pub(crate) struct Slice {
     /// The number of messages until the next check.
     messages: u32,
     tick: u64,
-    first_look: Option<Instant>,
+    first_check: Option<Instant>,
 }
 
 impl Slice {
     /// Creates a slice that starts at `tick`.
     #[inline]
     pub(crate) fn new(tick: u64) -> Self {
-        Self { messages: MESSAGES_PER_LOOK, tick, first_look: None }
+        Self { messages: MESSAGES_PER_CHECK, tick, first_check: None }
     }
 
     /// Counts a handled message. Returns `true` if it is time to call [`is_over`](Self::is_over).
@@ -42,9 +42,9 @@ impl Slice {
         if self.messages > 0 {
             return !runtime.is_own();
         }
-        self.messages = MESSAGES_PER_LOOK;
-        let Some(first) = self.first_look else {
-            self.first_look = Some(Instant::now());
+        self.messages = MESSAGES_PER_CHECK;
+        let Some(first) = self.first_check else {
+            self.first_check = Some(Instant::now());
             return false;
         };
         runtime.is_own() || first.elapsed() >= TIME_MAX

@@ -132,7 +132,7 @@ impl Drop for Entry {
 fn schedule(runnable: async_task::Runnable<Arc<Runtime>>) {
     match &runnable.metadata().queue {
         Queue::Pool(pool) => worker::schedule(pool, Work::from(runnable)),
-        Queue::Own(scheduler) => {
+        Queue::Custom(scheduler) => {
             let scheduler = Arc::clone(scheduler);
             scheduler.schedule(super::Runnable::new(Work::from(runnable)));
         }

@@ -10,9 +10,9 @@ use parking_lot::Mutex;
 use super::{Runnable, Scheduler, TICK, ticks};
 use crate::{Node, Process};
 
-struct Quiet;
+struct Noop;
 
-impl Process for Quiet {}
+impl Process for Noop {}
 
 async fn node() -> Node {
     Node::builder().start().await.unwrap()
@@ -22,7 +22,7 @@ async fn node() -> Node {
 #[tokio::test]
 async fn slow_handler_does_not_block_other_processes() {
     let node = node().await;
-    let (slow, other) = (node.spawn(Quiet), node.spawn(Quiet));
+    let (slow, other) = (node.spawn(Noop), node.spawn(Noop));
     let (release, held) = mpsc::channel::<()>();
     let (told, tells) = mpsc::channel();
     let target = other.clone();
@@ -46,10 +46,10 @@ async fn reserve_workers_start_when_all_workers_are_blocked() {
     let slow: Vec<_> = (0..workers + 2)
         .map(|_| {
             let held = Arc::clone(&held);
-            node.spawn(Quiet).ask(move |_slow, _cx| held.lock().recv().unwrap_err())
+            node.spawn(Noop).ask(move |_slow, _cx| held.lock().recv().unwrap_err())
         })
         .collect();
-    let other = node.spawn(Quiet).ask(|_other, _cx| ());
+    let other = node.spawn(Noop).ask(|_other, _cx| ());
     let answer = tokio::time::timeout(Duration::from_secs(30), other).await;
     drop(release);
     assert_eq!(answer, Ok(Ok(())));
@@ -61,8 +61,8 @@ async fn reserve_workers_start_when_all_workers_are_blocked() {
 #[tokio::test]
 async fn handlers_and_background_futures_may_use_tokio() {
     let node = node().await;
-    let pid = node.spawn(Quiet);
-    let joined = pid.ask(|_quiet, _cx| tokio::spawn(async { 7 })).await.unwrap();
+    let pid = node.spawn(Noop);
+    let joined = pid.ask(|_noop, _cx| tokio::spawn(async { 7 })).await.unwrap();
     assert_eq!(joined.await.unwrap(), 7);
     let slept = node.run(async {
         tokio::time::sleep(Duration::from_millis(1)).await;
@@ -73,18 +73,18 @@ async fn handlers_and_background_futures_may_use_tokio() {
 
 #[tokio::test]
 async fn busy_pairs_do_not_starve_other_processes() {
-    fn hit(pid: crate::Pid<Quiet>, other: crate::Pid<Quiet>) {
+    fn hit(pid: crate::Pid<Noop>, other: crate::Pid<Noop>) {
         let to = pid.clone();
-        to.tell(move |_quiet, _cx| hit(other, pid));
+        to.tell(move |_noop, _cx| hit(other, pid));
     }
     let node = node().await;
-    let pairs: Vec<_> = (0..16).map(|_| (node.spawn(Quiet), node.spawn(Quiet))).collect();
+    let pairs: Vec<_> = (0..16).map(|_| (node.spawn(Noop), node.spawn(Noop))).collect();
     for (one, other) in &pairs {
         hit(one.clone(), other.clone());
     }
-    let asked = node.spawn(Quiet);
+    let asked = node.spawn(Noop);
     for n in 0..100 {
-        assert_eq!(asked.ask(move |_quiet, _cx| n).await, Ok(n));
+        assert_eq!(asked.ask(move |_noop, _cx| n).await, Ok(n));
     }
     node.shutdown().await;
 }
@@ -118,11 +118,11 @@ impl Queue {
 async fn custom_scheduler_runs_processes_and_futures_on_its_thread() {
     let queue = Arc::new(Queue::default());
     let node = Node::builder().scheduler(Arc::clone(&queue) as Arc<dyn Scheduler>).start().await.unwrap();
-    let pid = node.spawn(Quiet);
+    let pid = node.spawn(Noop);
     let here = std::thread::current().id();
-    let thread = pid.ask(|_quiet, _cx| std::thread::current().id());
+    let thread = pid.ask(|_noop, _cx| std::thread::current().id());
     let asked = pid.clone();
-    let task = node.run(async move { asked.ask(|_quiet, _cx| std::thread::current().id()).await });
+    let task = node.run(async move { asked.ask(|_noop, _cx| std::thread::current().id()).await });
     assert!(thread.is_pending() && task.is_pending());
     queue.run_all();
     assert_eq!(thread.await, Ok(here));
@@ -140,28 +140,28 @@ fn pass(count: u64) {
 #[tokio::test]
 async fn wait_time_counts_scheduling_delay_but_not_handling() {
     let (release, held) = mpsc::channel::<()>();
-    let running = node().await.spawn(Quiet);
-    running.tell(move |_quiet, _cx| held.recv().unwrap());
+    let running = node().await.spawn(Noop);
+    running.tell(move |_noop, _cx| held.recv().unwrap());
 
     let queue = Arc::new(Queue::default());
     let node = Node::builder().scheduler(Arc::clone(&queue) as Arc<dyn Scheduler>).start().await.unwrap();
-    let pid = node.spawn(Quiet);
+    let pid = node.spawn(Noop);
     let waited = || pid.shared.waited();
     pass(2);
     queue.run_all();
     let initialized = waited();
     assert!(initialized >= 2 * TICK, "{initialized:?}");
 
-    pid.tell(|_quiet, _cx| {});
+    pid.tell(|_noop, _cx| {});
     pass(2);
-    pid.tell(|_quiet, _cx| {}); // The actor is already runnable.
+    pid.tell(|_noop, _cx| {}); // The actor is already runnable.
     pass(2);
     queue.run_all();
     let idle = waited();
     assert!(idle >= initialized + 4 * TICK, "{idle:?}");
 
     // More messages than fit in one turn.
-    (0..200).for_each(|_| pid.tell(|_quiet, _cx| {}));
+    (0..200).for_each(|_| pid.tell(|_noop, _cx| {}));
     let turn = queue.0.lock().pop_front().unwrap();
     turn.run();
     let interrupted = waited();
@@ -171,7 +171,7 @@ async fn wait_time_counts_scheduling_delay_but_not_handling() {
 
     let (before, told_at) = (waited(), ticks());
     let (begin, begun) = mpsc::channel();
-    pid.tell(move |_quiet, _cx| {
+    pid.tell(move |_noop, _cx| {
         begin.send(ticks()).unwrap();
         pass(2);
     });
@@ -180,7 +180,7 @@ async fn wait_time_counts_scheduling_delay_but_not_handling() {
     assert!(waited() <= before + at_most, "{:?}", waited());
     assert!(pid.shared.busy() >= 2 * TICK);
     release.send(()).unwrap();
-    running.ask(|_quiet, _cx| ()).await.unwrap();
+    running.ask(|_noop, _cx| ()).await.unwrap();
 }
 
 #[tokio::test]
@@ -190,7 +190,7 @@ async fn custom_scheduler_runs_blocking_work_and_is_notified_of_panics() {
     let here = std::thread::current().id();
     let thread = node.run_blocking(|| std::thread::current().id());
     let panicking = node.run_blocking::<()>(|| panic!("in blocking work"));
-    node.spawn_as("quiet", Quiet).unwrap().tell(|_quiet, _cx| panic!("in a handler"));
+    node.spawn_as("quiet", Noop).unwrap().tell(|_noop, _cx| panic!("in a handler"));
     assert!(thread.is_pending());
     queue.run_all();
     assert_eq!(thread.await, Ok(here));
@@ -202,28 +202,28 @@ async fn custom_scheduler_runs_blocking_work_and_is_notified_of_panics() {
 async fn dropping_a_runnable_terminates_its_process() {
     let queue = Arc::new(Queue::default());
     let node = Node::builder().scheduler(Arc::clone(&queue) as Arc<dyn Scheduler>).start().await.unwrap();
-    let pid = node.spawn(Quiet);
-    let (answer, end) = (pid.ask(|_quiet, _cx| 1), pid.wait());
+    let pid = node.spawn(Noop);
+    let (answer, end) = (pid.ask(|_noop, _cx| 1), pid.wait());
     let dropped = std::mem::take(&mut *queue.0.lock());
     drop(dropped);
     assert_eq!(answer.await, Err(crate::FutureError::Abandoned));
     assert_eq!(end.await, Ok(()));
-    assert!(node.spawn_as(pid.upid().id(), Quiet).is_ok(), "the id is free again");
+    assert!(node.spawn_as(pid.upid().id(), Noop).is_ok(), "the id is free again");
 }
 
 #[tokio::test]
 async fn busy_time_is_accurate_for_a_process_with_a_backlog() {
     let node = node().await;
-    let pid = node.spawn(Quiet);
+    let pid = node.spawn(Noop);
     let began = ticks();
     for _ in 0..5 {
-        pid.tell(|_quiet, _cx| {
+        pid.tell(|_noop, _cx| {
             let until = ticks() + 2;
             while ticks() < until {
                 std::thread::sleep(TICK / 5);
             }
         });
     }
-    let busy = pid.ask(|_quiet, cx| cx.shared().busy()).await.unwrap();
+    let busy = pid.ask(|_noop, cx| cx.shared().busy()).await.unwrap();
     assert!((TICK * 10..=TICK * (ticks() - began) as u32).contains(&busy), "{busy:?}");
 }

@@ -8,12 +8,12 @@ use tracing::error;
 
 use super::monitor::ticks;
 use super::pool::{Pool, Remote};
-use super::{FUTURE, Work, ended};
+use super::{FUTURE, Work, cleanup};
 use crate::mailbox::slot;
 use crate::panic;
 
 /// The number of runs after which a worker checks the global queue before its own.
-const RUNS_PER_LOOK_OUTSIDE: u64 = 61;
+const GLOBAL_QUEUE_INTERVAL: u64 = 61;
 /// Limits on the number of entries that a run adds to the queue between wakeups of another worker. The
 /// interval doubles from the minimum to the maximum, because waking a worker for little work does not help.
 const ADDED_PER_WAKE_MIN: u32 = 64;
@@ -33,7 +33,7 @@ pub(super) struct Worker {
     /// The value of `added` at which to wake another worker.
     wakes_at: Cell<u32>,
     /// The tick at which the worker last checked the global queue.
-    looked_at: Cell<u64>,
+    checked_at: Cell<u64>,
 }
 
 thread_local! {
@@ -42,7 +42,7 @@ thread_local! {
 }
 
 /// Returns `true` if this thread is a worker.
-pub(super) fn is_one() -> bool {
+pub(super) fn is_worker_thread() -> bool {
     WORKER.get().is_some()
 }
 
@@ -66,8 +66,8 @@ pub(super) fn schedule_last(pool: &'static Pool, work: Work) {
 
 impl Worker {
     pub(super) fn new(index: usize, queue: crossbeam_deque::Worker<Work>, next: slot::Owner<Work>) -> Self {
-        let (added, wakes_at, looked_at) = (Cell::new(0), Cell::new(0), Cell::new(0));
-        Self { index, queue, next, added, wakes_at, looked_at }
+        let (added, wakes_at, checked_at) = (Cell::new(0), Cell::new(0), Cell::new(0));
+        Self { index, queue, next, added, wakes_at, checked_at }
     }
 
     /// Runs the worker loop forever.
@@ -75,7 +75,7 @@ impl Worker {
         let worker: &'static Self = Box::leak(Box::new(self));
         WORKER.set(Some(worker));
         let remote: &'static Remote = &pool.workers[worker.index];
-        remote.introduce();
+        remote.register_thread();
         // Everything that runs here catches its own panics. If one escapes anyway, keep the thread alive.
         while let Err(panic) = panic::catch(|| worker.work(pool, remote)) {
             remote.running.store(0, Ordering::Relaxed);
@@ -152,14 +152,14 @@ impl Worker {
     #[inline]
     fn next_ready(&self, pool: &Pool, remote: &Remote, runs: u64) -> Option<Work> {
         let now = ticks();
-        let ticked = self.looked_at.replace(now) != now;
+        let ticked = self.checked_at.replace(now) != now;
         if ticked {
             // Also clean up on ticks, because a busy worker may never become idle.
-            self.free_ended(remote);
+            self.free_terminated(remote);
         }
         // Runs can be long, so also check on every tick. External work such as a timer should not wait for
         // that many runs.
-        if (ticked || runs.is_multiple_of(RUNS_PER_LOOK_OUTSIDE))
+        if (ticked || runs.is_multiple_of(GLOBAL_QUEUE_INTERVAL))
             && let Some(work) = pool.injector.steal_batch_and_pop(&self.queue).success()
         {
             return Some(work);
@@ -170,10 +170,10 @@ impl Worker {
     /// Frees terminated actors. This runs user destructors, which can be as slow as a handler, so the monitor
     /// tracks it.
     #[cold]
-    fn free_ended(&self, remote: &Remote) {
+    fn free_terminated(&self, remote: &Remote) {
         remote.running.store(FUTURE, Ordering::Relaxed);
         remote.runs.store(remote.runs.load(Ordering::Relaxed) + 1, Ordering::Relaxed);
-        ended::free_all();
+        cleanup::free_all();
         remote.running.store(0, Ordering::Relaxed);
     }
 
@@ -191,11 +191,11 @@ impl Worker {
                     (0..SPINS_PER_SEARCH).for_each(|_| std::hint::spin_loop());
                 }
             }
-            if ended::has_kept() {
+            if cleanup::has_pending() {
                 if searches {
                     pool.end_search();
                 }
-                self.free_ended(remote);
+                self.free_terminated(remote);
                 // The destructors may have scheduled work.
                 if let Some(work) = self.next.take().or_else(|| self.queue.pop()) {
                     return work;

@@ -19,12 +19,12 @@ pub const KILL: Signal = signal::Signal::SIGKILL as Signal;
 
 /// The recipient of a signal: the process alone or its whole group.
 #[derive(Clone, Copy)]
-pub(super) enum Reach {
+pub(super) enum Target {
     Process,
     Group,
 }
 
-impl Reach {
+impl Target {
     pub(super) fn prepare(self, command: &mut Command) {
         if let Self::Group = self {
             command.process_group(0);

@@ -53,7 +53,7 @@ impl Backoff {
     }
 
     /// Returns how long a child must run for its failure count to reset.
-    pub(super) fn calm(&self) -> Duration {
+    pub(super) fn reset_after(&self) -> Duration {
         self.delays.max()
     }
 }
@@ -81,10 +81,10 @@ mod tests {
 
     #[test]
     fn jitter_stays_between_half_and_the_full_delay_for_any_input() {
-        for (drawn, expected) in [(0.0, 2), (1.0, 4), (-7.0, 2), (7.0, 4), (f64::NAN, 4), (f64::INFINITY, 4)]
+        for (random, expected) in [(0.0, 2), (1.0, 4), (-7.0, 2), (7.0, 4), (f64::NAN, 4), (f64::INFINITY, 4)]
         {
-            let backoff = Backoff::exponential(4 * SECOND, 60 * SECOND).jitter(move || drawn);
-            assert_eq!(backoff.wait(1), expected * SECOND, "{drawn}");
+            let backoff = Backoff::exponential(4 * SECOND, 60 * SECOND).jitter(move || random);
+            assert_eq!(backoff.wait(1), expected * SECOND, "{random}");
         }
     }
 

@@ -43,7 +43,7 @@ struct State<H> {
     waiting: Waiters<Promise<H>>,
     /// Waiters that were registered before the latest instance was stored. Any later waiter has already seen
     /// that instance exit and must not receive it.
-    next_to_hear: Waiters<Promise<H>>,
+    to_notify: Waiters<Promise<H>>,
     /// Whether no supervisor is expected to start the child again.
     closed: bool,
 }
@@ -64,7 +64,7 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         let state = State {
             current: None,
             waiting: Waiters::default(),
-            next_to_hear: Waiters::default(),
+            to_notify: Waiters::default(),
             closed: false,
         };
         Self { name, state: Mutex::new(state), process: PhantomData }
@@ -81,12 +81,12 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
     /// Stores an instance that is about to start.
     pub(super) fn fill(&self, number: u64, pid: H) {
         let mut state = self.state.lock();
-        let State { current, waiting, next_to_hear, .. } = &mut *state;
+        let State { current, waiting, to_notify, .. } = &mut *state;
         let before = current.replace((number, pid));
-        let gone: Vec<_> = waiting.take_all().flat_map(|waiter| next_to_hear.push(waiter)).collect();
+        let canceled: Vec<_> = waiting.take_all().flat_map(|waiter| to_notify.push(waiter)).collect();
         drop(state);
         drop(before); // Drop it outside the lock.
-        gone.into_iter().for_each(Promise::discard);
+        canceled.into_iter().for_each(Promise::discard);
     }
 
     /// Notifies the waiters that an instance has started.
@@ -94,7 +94,7 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         let mut waiting = {
             let mut state = self.state.lock();
             state.closed = false;
-            std::mem::take(&mut state.next_to_hear)
+            std::mem::take(&mut state.to_notify)
         };
         waiting.take_all().for_each(|promise| promise.set(pid.clone()));
     }
@@ -110,7 +110,7 @@ impl<P: Process, H: Handle<P>> Slot<P, H> {
         let waiting = {
             let mut state = self.state.lock();
             state.closed = true;
-            (std::mem::take(&mut state.next_to_hear), std::mem::take(&mut state.waiting))
+            (std::mem::take(&mut state.to_notify), std::mem::take(&mut state.waiting))
         };
         drop(waiting); // Drop them outside the lock, because this runs their callbacks.
     }
@@ -140,9 +140,9 @@ impl<P: Process, H: Handle<P>> Child<P, H> {
             return Future::from(Err(FutureError::Abandoned));
         }
         let (promise, future) = Promise::watching();
-        let gone = state.waiting.push(promise);
+        let canceled = state.waiting.push(promise);
         drop(state);
-        gone.into_iter().for_each(Promise::discard);
+        canceled.into_iter().for_each(Promise::discard);
         future
     }
 }

@@ -37,24 +37,24 @@ pub(super) struct Plan {
     pub(super) restarts_max: usize,
     pub(super) within: Duration,
     pub(super) backoff: Backoff,
-    course: Course,
+    phase: Phase,
     members: BTreeMap<Key, Member>,
     keys: Key,
     /// The times of the restarts within the current period.
     restarts: VecDeque<Time>,
     /// Indexes by state: the waiting members, the members that are due to stop, and the number that are
     /// stopping.
-    held: BTreeSet<(Time, Key)>,
-    doomed: BTreeSet<Key>,
+    waiting: BTreeSet<(Time, Key)>,
+    stop_queue: BTreeSet<Key>,
     ending: usize,
     forgotten: VecDeque<Key>,
     wake: Option<Time>,
 }
 
 #[derive(Debug)]
-enum Course {
-    Runs,
-    Stops(Option<TooManyRestarts>),
+enum Phase {
+    Running,
+    Stopping(Option<TooManyRestarts>),
     Finished,
 }
 
@@ -70,14 +70,14 @@ struct Member {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum State {
     /// Not running, and due to start at `until`.
-    Held {
+    Waiting {
         until: Time,
     },
     Running {
         since: Time,
     },
     /// Running, but queued to be stopped. It then restarts at `again`, or is removed if that is `None`.
-    Doomed {
+    StopQueued {
         again: Option<Time>,
     },
     /// Asked to stop, and not yet exited.
@@ -93,12 +93,12 @@ impl Plan {
             restarts_max: 3,
             within: Duration::from_secs(5),
             backoff: Backoff::none(),
-            course: Course::Runs,
+            phase: Phase::Running,
             members: BTreeMap::new(),
             keys: 0,
             restarts: VecDeque::new(),
-            held: BTreeSet::new(),
-            doomed: BTreeSet::new(),
+            waiting: BTreeSet::new(),
+            stop_queue: BTreeSet::new(),
             ending: 0,
             forgotten: VecDeque::new(),
             wake: None,
@@ -109,13 +109,13 @@ impl Plan {
     pub(super) fn add(&mut self, name: String, restart: Restart, now: Time) -> Key {
         let key = self.keys;
         self.keys += 1;
-        match self.course {
-            Course::Runs => {
-                let state = State::Held { until: now };
+        match self.phase {
+            Phase::Running => {
+                let state = State::Waiting { until: now };
                 self.members.insert(key, Member { name, restart, failures: 0, state });
-                self.held.insert((now, key));
+                self.waiting.insert((now, key));
             }
-            Course::Stops(_) | Course::Finished => self.forgotten.push_back(key),
+            Phase::Stopping(_) | Phase::Finished => self.forgotten.push_back(key),
         }
         key
     }
@@ -123,9 +123,9 @@ impl Plan {
     /// Schedules a child to stop permanently.
     pub(super) fn end(&mut self, key: Key) {
         match self.members.get(&key).map(|member| member.state) {
-            Some(State::Held { .. }) => self.forget(key),
-            Some(State::Running { .. } | State::Doomed { .. }) => {
-                self.set(key, State::Doomed { again: None })
+            Some(State::Waiting { .. }) => self.forget(key),
+            Some(State::Running { .. } | State::StopQueued { .. }) => {
+                self.set(key, State::StopQueued { again: None })
             }
             Some(State::Ending { .. }) => self.set(key, State::Ending { again: None }),
             None => {}
@@ -134,13 +134,13 @@ impl Plan {
 
     /// Schedules all children to stop, and then the supervisor.
     pub(super) fn stop(&mut self) {
-        if matches!(self.course, Course::Runs) {
+        if matches!(self.phase, Phase::Running) {
             self.stop_because(None);
         }
     }
 
     fn stop_because(&mut self, failure: Option<TooManyRestarts>) {
-        self.course = Course::Stops(failure);
+        self.phase = Phase::Stopping(failure);
         let keys: Vec<_> = self.members.keys().copied().collect();
         keys.into_iter().for_each(|key| self.end(key));
     }
@@ -150,11 +150,11 @@ impl Plan {
         let Some(member) = self.members.get_mut(&key) else { return };
         let since = match member.state {
             State::Running { since } => since,
-            State::Doomed { again: Some(until) } | State::Ending { again: Some(until) } => {
-                return self.set(key, State::Held { until });
+            State::StopQueued { again: Some(until) } | State::Ending { again: Some(until) } => {
+                return self.set(key, State::Waiting { until });
             }
-            State::Doomed { again: None } | State::Ending { again: None } => return self.forget(key),
-            State::Held { .. } => return,
+            State::StopQueued { again: None } | State::Ending { again: None } => return self.forget(key),
+            State::Waiting { .. } => return,
         };
         let again = match member.restart {
             Restart::Permanent => true,
@@ -164,26 +164,26 @@ impl Plan {
         if !again {
             return self.forget(key);
         }
-        let calm = now - since >= self.backoff.calm();
-        member.failures = if calm { 1 } else { member.failures.saturating_add(1) };
+        let stable = now - since >= self.backoff.reset_after();
+        member.failures = if stable { 1 } else { member.failures.saturating_add(1) };
         let until = now + self.backoff.wait(member.failures);
-        if self.is_one_too_many(now) {
+        if self.exceeds_intensity(now) {
             let child = self.members.get(&key).map(|member| member.name.clone()).unwrap_or_default();
             let (restarts_max, within) = (self.restarts_max, self.within);
             self.forget(key);
             self.stop_because(Some(TooManyRestarts { child, last: exit.clone(), restarts_max, within }));
             return;
         }
-        self.set(key, State::Held { until });
+        self.set(key, State::Waiting { until });
         match self.strategy {
             Strategy::OneForOne => {}
-            Strategy::OneForAll => self.doom(0, until),
-            Strategy::RestForOne => self.doom(key, until),
+            Strategy::OneForAll => self.queue_restarts(0, until),
+            Strategy::RestForOne => self.queue_restarts(key, until),
         }
     }
 
     /// Records a restart. Returns `true` if it exceeds the restart intensity.
-    fn is_one_too_many(&mut self, now: Time) -> bool {
+    fn exceeds_intensity(&mut self, now: Time) -> bool {
         self.restarts.push_back(now);
         while self.restarts.front().is_some_and(|at| now - *at > self.within) {
             self.restarts.pop_front();
@@ -192,22 +192,22 @@ impl Plan {
     }
 
     /// Schedules the running children from `from` onward to stop and to restart at `until`.
-    fn doom(&mut self, from: Key, until: Time) {
+    fn queue_restarts(&mut self, from: Key, until: Time) {
         let running =
             self.members.range(from..).filter(|(_, member)| matches!(member.state, State::Running { .. }));
-        let doomed: Vec<_> = running
+        let stop_queue: Vec<_> = running
             .map(|(key, member)| (*key, (member.restart != Restart::Temporary).then_some(until)))
             .collect();
-        doomed.into_iter().for_each(|(key, again)| self.set(key, State::Doomed { again }));
+        stop_queue.into_iter().for_each(|(key, again)| self.set(key, State::StopQueued { again }));
     }
 
     fn set(&mut self, key: Key, state: State) {
         let Some(member) = self.members.get_mut(&key) else { return };
         let before = std::mem::replace(&mut member.state, state);
-        self.strike(key, before);
+        self.unindex(key, before);
         match state {
-            State::Held { until } => _ = self.held.insert((until, key)),
-            State::Doomed { .. } => _ = self.doomed.insert(key),
+            State::Waiting { until } => _ = self.waiting.insert((until, key)),
+            State::StopQueued { .. } => _ = self.stop_queue.insert(key),
             State::Ending { .. } => self.ending += 1,
             State::Running { .. } => {}
         }
@@ -215,16 +215,16 @@ impl Plan {
 
     fn forget(&mut self, key: Key) {
         if let Some(member) = self.members.remove(&key) {
-            self.strike(key, member.state);
+            self.unindex(key, member.state);
             self.forgotten.push_back(key);
         }
     }
 
     /// Removes a member from the index of its state.
-    fn strike(&mut self, key: Key, state: State) {
+    fn unindex(&mut self, key: Key, state: State) {
         match state {
-            State::Held { until } => _ = self.held.remove(&(until, key)),
-            State::Doomed { .. } => _ = self.doomed.remove(&key),
+            State::Waiting { until } => _ = self.waiting.remove(&(until, key)),
+            State::StopQueued { .. } => _ = self.stop_queue.remove(&key),
             State::Ending { .. } => self.ending -= 1,
             State::Running { .. } => {}
         }
@@ -236,33 +236,33 @@ impl Plan {
             return Some(Effect::Forget(key));
         }
         // Children that depend on each other stop one at a time, and none starts in the meantime.
-        let orderly = self.strategy != Strategy::OneForOne || !matches!(self.course, Course::Runs);
+        let orderly = self.strategy != Strategy::OneForOne || !matches!(self.phase, Phase::Running);
         if orderly && self.ending > 0 {
             return None;
         }
-        if let Some(&key) = self.doomed.last() {
+        if let Some(&key) = self.stop_queue.last() {
             let again = match self.members.get(&key).map(|member| member.state) {
-                Some(State::Doomed { again }) => again,
+                Some(State::StopQueued { again }) => again,
                 _ => None,
             };
             self.set(key, State::Ending { again });
             return Some(Effect::End(key));
         }
-        match &mut self.course {
-            Course::Runs => self.next_start(now),
-            Course::Stops(failure) if self.members.is_empty() => {
+        match &mut self.phase {
+            Phase::Running => self.next_start(now),
+            Phase::Stopping(failure) if self.members.is_empty() => {
                 let failure = failure.take();
-                self.course = Course::Finished;
+                self.phase = Phase::Finished;
                 Some(Effect::Finish(failure))
             }
-            Course::Stops(_) | Course::Finished => None,
+            Phase::Stopping(_) | Phase::Finished => None,
         }
     }
 
     fn next_start(&mut self, now: Time) -> Option<Effect> {
         let next = match self.strategy {
-            Strategy::OneForOne => self.held.first(),
-            Strategy::OneForAll | Strategy::RestForOne => self.held.iter().min_by_key(|(_, key)| *key),
+            Strategy::OneForOne => self.waiting.first(),
+            Strategy::OneForAll | Strategy::RestForOne => self.waiting.iter().min_by_key(|(_, key)| *key),
         };
         let &(until, key) = next?;
         if until <= now {

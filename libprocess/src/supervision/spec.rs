@@ -146,12 +146,12 @@ pub(super) trait AnyChild: Send {
     fn restart(&self) -> Restart;
     fn shutdown(&self) -> Shutdown;
     /// If a previous instance still holds the child's id, registers a hook for its exit and returns `true`.
-    fn await_former(&self, ended: Hook) -> bool;
+    fn await_previous(&self, ended: Hook) -> bool;
     /// Starts an instance and registers a hook for its exit.
     fn start(&self, node: &Node, ended: Hook) -> Result<(), NotStarted>;
     /// Requests a graceful shutdown of the current instance.
     fn end(&self);
-    fn end_at_once(&self);
+    fn terminate_now(&self);
     /// Signals that there will be no further instance.
     fn close(&self);
 }
@@ -189,10 +189,10 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         self.shutdown
     }
 
-    fn await_former(&self, ended: Hook) -> bool {
-        let Some(former) = self.slot.0.current().filter(|_| self.named) else { return false };
-        let former = former.pid();
-        former.shared.watch(former.node().next_number(), ended);
+    fn await_previous(&self, ended: Hook) -> bool {
+        let Some(previous) = self.slot.0.current().filter(|_| self.named) else { return false };
+        let previous = previous.pid();
+        previous.shared.watch(previous.node().next_number(), ended);
         true
     }
 
@@ -221,7 +221,7 @@ impl<P: Process, H: Handle<P>> AnyChild for ChildSpec<P, H> {
         }
     }
 
-    fn end_at_once(&self) {
+    fn terminate_now(&self) {
         if let Some(pid) = self.slot.0.current() {
             pid.pid().terminate();
         }

@@ -24,7 +24,7 @@ pub struct Supervisor {
     plan: Plan,
     children: BTreeMap<Key, Entry>,
     /// The children to add when the supervisor initializes.
-    to_come: Vec<Box<dyn AnyChild>>,
+    initial_children: Vec<Box<dyn AnyChild>>,
 }
 
 struct Entry {
@@ -52,7 +52,7 @@ impl Supervisor {
     /// Creates a supervisor with no children.
     #[must_use]
     pub fn new(strategy: Strategy) -> Self {
-        Self { plan: Plan::new(strategy), children: BTreeMap::new(), to_come: Vec::new() }
+        Self { plan: Plan::new(strategy), children: BTreeMap::new(), initial_children: Vec::new() }
     }
 
     /// Sets the restart intensity: the supervisor fails if its children together need more than
@@ -61,6 +61,7 @@ impl Supervisor {
     ///
     /// The limit is never exceeded if the [backoff](Supervisor::backoff) delays are longer than the period.
     #[must_use]
+    #[doc(alias = "max_restarts")]
     pub fn intensity(mut self, restarts_max: usize, within: Duration) -> Self {
         (self.plan.restarts_max, self.plan.within) = (restarts_max, within);
         self
@@ -76,7 +77,7 @@ impl Supervisor {
     /// Adds a child. Children start in the order they are added.
     #[must_use]
     pub fn child<P: Process, H: Handle<P>>(mut self, spec: ChildSpec<P, H>) -> Self {
-        self.to_come.push(Box::new(spec));
+        self.initial_children.push(Box::new(spec));
         self
     }
 
@@ -115,7 +116,7 @@ impl Supervisor {
     }
 
     /// Gracefully stops the child with this name and removes it. Returns `false` if there is no such child.
-    pub fn end_child(&mut self, cx: &mut Context<Self>, name: &str) -> bool {
+    pub fn stop_child(&mut self, cx: &mut Context<Self>, name: &str) -> bool {
         let found = self.children.iter().find(|(_, entry)| entry.child.name() == name);
         let Some((&key, _)) = found else { return false };
         self.plan.end(key);
@@ -123,14 +124,21 @@ impl Supervisor {
         true
     }
 
+    /// Deprecated name of [`Supervisor::stop_child`].
+    #[deprecated(note = "use `stop_child`")]
+    #[doc(hidden)]
+    pub fn end_child(&mut self, cx: &mut Context<Self>, name: &str) -> bool {
+        self.stop_child(cx, name)
+    }
+
     /// Returns the names and states of the children, in the order they were added. Permanently stopped
     /// children are not included.
     pub fn children(&self) -> Vec<(&str, ChildState)> {
         let children = self.children.iter().filter_map(|(key, entry)| {
             let state = match self.plan.state(*key)? {
-                State::Held { .. } => ChildState::Waiting,
+                State::Waiting { .. } => ChildState::Waiting,
                 State::Running { .. } => ChildState::Running,
-                State::Doomed { .. } | State::Ending { .. } => ChildState::Ending,
+                State::StopQueued { .. } | State::Ending { .. } => ChildState::Ending,
             };
             Some((entry.child.name(), state))
         });
@@ -176,7 +184,7 @@ impl Supervisor {
         // on.
         let free =
             cx.hook(move |supervisor: &mut Self, cx, _exit| supervisor.start_late(cx, key, generation));
-        if entry.child.await_former(free) {
+        if entry.child.await_previous(free) {
             return true;
         }
         let is_new = std::mem::take(&mut entry.is_new);
@@ -240,21 +248,21 @@ impl Supervisor {
         let Some(entry) = self.children.get_mut(&key) else { return };
         let generation = entry.generation;
         match entry.child.shutdown() {
-            Shutdown::AtOnce => self.end_at_once(cx, key, generation),
+            Shutdown::AtOnce => self.terminate_now(cx, key, generation),
             Shutdown::Patient => entry.child.end(),
             Shutdown::Within(wait) => {
                 entry.child.end();
                 let late = move |supervisor: &mut Self, cx: &mut Context<Self>| {
-                    supervisor.end_at_once(cx, key, generation);
+                    supervisor.terminate_now(cx, key, generation);
                 };
                 entry.deadline = Some(cx.delay(wait, late));
             }
         }
     }
 
-    fn end_at_once(&mut self, cx: &mut Context<Self>, key: Key, generation: u64) {
+    fn terminate_now(&mut self, cx: &mut Context<Self>, key: Key, generation: u64) {
         let Some(entry) = self.current(key, generation) else { return };
-        entry.child.end_at_once();
+        entry.child.terminate_now();
         entry.deadline = Some(cx.delay(STUCK_AFTER, move |supervisor, cx| {
             supervisor.give_up(cx, key, generation);
         }));
@@ -276,7 +284,7 @@ impl Process for Supervisor {
     const ID_PREFIX: &'static str = "supervisor";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        for child in std::mem::take(&mut self.to_come) {
+        for child in std::mem::take(&mut self.initial_children) {
             self.add(cx, child, false);
         }
         self.run(cx);
@@ -291,7 +299,7 @@ impl Process for Supervisor {
     /// Terminates any remaining children immediately.
     fn finalize(&mut self, _cx: &mut Context<Self>) {
         for entry in self.children.values().rev() {
-            entry.child.end_at_once();
+            entry.child.terminate_now();
         }
     }
 }

@@ -354,8 +354,9 @@ async fn children_can_be_added_and_removed_at_run_time() {
     clock.settle().await;
     assert_eq!(names(&supervisor).await, [("permanent".to_owned(), ChildState::Running)]);
     assert_eq!(children[0].up().await, Err(crate::FutureError::Abandoned));
-    let ended = supervisor
-        .ask(|supervisor, cx| (supervisor.end_child(cx, "permanent"), supervisor.end_child(cx, "transient")));
+    let ended = supervisor.ask(|supervisor, cx| {
+        (supervisor.stop_child(cx, "permanent"), supervisor.stop_child(cx, "transient"))
+    });
     assert_eq!(ended.await, Ok((true, false)));
     clock.settle().await;
     assert_eq!(names(&supervisor).await, []);

@@ -74,9 +74,9 @@ impl<T: Send + 'static> Mutex<T> {
         let (promise, future) = Promise::pair();
         let (lock, ticket) = (Arc::downgrade(&self.shared), state.waiters.next_ticket());
         promise.on_discard(move || leave(&lock, ticket));
-        let gone = state.waiters.push(promise);
+        let canceled = state.waiters.push(promise);
         drop(state);
-        gone.into_iter().for_each(Promise::discard);
+        canceled.into_iter().for_each(Promise::discard);
         future
     }
 }
@@ -96,12 +96,12 @@ impl<T> Shared<T> {
 
     /// Passes the value to the next live waiter, or unlocks the mutex if there is none.
     fn release(self: &Arc<Self>, value: T) {
-        let mut gone = Vec::new();
+        let mut canceled = Vec::new();
         let mut state = self.state.lock();
         let next = loop {
             match state.waiters.pop() {
                 Some(waiter) if waiter.is_wanted() => break Some(waiter),
-                Some(waiter) => gone.push(waiter),
+                Some(waiter) => canceled.push(waiter),
                 None => break None,
             }
         };
@@ -115,7 +115,7 @@ impl<T> Shared<T> {
                 drop(state);
             }
         }
-        gone.into_iter().for_each(Promise::discard);
+        canceled.into_iter().for_each(Promise::discard);
     }
 }
 

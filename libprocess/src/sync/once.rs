@@ -36,7 +36,7 @@ pub struct Once<T> {
 
 enum State<T> {
     New,
-    UnderWay(Waiters<Promise<T>>),
+    InProgress(Waiters<Promise<T>>),
     Done(T),
 }
 
@@ -52,7 +52,7 @@ impl<T: Clone> Once<T> {
     pub fn get(&self) -> Option<T> {
         match &*self.state.lock() {
             State::Done(value) => Some(value.clone()),
-            State::New | State::UnderWay(_) => None,
+            State::New | State::InProgress(_) => None,
         }
     }
 }
@@ -69,16 +69,16 @@ impl<T: Clone + Send + 'static> Once<T> {
                 drop(state);
                 promise.set(value);
             }
-            State::UnderWay(waiters) => {
-                let gone = self.wait(waiters, promise);
+            State::InProgress(waiters) => {
+                let canceled = self.wait(waiters, promise);
                 drop(state);
-                gone.into_iter().for_each(Promise::discard);
+                canceled.into_iter().for_each(Promise::discard);
             }
             State::New => {
                 let mut waiters = Waiters::default();
                 // The queue is empty, so there are no canceled waiters to discard.
                 let _ = self.wait(&mut waiters, promise);
-                *state = State::UnderWay(waiters);
+                *state = State::InProgress(waiters);
                 drop(state);
                 let attempt = Attempt { once: Arc::clone(&self.state), armed: true };
                 run_callback(move || begin().on_any(move |outcome| attempt.end(outcome)));
@@ -97,7 +97,7 @@ impl<T: Clone + Send + 'static> Once<T> {
 fn leave<T>(once: &Weak<Mutex<State<T>>>, ticket: Ticket) {
     let Some(once) = once.upgrade() else { return };
     let waiter = match &mut *once.lock() {
-        State::UnderWay(waiters) => waiters.remove(ticket),
+        State::InProgress(waiters) => waiters.remove(ticket),
         State::New | State::Done(_) => None,
     };
     if let Some(waiter) = waiter {
@@ -121,7 +121,7 @@ impl<T: Clone> Attempt<T> {
     fn finish(&self, outcome: Result<T, FutureError>) {
         let next = outcome.clone().map_or(State::New, State::Done);
         let before = std::mem::replace(&mut *self.once.lock(), next);
-        if let State::UnderWay(mut waiters) = before {
+        if let State::InProgress(mut waiters) = before {
             waiters.take_all().for_each(|waiter| waiter.complete(outcome.clone()));
         }
     }
@@ -151,7 +151,7 @@ impl<T> fmt::Debug for Once<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match &*self.state.lock() {
             State::New => "Once(new)",
-            State::UnderWay(_) => "Once(in progress)",
+            State::InProgress(_) => "Once(in progress)",
             State::Done(_) => "Once(done)",
         })
     }

@@ -54,20 +54,20 @@ impl<T> Queue<T> {
 
     /// Passes an element to the first waiter, or appends it to the queue if there is none.
     pub fn put(&self, element: T) {
-        let mut gone = Vec::new();
+        let mut canceled = Vec::new();
         let mut shared = self.shared.lock();
         while let Some(waiter) = shared.waiters.pop() {
             if waiter.is_wanted() {
                 drop(shared);
                 waiter.set(element);
-                gone.into_iter().for_each(Promise::discard);
+                canceled.into_iter().for_each(Promise::discard);
                 return;
             }
-            gone.push(waiter);
+            canceled.push(waiter);
         }
         shared.elements.push_back(element);
         drop(shared);
-        gone.into_iter().for_each(Promise::discard);
+        canceled.into_iter().for_each(Promise::discard);
     }
 
     /// Removes and returns the first element, or `None` if the queue is empty.
@@ -96,9 +96,9 @@ impl<T: Send + 'static> Queue<T> {
         let (promise, future) = Promise::pair();
         let (queue, ticket) = (Arc::downgrade(&self.shared), shared.waiters.next_ticket());
         promise.on_discard(move || leave(&queue, ticket));
-        let gone = shared.waiters.push(promise);
+        let canceled = shared.waiters.push(promise);
         drop(shared);
-        gone.into_iter().for_each(Promise::discard);
+        canceled.into_iter().for_each(Promise::discard);
         future
     }
 }

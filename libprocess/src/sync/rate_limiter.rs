@@ -64,11 +64,11 @@ struct State {
 const LATE_MAX: Duration = Duration::from_millis(10);
 
 /// The amortized number of waiters scanned per rejected request.
-const LOOKS_PER_REFUSAL: usize = 64;
+const SCANS_PER_REJECTION: usize = 64;
 
 /// Caps the interval times the burst at a century, because times beyond the representable range would be
 /// indistinguishable.
-const QUIET_MAX: Duration = Duration::from_hours(100 * 365 * 24);
+const BURST_WINDOW_MAX: Duration = Duration::from_hours(100 * 365 * 24);
 
 impl RateLimiter {
     /// Creates a limiter that spaces requests evenly.
@@ -79,7 +79,7 @@ impl RateLimiter {
     /// Creates a limiter that admits up to `burst` requests at once, after being idle for as long as that
     /// many requests take at this rate.
     pub fn with_burst(clock: Clock, rate: Rate, burst: u32) -> Self {
-        let interval = rate.interval().min(QUIET_MAX / burst.max(1));
+        let interval = rate.interval().min(BURST_WINDOW_MAX / burst.max(1));
         let slack = interval.saturating_mul(burst.max(1) - 1);
         let due = clock.now();
         let state = Mutex::new(State {
@@ -103,10 +103,10 @@ impl RateLimiter {
         let (promise, future) = Promise::pair();
         let (limiter, ticket) = (Arc::downgrade(shared), state.waiters.next_ticket());
         promise.on_discard(move || leave(&limiter, ticket));
-        let gone = state.waiters.push(promise);
+        let canceled = state.waiters.push(promise);
         shared.set_timer(&mut state);
         drop(state);
-        gone.into_iter().for_each(Promise::discard);
+        canceled.into_iter().for_each(Promise::discard);
         future
     }
 
@@ -119,10 +119,10 @@ impl RateLimiter {
     /// Returns the number of waiting requests.
     pub fn waiting(&self) -> usize {
         let mut state = self.shared.state.lock();
-        let gone = state.waiters.take_gone();
+        let canceled = state.waiters.take_canceled();
         let waiting = state.waiters.len();
         drop(state);
-        gone.into_iter().for_each(Promise::discard);
+        canceled.into_iter().for_each(Promise::discard);
         waiting
     }
 
@@ -134,7 +134,7 @@ impl RateLimiter {
             return false;
         }
         state.found_full += 1;
-        if state.found_full < state.waiters.len() / LOOKS_PER_REFUSAL {
+        if state.found_full < state.waiters.len() / SCANS_PER_REJECTION {
             return true;
         }
         state.found_full = 0;
@@ -187,14 +187,14 @@ impl Shared {
 
     /// Admits the waiters that are due and sets a timer for the rest.
     fn admit(self: Arc<Self>) {
-        let (mut admitted, mut gone) = (Vec::new(), Vec::new());
+        let (mut admitted, mut canceled) = (Vec::new(), Vec::new());
         let mut state = self.state.lock();
         state.timer = None;
         let late = self.clock.now().checked_duration_since(self.opens(&state));
         state.late = late.unwrap_or_default().min(LATE_MAX);
         while let Some(front) = state.waiters.front() {
             if !front.is_wanted() {
-                gone.extend(state.waiters.pop());
+                canceled.extend(state.waiters.pop());
             } else if self.admits(&mut state) {
                 admitted.extend(state.waiters.pop());
             } else {
@@ -204,7 +204,7 @@ impl Shared {
         self.set_timer(&mut state);
         drop(state);
         admitted.into_iter().for_each(|promise| promise.set(()));
-        gone.into_iter().for_each(Promise::discard);
+        canceled.into_iter().for_each(Promise::discard);
     }
 }
 

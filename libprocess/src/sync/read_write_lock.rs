@@ -32,6 +32,7 @@ use crate::{Future, Promise};
 /// # Ok::<(), libprocess::FutureError>(())
 /// # }).unwrap();
 /// ```
+#[doc(alias = "RwLock")]
 pub struct ReadWriteLock<T> {
     shared: Arc<Shared<T>>,
 }
@@ -111,10 +112,10 @@ impl<T: Send + Sync + 'static> ReadWriteLock<T> {
             Waiting::Read(promise) => promise.on_discard(leave),
             Waiting::Write(promise) => promise.on_discard(leave),
         }
-        let gone = state.waiters.push(waiting);
+        let canceled = state.waiters.push(waiting);
         let admitted = self.shared.admit(&mut state);
         drop(state);
-        gone.into_iter().for_each(Waiting::discard);
+        canceled.into_iter().for_each(Waiting::discard);
         admitted.hand_over();
     }
 }
@@ -163,10 +164,10 @@ impl<T> Shared<T> {
 
     /// Grants the lock to the waiters at the front of the queue that can have it now.
     fn admit(self: &Arc<Self>, state: &mut State<T>) -> Admitted<T> {
-        let mut admitted = Admitted { readers: Vec::new(), writer: None, gone: Vec::new() };
+        let mut admitted = Admitted { readers: Vec::new(), writer: None, canceled: Vec::new() };
         while let Some(front) = state.waiters.front() {
             match front {
-                unwanted if !unwanted.is_wanted() => admitted.gone.extend(state.waiters.pop()),
+                unwanted if !unwanted.is_wanted() => admitted.canceled.extend(state.waiters.pop()),
                 Waiting::Read(_) => {
                     let Some(guard) = self.start_read(state) else { break };
                     if let Some(Waiting::Read(promise)) = state.waiters.pop() {
@@ -197,14 +198,14 @@ impl<T> Shared<T> {
 struct Admitted<T> {
     readers: Vec<(Promise<ReadGuard<T>>, ReadGuard<T>)>,
     writer: Option<(Promise<WriteGuard<T>>, WriteGuard<T>)>,
-    gone: Vec<Waiting<T>>,
+    canceled: Vec<Waiting<T>>,
 }
 
 impl<T> Admitted<T> {
     fn hand_over(self) {
         self.readers.into_iter().for_each(|(promise, guard)| promise.set(guard));
         self.writer.into_iter().for_each(|(promise, guard)| promise.set(guard));
-        self.gone.into_iter().for_each(Waiting::discard);
+        self.canceled.into_iter().for_each(Waiting::discard);
     }
 }
 

@@ -155,9 +155,9 @@ impl Sequence {
         }
         let (sequence, ticket) = (Arc::downgrade(&self.shared), state.waiting.next_ticket());
         promise.on_discard(move || leave(&sequence, ticket));
-        let gone = state.waiting.push(Box::new(Queued { begin, promise }));
+        let canceled = state.waiting.push(Box::new(Queued { begin, promise }));
         drop(state);
-        gone.into_iter().for_each(|operation| operation.discard());
+        canceled.into_iter().for_each(|operation| operation.discard());
         future
     }
 

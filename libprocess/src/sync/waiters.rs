@@ -45,27 +45,27 @@ impl<W: Waiter> Waiters<W> {
     #[must_use = "the removed waiters must be dropped outside the lock"]
     pub(crate) fn push(&mut self, waiter: W) -> Vec<W> {
         let wanted = self.queue.iter().rposition(|(_, waiter)| waiter.is_wanted());
-        let gone = self.queue.split_off(wanted.map_or(0, |last| last + 1));
-        let mut gone: Vec<W> = gone.into_iter().map(|(_, waiter)| waiter).collect();
+        let canceled = self.queue.split_off(wanted.map_or(0, |last| last + 1));
+        let mut canceled: Vec<W> = canceled.into_iter().map(|(_, waiter)| waiter).collect();
         if self.queue.len() >= self.sweep_at {
-            gone.extend(self.take_gone());
+            canceled.extend(self.take_canceled());
             self.sweep_at = SWEPT_MIN.max(2 * self.queue.len());
         }
         self.queue.push_back((self.tickets, waiter));
         self.tickets += 1;
-        gone
+        canceled
     }
 
     /// Removes and returns all canceled waiters.
     #[must_use = "the removed waiters must be dropped outside the lock"]
-    pub(crate) fn take_gone(&mut self) -> Vec<W> {
+    pub(crate) fn take_canceled(&mut self) -> Vec<W> {
         if self.queue.iter().all(|(_, waiter)| waiter.is_wanted()) {
             return Vec::new();
         }
         let all = std::mem::take(&mut self.queue).into_iter();
-        let (wanted, gone): (VecDeque<_>, VecDeque<_>) = all.partition(|(_, waiter)| waiter.is_wanted());
+        let (wanted, canceled): (VecDeque<_>, VecDeque<_>) = all.partition(|(_, waiter)| waiter.is_wanted());
         self.queue = wanted;
-        gone.into_iter().map(|(_, waiter)| waiter).collect()
+        canceled.into_iter().map(|(_, waiter)| waiter).collect()
     }
 
     /// Returns the first waiter, even if it has been canceled.

@@ -4,11 +4,11 @@ use super::*;
 use crate::Future;
 
 #[cfg(feature = "http")]
-mod page;
+mod endpoint;
 
 use crate::{Clock, Pid, Process, Promise, Time};
 
-const PATIENCE: Duration = Duration::from_secs(10);
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// An actor that forwards each ask to the next one and relays the reply.
 #[derive(Default)]
@@ -34,7 +34,7 @@ impl Link {
 
 async fn chain(length: usize) -> (Clock, Node, Vec<Pid<Link>>) {
     let clock = Clock::paused(Time::EPOCH);
-    let node = Node::builder().clock(clock.clone()).watch_asks(PATIENCE).start().await.unwrap();
+    let node = Node::builder().clock(clock.clone()).watch_asks(TIMEOUT).start().await.unwrap();
     let links: Vec<_> = (0..length).map(|_| node.spawn(Link::default())).collect();
     for (link, next) in links.iter().zip(&links[1..]) {
         let next = next.clone();
@@ -57,7 +57,7 @@ async fn chain_is_not_a_cycle_and_is_pruned_after_the_reply() {
     let kept = links[2].ask(|link, _cx| link.kept.pop().unwrap()).await.unwrap();
     kept.set(7);
     assert_eq!(answer.await, Ok(7));
-    clock.advance(PATIENCE).await;
+    clock.advance(TIMEOUT).await;
     assert_eq!(report(&node, &links[0]), (vec![], None));
     assert!(node.asks().unwrap().state.lock().waits.is_empty());
 }
@@ -99,9 +99,9 @@ async fn cycle_is_reported_for_each_of_its_processes() {
     };
     assert_eq!(all.len(), 4);
     let reported: Vec<_> =
-        all.into_iter().filter_map(|(waiter, number)| asks.ring_closed_by(waiter, number)).collect();
+        all.into_iter().filter_map(|(waiter, number)| asks.cycle_closed_by(waiter, number)).collect();
     assert_eq!(reported.len(), 1, "the cycle is reported exactly once");
-    clock.advance(PATIENCE).await;
+    clock.advance(TIMEOUT).await;
     assert!(answer.is_pending());
 }
 

@@ -15,11 +15,11 @@ impl Drop for Bomb {
 }
 
 #[derive(Debug)]
-struct Unspeakable;
+struct PanicsInDisplay;
 
-impl std::error::Error for Unspeakable {}
+impl std::error::Error for PanicsInDisplay {}
 
-impl fmt::Display for Unspeakable {
+impl fmt::Display for PanicsInDisplay {
     fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
         panic!("on purpose, in an error")
     }
@@ -51,7 +51,7 @@ async fn exit_is_reported_despite_panics_in_owned_values() {
                 crate::http::Response::ok()
             });
         },
-        |_holder, cx| cx.fail(Failure::from(Unspeakable)),
+        |_holder, cx| cx.fail(Failure::from(PanicsInDisplay)),
     ];
     let node = Node::builder().start().await.unwrap();
     for hold in cases {

@@ -89,32 +89,32 @@ proptest! {
         steps in prop::collection::vec(step(), 0..60)
     ) {
         let sequence = Sequence::new();
-        let under_way = Arc::new(Mutex::new(None::<(usize, Promise<()>)>));
+        let in_progress = Arc::new(Mutex::new(None::<(usize, Promise<()>)>));
         let begun = Arc::new(Mutex::new(Vec::new()));
         let mut futures = Vec::new();
         let mut discarded = Vec::new();
         for step in steps {
             match step {
                 Step::Add => {
-                    let (number, under_way, begun) =
-                        (futures.len(), Arc::clone(&under_way), Arc::clone(&begun));
+                    let (number, in_progress, begun) =
+                        (futures.len(), Arc::clone(&in_progress), Arc::clone(&begun));
                     futures.push(sequence.add(move || {
                         let (promise, future) = Promise::pair();
-                        let before = under_way.lock().replace((number, promise));
+                        let before = in_progress.lock().replace((number, promise));
                         assert!(before.is_none(), "operations must not overlap");
                         begun.lock().push(number);
                         future
                     }));
                 }
                 Step::End => {
-                    let ended = under_way.lock().take();
+                    let ended = in_progress.lock().take();
                     if let Some((_, promise)) = ended {
                         promise.set(());
                     }
                 }
                 Step::Discard(which) if !futures.is_empty() => {
                     let number = which % futures.len();
-                    let runs = under_way.lock().as_ref().is_some_and(|(running, _)| *running == number);
+                    let runs = in_progress.lock().as_ref().is_some_and(|(running, _)| *running == number);
                     if futures[number].is_pending() && !runs {
                         discarded.push(number);
                     }
@@ -124,7 +124,7 @@ proptest! {
             }
         }
         loop {
-            let ended = under_way.lock().take();
+            let ended = in_progress.lock().take();
             let Some((_, promise)) = ended else { break };
             promise.set(());
         }

@@ -104,5 +104,5 @@ async fn routes_do_not_keep_a_stopped_node_alive() {
     node.shutdown().await;
     let inner = Arc::downgrade(&node.inner);
     drop((node, pid));
-    assert!(ends::is_freed(&inner).await);
+    assert!(termination::is_freed(&inner).await);
 }

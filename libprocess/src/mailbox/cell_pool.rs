@@ -13,8 +13,8 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 
 use parking_lot::Mutex;
 
+use super::prefetch_for_write;
 use super::slab::NODE_BYTES;
-use super::will_write;
 
 const WORD_BYTES: usize = size_of::<usize>();
 /// Only cells smaller than this many words are pooled.
@@ -23,7 +23,7 @@ const BATCH_CELLS: usize = 128;
 /// The capacity of the global depot. Further batches are freed.
 const DEPOT_BYTES_MAX: usize = 16 << 20;
 /// The prefetch distance in cells.
-const AHEAD_CELLS: usize = 4;
+const PREFETCH_CELLS: usize = 4;
 
 /// Empty cells of one size.
 struct Batch {
@@ -73,7 +73,7 @@ pub(super) fn make<T>(value: T) -> Arc<T> {
 }
 
 /// Drops `handle`, and pools its allocation if it was the last reference.
-pub(crate) fn give_back<T>(mut handle: Arc<T>) {
+pub(crate) fn recycle<T>(mut handle: Arc<T>) {
     let Some(size) = const { size::<T>() }.filter(|_| Arc::get_mut(&mut handle).is_some()) else { return };
     let Some(cell) = NonNull::new(Arc::into_raw(handle).cast_mut()) else { return };
     // SAFETY: the value is uniquely owned and is not used afterward. If its destructor panics, the memory
@@ -102,10 +102,10 @@ fn take(size: usize) -> Option<NonNull<()>> {
             *own = Some(withdraw(size)?);
         }
         let cells = &mut own.as_mut()?.cells;
-        if let Some(ahead) = cells.iter().nth_back(AHEAD_CELLS) {
+        if let Some(ahead) = cells.iter().nth_back(PREFETCH_CELLS) {
             // The reference counts precede the value.
             let begin = ahead.addr().get() - 2 * WORD_BYTES;
-            (0..3).for_each(|line| will_write(begin + line * NODE_BYTES));
+            (0..3).for_each(|line| prefetch_for_write(begin + line * NODE_BYTES));
         }
         cells.pop()
     });
@@ -149,10 +149,10 @@ mod tests {
         let held = Arc::new(());
         let first = make((Arc::clone(&held), 1_usize));
         let (at, second) = (Arc::as_ptr(&first).addr(), Arc::clone(&first));
-        give_back(first);
+        recycle(first);
         let other = make([2_usize; 2]);
         assert!(Arc::as_ptr(&other).addr() != at && second.1 == 1);
-        give_back(second);
+        recycle(second);
         assert_eq!(Arc::strong_count(&held), 1);
         let kept = OWN.with_borrow(|own| own[2].as_ref().map(|batch| batch.cells.len()));
         let third = make([3_usize; 2]);
@@ -164,7 +164,7 @@ mod tests {
         const WORDS: usize = SIZES - 1;
         let most = DEPOT_BYTES_MAX / batch_bytes(WORDS) + 1;
         let cells: Vec<_> = (0..2 * most * BATCH_CELLS).map(|number| make([number; WORDS])).collect();
-        std::thread::spawn(|| cells.into_iter().for_each(give_back)).join().unwrap();
+        std::thread::spawn(|| cells.into_iter().for_each(recycle)).join().unwrap();
         let kept = BATCHES[WORDS].load(Ordering::Relaxed);
         assert!((1..=most).contains(&kept), "{kept}");
         let again: Vec<_> = (0..kept * BATCH_CELLS).map(|number| make([number; WORDS])).collect();

@@ -16,7 +16,7 @@ use crate::pid::AnyProcess;
 use crate::{Node, panic};
 
 /// A worker tries to free its batch each time the batch grows by this many actors.
-const KEPT_PER_LOOK: usize = 128;
+const BATCH_STEP: usize = 128;
 const KEPT_MAX: usize = 2048;
 
 thread_local! {
@@ -28,7 +28,7 @@ static FREEING: Mutex<()> = Mutex::new(());
 
 /// Frees a terminated actor's allocation, now or in a later batch. Its body has already been dropped.
 pub(crate) fn free(process: Arc<dyn AnyProcess>) {
-    if !worker::is_one() {
+    if !worker::is_worker_thread() {
         Node::clear(&[process]);
         return;
     }
@@ -36,13 +36,13 @@ pub(crate) fn free(process: Arc<dyn AnyProcess>) {
         kept.push(process);
         kept.len()
     });
-    if kept.is_multiple_of(KEPT_PER_LOOK) && (kept >= KEPT_MAX || !FREEING.is_locked()) {
+    if kept.is_multiple_of(BATCH_STEP) && (kept >= KEPT_MAX || !FREEING.is_locked()) {
         free_all();
     }
 }
 
 /// Returns `true` if this thread has actors waiting to be freed.
-pub(super) fn has_kept() -> bool {
+pub(super) fn has_pending() -> bool {
     KEPT.with_borrow(|kept| !kept.is_empty())
 }
 

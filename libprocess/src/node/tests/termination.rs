@@ -73,9 +73,9 @@ async fn clock_settles_after_a_background_future_panics() {
 }
 
 /// A value that panics when it is dropped, used as a panic payload.
-struct Grenade;
+struct PanickingPayload;
 
-impl Drop for Grenade {
+impl Drop for PanickingPayload {
     fn drop(&mut self) {
         panic!("on purpose, too");
     }
@@ -84,7 +84,7 @@ impl Drop for Grenade {
 #[tokio::test]
 async fn panic_payload_that_panics_on_drop_kills_no_thread() {
     let node = node().await;
-    let throw = || std::panic::panic_any(Grenade);
+    let throw = || std::panic::panic_any(PanickingPayload);
     let threads = std::thread::available_parallelism().unwrap().get();
     let ends = async {
         for _ in 0..2 * threads {

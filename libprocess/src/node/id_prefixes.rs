@@ -12,12 +12,12 @@ const CHAINS: usize = 32;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Number(NonZeroU64);
 
-const FAMILY_SHIFT: u32 = 48;
+const PREFIX_SHIFT: u32 = 48;
 
 /// A chained hash table of a node's id prefixes. Entries are never removed, so lookups need no lock or
 /// reference count.
 #[derive(Default)]
-pub(super) struct Families {
+pub(super) struct Prefixes {
     chains: [Link; CHAINS],
     count: AtomicUsize,
 }
@@ -25,22 +25,22 @@ pub(super) struct Families {
 type Link = OnceLock<Box<Linked>>;
 
 struct Linked {
-    family: Family,
+    counter: PrefixCounter,
     next: Link,
 }
 
 /// The counter for ids with one prefix.
-pub(super) struct Family {
+pub(super) struct PrefixCounter {
     prefix: &'static str,
     /// The index of this prefix, in order of first use.
-    place: usize,
+    index: usize,
     count: AtomicU64,
 }
 
 impl Number {
-    fn new(family: usize, number: u64) -> Option<Self> {
-        let fits = family >> (u64::BITS - FAMILY_SHIFT) == 0 && number >> FAMILY_SHIFT == 0;
-        NonZeroU64::new((family as u64) << FAMILY_SHIFT | number).filter(|_| fits).map(Self)
+    fn new(counter: usize, number: u64) -> Option<Self> {
+        let fits = counter >> (u64::BITS - PREFIX_SHIFT) == 0 && number >> PREFIX_SHIFT == 0;
+        NonZeroU64::new((counter as u64) << PREFIX_SHIFT | number).filter(|_| fits).map(Self)
     }
 
     pub(super) fn get(self) -> u64 {
@@ -48,7 +48,7 @@ impl Number {
     }
 }
 
-impl Families {
+impl Prefixes {
     fn chain(&self, prefix: &str) -> &Link {
         let ends = prefix.bytes().next().zip(prefix.bytes().next_back());
         let (first, last) = ends.map_or((0, 0), |(first, last)| (usize::from(first), usize::from(last)));
@@ -56,17 +56,17 @@ impl Families {
     }
 
     /// Returns the counter for `prefix`, creating it if necessary.
-    pub(super) fn of(&self, prefix: &'static str) -> &Family {
+    pub(super) fn of(&self, prefix: &'static str) -> &PrefixCounter {
         let mut link = self.chain(prefix);
         loop {
             let linked = link.get_or_init(|| {
-                let place = self.count.fetch_add(1, Ordering::Relaxed);
-                let family = Family { prefix, place, count: AtomicU64::new(0) };
-                Box::new(Linked { family, next: Link::new() })
+                let index = self.count.fetch_add(1, Ordering::Relaxed);
+                let counter = PrefixCounter { prefix, index, count: AtomicU64::new(0) };
+                Box::new(Linked { counter, next: Link::new() })
             });
             // The pointers are usually equal, which avoids comparing the strings.
-            if std::ptr::eq(linked.family.prefix, prefix) || linked.family.prefix == prefix {
-                return &linked.family;
+            if std::ptr::eq(linked.counter.prefix, prefix) || linked.counter.prefix == prefix {
+                return &linked.counter;
             }
             link = &linked.next;
         }
@@ -75,24 +75,24 @@ impl Families {
     /// Returns the number that corresponds to the id `prefix(number)`, whether or not it has been generated
     /// yet.
     pub(super) fn number(&self, prefix: &str, number: u64) -> Option<Number> {
-        let family = in_chain(self.chain(prefix)).find(|family| family.prefix == prefix)?;
-        Number::new(family.place, number)
+        let counter = in_chain(self.chain(prefix)).find(|counter| counter.prefix == prefix)?;
+        Number::new(counter.index, number)
     }
 
     /// Formats the id that corresponds to `number`.
     pub(super) fn id(&self, number: Number) -> String {
-        let place = (number.get() >> FAMILY_SHIFT) as usize;
+        let index = (number.get() >> PREFIX_SHIFT) as usize;
         let mut all = self.chains.iter().flat_map(in_chain);
-        let prefix = all.find(|family| family.place == place).map_or("", |family| family.prefix);
-        format!("{prefix}({})", number.get() & ((1 << FAMILY_SHIFT) - 1))
+        let prefix = all.find(|counter| counter.index == index).map_or("", |counter| counter.prefix);
+        format!("{prefix}({})", number.get() & ((1 << PREFIX_SHIFT) - 1))
     }
 }
 
-fn in_chain(first: &Link) -> impl Iterator<Item = &Family> {
-    std::iter::successors(first.get(), |linked| linked.next.get()).map(|linked| &linked.family)
+fn in_chain(first: &Link) -> impl Iterator<Item = &PrefixCounter> {
+    std::iter::successors(first.get(), |linked| linked.next.get()).map(|linked| &linked.counter)
 }
 
-impl Family {
+impl PrefixCounter {
     /// Returns an unused number.
     ///
     /// # Panics
@@ -101,7 +101,7 @@ impl Family {
     /// processes.
     pub(super) fn next(&self) -> Number {
         let number = self.count.fetch_add(1, Ordering::Relaxed) + 1;
-        Number::new(self.place, number).expect("exceeded the limit of 65,536 id prefixes or 2^48 processes")
+        Number::new(self.index, number).expect("exceeded the limit of 65,536 id prefixes or 2^48 processes")
     }
 }
 
@@ -111,17 +111,17 @@ mod tests {
 
     #[test]
     fn numbers_and_ids_round_trip() {
-        let families = Families::default();
+        let table = Prefixes::default();
         // Some of them share a chain.
         let prefixes: Vec<&'static str> = (0..200).map(|n| &*format!("p{n}").leak()).collect();
         for count in 1..4 {
             for prefix in &prefixes {
-                let number = families.of(prefix).next();
-                assert_eq!(families.id(number), format!("{prefix}({count})"));
-                assert_eq!(families.number(prefix, count), Some(number));
+                let number = table.of(prefix).next();
+                assert_eq!(table.id(number), format!("{prefix}({count})"));
+                assert_eq!(table.number(prefix, count), Some(number));
             }
         }
-        assert_eq!(families.number("p200", 1), None);
-        assert_eq!(families.number("p1", 1 << FAMILY_SHIFT), None);
+        assert_eq!(table.number("p200", 1), None);
+        assert_eq!(table.number("p1", 1 << PREFIX_SHIFT), None);
     }
 }

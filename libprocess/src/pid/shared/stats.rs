@@ -7,10 +7,10 @@ use super::Shared;
 use crate::runtime::{TICK, ticks};
 
 impl Shared {
-    /// Increments the number of queued wire messages if `more` is set, and decrements it otherwise.
-    pub(crate) fn note_message(&self, more: bool) {
-        let change = |count: u32| Some(if more { count.wrapping_add(1) } else { count.saturating_sub(1) });
-        let _ = self.more().messages.fetch_update(Ordering::Relaxed, Ordering::Relaxed, change);
+    /// Increments the number of queued wire messages if `added` is set, and decrements it otherwise.
+    pub(crate) fn note_message(&self, added: bool) {
+        let change = |count: u32| Some(if added { count.wrapping_add(1) } else { count.saturating_sub(1) });
+        let _ = self.extra().messages.fetch_update(Ordering::Relaxed, Ordering::Relaxed, change);
     }
 
     pub(crate) fn note_busy(&self, ticks: u64) {
