@@ -1,4 +1,4 @@
-//! The pages that every node has.
+//! The built-in HTTP endpoints of every node.
 
 mod help;
 
@@ -15,50 +15,51 @@ pub(crate) fn spawn(node: &Node) {
     let in_realm = |route| node.in_pages_realm(route);
     let manual = {
         let (all, one) = (node.downgrade(), node.downgrade());
-        let all_help = "What can be asked of this node; format=json for programs.";
+        let all_help = "Lists the endpoints of this node. Use format=json for machine-readable output.";
         Pages::new("help")
             .page(Route::new("").help(all_help), move |request| help::page(&all, &request))
-            .page(Route::new("{process}").help("What can be asked of a process."), move |request| {
+            .page(Route::new("{process}").help("Lists the endpoints of one process."), move |request| {
                 help::page(&one, &request)
             })
     };
     let table = {
         let node = node.downgrade();
-        let help = "The processes of this node: what waits for each, how much it has handled (handled), for how \
-            long its handlers have run (busy_secs), and for how long it has had something to do and waited for its \
-            turn (waited_secs). Both times are sampled every 10 ms: they are right on average, to about the square \
-            root of 10 ms times the time.";
+        let help = "Lists the processes of this node with their queued events, the number of events handled \
+             (handled), the time spent in handlers (busy_secs), and the time spent runnable but waiting \
+             to be scheduled (waited_secs). Both times are sampled every 10 ms, so they are correct on \
+             average, with an error of about sqrt(10 ms * time).";
         Pages::new("__processes__").page(in_realm(Route::new("").help(help)), move |_| processes(&node))
     };
     let profiler = {
         let refuse = |_| Response::bad_request(NO_PROFILER).into();
         let page =
-            |path| in_realm(Route::new(path).help("Refused: this program has no profiler of its own."));
+            |path| in_realm(Route::new(path).help("Not supported: this program has no built-in profiler."));
         Pages::new("profiler").page(page("start"), refuse).page(page("stop"), refuse)
     };
     for pages in numbers(node, in_realm).into_iter().chain([manual, table, profiler]) {
         let id = pages.id;
-        // The node is new: nothing has these ids.
-        node.spawn_as(id, pages).expect("the ids of the built-in pages are free on a new node");
+        // The node is new, so these ids are not in use.
+        node.spawn_as(id, pages).expect("the ids of the built-in endpoints are unused on a new node");
     }
 }
 
-/// C++ libprocess says much the same when it was built without one.
-const NO_PROFILER: &str = "this program has no profiler of its own: 'perf record -g -p PID' sees all of it\n";
+/// C++ libprocess returns a similar error when it is built without a profiler.
+const NO_PROFILER: &str = "this program has no built-in profiler; use 'perf record -g -p PID' instead\n";
 
 #[cfg(feature = "metrics")]
 fn numbers(node: &Node, in_realm: impl Fn(Route) -> Route) -> Vec<Pages> {
     use crate::metrics;
 
     let (text, json) = (node.metrics().clone(), node.metrics().clone());
-    let text_help = "All metrics of this node as text for Prometheus.";
-    let json_help = "All metrics of this node as JSON; timeout bounds the wait for slow ones.";
+    let text_help = "Returns all metrics of this node in the Prometheus text format.";
+    let json_help =
+        "Returns all metrics of this node as JSON. The timeout parameter limits the wait for slow metrics.";
     let pages = Pages::new("metrics")
         .page(in_realm(Route::new("").help(text_help)), move |request| metrics::text(&text, request))
         .page(in_realm(Route::new("snapshot").help(json_help)), move |request| {
             metrics::snapshot(&json, request)
         });
-    let help = "The load, the processors and the memory of this machine, as JSON.";
+    let help = "Returns the load average, CPU count and memory of this machine as JSON.";
     let machine = Pages::new("system").page(in_realm(Route::new("stats.json").help(help)), |request| {
         Response::jsonp(metrics::machine().to_string(), request.query.get("jsonp")).into()
     });
@@ -72,7 +73,7 @@ fn numbers(_node: &Node, _in_realm: impl Fn(Route) -> Route) -> Vec<Pages> {
 
 type Handler = Arc<dyn Fn(Request) -> Reply + Send + Sync>;
 
-/// A process that has nothing but routes.
+/// A process that only serves routes.
 struct Pages {
     id: &'static str,
     pages: Vec<(Route, Handler)>,

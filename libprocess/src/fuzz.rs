@@ -1,7 +1,8 @@
-//! What fuzzing feeds: a function for each parser of what others send. Each takes any bytes, and panics when a
-//! parser panics or breaks a promise.
+//! Fuzz targets, one for each parser of untrusted input. Each accepts arbitrary bytes, and panics if the
+//! parser panics or violates an invariant.
 //!
-//! `cargo test` feeds them the corpus in `tests/corpus` and random changes of it; `.ci/fuzz` looks for more.
+//! `cargo test` runs them on the corpus in `tests/corpus` and on random mutations of it; `.ci/fuzz` searches
+//! for new inputs.
 
 use stout::recordio::{Decoder, encode};
 
@@ -10,10 +11,10 @@ use crate::http::fuzz as http;
 use crate::sync::Rate;
 use crate::trace::TraceContext;
 
-/// Gives a parser some bytes.
+/// A fuzz target: runs one parser on the given bytes.
 pub type Feed = fn(&[u8]);
 
-/// The parsers, by the name of their corpus.
+/// The fuzz targets, keyed by the name of their corpus directory.
 pub const TARGETS: [(&str, Feed); 11] = [
     ("upid", upid),
     ("rate", rate),
@@ -28,21 +29,21 @@ pub const TARGETS: [(&str, Feed); 11] = [
     ("credentials", http::credentials),
 ];
 
-/// A PID is written as it was read.
+/// A parsed PID round-trips through its text form.
 fn upid(bytes: &[u8]) {
     if let Ok(upid) = String::from_utf8_lossy(bytes).parse::<Upid>() {
         assert_eq!(upid.to_string().parse(), Ok(upid));
     }
 }
 
-/// A rate that is read has a wait between two.
+/// Every parsed rate has a computable interval.
 fn rate(bytes: &[u8]) {
     if let Ok(rate) = String::from_utf8_lossy(bytes).parse::<Rate>() {
         let _ = rate.interval();
     }
 }
 
-/// A trace context is written as it was read, as far as version 0 goes.
+/// A parsed trace context round-trips, as far as the fields of version 0 are concerned.
 fn traceparent(bytes: &[u8]) {
     if let Some(context) = TraceContext::from_bytes(bytes) {
         assert_ne!((context.trace_id(), context.span_id()), (0, 0));
@@ -52,8 +53,8 @@ fn traceparent(bytes: &[u8]) {
     }
 }
 
-/// A stream of records gives the same ones however it is cut, and they make the same stream again, but for zeros in
-/// front of a length. The first byte says how it is cut.
+/// A stream decodes to the same records however it is split, and the records encode to the same stream except
+/// for leading zeros in lengths. The first byte sets the chunk size.
 fn recordio(bytes: &[u8]) {
     let Some((&size, stream)) = bytes.split_first() else { return };
     let mut whole = Decoder::new(1 << 10);
@@ -83,7 +84,7 @@ mod tests {
 
     use super::*;
 
-    /// What is stored for a target, in the order of the names.
+    /// Returns the corpus of a target, sorted by file name.
     fn corpus(target: &str) -> Vec<(PathBuf, Vec<u8>)> {
         let directory = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/corpus").join(target);
         let entries =
@@ -94,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn every_parser_takes_its_corpus() {
+    fn every_parser_handles_its_corpus() {
         for (target, feed) in TARGETS {
             for (path, bytes) in corpus(target) {
                 let fed = std::panic::catch_unwind(|| feed(&bytes));
@@ -103,7 +104,7 @@ mod tests {
         }
     }
 
-    /// A change of a text: at a place, to one byte.
+    /// A mutation: its position, its kind and a byte operand.
     type Edit = (prop::sample::Index, u8, u8);
 
     fn edited(mut bytes: Vec<u8>, edits: &[Edit]) -> Vec<u8> {
@@ -129,7 +130,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_parser_breaks_a_promise_over_a_changed_text(
+        fn parser_invariants_hold_for_mutated_corpus_entries(
             entry in any::<prop::sample::Index>(),
             edits in prop::collection::vec(any::<Edit>(), 0..8),
         ) {
@@ -141,7 +142,7 @@ mod tests {
         }
 
         #[test]
-        fn no_parser_breaks_a_promise_over_any_bytes(bytes in prop::collection::vec(any::<u8>(), 0..64)) {
+        fn parser_invariants_hold_for_arbitrary_bytes(bytes in prop::collection::vec(any::<u8>(), 0..64)) {
             TARGETS.iter().for_each(|(_, feed)| feed(&bytes));
         }
     }

@@ -1,9 +1,9 @@
-//! HTTP as processes see it: requests, responses, streams, the server and the client.
+//! HTTP for processes: requests, responses, streaming bodies, a server and a client.
 //!
-//! A route gets a [`Request`] and gives a [`Reply`]: a [`Response`] now, or a future of one. A
-//! response that goes on for as long as something happens has a [`pipe`] for its body: what is
-//! written into the [`Writer`] leaves as one chunk a write, and a reader that does not keep up is
-//! cut off at the pipe's bound instead of growing it.
+//! A route handler receives a [`Request`] and returns a [`Reply`], which is either a [`Response`] or a future
+//! of one. A streaming response uses a [`pipe`] as its body. Each write to the [`Writer`] is sent as one
+//! chunk, and a slow reader is disconnected when the pipe reaches its capacity, so the buffer cannot grow
+//! without limit.
 //!
 //! ```
 //! use bytes::Bytes;
@@ -25,7 +25,7 @@
 //! assert!(matches!(reply, Reply::Now(response) if response.status == 400));
 //! ```
 //!
-//! Where such a stream is one of messages, [`recordio`] frames them, so that a reader has them whole:
+//! To stream messages, frame them with [`recordio`] so that the reader can recover their boundaries:
 //!
 //! ```
 //! use libprocess::http::{Client, HeaderMap, Method, Response, pipe, recordio};
@@ -35,7 +35,7 @@
 //!
 //! impl Process for Printer {
 //!     fn initialize(&mut self, cx: &mut Context<Self>) {
-//!         cx.route("jobs", "What was printed, in records.", |_printer, _cx, _request| {
+//!         cx.route("jobs", "Streams the printed jobs as records.", |_printer, _cx, _request| {
 //!             let (writer, reader) = pipe(1 << 20);
 //!             for job in ["a page\n", "two\npages\n"] {
 //!                 writer.write(recordio::encode(job.as_bytes()));
@@ -50,24 +50,23 @@
 //! # let node = Node::builder().start().await?;
 //! node.spawn_as("printer", Printer)?;
 //! let url = format!("http://{}/printer/jobs", node.address());
-//! let mut answer = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await?;
+//! let mut response = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await?;
 //! let (mut decoder, mut jobs) = (recordio::Decoder::new(1 << 20), Vec::new());
-//! while let Some(piece) = answer.chunk().await {
-//!     jobs.extend(decoder.push(&piece?)?);
+//! while let Some(chunk) = response.chunk().await {
+//!     jobs.extend(decoder.push(&chunk?)?);
 //! }
-//! decoder.finish()?; // It did not end in the middle of one.
+//! decoder.finish()?; // Fails if the stream ended in the middle of a record.
 //! assert_eq!(jobs, [b"a page\n".to_vec(), b"two\npages\n".to_vec()]);
 //! # Ok(()) })
 //! # }
 //! ```
 //!
-//! [`serve`] runs a [`Service`] on a listener: it tells the messages of other libprocess nodes from
-//! requests to routes, and keeps every part of both within [`Limits`]. [`Client`] asks other
-//! servers, and a [`Connection`] does so over one connection that it keeps.
+//! [`serve`] runs a [`Service`] on a listener. It separates messages from other libprocess nodes from
+//! requests to routes, and enforces [`Limits`] on both. [`Client`] sends requests to other servers, and
+//! [`Connection`] sends them over a single persistent connection.
 //!
-//! What holds for the requests to a path is said by its [`Route`]: the realm whose [`Authenticator`]
-//! finds out who asks, bounds, parameters in the path, and whether the handler reads the body as it
-//! comes, with a [`BodyReader`].
+//! A [`Route`] configures the requests to one path: the realm whose [`Authenticator`] authenticates them,
+//! limits and timeouts, path parameters, and whether the handler streams the body with a [`BodyReader`].
 
 mod accept;
 mod authentication;

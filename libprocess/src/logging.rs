@@ -1,4 +1,4 @@
-//! Turning up for a while how much a program logs.
+//! Temporary changes to the log verbosity.
 
 use std::time::Duration;
 
@@ -8,13 +8,14 @@ use crate::http::{Request, Response, Route};
 use crate::{Context, Future, Node, Pid, Process, SpawnError, Timer};
 use stout::duration;
 
-/// The level that the log is at when nobody has turned it up.
+/// The default log level.
 const ORIGINAL: u32 = 0;
 
-/// How much a program logs, which operators can raise for a while at `/logging/toggle`. Clones are the same.
+/// A handle to the program's log verbosity, which operators can raise temporarily through `/logging/toggle`.
+/// Clones share the same state.
 ///
-/// Levels are those of the C++ libprocess: 0 is what the program logs by itself, and each higher one adds
-/// more. What a level means is up to the program, which is told it.
+/// Levels follow C++ libprocess: 0 is the program's default, and each higher level is more verbose. The
+/// program is notified of the level and defines its meaning.
 ///
 /// ```
 /// use std::time::Duration;
@@ -24,10 +25,10 @@ const ORIGINAL: u32 = 0;
 /// # tokio::runtime::Runtime::new()?.block_on(async {
 /// let node = Node::builder().start().await?;
 /// let logging = Logging::start(&node, |level| {
-///     // Here the filter of the program's subscriber is replaced.
+///     // Replace the filter of the program's subscriber here.
 ///     println!("logging at level {level}");
-/// }).expect("nothing else has the id on a new node");
-/// // As a request for /logging/toggle?level=1&duration=5mins does.
+/// }).expect("the id is unused on a new node");
+/// // Equivalent to a request for /logging/toggle?level=1&duration=5mins.
 /// logging.set_level(1, Duration::from_secs(300)).await.unwrap();
 /// assert_eq!(logging.level().await, Ok(1));
 /// # node.shutdown().await;
@@ -40,23 +41,23 @@ pub struct Logging {
 }
 
 impl Logging {
-    /// Answers `/logging/toggle` on the node, in the realm of its [settings](crate::NodeBuilder::settings_realm);
-    /// `set` is told every new level, inside the process.
+    /// Serves `/logging/toggle` on the node, in its [settings realm](crate::NodeBuilder::settings_realm).
+    /// `set` is called with each new level, from within the logging process.
     ///
     /// # Errors
     ///
-    /// The node answers it already, or is shutting down.
+    /// Returns an error if the node already serves this endpoint or is shutting down.
     pub fn start(node: &Node, set: impl FnMut(u32) + Send + 'static) -> Result<Self, SpawnError> {
         let process = LoggingProcess { set: Box::new(set), level: ORIGINAL, reverting: None };
         Ok(Self { pid: node.spawn_as("logging", process)? })
     }
 
-    /// The level now.
+    /// Returns the current level.
     pub fn level(&self) -> Future<u32> {
         self.pid.ask(|process, _cx| process.level)
     }
 
-    /// Sets the level for so long; then it goes back to 0. A later call replaces this one.
+    /// Sets the level for `duration`, after which it reverts to 0. A later call overrides this one.
     pub fn set_level(&self, level: u32, duration: Duration) -> Future<()> {
         self.pid.ask(move |process, cx| process.set(cx, level, duration))
     }
@@ -70,7 +71,8 @@ struct LoggingProcess {
 
 impl Process for LoggingProcess {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        let help = "How much is logged: raises it to 'level' (0, 1, 2) for 'duration', or tells it.";
+        let help = "Sets the log verbosity to 'level' (0, 1 or 2) for 'duration'. Without parameters, returns \
+             the current level.";
         let toggle = cx.node().in_settings_realm(Route::new("toggle").help(help));
         cx.route_with(toggle, |process, cx, request| process.toggle(cx, &request));
     }
@@ -108,7 +110,7 @@ impl LoggingProcess {
 
     fn change(&mut self, level: u32) {
         if level != self.level {
-            info!(from = self.level, to = level, "changing how much is logged");
+            info!(from = self.level, to = level, "changing log level");
             self.level = level;
             (self.set)(level);
         }
@@ -133,7 +135,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn level_goes_back_after_its_time() {
+    async fn level_reverts_after_its_duration() {
         let (node, logging, told) = start().await;
         logging.set_level(2, Duration::from_secs(5)).await.unwrap();
         assert_eq!((logging.level().await.unwrap(), told.load(Ordering::Relaxed)), (2, 2));
@@ -147,7 +149,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn endpoint_tells_and_sets_the_level() {
+    async fn endpoint_reports_and_sets_the_level() {
         let (node, logging, _) = start().await;
         let client = Client::new();
         let check = async |query: &str, status: u16, part: &str| {

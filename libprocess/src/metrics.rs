@@ -1,7 +1,7 @@
-//! Counters, gauges and timers, the page that shows them, and statistics over time.
+//! Counters, gauges and timers, their HTTP endpoints, and time series statistics.
 //!
-//! Each node has a [`Metrics`] registry. What it gives out is a handle: cheap to clone and to use,
-//! and when its last clone is dropped the metric is gone from the registry.
+//! Each node has a [`Metrics`] registry. Registering a metric returns a handle that is cheap to clone and
+//! update. Dropping the last clone removes the metric from the registry.
 //!
 //! ```
 //! use libprocess::{Clock, metrics::Metrics};
@@ -16,7 +16,7 @@
 //! assert_eq!(snapshot["launcher/launches"], 2.0);
 //! assert_eq!(snapshot["launcher/load"], 0.5);
 //!
-//! assert!(metrics.counter("launcher/load").is_err()); // the name is taken
+//! assert!(metrics.counter("launcher/load").is_err()); // The name is already registered.
 //! drop(launches);
 //! assert!(!metrics.snapshot(None).await.contains_key("launcher/launches"));
 //! # Ok::<(), libprocess::metrics::DuplicateMetric>(())

@@ -1,4 +1,4 @@
-//! How the files that the program may open are shared out, so that nobody from outside can take them all.
+//! Partitions the open file limit, so that remote peers cannot exhaust all file descriptors.
 
 use nix::sys::resource::{Resource, getrlimit};
 
@@ -7,13 +7,13 @@ fn all() -> usize {
     limit.and_then(|(soft, _)| usize::try_from(soft).ok()).unwrap_or(usize::MAX)
 }
 
-/// For connections that others make: half.
+/// Returns the share for incoming connections: half of the limit.
 pub(crate) fn for_incoming() -> usize {
     all() / 2
 }
 
-/// For connections to others, which strangers can ask for, too: three eighths. Who is linked to many needs nearly as many
-/// of these as of the others.
+/// Returns the share for outgoing connections: three eighths of the limit. Untrusted peers can trigger these
+/// too. A node with many links needs almost as many outgoing connections as incoming ones.
 #[cfg(feature = "remote")]
 pub(crate) fn for_outgoing() -> usize {
     all() / 8 * 3

@@ -1,13 +1,15 @@
-//! Messages to, and links with, processes on other nodes.
+//! Messaging and links between processes on different nodes.
 //!
-//! There is at most one connection to an address at a time. It is made when there is something to
-//! send or a link is set, and closed some time after nothing waits and no link holds it; whoever linked
-//! hears of its end. What follows on a new connection is sent when the other side has read all that
-//! the old one brought, so that messages arrive in the order in which they were sent. Of a connection that broke the
-//! other side may still have something to read when the next one is there: it delivers that first.
+//! A node has at most one connection to an address at a time. The connection is opened for the first message
+//! or link, and closed some time after its send queue is empty and no links remain. Linked processes are
+//! notified when it closes.
 //!
-//! [`Faults`] are for tests: they lose, delay and double messages between nodes. A node may be given a
-//! [`Network`] of its own in place of all this, such as one that a simulator makes up.
+//! Messages arrive in the order in which they were sent. A new connection starts to send only after the peer
+//! has read everything from the previous one. If the previous connection broke, the peer may still have
+//! unread messages from it, and delivers those first.
+//!
+//! For tests, [`Faults`] drops, delays and duplicates messages between nodes. A custom [`Network`], such as a
+//! simulated one, can replace the sockets entirely.
 
 mod faults;
 mod links;
@@ -44,23 +46,24 @@ use own::Own;
 use peer::{ALL_PENDING_BYTES_MAX, Peer, Stage};
 use task::Task;
 
-/// How long a node that shuts down waits for what was sent to be on its way. Real time, as the other
-/// side of a socket has it.
+/// The time for which a node that is shutting down waits for queued messages to be sent. This is real time,
+/// because the peer does not follow the node's clock.
 const CLOSE_WAIT_MAX: Duration = Duration::from_secs(1);
 
-/// From this length on a message is made before others are kept from sending, and not copied again.
+/// A body of at least this size is encoded before taking the lock that blocks other senders, and is not
+/// copied again.
 const LONG_BODY_BYTES_MIN: usize = 16 << 10;
 
-/// So many connections are looked at for one that can be given up.
+/// The maximum number of connections examined when looking for one to evict.
 const LOOKED_AT_MAX: usize = 1024;
 
 pub(crate) struct Remote {
     way: Way,
-    /// With the clock of delays.
+    /// The fault injection rules, and the clock for their delays.
     faults: Option<(Faults, Clock)>,
 }
 
-/// What messages and links go over.
+/// The transport for messages and links.
 #[derive(Clone)]
 pub(crate) enum Way {
     Sockets(Arc<Sockets>),
@@ -77,24 +80,24 @@ pub(crate) struct Sockets {
     runtime: tokio::runtime::Handle,
     tls: Option<Tls>,
     peers: Mutex<Peers>,
-    /// How many bytes wait for all peers.
+    /// The total number of bytes queued for all peers.
     pending_bytes: Arc<AtomicUsize>,
     /// Each connection's task holds a receiver.
     tasks: watch::Sender<()>,
 }
 
-/// What a connection is needed for: links go before messages, which strangers can ask for.
+/// The purpose of a connection. Links take priority over messages, which untrusted peers can trigger.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Need {
     Link,
     Message,
 }
 
-/// For whose sake somebody hears of the end of a connection.
+/// The side on whose behalf a connection is watched.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Whose {
     Ours,
-    /// That of a process of the other node.
+    /// A process on the remote node.
     Theirs,
 }
 
@@ -103,7 +106,7 @@ struct Peers {
     by_address: HashMap<SocketAddr, Peer>,
     connections: u64,
     closed: bool,
-    /// Whether it was said that there are as many as may be.
+    /// Whether the warning about the connection limit has been logged.
     is_full: bool,
 }
 
@@ -147,11 +150,11 @@ impl Remote {
         Self { way, faults }
     }
 
-    /// Tells a network of the node's own which node it is for.
+    /// Attaches a custom network to its node.
     ///
     /// # Errors
     ///
-    /// When that refuses the node.
+    /// Returns an error if the network rejects the node.
     pub(crate) fn start(&self, node: &Node) -> std::io::Result<()> {
         match &self.way {
             Way::Sockets(_) => Ok(()),
@@ -161,7 +164,7 @@ impl Remote {
 
     pub(crate) fn send(&self, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
         if body.len() > MESSAGE_BYTES_MAX {
-            warn!(name, to = %to, bytes = body.len(), "dropping a message that is too long to be received");
+            warn!(name, to = %to, bytes = body.len(), "dropping message that exceeds the maximum message size");
             return;
         }
         let Some((faults, clock)) = &self.faults else { return self.way.send(from, to, name, body) };
@@ -200,8 +203,8 @@ impl Remote {
         }
     }
 
-    /// Has a hook called when the connection to an address ends; now, if there can be none. Says whether it
-    /// waits.
+    /// Registers a hook to be called when the connection to `address` closes, or calls it immediately if no
+    /// connection is possible. Returns whether it was registered.
     fn watch(&self, address: SocketAddr, number: u64, whose: Whose, hook: Hook) -> bool {
         match &self.way {
             Way::Sockets(sockets) => sockets.watch(address, number, whose, hook),
@@ -209,7 +212,7 @@ impl Remote {
         }
     }
 
-    /// Takes a hook back, if it still waits.
+    /// Removes a hook and returns it, unless it has already been called.
     pub(crate) fn unwatch(&self, address: SocketAddr, number: u64) -> Option<Hook> {
         match &self.way {
             Way::Sockets(sockets) => sockets.unwatch(address, number),
@@ -225,8 +228,8 @@ impl Remote {
         }
     }
 
-    /// Makes no new connections, and waits a little for those there are to send what waits, before it
-    /// ends them.
+    /// Stops opening connections, waits briefly for the existing ones to flush their queues, and then closes
+    /// them.
     pub(crate) async fn close(&self) {
         match &self.way {
             Way::Sockets(sockets) => sockets.close().await,
@@ -240,7 +243,7 @@ impl Sockets {
         {
             let mut peers = self.peers.lock();
             peers.closed = true;
-            peers.by_address.values().for_each(|peer| peer.signals.work.notify_one()); // They need not rest.
+            peers.by_address.values().for_each(|peer| peer.signals.work.notify_one()); // Skip the idle timeout.
         }
         if tokio::time::timeout(CLOSE_WAIT_MAX, self.tasks.closed()).await.is_err() {
             let peers = self.peers.lock();
@@ -257,7 +260,7 @@ impl Sockets {
             None => peer.append(from, to.id(), name, body, trace),
         });
         if cut_off == Some(true) {
-            warn!(to = %to, "cutting off a peer that takes in no messages");
+            warn!(to = %to, "disconnecting slow peer: send queue is full");
         }
         if self.pending_bytes.load(Ordering::Relaxed) > ALL_PENDING_BYTES_MAX {
             self.cut_off_slowest();
@@ -267,17 +270,17 @@ impl Sockets {
     fn cut_off_slowest(&self) {
         let mut peers = self.peers.lock();
         if self.pending_bytes.load(Ordering::Relaxed) <= ALL_PENDING_BYTES_MAX {
-            return; // Somebody else was first.
+            return; // Another thread has already freed space.
         }
         let slowest = peers.by_address.iter_mut().max_by_key(|(_, peer)| peer.queue.bytes());
         if let Some((address, peer)) = slowest {
-            warn!(%address, "cutting off a peer: too much waits for all of them, and the most for this one");
+            warn!(%address, "total send queue limit reached; disconnecting the peer with the largest queue");
             peer.cut_off();
         }
     }
 
-    /// Runs `f` on the peer at `address`, connecting to it if need be; `None` when the node is closed, or there are too many
-    /// connections.
+    /// Runs `f` on the peer at `address`, connecting to it if necessary. Returns `None` if the node is closed
+    /// or the connection limit has been reached.
     fn with_peer<R>(
         self: &Arc<Self>,
         address: SocketAddr,
@@ -294,7 +297,7 @@ impl Sockets {
         let mut given_up = None;
         if peers.by_address.len() >= open_files::for_outgoing() {
             if !std::mem::replace(&mut peers.is_full, true) {
-                warn!(%address, "the files that the program may open are too few for more connections");
+                warn!(%address, "outgoing connection limit reached; raise the open file limit (ulimit -n)");
             }
             given_up = Some(peers.give_up_one(need)?);
         } else {
@@ -313,7 +316,7 @@ impl Sockets {
         Some(result)
     }
 
-    /// Makes a connection, of which nothing is known yet, that of a peer.
+    /// Assigns a new connection to a peer, and returns the task that will open and run it.
     fn connection(self: &Arc<Self>, address: SocketAddr, connection: u64, peer: &mut Peer) -> Task {
         let (predecessor, ends) = peer.connect(connection);
         Task {
@@ -329,8 +332,8 @@ impl Sockets {
 }
 
 impl Peers {
-    /// Takes one out to make room for another: strangers can have this node connect to many, who need not close
-    /// their end.
+    /// Evicts a connection to free capacity for another. This is needed because untrusted peers can make this
+    /// node connect to many addresses, and need not close their end.
     fn give_up_one(&mut self, need: Need) -> Option<Peer> {
         let may_go = |peer: &Peer| match need {
             Need::Link => !peer.is_ours(),
@@ -341,7 +344,7 @@ impl Peers {
         self.by_address.remove(&address)
     }
 
-    /// The number of a new connection.
+    /// Allocates a connection number.
     fn next(&mut self) -> u64 {
         self.connections += 1;
         self.connections
@@ -349,7 +352,7 @@ impl Peers {
 }
 
 impl Node {
-    /// Takes a message in that came from another node; says whether its process was there.
+    /// Delivers a message from another node. Returns whether the recipient exists.
     pub(crate) fn receive(&self, from: &Upid, id: &str, name: &str, body: Bytes) -> bool {
         self.prepare_monitors(id);
         let deliver = |body| self.deliver(from.clone(), id, name.to_owned(), body);

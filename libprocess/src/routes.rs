@@ -1,4 +1,4 @@
-//! Which handler answers which path of a process.
+//! Routing of request paths to the handlers of a process.
 
 mod endpoint;
 mod guard;
@@ -20,7 +20,7 @@ use tree::Part;
 /// A handler that runs inside the process.
 pub(crate) type ActorHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, Box<Request>) -> Reply + Send + Sync>;
 
-/// A handler as the HTTP server calls it, wherever it then runs.
+/// A handler as called by the HTTP server, regardless of where it runs.
 pub(crate) type Handler = Arc<dyn Fn(Box<Request>) -> Reply + Send + Sync>;
 
 /// The routes of one process.
@@ -31,31 +31,31 @@ pub(crate) struct Routes {
 }
 
 impl Routes {
-    /// Adds a route, in place of one that has the same path. `in_process` says that the handler runs
-    /// inside the process, where requests keep the order in which they came.
+    /// Adds a route, replacing any with the same path. `in_process` means that the handler runs inside the
+    /// process, where requests are handled in arrival order.
     pub(crate) fn add(&self, route: Route, in_process: bool, handler: Handler) {
         let endpoint = Arc::new(Endpoint::new(route, handler, in_process, Arc::clone(&self.turns)));
         let replaced = self.tree.write().add(endpoint);
-        drop(replaced); // After the lock.
+        drop(replaced); // Drop outside the lock.
     }
 
-    /// The endpoint with the longest path that is a prefix of `path` by whole parts. The empty path
-    /// answers only itself: a process with a page of its own does not take all that it lacks.
+    /// Returns the endpoint whose path is the longest prefix of `path`, in whole segments. The empty path
+    /// matches only itself, so a process's root route is not a catch-all.
     pub(crate) fn find(&self, path: &str) -> Option<Arc<Endpoint>> {
         let tree = self.tree.read();
         let path = path.strip_prefix('/').unwrap_or(path);
-        // A slash at the end names something below, which the path without it does not.
+        // A trailing slash denotes a subpath, so it does not match the same path without the slash.
         let Some(directory) = path.strip_suffix('/') else { return tree.find(path).map(|(found, _)| found) };
         tree.find(directory).and_then(|(found, whole)| (!whole || found.route.directory).then_some(found))
     }
 
-    /// Drops all handlers: they may hold the process that they belong to.
+    /// Drops all handlers, which may hold references to their own process.
     pub(crate) fn clear(&self) {
         let dropped = std::mem::take(&mut *self.tree.write());
-        drop(dropped); // After the lock: what a handler holds may have routes itself.
+        drop(dropped); // Drop outside the lock: a handler may own something that has routes itself.
     }
 
-    /// All endpoints, in the order of the alphabet.
+    /// Returns all endpoints, sorted by path.
     pub(crate) fn all(&self) -> Vec<Arc<Endpoint>> {
         let mut all = self.tree.read().all();
         all.sort_by(|a, b| a.route.path.cmp(&b.route.path));
@@ -63,7 +63,7 @@ impl Routes {
     }
 }
 
-/// The name of a part of a path that stands for any part.
+/// Returns the parameter name, if the path segment has the form `{name}`.
 fn parameter(part: &str) -> Option<&str> {
     part.strip_prefix('{')?.strip_suffix('}').filter(|name| !name.is_empty())
 }
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn longest_prefix_by_whole_parts_wins() {
+    fn longest_prefix_in_whole_segments_wins() {
         let routes = routes(&["api/v1", "/api/v1/scheduler", "state", "/"]);
         check(&routes, "/api/v1", Some("api/v1"));
         check(&routes, "/api/v1/operator", Some("api/v1"));
@@ -108,7 +108,7 @@ mod tests {
     }
 
     #[test]
-    fn directory_answers_its_path_with_a_slash() {
+    fn directory_route_matches_a_trailing_slash() {
         let routes = routes(&["app", "state"]);
         routes.add(Route::new("app").directory(), false, Arc::new(|_| Response::ok().into()));
         for path in ["/app", "/app/", "/app/index.html", "/app/sub/"] {
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn names_go_before_parameters_and_length_before_both() {
+    fn longer_match_wins_then_literals_over_parameters() {
         let routes = routes(&["tasks/{id}", "tasks/all", "tasks/{id}/logs/{file}", "{any}/x/y", "a/{}"]);
         check(&routes, "/tasks/7", Some("tasks/{id}"));
         check(&routes, "/tasks/all", Some("tasks/all"));
@@ -141,7 +141,8 @@ mod tests {
         assert_eq!(parameters("/tasks/%zz/logs/x").unwrap_err(), "Malformed % escape in '%zz': '%zz'");
     }
 
-    /// The same by looking at every route: how many parts fit, and which of the first ones by name.
+    /// The reference implementation: ranks every route by the number of matching segments, then by which of
+    /// them are literal.
     fn found_slowly<'a>(paths: &'a [String], path: &str) -> Option<&'a str> {
         let parts: Vec<&str> = path.trim_start_matches('/').split('/').collect();
         let rank = |route: &str| {
@@ -156,7 +157,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn tree_finds_what_looking_at_every_route_finds(
+        fn tree_lookup_matches_a_linear_search(
             paths in proptest::collection::vec("(a|b|\\{x\\})(/(a|b|\\{x\\})){0,3}", 0..12),
             path in "(/(a|b|c)){1,5}",
         ) {

@@ -1,10 +1,11 @@
-//! TLS between nodes, and for the HTTP of a node.
+//! TLS for node-to-node messages and HTTP.
 //!
-//! [`Settings`] are what Mesos' `LIBPROCESS_SSL_*` variables say; [`Tls`] is what is made of them, and
-//! given to [`NodeBuilder::tls`](crate::NodeBuilder::tls) and
-//! [`ClientBuilder::tls`](crate::http::ClientBuilder::tls). Certificates, keys and authorities are read
-//! anew when their files change, without a restart; files that cannot be used leave what was read before
-//! in force, which is logged.
+//! [`Settings`] mirrors Mesos' `LIBPROCESS_SSL_*` environment variables. Build a [`Tls`] from it and pass
+//! that to [`NodeBuilder::tls`](crate::NodeBuilder::tls) or
+//! [`ClientBuilder::tls`](crate::http::ClientBuilder::tls).
+//!
+//! Certificates, keys and CA certificates are reloaded when their files change, without a restart. If the new
+//! files are invalid, an error is logged and the previous ones stay in use.
 //!
 //! ```no_run
 //! use libprocess::Node;
@@ -36,17 +37,17 @@ use files::Stamps;
 pub use settings::Settings;
 pub(crate) use stream::Accepted;
 
-/// How others are reached that have the same `LIBPROCESS_SSL_*` variables as this program: `https` where
-/// `LIBPROCESS_SSL_ENABLED` is true, and else `http`.
+/// Returns the URL scheme for peers that share this program's `LIBPROCESS_SSL_*` variables: `https` if
+/// `LIBPROCESS_SSL_ENABLED` is true, and `http` otherwise.
 pub fn scheme() -> &'static str {
-    // What else is wrong with the variables is told when they are used.
+    // Any other error in the variables is reported when they are used.
     if matches!(Settings::from_environment(), Ok(None)) { "http" } else { "https" }
 }
 
-/// How often files are looked at, at most.
+/// The minimum interval between checks for changed files.
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// TLS as [`Settings`] say, ready for connections. Clones are the same.
+/// A TLS configuration loaded from [`Settings`] and ready for connections. Clones share the same state.
 #[derive(Clone)]
 pub struct Tls {
     inner: Arc<Inner>,
@@ -60,43 +61,43 @@ struct Inner {
 struct Current {
     acceptor: SslAcceptor,
     connector: SslConnector,
-    /// What the files were like when they were read.
+    /// The metadata of the files at the time they were loaded.
     stamps: Stamps,
     looked: Instant,
 }
 
-/// Why TLS cannot be set up.
+/// An error from setting up TLS.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum TlsError {
-    /// A variable has a value that means nothing, or fits no other.
+    /// A variable has an invalid value or conflicts with another.
     Setting {
-        /// The variable.
+        /// The name of the variable.
         name: String,
-        /// What is wrong.
+        /// A description of the problem.
         reason: String,
     },
-    /// A file cannot be used.
+    /// A file is unreadable or invalid.
     File {
-        /// What it should be.
+        /// The expected contents of the file, such as `key` or `certificate`.
         what: &'static str,
-        /// Where it is.
+        /// The path of the file.
         path: String,
-        /// What is wrong.
+        /// A description of the problem.
         reason: String,
     },
-    /// OpenSSL refuses.
+    /// OpenSSL returned an error.
     OpenSsl(String),
 }
 
 impl fmt::Display for TlsError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Setting { name, reason } => write!(f, "cannot set up TLS: {name}: {reason}"),
+            Self::Setting { name, reason } => write!(f, "failed to set up TLS: {name}: {reason}"),
             Self::File { what, path, reason } => {
-                write!(f, "cannot set up TLS: the {what} in {path}: {reason}")
+                write!(f, "failed to set up TLS: cannot load the {what} from {path}: {reason}")
             }
-            Self::OpenSsl(reason) => write!(f, "cannot set up TLS: {reason}"),
+            Self::OpenSsl(reason) => write!(f, "failed to set up TLS: {reason}"),
         }
     }
 }
@@ -104,17 +105,17 @@ impl fmt::Display for TlsError {
 impl std::error::Error for TlsError {}
 
 impl Tls {
-    /// Reads the files that `settings` names.
+    /// Creates a TLS configuration, loading the files named in `settings`.
     ///
     /// # Errors
     ///
-    /// Fails when one of them cannot be used, or a cipher or curve is unknown.
+    /// Returns an error if a file is unreadable or invalid, or a cipher or curve is unknown.
     pub fn new(settings: Settings) -> Result<Self, TlsError> {
         let current = Current::read(&settings)?;
         Ok(Self { inner: Arc::new(Inner { settings, current: Mutex::new(current) }) })
     }
 
-    /// What it was made of.
+    /// Returns the settings that this configuration was built from.
     pub fn settings(&self) -> &Settings {
         &self.inner.settings
     }
@@ -138,7 +139,7 @@ impl Tls {
 
 impl Current {
     fn read(settings: &Settings) -> Result<Self, TlsError> {
-        // Before the files are read: a change that comes meanwhile is seen later.
+        // Taken before reading, so that a concurrent change is detected by a later check.
         let stamps = Stamps::of(settings);
         let acceptor = context::acceptor(settings)?;
         let connector = context::connector(settings)?;
@@ -153,12 +154,12 @@ impl Current {
         }
         match Self::read(settings) {
             Ok(new) => {
-                info!("read certificates and keys anew");
+                info!("reloaded TLS certificates and keys");
                 *self = new;
             }
             Err(error) => {
-                error!(%error, "certificates or keys have changed and cannot be used: going on with the old ones");
-                // Not again until they change again.
+                error!(%error, "failed to reload TLS certificates or keys; continuing with the previous ones");
+                // Do not retry until the files change again.
                 self.stamps = stamps;
             }
         }
@@ -183,7 +184,7 @@ mod tests {
 
     use super::*;
 
-    /// Writes a certificate with this number, and its key.
+    /// Writes a certificate with this serial number, and its key.
     fn issue(settings: &Settings, serial: u32) {
         let group = EcGroup::from_curve_name(Nid::X9_62_PRIME256V1).unwrap();
         let key = PKey::from_ec_key(EcKey::generate(&group).unwrap()).unwrap();
@@ -194,7 +195,7 @@ mod tests {
         builder.set_pubkey(&key).unwrap();
         builder.sign(&key, MessageDigest::sha256()).unwrap();
         let write = |path: &Option<std::path::PathBuf>, pem: Vec<u8>| {
-            // Another file, as a replacement is.
+            // Replace the file by renaming, as certificate rotation does.
             let path = path.as_ref().unwrap();
             let new = path.with_extension("new");
             std::fs::write(&new, pem).unwrap();
@@ -210,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn files_that_cannot_be_used_leave_the_old_ones_in_force() {
+    fn invalid_files_keep_the_previous_certificate_in_use() {
         let dir = tempfile::tempdir().unwrap();
         let (key, cert) = (dir.path().join("key"), dir.path().join("cert"));
         let settings = Settings { key_file: Some(key), cert_file: Some(cert.clone()), ..Settings::default() };

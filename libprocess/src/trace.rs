@@ -1,29 +1,31 @@
-//! Following a message: which one was sent because of which, across actors and machines.
+//! Distributed tracing of messages across actors and machines.
 //!
-//! When a subscriber of [`tracing`] is interested in [`TARGET`] at level `TRACE`, each message is handled inside a span
-//! whose parent is the span in which it was sent: so what a handler sends is below what it handles. A message is here
-//! what is told or asked, delayed, deferred, or sent from another process by name, and a request to a route; and what
-//! [runs](crate::Context::run) in the background goes on in the span in which it was given away. The span is called
-//! `message`, and has these fields:
+//! When a [`tracing`] subscriber enables [`TARGET`] at level `TRACE`, each message is handled in a span whose
+//! parent is the span in which it was sent. Messages sent by a handler are therefore children of the message
+//! that it handles. Tracing covers `tell` and `ask`, delayed and deferred calls, named messages from other
+//! processes, and requests to routes. Work that [runs](crate::Context::run) in the background continues in
+//! the span that started it. The span is named `message` and has these fields:
 //!
-//! | field | |
+//! | field | description |
 //! |---|---|
-//! | `pid` | who handles it |
-//! | `kind` | `dispatch` for a closure, `message` for one by name, `request` |
-//! | `name`, `path` | of a message by name, of a request |
-//! | `trace_id`, `span_id` | the [`TraceContext`] in which it is handled, as hexadecimal digits |
-//! | `parent_id` | the `span_id` of what it was sent in, unless it begins a trace |
+//! | `pid` | the process that handles the message |
+//! | `kind` | `dispatch` for a closure, `message` for a named message, `request` for an HTTP request |
+//! | `name`, `path` | the name of a named message, or the path of a request |
+//! | `trace_id`, `span_id` | the [`TraceContext`] in which the message is handled, in hexadecimal |
+//! | `parent_id` | the `span_id` of the sending span, unless the message starts a trace |
 //!
-//! Between machines, where a span cannot have a parent, the ids tell what belongs together: messages to other nodes and
-//! requests of our [client](crate::http::Client) have a header `traceparent`, as [W3C Trace Context] says, and so may
-//! what others ask of a node. One that is not well-formed is ignored. What is sent outside of any trace begins one; to
-//! another machine, under a span id that no span has. So does what a process sends when it begins or ends, or when it
-//! hears of the end of another.
+//! A span cannot have a parent on another machine, so the ids link spans across machines. Messages to other
+//! nodes and requests from the [client](crate::http::Client) carry a `traceparent` header, as specified by
+//! [W3C Trace Context], and incoming requests may carry one too. A malformed header is ignored. A message
+//! sent outside any trace starts a new one; if it goes to another machine, its parent id belongs to no span.
+//! Messages that a process sends while it initializes, terminates or handles the exit of another process also
+//! start new traces.
 //!
-//! Without such a subscriber none of this happens: a message costs one comparison more, and what goes over the wire is
-//! what C++ libprocess sends, to the byte. Both sides need not agree: a node that does not trace ignores the header, and
-//! C++ libprocess does so, too. A filter must name the target, as `RUST_LOG=libprocess::message=trace` does for
-//! `tracing-subscriber`; one by the name of the span alone is not seen.
+//! Without such a subscriber, tracing is disabled: the overhead is one comparison per message, and the wire
+//! format is byte-identical to that of C++ libprocess. Peers need not agree on tracing, because a node that
+//! does not trace ignores the header, as does C++ libprocess. A filter must name the target, as in
+//! `RUST_LOG=libprocess::message=trace` for `tracing-subscriber`; filtering by span name alone does not
+//! enable tracing.
 //!
 //! ```
 //! use libprocess::trace::{self, TraceContext};
@@ -35,10 +37,10 @@
 //! # tokio::runtime::Runtime::new().unwrap().block_on(async {
 //! # let node = Node::builder().start().await.unwrap();
 //! # let quiet = node.spawn(Quiet);
-//! // What another system says of the trace that it is in.
+//! // A trace context received from another system.
 //! let context: TraceContext = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01".parse()?;
 //! let asked = context.scope(|| quiet.ask(|_quiet, _cx| trace::current()));
-//! // Nobody has subscribed, so that nothing is traced.
+//! // There is no subscriber, so nothing is traced.
 //! assert_eq!(asked.await, Ok(None));
 //! # Ok::<(), trace::ParseTraceContextError>(())
 //! # }).unwrap();
@@ -70,28 +72,29 @@ thread_local! {
     static CURRENT: Cell<Option<TraceContext>> = const { Cell::new(None) };
 }
 
-/// The trace that this thread is in: in a handler, that of the message which it handles, if messages are traced.
+/// Returns this thread's trace context. In a handler, this is the context of the message being handled, if
+/// tracing is enabled.
 ///
-/// It is there, too, where a [`Network`](crate::remote::Network) is given a message to send and a
-/// [`Service`](crate::http::Service) one that has come, to be carried along.
+/// It is also set when a [`Network`](crate::remote::Network) is given a message to send and when a
+/// [`Service`](crate::http::Service) is given a received one, so that they can propagate it.
 pub fn current() -> Option<TraceContext> {
     CURRENT.get()
 }
 
-/// Whether somebody wants to see messages.
+/// Returns whether message tracing is enabled.
 #[inline(always)]
 pub(crate) fn enabled() -> bool {
     LevelFilter::current() >= LevelFilter::TRACE && is_wanted()
 }
 
-/// Whether it is these that somebody wants to see, who wants to see everything of something.
+/// Returns whether a subscriber enables this target, given that `TRACE` is enabled for some target.
 #[cold]
 #[inline(never)]
 fn is_wanted() -> bool {
     tracing::span_enabled!(target: TARGET, tracing::Level::TRACE)
 }
 
-/// What a message to another machine takes along.
+/// Returns the trace context to attach to a message for another machine.
 #[cfg(feature = "http")]
 #[inline]
 pub(crate) fn outgoing() -> Option<TraceContext> {

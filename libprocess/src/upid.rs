@@ -1,14 +1,14 @@
-//! The address of a process, as text and as a value.
+//! Untyped process identifiers.
 
 use std::fmt;
 use std::net::{Ipv4Addr, SocketAddr};
 use std::str::FromStr;
 use std::sync::Arc;
 
-/// The address of a process: its id and where its node listens, written `id@ip:port`.
+/// The address of a process: its id and the socket address of its node, written as `id@ip:port`.
 ///
-/// It is what crosses the wire, in the `Libprocess-From` header of every message. Two values are
-/// equal when id and address are. Cloning is cheap.
+/// Every message carries its sender's `Upid` in the `Libprocess-From` header. Two values are equal if their
+/// ids and addresses are. Cloning is cheap.
 ///
 /// ```
 /// use libprocess::Upid;
@@ -28,28 +28,28 @@ struct Name {
 }
 
 impl Upid {
-    /// Names the process `id` of the node that listens at `address`.
+    /// Creates the address of process `id` on the node that listens at `address`.
     pub fn new(id: &str, address: SocketAddr) -> Self {
         Self(Arc::new(Name { id: id.into(), address }))
     }
 
-    /// The sender of a message whose `Libprocess-From` is not a PID: it equals no real process, and
-    /// what is sent to it is dropped.
+    /// Returns the placeholder sender for a message whose `Libprocess-From` is not a valid PID. It equals no
+    /// real process, and messages sent to it are dropped.
     pub fn nobody() -> Self {
         Self::new("", SocketAddr::from((Ipv4Addr::UNSPECIFIED, 0)))
     }
 
-    /// Whether this is [`Upid::nobody`], or another PID without an id.
+    /// Returns whether this is [`Upid::nobody`] or another PID with an empty id.
     pub fn is_nobody(&self) -> bool {
         self.id().is_empty()
     }
 
-    /// The id of the process on its node, such as `master` or `slave(1)`.
+    /// Returns the id of the process on its node, such as `master` or `slave(1)`.
     pub fn id(&self) -> &str {
         &self.0.id
     }
 
-    /// Where the node of the process listens.
+    /// Returns the address of the process's node.
     pub fn address(&self) -> SocketAddr {
         self.0.address
     }
@@ -74,17 +74,17 @@ impl FromStr for Upid {
     ///
     /// # Errors
     ///
-    /// Fails when there is no `@`, or no IP address with a port behind it. Host names are not
-    /// resolved: an actor must not wait for a name server.
+    /// Returns an error if the text has no `@`, or if no IP address and port follow it. Host names are not
+    /// resolved, because an actor must not block on DNS.
     fn from_str(text: &str) -> Result<Self, ParseUpidError> {
         let refuse = |reason| ParseUpidError { text: text.chars().take(128).collect(), reason };
         let (id, address) = text.rsplit_once('@').ok_or_else(|| refuse("it has no '@'"))?;
-        let address = address.parse().map_err(|_| refuse("what follows '@' is not ip:port"))?;
+        let address = address.parse().map_err(|_| refuse("the part after '@' is not ip:port"))?;
         Ok(Self::new(id, address))
     }
 }
 
-/// Why a text is no [`Upid`].
+/// The error returned when a string is not a valid [`Upid`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ParseUpidError {
     text: String,
@@ -104,14 +104,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn text_and_value_agree() {
+    fn upid_round_trips_through_text() {
         for text in ["slave(1)@127.0.0.1:5051", "scheduler-ab@cd@10.0.0.2:1", "master@[::1]:5050"] {
             assert_eq!(text.parse::<Upid>().unwrap().to_string(), text);
         }
     }
 
     #[test]
-    fn what_is_no_pid_is_refused_with_the_reason() {
+    fn invalid_pid_is_rejected_with_the_reason() {
         for (text, reason) in [
             ("master", "no '@'"),
             ("master@", "not ip:port"),

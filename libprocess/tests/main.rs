@@ -1,5 +1,4 @@
-//! What the crate shows to the outside: its HTTP server on raw sockets, its client, and messages between
-//! nodes.
+//! Integration tests: the HTTP server on raw sockets, the client, and messages between nodes.
 
 #[cfg(feature = "http")]
 mod http;

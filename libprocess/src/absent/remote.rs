@@ -1,5 +1,5 @@
-//! A node that reaches no other: what is sent there is dropped, and who links to a process there hears at
-//! once that it is gone.
+//! Stub for builds without the `remote` feature: messages to other nodes are dropped, and a link to a remote
+//! process reports its exit immediately.
 
 use std::io;
 use std::net::SocketAddr;
@@ -32,7 +32,7 @@ impl Remote {
     }
 
     pub(crate) fn send(&self, _from: &Upid, to: &Upid, name: &str, _body: &[u8]) {
-        debug!(name, %to, "dropping a message to another node: the program lacks libprocess' feature `remote`");
+        debug!(name, %to, "dropping message to remote node: libprocess was built without the `remote` feature");
     }
 
     pub(crate) fn link(&self, _pid: &Upid, _linker: Arc<dyn AnyProcess>) -> Link {
@@ -55,7 +55,7 @@ impl Node {
 
 #[cfg(feature = "http")]
 impl Node {
-    /// Takes in no message of another node.
+    /// Rejects every message from another node.
     pub(crate) fn receive(&self, _from: &Upid, _id: &str, _name: &str, _body: bytes::Bytes) -> bool {
         false
     }

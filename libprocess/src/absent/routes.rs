@@ -1,4 +1,4 @@
-//! The routes of a process that cannot have any.
+//! Stub route table for builds in which a process cannot have routes.
 
 #[derive(Default)]
 pub(crate) struct Routes;

@@ -1,4 +1,4 @@
-//! A node without an HTTP server: it listens nowhere.
+//! Stub for builds without an HTTP server: the node does not listen on any address.
 
 use std::io;
 use std::net::SocketAddr;
@@ -19,7 +19,8 @@ pub(super) struct Server;
 pub(super) struct Opening;
 
 impl Listener {
-    /// Where no port is given, the nodes of a program are counted: so their processes have different PIDs.
+    /// Replaces port 0 with a counter, so that processes on different nodes of one program have distinct
+    /// PIDs.
     pub(super) fn bind(mut address: SocketAddr, _listens: bool) -> io::Result<Self> {
         static NODES: AtomicU16 = AtomicU16::new(0);
         if address.port() == 0 {

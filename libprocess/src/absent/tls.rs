@@ -1,5 +1,5 @@
-//! TLS between nodes and for their HTTP: not in this build, which lacks the feature `tls`.
+//! TLS for node-to-node messages and HTTP. Unavailable in this build, which lacks the `tls` feature.
 
-/// There is no value of this type without the feature `tls`: what may be given one is given `None`.
+/// Uninhabited without the `tls` feature, so every `Option<Tls>` is `None`.
 #[derive(Debug, Clone)]
 pub enum Tls {}

@@ -1,4 +1,4 @@
-//! `/help`, for people in a terminal, for browsers, and for programs.
+//! The `/help` endpoint, rendered as plain text, HTML or JSON.
 
 use std::fmt::Write;
 
@@ -7,13 +7,13 @@ use serde_json::json;
 use crate::http::{Reply, Request, Response, Route};
 use crate::node::WeakNode;
 
-/// A process with the routes that are told of it.
+/// A process and those of its routes that the request selects.
 struct Chapter {
     process: String,
     routes: Vec<Route>,
 }
 
-/// Tells of all processes, of the one that the path names, or of one route of it.
+/// Renders the help for all processes, or for the process or route that the path names.
 pub(super) fn page(node: &WeakNode, request: &Request) -> Reply {
     let Some(node) = node.upgrade() else { return Response::service_unavailable("shutting down").into() };
     let below = percent_encoding::percent_decode_str(request.rest.trim_matches('/')).decode_utf8_lossy();
@@ -33,7 +33,7 @@ pub(super) fn page(node: &WeakNode, request: &Request) -> Reply {
         }
     }
     if chapters.is_empty() {
-        let text = format!("there is no help for '/{below}'; '/help' tells what there is\n");
+        let text = format!("no help found for '/{below}'; see '/help' for a list of endpoints\n");
         return Response::not_found().with_text(text).into();
     }
     if request.query.get("format") == Some("json") {
@@ -45,14 +45,14 @@ pub(super) fn page(node: &WeakNode, request: &Request) -> Reply {
     Response::text(to_text(&chapters)).into()
 }
 
-/// Only browsers name HTML among what they accept.
+/// Detects browsers, the only clients that list HTML explicitly in `Accept`.
 fn wants_html(request: &Request) -> bool {
     request.header("accept").is_some_and(|accept| accept.contains("text/html"))
         && request.accepts("text/html")
 }
 
 fn to_text(chapters: &[Chapter]) -> String {
-    let mut text = String::from("What can be asked of this node:\n\n");
+    let mut text = String::from("Endpoints of this node:\n\n");
     for (path, route) in chapters.iter().flat_map(Chapter::entries) {
         let _ = writeln!(text, "{path}");
         for line in lines(route) {
@@ -65,14 +65,14 @@ fn to_text(chapters: &[Chapter]) -> String {
 fn to_html(chapters: &[Chapter]) -> String {
     let mut html = String::from(
         "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>Help</title></head><body>\n\
-         <h1><a href=\"/help\">What can be asked of this node</a></h1>\n",
+         <h1><a href=\"/help\">Endpoints of this node</a></h1>\n",
     );
     for chapter in chapters {
         let process = escape(&chapter.process);
         let _ = writeln!(html, "<h2><a href=\"/help/{process}\">{process}</a></h2>\n<dl>");
         for (path, route) in chapter.entries() {
             let path = escape(&path);
-            // What has parameters is no address yet.
+            // A path with parameters is a template, so it cannot be linked.
             let _ = match path.contains('{') {
                 true => write!(html, "<dt><code>{path}</code></dt><dd>"),
                 false => write!(html, "<dt><a href=\"{path}\"><code>{path}</code></a></dt><dd>"),
@@ -97,7 +97,7 @@ fn to_json(chapters: &[Chapter]) -> String {
 }
 
 impl Chapter {
-    /// The routes with their whole paths.
+    /// Returns the routes with their full paths.
     fn entries(&self) -> impl Iterator<Item = (String, &Route)> {
         self.routes.iter().map(|route| {
             let slash = if route.path.is_empty() { "" } else { "/" };
@@ -106,22 +106,22 @@ impl Chapter {
     }
 }
 
-/// What is said of a route.
+/// Returns a route's help text, followed by one line for each of its settings.
 fn lines(route: &Route) -> Vec<String> {
     let mut lines: Vec<String> = route.help.lines().map(str::to_owned).collect();
-    lines.extend(route.realm.as_ref().map(|realm| format!("Belongs to the realm '{realm}'.")));
+    lines.extend(route.realm.as_ref().map(|realm| format!("Authentication realm: '{realm}'.")));
     match route.streamed_media {
-        Some(media) => lines.push(format!("Reads a body of type {media} as it comes.")),
-        None if route.streams_body => lines.push("Reads the body of a request as it comes.".to_owned()),
+        Some(media) => lines.push(format!("Streams request bodies of type {media}.")),
+        None if route.streams_body => lines.push("Streams the request body.".to_owned()),
         None => {}
     }
-    lines.extend(route.body_bytes_max.map(|bytes| format!("A body has at most {bytes} bytes.")));
-    lines.extend(route.answer_wait_max.map(|wait| format!("Answers within {wait:?}.")));
-    lines.extend(route.concurrent_max.map(|count| format!("Answers at most {count} requests at a time.")));
+    lines.extend(route.body_bytes_max.map(|bytes| format!("Maximum body size: {bytes} bytes.")));
+    lines.extend(route.answer_wait_max.map(|wait| format!("Response timeout: {wait:?}.")));
+    lines.extend(route.concurrent_max.map(|count| format!("Maximum concurrent requests: {count}.")));
     lines
 }
 
-/// Text as it stands in HTML.
+/// Escapes text for HTML.
 fn escape(text: &str) -> String {
     let mut escaped = String::with_capacity(text.len());
     for c in text.chars() {
@@ -137,7 +137,7 @@ fn escape(text: &str) -> String {
     escaped
 }
 
-#[cfg(all(test, feature = "metrics"))] // Whose page is one that help tells of.
+#[cfg(all(test, feature = "metrics"))] // The test expects `/metrics` in the help.
 mod tests {
     use super::*;
     use crate::{Context, Node, Process};
@@ -161,19 +161,18 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn help_is_text_html_or_json_of_all_or_of_one() {
+    async fn help_renders_text_html_or_json_for_all_processes_or_one() {
         let node = Node::builder().start().await.unwrap();
         let printer = node.spawn_as("printer", Printer).unwrap();
         printer.ask(|_, _| ()).await.unwrap();
 
         let (_, mut text) = ask(&node, "/help", "*/*").await;
         while !text.contains("/metrics/snapshot\n") {
-            // That process has only begun to exist.
+            // The metrics process may not have registered its routes yet.
             tokio::task::yield_now().await;
             (_, text) = ask(&node, "/help", "*/*").await;
         }
-        let expected = "/printer/jobs/{id}\n    One job.\n    Or <none>.\n    Belongs to the realm 'staff'.\n    \
-            Answers at most 2 requests at a time.\n/printer/toner\n    How much is left.\n";
+        let expected = "/printer/jobs/{id}\n    One job.\n    Or <none>.\n    Authentication realm: 'staff'.\n    Maximum concurrent requests: 2.\n/printer/toner\n    How much is left.\n";
         assert!(text.contains(expected), "{text}");
 
         let (_, html) = ask(&node, "/help/printer", "text/html,*/*;q=0.8").await;

@@ -1,13 +1,13 @@
-//! What a client says it can read.
+//! Content negotiation with the `Accept` and `Accept-Encoding` headers.
 
 use hyper::HeaderMap;
 use hyper::header::{ACCEPT, ACCEPT_ENCODING, GetAll, HeaderValue};
 
-/// Whether the `Accept` header allows a media type such as `application/json`.
+/// Returns whether the `Accept` header allows a media type such as `application/json`.
 ///
-/// Without the header everything is acceptable, with an empty one nothing. Case, spaces and
-/// parameters make no difference; `type/*` and `*/*` are understood. The most exact entry that fits
-/// decides, so that `application/json;q=0, */*` refuses JSON; weights other than 0 do not rank.
+/// A missing header accepts every type, and an empty header accepts none. Case, whitespace and parameters are
+/// ignored; the wildcards `type/*` and `*/*` are supported. The most specific matching entry wins, so
+/// `application/json;q=0, */*` rejects JSON. Nonzero weights are not ranked.
 ///
 /// ```
 /// use libprocess::http::{HeaderMap, accepts};
@@ -23,7 +23,7 @@ pub fn accepts(headers: &HeaderMap, media: &str) -> bool {
     accepts_in(headers, ACCEPT.as_str(), media)
 }
 
-/// The same for another header that has the form of `Accept`, such as `Message-Accept`.
+/// Like [`accepts`], but checks another header with the syntax of `Accept`, such as `Message-Accept`.
 pub fn accepts_in(headers: &HeaderMap, header: &str, media: &str) -> bool {
     let Some((kind, _)) = media.split_once('/') else { return false };
     if !headers.contains_key(header) {
@@ -32,18 +32,18 @@ pub fn accepts_in(headers: &HeaderMap, header: &str, media: &str) -> bool {
     decide(&values(headers.get_all(header)), &[media, &format!("{kind}/*"), "*/*"])
 }
 
-/// Whether the `Accept-Encoding` header names an encoding such as `gzip`, or `*`. Without the header
-/// no encoding is acceptable.
+/// Returns whether the `Accept-Encoding` header allows an encoding such as `gzip`, by name or with `*`. A
+/// missing header accepts no encoding.
 pub fn accepts_encoding(headers: &HeaderMap, encoding: &str) -> bool {
     decide(&values(headers.get_all(ACCEPT_ENCODING)), &[encoding, "*"])
 }
 
-/// The readable ones of the values of a header.
+/// Returns the header's values, skipping those that are not visible ASCII.
 fn values<'a>(values: GetAll<'a, HeaderValue>) -> Vec<&'a str> {
     values.iter().filter_map(|value| value.to_str().ok()).collect()
 }
 
-/// The verdict of the first entry that fits the first of the candidates that any entry fits.
+/// Finds the first candidate that has a matching entry, and returns whether its first such entry accepts it.
 fn decide(values: &[&str], candidates: &[&str]) -> bool {
     let entries = || values.iter().flat_map(|text| text.split(',')).map(entry);
     let verdict = |candidate: &&str| {
@@ -52,7 +52,8 @@ fn decide(values: &[&str], candidates: &[&str]) -> bool {
     candidates.iter().find_map(verdict).unwrap_or(false)
 }
 
-/// The name of an entry, and whether it is wanted: its weight is absent, malformed or above zero.
+/// Parses an entry into its name and whether it is acceptable, which it is if its weight is missing,
+/// malformed or positive.
 fn entry(text: &str) -> (&str, bool) {
     let mut parts = text.split(';').map(str::trim);
     let name = parts.next().unwrap_or("");
@@ -73,7 +74,7 @@ mod tests {
     }
 
     #[test]
-    fn most_exact_entry_decides() {
+    fn most_specific_entry_wins() {
         let check = |accept: &str, media: &str, expected: bool| {
             assert_eq!(accepts(&headers("accept", accept), media), expected, "{accept} for {media}");
         };
@@ -92,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_may_be_spread_over_headers() {
+    fn entries_may_span_multiple_headers() {
         let mut headers = headers("message-accept", "text/html");
         headers.append("message-accept", "application/json".parse().unwrap());
         assert!(accepts_in(&headers, "Message-Accept", "application/json"));
@@ -100,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn encoding_must_be_asked_for() {
+    fn encoding_must_be_accepted_explicitly() {
         let check = |accept: &str, expected: bool| {
             assert_eq!(accepts_encoding(&headers("accept-encoding", accept), "gzip"), expected, "{accept}");
         };

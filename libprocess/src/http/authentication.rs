@@ -1,4 +1,4 @@
-//! Who sends a request: realms and the authenticators that guard them.
+//! HTTP authentication: realms and their authenticators.
 
 #[cfg(feature = "tls")]
 mod basic;
@@ -14,22 +14,22 @@ use futures::future::BoxFuture;
 use super::{Principal, Request, Response};
 use crate::Failure;
 
-/// Finds out who sends a request.
+/// Authenticates HTTP requests.
 ///
-/// A node has one for each realm that [`Node::set_authenticator`](crate::Node::set_authenticator)
-/// names, and asks it about every request to a route of that realm before the handler sees it.
-/// Where several ways to authenticate are open, [`CombinedAuthenticator`] makes one of them.
+/// [`Node::set_authenticator`](crate::Node::set_authenticator) installs one authenticator per realm. The node
+/// calls it for every request to a route in that realm, before the handler runs. To support several
+/// authentication schemes, use [`CombinedAuthenticator`].
 ///
-/// The future may take its time, to ask a directory, say: other requests are not delayed by it, but
-/// for those to the same process, which are handled in the order in which they came. One that takes
-/// more than 30 seconds is given up, and answered with 503.
+/// Authentication may be slow, for example if it queries a directory service. It delays only requests to the
+/// same process, because those are handled in arrival order. Authentication times out after 30 seconds, and
+/// the request then fails with 503.
 ///
 /// ```
 /// use futures::future::{BoxFuture, FutureExt};
 /// use libprocess::Failure;
 /// use libprocess::http::{Authentication, Authenticator, Principal, Request};
 ///
-/// /// Takes everybody's word for it.
+/// /// Accepts any name that the client claims.
 /// struct Trusting;
 ///
 /// impl Authenticator for Trusting {
@@ -48,38 +48,39 @@ use crate::Failure;
 /// }
 /// ```
 pub trait Authenticator: Send + Sync + 'static {
-    /// The name of the scheme as it stands in the `Authorization` header, such as `Basic`.
+    /// Returns the name of the scheme as it appears in the `Authorization` header, such as `Basic`.
     fn scheme(&self) -> String;
 
-    /// Looks at the credentials of a request, which is there with all of its body, unless it is to a
-    /// route that streams it.
+    /// Checks the credentials of a request. The request includes its complete body, unless its route streams
+    /// the body.
     ///
     /// # Errors
     ///
-    /// Fails when it cannot be found out; the request is answered with 500 and the reason.
+    /// Returns an error if the credentials cannot be checked. The server then responds with 500 and the error
+    /// message.
     fn authenticate<'a>(&'a self, request: &'a Request) -> BoxFuture<'a, Result<Authentication, Failure>>;
 }
 
-/// What an [`Authenticator`] found out.
+/// The result of authenticating a request with an [`Authenticator`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Authentication {
-    /// Who sends the request.
+    /// The request was authenticated as this principal.
     Authenticated(Principal),
-    /// There are no credentials, or they are wrong: 401 with what is asked for, each challenge such
-    /// as `Basic realm="x"`.
+    /// The credentials are missing or invalid. The server responds with 401 and these challenges, such as
+    /// `Basic realm="x"`.
     Unauthorized(Vec<String>),
-    /// The credentials are understood and refused: 403 with the reason.
+    /// The credentials are recognized but access is denied. The server responds with 403 and this reason.
     Forbidden(String),
 }
 
 impl Authentication {
-    /// No credentials, or wrong ones, where there is one way to show them.
+    /// Creates an [`Unauthorized`](Self::Unauthorized) result with a single challenge.
     pub fn unauthorized(challenge: impl Into<String>) -> Self {
         Self::Unauthorized(vec![challenge.into()])
     }
 
-    /// The principal, or the answer that says why there is none.
+    /// Returns the principal, or the error response if authentication failed.
     pub(crate) fn into_principal(self) -> Result<Principal, Response> {
         match self {
             Self::Authenticated(principal) => Ok(principal),

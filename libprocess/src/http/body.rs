@@ -1,4 +1,4 @@
-//! The body of a response, or of a client's request.
+//! Bodies of responses and client requests.
 
 pub(super) mod event_stream;
 pub(super) mod gzip;
@@ -15,22 +15,22 @@ use hyper::body::{Frame, SizeHint};
 use super::Parts;
 use crate::http::body::pipe::{PipeError, Reader};
 
-/// What follows the headers.
+/// The body of an HTTP message.
 #[derive(Debug, Default)]
 pub enum Body {
-    /// Nothing.
+    /// No body.
     #[default]
     Empty,
-    /// All of it at once.
+    /// A complete body in one buffer.
     Full(Bytes),
-    /// All of it, in parts that others may hold, too. Such a body is sent as it is, never packed on the way.
+    /// A complete body in several buffers, which may be shared. It is sent as is and never compressed.
     Parts(Parts),
-    /// What is written into a pipe, one chunk a write.
+    /// A streaming body read from a pipe, one chunk per write.
     Stream(Reader),
 }
 
 impl Body {
-    /// The bytes of a body that is in one piece.
+    /// Returns the bytes of a [`Body::Full`], or `None` for any other kind of body.
     pub fn full(&self) -> Option<&[u8]> {
         match self {
             Self::Full(bytes) => Some(bytes),

@@ -1,4 +1,4 @@
-//! Requests to other servers.
+//! The HTTP client.
 
 mod connection;
 mod connector;
@@ -23,12 +23,11 @@ pub use connection::Connection;
 pub use error::ClientError;
 pub use response::ClientResponse;
 
-/// An HTTP/1.1 client for `http` and `https`, which keeps connections for the next request to the
-/// same server.
+/// An HTTP/1.1 client for `http` and `https` URLs, with a connection pool.
 ///
-/// Without the feature `tls` it speaks no `https`. With it, the certificates of `https` servers are checked against those that the system trusts, or those in
-/// the file that `SSL_CERT_FILE` names, and against what [`ClientBuilder::trust`] adds. Redirects are
-/// answers like any other. Clones share connections.
+/// `https` requires the `tls` feature. Server certificates are verified against the system's trust store, or
+/// the file named by `SSL_CERT_FILE`, plus any certificates added with [`ClientBuilder::trust`]. Redirects
+/// are returned to the caller, not followed. Clones share the connection pool.
 ///
 /// ```no_run
 /// use libprocess::http::{Client, HeaderMap, Method};
@@ -46,7 +45,7 @@ pub struct Client {
     connector: Connector,
 }
 
-/// Settings of a [`Client`].
+/// A builder that configures a [`Client`].
 #[derive(Clone, Debug)]
 pub struct ClientBuilder {
     connect_wait_max: Duration,
@@ -60,15 +59,15 @@ impl Default for ClientBuilder {
 }
 
 impl ClientBuilder {
-    /// How long it may take to be connected, TLS and the look-up of the name included; 10 seconds
-    /// unless said otherwise.
+    /// Sets the connect timeout, which includes DNS resolution and the TLS handshake. The default is 10
+    /// seconds.
     #[must_use]
     pub fn connect_wait_max(mut self, wait: Duration) -> Self {
         self.connect_wait_max = wait;
         self
     }
 
-    /// The client with these settings.
+    /// Builds the client.
     pub fn build(self) -> Client {
         let connector = Connector::new(self.connect_wait_max, self.trust);
         let mut builder = legacy::Client::builder(TokioExecutor::new());
@@ -84,27 +83,28 @@ impl Default for Client {
 }
 
 impl Client {
-    /// A client with the default settings.
+    /// Creates a client with the default settings.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// A client with other settings.
+    /// Returns a builder for a client with custom settings.
     pub fn builder() -> ClientBuilder {
         ClientBuilder::default()
     }
 
-    /// Sends a request and waits for the head of the answer; its body is read from what is returned.
-    /// The length of the body and the `Host` are filled in.
+    /// Sends a request and waits for the response headers. Read the body from the returned
+    /// [`ClientResponse`]. The `Host` header and the body length are set automatically.
     ///
     /// # Errors
     ///
-    /// [`ClientError`] if the URL is not an absolute `http` or `https` one, the server cannot be
-    /// reached, or the connection breaks before the head has come. Any status is an answer.
+    /// Returns a [`ClientError`] if the URL is not an absolute `http` or `https` URL, the server is
+    /// unreachable, or the connection fails before the response headers arrive. An HTTP error status is not
+    /// an error.
     ///
     /// # Cancel safety
     ///
-    /// Dropping the future closes the connection; the server may have got the request or not.
+    /// Dropping the future closes the connection. The server may or may not have received the request.
     pub async fn request(
         &self,
         method: Method,
@@ -134,12 +134,12 @@ impl Client {
         })
     }
 
-    /// Opens a connection of its own to the server of a URL, for requests that must go over one.
+    /// Opens a dedicated connection to the server in `url`, for requests that must share one connection.
     ///
     /// # Errors
     ///
-    /// [`ClientError`] if the URL is not an absolute `http` or `https` one, or the server cannot be
-    /// reached.
+    /// Returns a [`ClientError`] if the URL is not an absolute `http` or `https` URL, or the server is
+    /// unreachable.
     pub async fn connect(&self, url: &str) -> Result<Connection, ClientError> {
         Connection::open(self.connector.clone(), parse(url)?, url).await
     }
@@ -151,7 +151,7 @@ impl std::fmt::Debug for Client {
     }
 }
 
-/// The URL of a server that this client can talk to.
+/// Parses an absolute `http` or `https` URL.
 pub(super) fn parse(url: &str) -> Result<Uri, ClientError> {
     let uri: Uri = url.parse().map_err(|error| ClientError::url(url, error))?;
     match uri.scheme_str() {

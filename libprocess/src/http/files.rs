@@ -1,4 +1,4 @@
-//! Files of a directory as answers.
+//! Static file serving.
 
 pub(super) mod range;
 
@@ -21,20 +21,20 @@ use nix::fcntl::OFlag;
 use super::{Reply, Request, Response, pipe, target};
 use range::Wanted;
 
-/// Up to this length a file is answered in one piece, with its length.
+/// Files up to this size are sent in one buffer, with a `Content-Length`.
 const WHOLE_BYTES_MAX: u64 = 1 << 20;
 
-/// How much of a longer file is read at a time; so much waits for a client at most.
+/// The read size for larger files, which is also the most that is buffered per client.
 const PIECE_BYTES: usize = 64 << 10;
 
-/// A handler for [`Context::serve_with`](crate::Context::serve_with) that answers with the files below `root`,
-/// or with `root` itself if that is a file. `route` is the path of the [`Route`](super::Route), which is one of
-/// a [directory](super::Route::directory).
+/// Returns a handler for [`Context::serve_with`](crate::Context::serve_with) that serves the files under
+/// `root`, or `root` itself if it is a file. `route` is the path of the [`Route`](super::Route), which should
+/// be marked as a [directory](super::Route::directory).
 ///
-/// A directory is answered with its `index.html`, once its path ends with a slash, which links in that page
-/// are relative to; before, with a redirect there. The type of a file goes by its extension. One range of
-/// bytes may be asked for, and `If-None-Match` and `If-Range` are heeded. What would leave `root`, by `..` or
-/// by a symbolic link, is not found.
+/// A request for a directory returns its `index.html`. If the path lacks a trailing slash, the client is
+/// first redirected to add one, so that relative links in the page resolve correctly. The content type is
+/// derived from the file extension. Single byte ranges, `If-None-Match` and `If-Range` are supported. Paths
+/// that escape `root`, through `..` or a symbolic link, return 404.
 ///
 /// ```
 /// use libprocess::http::{Route, files};
@@ -44,7 +44,7 @@ const PIECE_BYTES: usize = 64 << 10;
 ///
 /// impl Process for Ui {
 ///     fn initialize(&mut self, cx: &mut Context<Self>) {
-///         let app = Route::new("app").directory().help("The pages for the browser.");
+///         let app = Route::new("app").directory().help("Serves the web UI.");
 ///         cx.serve_with(app, files("app", "/usr/share/cluster/ui"));
 ///     }
 /// }
@@ -72,32 +72,32 @@ fn answer(root: &Path, below: &str, request: &Request) -> Response {
             respond(&path, file, &metadata, request)
         }
         Ok(Found::Directory) => {
-            // With its dot it names nothing but a place beside this one, whatever the name holds.
+            // The `./` prefix keeps the redirect relative, whatever characters the name contains.
             let name = request.path.rsplit('/').next().unwrap_or_default();
             Response::temporary_redirect(&format!("./{name}/"))
         }
         Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {
-            Response::forbidden("the file may not be read")
+            Response::forbidden("permission denied")
         }
         Err(error) if is_out_of_files(&error) => {
-            Response::service_unavailable("too many files are open; try again later")
+            Response::service_unavailable("too many open files; try again later")
         }
         Err(_) => Response::not_found(),
     }
 }
 
-/// That a file cannot be opened now says nothing of whether it is there.
+/// Running out of file descriptors does not mean that the file is missing.
 fn is_out_of_files(error: &io::Error) -> bool {
     matches!(error.raw_os_error().map(Errno::from_raw), Some(Errno::EMFILE | Errno::ENFILE))
 }
 
 enum Found {
     File(Box<(PathBuf, File, Metadata)>),
-    /// Its path has no slash at the end.
+    /// A directory that was requested without a trailing slash.
     Directory,
 }
 
-/// What a path below `root` names.
+/// Resolves a path relative to `root`.
 fn find(root: &Path, below: &str) -> io::Result<Found> {
     let root = root.canonicalize()?;
     let below = target::decode(below).map_err(io::Error::other)?;
@@ -111,17 +111,17 @@ fn find(root: &Path, below: &str) -> io::Result<Found> {
     if is_directory {
         path = path.join("index.html").canonicalize()?;
     }
-    // A file is no directory, however it is asked for.
+    // Reject paths outside the root, and files requested with a trailing slash.
     if !path.starts_with(&root) || (below.ends_with('/') && !is_directory) {
         return Err(io::ErrorKind::NotFound.into());
     }
     if is_directory && !below.ends_with('/') {
         return Ok(Found::Directory);
     }
-    // To open a pipe would wait for somebody who writes to it.
+    // Without `O_NONBLOCK`, opening a FIFO would block until a writer opens it.
     let file = File::options().read(true).custom_flags(OFlag::O_NONBLOCK.bits()).open(&path)?;
     let metadata = file.metadata()?;
-    // A pipe or a device would be read for ever.
+    // Reading a FIFO or a device might never end.
     if !metadata.is_file() {
         return Err(io::ErrorKind::NotFound.into());
     }
@@ -137,7 +137,7 @@ fn respond(path: &Path, file: File, metadata: &Metadata, request: &Request) -> R
     }
     let length = metadata.len();
     let range = request.headers.get(RANGE).and_then(|range| range.to_str().ok());
-    // A weak tag is for no part: it was told with the file packed.
+    // A weak tag was sent with the compressed file, so it cannot validate a range.
     let fits = request.headers.get(IF_RANGE).is_none_or(|known| known.as_bytes() == tag.as_bytes());
     let (response, from, to) = match range::wanted(range.filter(|_| fits), length) {
         Wanted::All => (response(StatusCode::OK), 0, length),
@@ -152,7 +152,7 @@ fn respond(path: &Path, file: File, metadata: &Metadata, request: &Request) -> R
     };
     let response = response
         .with_header(CONTENT_TYPE, media_type(path))
-        // Nobody is to guess, and find a page in what is a picture.
+        // Prevent MIME sniffing, which could treat an image as an HTML page.
         .with_header(X_CONTENT_TYPE_OPTIONS, "nosniff");
     send(response, file, from, to - from, request.method == Method::HEAD)
 }
@@ -207,7 +207,7 @@ fn send(mut response: Response, mut file: File, from: u64, length: u64, only_hea
     response
 }
 
-/// Differs whenever the file does, as far as the system tells.
+/// Returns an entity tag derived from the file's modification time and size.
 fn entity_tag(metadata: &Metadata) -> String {
     let modified = metadata.modified().ok().and_then(|time| time.duration_since(UNIX_EPOCH).ok());
     format!("\"{:x}-{:x}\"", modified.unwrap_or_default().as_nanos(), metadata.len())
@@ -218,7 +218,7 @@ fn names_tag(tags: &HeaderValue, tag: &str) -> bool {
     tags.split(',').map(str::trim).any(|known| known == "*" || known.trim_start_matches("W/") == tag)
 }
 
-/// The media type that an extension stands for.
+/// Returns the media type for a file's extension.
 fn media_type(path: &Path) -> &'static str {
     let extension = path.extension().and_then(|extension| extension.to_str()).unwrap_or_default();
     match extension.to_ascii_lowercase().as_str() {
@@ -287,7 +287,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn files_are_found_by_path_and_directories_by_their_index() {
+    async fn files_are_served_by_path_and_directories_by_their_index() {
         let dir = site();
         let handler = files("/app/", dir.path().join("site"));
         for path in ["/ui/app/", "/ui/app//", "/ui/app/index.html"] {
@@ -311,7 +311,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn nothing_outside_is_found() {
+    async fn paths_outside_the_root_are_not_found() {
         let dir = site();
         let handler = files("app", dir.path().join("site"));
         for path in [
@@ -331,7 +331,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn ranges_and_tags_are_heeded() {
+    async fn range_and_conditional_requests_are_supported() {
         let dir = site();
         let handler = files("app", dir.path().join("site"));
         let path = "/ui/app/sub%20dir/a.txt";
@@ -353,7 +353,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn long_file_is_read_as_it_is_sent() {
+    async fn large_file_is_streamed() {
         let dir = site();
         let content: Vec<u8> = (0..3 << 20).map(|byte| (byte % 251) as u8).collect();
         std::fs::write(dir.path().join("site/long"), &content).unwrap();

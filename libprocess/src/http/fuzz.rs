@@ -1,4 +1,4 @@
-//! The parsers of HTTP for [`fuzz`](crate::fuzz).
+//! The HTTP targets for [`fuzz`](crate::fuzz).
 
 use std::collections::VecDeque;
 use std::io;
@@ -24,7 +24,7 @@ use crate::http::server::peer::Transport;
 
 pub(crate) use super::messages::fuzz::head;
 
-/// What is decoded can be encoded and decoded again; a URL is taken or refused.
+/// Decoded text round-trips through percent-encoding, and URL parsing does not panic.
 pub(crate) fn url(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     let _ = client::parse(&text);
@@ -40,7 +40,7 @@ pub(crate) fn url(bytes: &[u8]) {
     assert!(request.path.len() <= text.len());
 }
 
-/// A part of a file is within the file, and not empty.
+/// A resolved range is non-empty and within the file.
 pub(crate) fn range(bytes: &[u8]) {
     let Some((length, header)) = bytes.split_first_chunk() else { return };
     let length = u64::from_le_bytes(*length);
@@ -49,7 +49,7 @@ pub(crate) fn range(bytes: &[u8]) {
     }
 }
 
-/// What is unpacked keeps its bound, and what is packed unpacks to the same.
+/// Decompression respects its size limit, and compression round-trips.
 pub(crate) fn gzip(bytes: &[u8]) {
     const BYTES_MAX: usize = 64 << 10;
     if let Ok(unpacked) = packing::unpack_now(bytes, BYTES_MAX) {
@@ -63,7 +63,7 @@ pub(crate) fn gzip(bytes: &[u8]) {
     }
 }
 
-/// Whoever accepts everything accepts JSON, whatever else there is.
+/// Parsing `Accept` headers does not panic, and `*/*` always accepts JSON.
 pub(crate) fn accept(bytes: &[u8]) {
     let Ok(value) = HeaderValue::from_bytes(bytes) else { return };
     let mut request = Request::get("/");
@@ -75,7 +75,7 @@ pub(crate) fn accept(bytes: &[u8]) {
     assert!(request.accepts("application/json"));
 }
 
-/// Nobody who does not show the one pair gets in.
+/// Only the configured credentials authenticate.
 pub(crate) fn credentials(bytes: &[u8]) {
     let Ok(value) = HeaderValue::from_bytes(bytes) else { return };
     let authenticator = BasicAuthenticator::new("fuzz", [("ann", "hunter2")]);
@@ -86,19 +86,20 @@ pub(crate) fn credentials(bytes: &[u8]) {
     assert!(!is_in || bytes.ends_with(b"YW5uOmh1bnRlcjI=") || bytes.trim_ascii_end() != bytes, "{bytes:?}");
 }
 
-/// What a connection brings does not depend on where it is cut into pieces, nor on who reads it: the reader of
-/// plain messages, or hyper, which takes over the connection at the first other request.
+/// The messages and requests parsed from a connection depend neither on how its bytes are split nor on the
+/// parser: the message fast path, or hyper, which takes over at the first request that is not a plain
+/// message.
 pub(crate) fn connection(bytes: &[u8]) {
     const REQUEST: &[u8] = b"HEAD /fuzz HTTP/1.1\r\n\r\n";
     let Some((&size, bytes)) = bytes.split_first() else { return };
     let whole = serve([bytes.to_vec()].into());
     let pieces = bytes.chunks(usize::from(size).max(1)).map(<[u8]>::to_vec).collect();
-    assert_eq!(serve(pieces), whole, "in pieces of {size} bytes");
+    assert_eq!(serve(pieces), whole, "in chunks of {size} bytes");
     let by_hyper = serve([REQUEST.to_vec(), bytes.to_vec()].into());
     assert_eq!(by_hyper.get(1..), Some(&whole[..]), "read by hyper");
 }
 
-/// What a service gets.
+/// A message or request received by the service.
 #[derive(Debug, PartialEq, Eq)]
 enum Got {
     Message(Incoming),
@@ -136,7 +137,7 @@ fn serve(pieces: VecDeque<Vec<u8>>) -> Vec<Got> {
     std::mem::take(&mut *recorder.0.lock())
 }
 
-/// The other end of a connection: it sends some pieces, takes all answers, and closes.
+/// A fake peer that sends the given chunks, discards all responses and closes the connection.
 struct Wire(VecDeque<Vec<u8>>);
 
 impl Transport for Wire {

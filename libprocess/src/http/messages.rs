@@ -1,10 +1,9 @@
-//! The messages of other nodes, which come by the hundred thousand, taken from a connection without
-//! much ado.
+//! A fast path for messages from other nodes, which arrive in the hundreds of thousands.
 //!
-//! Whole messages in the plain form that nodes give them are delivered straight from what was read, as
-//! many as there are, and their answers are written together. At the first thing that is not such a
-//! message all that is left goes to the HTTP server, which knows every form that a request or a message
-//! may have, and keeps the connection from there on.
+//! Complete messages in the plain form that nodes send are delivered in batches, directly from the read
+//! buffer, and their responses are written together. At the first input that is not such a message, the
+//! remaining bytes go to the HTTP server, which handles every form of request and message and serves the
+//! connection from then on.
 
 mod answers;
 mod date;
@@ -38,49 +37,50 @@ use crate::http::server::peer::{Peer, Phase};
 use crate::http::server::receive::{NO_ROOM, Receiver};
 use crate::trace;
 
-/// How much is read at a time, if it is there.
+/// The maximum size of a read.
 const READ_BYTES: usize = 64 << 10;
 
-/// A longer body is not copied out of what was read, but keeps it in memory.
+/// A larger body is not copied; it shares the read buffer and keeps it allocated.
 const COPIED_BYTES_MAX: usize = 8 << 10;
 
-/// More than this is not given to the HTTP server, where it would not be counted before that has read it.
+/// The maximum number of buffered bytes handed to the HTTP server, which does not count them against the
+/// memory budget until it has read them.
 const GIVEN_BACK_BYTES_MAX: usize = 128 << 10;
 
-/// How much of a body that is still to come one makes room for in advance.
+/// The maximum buffer space reserved in advance for a body, regardless of its declared length.
 const BELIEVED_BYTES_MAX: usize = 1 << 20;
 
-/// What follows the messages of a connection.
+/// The reason that the fast path ended.
 pub(super) enum End {
-    /// Something else, which was given back to the [`Peer`].
+    /// The input is not a plain message, and was pushed back to the [`Peer`].
     Other,
-    /// Nothing: the server stops.
+    /// The server is shutting down.
     Stopped,
-    /// Nothing: the peer was told why.
+    /// A message was rejected, and the peer was sent the reason.
     Refused,
 }
 
-/// The messages of one connection, from its first byte on.
+/// The message reader for one connection, starting at its first byte.
 pub(super) struct Messages {
     receiver: Arc<Receiver>,
     peer: Peer,
     head: Head,
     sender: Sender,
-    /// What was read and not taken yet.
+    /// Bytes that were read but not yet consumed.
     buffer: BytesMut,
     answers: Answers,
-    /// Of the body that is not whole yet.
+    /// The transfer rate check for the incomplete body, if there is one.
     pace: Option<Pace>,
-    /// What it takes.
+    /// That body's share of the memory budget.
     share: Share,
 }
 
-/// What the bytes that are left are a part of.
+/// The state of the unconsumed bytes in the buffer.
 #[derive(PartialEq, Eq)]
 enum Left {
     Nothing,
     Part(Part),
-    /// The first message of this node, after others or none.
+    /// A message from this node, which is not the node that sent the previous message, if any.
     Of(SocketAddr),
     Other,
 }
@@ -99,11 +99,11 @@ impl Messages {
         }
     }
 
-    /// Delivers messages until something else comes, or `stopped` becomes true.
+    /// Delivers messages until other input arrives or `stopped` becomes true.
     ///
     /// # Errors
     ///
-    /// What broke the connection.
+    /// Returns any I/O error on the connection.
     pub(super) async fn run(mut self, stopped: &mut watch::Receiver<bool>) -> io::Result<End> {
         loop {
             let left = self.take();
@@ -115,7 +115,7 @@ impl Messages {
                 self.peer.write_all(&answers).await?;
                 self.peer.flush().await?;
             }
-            drop(answers); // Before a wait that may be long.
+            drop(answers); // Free the buffer before a potentially long wait.
             match left {
                 Left::Nothing => {}
                 Left::Part(Part::Head) => self.peer.set_phase(Phase::Head),
@@ -125,7 +125,7 @@ impl Messages {
                     continue;
                 }
                 Left::Other if self.share.is_held() && self.buffer.len() > GIVEN_BACK_BYTES_MAX => {
-                    let text = "expecting shorter chunks of a message that comes in several";
+                    let text = "chunk is too large for a message with multiple chunks";
                     self.peer.refuse(StatusCode::BAD_REQUEST, text).await;
                     return Ok(End::Refused);
                 }
@@ -139,7 +139,7 @@ impl Messages {
             match read {
                 Read::Some => {}
                 Read::End if self.share.is_held() => return Err(io::ErrorKind::UnexpectedEof.into()),
-                // What comes to no end is a matter for the other one too.
+                // The HTTP server also handles truncated input.
                 Read::End => return Ok(self.give_back()),
                 Read::Refused(status, text) => {
                     self.peer.refuse(status, text).await;
@@ -155,7 +155,7 @@ impl Messages {
         End::Other
     }
 
-    /// Delivers the whole messages that were read; says what is left.
+    /// Delivers the complete messages in the buffer, and classifies the remaining bytes.
     fn take(&mut self) -> Left {
         let mut taken = 0;
         let left = loop {
@@ -170,7 +170,7 @@ impl Messages {
             };
             let other_node = self.sender.update(&self.head.from, self.receiver.address);
             if self.receiver.server.limits.require_peer_address_ip_match && !self.sender.is_from_peer() {
-                break Left::Other; // Which says why it is refused.
+                break Left::Other; // The HTTP server rejects it with an explanation.
             }
             if other_node {
                 break Left::Of(self.sender.pid().address());
@@ -202,7 +202,8 @@ impl Messages {
         self.answers.add(delivery);
     }
 
-    /// Waits for more: for ever, except for the rest of a body. The [`Peer`] sees to heads.
+    /// Waits for more input. Only the rest of a body times out here; the [`Peer`] enforces the header
+    /// timeout.
     async fn read(&mut self, left: &Left) -> io::Result<Read> {
         let Left::Part(Part::Body { head_bytes, bytes_min }) = *left else {
             return self.fill(READ_BYTES).await;
@@ -224,13 +225,13 @@ impl Messages {
         read.unwrap_or_else(|TooSlow(text)| Ok(Read::Refused(StatusCode::REQUEST_TIMEOUT, text)))
     }
 
-    /// Waits for bytes, of which there are to be `bytes_max` at most.
+    /// Reads at most `bytes_max` bytes into the buffer.
     async fn fill(&mut self, bytes_max: usize) -> io::Result<Read> {
         let read = poll_fn(|context| {
             self.buffer.reserve(bytes_max);
             let mut free = (&mut self.buffer).limit(bytes_max);
             let read = pin!(self.peer.read_buf(&mut free)).poll(context);
-            // Links on which nothing happens are many, and keep no memory for what may come.
+            // Idle links are numerous, so they must not hold a buffer.
             if read.is_pending() && self.buffer.is_empty() {
                 self.buffer = BytesMut::new();
             }
@@ -240,11 +241,11 @@ impl Messages {
     }
 }
 
-/// What a wait for more ended with.
+/// The outcome of waiting for more input.
 enum Read {
     Some,
     /// The peer has closed its side.
     End,
-    /// There is to be no more, for the reason that it says.
+    /// The message must be rejected with this status and reason.
     Refused(StatusCode, &'static str),
 }

@@ -1,4 +1,4 @@
-//! A request as a route gets it.
+//! The request type passed to route handlers.
 
 use std::net::{Ipv4Addr, SocketAddr};
 use std::sync::Arc;
@@ -10,41 +10,41 @@ use parking_lot::Mutex;
 use super::{BodyReader, Principal, accept, target};
 use crate::routes::Admitted;
 
-/// A request to a route, with its whole body, unless the route reads that as it comes.
+/// An HTTP request to a route. It includes the complete body, unless the route streams the body.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Request {
-    /// GET, POST, ...
+    /// The request method.
     pub method: Method,
-    /// The path as it was sent, still percent-encoded.
+    /// The path as sent, still percent-encoded.
     pub path: String,
-    /// The parameters after the `?`, decoded.
+    /// The decoded query parameters.
     pub query: Query,
-    /// The headers; their names compare in any case.
+    /// The request headers. Names are case-insensitive.
     pub headers: HeaderMap,
-    /// The body, unpacked if it came with `Content-Encoding: gzip`. Empty for a route that
-    /// [streams](super::Route::stream_body) it.
+    /// The body, decompressed if it was sent with `Content-Encoding: gzip`. Empty on a route that
+    /// [streams](super::Route::stream_body) the body.
     pub body: Bytes,
-    /// The other end of the connection.
+    /// The remote address of the connection.
     pub peer: SocketAddr,
-    /// Who sends this, once an authenticator has said so.
+    /// The authenticated principal, if the request has been authenticated.
     pub principal: Option<Principal>,
-    /// The first part of the path, decoded: the id of a process, if it is one's.
+    /// The first path segment, decoded. This is normally the id of a process.
     pub process: String,
-    /// The path after [`process`](Self::process), with its leading slash; empty when there is no more.
+    /// The rest of the path after [`process`](Self::process), including its leading slash, or empty if there
+    /// is none.
     pub rest: String,
-    /// The parts of the path that stand where the [`Route`](super::Route) has parameters.
+    /// The values of the [`Route`](super::Route)'s path parameters.
     pub params: Params,
-    /// The body that is still to come.
+    /// The streaming body, until the handler takes it.
     stream: Option<Arc<Mutex<Option<BodyReader>>>>,
-    /// What answers this, once that is known.
+    /// The endpoint that will handle the request, once it has been resolved.
     pub(crate) admitted: Option<Admitted>,
 }
 
 impl Request {
-    /// A request with that method for a path, maybe with a query, and nothing else: what a test of
-    /// a handler starts from. Its peer is 127.0.0.1, port 0; parameters that cannot be decoded are
-    /// left out.
+    /// Creates a request with the given method, path and optional query, typically to test a handler. The
+    /// peer address is 127.0.0.1:0. The query is omitted if it cannot be decoded.
     pub fn new(method: Method, path_and_query: &str) -> Self {
         let (path, query) = path_and_query.split_once('?').unwrap_or((path_and_query, ""));
         let query = Query(target::parameters(query).unwrap_or_default());
@@ -52,21 +52,21 @@ impl Request {
         Self::assemble(method, path.to_owned(), query, HeaderMap::new(), Bytes::new(), peer)
     }
 
-    /// A GET request, as [`Request::new`] makes it.
+    /// Creates a GET request. See [`Request::new`].
     pub fn get(path_and_query: &str) -> Self {
         Self::new(Method::GET, path_and_query)
     }
 
-    /// A POST request with a body, as [`Request::new`] makes it.
+    /// Creates a POST request with a body. See [`Request::new`].
     pub fn post(path_and_query: &str, body: impl Into<Bytes>) -> Self {
         Self { body: body.into(), ..Self::new(Method::POST, path_and_query) }
     }
 
-    /// The request that came over a connection, of which there is only the head yet.
+    /// Creates a request from a head received on a connection. The body is added later.
     ///
     /// # Errors
     ///
-    /// Says which query parameter cannot be decoded.
+    /// Returns an error that names the query parameter that cannot be decoded.
     pub(super) fn received(
         method: Method,
         uri: &Uri,
@@ -108,19 +108,19 @@ impl Request {
         self.stream = Some(Arc::new(Mutex::new(Some(body))));
     }
 
-    /// The body as it comes, on a route that [streams](super::Route::stream_body) it. It is there once,
-    /// whatever the number of clones of the request.
+    /// Takes the streaming body, on a route that [streams](super::Route::stream_body) it. Only the first call
+    /// returns it, even across clones of the request.
     pub fn take_body(&self) -> Option<BodyReader> {
         self.stream.as_ref()?.lock().take()
     }
 
-    /// The text of a header, unless it is absent or not ASCII.
+    /// Returns the value of a header, or `None` if it is missing or not ASCII.
     pub fn header(&self, name: &str) -> Option<&str> {
         self.headers.get(name)?.to_str().ok()
     }
 
-    /// Whether an answer of this media type is acceptable, as [`accepts`](super::accepts) reads the
-    /// `Accept` header.
+    /// Returns whether the `Accept` header allows a response of this media type. See
+    /// [`accepts`](super::accepts).
     pub fn accepts(&self, media: &str) -> bool {
         accept::accepts(&self.headers, media)
     }
@@ -131,30 +131,30 @@ impl Request {
 pub struct Query(Vec<(String, String)>);
 
 impl Query {
-    /// The value of a parameter; the last one, if it was given more than once.
+    /// Returns the value of a parameter, or its last value if it is repeated.
     pub fn get(&self, name: &str) -> Option<&str> {
         self.0.iter().rev().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 
-    /// All parameters in the order in which they were given.
+    /// Returns an iterator over all parameters, in query order.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
         self.0.iter().map(|(name, value)| (name.as_str(), value.as_str()))
     }
 
-    /// Whether there are no parameters.
+    /// Returns whether there are no parameters.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 }
 
-/// The parts of a path that stand where its [`Route`](super::Route) has parameters.
+/// The path parameters of a request, as declared by its [`Route`](super::Route).
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Params(Vec<(String, String)>);
 
 impl Params {
     /// # Errors
     ///
-    /// Says which value cannot be decoded.
+    /// Returns an error that names the value that cannot be decoded.
     pub(crate) fn decode<'a>(params: impl Iterator<Item = (&'a str, &'a str)>) -> Result<Self, String> {
         params
             .map(|(name, value)| Ok((name.to_owned(), target::decode(value)?)))
@@ -162,12 +162,12 @@ impl Params {
             .map(Self)
     }
 
-    /// What stands where the path of the route has `{name}`.
+    /// Returns the path segment that matched `{name}` in the route.
     pub fn get(&self, name: &str) -> Option<&str> {
         self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
     }
 
-    /// All parameters in the order of the path.
+    /// Returns an iterator over all parameters, in path order.
     pub fn iter(&self) -> impl Iterator<Item = (&str, &str)> {
         self.0.iter().map(|(name, value)| (name.as_str(), value.as_str()))
     }

@@ -1,4 +1,4 @@
-//! What a route answers.
+//! The response types returned by route handlers.
 
 use std::fmt;
 
@@ -11,96 +11,96 @@ use tracing::warn;
 
 use super::{Body, Reader};
 
-/// An answer: status, headers and body.
+/// An HTTP response: a status, headers and a body.
 ///
-/// Where a constructor takes a text, that is what the sender of the request gets to read, as
-/// `text/plain; charset=utf-8`; an empty text is no body. The server adds `Date` and the headers
-/// that tell the length of the body.
+/// Constructors that take a text send it to the client as a `text/plain; charset=utf-8` body; an empty text
+/// means no body. The server adds the `Date` header and the headers that specify the body length.
 #[derive(Debug, Default)]
-#[must_use = "a response that is not returned answers nobody"]
+#[must_use = "a response is not sent unless it is returned"]
 pub struct Response {
     /// The status code.
     pub status: StatusCode,
-    /// The headers, those about the length of the body left out.
+    /// The response headers, excluding those that specify the body length.
     pub headers: HeaderMap,
     /// The body.
     pub body: Body,
 }
 
 impl Response {
-    /// An answer with that status, no headers and no body.
+    /// Creates a response with the given status, no headers and no body.
     pub fn new(status: StatusCode) -> Self {
         Self { status, ..Self::default() }
     }
 
-    /// 200 without a body.
+    /// Creates an empty `200 OK` response.
     pub fn ok() -> Self {
         Self::default()
     }
 
-    /// 200 with a text.
+    /// Creates a `200 OK` response with a plain text body.
     pub fn text(text: impl Into<String>) -> Self {
         Self::ok().with_text(text)
     }
 
-    /// 200 with a JSON document, already written out.
+    /// Creates a `200 OK` response from serialized JSON.
     pub fn json(json: impl Into<Bytes>) -> Self {
         Self::ok().with_body("application/json", json)
     }
 
-    /// 200 with a JSON document as the argument of a call of the JavaScript function that the query
-    /// parameter `jsonp` names; as plain JSON when there is none. 400 when that is no name.
+    /// Creates a JSONP response: a `200 OK` script that passes `json` to the function named by `callback`,
+    /// the `jsonp` query parameter. Returns plain JSON if there is no callback, and 400 if it is not a valid
+    /// function name.
     pub fn jsonp(json: impl Into<Bytes>, callback: Option<&str>) -> Self {
         let Some(callback) = callback else { return Self::json(json) };
         let nameable = |c: char| c.is_ascii_alphanumeric() || matches!(c, '_' | '$' | '.' | '[' | ']');
         if callback.is_empty() || !callback.chars().all(nameable) {
-            return Self::bad_request("expecting the name of a function as 'jsonp'");
+            return Self::bad_request("invalid 'jsonp' parameter: expected a function name");
         }
         let json = json.into();
         let script = [callback.as_bytes(), b"(", &json, b");"].concat();
         Self::ok().with_body("text/javascript", script)
     }
 
-    /// 200 with what is written into a pipe, for as long as it is.
+    /// Creates a `200 OK` response that streams its body from a pipe until the pipe is closed.
     pub fn stream(content_type: &str, reader: Reader) -> Self {
         let mut response = Self::ok().with_header(CONTENT_TYPE, content_type);
         response.body = Body::Stream(reader);
         response
     }
 
-    /// 202 without a body.
+    /// Creates an empty `202 Accepted` response.
     pub fn accepted() -> Self {
         Self::new(StatusCode::ACCEPTED)
     }
 
-    /// 307 to another place.
+    /// Creates a `307 Temporary Redirect` response to `location`.
     pub fn temporary_redirect(location: &str) -> Self {
         Self::new(StatusCode::TEMPORARY_REDIRECT).with_header(LOCATION, location)
     }
 
-    /// 400 with what is wrong.
+    /// Creates a `400 Bad Request` response with an error message.
     pub fn bad_request(text: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST).with_text(text)
     }
 
-    /// 401 with what each authenticator asks for, such as `Basic realm="x"`.
+    /// Creates a `401 Unauthorized` response with authentication challenges, such as `Basic realm="x"`.
     pub fn unauthorized<S: AsRef<str>>(challenges: impl IntoIterator<Item = S>) -> Self {
         let challenges: Vec<S> = challenges.into_iter().collect();
         let challenges: Vec<&str> = challenges.iter().map(AsRef::as_ref).collect();
         Self::new(StatusCode::UNAUTHORIZED).with_header(WWW_AUTHENTICATE, challenges.join(","))
     }
 
-    /// 403 with the reason.
+    /// Creates a `403 Forbidden` response with the reason.
     pub fn forbidden(text: impl Into<String>) -> Self {
         Self::new(StatusCode::FORBIDDEN).with_text(text)
     }
 
-    /// 404 without a body.
+    /// Creates an empty `404 Not Found` response.
     pub fn not_found() -> Self {
         Self::new(StatusCode::NOT_FOUND)
     }
 
-    /// 405 with the methods that are allowed and the one that came.
+    /// Creates a `405 Method Not Allowed` response that lists the allowed methods and the received one.
     pub fn method_not_allowed(allowed: &[&str], received: &Method) -> Self {
         let quoted: Vec<String> = allowed.iter().map(|method| format!("'{method}'")).collect();
         let text = format!("Expecting one of {{ {} }}, but received '{received}'", quoted.join(", "));
@@ -108,42 +108,42 @@ impl Response {
         response.with_header(ALLOW, allowed.join(", "))
     }
 
-    /// 406 with the media types there are.
+    /// Creates a `406 Not Acceptable` response. The text should list the available media types.
     pub fn not_acceptable(text: impl Into<String>) -> Self {
         Self::new(StatusCode::NOT_ACCEPTABLE).with_text(text)
     }
 
-    /// 409 with what stands in the way.
+    /// Creates a `409 Conflict` response with a description of the conflict.
     pub fn conflict(text: impl Into<String>) -> Self {
         Self::new(StatusCode::CONFLICT).with_text(text)
     }
 
-    /// 415 with the media types there are.
+    /// Creates a `415 Unsupported Media Type` response. The text should list the supported media types.
     pub fn unsupported_media_type(text: impl Into<String>) -> Self {
         Self::new(StatusCode::UNSUPPORTED_MEDIA_TYPE).with_text(text)
     }
 
-    /// 500 with what failed.
+    /// Creates a `500 Internal Server Error` response with an error message.
     pub fn internal_server_error(text: impl Into<String>) -> Self {
         Self::new(StatusCode::INTERNAL_SERVER_ERROR).with_text(text)
     }
 
-    /// 501 with what is not there.
+    /// Creates a `501 Not Implemented` response with a description of the missing feature.
     pub fn not_implemented(text: impl Into<String>) -> Self {
         Self::new(StatusCode::NOT_IMPLEMENTED).with_text(text)
     }
 
-    /// 503 with what is not ready yet.
+    /// Creates a `503 Service Unavailable` response with the reason.
     pub fn service_unavailable(text: impl Into<String>) -> Self {
         Self::new(StatusCode::SERVICE_UNAVAILABLE).with_text(text)
     }
 
-    /// 504 with what did not come in time.
+    /// Creates a `504 Gateway Timeout` response with a description of the operation that timed out.
     pub fn gateway_timeout(text: impl Into<String>) -> Self {
         Self::new(StatusCode::GATEWAY_TIMEOUT).with_text(text)
     }
 
-    /// The same answer with this text as its body; without body if the text is empty.
+    /// Sets a plain text body. An empty text leaves the response unchanged.
     pub fn with_text(self, text: impl Into<String>) -> Self {
         let text = text.into();
         if text.is_empty() {
@@ -155,15 +155,15 @@ impl Response {
         response
     }
 
-    /// The same answer with this body.
+    /// Sets the body and its content type.
     pub fn with_body(self, content_type: &str, body: impl Into<Bytes>) -> Self {
         let mut response = self.with_header(CONTENT_TYPE, content_type);
         response.body = Body::Full(body.into());
         response
     }
 
-    /// The same answer with one more header, or another value for one that it has. What cannot be
-    /// a header (line ends in the value, say) is left out, with a warning in the log.
+    /// Sets a header, replacing any existing value. An invalid header, such as a value that contains a line
+    /// break, is omitted and logged as a warning.
     pub fn with_header<N, V>(mut self, name: N, value: V) -> Self
     where
         N: TryInto<HeaderName> + fmt::Debug + Clone,
@@ -173,24 +173,23 @@ impl Response {
             (Ok(name), Ok(value)) => {
                 self.headers.insert(name, value);
             }
-            _ => warn!(?name, "leaving out a response header that cannot be written"),
+            _ => warn!(?name, "omitting invalid response header"),
         }
         self
     }
 }
 
-/// A response, or the promise of one.
-#[must_use = "a reply that is not returned answers nobody"]
+/// A response, or a future that resolves to one.
+#[must_use = "a reply is not sent unless it is returned"]
 pub enum Reply {
-    /// The response.
+    /// A response that is available immediately.
     Now(Response),
-    /// The response when the future gives it. Requests that came after this one on the same
-    /// connection wait.
+    /// A response that is computed asynchronously. Later requests on the same connection wait for it.
     Later(BoxFuture<'static, Response>),
 }
 
 impl Reply {
-    /// The reply that a future will give.
+    /// Creates a reply from a future.
     pub fn later(response: impl Future<Output = Response> + Send + 'static) -> Self {
         Self::Later(response.boxed())
     }
@@ -216,7 +215,7 @@ impl From<BoxFuture<'static, Response>> for Reply {
     }
 }
 
-/// A future that fails is answered with 500 and the reason.
+/// A failed future becomes a 500 response with the error message.
 impl From<crate::Future<Response>> for Reply {
     fn from(future: crate::Future<Response>) -> Self {
         Self::later(async move {
@@ -225,7 +224,7 @@ impl From<crate::Future<Response>> for Reply {
     }
 }
 
-/// An error is answered by the response that tells it.
+/// Both the value and the error convert into a reply.
 impl<T: Into<Reply>, E: Into<Reply>> From<Result<T, E>> for Reply {
     fn from(result: Result<T, E>) -> Self {
         match result {
@@ -253,7 +252,7 @@ mod tests {
     }
 
     #[test]
-    fn method_not_allowed_names_both_sides() {
+    fn method_not_allowed_lists_allowed_and_received_methods() {
         let response = Response::method_not_allowed(&["GET", "POST"], &Method::PUT);
         assert_eq!(header(&response, ALLOW), "GET, POST");
         assert_eq!(
@@ -270,20 +269,20 @@ mod tests {
     }
 
     #[test]
-    fn empty_text_is_no_body_and_no_content_type() {
+    fn empty_text_sets_no_body_or_content_type() {
         let response = Response::forbidden("");
         assert!(matches!(response.body, Body::Empty));
         assert!(response.headers.is_empty());
     }
 
     #[test]
-    fn header_value_cannot_end_the_line() {
+    fn header_value_cannot_inject_headers() {
         let response = Response::temporary_redirect("//host:1/\r\nSet-Cookie: x");
         assert!(response.headers.is_empty());
     }
 
     #[test]
-    fn jsonp_takes_only_names() {
+    fn jsonp_accepts_only_function_names() {
         assert_eq!(Response::jsonp("{}", Some("cb")).body.full(), Some(&b"cb({});"[..]));
         assert_eq!(Response::jsonp("{}", None).body.full(), Some(&b"{}"[..]));
         assert_eq!(Response::jsonp("{}", Some("alert(1);x")).status, 400);

@@ -1,14 +1,14 @@
-//! What a process says about one of its routes.
+//! Route configuration.
 
 use std::borrow::Cow;
 use std::time::Duration;
 
-/// A path of a process, and what holds for requests to it. [`Context::route_with`] and
-/// [`Context::serve_with`] take it together with the handler.
+/// A path served by a process, with the settings for requests to it. Pass it with a handler to
+/// [`Context::route_with`] or [`Context::serve_with`].
 ///
-/// A part of the path in braces, such as the last one of `tasks/{id}`, stands for any one part; the
-/// handler finds it, decoded, in the [parameters](super::Request::params) of the request. Where several
-/// routes fit, the longest wins, and then the one that names more of the first parts.
+/// A path segment in braces, as in `tasks/{id}`, matches any single segment. The handler finds its decoded
+/// value in the request's [parameters](super::Request::params). If several routes match, the longest wins;
+/// ties go to the route whose earlier segments are literal.
 ///
 /// ```
 /// use std::time::Duration;
@@ -21,7 +21,7 @@ use std::time::Duration;
 /// impl Process for Tasks {
 ///     fn initialize(&mut self, cx: &mut Context<Self>) {
 ///         let task = Route::new("tasks/{id}")
-///             .help("One task, as text.")
+///             .help("Returns one task as text.")
 ///             .realm("operators")
 ///             .body_bytes_max(64 << 10)
 ///             .answer_wait_max(Duration::from_secs(5))
@@ -36,14 +36,14 @@ use std::time::Duration;
 /// [`Context::route_with`]: crate::Context::route_with
 /// [`Context::serve_with`]: crate::Context::serve_with
 #[derive(Clone, Debug)]
-#[must_use = "a route is nothing without its handler: give both to `Context::route_with`"]
+#[must_use = "a route has no effect until it is passed to `Context::route_with` with a handler"]
 pub struct Route {
-    /// Without slashes at the ends.
+    /// The path without leading or trailing slashes.
     pub(crate) path: String,
     pub(crate) help: Cow<'static, str>,
     pub(crate) realm: Option<String>,
     pub(crate) streams_body: bool,
-    /// The media type whose bodies alone are streamed.
+    /// If set, only bodies of this media type are streamed.
     pub(crate) streamed_media: Option<&'static str>,
     pub(crate) body_bytes_max: Option<usize>,
     pub(crate) body_silence_max: Option<Duration>,
@@ -53,7 +53,7 @@ pub struct Route {
 }
 
 impl Route {
-    /// A route that anybody may use, within the bounds of the server.
+    /// Creates a route that requires no authentication and uses the server's default limits.
     pub fn new(path: &str) -> Self {
         Self {
             path: path.trim_matches('/').to_owned(),
@@ -69,72 +69,76 @@ impl Route {
         }
     }
 
-    /// What the path is for, as `/help` shows it. Lines end where this ends them.
+    /// Sets the description shown by `/help`. Line breaks are preserved.
     pub fn help(mut self, help: impl Into<Cow<'static, str>>) -> Self {
         self.help = help.into();
         self
     }
 
-    /// The realm that the path belongs to: the [`Authenticator`](super::Authenticator) that the node
-    /// has for it, if any, is asked about every request first.
+    /// Sets the authentication realm. If the node has an [`Authenticator`](super::Authenticator) for the
+    /// realm, every request is authenticated before the handler runs.
     pub fn realm(mut self, realm: impl Into<String>) -> Self {
         self.realm = Some(realm.into());
         self
     }
 
-    /// How long the body of a request may be, in place of
-    /// [`Limits::request_bytes_max`](super::Limits::request_bytes_max); then 413.
+    /// Sets the maximum size of a request body, overriding
+    /// [`Limits::request_bytes_max`](super::Limits::request_bytes_max). Larger requests are rejected with
+    /// 413.
     pub fn body_bytes_max(mut self, bytes: usize) -> Self {
         self.body_bytes_max = Some(bytes);
         self
     }
 
-    /// Calls the handler as soon as the head of a request is there, and lets it read the body as it
-    /// comes, by [`Request::take_body`](super::Request::take_body). What is not read holds the sender
-    /// up. The whole is as long as the sender likes, unless [`Route::body_bytes_max`] bounds it.
+    /// Streams the request body. The handler is called as soon as the headers arrive, and reads the body
+    /// through [`Request::take_body`](super::Request::take_body). Unread data applies backpressure to the
+    /// client. The body size is unlimited unless [`Route::body_bytes_max`] is set.
     pub fn stream_body(mut self) -> Self {
         self.streams_body = true;
         self
     }
 
-    /// Does what [`Route::stream_body`] does for requests whose `Content-Type` is exactly this one. The
-    /// handler gets all others with their whole body.
+    /// Like [`Route::stream_body`], but only for requests whose `Content-Type` is exactly `media`. Other
+    /// requests reach the handler with their complete body.
     pub fn stream_body_of(mut self, media: &'static str) -> Self {
         self.streamed_media = Some(media);
         self.stream_body()
     }
 
-    /// How long the sender of a streamed body may be silent while it is waited for, in place of
+    /// Sets the idle timeout for reading a streamed body, overriding
     /// [`Limits::body_wait_max`](super::Limits::body_wait_max).
     pub fn body_silence_max(mut self, wait: Duration) -> Self {
         self.body_silence_max = Some(wait);
         self
     }
 
-    /// How long the answer may take, from the end of the request (from its head, where the body is
-    /// streamed) to the head of the answer, on the clock of the node; then it is given up, and answered
-    /// with 504.
+    /// Sets the response timeout. If it expires, the server abandons the reply and responds with 504.
+    ///
+    /// The timeout runs on the node's clock, from the end of the request (or of its headers, if the body is
+    /// streamed) until the response headers are ready.
     pub fn answer_wait_max(mut self, wait: Duration) -> Self {
         self.answer_wait_max = Some(wait);
         self
     }
 
-    /// How many requests may be under way at a time, answers that are streams counting until their end;
-    /// one more is answered with 503.
+    /// Limits the number of requests in flight. A streaming response counts until it ends. Requests over the
+    /// limit are rejected with 503.
     pub fn concurrent_max(mut self, requests: usize) -> Self {
         self.concurrent_max = Some(requests);
         self
     }
 
-    /// Answers the path with a slash at its end, too, as the directory that it stands for. Without this
-    /// that slash names something below, which nothing answers.
+    /// Makes the route also match its path with a trailing slash, like a directory. Otherwise the trailing
+    /// slash denotes a subpath, which has no handler.
     pub fn directory(mut self) -> Self {
         self.directory = true;
         self
     }
 
-    /// Has no effect: every handler of a process runs on the workers.
-    #[deprecated(note = "has no effect; use `Context::serve` to respond without a turn of the process")]
+    /// Has no effect: all handlers of a process run on the worker threads.
+    #[deprecated(
+        note = "has no effect; use `Context::serve` to respond without going through the process's mailbox"
+    )]
     pub fn quick(self) -> Self {
         self
     }

@@ -1,4 +1,4 @@
-//! The loop that accepts connections.
+//! The HTTP server's accept loop.
 
 pub(super) mod answer;
 pub(super) mod budget;
@@ -33,30 +33,30 @@ use crate::http::server::crowd::Crowd;
 use crate::http::server::keep_alive::keep_alive;
 use crate::tls::Tls;
 
-/// What one connection too many is answered with.
+/// The response to a connection that exceeds the connection limit.
 const REFUSAL: &[u8] = b"HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
 
-/// How long to wait when the machine can open no more connections.
+/// The delay before accepting again after an error, such as running out of file descriptors.
 const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
 
-/// How many are refused before that.
+/// The maximum number of pending connections that are rejected before that delay.
 const REFUSED_MAX: usize = 1024;
 
-/// Serves HTTP/1.0 and HTTP/1.1 on a listener until `shutdown` is done.
+/// Serves HTTP/1.0 and HTTP/1.1 on a listener until `shutdown` completes.
 ///
-/// Requests of one connection are answered in their order, the next one being looked at when the
-/// answer before it is on its way. A `POST` with a `Libprocess-From` header, or with a `User-Agent`
-/// that starts with `libprocess/`, is a message; everything else is for a route. What does not fit
-/// the limits is answered with the status that says so, and what is not HTTP with 400.
+/// Requests on a connection are handled in order: the next one is read once the previous response is being
+/// sent. A `POST` with a `Libprocess-From` header, or with a `User-Agent` that starts with `libprocess/`, is
+/// a message; all other requests go to routes. A request that exceeds a limit is rejected with the
+/// corresponding status, and malformed HTTP with 400.
 ///
-/// With `tls`, connections are of TLS, or of either kind where its settings say so.
+/// If `tls` is set, connections must use TLS, unless its settings also allow plaintext.
 ///
-/// After `shutdown` no more connections or requests are taken, answers under way get
-/// [`Limits::shutdown_wait_max`], and then the rest is cut off.
+/// Shutdown is graceful: the server stops accepting connections and requests, waits up to
+/// [`Limits::shutdown_wait_max`] for responses in flight, and then aborts the remaining connections.
 ///
 /// # Cancel safety
 ///
-/// Dropping the future closes the listener and all connections at once.
+/// Dropping the future immediately closes the listener and all connections.
 pub async fn serve(
     listener: TcpListener,
     service: Arc<dyn Service>,
@@ -69,7 +69,7 @@ pub async fn serve(
     let (stop, stopped) = watch::channel(false);
     let mut connections = JoinSet::new();
     let mut crowd = Crowd::new(limits.connections_max);
-    // Who begins with TLS could not read the refusal.
+    // A TLS client could not read a plaintext response.
     let refusal = if tls.is_none() { REFUSAL } else { &[] };
     let mut spare = Spare::of(&listener);
     let mut is_full = false;
@@ -85,7 +85,7 @@ pub async fn serve(
             accepted = listener.accept() => match accepted {
                 Ok((stream, address)) if !crowd.has_room(address.ip().to_canonical()) => {
                     if !std::mem::replace(&mut is_full, true) {
-                        warn!(peer = %address, "refusing connections: as many as may be are open, of all or of this machine");
+                        warn!(peer = %address, "rejecting connections: total or per-client connection limit reached");
                     }
                     refuse(&stream, refusal);
                 }
@@ -113,7 +113,7 @@ pub async fn serve(
         }
     }
     drop((listener, spare));
-    // Receivers that are gone need not be told.
+    // It does not matter if there are no receivers left.
     let _ = stop.send(true);
     let ended = async { while connections.join_next().await.is_some() {} };
     if timeout(limits.shutdown_wait_max, ended).await.is_err() {
@@ -121,7 +121,7 @@ pub async fn serve(
     }
 }
 
-/// Serves a connection that may be of TLS.
+/// Serves a connection that may use TLS.
 #[cfg(feature = "tls")]
 async fn serve_secure(
     tls: &Tls,
@@ -134,7 +134,7 @@ async fn serve_secure(
 
     let accepted = tokio::select! {
         accepted = tls.accept(stream, address.ip()) => accepted,
-        // The end of the node, which waits for no handshake.
+        // Shutdown does not wait for handshakes.
         _ = stopped.wait_for(|stopped| *stopped) => return,
     };
     match accepted {
@@ -144,7 +144,7 @@ async fn serve_secure(
         Ok(Accepted::Secure(stream)) => {
             serve_connection(stream, address, server, stopped).await;
         }
-        Err(error) => tracing::debug!(peer = %address, %error, "refusing a connection"),
+        Err(error) => tracing::debug!(peer = %address, %error, "rejecting connection"),
     }
 }
 
@@ -161,22 +161,22 @@ async fn serve_secure(
 
 fn log_panic<T>(ended: Result<T, JoinError>) {
     if let Err(error) = ended {
-        error!(%error, "the task of a connection panicked");
+        error!(%error, "connection task panicked");
     }
 }
 
-/// Sends the refusal if that can be done without waiting.
+/// Sends the rejection, if that is possible without blocking.
 fn refuse(stream: &TcpStream, refusal: &[u8]) {
     let _ = stream.try_write(refusal);
 }
 
-/// A file descriptor to give up when there are no more, so that those who wait for a connection can be
-/// told instead of left without a word.
+/// A reserved file descriptor. It is released when descriptors run out, so that pending connections can be
+/// accepted and rejected instead of left hanging.
 struct Spare(Option<Socket>);
 
 impl Spare {
     fn of(listener: &TcpListener) -> Self {
-        // Any descriptor will do; without one there is nobody to tell.
+        // Any descriptor works. Without one, pending connections just cannot be rejected.
         Self(SockRef::from(listener).try_clone().ok())
     }
 
@@ -192,7 +192,7 @@ impl Spare {
     }
 }
 
-/// A socket that does not take an option works without it.
+/// Sets socket options. Errors are ignored, because the socket works without them.
 fn prepare(stream: &TcpStream, limits: &Limits) {
     let _ = stream.set_nodelay(true);
     let _ = keep_alive(stream, limits.tcp_keepalive);

@@ -1,13 +1,12 @@
-//! What the first line of a request names: paths, process ids and query parameters.
+//! Parsing of request targets: paths, process ids and query parameters.
 
 use percent_encoding::percent_decode_str;
 
-/// Undoes percent-encoding.
+/// Percent-decodes `text`.
 ///
 /// # Errors
 ///
-/// Says what is wrong with the text: an escape that is not two hex digits, or bytes that are not
-/// UTF-8.
+/// Returns an error if an escape is not two hex digits, or the decoded bytes are not UTF-8.
 pub(super) fn decode(text: &str) -> Result<String, String> {
     let mut parts = text.split('%');
     if parts.next() == Some(text) {
@@ -20,10 +19,10 @@ pub(super) fn decode(text: &str) -> Result<String, String> {
         }
     }
     let decoded = percent_decode_str(text).decode_utf8();
-    decoded.map(Into::into).map_err(|_| format!("'{text}' is not UTF-8 once decoded"))
+    decoded.map(Into::into).map_err(|_| format!("'{text}' is not valid UTF-8 after percent-decoding"))
 }
 
-/// Splits a path in its first part, which names a process, and the rest with its leading slash.
+/// Splits a path into its first segment, which names a process, and the rest, including its leading slash.
 pub(super) fn split(path: &str) -> (&str, &str) {
     let path = path.trim_start_matches('/');
     match path.find('/') {
@@ -32,7 +31,7 @@ pub(super) fn split(path: &str) -> (&str, &str) {
     }
 }
 
-/// Whether a part of the path means the directory above.
+/// Returns whether the path contains `/..`, before or after percent-decoding.
 pub(super) fn climbs(path: &str) -> bool {
     let (mut dots, mut escapes) = (false, false);
     for byte in path.bytes() {
@@ -42,11 +41,11 @@ pub(super) fn climbs(path: &str) -> bool {
     (dots && path.contains("/..")) || (escapes && decode(path).is_ok_and(|path| path.contains("/..")))
 }
 
-/// The parameters of a query string in their order.
+/// Parses a query string into its parameters, in order.
 ///
 /// # Errors
 ///
-/// Says which parameter cannot be decoded.
+/// Returns an error that names the parameter that cannot be decoded.
 pub(super) fn parameters(query: &str) -> Result<Vec<(String, String)>, String> {
     if query.is_empty() {
         return Ok(Vec::new());
@@ -63,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn malformed_escapes_are_named() {
+    fn errors_name_the_malformed_escape() {
         assert_eq!(decode("slave%281%29").as_deref(), Ok("slave(1)"));
         assert_eq!(decode("%zz").unwrap_err(), "Malformed % escape in '%zz': '%zz'");
         assert_eq!(decode("a%2").unwrap_err(), "Malformed % escape in 'a%2': '%2'");
@@ -73,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn first_part_of_a_path_is_the_process() {
+    fn first_path_segment_is_the_process() {
         assert_eq!(split("/master/api/v1"), ("master", "/api/v1"));
         assert_eq!(split("/master/"), ("master", "/"));
         assert_eq!(split("/master"), ("master", ""));
@@ -81,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn climbing_is_seen_through_encoding() {
+    fn path_traversal_is_detected_even_if_encoded() {
         for path in ["/a/../b", "/..", "/a/%2e%2e/b", "/a%2f../b"] {
             assert!(climbs(path), "{path}");
         }

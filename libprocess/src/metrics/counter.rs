@@ -1,4 +1,4 @@
-//! Numbers that only grow.
+//! Monotonic counters.
 
 use std::fmt;
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::registry::Registration;
 
-/// Counts something that happens. Clones count together.
+/// A monotonically increasing counter. Clones share the same value.
 #[derive(Clone)]
 pub struct Counter {
     value: Arc<AtomicU64>,
@@ -18,17 +18,17 @@ impl Counter {
         Self { value, _registration: Arc::new(registration) }
     }
 
-    /// Counts one.
+    /// Increments the counter by one.
     pub fn inc(&self) {
         self.add(1);
     }
 
-    /// Counts several.
+    /// Increments the counter by `count`.
     pub fn add(&self, count: u64) {
         self.value.fetch_add(count, Ordering::Relaxed);
     }
 
-    /// What was counted so far.
+    /// Returns the current count.
     pub fn value(&self) -> u64 {
         self.value.load(Ordering::Relaxed)
     }

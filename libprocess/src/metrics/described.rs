@@ -1,9 +1,9 @@
-//! What the metrics of a program are to Prometheus.
+//! Prometheus metadata for metrics.
 
-/// What one metric, or all whose names have one form, is to Prometheus: a name with its unit, labels, and a
-/// sentence on what it means. [`Metrics::describe`](super::Metrics::describe) takes a table of these.
+/// The Prometheus metadata of a metric, or of all metrics whose names match a pattern: a name with a unit,
+/// labels and help text. Register a table of these with [`Metrics::describe`](super::Metrics::describe).
 ///
-/// A part of the metric's name in braces stands for any text, and becomes a label with that name:
+/// A placeholder in braces in the metric name matches any text, and becomes a label of that name:
 ///
 /// ```
 /// use libprocess::Clock;
@@ -29,54 +29,54 @@
 /// ```
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Described {
-    /// The name in a snapshot; that of a timer ends with `_ms`.
+    /// The metric's name in a snapshot. A timer's name ends with `_ms`.
     pub metric: &'static str,
-    /// Which kind of metric this is about: there may be a counter and a gauge of one form.
+    /// The kind of metric that this applies to. A counter and a gauge may share a pattern.
     pub kind: DescribedKind,
-    /// The name for Prometheus. Labels that are always the same may follow it, as in `tasks{live="yes"}`. A
-    /// metric with an empty name is left out.
+    /// The Prometheus name, optionally followed by constant labels, as in `tasks{live="yes"}`. If it is
+    /// empty, the metric is not exported.
     pub name: &'static str,
-    /// What it means, in a sentence. Metrics of one name share the first one's.
+    /// A one-sentence description. Metrics with the same name share the help text of the first.
     pub help: &'static str,
-    /// What the number is multiplied with, to have the unit that the name says.
+    /// The scale factor that converts the value to the unit in the name.
     pub factor: f64,
 }
 
-/// The kinds of metrics that Prometheus tells apart.
+/// The Prometheus type of a metric.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DescribedKind {
-    /// It only grows.
+    /// A value that only increases.
     Counter,
-    /// It goes up and down.
+    /// A value that can increase and decrease.
     Gauge,
-    /// How long things take.
+    /// A summary of durations.
     Timer,
 }
 
 impl Described {
-    /// A counter. Its name for Prometheus should end with `_total`.
+    /// Describes a counter. Its Prometheus name should end with `_total`.
     pub const fn counter(metric: &'static str, name: &'static str, help: &'static str) -> Self {
         Self { metric, kind: DescribedKind::Counter, name, help, factor: 1.0 }
     }
 
-    /// A gauge.
+    /// Describes a gauge.
     pub const fn gauge(metric: &'static str, name: &'static str, help: &'static str) -> Self {
         Self { metric, kind: DescribedKind::Gauge, name, help, factor: 1.0 }
     }
 
-    /// A timer, which is told in seconds.
+    /// Describes a timer, which is exported in seconds.
     pub const fn timer(metric: &'static str, name: &'static str, help: &'static str) -> Self {
         Self { metric, kind: DescribedKind::Timer, name, help, factor: 1e-3 }
     }
 
-    /// The same with a number that is so many times as large.
+    /// Multiplies the exported value by `factor`.
     #[must_use]
     pub const fn times(mut self, factor: f64) -> Self {
         self.factor *= factor;
         self
     }
 
-    /// The labels of a metric with this name, if it has the form that is described.
+    /// Returns the labels extracted from `name`, or `None` if it does not match the pattern.
     pub(super) fn labels<'a>(&self, name: &'a str) -> Option<Vec<(&'static str, &'a str)>> {
         let (mut form, mut name) = (self.metric, name);
         let mut labels = Vec::new();
@@ -84,7 +84,7 @@ impl Described {
             name = name.strip_prefix(before)?;
             let (label, rest) = rest.split_once('}')?;
             let next = rest.find('{').map_or(rest, |at| &rest[..at]);
-            // What follows the last label is the end of the name, wherever else it may be in there.
+            // The text after the last label must match the end of the name, even if it also occurs earlier.
             let at = if next.len() == rest.len() {
                 name.len().checked_sub(next.len()).filter(|_| name.ends_with(next))?
             } else {
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parts_in_braces_are_labels() {
+    fn placeholders_become_labels() {
         let check = |form: &'static str, name: &str, expected: Option<&[(&str, &str)]>| {
             let labels = Described::gauge(form, "", "").labels(name);
             assert_eq!(labels.as_deref(), expected, "{name} as {form}");

@@ -1,4 +1,4 @@
-//! The page `/metrics/snapshot`.
+//! The `/metrics/snapshot` endpoint.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -8,10 +8,11 @@ use stout::duration;
 use super::Metrics;
 use crate::http::{Reply, Request, Response};
 
-/// Answers a request for all metrics with an object of names and numbers.
+/// Responds with a JSON object that maps the names of all metrics to their values.
 ///
-/// `timeout=DURATION` says how long to wait for gauges; `jsonp=NAME` wraps the object in a call. Too
-/// many requests are delayed, not refused, and those that wait are answered together.
+/// The query parameter `timeout=DURATION` limits the wait for gauges, and `jsonp=NAME` selects JSONP.
+/// Requests over the rate limit are delayed rather than rejected, and all waiting requests share one
+/// snapshot.
 pub fn snapshot(metrics: &Metrics, request: Request) -> Reply {
     let timeout = match timeout(&request) {
         Ok(timeout) => timeout,
@@ -25,17 +26,17 @@ pub fn snapshot(metrics: &Metrics, request: Request) -> Reply {
     })
 }
 
-/// How long a request lets gauges take, if it says so.
+/// Parses the request's `timeout` parameter, if present.
 ///
 /// # Errors
 ///
-/// The answer to one that says something else.
+/// Returns a 400 response if the parameter is not a duration.
 pub(super) fn timeout(request: &Request) -> Result<Option<Duration>, Response> {
     let asked = request.query.get("timeout").map(duration::parse).transpose();
     asked.map_err(|error| Response::bad_request(format!("Invalid timeout parameter: {error}")))
 }
 
-/// Writes a snapshot as a JSON object, all numbers with a decimal point or an exponent.
+/// Serializes a snapshot as a JSON object. Every number has a decimal point or an exponent.
 pub fn to_json(snapshot: &BTreeMap<String, f64>) -> String {
     let finite = snapshot.iter().filter(|(_, value)| value.is_finite());
     let object: serde_json::Map<_, _> =
@@ -63,7 +64,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn page_is_json_with_floats() {
+    async fn snapshot_is_json_with_floats() {
         let metrics = Metrics::with_rate(Clock::system(), None);
         let counter = metrics.counter("master/\"launches\"").unwrap();
         counter.add(3);
@@ -75,7 +76,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn all_who_wait_are_answered_with_one_snapshot() {
+    async fn waiting_requests_share_one_snapshot() {
         let clock = Clock::paused(Time::EPOCH);
         let rate = Rate { permits: 1, per: Duration::from_secs(1) };
         let metrics = Metrics::with_rate(clock.clone(), Some(rate));
@@ -84,7 +85,7 @@ mod tests {
         let _gauge =
             metrics.pull("taken", move || 1.0 + counts.fetch_add(1, Ordering::Relaxed) as f64).unwrap();
         assert!(ask(&metrics, "/").await.1.contains(r#""taken":1.0"#));
-        // Some of them leave, as clients do that lose patience.
+        // Some requests are canceled, as when clients time out.
         drop((0..100).map(|_| ask(&metrics, "/").boxed().now_or_never()).collect::<Vec<_>>());
         let waiting = join_all((0..100).map(|_| ask(&metrics, "/")));
         let (answers, ()) = tokio::join!(waiting, clock.advance(Duration::from_secs(1)));

@@ -1,4 +1,4 @@
-//! Numbers that go up and down.
+//! Gauges: values that can increase and decrease.
 
 use std::fmt;
 use std::sync::Arc;
@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 
 use super::registry::Registration;
 
-/// A number that somebody sets. Clones set the same one.
+/// A gauge whose value is set explicitly. Clones share the same value.
 #[derive(Clone)]
 pub struct Gauge {
     bits: Arc<AtomicU64>,
@@ -18,19 +18,19 @@ impl Gauge {
         Self { bits, _registration: Arc::new(registration) }
     }
 
-    /// Sets the number.
+    /// Sets the value.
     pub fn set(&self, value: f64) {
         self.bits.store(value.to_bits(), Ordering::Relaxed);
     }
 
-    /// Changes the number by as much, up or down.
+    /// Adds `change`, which may be negative, to the value.
     pub fn add(&self, change: f64) {
         let added = |bits| Some((f64::from_bits(bits) + change).to_bits());
-        // The closure never declines.
+        // The closure always returns `Some`.
         let _ = self.bits.fetch_update(Ordering::Relaxed, Ordering::Relaxed, added);
     }
 
-    /// The number.
+    /// Returns the current value.
     pub fn value(&self) -> f64 {
         f64::from_bits(self.bits.load(Ordering::Relaxed))
     }
@@ -42,9 +42,10 @@ impl fmt::Debug for Gauge {
     }
 }
 
-/// A number that is worked out when a snapshot asks for it, for as long as a clone of this lives.
+/// A handle to a gauge that is computed for each snapshot. The gauge stays registered until the last clone is
+/// dropped.
 #[derive(Clone)]
-#[must_use = "the gauge is gone when this is dropped"]
+#[must_use = "the gauge is unregistered when this handle is dropped"]
 pub struct PullGauge {
     registration: Arc<Registration>,
 }

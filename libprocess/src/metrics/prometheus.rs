@@ -1,4 +1,4 @@
-//! The page `/metrics`, for Prometheus.
+//! The `/metrics` endpoint for Prometheus.
 
 use std::collections::BTreeMap;
 use std::fmt::Write;
@@ -7,13 +7,13 @@ use super::registry::Kind;
 use super::{Described, DescribedKind, Metrics, endpoint};
 use crate::http::{Reply, Request, Response};
 
-/// The text format that every Prometheus reads.
+/// The text format that all Prometheus versions support.
 const CONTENT_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// OpenMetrics, for those who ask for it by name.
+/// The OpenMetrics media type, which is used only if the client lists it explicitly.
 const OPEN_METRICS: &str = "application/openmetrics-text";
 
-/// What the statistics of a timer are called in a snapshot, and the shares of samples below them.
+/// The names of a timer's statistics in a snapshot, and the corresponding quantiles.
 const QUANTILES: [(&str, &str); 8] = [
     ("min", "0"),
     ("p50", "0.5"),
@@ -25,13 +25,16 @@ const QUANTILES: [(&str, &str); 8] = [
     ("max", "1"),
 ];
 
-/// Answers a request for all metrics with text in the format of Prometheus, or in OpenMetrics if `Accept` names that.
+/// Responds with all metrics in the Prometheus text format, or in OpenMetrics if the `Accept` header lists
+/// it.
 ///
-/// Names, units, labels and help are those that [`Metrics::describe`] was given. A metric that nobody has described
-/// has the name of the [snapshot](super::snapshot), with `_` for what Prometheus does not allow in it, such as
-/// `/`, and the ending that goes with its kind. Timers are summaries in seconds: the quantiles are of the samples in
-/// the window, 0 the least and 1 the greatest; sum and count are of all. The rate and `timeout=DURATION` are as
-/// for a snapshot.
+/// Names, units, labels and help texts come from [`Metrics::describe`]. A metric without a description uses
+/// its [snapshot](super::snapshot) name, with `_` in place of characters that Prometheus does not allow, such
+/// as `/`, and the conventional suffix for its kind.
+///
+/// Timers are exported as summaries in seconds. Their quantiles cover the samples in the window, with 0 as
+/// the minimum and 1 as the maximum; the sum and count cover all samples. The rate limit and
+/// `timeout=DURATION` work as they do for a snapshot.
 pub fn text(metrics: &Metrics, request: Request) -> Reply {
     let timeout = match endpoint::timeout(&request) {
         Ok(timeout) => timeout,
@@ -50,7 +53,8 @@ pub fn text(metrics: &Metrics, request: Request) -> Reply {
     })
 }
 
-/// The same samples. A family of counters is named without `_total`, units are told, and so is the end.
+/// Converts the Prometheus text format to OpenMetrics: strips `_total` from the names of counter families,
+/// and adds `UNIT` lines and the `EOF` marker.
 fn to_open_metrics(text: &str) -> String {
     let (mut open, mut help) = (String::new(), "");
     for line in text.split_terminator('\n') {
@@ -59,7 +63,8 @@ fn to_open_metrics(text: &str) -> String {
         } else if let Some((name, kind)) = line.strip_prefix("# TYPE ").and_then(|it| it.split_once(' ')) {
             let (name, kind) = match (kind, name.strip_suffix("_total")) {
                 ("counter", Some(family)) if !text.contains(&format!("# TYPE {family} ")) => (family, kind),
-                // Its samples could not have the name that they have for everybody else.
+                // As an OpenMetrics counter, its samples could not keep the name that they have in the text
+                // format.
                 ("counter", _) => (name, "unknown"),
                 _ => (name, kind),
             };
@@ -83,13 +88,13 @@ fn to_text(
     for (name, value) in snapshot {
         let kind = match kinds.get(name) {
             Some(kind) => *kind,
-            // The statistics of a timer are told with it.
+            // A timer's statistics are exported as part of the timer.
             None if statistic(name)
                 .is_some_and(|timer| matches!(kinds.get(timer), Some(Kind::Timer { .. }))) =>
             {
                 continue;
             }
-            // What came while the numbers were collected, and those about the machine.
+            // A system metric, or a metric that was registered while the values were being collected.
             None => Kind::Gauge,
         };
         let of_kind = match kind {
@@ -110,14 +115,14 @@ fn to_text(
     page.text()
 }
 
-/// The name of the timer that a number may be a statistic of.
+/// Returns the name of the timer, if `name` has the form of a timer statistic.
 fn statistic(name: &str) -> Option<&str> {
     let (timer, statistic) = name.rsplit_once('/')?;
     let known = statistic == "count" || QUANTILES.iter().any(|(name, _)| *name == statistic);
     known.then_some(timer)
 }
 
-/// A line: what follows the name, a label more, and the number.
+/// A sample line: its name suffix, its quantile label if any, and its value.
 type Sample = (&'static str, Option<&'static str>, f64);
 
 fn samples(name: &str, value: f64, kind: Kind, snapshot: &BTreeMap<String, f64>) -> Vec<Sample> {
@@ -130,10 +135,10 @@ fn samples(name: &str, value: f64, kind: Kind, snapshot: &BTreeMap<String, f64>)
     samples
 }
 
-/// What a metric is called.
+/// The Prometheus name and metadata of a metric.
 struct Metric {
     name: String,
-    /// As they stand between the braces.
+    /// The formatted labels, without the surrounding braces.
     labels: String,
     help: String,
     factor: f64,
@@ -145,18 +150,18 @@ impl Metric {
         let mut labels = fixed.trim_end_matches('}').to_owned();
         for (name, value) in found {
             let comma = if labels.is_empty() { "" } else { "," };
-            // Writing to a string does not fail.
+            // Writing to a `String` cannot fail.
             let _ = write!(labels, "{comma}{name}=\"{}\"", escape(value));
         }
         Self { name: name.to_owned(), labels, help: row.help.to_owned(), factor: row.factor }
     }
 
-    /// What can be said of a metric that nobody has described.
+    /// Derives the metadata of a metric that has no description.
     fn guessed(name: &str, kind: DescribedKind) -> Self {
         let mended = mend(name);
         let (mended, factor) = match kind {
             DescribedKind::Counter => (format!("{}_total", mended.trim_end_matches("_total")), 1.0),
-            // That ending is for counters.
+            // The `_total` suffix is reserved for counters.
             DescribedKind::Gauge => (mended.trim_end_matches("_total").to_owned(), 1.0),
             DescribedKind::Timer => (format!("{}_seconds", mended.trim_end_matches("_ms")), 1e-3),
         };
@@ -165,20 +170,20 @@ impl Metric {
     }
 }
 
-/// All lines of one name stand together.
+/// The output, grouped by metric family.
 #[derive(Default)]
 struct Page(BTreeMap<String, Family>);
 
 struct Family {
     kind: DescribedKind,
     help: String,
-    /// By labels.
+    /// The sample lines, keyed by their labels.
     lines: BTreeMap<String, String>,
 }
 
 impl Page {
     fn add(&mut self, metric: Metric, kind: DescribedKind, samples: Vec<Sample>) {
-        // Two names may be one once they are mended, and what is told twice is refused as a whole.
+        // Sanitized names can collide, and Prometheus rejects the whole scrape if it contains duplicates.
         let is_free = |name: &str| {
             let family = self.0.get(name);
             family.is_none_or(|family| family.kind == kind && !family.lines.contains_key(&metric.labels))
@@ -220,12 +225,12 @@ impl Page {
     }
 }
 
-/// The value of a label as it stands between its quotes.
+/// Escapes a label value.
 fn escape(value: &str) -> String {
     value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
 }
 
-/// A name that Prometheus takes: ASCII letters, digits and `_`, no digit first.
+/// Converts a name to one that Prometheus accepts: ASCII letters, digits and `_`, not starting with a digit.
 fn mend(name: &str) -> String {
     let fits = |c: char| if c.is_ascii_alphanumeric() { c } else { '_' };
     let mended: String = name.chars().map(fits).collect();
@@ -256,7 +261,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_nobody_described_has_a_name_that_fits_its_kind() {
+    async fn undescribed_metric_gets_a_name_for_its_kind() {
         let metrics = Metrics::with_rate(Clock::paused(Time::EPOCH), None);
         let launches = metrics.counter("master/launches").unwrap();
         let _same = metrics.counter("master_launches").unwrap();
@@ -284,7 +289,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_described_has_its_name_labels_and_unit() {
+    async fn described_metric_uses_its_name_labels_and_unit() {
         const TABLE: &[Described] = &[
             Described::gauge("tasks_{state}", "tasks{live=\"yes\"}", "Tasks that live."),
             Described::counter("tasks_{state}", "tasks_ended_total", "Tasks that have ended."),
@@ -309,7 +314,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_names_open_metrics_gets_it() {
+    async fn open_metrics_is_served_on_request() {
         let metrics = Metrics::with_rate(Clock::paused(Time::EPOCH), None);
         let _sent = metrics.counter("sent_bytes").unwrap();
         let mut request = Request::get("/metrics");

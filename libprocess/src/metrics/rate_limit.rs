@@ -1,4 +1,4 @@
-//! How often the page of metrics is shown.
+//! The rate limit of the metrics endpoints.
 
 use std::time::Duration;
 
@@ -6,11 +6,11 @@ use tracing::error;
 
 use crate::sync::Rate;
 
-/// Where the rate is set.
+/// The environment variable that sets the rate limit.
 const VARIABLE: &str = "LIBPROCESS_METRICS_SNAPSHOT_ENDPOINT_RATE_LIMIT";
 
-/// The rate that the environment gives: empty is none, and what cannot be read the default, with an
-/// error in the log.
+/// Reads the rate limit from the environment. An empty value disables the limit. An invalid value is logged
+/// as an error and replaced by the default.
 pub(super) fn from_env() -> Option<Rate> {
     let default = Rate::new(2, Duration::from_secs(1));
     let Ok(text) = std::env::var(VARIABLE) else { return Some(default) };
@@ -19,7 +19,7 @@ pub(super) fn from_env() -> Option<Rate> {
     }
     let read = text.parse();
     Some(read.unwrap_or_else(|error| {
-        error!(%error, "ignoring {VARIABLE}");
+        error!(%error, "ignoring invalid {VARIABLE}");
         default
     }))
 }

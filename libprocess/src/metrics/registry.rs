@@ -1,4 +1,4 @@
-//! Which metrics there are.
+//! The metrics registry.
 
 #[cfg(feature = "http")]
 mod kinds;
@@ -23,7 +23,7 @@ use crate::{Clock, Future};
 #[cfg(feature = "http")]
 pub(super) use kinds::Kind;
 
-/// The metrics of a node. Clones are the same registry.
+/// The metrics registry of a node. Clones refer to the same registry.
 #[derive(Clone)]
 pub struct Metrics {
     registry: Arc<Registry>,
@@ -35,12 +35,12 @@ pub(super) struct Registry {
     limit: Option<RateLimiter>,
     #[cfg(feature = "http")]
     described: Mutex<Vec<super::Described>>,
-    /// What is waited for by those who have asked for a page.
+    /// The pending snapshot that requests to the metrics endpoints are waiting for.
     #[cfg(feature = "http")]
     next_page: Mutex<Option<Arc<page::Next>>>,
 }
 
-/// Where the number of a metric comes from.
+/// The source of a metric's value.
 #[derive(Clone)]
 enum Source {
     Counter(Arc<AtomicU64>),
@@ -51,14 +51,14 @@ enum Source {
 }
 
 impl Metrics {
-    /// An empty registry. Its page keeps to the rate that `LIBPROCESS_METRICS_SNAPSHOT_ENDPOINT_RATE_LIMIT`
-    /// in the environment gives, two snapshots a second unless it is set.
+    /// Creates an empty registry. Its endpoints are rate limited by the environment variable
+    /// `LIBPROCESS_METRICS_SNAPSHOT_ENDPOINT_RATE_LIMIT`, which defaults to two snapshots per second.
     pub fn new(clock: Clock) -> Self {
         Self::with_rate(clock, rate_limit::from_env())
     }
 
-    /// An empty registry whose page shows so many snapshots in a time, and as many at once after a quiet
-    /// time; `None` for any number.
+    /// Creates an empty registry whose endpoints take snapshots at no more than `rate`, with a burst of one
+    /// period's permits after an idle time. `None` disables the rate limit.
     pub fn with_rate(clock: Clock, rate: Option<Rate>) -> Self {
         let limit = rate.map(|rate| RateLimiter::with_burst(clock.clone(), rate, rate.permits));
         let registry = Registry {
@@ -73,34 +73,34 @@ impl Metrics {
         Self { registry: Arc::new(registry) }
     }
 
-    /// A counter that starts at 0.
+    /// Registers a counter with an initial value of 0.
     ///
     /// # Errors
     ///
-    /// [`DuplicateMetric`] if there is a metric with this name.
+    /// Returns [`DuplicateMetric`] if the name is already registered.
     pub fn counter(&self, name: impl Into<String>) -> Result<Counter, DuplicateMetric> {
         let value = Arc::new(AtomicU64::new(0));
         let registration = self.register(name.into(), Source::Counter(Arc::clone(&value)))?;
         Ok(Counter::new(value, registration))
     }
 
-    /// A gauge that somebody sets, and that starts at 0.
+    /// Registers a gauge that is set explicitly, with an initial value of 0.
     ///
     /// # Errors
     ///
-    /// [`DuplicateMetric`] if there is a metric with this name.
+    /// Returns [`DuplicateMetric`] if the name is already registered.
     pub fn gauge(&self, name: impl Into<String>) -> Result<Gauge, DuplicateMetric> {
         let bits = Arc::new(AtomicU64::new(0f64.to_bits()));
         let registration = self.register(name.into(), Source::Gauge(Arc::clone(&bits)))?;
         Ok(Gauge::new(bits, registration))
     }
 
-    /// A gauge that is worked out by a closure, which is called for each snapshot and must not block.
-    /// It returns a number, or an option of one: without a number the gauge is left out.
+    /// Registers a gauge that is computed by a closure. The closure is called for each snapshot and must not
+    /// block. It returns an `f64` or an `Option<f64>`; `None` omits the gauge from the snapshot.
     ///
     /// # Errors
     ///
-    /// [`DuplicateMetric`] if there is a metric with this name.
+    /// Returns [`DuplicateMetric`] if the name is already registered.
     pub fn pull<V: Into<Option<f64>>>(
         &self,
         name: impl Into<String>,
@@ -110,12 +110,12 @@ impl Metrics {
         Ok(PullGauge::new(self.register(name.into(), Source::Pull(value))?))
     }
 
-    /// A gauge that is worked out by a future, made for each snapshot: one that asks a process, say.
-    /// If it gives no number, or not in time, the gauge is left out.
+    /// Registers a gauge that is computed asynchronously for each snapshot, for example by querying a
+    /// process. The gauge is omitted if the future returns `None` or times out.
     ///
     /// # Errors
     ///
-    /// [`DuplicateMetric`] if there is a metric with this name.
+    /// Returns [`DuplicateMetric`] if the name is already registered.
     pub fn pull_later<F>(
         &self,
         name: impl Into<String>,
@@ -128,11 +128,12 @@ impl Metrics {
         Ok(PullGauge::new(self.register(name.into(), Source::PullLater(value))?))
     }
 
-    /// A timer, shown as `NAME_ms`; with a window, its statistics too.
+    /// Registers a timer named `NAME_ms`. If `window` is set, snapshots also include statistics over that
+    /// window.
     ///
     /// # Errors
     ///
-    /// [`DuplicateMetric`] if there is a metric with this name and `_ms` behind it.
+    /// Returns [`DuplicateMetric`] if the name, with the `_ms` suffix, is already registered.
     pub fn timer(&self, name: impl fmt::Display, window: Option<Duration>) -> Result<Timer, DuplicateMetric> {
         let samples = Arc::new(Samples::new(window));
         let registration = self.register(format!("{name}_ms"), Source::Timer(Arc::clone(&samples)))?;
@@ -150,7 +151,8 @@ impl Metrics {
         }
     }
 
-    /// Ready when one more snapshot may be taken for the page, or for one in its place.
+    /// Waits until the rate limit allows another snapshot, for the built-in endpoints or a replacement for
+    /// them.
     pub fn permit(&self) -> Future<()> {
         self.registry.limit.as_ref().map_or_else(|| Future::ready(()), RateLimiter::acquire)
     }
@@ -162,7 +164,7 @@ impl fmt::Debug for Metrics {
     }
 }
 
-/// Keeps a metric in its registry.
+/// A guard that unregisters a metric when dropped.
 pub(super) struct Registration {
     registry: Weak<Registry>,
     key: String,
@@ -177,24 +179,24 @@ impl Registration {
 impl Drop for Registration {
     fn drop(&mut self) {
         if let Some(registry) = self.registry.upgrade() {
-            // What a source holds may itself hold metrics: it is dropped after the lock.
+            // A source may itself own metrics, so drop it after releasing the lock to avoid a deadlock.
             let source = registry.sources.lock().remove(&self.key);
             drop(source);
         }
     }
 }
 
-/// There is a metric with this name already.
+/// The error returned when a metric name is already registered.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct DuplicateMetric {
-    /// The name.
+    /// The duplicate name.
     pub name: String,
 }
 
 impl fmt::Display for DuplicateMetric {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "there is a metric named '{}' already", self.name)
+        write!(formatter, "a metric named '{}' is already registered", self.name)
     }
 }
 
@@ -210,7 +212,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn gauge_that_panics_takes_no_other_away() {
+    async fn panicking_gauge_does_not_affect_others() {
         let (metrics, _) = metrics();
         let fails = || -> f64 { panic!("on purpose") };
         let _now = metrics.pull("now", fails).unwrap();
@@ -223,13 +225,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn name_is_free_again_when_the_last_handle_is_dropped() {
+    async fn name_is_released_when_the_last_handle_is_dropped() {
         let (metrics, _) = metrics();
         let gauge = metrics.gauge("x").unwrap();
         let clone = gauge.clone();
         drop(gauge);
         let error = metrics.counter("x").unwrap_err();
-        assert_eq!(error.to_string(), "there is a metric named 'x' already");
+        assert_eq!(error.to_string(), "a metric named 'x' is already registered");
         clone.set(2.5);
         clone.add(-1.0);
         assert_eq!(metrics.snapshot(None).await["x"], 1.5);
@@ -238,7 +240,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn failing_gauge_is_left_out() {
+    async fn failing_gauge_is_omitted() {
         let (metrics, _) = metrics();
         let _none = metrics.pull("none", || None).unwrap();
         let _nan = metrics.pull("nan", || f64::NAN).unwrap();
@@ -252,7 +254,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn late_gauge_is_left_out_after_the_timeout() {
+    async fn slow_gauge_is_omitted_after_the_timeout() {
         let (metrics, clock) = metrics();
         let _late = metrics.pull_later("late", std::future::pending::<f64>).unwrap();
         let _fine = metrics.pull_later("fine", || async { 1.0 }).unwrap();
@@ -269,7 +271,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn timer_shows_statistics_from_two_samples_on() {
+    async fn timer_statistics_require_two_samples() {
         let (metrics, clock) = metrics();
         let timer = metrics.timer("run", Some(Duration::from_secs(3600))).unwrap();
         let plain = metrics.timer("plain", None).unwrap();
@@ -297,7 +299,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn machine_is_part_of_every_snapshot() {
+    async fn every_snapshot_includes_system_metrics() {
         let (metrics, _) = metrics();
         let snapshot = metrics.snapshot(None).await;
         let names =

@@ -1,8 +1,8 @@
-//! What many values tell together.
+//! Summary statistics.
 
-/// The extremes of values, and where so many in a hundred of them lie below.
+/// The minimum, maximum and percentiles of a set of values.
 ///
-/// A percentile that falls between two values is the point between them in proportion.
+/// A percentile that falls between two values is interpolated linearly.
 ///
 /// ```
 /// use libprocess::metrics::Statistics;
@@ -14,32 +14,33 @@
 #[derive(Clone, Copy, Debug, PartialEq)]
 #[non_exhaustive]
 pub struct Statistics {
-    /// How many values there are.
+    /// The number of values.
     pub count: usize,
-    /// The least.
+    /// The minimum.
     pub min: f64,
-    /// The greatest.
+    /// The maximum.
     pub max: f64,
-    /// A quarter lies below.
+    /// The 25th percentile.
     pub p25: f64,
     /// The median.
     pub p50: f64,
-    /// Three quarters lie below.
+    /// The 75th percentile.
     pub p75: f64,
-    /// 90 % lie below.
+    /// The 90th percentile.
     pub p90: f64,
-    /// 95 % lie below.
+    /// The 95th percentile.
     pub p95: f64,
-    /// 99 % lie below.
+    /// The 99th percentile.
     pub p99: f64,
-    /// 99.9 % lie below.
+    /// The 99.9th percentile.
     pub p999: f64,
-    /// 99.99 % lie below.
+    /// The 99.99th percentile.
     pub p9999: f64,
 }
 
 impl Statistics {
-    /// The statistics of `values`, of which infinities and NaN are left out; there is nothing to tell of fewer than two.
+    /// Computes the statistics of `values`, ignoring infinities and NaN. Returns `None` if fewer than two
+    /// values remain.
     pub fn of(values: impl IntoIterator<Item = f64>) -> Option<Self> {
         let mut sorted: Vec<f64> = values.into_iter().filter(|value| value.is_finite()).collect();
         sorted.sort_unstable_by(f64::total_cmp);
@@ -60,7 +61,7 @@ impl Statistics {
         })
     }
 
-    /// What a snapshot shows under a name, behind a slash.
+    /// Returns the statistics that a snapshot includes, each as `NAME/STATISTIC`.
     pub(super) fn shown(&self) -> [(&'static str, f64); 9] {
         [
             ("count", self.count as f64),
@@ -81,7 +82,7 @@ fn percentile(sorted: &[f64], share: f64) -> f64 {
     let index = position.floor() as usize;
     let at = |index: usize| sorted.get(index).or(sorted.last()).copied().unwrap_or(0.0);
     let (low, high) = (at(index), at(index + 1));
-    // Rounding must not lead out of the two.
+    // Clamp, because rounding could push the result out of the interval.
     (low + (high - low) * position.fract()).clamp(low, high)
 }
 
@@ -91,7 +92,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn percentiles_lie_between_values_in_proportion() {
+    fn percentiles_are_interpolated_linearly() {
         let statistics = Statistics::of([30.0, 0.0, 10.0, 40.0, 20.0]).unwrap();
         assert_eq!(
             (statistics.p25, statistics.p50, statistics.p75, statistics.p90),
@@ -101,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn fewer_than_two_values_tell_nothing() {
+    fn statistics_require_two_finite_values() {
         assert_eq!(Statistics::of([]), None);
         assert_eq!(Statistics::of([1.0]), None);
         assert_eq!(Statistics::of([1.0, f64::NAN, f64::INFINITY]), None);
@@ -109,7 +110,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn percentiles_are_in_order_between_the_extremes(
+        fn percentiles_are_sorted_between_min_and_max(
             values in prop::collection::vec(-1e9..1e9_f64, 2..200)
         ) {
             let Statistics { min, p25, p50, p75, p90, p95, p99, p999, p9999, max, .. } =

@@ -1,8 +1,8 @@
-//! Numbers about the machine.
+//! System metrics: CPUs, load and memory.
 
 use std::fs::read_to_string;
 
-/// The `system/...` gauges, without those that the machine does not tell.
+/// Returns the `system/...` gauges, omitting those that are unavailable on this machine.
 pub(super) fn gauges() -> impl Iterator<Item = (String, f64)> {
     let load = read_to_string("/proc/loadavg").unwrap_or_default();
     let memory = read_to_string("/proc/meminfo").unwrap_or_default();
@@ -18,7 +18,7 @@ pub(super) fn gauges() -> impl Iterator<Item = (String, f64)> {
     gauges.into_iter().filter_map(|(name, value)| Some((format!("system/{name}"), value?)))
 }
 
-/// The same as the object that C++ libprocess answers at `/system/stats.json`.
+/// Returns the system gauges in the format of C++ libprocess's `/system/stats.json`.
 #[cfg(feature = "http")]
 pub(crate) fn machine() -> serde_json::Value {
     let named = gauges().map(|(name, value)| {
@@ -28,7 +28,7 @@ pub(crate) fn machine() -> serde_json::Value {
     serde_json::Value::Object(named.collect())
 }
 
-/// The processors of the machine; where it does not say, those that this program may use.
+/// Returns the machine's CPU count or, if that is unavailable, the number of CPUs that this program may use.
 fn cpus() -> Option<f64> {
     let described = read_to_string("/proc/cpuinfo").unwrap_or_default();
     match described.lines().filter(|line| line.starts_with("processor")).count() {
@@ -42,7 +42,7 @@ fn loads(text: &str) -> [Option<f64>; 3] {
     std::array::from_fn(|_| loads.next().flatten())
 }
 
-/// A row such as `MemFree:   123 kB`.
+/// Parses a line such as `MemFree:   123 kB`.
 fn memory_bytes(text: &str, name: &str) -> Option<f64> {
     let row = text.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':'))?;
     let kilobytes: f64 = row.trim().trim_end_matches("kB").trim().parse().ok()?;
@@ -55,7 +55,7 @@ mod tests {
 
     #[cfg(feature = "http")]
     #[test]
-    fn machine_is_told_as_old_readers_know_it() {
+    fn system_stats_use_the_legacy_names() {
         let names = [
             "avg_load_15min",
             "avg_load_1min",
@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn proc_files_are_read_as_the_kernel_writes_them() {
+    fn proc_files_are_parsed_in_the_kernel_format() {
         assert_eq!(loads("0.25 1.50 3.00 2/345 6789\n"), [Some(0.25), Some(1.5), Some(3.0)]);
         assert_eq!(loads("x"), [None, None, None]);
         let memory = "MemTotal:       16000 kB\nMemFree:         1000 kB\n";

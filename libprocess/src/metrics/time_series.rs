@@ -1,4 +1,4 @@
-//! Values over time.
+//! Time series.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -7,10 +7,10 @@ use stout::Time;
 
 use super::Statistics;
 
-/// Values of the latest time, so many at most.
+/// A series of timestamped values within a sliding window, with a fixed capacity.
 ///
-/// When there are too many, every second one of the older half goes. So a series of something frequent
-/// has its recent values all, and older ones ever more sparsely, and still reaches back over the whole
+/// When the capacity is exceeded, every second value in the older half is dropped. A high-frequency series
+/// therefore keeps all recent values and progressively sparser older ones, while still covering the whole
 /// window.
 ///
 /// ```
@@ -31,25 +31,25 @@ use super::Statistics;
 pub struct TimeSeries<T> {
     window: Duration,
     capacity: usize,
-    /// Oldest first.
+    /// The values, oldest first.
     values: VecDeque<(Time, T)>,
 }
 
 impl<T> TimeSeries<T> {
-    /// How many values a series keeps unless it is said.
+    /// The default capacity.
     pub const CAPACITY: usize = 1_000;
 
-    /// Keeps what is no older than `window`, and the latest value.
+    /// Creates a series that keeps the values within `window`, and always the latest value.
     pub fn new(window: Duration) -> Self {
         Self::with_capacity(window, Self::CAPACITY)
     }
 
-    /// Keeps what is no older than `window`, so many values at most, but at least three.
+    /// Creates a series that keeps at most `capacity` values within `window`. The minimum capacity is three.
     pub fn with_capacity(window: Duration, capacity: usize) -> Self {
         Self { window, capacity: capacity.max(3), values: VecDeque::new() }
     }
 
-    /// Adds a value. It may be older than others that are there.
+    /// Adds a value. Values may be added out of order.
     pub fn push(&mut self, at: Time, value: T) {
         let place = match self.values.back() {
             Some((latest, _)) if *latest > at => self.values.partition_point(|(time, _)| *time <= at),
@@ -64,13 +64,13 @@ impl<T> TimeSeries<T> {
         }
     }
 
-    /// Drops what is older than the window at that time, but for the latest value.
+    /// Removes the values that are outside the window at time `now`, except for the latest value.
     pub fn forget(&mut self, now: Time) {
         let old = self.values.partition_point(|(at, _)| *at + self.window < now);
         self.values.drain(..old.min(self.values.len().saturating_sub(1)));
     }
 
-    /// The latest value, and when that was.
+    /// Returns the latest value and its timestamp.
     pub fn latest(&self) -> Option<(Time, T)>
     where
         T: Clone,
@@ -78,7 +78,7 @@ impl<T> TimeSeries<T> {
         self.values.back().cloned()
     }
 
-    /// All values, oldest first.
+    /// Returns an iterator over the values, oldest first.
     pub fn iter(&self) -> impl Iterator<Item = (Time, T)>
     where
         T: Clone,
@@ -86,17 +86,17 @@ impl<T> TimeSeries<T> {
         self.values.iter().cloned()
     }
 
-    /// How many values there are.
+    /// Returns the number of values.
     pub fn len(&self) -> usize {
         self.values.len()
     }
 
-    /// Whether there was never a value.
+    /// Returns whether the series is empty, which it is only until the first value is added.
     pub fn is_empty(&self) -> bool {
         self.values.is_empty()
     }
 
-    /// What the values tell together, if there are two at least.
+    /// Returns the statistics of the values, or `None` if there are fewer than two.
     pub fn statistics(&self) -> Option<Statistics>
     where
         T: Copy + Into<f64>,
@@ -128,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn older_half_is_thinned_out_when_there_are_too_many() {
+    fn older_half_is_downsampled_over_capacity() {
         let mut series = TimeSeries::with_capacity(Duration::from_secs(1_000), 8);
         (0..9).for_each(|second| series.push(at(second), 0.0));
         assert_eq!(seconds(&series), [0, 2, 4, 5, 6, 7, 8]);
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn latest_value_stays_when_all_are_old() {
+    fn latest_value_is_kept_when_all_have_expired() {
         let mut series = TimeSeries::new(Duration::from_secs(10));
         series.push(at(1), 1.0);
         series.push(at(2), 2.0);
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn values_of_one_instant_are_all_kept() {
+    fn values_with_the_same_timestamp_are_all_kept() {
         let mut series = TimeSeries::new(Duration::ZERO);
         (0..5).for_each(|n| series.push(at(1), f64::from(n)));
         assert_eq!(series.len(), 5);

@@ -1,4 +1,4 @@
-//! How long things take.
+//! Timers, which measure durations.
 
 use std::fmt;
 use std::sync::Arc;
@@ -11,11 +11,12 @@ use super::registry::Registration;
 use super::{Statistics, TimeSeries};
 use crate::Clock;
 
-/// Times something that happens again and again. Clones share their samples.
+/// A metric for the duration of a recurring operation. Clones share their samples.
 ///
-/// The last sample is shown under the name with `_ms` behind it, in milliseconds. A timer with a
-/// window also shows `/count`, `/min`, `/max` and percentiles from `/p50` to `/p9999` of the samples
-/// in it, as soon as there are two; of very many, the older ones are [thinned out](TimeSeries).
+/// The latest sample is reported in milliseconds, under the timer's name with the suffix `_ms`. A timer with
+/// a window also reports `/count`, `/min`, `/max` and the percentiles `/p50` to `/p9999` of the samples in
+/// the window, once there are at least two. If there are very many, older samples are
+/// [downsampled](TimeSeries).
 #[derive(Clone)]
 pub struct Timer {
     clock: Clock,
@@ -27,7 +28,7 @@ pub struct Timer {
 pub(super) struct Samples {
     window: Option<Duration>,
     series: Mutex<TimeSeries<f64>>,
-    /// How many samples there ever were, and their sum.
+    /// The count and sum of all samples ever recorded.
     totals: Mutex<(u64, f64)>,
 }
 
@@ -36,12 +37,13 @@ impl Timer {
         Self { clock, samples, _registration: Arc::new(registration) }
     }
 
-    /// Starts a measurement, which [`Started::stop`] ends. Any number may be under way.
+    /// Starts a measurement, which ends with [`Started::stop`]. Any number of measurements may run
+    /// concurrently.
     pub fn start(&self) -> Started {
         Started { timer: self.clone(), at: self.clock.now() }
     }
 
-    /// Measures how long a future takes. One that is dropped is not counted.
+    /// Measures the duration of a future. No sample is recorded if the future is canceled.
     pub async fn time<F: Future>(&self, future: F) -> F::Output {
         let started = self.start();
         let output = future.await;
@@ -49,12 +51,12 @@ impl Timer {
         output
     }
 
-    /// Adds a sample that was measured elsewhere.
+    /// Records a duration that was measured elsewhere.
     pub fn record(&self, took: Duration) {
         self.samples.record(self.clock.now(), took);
     }
 
-    /// The last sample in milliseconds, if there is one.
+    /// Returns the latest sample in milliseconds, if any.
     pub fn value(&self) -> Option<f64> {
         self.samples.series.lock().latest().map(|(_, sample)| sample)
     }
@@ -66,16 +68,16 @@ impl fmt::Debug for Timer {
     }
 }
 
-/// A measurement under way. Dropping it counts nothing.
+/// A measurement in progress. Dropping it records nothing.
 #[derive(Debug)]
-#[must_use = "nothing is counted until this is stopped"]
+#[must_use = "no sample is recorded unless `stop` is called"]
 pub struct Started {
     timer: Timer,
     at: Time,
 }
 
 impl Started {
-    /// Ends the measurement and returns how long it took.
+    /// Ends the measurement, records it and returns its duration.
     pub fn stop(self) -> Duration {
         let now = self.timer.clock.now();
         let took = now - self.at;
@@ -88,7 +90,7 @@ impl Samples {
     pub(super) fn new(window: Option<Duration>) -> Self {
         let series = match window {
             Some(window) => TimeSeries::new(window),
-            // Only the latest one is ever looked at.
+            // Only the latest sample is ever read.
             None => TimeSeries::with_capacity(Duration::ZERO, 0),
         };
         Self { window, series: Mutex::new(series), totals: Mutex::default() }
@@ -102,13 +104,13 @@ impl Samples {
         totals.1 += took_ms;
     }
 
-    /// How many samples there ever were, and their sum in milliseconds.
+    /// Returns the count of all samples ever recorded, and their sum in milliseconds.
     #[cfg(feature = "http")]
     pub(super) fn totals(&self) -> (u64, f64) {
         *self.totals.lock()
     }
 
-    /// What a snapshot shows of the timer.
+    /// Passes each of the timer's snapshot entries to the callback.
     pub(super) fn show(&self, key: &str, now: Time, mut show: impl FnMut(String, f64)) {
         let mut series = self.series.lock();
         let Some((_, latest)) = series.latest() else { return };
@@ -128,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn statistics_are_of_the_samples_in_the_window() {
+    fn statistics_cover_the_samples_in_the_window() {
         let samples = Samples::new(Some(Duration::from_secs(60)));
         for second in 0..100 {
             samples.record(Time::from_nanos(second * 1_000_000_000), Duration::from_millis(1));

@@ -1,4 +1,4 @@
-//! Faults on purpose.
+//! Fault injection for messages between nodes.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,19 +9,19 @@ use parking_lot::Mutex;
 
 use crate::Upid;
 
-/// What happens to a message instead of its delivery.
+/// A fault to inject into the delivery of a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Fault {
-    /// It is lost.
+    /// The message is lost.
     Drop,
-    /// It is sent, or delivered, so much later on the clock of the node; others overtake it.
+    /// The message is sent or delivered after this delay on the node's clock. Later messages overtake it.
     Delay(Duration),
-    /// It is sent, or delivered, twice.
+    /// The message is sent or delivered twice.
     Duplicate,
 }
 
-/// Which way a message goes, as the node sees it that has the [`Faults`].
+/// The direction of a message, relative to the node that has the [`Faults`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Direction {
     /// To another node.
@@ -30,27 +30,28 @@ pub enum Direction {
     Received,
 }
 
-/// A message on its way between two nodes.
+/// A message in transit between two nodes.
 #[derive(Debug, Clone, Copy)]
 #[non_exhaustive]
 pub struct Passing<'a> {
-    /// Which way it goes.
+    /// The direction of the message.
     pub direction: Direction,
-    /// Who sends it.
+    /// The sender.
     pub from: &'a Upid,
-    /// Whom it is for.
+    /// The recipient.
     pub to: &'a Upid,
-    /// What it is called.
+    /// The message name.
     pub name: &'a str,
-    /// The message.
+    /// The message body.
     pub body: &'a [u8],
 }
 
-/// Loses, delays and doubles messages between nodes, for tests of what must survive that.
+/// A set of fault injection rules that drop, delay and duplicate messages between nodes, for testing fault
+/// tolerance.
 ///
-/// It is given to [`NodeBuilder::faults`](crate::NodeBuilder::faults), and holds rules that come and go
-/// while the node runs. The first rule that fits a message is the one that counts. Messages within a
-/// node, links and HTTP are not touched. Clones are the same, and may be given to several nodes.
+/// Pass it to [`NodeBuilder::faults`](crate::NodeBuilder::faults). Rules can be added and removed while the
+/// node runs, and the first matching rule applies. Messages within a node, links and HTTP requests are
+/// unaffected. Clones share their rules and may be passed to several nodes.
 ///
 /// ```
 /// use libprocess::Node;
@@ -62,7 +63,7 @@ pub struct Passing<'a> {
 /// let lost = faults.times(2, Fault::Drop, |message| {
 ///     message.direction == Direction::Sent && message.name == "mesos.internal.PingSlaveMessage"
 /// });
-/// // Here the test goes on, and looks at what became of it.
+/// // Run the test here, then check how often the rule applied.
 /// assert_eq!(lost.hits(), 0);
 /// lost.end();
 /// # std::io::Result::Ok(()) }).unwrap();
@@ -79,7 +80,7 @@ struct Inner {
     hits_max: u64,
 }
 
-/// A rule of [`Faults`]. It stays in force when this is dropped.
+/// A handle to a rule in [`Faults`]. Dropping it does not remove the rule.
 #[derive(Debug, Clone)]
 pub struct Rule {
     faults: Faults,
@@ -87,17 +88,17 @@ pub struct Rule {
 }
 
 impl Faults {
-    /// No faults yet.
+    /// Creates an empty rule set.
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// Has `fault` befall every message that fits.
+    /// Adds a rule that injects `fault` into every matching message.
     pub fn always(&self, fault: Fault, fits: impl Fn(&Passing<'_>) -> bool + Send + Sync + 'static) -> Rule {
         self.times(u64::MAX, fault, fits)
     }
 
-    /// Has `fault` befall the next `count` messages that fit.
+    /// Adds a rule that injects `fault` into the next `count` matching messages.
     pub fn times(
         &self,
         count: u64,
@@ -109,14 +110,14 @@ impl Faults {
         Rule { faults: self.clone(), inner }
     }
 
-    /// Ends all rules.
+    /// Removes all rules.
     pub fn clear(&self) {
         self.rules.lock().clear();
     }
 
-    /// What befalls a message, if anything does.
+    /// Returns the fault to inject into a message, if any.
     pub(super) fn strike(&self, message: &Passing<'_>) -> Option<Fault> {
-        // A rule may itself make rules.
+        // Clone the rules and release the lock, because a predicate may add rules.
         let rules = self.rules.lock().clone();
         let rule = rules.iter().find(|rule| {
             let left = |hits| (hits < rule.hits_max).then_some(hits + 1);
@@ -127,12 +128,12 @@ impl Faults {
 }
 
 impl Rule {
-    /// How many messages it has struck so far.
+    /// Returns the number of messages that the rule has affected so far.
     pub fn hits(&self) -> u64 {
         self.inner.hits.load(Ordering::Relaxed)
     }
 
-    /// Ends the rule.
+    /// Removes the rule.
     pub fn end(&self) {
         self.faults.rules.lock().retain(|rule| !Arc::ptr_eq(rule, &self.inner));
     }

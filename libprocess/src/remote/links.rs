@@ -1,4 +1,4 @@
-//! Links: who is to hear of the end of a connection, and connections made anew.
+//! Links to remote processes: disconnect notifications and reconnection.
 
 use std::net::SocketAddr;
 use std::sync::Arc;
@@ -17,13 +17,13 @@ impl Sockets {
         let mut peers = self.peers.lock();
         let Some(peer) = peers.by_address.get_mut(&pid.address()) else { return };
         let removed = peer.links.remove(&(pid.clone(), linker.clone()));
-        peer.signals.work.notify_one(); // Without links and work the connection may end.
+        peer.signals.work.notify_one(); // The connection may close once it has no links and no queued messages.
         drop(peers);
-        drop(removed); // After the lock: it may be the last that is known of a process.
+        drop(removed); // Drop outside the lock: this may be the last reference to a process.
     }
 
-    /// Has a hook called when the connection to an address ends; now, if there can be none. Says whether it
-    /// waits.
+    /// Registers a hook to be called when the connection to `address` closes, or calls it immediately if no
+    /// connection is possible. Returns whether it was registered.
     pub(super) fn watch(
         self: &Arc<Self>,
         address: SocketAddr,
@@ -37,7 +37,7 @@ impl Sockets {
             if let Some(hook) = hook.take() {
                 let hooks = if whose == Whose::Ours { &mut peer.hooks } else { &mut peer.guests };
                 hooks.insert(number, hook);
-                peer.signals.work.notify_one(); // What rests does not close now.
+                peer.signals.work.notify_one(); // Cancel the idle timeout.
             }
         });
         let waits = hook.is_none();
@@ -47,12 +47,12 @@ impl Sockets {
         waits
     }
 
-    /// Takes a hook back, if it still waits.
+    /// Removes a hook and returns it, unless it has already been called.
     pub(super) fn unwatch(&self, address: SocketAddr, number: u64) -> Option<Hook> {
         let mut peers = self.peers.lock();
         let peer = peers.by_address.get_mut(&address)?;
         let removed = peer.hooks.remove(number).or_else(|| peer.guests.remove(number));
-        peer.signals.work.notify_one(); // Without links and work the connection may end.
+        peer.signals.work.notify_one(); // The connection may close once it has no links and no queued messages.
         removed
     }
 
@@ -72,13 +72,13 @@ impl Sockets {
 }
 
 impl<P: Process> Context<P> {
-    /// Links to `pid` like [`Context::link`], over a new connection even where there is one: for who has
-    /// reason to think that the one there is has died without a word, as it does when a firewall or a
-    /// network that was cut in two forgets it.
+    /// Links to `pid` like [`Context::link`], but always over a new connection. Use it when the existing
+    /// connection may have died silently, for example because of a firewall timeout or a network partition.
     ///
-    /// All links to that node move to the new connection, and their processes hear nothing of the old
-    /// one's end; when the new one cannot be made, all of them hear of the exit. What was sent and did not
-    /// arrive within a second over the old connection may be lost; everything else arrives in order.
+    /// All links to that node move to the new connection, and their processes are not notified that the old
+    /// one closed. If the new connection cannot be established, all of them receive an exit notification.
+    /// Messages that do not arrive over the old connection within one second may be lost; all others arrive
+    /// in order.
     pub fn link_anew(&mut self, pid: &Upid) {
         if pid.address() != self.node().address() {
             self.node().remote().reconnect(pid.address());

@@ -1,11 +1,11 @@
 //! Monitors on processes of other nodes.
 //!
-//! The end of a connection says nothing of a process that ends on a node that lives on. So each node that is
-//! asked has a process that monitors for others, and tells them how it ended. It is asked and answers by
-//! messages like any other; a node of C++ libprocess, which has no such process, drops them.
+//! A connection does not reveal that a process has exited on a node that is still running. Each node
+//! therefore spawns, on demand, a process that monitors local processes for other nodes and reports how they
+//! exit. It communicates through ordinary messages; a C++ libprocess node has no such process and drops them.
 //!
-//! Messages name their sender and are believed. So that nobody else can tell of an end, or take a monitor back, a monitor
-//! goes by a [`Token`] that only the two nodes know.
+//! The sender of a message is not authenticated. To keep third parties from forging an exit or canceling a
+//! monitor, each monitor is identified by a [`Token`] that only the two nodes know.
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, DefaultHasher, Hash, Hasher, RandomState};
@@ -21,33 +21,33 @@ use crate::{Context, Exit, Monitor, Node, Process, Upid};
 
 const ID: &str = "__monitors__";
 
-/// `<token> <id>`: the sender wants to hear, under this token, of the end of a process.
+/// `<token> <id>`: requests a notification, under this token, when the process exits.
 const SET: &str = "libprocess.Monitor";
-/// `<token>`: it does not any more.
+/// `<token>`: cancels that request.
 const TAKE_BACK: &str = "libprocess.Demonitor";
-/// `<token> <how> <text>`: that was the end.
+/// `<token> <how> <text>`: reports the exit.
 const EXITED: &str = "libprocess.Exited";
 
-/// How many are set for others at most. Who sets more hears that it will hear of nothing.
+/// The maximum number of monitors held for other nodes. Further requests are immediately reported as lost.
 const MONITORS_MAX: usize = 1 << 18;
 
-/// So much at most is told of a failure.
+/// The maximum length of a reported failure message.
 const TEXT_CHARS_MAX: usize = 16 << 10;
 
-/// What a monitor is known by on the other node: its number here, and behind it what nobody can tell who was not told.
+/// The identifier of a monitor on the remote node: its local number, followed by an unguessable value.
 type Token = u128;
 
-/// Monitors processes of its node for other nodes.
+/// The process that monitors local processes for other nodes.
 #[derive(Default)]
 struct Monitors {
-    /// In order, as are the monitors of each, so that all happens in the same order in every run.
+    /// Ordered, like each watcher's monitors, so that events are deterministic.
     watchers: BTreeMap<SocketAddr, Watcher>,
     count: usize,
 }
 
 /// A node that has set monitors here.
 struct Watcher {
-    /// The number of what hears of the end of the connection there.
+    /// The number of the hook that watches the connection to that node.
     connection: u64,
     monitors: BTreeMap<Token, Monitor>,
 }
@@ -78,14 +78,15 @@ impl Process for Monitors {
 
 impl Monitors {
     fn set(&mut self, cx: &mut Context<Self>, by: SocketAddr, token: Token, id: &str) {
-        self.take_back(cx, by, token); // The message may have come twice.
+        self.take_back(cx, by, token); // The message may be a duplicate.
         if self.count >= MONITORS_MAX {
-            debug!(%by, id, "refusing a monitor: other nodes have set as many as may be");
+            debug!(%by, id, "rejecting remote monitor: monitor limit reached");
             return cx.node().tell_monitors(by, EXITED, lost(token));
         }
         let whom = Upid::new(id, cx.node().address());
         let monitor = cx.monitor(&whom, move |monitors, cx, exit| {
-            // That a node shuts down is for the connection to tell: the process might be begun anew there.
+            // A node shutdown is reported by the connection closing instead, because the process might be
+            // restarted at the same address.
             if !cx.node().is_closing() {
                 cx.node().tell_monitors(by, EXITED, format!("{token} {}", written(&exit)));
             }
@@ -112,8 +113,8 @@ impl Monitors {
         }
     }
 
-    /// The connection to a node that has set monitors has ended. If that was only this one, it hears that it will not
-    /// hear of anything.
+    /// Handles the loss of the connection to a node that has set monitors. In case only this connection was
+    /// lost, notifies the node that its monitors are gone.
     fn gone(&mut self, cx: &mut Context<Self>, by: SocketAddr, connection: u64) {
         if self.watchers.get(&by).is_none_or(|watcher| watcher.connection != connection) {
             return;
@@ -126,7 +127,7 @@ impl Monitors {
     }
 }
 
-/// The token that a message begins with, and what follows it.
+/// Splits a message into its leading token and the rest.
 fn read(body: &Bytes) -> Option<(Token, &str)> {
     let text = std::str::from_utf8(body).ok()?;
     let (token, rest) = text.split_once(' ').unwrap_or((text, ""));
@@ -158,15 +159,15 @@ fn read_exit(exit: &str) -> Option<Exit> {
         "absent" => Exit::NoSuchProcess,
         "lost" => Exit::ConnectionLost,
         _ => {
-            debug!(how, "another node tells of an end that is not known here");
+            debug!(how, "ignoring unknown exit reason from remote node");
             return None;
         }
     })
 }
 
 impl Node {
-    /// Has a hook called when a process of another node is gone, or the connection there ends; now, if there
-    /// can be none. Says whether it waits.
+    /// Registers a hook to be called when a remote process exits or the connection to its node closes, or
+    /// calls it immediately if no connection is possible. Returns whether it was registered.
     pub(crate) fn watch_far(&self, pid: &Upid, number: u64, hook: Hook) -> bool {
         let waits = self.remote().watch(pid.address(), number, Whose::Ours, hook);
         if waits {
@@ -184,13 +185,13 @@ impl Node {
 
     fn token(&self, number: u64) -> Token {
         static KEYS: LazyLock<RandomState> = LazyLock::new(RandomState::new);
-        // Where a scheduler decides what happens, it is the same in every run.
+        // Under a custom scheduler, tokens must be deterministic.
         let mut hasher = if self.runtime().is_own() { DefaultHasher::new() } else { KEYS.build_hasher() };
         (self.address(), number).hash(&mut hasher);
         (Token::from(number) << 64) | Token::from(hasher.finish())
     }
 
-    /// The number of the monitor that has this token, if it is one of this node.
+    /// Returns the number of the monitor with this token, if this node issued it.
     fn number_of(&self, token: Token) -> Option<u64> {
         let number = u64::try_from(token >> 64).ok()?;
         (self.token(number) == token).then_some(number)
@@ -201,11 +202,11 @@ impl Node {
         self.send_raw(&from, &to, name, body.into_bytes());
     }
 
-    /// Begins the process that monitors for others if a message is for it, and nobody has asked before.
+    /// Spawns the monitor process when the first message for it arrives.
     #[inline]
     pub(super) fn prepare_monitors(&self, id: &str) {
         if id == ID && self.process(ID).is_none() {
-            // Otherwise somebody else was first, or the node ends.
+            // This fails only if another thread won the race or the node is shutting down.
             let _ = self.spawn_as(ID, Monitors::default());
         }
     }

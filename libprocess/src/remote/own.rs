@@ -1,4 +1,4 @@
-//! The seam for a network of one's own.
+//! The extension point for custom networks.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -13,16 +13,16 @@ use crate::node::WeakNode;
 use crate::pid::{AnyProcess, Hook, Hooks, Link};
 use crate::{Exit, Upid};
 
-/// What messages and links of one node go over, in place of sockets: a simulator makes up how long
-/// things take, what is lost, and when a connection breaks.
+/// A custom transport that replaces sockets for a node's messages and links. It lets a simulator control
+/// latency, message loss and connection failures.
 ///
-/// It is given to [`NodeBuilder::network`](crate::NodeBuilder::network). As with sockets, there is at
-/// most one connection to an address at a time, made when there is something to send or a link is set, on
-/// which messages keep their order. The node knows who linked; the network only knows that the
-/// connection is needed.
+/// Pass it to [`NodeBuilder::network`](crate::NodeBuilder::network). As with sockets, there is at most one
+/// connection to an address at a time. It is opened for the first message or link, and preserves message
+/// order. The node tracks the linked processes; the network only needs to know that a connection is required.
 ///
-/// It is called on whatever thread a process sends or links, and must not wait there. It must not call
-/// its [`Port`] from within, either: what it has for the node comes later, as it does from a socket.
+/// Its methods are called on the thread of the process that sends or links, and must not block. They must not
+/// call the [`Port`] synchronously either: events for the node must be delivered later, as they would be from
+/// a socket.
 ///
 /// ```
 /// use std::net::SocketAddr;
@@ -31,7 +31,7 @@ use crate::{Exit, Upid};
 /// use libprocess::remote::{Network, Port};
 /// use libprocess::{Node, Upid};
 ///
-/// /// Takes note of what would have been sent.
+/// /// Records messages instead of sending them.
 /// #[derive(Default)]
 /// struct Notes(Mutex<Vec<String>>);
 ///
@@ -57,34 +57,33 @@ use crate::{Exit, Upid};
 /// # std::io::Result::Ok(()) }).unwrap();
 /// ```
 pub trait Network: Send + Sync + 'static {
-    /// The node has started, and takes in messages at its port.
+    /// Called when the node has started and is ready to receive messages through `port`.
     ///
     /// # Errors
     ///
-    /// Then the node does not start: its address may be in use, say.
+    /// An error, such as an address that is already in use, prevents the node from starting.
     fn start(&self, port: Port) -> io::Result<()>;
 
-    /// A message is for a process on another node. What becomes of it, nobody hears.
+    /// Sends a message to a process on another node. Delivery is not acknowledged.
     fn send(&self, from: &Upid, to: &Upid, name: &str, body: &[u8]);
 
-    /// The first link to a process at this address is set: the connection is kept, and made if there is
-    /// none. When it cannot be made, or breaks, the network says so once by [`Port::disconnected`].
+    /// Called for the first link to a process at this address. The network must open a connection if there is
+    /// none, and keep it open. If the connection fails or breaks, it must call [`Port::disconnected`] once.
     fn connect(&self, to: SocketAddr);
 
-    /// The connection to this address, if there is one, is replaced by a new one, without a word to
-    /// the node.
+    /// Replaces the connection to this address, if there is one, without notifying the node.
     fn reconnect(&self, to: SocketAddr);
 
-    /// No link to a process at this address is left.
+    /// Called when the last link to a process at this address has been removed.
     fn release(&self, to: SocketAddr) {
         let _ = to;
     }
 
-    /// The node ends: its connections do when all that was sent is on its way.
+    /// Called when the node shuts down. Its connections should close once all queued messages have been sent.
     fn close(&self);
 }
 
-/// Where a [`Network`] gives to its node what arrives for it. It does not keep the node alive.
+/// The handle through which a [`Network`] delivers events to its node. It does not keep the node alive.
 #[derive(Clone)]
 pub struct Port {
     address: SocketAddr,
@@ -96,18 +95,18 @@ impl Port {
         Self { address, node }
     }
 
-    /// The address that other nodes reach this one at.
+    /// Returns the address at which other nodes reach this node.
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// A message has arrived; says whether its process was there.
+    /// Delivers a message to the node. Returns whether the recipient exists.
     pub fn deliver(&self, from: &Upid, id: &str, name: &str, body: Bytes) -> bool {
         self.node.upgrade().is_some_and(|node| node.receive(from, id, name, body))
     }
 
-    /// The connection to an address has broken, or could not be made: all that linked to processes there
-    /// hear that those exited.
+    /// Reports that the connection to an address broke or could not be established. All processes linked to
+    /// processes at that address receive exit notifications.
     pub fn disconnected(&self, from: SocketAddr) {
         if let Some(node) = self.node.upgrade()
             && let super::Way::Own(own) = &node.remote().way
@@ -123,23 +122,23 @@ impl fmt::Debug for Port {
     }
 }
 
-/// A network of the node's own, and who linked over it.
+/// A custom network and the links that use it.
 pub(crate) struct Own {
     network: Arc<dyn Network>,
     links: Mutex<Links>,
 }
 
-/// In the order of addresses, so that exits come in the same order in every run.
+/// Ordered by address, so that exit notifications are deterministic.
 #[derive(Default)]
 struct Links {
     by_address: BTreeMap<SocketAddr, There>,
     closed: bool,
 }
 
-/// Who needs the connection to an address.
+/// The links and hooks that need the connection to an address.
 #[derive(Default)]
 struct There {
-    /// By who is linked to and who linked.
+    /// Keyed by (link target, linking process).
     linkers: BTreeMap<(Upid, Upid), Arc<dyn AnyProcess>>,
     hooks: Hooks,
 }
@@ -189,8 +188,8 @@ impl Own {
         drop(self.take(pid.address(), |there| there.linkers.remove(&key)));
     }
 
-    /// Has a hook called when the connection to an address ends; now, if there can be none. Says whether it
-    /// waits.
+    /// Registers a hook to be called when the connection to `address` closes, or calls it immediately if no
+    /// connection is possible. Returns whether it was registered.
     pub(super) fn watch(&self, address: SocketAddr, number: u64, hook: Hook) -> bool {
         let first = {
             let mut links = self.links.lock();
@@ -210,13 +209,13 @@ impl Own {
         true
     }
 
-    /// Takes a hook back, if it still waits.
+    /// Removes a hook and returns it, unless it has already been called.
     pub(super) fn unwatch(&self, address: SocketAddr, number: u64) -> Option<Hook> {
         self.take(address, |there| there.hooks.remove(number))
     }
 
-    /// Takes something out that needed a connection, and releases that if it was the last. The caller drops it
-    /// where no lock is held: it may be the last that is known of a process.
+    /// Removes a link or hook, and releases the connection if it was the last. The caller must drop the
+    /// result without holding a lock, because it may be the last reference to a process.
     fn take<T>(&self, address: SocketAddr, remove: impl FnOnce(&mut There) -> Option<T>) -> Option<T> {
         let mut links = self.links.lock();
         let there = links.by_address.get_mut(&address)?;
@@ -244,7 +243,7 @@ impl Own {
             links.closed = true;
             std::mem::take(&mut links.by_address)
         };
-        drop(links); // Whoever linked has ended.
+        drop(links); // The linking processes have already terminated.
         self.network.close();
     }
 
@@ -260,7 +259,7 @@ mod tests {
     use super::*;
     use crate::{Context, Node, Process};
 
-    /// Writes down what it is asked for.
+    /// A network that records the calls made to it.
     #[derive(Default)]
     struct Notes {
         calls: Mutex<Vec<String>>,
@@ -328,7 +327,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn connection_is_asked_for_once_for_all_links_and_its_end_is_one_exit_for_each() {
+    async fn links_share_one_connection_and_each_gets_one_exit() {
         let (notes, node) = node().await;
         assert_eq!(node.address().to_string(), "10.0.0.1:5050");
         let there: Upid = "x@10.0.0.2:5050".parse().unwrap();
@@ -367,7 +366,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn messages_go_both_ways_until_the_node_ends() {
+    async fn messages_flow_both_ways_until_shutdown() {
         let (notes, node) = node().await;
         let there: Upid = "x@10.0.0.2:5050".parse().unwrap();
         let linker = node.spawn_as("linker", Linker::default()).unwrap();

@@ -1,4 +1,4 @@
-//! What waits for an address, and who cares about the connection to it.
+//! Per-address state: the send queue, and the links and hooks that depend on the connection.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -13,34 +13,36 @@ use crate::pid::{AnyProcess, Hooks, Link};
 use crate::trace::TraceContext;
 use crate::{Exit, Upid};
 
-/// So many bytes at most wait for one peer. One that takes nothing in any more is cut off there,
-/// and those who linked to it hear that it exited.
+/// The maximum number of bytes queued for one peer. A stalled peer is disconnected at this limit, and
+/// processes linked to it receive exit notifications.
 pub(super) const PENDING_BYTES_MAX: usize = 256 << 20;
 
-/// So many bytes at most wait for all peers together. Then the one for which the most waits is cut off.
+/// The maximum number of bytes queued for all peers. Above it, the peer with the largest queue is
+/// disconnected.
 pub(super) const ALL_PENDING_BYTES_MAX: usize = 4 * PENDING_BYTES_MAX;
 
-/// When no more than this waits, there is room for more.
+/// The low-water mark: a queue of at most this size counts as having capacity.
 pub(super) const ROOM_BYTES: usize = 4 << 20;
 
 #[derive(Default)]
 pub(super) struct Peer {
-    /// Which connection this is: a task that ends must not touch its successor.
+    /// The number of the current connection, which keeps an exiting task from modifying its successor's
+    /// state.
     pub(super) connection: u64,
     pub(super) stage: Stage,
     pub(super) queue: Queue,
     pub(super) signals: Signals,
-    /// For who waits until less is pending.
+    /// Notifies senders that are waiting for queue capacity.
     pub(super) room: Arc<Notify>,
-    /// Fails when the task of the connection ends.
+    /// Resolves with an error when the connection's task exits.
     ended: Option<oneshot::Receiver<()>>,
-    /// By who is linked to and who linked.
+    /// Keyed by (link target, linking process).
     pub(super) links: HashMap<(Upid, Upid), Arc<dyn AnyProcess>>,
-    /// What else hears of the end of the connection.
+    /// Other local hooks to call when the connection closes.
     pub(super) hooks: Hooks,
-    /// The same for the sake of processes of that node. Anybody can ask for these.
+    /// Hooks held on behalf of processes on the remote node. Any peer can request these.
     pub(super) guests: Hooks,
-    /// Who sent the last message, also as text.
+    /// The sender of the last message, with its cached text form.
     sender: Option<(Upid, String)>,
 }
 
@@ -48,32 +50,32 @@ pub(super) struct Peer {
 pub(super) enum Stage {
     #[default]
     Open,
-    /// All was written, and the other side is to say that it has read it. What comes now waits for
-    /// another connection.
+    /// Everything has been written, and the peer has yet to confirm that it has read it. New messages wait
+    /// for the next connection.
     Closing,
-    /// A message was dropped, so that none may follow it.
+    /// A message was dropped, so no later message may be sent.
     CutOff,
 }
 
-/// How the task of a connection is talked to.
+/// The signals for a connection's task.
 #[derive(Default, Clone)]
 pub(super) struct Signals {
-    /// Something has changed.
+    /// The peer's state has changed.
     pub(super) work: Arc<Notify>,
-    /// It is to end at once.
+    /// The task must abort immediately.
     pub(super) cut: Arc<Notify>,
 }
 
-/// The connection before this one, which is at its end.
+/// The previous connection, which is closing.
 pub(super) struct Predecessor {
     cut: Arc<Notify>,
     ended: oneshot::Receiver<()>,
 }
 
 impl Predecessor {
-    /// Waits until it has ended.
+    /// Waits until the connection has closed.
     pub(super) async fn end(&mut self) {
-        // The sender is dropped, and sends nothing.
+        // The sender is dropped without sending.
         let _ = (&mut self.ended).await;
     }
 }
@@ -85,12 +87,12 @@ impl Drop for Predecessor {
 }
 
 impl Peer {
-    /// One whose messages are counted with those for others.
+    /// Creates a peer whose queue counts toward the node's total in `pending_bytes`.
     pub(super) fn new(pending_bytes: &Arc<AtomicUsize>) -> Self {
         Self { queue: Queue::counted(pending_bytes), ..Self::default() }
     }
 
-    /// Begins anew with another connection, whose task is to hold the sender.
+    /// Switches to a new connection. Its task must hold the returned sender.
     pub(super) fn connect(&mut self, connection: u64) -> (Option<Predecessor>, oneshot::Sender<()>) {
         let (ends, ended) = oneshot::channel();
         let before = std::mem::take(&mut self.signals);
@@ -102,7 +104,7 @@ impl Peer {
         (ended.map(|ended| Predecessor { cut: before.cut, ended }), ends)
     }
 
-    /// Adds a message; says whether the peer is cut off because of it.
+    /// Encodes and queues a message. Returns whether this overflowed the queue and disconnected the peer.
     pub(super) fn append(
         &mut self,
         from: &Upid,
@@ -124,7 +126,7 @@ impl Peer {
         cut_off
     }
 
-    /// Adds the bytes of a message; says whether the peer is cut off because of them.
+    /// Queues an encoded message. Returns whether this overflowed the queue and disconnected the peer.
     pub(super) fn push(&mut self, message: Vec<u8>) -> bool {
         self.add(message.len(), |queue| queue.push(message))
     }
@@ -145,24 +147,24 @@ impl Peer {
         false
     }
 
-    /// Drops what waits, and ends the connection.
+    /// Discards the queue and aborts the connection.
     pub(super) fn cut_off(&mut self) {
         self.stage = Stage::CutOff;
         self.queue.clear();
         self.signals.cut.notify_one();
     }
 
-    /// Whether somebody cares about the connection.
+    /// Returns whether any link or hook depends on the connection.
     pub(super) fn is_linked(&self) -> bool {
         self.is_ours() || !self.guests.is_empty()
     }
 
-    /// Whether a process of this node does.
+    /// Returns whether a local process depends on the connection.
     pub(super) fn is_ours(&self) -> bool {
         !(self.links.is_empty() && self.hooks.is_empty())
     }
 
-    /// Tells all who care that the connection is no more.
+    /// Notifies all waiters, links and hooks that the connection has closed.
     pub(super) fn end(self) {
         self.room.notify_waiters();
         self.links.into_iter().for_each(|((pid, _), linker)| linker.exited(pid));
@@ -175,7 +177,7 @@ impl Peer {
             Entry::Occupied(_) => Link::Known,
             Entry::Vacant(free) => {
                 free.insert(linker);
-                self.signals.work.notify_one(); // What rests does not close now.
+                self.signals.work.notify_one(); // Cancel the idle timeout.
                 Link::Set
             }
         }

@@ -1,24 +1,24 @@
-//! What waits to be written to a connection.
+//! The send queue of a connection.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-/// How much is written at a time, if so much waits.
+/// The target size of one write.
 const SEGMENT_BYTES: usize = 64 << 10;
 
-/// Messages one behind the other, in segments, of which one at a time is being written.
+/// A queue of encoded messages, grouped into segments that are written one at a time.
 #[derive(Default)]
 pub(super) struct Queue {
     segments: VecDeque<Vec<u8>>,
-    /// The memory of a segment that was written.
+    /// The buffer of a written segment, kept for reuse.
     spare: Vec<u8>,
-    /// What is being written is the last of it.
+    /// The queued bytes, including the segment that is being written.
     held: Held,
     written_bytes: usize,
 }
 
-/// How many bytes a queue holds, and all queues of a node together.
+/// The byte count of one queue, and the total of all queues of the node.
 #[derive(Default)]
 struct Held {
     bytes: usize,
@@ -44,16 +44,16 @@ impl Drop for Held {
 }
 
 impl Queue {
-    /// One whose bytes are counted with those of others.
+    /// Creates a queue whose bytes count toward the given total.
     pub(super) fn counted(of_all: &Arc<AtomicUsize>) -> Self {
         Self { held: Held { bytes: 0, of_all: Arc::clone(of_all) }, ..Self::default() }
     }
 
-    /// Adds what `write` appends, which is expected to be `bytes` long.
+    /// Queues the bytes that `write` appends. `bytes` is their estimated length.
     pub(super) fn append(&mut self, bytes: usize, write: impl FnOnce(&mut Vec<u8>)) {
         if self.segments.back().is_none_or(|last| last.len() + bytes > SEGMENT_BYTES) {
             let mut segment = std::mem::take(&mut self.spare);
-            // Behind a full one it will be filled too, and need not grow step by step.
+            // A segment that follows a full one is likely to fill up too, so allocate it at full size.
             let follows_a_full_one = self.segments.back().is_some_and(|last| last.len() > SEGMENT_BYTES / 2);
             segment.reserve_exact(if follows_a_full_one { bytes.max(SEGMENT_BYTES) } else { bytes });
             self.segments.push_back(segment);
@@ -64,20 +64,20 @@ impl Queue {
         self.held.add(segment.len() - before);
     }
 
-    /// Adds a segment.
+    /// Queues a complete segment.
     pub(super) fn push(&mut self, segment: Vec<u8>) {
         self.held.add(segment.len());
         self.segments.push_back(segment);
     }
 
-    /// Gives out what is to be written next.
+    /// Removes and returns the next segment to write.
     pub(super) fn take(&mut self) -> Option<Vec<u8>> {
         let segment = self.segments.pop_front()?;
         self.written_bytes = segment.len();
         Some(segment)
     }
 
-    /// Takes back a segment that was written.
+    /// Marks a segment as written and keeps its buffer for reuse.
     pub(super) fn give_back(&mut self, mut segment: Vec<u8>) {
         self.abandon();
         if segment.capacity() <= 2 * SEGMENT_BYTES {
@@ -86,7 +86,7 @@ impl Queue {
         }
     }
 
-    /// Forgets what is being written.
+    /// Stops counting the segment that is being written.
     pub(super) fn abandon(&mut self) {
         self.held.subtract(std::mem::take(&mut self.written_bytes));
     }
@@ -95,12 +95,12 @@ impl Queue {
         self.segments.is_empty()
     }
 
-    /// How many bytes wait or are being written.
+    /// Returns the number of bytes that are queued or being written.
     pub(super) fn bytes(&self) -> usize {
         self.held.bytes
     }
 
-    /// Keeps no memory for what may come.
+    /// Frees the spare buffer.
     pub(super) fn rest(&mut self) {
         self.spare = Vec::new();
     }
@@ -119,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn queues_are_counted_together_until_they_are_gone() {
+    fn queues_count_toward_the_total_until_dropped() {
         let of_all = Arc::<AtomicUsize>::default();
         let held = || of_all.load(Ordering::Relaxed);
         let [mut one, mut other] = [&of_all; 2].map(Queue::counted);
@@ -139,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_added_comes_out_in_order() {
+    fn bytes_are_dequeued_in_order() {
         let mut queue = Queue::default();
         append(&mut queue, b"one ");
         append(&mut queue, b"two ");

@@ -1,13 +1,14 @@
-//! Waiting for a slow peer.
+//! Backpressure for senders to a slow peer.
 
 use super::Way;
 use super::peer::ROOM_BYTES;
 use crate::{Node, Upid};
 
 impl Node {
-    /// Waits until little of what was sent to the node of `pid` is still to be written, or the
-    /// connection to it has ended: what sends more than a network carries sends some, waits for room, and
-    /// goes on. Who does not is cut off from a peer for which more than 256 MiB wait.
+    /// Waits until the send queue to the node of `pid` has capacity, or the connection closes.
+    ///
+    /// Call it between sends to apply backpressure when producing messages faster than the network can carry
+    /// them. A connection with more than 256 MiB queued is dropped.
     pub async fn room(&self, pid: &Upid) {
         let Way::Sockets(sockets) = &self.remote().way else { return };
         loop {

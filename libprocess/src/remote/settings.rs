@@ -1,4 +1,4 @@
-//! What is said of a node's way to others before it starts.
+//! Builder settings for remote messaging.
 
 use std::fmt;
 use std::sync::Arc;
@@ -7,7 +7,7 @@ use super::{Faults, Network, Remote, Way};
 use crate::tls::Tls;
 use crate::{Clock, NodeBuilder};
 
-/// What a builder is told of it.
+/// The remote messaging settings of a [`NodeBuilder`].
 #[derive(Default)]
 pub(crate) struct Settings {
     network: Option<Arc<dyn Network>>,
@@ -15,12 +15,12 @@ pub(crate) struct Settings {
 }
 
 impl Settings {
-    /// Whether something of the node's own takes the place of sockets.
+    /// Returns whether a custom network replaces the sockets.
     pub(crate) fn has_network(&self) -> bool {
         self.network.is_some()
     }
 
-    /// The way of a node in the tokio runtime at hand.
+    /// Creates the node's transport on the current tokio runtime.
     pub(crate) fn open(self, tls: Option<Tls>, clock: &Clock) -> Remote {
         let way = match self.network {
             Some(network) => Way::own(network),
@@ -31,16 +31,16 @@ impl Settings {
 }
 
 impl NodeBuilder {
-    /// What messages and links go over, instead of sockets: for a simulation. The node's address is the one
-    /// that it would [listen](NodeBuilder::bind) at. Nothing listens there, so that the node serves no
-    /// HTTP, and TLS is of no use to it.
+    /// Sets a custom network that carries messages and links instead of sockets, for simulation. The node's
+    /// address is the one that it would [bind](NodeBuilder::bind) to, but it does not listen there, so it
+    /// serves no HTTP and does not use TLS.
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     pub fn network(mut self, network: Arc<dyn Network>) -> Self {
         self.remote.network = Some(network);
         self
     }
 
-    /// Has messages to and from other nodes suffer faults: for tests.
+    /// Enables fault injection for messages to and from other nodes, for tests.
     #[cfg_attr(docsrs, doc(cfg(feature = "remote")))]
     pub fn faults(mut self, faults: &Faults) -> Self {
         self.remote.faults = Some(faults.clone());

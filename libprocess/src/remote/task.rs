@@ -19,18 +19,18 @@ use super::peer::{Predecessor, ROOM_BYTES, Signals, Stage};
 use crate::http::{SILENCE_MAX, drain, keep_alive};
 use crate::tls::Tls;
 
-/// Real time: what the other side of a socket does, no clock of ours can hurry.
+/// These timeouts use real time, because the peer does not follow the node's clock.
 const CONNECT_MAX: Duration = Duration::from_secs(10);
 const ANSWERS_MAX: Duration = Duration::from_secs(5);
-/// So many times that, if nothing else is to be sent there.
+/// The number of times to wait that long for the peer to close, if nothing else is queued for it.
 const ANSWERS_PATIENCE: u32 = 12;
-/// How long the other side may take nothing in.
+/// The write timeout: how long the peer may accept no data.
 const WRITE_MAX: Duration = Duration::from_secs(120);
 
-/// How long a connection that is not linked to is kept for the next message.
+/// The idle timeout of a connection without links.
 const REST_MAX: Duration = Duration::from_secs(1);
 
-/// How long the connection before this one may take to deliver what it was given.
+/// The time allowed for the previous connection to deliver its remaining messages.
 const PREDECESSOR_MAX: Duration = Duration::from_secs(1);
 
 pub(super) struct Task {
@@ -39,17 +39,17 @@ pub(super) struct Task {
     pub(super) sockets: Arc<Sockets>,
     pub(super) signals: Signals,
     pub(super) predecessor: Mutex<Option<Predecessor>>,
-    /// Tells the successor of the end.
+    /// Dropped on exit, which notifies the successor.
     pub(super) _ends: oneshot::Sender<()>,
-    /// That the task runs.
+    /// Held while the task runs, so that shutdown can wait for it.
     pub(super) _alive: watch::Receiver<()>,
 }
 
 pub(super) async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
     let connecting = timeout(CONNECT_MAX, TcpStream::connect(address));
-    let stream = connecting.await.map_err(|_| io::Error::other("connecting took too long"))??;
-    // Where nobody listens on this machine, a socket that was given that very port is connected to itself, and would
-    // keep the node that returns from its address.
+    let stream = connecting.await.map_err(|_| io::Error::other("connection timed out"))??;
+    // If nothing listens on a local port, a socket that is assigned that same port connects to itself. That
+    // would keep a restarting node from binding its address.
     if stream.local_addr()? == stream.peer_addr()? {
         return Err(io::ErrorKind::ConnectionRefused.into());
     }
@@ -60,22 +60,22 @@ pub(super) async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
 
 async fn write_all(to: &mut (impl AsyncWrite + Unpin), mut bytes: &[u8]) -> io::Result<()> {
     let in_time = |done: Result<io::Result<usize>, Elapsed>| {
-        done.unwrap_or_else(|_| Err(io::Error::other("the peer takes nothing in")))
+        done.unwrap_or_else(|_| Err(io::Error::other("write timed out: the peer is not reading")))
     };
     while !bytes.is_empty() {
         let written = in_time(timeout(WRITE_MAX, to.write(bytes)).await)?;
         bytes = bytes.get(written..).filter(|_| written > 0).ok_or(io::ErrorKind::WriteZero)?;
     }
-    // TLS keeps what it is given.
+    // TLS buffers writes.
     in_time(timeout(WRITE_MAX, to.flush()).await.map(|done| done.map(|()| 0)))?;
     Ok(())
 }
 
 enum Next {
     Write(Vec<u8>),
-    /// Linked: the connection stays.
+    /// The connection has links, so it stays open.
     Wait,
-    /// It stays for a while.
+    /// The connection stays open until the idle timeout expires.
     Rest,
     Finish,
 }
@@ -83,7 +83,7 @@ enum Next {
 impl Task {
     pub(super) async fn run(self) {
         if let Err(error) = self.serve().await {
-            debug!(address = %self.address, %error, "a connection to another node ended");
+            debug!(address = %self.address, %error, "connection to remote node closed");
         }
         self.end();
     }
@@ -96,11 +96,11 @@ impl Task {
         }
     }
 
-    /// Does something until the connection is to end at once.
+    /// Runs `work` unless the connection is aborted first.
     async fn unless_cut<T>(&self, work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
         tokio::select! {
             done = work => done,
-            () = self.signals.cut.notified() => Err(io::Error::other("cut off")),
+            () = self.signals.cut.notified() => Err(io::Error::other("connection aborted")),
         }
     }
 
@@ -110,11 +110,11 @@ impl Task {
         served
     }
 
-    /// What the system still has to send over a connection that ended badly must not arrive after what follows on
-    /// the next one. When the node ends nothing follows, and it may.
+    /// Discards the kernel's unsent data for a failed connection, which must not arrive after messages on the
+    /// next one. During shutdown there is no next connection, so the data may still be sent.
     fn forget_unsent(&self, served: &io::Result<()>, stream: &TcpStream) {
         if served.is_err() && !self.sockets.peers.lock().closed {
-            // A close that cannot be made hard is still a close.
+            // If this fails, an ordinary close is good enough.
             let _ = socket2::SockRef::from(stream).set_linger(Some(Duration::ZERO));
         }
     }
@@ -128,13 +128,13 @@ impl Task {
                 self.forget_unsent(&served, secured.get_ref());
                 served
             }
-            // One that has no TLS may be spoken to without it.
+            // The peer may not support TLS.
             Err(error) if tls.settings().support_downgrade => {
-                debug!(address = %self.address, %error, "no TLS with another node: going on without");
+                debug!(address = %self.address, %error, "TLS handshake with remote node failed; downgrading to plaintext");
                 self.serve_plain(self.unless_cut(connect(self.address)).await?).await
             }
             Err(error) => {
-                tracing::warn!(address = %self.address, %error, "no TLS with another node");
+                tracing::warn!(address = %self.address, %error, "TLS handshake with remote node failed");
                 Err(error)
             }
         }
@@ -151,13 +151,13 @@ impl Task {
     ) -> io::Result<()> {
         tokio::select! {
             written = self.write(&mut messages) => written?,
-            // All answers are dropped; that they end means that the peer is gone.
+            // Responses are discarded; end of input means that the peer is gone.
             read = drain(&mut answers) => {
                 read?;
                 return Err(io::Error::other("the peer closed the connection"));
             }
         }
-        // Closing with answers unread would reset the connection, and what was sent with it.
+        // Closing with unread responses would reset the connection and could lose sent messages.
         messages.shutdown().await?;
         let mut ending = pin!(drain(&mut answers));
         for _ in 0..ANSWERS_PATIENCE {
@@ -168,10 +168,10 @@ impl Task {
                 break;
             }
         }
-        Err(io::Error::other("the peer does not read to the end"))
+        Err(io::Error::other("timed out waiting for the peer to read all messages"))
     }
 
-    /// Whether something is to follow on another connection.
+    /// Returns whether another connection is waiting for this one to close.
     fn is_waited_for(&self) -> bool {
         let peers = self.sockets.peers.lock();
         let peer = peers.by_address.get(&self.address);
@@ -180,13 +180,13 @@ impl Task {
         })
     }
 
-    /// Writes what waits until the connection is not needed any more.
+    /// Writes queued messages until the connection is no longer needed.
     async fn write(&self, messages: &mut (impl AsyncWrite + Unpin)) -> io::Result<()> {
         let predecessor = self.predecessor.lock().take();
         if let Some(mut predecessor) = predecessor
             && timeout(PREDECESSOR_MAX, predecessor.end()).await.is_err()
         {
-            debug!(address = %self.address, "a connection that was replaced does not end: cutting it off");
+            debug!(address = %self.address, "timed out waiting for the replaced connection to close; aborting it");
         }
         let mut written = None;
         let mut rested = false;
@@ -212,7 +212,7 @@ impl Task {
             return Next::Finish;
         }
         if peer.stage == Stage::CutOff {
-            return Next::Wait; // For the end.
+            return Next::Wait; // Wait for the abort signal.
         }
         if let Some(segment) = written {
             peer.queue.give_back(segment);
@@ -234,7 +234,7 @@ impl Task {
         Next::Finish
     }
 
-    /// Drops the peer, unless it has a later connection or needs one, and tells those who linked.
+    /// Removes the peer and notifies its links, unless it has or needs a newer connection.
     fn end(self) {
         let mut peers = self.sockets.peers.lock();
         let connection = peers.next();
@@ -246,7 +246,7 @@ impl Task {
             let successor = self.sockets.connection(self.address, connection, peer);
             drop(peers);
             self.sockets.runtime.spawn(successor.run());
-            return; // With the end of this one, which the successor waits for.
+            return; // Returning drops this task, which the successor is waiting for.
         }
         let peer = peers.by_address.remove(&self.address);
         drop(peers);

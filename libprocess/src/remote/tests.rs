@@ -3,7 +3,7 @@ use super::task::connect;
 use crate::http::SILENCE_MAX;
 
 #[test]
-fn peer_that_is_cut_off_gets_nothing_after_the_message_that_was_dropped() {
+fn disconnected_peer_queues_nothing_after_the_dropped_message() {
     let mut peer = Peer::default();
     assert!((0..4).all(|_| !peer.push(vec![0; PENDING_BYTES_MAX / 4])));
     assert!(peer.push(b"x".to_vec()));
@@ -14,11 +14,11 @@ fn peer_that_is_cut_off_gets_nothing_after_the_message_that_was_dropped() {
 }
 
 #[test]
-fn what_is_being_written_counts_until_it_is_written() {
+fn segment_counts_toward_the_limit_until_written() {
     let mut peer = Peer::default();
     assert!(!peer.push(vec![0; PENDING_BYTES_MAX]));
     let segment = peer.queue.take().unwrap();
-    assert!(peer.push(b"x".to_vec()), "over the bound while it is written");
+    assert!(peer.push(b"x".to_vec()), "the segment being written counts toward the limit");
     let mut peer = Peer::default();
     assert!(!peer.push(segment));
     let segment = peer.queue.take().unwrap();
@@ -27,7 +27,7 @@ fn what_is_being_written_counts_until_it_is_written() {
 }
 
 #[tokio::test]
-async fn dead_peer_is_asked_for_a_sign_of_life_as_often_as_by_the_server() {
+async fn outgoing_connections_use_the_same_keepalive_as_the_server() {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let stream = connect(listener.local_addr().unwrap()).await.unwrap();
     let socket = socket2::SockRef::from(&stream);

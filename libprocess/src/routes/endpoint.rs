@@ -1,4 +1,4 @@
-//! One route of a process, and what a request passes on its way to the handler.
+//! An endpoint: one route of a process, and the checks that a request passes before its handler runs.
 
 use std::fmt;
 use std::sync::Arc;
@@ -13,18 +13,18 @@ use super::{Guard, Handler, Turn, Turns};
 use crate::Clock;
 use crate::http::{Body, Intake, Params, Reply, Request, Response, Route};
 
-/// What answers a request, and who is asked first.
+/// The endpoint for a request, and the access checks that apply to it.
 #[derive(Clone, Debug)]
 pub(crate) struct Admitted {
     pub(crate) endpoint: Arc<Endpoint>,
     pub(crate) guard: Guard,
 }
 
-/// A handler and all that is between it and the server.
+/// A handler with its route settings, request ordering and concurrency limit.
 pub(crate) struct Endpoint {
     pub(crate) route: Route,
     handler: Handler,
-    /// Whether the handler runs inside the process, one request after the other.
+    /// Whether the handler runs inside the process, one request at a time.
     in_process: bool,
     turns: Arc<Turns>,
     free: Option<Arc<Semaphore>>,
@@ -37,7 +37,7 @@ impl Endpoint {
         Self { route, handler, in_process, turns, free }
     }
 
-    /// What of the body of a request the handler wants.
+    /// Returns the body policy for a request.
     pub(crate) fn intake(&self, request: &Request) -> Intake {
         let streamed = |media: &str| request.header("content-type") == Some(media);
         Intake {
@@ -47,11 +47,11 @@ impl Endpoint {
         }
     }
 
-    /// The parts of a path that this answers which stand where the route has parameters.
+    /// Extracts the route's path parameters from a matching path.
     ///
     /// # Errors
     ///
-    /// Says which part cannot be decoded.
+    /// Returns an error that names the segment that cannot be decoded.
     pub(crate) fn parameters(&self, path: &str) -> Result<Params, String> {
         if !self.route.path.contains('{') {
             return Ok(Params::default());
@@ -60,8 +60,8 @@ impl Endpoint {
         Params::decode(parts.filter_map(|(name, value)| Some((super::parameter(name)?, value))))
     }
 
-    /// Answers a request: finds out whether that may be, if there is any question, waits for its turn,
-    /// and calls the handler.
+    /// Responds to a request: authenticates and authorizes it if required, waits for earlier requests, and
+    /// calls the handler.
     pub(crate) fn answer(self: Arc<Self>, guard: Guard, clock: &Clock, request: Box<Request>) -> Reply {
         let direct = guard.is_none() && (!self.in_process || self.turns.is_empty());
         let reply = if direct {
@@ -96,7 +96,7 @@ impl Endpoint {
         let Some(free) = &self.free else { return (self.handler)(request) };
         let Ok(permit) = Arc::clone(free).try_acquire_owned() else {
             let count = self.route.concurrent_max.unwrap_or_default();
-            let text = format!("'{}' answers {count} requests already, which is its bound", request.path);
+            let text = format!("'{}' has reached its limit of {count} concurrent requests", request.path);
             return Response::service_unavailable(text).into();
         };
         match (self.handler)(request) {
@@ -109,14 +109,14 @@ impl Endpoint {
         let path = self.route.path.clone();
         Reply::later(async move {
             clock.timeout(wait, response).await.unwrap_or_else(|| {
-                warn!(path, ?wait, "giving up an answer that takes too long");
-                Response::gateway_timeout(format!("the answer took longer than {wait:?}"))
+                warn!(path, ?wait, "response timed out");
+                Response::gateway_timeout(format!("the response timed out after {wait:?}"))
             })
         })
     }
 }
 
-/// A stream is under way until its end.
+/// Attaches the permit to a streaming body, which counts as in flight until it ends.
 fn keep(mut response: Response, permit: OwnedSemaphorePermit) -> Response {
     if let Body::Stream(reader) = &mut response.body {
         reader.keep(permit);

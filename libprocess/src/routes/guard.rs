@@ -1,4 +1,4 @@
-//! What a request passes before its handler sees it.
+//! Authentication and authorization of requests.
 
 use std::fmt;
 use std::sync::Arc;
@@ -10,14 +10,15 @@ use tracing::warn;
 use crate::Clock;
 use crate::http::{Authenticator, Request, Response};
 
-/// How long an authenticator may take, and then who decides over the endpoint. Others wait behind it.
+/// The timeout for authentication, and again for authorization. Later requests are queued behind these
+/// checks.
 const WAIT_MAX: Duration = Duration::from_secs(30);
 
-/// Decides whether a request may be answered.
+/// A callback that authorizes a request.
 pub(crate) type Authorization =
     Arc<dyn Fn(&Request) -> BoxFuture<'static, Result<(), Response>> + Send + Sync>;
 
-/// Who has to be asked about a request.
+/// The authenticator and authorization callback that apply to a request.
 #[derive(Clone, Default)]
 pub(crate) struct Guard {
     pub(crate) authenticator: Option<Arc<dyn Authenticator>>,
@@ -25,16 +26,16 @@ pub(crate) struct Guard {
 }
 
 impl Guard {
-    /// Whether everybody may pass.
+    /// Returns whether there are no checks to run.
     pub(super) fn is_none(&self) -> bool {
         self.authenticator.is_none() && self.authorization.is_none()
     }
 
-    /// Finds out who sends a request, and whether that one may.
+    /// Authenticates and then authorizes a request.
     ///
     /// # Errors
     ///
-    /// The answer to who may not.
+    /// Returns the error response if the request is rejected.
     pub(super) async fn check(&self, clock: &Clock, request: &mut Request) -> Result<(), Response> {
         if let Some(authenticator) = &self.authenticator {
             let asked = authenticator.authenticate(request);
@@ -50,8 +51,8 @@ impl Guard {
 }
 
 fn late(request: &Request) -> Response {
-    warn!(path = request.path, "giving up to find out whether a request may be answered");
-    Response::service_unavailable("it cannot be found out now whether the request may be answered")
+    warn!(path = request.path, "request authentication or authorization timed out");
+    Response::service_unavailable("authentication or authorization timed out; try again later")
 }
 
 impl fmt::Debug for Guard {

@@ -1,21 +1,22 @@
-//! Paths by their parts.
+//! A trie of path segments.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::{Endpoint, parameter};
 
-/// A part of a path, with what is below it.
+/// A trie node: one path segment and its children.
 #[derive(Default)]
 pub(super) struct Part {
     named: BTreeMap<String, Part>,
-    /// What is below any part that has no name here, or nothing fitting below its name.
+    /// The child for a path parameter, which matches any segment. It is used if no literal child matches as
+    /// well.
     any: Option<Box<Part>>,
     endpoint: Option<Arc<Endpoint>>,
 }
 
 impl Part {
-    /// Adds an endpoint, and gives back the one that it replaces.
+    /// Adds an endpoint and returns the one that it replaces, if any.
     pub(super) fn add(&mut self, endpoint: Arc<Endpoint>) -> Option<Arc<Endpoint>> {
         let mut part = self;
         for name in endpoint.route.path.split('/').filter(|name| !name.is_empty()) {
@@ -27,7 +28,8 @@ impl Part {
         part.endpoint.replace(endpoint)
     }
 
-    /// The endpoint with the longest path that begins `path`, and whether it is the whole.
+    /// Returns the endpoint whose path is the longest prefix of `path`, and whether it matches the whole
+    /// path.
     pub(super) fn find(&self, path: &str) -> Option<(Arc<Endpoint>, bool)> {
         let path = path.trim_start_matches('/');
         if path.is_empty() {
@@ -37,7 +39,7 @@ impl Part {
         (depth > 0).then(|| (Arc::clone(endpoint), depth == path.split('/').count()))
     }
 
-    /// Each part of the tree is looked at once at most, and it is no deeper than the longest route.
+    /// Visits each node at most once. The recursion depth is limited by the longest route.
     fn longest(&self, path: Option<&str>, depth: usize) -> Option<Found<'_>> {
         let own = self.endpoint.as_ref().map(|endpoint| Found { endpoint, depth });
         let Some(path) = path else { return own };
@@ -48,11 +50,11 @@ impl Part {
         let named = self.named.get(first).and_then(|part| part.longest(rest, depth + 1));
         let any = self.any.as_ref().filter(|_| !first.is_empty());
         let any = any.and_then(|part| part.longest(rest, depth + 1));
-        // Of several with the same length the last one counts.
+        // On a tie, `max_by_key` returns the last element, so literals win.
         [own, any, named].into_iter().flatten().max_by_key(|found| found.depth)
     }
 
-    /// All endpoints here and below.
+    /// Returns all endpoints in this subtree.
     pub(super) fn all(&self) -> Vec<Arc<Endpoint>> {
         let below = self.named.values().chain(self.any.as_deref());
         self.endpoint.iter().cloned().chain(below.flat_map(Part::all)).collect()

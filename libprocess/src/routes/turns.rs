@@ -1,4 +1,4 @@
-//! The order in which requests get to their process.
+//! Preserves the order in which requests reach their process.
 
 use std::collections::BTreeMap;
 use std::future::poll_fn;
@@ -8,8 +8,7 @@ use std::task::{Poll, Waker};
 
 use parking_lot::Mutex;
 
-/// A line of requests, each of which waits for those before it, however long one of them takes to be
-/// authenticated.
+/// A FIFO queue of requests. Each waits for all earlier ones, however long they take to authenticate.
 #[derive(Default)]
 pub(crate) struct Turns {
     line: Mutex<Line>,
@@ -23,12 +22,12 @@ struct Line {
 }
 
 impl Turns {
-    /// Whether nobody waits.
+    /// Returns whether the queue is empty.
     pub(crate) fn is_empty(&self) -> bool {
         self.length.load(Ordering::Acquire) == 0
     }
 
-    /// Joins the line at its end.
+    /// Joins the end of the queue.
     pub(crate) fn join(self: &Arc<Self>) -> Turn {
         let mut line = self.line.lock();
         let number = line.next;
@@ -39,14 +38,14 @@ impl Turns {
     }
 }
 
-/// A place in the line, which is left when this is dropped.
+/// A position in the queue, released on drop.
 pub(crate) struct Turn {
     turns: Arc<Turns>,
     number: u64,
 }
 
 impl Turn {
-    /// Waits until nobody is before this one.
+    /// Waits until this position is at the front of the queue.
     pub(crate) async fn come(&self) {
         poll_fn(|context| {
             let mut line = self.turns.line.lock();
@@ -79,7 +78,7 @@ mod tests {
     use futures::FutureExt;
 
     #[tokio::test]
-    async fn everybody_waits_for_all_before_and_one_may_leave() {
+    async fn ticket_waits_for_all_earlier_ones_even_if_one_is_dropped() {
         let turns = Arc::new(Turns::default());
         assert!(turns.is_empty());
         let [first, second, third] = [turns.join(), turns.join(), turns.join()];

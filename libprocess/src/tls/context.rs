@@ -1,4 +1,4 @@
-//! Settings in OpenSSL's terms.
+//! Builds OpenSSL contexts from the settings.
 
 use std::path::Path;
 
@@ -12,7 +12,7 @@ use openssl::x509::store::X509StoreBuilder;
 
 use super::{Settings, TlsError};
 
-/// What OpenSSL needs before it speaks versions that it holds for too weak by itself.
+/// The cipher list that OpenSSL requires for protocol versions that it considers too weak by default.
 const WEAK_CIPHERS: &str = "DEFAULT@SECLEVEL=0";
 
 pub(super) fn acceptor(settings: &Settings) -> Result<SslAcceptor, TlsError> {
@@ -24,7 +24,7 @@ pub(super) fn acceptor(settings: &Settings) -> Result<SslAcceptor, TlsError> {
         (false, false) => SslVerifyMode::NONE,
     };
     builder.set_verify(verify);
-    // Sessions of clients with certificates must belong to something.
+    // OpenSSL requires a session id context when client certificates are used.
     builder.set_session_id_context(b"libprocess").map_err(refused)?;
     Ok(builder.build())
 }
@@ -49,7 +49,8 @@ fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), Tl
     match (&settings.ca_file, &settings.ca_dir) {
         (None, None) => builder.set_default_verify_paths().map_err(refused)?,
         (file, directory) => {
-            // A connector begins with those of the system, who vouch for anybody who has a name.
+            // A connector starts with the system trust store, whose CAs issue certificates to any domain
+            // owner.
             builder.set_cert_store(X509StoreBuilder::new().map_err(refused)?.build());
             if let Some(file) = file {
                 trust(builder, file)?;
@@ -68,9 +69,9 @@ fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), Tl
         let pem = std::fs::read(file).map_err(|error| wrong_file("key", file, &error.to_string()))?;
         let key = PKey::private_key_from_pem(&pem);
         let key = key.map_err(|error| wrong_file("key", file, &error.to_string()))?;
-        let foreign = |_| wrong_file("key", file, "it is not the certificate's");
+        let foreign = |_| wrong_file("key", file, "it does not match the certificate");
         builder.set_private_key(&key).map_err(foreign)?;
-        // So far OpenSSL has looked only whether it fits a certificate of its own kind.
+        // So far, OpenSSL has only checked the key against a certificate of the same key type.
         if settings.cert_file.is_some() {
             builder.check_private_key().map_err(foreign)?;
         }
@@ -104,7 +105,7 @@ fn trust(builder: &mut SslContextBuilder, file: &Path) -> Result<(), TlsError> {
     let read = X509::stack_from_pem(&pem);
     let certificates = read.map_err(|error| wrong_file("authorities", file, &error.to_string()))?;
     if certificates.is_empty() {
-        return Err(wrong_file("authorities", file, "there is no certificate"));
+        return Err(wrong_file("authorities", file, "the file contains no certificates"));
     }
     for certificate in certificates {
         builder.cert_store_mut().add_cert(certificate).map_err(refused)?;
@@ -112,7 +113,7 @@ fn trust(builder: &mut SslContextBuilder, file: &Path) -> Result<(), TlsError> {
     Ok(())
 }
 
-/// What the system says about a file where OpenSSL says less.
+/// Returns the OS error if the file cannot be opened, since that is more informative than OpenSSL's error.
 fn reason(file: &Path, error: &ErrorStack) -> String {
     std::fs::File::open(file).map_or_else(|cause| cause.to_string(), |_| error.to_string())
 }

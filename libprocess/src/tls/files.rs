@@ -1,15 +1,15 @@
-//! Whether files have changed.
+//! Change detection for certificate and key files.
 
 use std::path::Path;
 use std::time::SystemTime;
 
 use super::Settings;
 
-/// What the files of some settings look like from outside.
+/// The metadata of the files named in the settings.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Stamps([Option<Stamp>; 4]);
 
-/// A file's time and length; a replaced file has another inode.
+/// A file's modification time, size and inode. The inode changes when the file is replaced.
 #[derive(Debug, PartialEq, Eq)]
 struct Stamp {
     modified: Option<SystemTime>,
@@ -25,7 +25,7 @@ impl Stamps {
     }
 }
 
-/// Follows links, which is how certificates are swapped in one step.
+/// Follows symbolic links, which are used to swap certificates atomically.
 fn stamp(path: &Path) -> Option<Stamp> {
     let metadata = std::fs::metadata(path).ok()?;
     Some(Stamp {

@@ -1,43 +1,43 @@
-//! What the `LIBPROCESS_SSL_*` variables say.
+//! Parsing of the `LIBPROCESS_SSL_*` environment variables.
 
 use std::path::PathBuf;
 use std::str::FromStr;
 
 use super::TlsError;
 
-/// How a node speaks TLS: one field for each of Mesos' `LIBPROCESS_SSL_*` variables.
+/// The TLS settings of a node, with one field for each of Mesos' `LIBPROCESS_SSL_*` variables.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Settings {
-    /// `SUPPORT_DOWNGRADE`: also speak with those that have no TLS.
+    /// `SUPPORT_DOWNGRADE`: also allow plaintext connections with peers that do not use TLS.
     pub support_downgrade: bool,
-    /// `KEY_FILE`: the key of the certificate, as PEM.
+    /// `KEY_FILE`: the certificate's private key, in PEM format.
     pub key_file: Option<PathBuf>,
-    /// `CERT_FILE`: the certificate, and those between it and the authority, as PEM.
+    /// `CERT_FILE`: the certificate and any intermediate certificates, in PEM format.
     pub cert_file: Option<PathBuf>,
-    /// `VERIFY_CERT`: check the certificates that others show, and that they are for them.
+    /// `VERIFY_CERT`: verify peer certificates, and that they match the peer.
     pub verify_cert: bool,
-    /// `REQUIRE_CERT`: serve only those who show a certificate.
+    /// `REQUIRE_CERT`: require clients to present a certificate.
     pub require_cert: bool,
-    /// `VERIFICATION_DEPTH`: how long a chain of certificates may be.
+    /// `VERIFICATION_DEPTH`: the maximum length of a certificate chain.
     pub verification_depth: u32,
-    /// `VERIFY_IPADD`: a certificate may be for an IP address.
+    /// `VERIFY_IPADD`: allow certificates to match by IP address.
     pub verify_ip_address: bool,
-    /// `CA_DIR`: the authorities to trust, one in a file, named by its hash.
+    /// `CA_DIR`: a directory of trusted CA certificates, one per file, named by hash.
     pub ca_dir: Option<PathBuf>,
-    /// `CA_FILE`: the authorities to trust, as PEM.
+    /// `CA_FILE`: the trusted CA certificates, in PEM format.
     pub ca_file: Option<PathBuf>,
-    /// `CIPHERS`: what to offer up to TLS 1.2, in OpenSSL's words.
+    /// `CIPHERS`: the cipher list for TLS 1.2 and earlier, in OpenSSL syntax.
     pub ciphers: Option<String>,
-    /// `ECDH_CURVES`: which curves to use, separated by colons.
+    /// `ECDH_CURVES`: a colon-separated list of elliptic curves.
     pub ecdh_curves: Option<String>,
-    /// `ENABLE_TLS_V1_0`.
+    /// `ENABLE_TLS_V1_0`: enable TLS 1.0.
     pub tls_1_0: bool,
-    /// `ENABLE_TLS_V1_1`.
+    /// `ENABLE_TLS_V1_1`: enable TLS 1.1.
     pub tls_1_1: bool,
-    /// `ENABLE_TLS_V1_2`.
+    /// `ENABLE_TLS_V1_2`: enable TLS 1.2.
     pub tls_1_2: bool,
-    /// `ENABLE_TLS_V1_3`, which Mesos does not have.
+    /// `ENABLE_TLS_V1_3`: enable TLS 1.3. Apache Mesos does not have this variable.
     pub tls_1_3: bool,
 }
 
@@ -66,20 +66,20 @@ impl Default for Settings {
 /// The prefix of the variables.
 const PREFIX: &str = "LIBPROCESS_SSL_";
 
-/// The prefix that they had before Mesos 1.0; the newer one wins.
+/// The prefix used before Mesos 1.0. The current prefix takes precedence.
 const OLD_PREFIX: &str = "SSL_";
 
 impl Settings {
-    /// What the environment says; `None` unless `LIBPROCESS_SSL_ENABLED` is true.
+    /// Reads the settings from the environment. Returns `None` unless `LIBPROCESS_SSL_ENABLED` is true.
     ///
     /// # Errors
     ///
-    /// Fails when a value means nothing, or the key or the certificate is missing.
+    /// Returns an error if a value is invalid, or the key or certificate is not set.
     pub fn from_environment() -> Result<Option<Self>, TlsError> {
         Self::from_variables(|name| std::env::var(name).ok())
     }
 
-    /// Like [`Settings::from_environment`], with variables from anywhere.
+    /// Like [`Settings::from_environment`], but reads the variables through `lookup`.
     ///
     /// ```
     /// use libprocess::tls::Settings;
@@ -92,20 +92,20 @@ impl Settings {
     ///     _ => None,
     /// };
     /// let settings = Settings::from_variables(variables)?.expect("TLS is enabled");
-    /// assert!(settings.verify_cert, "what is required is also verified");
+    /// assert!(settings.verify_cert, "requiring certificates implies verifying them");
     /// # Ok::<(), libprocess::tls::TlsError>(())
     /// ```
     ///
     /// # Errors
     ///
-    /// As [`Settings::from_environment`].
+    /// The same as for [`Settings::from_environment`].
     pub fn from_variables(lookup: impl Fn(&str) -> Option<String>) -> Result<Option<Self>, TlsError> {
         let variables = Variables { lookup };
         if !variables.flag("ENABLED", false)? {
             return Ok(None);
         }
         if variables.flag("ENABLE_SSL_V3", false)? {
-            return Err(wrong("ENABLE_SSL_V3", "SSL 3 is broken, and OpenSSL does not speak it any more"));
+            return Err(wrong("ENABLE_SSL_V3", "SSL 3 is insecure and no longer supported by OpenSSL"));
         }
         let require_cert = variables.flag("REQUIRE_CERT", false)?;
         let settings = Self {
@@ -127,11 +127,11 @@ impl Settings {
         };
         for (name, file) in [("KEY_FILE", &settings.key_file), ("CERT_FILE", &settings.cert_file)] {
             if file.is_none() {
-                return Err(wrong(name, "it must be set when TLS is enabled"));
+                return Err(wrong(name, "required when TLS is enabled"));
             }
         }
         if !(settings.tls_1_0 || settings.tls_1_1 || settings.tls_1_2 || settings.tls_1_3) {
-            return Err(wrong("ENABLE_TLS_V1_2", "no version of TLS is left"));
+            return Err(wrong("ENABLE_TLS_V1_2", "at least one TLS version must be enabled"));
         }
         Ok(Some(settings))
     }
@@ -148,7 +148,7 @@ impl<F: Fn(&str) -> Option<String>> Variables<F> {
     }
 
     fn path(&self, name: &str) -> Option<PathBuf> {
-        // With the prefix of files, as flags have it.
+        // Accept the `file://` prefix, as flags do.
         self.get(name).map(|path| PathBuf::from(path.strip_prefix("file://").unwrap_or(&path)))
     }
 
@@ -157,14 +157,18 @@ impl<F: Fn(&str) -> Option<String>> Variables<F> {
             None => Ok(default),
             Some("1" | "true") => Ok(true),
             Some("0" | "false") => Ok(false),
-            Some(other) => Err(wrong(name, &format!("'{other}' is none of 1, true, 0 and false"))),
+            Some(other) => {
+                Err(wrong(name, &format!("invalid value '{other}': expected 1, true, 0 or false")))
+            }
         }
     }
 
     fn number<N: FromStr>(&self, name: &str, default: N) -> Result<N, TlsError> {
         match self.get(name) {
             None => Ok(default),
-            Some(text) => text.parse().map_err(|_| wrong(name, &format!("'{text}' is no number"))),
+            Some(text) => {
+                text.parse().map_err(|_| wrong(name, &format!("invalid value '{text}': expected a number")))
+            }
         }
     }
 }
@@ -189,13 +193,13 @@ mod tests {
     ];
 
     #[test]
-    fn without_enabled_there_is_no_tls() {
+    fn tls_is_off_unless_enabled() {
         assert_eq!(read(&BASE[1..]), Ok(None));
         assert_eq!(read(&[("LIBPROCESS_SSL_ENABLED", "0")]), Ok(None));
     }
 
     #[test]
-    fn defaults_are_those_of_mesos() {
+    fn defaults_match_mesos() {
         let expected =
             Settings { key_file: Some("key".into()), cert_file: Some("/cert".into()), ..Settings::default() };
         assert_eq!(read(&BASE), Ok(Some(expected)));
@@ -210,19 +214,24 @@ mod tests {
     }
 
     #[test]
-    fn wrong_values_are_named() {
+    fn errors_name_the_invalid_variable() {
         let rows = [
-            (("LIBPROCESS_SSL_VERIFY_CERT", "yes"), "VERIFY_CERT: 'yes' is none of"),
-            (("LIBPROCESS_SSL_VERIFICATION_DEPTH", "-1"), "VERIFICATION_DEPTH: '-1' is no number"),
-            (("LIBPROCESS_SSL_ENABLE_SSL_V3", "1"), "ENABLE_SSL_V3: SSL 3 is broken"),
+            (("LIBPROCESS_SSL_VERIFY_CERT", "yes"), "VERIFY_CERT: invalid value 'yes': expected 1, true"),
+            (
+                ("LIBPROCESS_SSL_VERIFICATION_DEPTH", "-1"),
+                "VERIFICATION_DEPTH: invalid value '-1': expected a number",
+            ),
+            (("LIBPROCESS_SSL_ENABLE_SSL_V3", "1"), "ENABLE_SSL_V3: SSL 3 is insecure"),
         ];
         for (variable, reason) in rows {
             let error = read(&[&[variable][..], &BASE].concat()).unwrap_err().to_string();
             assert!(error.contains(reason), "{error}");
         }
         let error = read(&BASE[..2]).unwrap_err().to_string();
-        assert!(error.contains("LIBPROCESS_SSL_CERT_FILE: it must be set"), "{error}");
+        assert!(error.contains("LIBPROCESS_SSL_CERT_FILE: required"), "{error}");
         let none = [("LIBPROCESS_SSL_ENABLE_TLS_V1_2", "0"), ("LIBPROCESS_SSL_ENABLE_TLS_V1_3", "0")];
-        assert!(read(&[&none[..], &BASE].concat()).unwrap_err().to_string().contains("no version"));
+        assert!(
+            read(&[&none[..], &BASE].concat()).unwrap_err().to_string().contains("at least one TLS version")
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! Handshakes.
+//! TLS handshakes and peer certificate checks.
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
@@ -14,22 +14,22 @@ use tokio_openssl::SslStream;
 
 use super::Tls;
 
-/// How long a handshake may take: real time, as the other side of a socket has it.
+/// The handshake timeout. This is real time, because the peer does not follow the node's clock.
 const HANDSHAKE_MAX: Duration = Duration::from_secs(10);
 
-/// What a record of TLS begins with that opens a connection: that it is a handshake.
+/// The first byte of a TLS connection: the content type of a handshake record.
 const HANDSHAKE_RECORD: u8 = 0x16;
 
-/// A connection that was taken in.
+/// An accepted connection.
 pub(crate) enum Accepted {
     Plain(TcpStream),
     Secure(SslStream<TcpStream>),
 }
 
 impl Tls {
-    /// Finds out what a client speaks, where it may choose, and shakes hands.
+    /// Detects whether the client uses TLS, if downgrade is allowed, and performs the handshake.
     pub(crate) async fn accept(&self, stream: TcpStream, from: IpAddr) -> io::Result<Accepted> {
-        // Whoever only links sends nothing at first, which may last.
+        // No timeout here: a peer that only links may send nothing for a long time.
         if self.settings().support_downgrade && !begins_with_handshake(&stream).await? {
             return Ok(Accepted::Plain(stream));
         }
@@ -43,7 +43,8 @@ impl Tls {
         timeout(HANDSHAKE_MAX, accepting).await.unwrap_or_else(|_| Err(took_too_long()))
     }
 
-    /// A client that must show a certificate, and is known by its address, shows one for that.
+    /// If client certificates are required and IP address verification is enabled, checks that the
+    /// certificate matches the client's address.
     fn check_client(&self, stream: &SslStream<TcpStream>, from: IpAddr) -> io::Result<()> {
         if !(self.settings().require_cert && self.settings().verify_ip_address) {
             return Ok(());
@@ -52,11 +53,11 @@ impl Tls {
         if certificate.is_some_and(|certificate| is_for(&certificate, from)) {
             return Ok(());
         }
-        Err(io::Error::other(format!("the certificate of the client is not for {from}")))
+        Err(io::Error::other(format!("the client certificate is not valid for {from}")))
     }
 
-    /// Shakes hands with a node at `address`.
-    #[cfg_attr(not(feature = "remote"), allow(dead_code))] // The HTTP client has another kind of stream.
+    /// Performs the handshake with the node at `address`.
+    #[cfg_attr(not(feature = "remote"), allow(dead_code))] // The HTTP client uses a different stream type.
     pub(crate) async fn connect(
         &self,
         stream: TcpStream,
@@ -73,8 +74,8 @@ impl Tls {
         timeout(HANDSHAKE_MAX, connecting).await.unwrap_or_else(|_| Err(took_too_long()))
     }
 
-    /// What it takes to shake hands with a host, and whom its certificate must be for: its name or, if that will do, its
-    /// address.
+    /// Returns the session for a handshake with `host`, and the identity that its certificate must match: its
+    /// name or, if `by_address` is set, its address.
     pub(crate) async fn to_host(&self, host: &str, by_address: bool) -> io::Result<(Ssl, Subject)> {
         let configuration = self.connector().configure()?;
         let verifies = self.settings().verify_cert;
@@ -82,39 +83,40 @@ impl Tls {
             Ok(ip) if verifies && by_address => {
                 Ok((configuration.verify_hostname(false).into_ssl(host)?, Subject::Address(ip)))
             }
-            // Nodes are known by address; certificates are for names.
+            // Nodes are identified by address, but certificates are issued for names.
             Ok(ip) if verifies => Ok((configuration.into_ssl(&name_of(ip).await)?, Subject::Checked)),
             _ => Ok((configuration.verify_hostname(verifies).into_ssl(host)?, Subject::Checked)),
         }
     }
 }
 
-/// The name that belongs to an address, or the address if there is none.
+/// Returns the reverse DNS name of an address, or the address itself if it has none.
 async fn name_of(ip: IpAddr) -> String {
     let name = tokio::task::spawn_blocking(move || dns_lookup::lookup_addr(&ip)).await;
     name.ok().and_then(Result::ok).unwrap_or_else(|| ip.to_string())
 }
 
-/// Whom the certificate of a server must be for.
+/// The identity that a server's certificate must match.
 pub(crate) enum Subject {
-    /// OpenSSL looks at that.
+    /// OpenSSL performs the check.
     Checked,
-    /// The address, or the name that belongs to it.
+    /// This address, or its reverse DNS name.
     Address(IpAddr),
 }
 
 impl Subject {
-    /// Says why a handshake has failed, if it has, or why the certificate that was shown will not do.
+    /// Returns an error if the handshake failed or the presented certificate does not match.
     pub(crate) async fn check(&self, ssl: &SslRef, connected: Result<(), ssl::Error>) -> io::Result<()> {
         connected.map_err(|error| match ssl.verify_result() {
-            verified if verified.as_raw() != 0 => {
-                io::Error::other(format!("its certificate is refused: {}", verified.error_string()))
-            }
+            verified if verified.as_raw() != 0 => io::Error::other(format!(
+                "server certificate verification failed: {}",
+                verified.error_string()
+            )),
             _ => io::Error::other(error),
         })?;
         let Self::Address(ip) = self else { return Ok(()) };
         let certificate =
-            ssl.peer_certificate().ok_or_else(|| io::Error::other("it shows no certificate"))?;
+            ssl.peer_certificate().ok_or_else(|| io::Error::other("the server presented no certificate"))?;
         if is_for(&certificate, *ip) {
             return Ok(());
         }
@@ -122,7 +124,7 @@ impl Subject {
         if is_for_name(&certificate, &name) {
             return Ok(());
         }
-        Err(io::Error::other(format!("its certificate is neither for {ip} nor for {name}")))
+        Err(io::Error::other(format!("the server certificate is valid for neither {ip} nor {name}")))
     }
 }
 
@@ -131,7 +133,7 @@ async fn begins_with_handshake(stream: &TcpStream) -> io::Result<bool> {
     Ok(stream.peek(&mut first).await? == 1 && first[0] == HANDSHAKE_RECORD)
 }
 
-/// Whether a certificate names an address.
+/// Returns whether a certificate lists an IP address.
 fn is_for(certificate: &X509Ref, ip: IpAddr) -> bool {
     let octets = match ip {
         IpAddr::V4(ip) => ip.octets().to_vec(),
@@ -141,7 +143,7 @@ fn is_for(certificate: &X509Ref, ip: IpAddr) -> bool {
     names.is_some_and(|names| names.iter().any(|name| name.ipaddress() == Some(&octets)))
 }
 
-/// Whether a certificate names a host, as one or by a wildcard for its first part.
+/// Returns whether a certificate matches a host name, exactly or by a wildcard for its first label.
 fn is_for_name(certificate: &X509Ref, host: &str) -> bool {
     let matches = |pattern: &str| match pattern.strip_prefix("*.") {
         Some(domain) => host.split_once('.').is_some_and(|(_, rest)| rest.eq_ignore_ascii_case(domain)),
@@ -152,11 +154,11 @@ fn is_for_name(certificate: &X509Ref, host: &str) -> bool {
     if names.peek().is_some() {
         return names.any(matches);
     }
-    // Old certificates have their only name there.
+    // Legacy certificates have their only name in the common name field.
     let mut names = certificate.subject_name().entries_by_nid(Nid::COMMONNAME);
     names.any(|name| name.data().to_string().is_ok_and(|name| matches(&name)))
 }
 
 fn took_too_long() -> io::Error {
-    io::Error::new(io::ErrorKind::TimedOut, "the TLS handshake took too long")
+    io::Error::new(io::ErrorKind::TimedOut, "the TLS handshake timed out")
 }

@@ -1,4 +1,4 @@
-//! Where in a trace something is.
+//! The W3C trace context.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,12 +6,12 @@ use std::str::FromStr;
 use super::{Scope, ids};
 use crate::Node;
 
-/// How long the text of version 0 is; later versions may have more.
+/// The length of a version 0 header. Later versions may be longer.
 const TEXT_BYTES: usize = 55;
 const SAMPLED: u8 = 1;
 
-/// Where in a trace something is: the trace, and the span in it. Written, and read, it is the header `traceparent` of
-/// [W3C Trace Context].
+/// A position in a trace: a trace id and a span id. Its text form is the `traceparent` header of [W3C Trace
+/// Context].
 ///
 /// ```
 /// use libprocess::trace::TraceContext;
@@ -33,12 +33,12 @@ pub struct TraceContext {
 }
 
 impl TraceContext {
-    /// The beginning of a trace, with ids that are there once.
+    /// Starts a new trace with unique ids.
     pub fn root() -> Self {
         Self { trace_id: ids::trace(ids::random), span_id: ids::span(ids::random), sampled: true }
     }
 
-    /// Where a process of this node handles what was sent from there.
+    /// Returns the context in which a process on `node` handles a message sent from `parent`.
     pub(super) fn below(parent: Option<Self>, node: &Node) -> Self {
         let next = || ids::next(node);
         match parent {
@@ -47,22 +47,24 @@ impl TraceContext {
         }
     }
 
-    /// The id of the trace, which is not 0; written as 32 hexadecimal digits.
+    /// Returns the trace id, which is nonzero. Its text form is 32 hexadecimal digits.
     pub fn trace_id(&self) -> u128 {
         self.trace_id
     }
 
-    /// The id of the span, which is not 0; written as 16 hexadecimal digits.
+    /// Returns the span id, which is nonzero. Its text form is 16 hexadecimal digits.
     pub fn span_id(&self) -> u64 {
         self.span_id
     }
 
-    /// Whether the one that began the trace says that it records it. That is passed on, and changes nothing here.
+    /// Returns the sampled flag, which indicates that the originator records the trace. The flag is
+    /// propagated, but has no other effect.
     pub fn is_sampled(&self) -> bool {
         self.sampled
     }
 
-    /// Runs `f` in this place of the trace: what it sends, if messages are traced, is below that.
+    /// Runs `f` with this as the current context. If tracing is enabled, messages sent by `f` are children of
+    /// this span.
     ///
     /// ```
     /// use libprocess::trace::{TraceContext, current};
@@ -76,7 +78,7 @@ impl TraceContext {
         f()
     }
 
-    /// What a header says, unless it is not well-formed.
+    /// Parses a header value, or returns `None` if it is malformed.
     pub(crate) fn from_bytes(text: &[u8]) -> Option<Self> {
         let (known, more) = text.split_at_checked(TEXT_BYTES)?;
         let [v1, v2, b'-', rest @ ..] = known else { return None };
@@ -98,7 +100,7 @@ impl TraceContext {
     }
 }
 
-/// A number of lower-case digits, of which there are not too many.
+/// Parses lowercase hexadecimal digits. The caller must limit their number.
 fn hexadecimal(digits: &[u8]) -> Option<u128> {
     digits.iter().try_fold(0u128, |number, digit| {
         let digit = match digit {
@@ -122,7 +124,7 @@ impl fmt::Debug for TraceContext {
     }
 }
 
-/// A text is no `traceparent`.
+/// The error returned when a string is not a valid `traceparent`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ParseTraceContextError;
@@ -130,7 +132,7 @@ pub struct ParseTraceContextError;
 impl fmt::Display for ParseTraceContextError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(
-            "expecting a trace context as 00-<32 digits>-<16 digits>-<2 digits>, in lower-case hexadecimal",
+            "invalid trace context: expected 00-<32 digits>-<16 digits>-<2 digits> in lowercase hexadecimal",
         )
     }
 }
@@ -152,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_not_well_formed_is_none() {
+    fn malformed_context_is_rejected() {
         let check =
             |text: &str| assert_eq!(text.parse::<TraceContext>(), Err(ParseTraceContextError), "{text}");
         check("");
@@ -173,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn later_version_and_other_flags_are_read_as_far_as_they_are_known() {
+    fn later_version_parses_and_unknown_flags_are_ignored() {
         let text = "cc-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-fe-what-the-future-brings";
         let context: TraceContext = text.parse().unwrap();
         assert_eq!(context.to_string(), "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-00");
@@ -181,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_are_there_once() {
+    fn ids_are_unique() {
         let contexts: Vec<_> = (0..1000).map(|_| TraceContext::root()).collect();
         let traces: std::collections::HashSet<_> = contexts.iter().map(TraceContext::trace_id).collect();
         let spans: std::collections::HashSet<_> = contexts.iter().map(TraceContext::span_id).collect();
@@ -190,17 +192,17 @@ mod tests {
 
     proptest! {
         #[test]
-        fn context_is_read_as_it_was_written(trace_id in 1u128.., span_id in 1u64.., sampled: bool) {
+        fn context_round_trips_through_text(trace_id in 1u128.., span_id in 1u64.., sampled: bool) {
             let context = TraceContext { trace_id, span_id, sampled };
             prop_assert_eq!(context.to_string().parse(), Ok(context));
         }
 
         #[test]
-        fn text_that_is_read_says_what_it_said(text in "[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}") {
+        fn parsed_text_keeps_its_ids(text in "[0-9a-f]{2}-[0-9a-f]{32}-[0-9a-f]{16}-[0-9a-f]{2}") {
             if let Ok(context) = text.parse::<TraceContext>() {
                 prop_assert_eq!(&context.to_string()[2..53], &text[2..53]);
             } else {
-                prop_assert!(text.starts_with("ff"), "zeroes are not drawn");
+                prop_assert!(text.starts_with("ff"), "only version ff is invalid; all-zero ids are never generated");
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Traces of requests.
+//! Tracing of HTTP requests.
 
 use std::sync::Arc;
 
@@ -12,14 +12,14 @@ use crate::http::{HeaderMap, Reply, Request};
 use crate::pid::Shared;
 use crate::routes::ActorHandler;
 
-/// What the headers say of the trace that something belongs to. Two of them say nothing.
+/// Returns the trace context from the headers. Duplicate `traceparent` headers are ignored.
 pub(crate) fn context(headers: &HeaderMap) -> Option<TraceContext> {
     let mut values = headers.get_all(TRACEPARENT).into_iter();
     let context = TraceContext::from_bytes(values.next()?.as_bytes());
     if values.next().is_some() { None } else { context }
 }
 
-/// Says in the headers of a request which trace it belongs to, unless they do, or nobody traces.
+/// Adds the `traceparent` header to a request, unless it already has one or tracing is disabled.
 pub(crate) fn add_to(headers: &mut HeaderMap) {
     if let Some(context) = outgoing()
         && !headers.contains_key(TRACEPARENT)
@@ -29,7 +29,7 @@ pub(crate) fn add_to(headers: &mut HeaderMap) {
     }
 }
 
-/// Has a handler within a process run in a span below what a request says.
+/// Wraps an in-process handler so that it runs in a child span of the request's trace context.
 #[cold]
 #[inline(never)]
 pub(crate) fn handler<P: Process>(handler: ActorHandler<P>, request: &Request) -> ActorHandler<P> {
@@ -40,7 +40,7 @@ pub(crate) fn handler<P: Process>(handler: ActorHandler<P>, request: &Request) -
     })
 }
 
-/// Runs a handler for a process, but outside of it, in a span below what a request says.
+/// Runs a process's out-of-process handler in a child span of the request's trace context.
 #[cold]
 #[inline(never)]
 pub(crate) fn serve(process: &Shared, request: Box<Request>, handler: &dyn Fn(Request) -> Reply) -> Reply {
@@ -49,7 +49,7 @@ pub(crate) fn serve(process: &Shared, request: Box<Request>, handler: &dyn Fn(Re
     in_span(handled, || handler(*request))
 }
 
-/// A reply that is still to come belongs to the span.
+/// Runs `handle` in the span. An asynchronous reply is polled in the span too.
 fn in_span(handled: Origin, handle: impl FnOnce() -> Reply) -> Reply {
     let reply = {
         let _here = handled.enter();

@@ -1,18 +1,18 @@
-//! Numbers that are there once.
+//! Generation of unique trace and span ids.
 
 use std::cell::Cell;
 use std::hash::{BuildHasher, DefaultHasher, Hash, Hasher, RandomState};
 
 use crate::Node;
 
-/// What the states of the generator lie apart: odd, so that all numbers come before one comes again.
+/// The generator's increment. It is odd, so the state visits every value before repeating.
 const STEP: u64 = 0x9e37_79b9_7f4a_7c15;
 
 thread_local! {
     static STATE: Cell<u64> = Cell::new(RandomState::new().build_hasher().finish());
 }
 
-/// A number that nobody could tell in advance.
+/// Returns an unpredictable number.
 pub(super) fn random() -> u64 {
     STATE.with(|state| {
         state.set(state.get().wrapping_add(STEP));
@@ -20,8 +20,7 @@ pub(super) fn random() -> u64 {
     })
 }
 
-/// A number for what a process of this node handles. Where a scheduler decides what happens, it is the same in every
-/// run.
+/// Returns a number for a message handled on this node. Under a custom scheduler, it is deterministic.
 pub(super) fn next(node: &Node) -> u64 {
     if !node.runtime().is_own() {
         return random();
@@ -31,14 +30,14 @@ pub(super) fn next(node: &Node) -> u64 {
     mixed(hasher.finish().wrapping_add(node.next_number().wrapping_mul(STEP)))
 }
 
-/// The output of SplitMix64 for a state: another one for each.
+/// The SplitMix64 output function, which is a bijection.
 fn mixed(state: u64) -> u64 {
     let state = (state ^ (state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let state = (state ^ (state >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
     state ^ (state >> 31)
 }
 
-/// The id of a span: 0 is none.
+/// Returns a span id, skipping the invalid value 0.
 pub(super) fn span(next: impl Fn() -> u64) -> u64 {
     loop {
         let id = next();
@@ -48,7 +47,7 @@ pub(super) fn span(next: impl Fn() -> u64) -> u64 {
     }
 }
 
-/// The id of a trace.
+/// Returns a trace id.
 pub(super) fn trace(next: impl Fn() -> u64) -> u128 {
     (u128::from(span(&next)) << 64) | u128::from(next())
 }

@@ -1,4 +1,4 @@
-//! Where a message was sent, and the span in which it is handled.
+//! Propagation of the trace context from a message's sender to its handler.
 
 use std::future::poll_fn;
 use std::pin::Pin;
@@ -10,10 +10,10 @@ use crate::Process;
 use crate::pid::Shared;
 use crate::runner::Body;
 
-/// A future whose type does not matter.
+/// A type-erased future.
 type BoxFuture<T> = Pin<Box<dyn Future<Output = T> + Send>>;
 
-/// Has the thread be at a place of a trace, until it is dropped.
+/// A guard that sets the thread's trace context until it is dropped.
 #[must_use]
 pub(crate) struct Scope {
     before: Option<TraceContext>,
@@ -31,13 +31,13 @@ impl Drop for Scope {
     }
 }
 
-/// The place from which something is sent.
+/// The trace context and span in which a message is sent.
 pub(crate) struct Origin {
     context: Option<TraceContext>,
     span: Span,
 }
 
-/// What is handled, and the name or path that it has.
+/// The kind of a message, with its name or path.
 #[derive(Clone, Copy)]
 pub(super) enum Kind<'a> {
     Dispatch,
@@ -46,7 +46,8 @@ pub(super) enum Kind<'a> {
     Request(&'a str),
 }
 
-/// This place, if it is one and messages are traced: for what happens later because of what happens now.
+/// Captures the current origin for work that runs later. Returns `None` if tracing is disabled or there is no
+/// current context or span.
 #[inline]
 pub(crate) fn origin() -> Option<Box<Origin>> {
     if enabled() { Origin::somewhere() } else { None }
@@ -57,7 +58,7 @@ impl Origin {
         Self { context: current(), span: Span::current() }
     }
 
-    /// What somebody outside of this program has begun.
+    /// Creates an origin for a trace that started outside this program.
     #[cfg(feature = "http")]
     pub(super) fn outside(context: TraceContext) -> Self {
         Self { context: Some(context), span: Span::none() }
@@ -75,12 +76,12 @@ impl Origin {
         (here.context.is_some() || !here.span.is_none()).then(|| Box::new(here))
     }
 
-    /// Has this thread be there.
+    /// Enters the origin's span and context on this thread.
     pub(crate) fn enter(&self) -> (span::Entered<'_>, Scope) {
         (self.span.enter(), Scope::enter(self.context))
     }
 
-    /// Has a future be there whenever it is polled.
+    /// Wraps a future so that it enters the origin whenever it is polled.
     #[cold]
     pub(crate) fn carry<T: 'static>(self: Box<Self>, mut future: BoxFuture<T>) -> BoxFuture<T> {
         Box::pin(poll_fn(move |context| {
@@ -89,7 +90,7 @@ impl Origin {
         }))
     }
 
-    /// Where a process handles what was sent from here.
+    /// Creates the child span in which a process handles a message sent from this origin.
     pub(super) fn below(&self, to: &Shared, kind: Kind<'_>) -> Self {
         let context = TraceContext::below(self.context, &to.node);
         let (kind, name, path): (_, _, Option<&str>) = match kind {
@@ -115,17 +116,17 @@ impl Origin {
     }
 }
 
-/// What runs in a process.
+/// A closure that runs in a process.
 type Job<P> = Box<dyn FnOnce(&mut Body<P>) + Send>;
 
-/// Has a closure run in a span below this place.
+/// Wraps a closure so that it runs in a child of the current span.
 #[cold]
 #[inline(never)]
 pub(crate) fn dispatch<P: Process>(job: Job<P>) -> impl FnOnce(&mut Body<P>) + Send + use<P> {
     in_span(None, job)
 }
 
-/// Has the handling of a message of that name run in a span below this place.
+/// Wraps the handler of a named message so that it runs in a child of the current span.
 #[cold]
 #[inline(never)]
 pub(crate) fn message<P: Process>(name: &str, job: Job<P>) -> impl FnOnce(&mut Body<P>) + Send + use<P> {

@@ -6,7 +6,7 @@ struct Quiet;
 impl Process for Quiet {}
 
 #[test]
-fn scope_ends_as_it_began_even_by_a_panic() {
+fn scope_restores_the_previous_context_even_on_panic() {
     let (outer, inner) = (TraceContext::root(), TraceContext::root());
     outer.scope(|| {
         let panicked = std::panic::catch_unwind(|| inner.scope(|| panic!("on purpose")));
@@ -17,7 +17,7 @@ fn scope_ends_as_it_began_even_by_a_panic() {
 }
 
 #[tokio::test]
-async fn nothing_is_captured_where_nobody_has_subscribed() {
+async fn nothing_is_captured_without_a_subscriber() {
     let context = TraceContext::root();
     let node = Node::builder().start().await.unwrap();
     let pid = node.spawn(Quiet);
@@ -32,7 +32,7 @@ async fn nothing_is_captured_where_nobody_has_subscribed() {
 }
 
 #[test]
-fn ids_of_a_scheduler_s_own_node_are_the_same_in_every_run() {
+fn ids_are_deterministic_under_a_custom_scheduler() {
     struct Never;
     impl crate::runtime::Scheduler for Never {
         fn schedule(&self, runnable: crate::runtime::Runnable) {

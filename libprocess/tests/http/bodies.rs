@@ -1,4 +1,4 @@
-//! Bodies of requests that are read as they come.
+//! Streaming request bodies.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -14,11 +14,11 @@ use super::support::{PATIENCE, Raw};
 type Read = Option<Result<Bytes, BodyError>>;
 
 struct Sink {
-    /// What was read of bodies.
+    /// Receives the result of every body read.
     read: mpsc::UnboundedSender<Read>,
-    /// The readers of `/sink/held`, which answers at once.
+    /// Receives the body readers of `/sink/held`, which responds immediately.
     held: mpsc::UnboundedSender<BodyReader>,
-    /// The readers of `/sink/idle`, which does not answer.
+    /// Receives the body readers of `/sink/idle`, which never responds.
     idle: mpsc::UnboundedSender<BodyReader>,
 }
 
@@ -94,7 +94,7 @@ impl Rig {
         Self { node, read, held, idle }
     }
 
-    /// A connection over which the head of a request has gone.
+    /// Opens a connection and sends the head of a request.
     async fn post(&self, path: &str, headers: &str) -> Raw {
         let mut raw = Raw::to(self.node.address()).await;
         raw.send(format!("POST {path} HTTP/1.1\r\n{headers}\r\n\r\n")).await;
@@ -113,7 +113,7 @@ async fn next<T>(received: &mut mpsc::UnboundedReceiver<T>) -> T {
 }
 
 #[tokio::test]
-async fn handler_reads_what_has_come_while_the_rest_is_still_to_come() {
+async fn handler_reads_chunks_before_the_body_is_complete() {
     let mut rig = Rig::start().await;
     let mut raw = rig.post("/sink/count", CHUNKED).await;
     for chunk in ["3\r\none\r\n", "5\r\nthree\r\n"] {
@@ -124,14 +124,14 @@ async fn handler_reads_what_has_come_while_the_rest_is_still_to_come() {
     raw.send("0\r\n\r\n").await;
     let (head, body) = raw.answer().await;
     assert_eq!((head.header("connection"), body.as_slice()), (None, &b"8"[..]));
-    // The connection is as good as before; a body that is there, or is none, is read the same way.
+    // The connection is reusable, and complete or empty bodies are read the same way.
     assert_eq!(raw.ask("POST /sink/count HTTP/1.1\r\nContent-Length: 2\r\n\r\nhi").await.1, b"2");
     assert_eq!(raw.get("/sink/count", "X: y").await, (200, "0".to_owned()));
     rig.node.shutdown().await;
 }
 
 #[tokio::test]
-async fn body_of_one_type_can_be_the_only_one_that_is_read_as_it_comes() {
+async fn streaming_can_be_limited_to_one_content_type() {
     let rig = Rig::start().await;
     for (media, expected) in [("a/b", "true 0"), ("a/c", "false 2")] {
         let headers = format!("Content-Type: {media}\r\nContent-Length: 2");
@@ -143,7 +143,7 @@ async fn body_of_one_type_can_be_the_only_one_that_is_read_as_it_comes() {
 }
 
 #[tokio::test]
-async fn both_directions_can_go_on_at_once() {
+async fn request_and_response_can_stream_concurrently() {
     let rig = Rig::start().await;
     let mut raw = rig.post("/sink/echo", CHUNKED).await;
     raw.send("3\r\none\r\n").await;
@@ -159,7 +159,7 @@ async fn both_directions_can_go_on_at_once() {
 }
 
 #[tokio::test]
-async fn sender_is_held_up_until_somebody_reads() {
+async fn unread_body_applies_backpressure() {
     const LENGTH: usize = 64 << 20;
     let mut rig = Rig::start().await;
     let raw = rig.post("/sink/idle", &format!("Content-Length: {LENGTH}")).await;
@@ -173,7 +173,7 @@ async fn sender_is_held_up_until_somebody_reads() {
         }
         sent += stream.try_write(&piece[..piece.len().min(LENGTH - sent)]).unwrap_or(0);
     }
-    assert!(sent < LENGTH, "all of the body is somewhere");
+    assert!(sent < LENGTH, "the whole body was buffered");
     let mut read = 0;
     while read < sent {
         read += body.read().await.unwrap().unwrap().len();
@@ -184,13 +184,13 @@ async fn sender_is_held_up_until_somebody_reads() {
 }
 
 #[tokio::test]
-async fn body_that_breaks_a_bound_ends_badly() {
+async fn body_that_violates_a_limit_fails() {
     let mut rig = Rig::start().await;
     let mut raw = rig.post("/sink/count/few", CHUNKED).await;
     raw.send("6\r\n123456\r\n6\r\n123456\r\n").await;
     let (head, body) = raw.answer().await;
     assert_eq!((head.code().as_u16(), head.header("connection")), (413, Some("close")));
-    assert_eq!(body, b"expecting a body of at most 10 bytes");
+    assert_eq!(body, b"request body exceeds the limit of 10 bytes");
     raw.assert_closed().await;
 
     let mut raw = rig.post("/sink/count/few", "Content-Length: 11").await;
@@ -200,7 +200,7 @@ async fn body_that_breaks_a_bound_ends_badly() {
     raw.send("3\r\none\r\n").await;
     let (head, body) = raw.answer().await;
     assert_eq!(head.code(), 408);
-    assert_eq!(body, b"nothing more of the body of the request came for 50ms");
+    assert_eq!(body, b"timed out reading the request body: no data for 50ms");
 
     let mut raw = rig.post("/sink/count", &format!("{CHUNKED}\r\nContent-Encoding: gzip")).await;
     assert_eq!(raw.answer().await.0.code(), 415);
@@ -215,7 +215,7 @@ async fn body_that_breaks_a_bound_ends_badly() {
 }
 
 #[tokio::test]
-async fn body_is_not_read_before_its_sender_is_known() {
+async fn body_is_not_read_before_authentication() {
     let mut rig = Rig::start().await;
     let mut raw = rig.post("/sink/count/private", CHUNKED).await;
     let (head, _) = raw.answer().await;
@@ -225,7 +225,7 @@ async fn body_is_not_read_before_its_sender_is_known() {
 }
 
 #[tokio::test]
-async fn body_ends_with_the_answer() {
+async fn body_ends_when_the_response_is_sent() {
     let mut rig = Rig::start().await;
     let mut raw = rig.post("/sink/held", CHUNKED).await;
     raw.send("3\r\none\r\n").await;

@@ -1,4 +1,4 @@
-//! The client, against our own server.
+//! Tests of the client against the libprocess server.
 
 use std::error::Error;
 use std::time::Duration;
@@ -22,13 +22,13 @@ async fn requests_to_one_server_share_a_connection() {
     let url = format!("http://{}/peer", server.address);
     let (status, first) = get(&client, &url).await.unwrap();
     assert_eq!(status, StatusCode::OK);
-    // The connection is back in the pool once its task has seen the end of the answer.
+    // The connection returns to the pool once its task has seen the end of the response.
     let same = async { while get(&client, &url).await.unwrap().1 != first {} };
     timeout(PATIENCE, same).await.unwrap();
 }
 
 #[tokio::test]
-async fn body_is_sent_and_any_status_is_an_answer() {
+async fn body_is_sent_and_error_status_is_not_an_error() {
     let server = Server::start().await;
     let client = Client::new();
     let url = format!("http://{}/echo", server.address);
@@ -47,7 +47,7 @@ async fn body_is_sent_and_any_status_is_an_answer() {
 }
 
 #[tokio::test]
-async fn stream_is_read_as_it_comes_until_it_breaks() {
+async fn response_is_streamed_until_the_stream_fails() {
     let mut server = Server::start().await;
     let url = format!("http://{}/open", server.address);
     let client = Client::new();
@@ -59,7 +59,7 @@ async fn stream_is_read_as_it_comes_until_it_breaks() {
     }
     writer.fail("on purpose");
     let error = response.chunk().await.unwrap().unwrap_err();
-    assert_eq!(error.to_string(), format!("failed to read the answer to GET {url}"));
+    assert_eq!(error.to_string(), format!("failed to read the response to GET {url}"));
     assert!(error.source().is_some());
 }
 
@@ -74,7 +74,7 @@ async fn stream_ends_for_the_server_when_the_response_is_dropped() {
 }
 
 #[tokio::test]
-async fn connection_carries_requests_in_their_order() {
+async fn connection_sends_requests_in_order() {
     let server = Server::start().await;
     let connection = Client::new().connect(&format!("http://{}", server.address)).await.unwrap();
     let peer = async || {
@@ -113,7 +113,7 @@ async fn disconnecting_ends_the_stream_for_both_sides() {
 }
 
 #[tokio::test]
-async fn errors_tell_what_was_tried_on_which_url() {
+async fn errors_name_the_operation_and_the_url() {
     let client = Client::builder().connect_wait_max(Duration::from_millis(100)).build();
     for url in ["/relative", "ftp://host/x", "http:///x", "host:5050", ""] {
         let error = get(&client, url).await.unwrap_err();
@@ -122,23 +122,23 @@ async fn errors_tell_what_was_tried_on_which_url() {
     let unused = TcpListener::bind("127.0.0.1:0").await.unwrap().local_addr().unwrap();
     let url = format!("http://{unused}/x");
     let error = get(&client, &url).await.unwrap_err();
-    assert_eq!(error.to_string(), format!("failed to connect for {url}"));
+    assert_eq!(error.to_string(), format!("failed to connect to {url}"));
     assert!(error.is_unsent());
-    // It accepts, and hangs up on every request.
+    // A server that accepts every connection and closes it immediately.
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}/x", listener.local_addr().unwrap());
     let server = tokio::spawn(async move { while listener.accept().await.is_ok() {} });
     let error = get(&client, &url).await.unwrap_err();
-    assert_eq!(error.to_string(), format!("GET {url} got no answer"));
+    assert_eq!(error.to_string(), format!("no response to GET {url}"));
     assert!(error.source().is_some() && !error.is_unsent());
     server.abort();
 }
 
 #[tokio::test]
-async fn answer_over_the_bound_is_an_error() {
+async fn response_over_the_limit_is_an_error() {
     let server = Server::start().await;
     let url = format!("http://{}/len?n=1000", server.address);
     let response = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await.unwrap();
     let error = response.bytes(999).await.unwrap_err();
-    assert_eq!(error.to_string(), format!("the answer to GET {url} is longer than 999 bytes"));
+    assert_eq!(error.to_string(), format!("the response to GET {url} exceeds the limit of 999 bytes"));
 }

@@ -1,4 +1,4 @@
-//! What becomes of connections when the machine has no more of them to give.
+//! Server behavior when file descriptors run out.
 
 use std::fs::File;
 use std::process::Command;
@@ -7,14 +7,14 @@ use super::support::Server;
 
 const INSIDE: &str = "LIBPROCESS_TEST_FEW_FILES";
 
-/// Runs in a process of its own, whose files are few and nobody else's.
+/// Runs in a child process, which has a low open file limit and shares its descriptors with no other test.
 #[test]
-fn connection_is_refused_in_words_when_file_descriptors_run_out() {
+fn connection_gets_503_when_file_descriptors_run_out() {
     if std::env::var_os(INSIDE).is_some() {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         return runtime.block_on(run_out());
     }
-    let name = "http::exhaustion::connection_is_refused_in_words_when_file_descriptors_run_out";
+    let name = "http::exhaustion::connection_gets_503_when_file_descriptors_run_out";
     let output = Command::new("sh")
         .args(["-c", "ulimit -n 100; exec \"$0\" --exact \"$1\" --nocapture"])
         .arg(std::env::current_exe().unwrap())
@@ -32,7 +32,7 @@ async fn run_out() {
     kept.assert_kept_open().await;
     let mut files: Vec<File> = std::iter::from_fn(|| File::open("/dev/null").ok()).collect();
     for _ in 0..3 {
-        // One descriptor for this end of the connection, and none for the other.
+        // Free one descriptor for the client's end of the connection, and none for the server's.
         files.pop();
         let mut refused = server.raw().await;
         assert_eq!(refused.answer().await.0.status, "503 Service Unavailable");

@@ -1,4 +1,4 @@
-//! How requests and answers share a connection.
+//! Framing and pipelining of requests and responses on a connection.
 
 use tokio::io::AsyncWriteExt;
 
@@ -18,7 +18,7 @@ async fn one_write_is_one_chunk() {
     for write in &writes {
         assert_eq!(raw.chunk().await.len(), write.len());
     }
-    // Also one by one, and the empty one is none.
+    // Individual writes too; an empty write produces no chunk.
     assert!(writer.write(""));
     assert!(writer.write("alone"));
     assert_eq!(raw.chunk().await, b"alone");
@@ -28,7 +28,7 @@ async fn one_write_is_one_chunk() {
 }
 
 #[tokio::test]
-async fn pipelined_requests_are_answered_in_their_order() {
+async fn pipelined_responses_keep_request_order() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     raw.send("GET /gate HTTP/1.1\r\n\r\nGET /len?n=7 HTTP/1.1\r\n\r\nGET /fail HTTP/1.1\r\n\r\n").await;
@@ -38,9 +38,9 @@ async fn pipelined_requests_are_answered_in_their_order() {
     assert_eq!(raw.answer().await.1, b"boom");
 }
 
-/// Short answers are not written by hyper, unless it has the connection already.
+/// A fresh connection starts on the message fast path; the other has already been handed to hyper.
 #[tokio::test]
-async fn answer_is_the_same_whoever_writes_it() {
+async fn response_is_the_same_on_fresh_and_reused_connections() {
     let server = Server::start().await;
     let (mut by_hand, mut by_hyper) = (server.raw().await, server.raw().await);
     by_hyper.send("HEAD /acc HTTP/1.1\r\n\r\n").await;
@@ -71,7 +71,7 @@ async fn answer_is_the_same_whoever_writes_it() {
 }
 
 #[tokio::test]
-async fn what_could_be_read_in_two_ways_is_refused() {
+async fn ambiguous_requests_are_rejected() {
     let server = Server::start().await;
     let cases = [
         ("Host: a\r\nHost: b\r\n", "", "400 Bad Request"),
@@ -87,7 +87,7 @@ async fn what_could_be_read_in_two_ways_is_refused() {
     }
 }
 
-/// An answer as it is written, without its date.
+/// Reads a response as written, with the date removed.
 async fn written(raw: &mut Raw) -> (Vec<String>, Vec<u8>) {
     let mut head = Vec::new();
     loop {
@@ -112,9 +112,9 @@ async fn written(raw: &mut Raw) -> (Vec<String>, Vec<u8>) {
     }
 }
 
-/// What is queued behind an endless stream does not hold it up.
+/// A request pipelined behind an endless stream does not stall the stream.
 #[tokio::test]
-async fn stream_flows_although_a_request_waits_behind_it() {
+async fn stream_flows_while_a_request_is_queued_behind_it() {
     let mut server = Server::start().await;
     let (mut raw, writer) = server.open_stream().await;
     raw.send("GET /acc HTTP/1.1\r\n\r\nGET /le").await;
@@ -129,7 +129,7 @@ async fn stream_flows_although_a_request_waits_behind_it() {
 }
 
 #[tokio::test]
-async fn half_closed_connection_still_gets_its_answers() {
+async fn half_closed_connection_still_gets_its_responses() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     raw.send("GET /gate HTTP/1.1\r\n\r\nGET /len?n=2 HTTP/1.1\r\n\r\n").await;
@@ -140,9 +140,9 @@ async fn half_closed_connection_still_gets_its_answers() {
     raw.assert_closed().await;
 }
 
-/// As a node does that sends without a link.
+/// A node that sends without a link behaves this way.
 #[tokio::test]
-async fn all_messages_are_read_although_the_sender_closed_without_reading_answers() {
+async fn all_messages_are_read_if_the_sender_closes_without_reading_responses() {
     const MESSAGES: usize = 100;
     let server = Server::start().await;
     let mut raw = server.raw().await;
@@ -155,9 +155,9 @@ async fn all_messages_are_read_although_the_sender_closed_without_reading_answer
     assert!(messages.iter().enumerate().all(|(number, message)| message.name == format!("m{number}")));
 }
 
-/// Different on purpose: C++ libprocess sends a body.
+/// An intentional difference: C++ libprocess sends a body.
 #[tokio::test]
-async fn head_has_no_body() {
+async fn head_response_has_no_body() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     raw.send("HEAD /len?n=5 HTTP/1.1\r\n\r\n").await;
@@ -166,7 +166,7 @@ async fn head_has_no_body() {
     raw.assert_kept_open().await;
 }
 
-/// Different on purpose: C++ libprocess sends chunks, which HTTP/1.0 does not know.
+/// An intentional difference: C++ libprocess sends chunks, which HTTP/1.0 does not support.
 #[tokio::test]
 async fn stream_for_http_1_0_ends_with_the_connection() {
     let server = Server::start().await;
@@ -177,7 +177,7 @@ async fn stream_for_http_1_0_ends_with_the_connection() {
 }
 
 #[tokio::test]
-async fn http_1_0_connection_is_kept_when_asked_for() {
+async fn http_1_0_connection_is_kept_alive_on_request() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     let (head, body) = raw.ask("GET /len?n=1 HTTP/1.0\r\nConnection: keep-alive\r\n\r\n").await;
@@ -187,7 +187,7 @@ async fn http_1_0_connection_is_kept_when_asked_for() {
 }
 
 #[tokio::test]
-async fn panic_in_a_handler_is_answered_with_500() {
+async fn handler_panic_returns_500() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     let (head, _) = raw.ask("GET /panic HTTP/1.1\r\n\r\n").await;
@@ -196,7 +196,7 @@ async fn panic_in_a_handler_is_answered_with_500() {
 }
 
 #[tokio::test]
-async fn undecodable_query_is_refused() {
+async fn undecodable_query_is_rejected() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     let (head, body) = raw.ask("GET /len?n=%zz HTTP/1.1\r\n\r\n").await;

@@ -1,4 +1,4 @@
-//! Packed bodies, in both directions.
+//! Compression of request and response bodies.
 
 use std::io::{Read, Write};
 use std::path::PathBuf;
@@ -22,7 +22,7 @@ async fn post_packed(raw: &mut Raw, body: &[u8]) -> (String, Vec<u8>) {
 }
 
 #[tokio::test]
-async fn bodies_of_1024_bytes_are_packed_for_those_who_take_it() {
+async fn bodies_from_1024_bytes_are_compressed_if_the_client_accepts_gzip() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     for (length, accept, packed) in [
@@ -56,7 +56,7 @@ impl Process for Pages {
 }
 
 #[tokio::test]
-async fn part_of_a_file_is_not_packed_and_the_tag_of_a_packed_file_is_for_no_part() {
+async fn range_is_not_compressed_and_compressed_file_has_a_weak_etag() {
     let dir = tempfile::tempdir().unwrap();
     std::fs::write(dir.path().join("a.txt"), "0123456789".repeat(500)).unwrap();
     let node = Node::builder().start().await.unwrap();
@@ -75,7 +75,7 @@ async fn part_of_a_file_is_not_packed_and_the_tag_of_a_packed_file_is_for_no_par
 }
 
 #[tokio::test]
-async fn streams_are_never_packed() {
+async fn streams_are_never_compressed() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     raw.send("GET /large-stream HTTP/1.1\r\nAccept-Encoding: gzip\r\n\r\n").await;
@@ -87,7 +87,7 @@ async fn streams_are_never_packed() {
 }
 
 #[tokio::test]
-async fn packed_request_may_unpack_to_the_bound_and_no_further() {
+async fn decompressed_request_size_is_limited() {
     let mut limits = Limits::default();
     limits.request_bytes_max = 1 << 20;
     let server = Server::with(limits).await;

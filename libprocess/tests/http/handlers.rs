@@ -7,7 +7,7 @@ use libprocess::{Context, Node, Pid, Process};
 
 use super::support::Raw;
 
-/// Answers with the name of the thread that asks it.
+/// Responds with the name of the thread that runs the handler.
 struct Teller;
 
 impl Process for Teller {
@@ -44,7 +44,7 @@ async fn routes_run_on_a_worker_even_if_marked_quick() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn panic_ends_the_process_and_not_the_connection() {
+async fn panic_terminates_the_process_but_not_the_connection() {
     let (node, teller) = start().await;
     assert_eq!(text(&node, "panic").await, (500, "the process ended before it answered".to_owned()));
     teller.wait().await.unwrap();
@@ -52,9 +52,9 @@ async fn panic_ends_the_process_and_not_the_connection() {
     node.shutdown().await;
 }
 
-/// The clients need nothing of tokio, which would wake its threads.
+/// The clients use blocking sockets, because using tokio would wake its threads.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn handler_that_blocks_a_thread_of_tokio_keeps_no_other_request_waiting() {
+async fn handler_that_blocks_a_tokio_thread_does_not_delay_other_requests() {
     use std::io::{Read, Write};
     let (node, teller) = start().await;
     let meeting = std::sync::Arc::new(std::sync::Barrier::new(2));
@@ -77,6 +77,6 @@ async fn handler_that_blocks_a_thread_of_tokio_keeps_no_other_request_waiting() 
     ask(&second, "where");
     let answered = second.read_exact(&mut [0]);
     meeting.wait();
-    answered.expect("the other request is answered meanwhile");
+    answered.expect("the second request completes while the first is blocked");
     node.shutdown().await;
 }

@@ -1,4 +1,4 @@
-//! What a server does not put up with.
+//! Server limits and timeouts.
 
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ fn limits(change: impl FnOnce(&mut Limits)) -> Limits {
 const SHORT: Duration = Duration::from_millis(50);
 
 #[tokio::test]
-async fn head_that_does_not_come_to_its_end_is_cut_and_idle_connections_are_not() {
+async fn incomplete_head_times_out_but_idle_connections_do_not() {
     let server = Server::with(limits(|limits| limits.head_wait_max = SHORT)).await;
     let mut silent = server.raw().await;
     let mut used = server.raw().await;
@@ -28,9 +28,9 @@ async fn head_that_does_not_come_to_its_end_is_cut_and_idle_connections_are_not(
     let mut slow = server.raw().await;
     let (head, body) = slow.ask("GET /acc HTTP/1.1\r\nX-Slow: ").await;
     assert_eq!(head.status, "408 Request Timeout");
-    assert_eq!(body, b"the head of the request is too slow");
+    assert_eq!(body, b"timed out reading the request headers");
     slow.assert_closed().await;
-    // A second head is timed like the first.
+    // The timeout also applies to the second request on a connection.
     let mut second = server.raw().await;
     second.assert_kept_open().await;
     assert_eq!(second.ask("G").await.0.status, "408 Request Timeout");
@@ -40,7 +40,7 @@ async fn head_that_does_not_come_to_its_end_is_cut_and_idle_connections_are_not(
 }
 
 #[tokio::test]
-async fn head_over_the_bound_is_refused() {
+async fn head_over_the_limit_is_rejected() {
     let server = Server::with(limits(|limits| limits.head_bytes_max = 10_000)).await;
     let mut raw = server.raw().await;
     let request = format!("GET /acc HTTP/1.1\r\nX-Long: {}\r\n\r\n", "x".repeat(20_000));
@@ -50,21 +50,21 @@ async fn head_over_the_bound_is_refused() {
 }
 
 #[tokio::test]
-async fn too_many_headers_are_refused() {
+async fn too_many_headers_are_rejected() {
     let server = Server::with(limits(|limits| limits.headers_max = 10)).await;
     let mut raw = server.raw().await;
     let (head, _) = raw.ask(format!("GET /acc HTTP/1.1\r\n{}\r\n", "X: y\r\n".repeat(11))).await;
     assert_eq!(head.code(), 431);
 }
 
-/// The length that is told is enough, nothing of the body is waited for.
+/// The declared length is sufficient; the server does not wait for the body.
 #[tokio::test]
-async fn long_body_is_refused_by_its_length() {
+async fn large_body_is_rejected_by_its_content_length() {
     let server = Server::with(limits(|limits| limits.request_bytes_max = 1000)).await;
     let mut raw = server.raw().await;
     let (head, body) = raw.ask("POST /echo HTTP/1.1\r\nContent-Length: 1001\r\n\r\n").await;
     assert_eq!(head.status, "413 Payload Too Large");
-    assert_eq!(body, b"expecting a body of at most 1000 bytes");
+    assert_eq!(body, b"request body exceeds the limit of 1000 bytes");
     raw.assert_closed().await;
     let mut raw = server.raw().await;
     let (_, body) =
@@ -74,12 +74,12 @@ async fn long_body_is_refused_by_its_length() {
 }
 
 #[tokio::test]
-async fn long_body_is_refused_while_it_comes() {
+async fn large_chunked_body_is_rejected_while_it_arrives() {
     let server = Server::with(limits(|limits| limits.message_bytes_max = 1000)).await;
     let mut raw = server.raw().await;
     let chunk = format!("100\r\n{}\r\n", "z".repeat(256));
     let head = "POST /master/name HTTP/1.1\r\nLibprocess-From: me\r\nTransfer-Encoding: chunked\r\n\r\n";
-    // Far more than the server reads, so that a careless close would reset the connection.
+    // Far more than the server reads, so that closing without lingering would reset the connection.
     let (head, _) = raw.ask(format!("{head}{}", chunk.repeat(2000))).await;
     assert_eq!(head.status, "413 Payload Too Large");
     raw.assert_closed().await;
@@ -87,17 +87,17 @@ async fn long_body_is_refused_while_it_comes() {
 }
 
 #[tokio::test]
-async fn body_that_stops_coming_is_given_up() {
+async fn stalled_body_times_out() {
     let server = Server::with(limits(|limits| limits.body_wait_max = SHORT)).await;
     let mut raw = server.raw().await;
     let (head, body) = raw.ask("POST /echo HTTP/1.1\r\nContent-Length: 10\r\n\r\nhalf").await;
     assert_eq!(head.status, "408 Request Timeout");
-    assert_eq!(body, b"the body of the request does not come to its end");
+    assert_eq!(body, b"timed out waiting for the rest of the request body");
     raw.assert_closed().await;
 }
 
 #[tokio::test]
-async fn body_that_comes_drop_by_drop_is_given_up() {
+async fn trickling_body_times_out() {
     let change = |limits: &mut Limits| {
         limits.body_wait_max = SHORT * 4;
         limits.body_bytes_per_second_min = 1000;
@@ -115,14 +115,14 @@ async fn body_that_comes_drop_by_drop_is_given_up() {
             }
         }
     };
-    timeout(PATIENCE, drops).await.expect("it is given up");
+    timeout(PATIENCE, drops).await.expect("the server times out the request");
     let rest = String::from_utf8(raw.rest().await).unwrap();
     assert!(rest.starts_with("TTP/1.1 408 Request Timeout"), "{rest}");
-    assert!(rest.ends_with("the body of the request comes too slowly"), "{rest}");
+    assert!(rest.ends_with("the request body is below the minimum transfer rate"), "{rest}");
 }
 
 #[tokio::test]
-async fn badly_framed_body_is_refused() {
+async fn badly_framed_body_is_rejected() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     let (head, _) = raw.ask("POST /echo HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nhello\r\n").await;
@@ -131,7 +131,7 @@ async fn badly_framed_body_is_refused() {
 }
 
 #[tokio::test]
-async fn one_connection_too_many_is_refused_until_another_closes() {
+async fn connection_over_the_limit_is_rejected_until_another_closes() {
     let server = Server::with(limits(|limits| limits.connections_max = 1)).await;
     let mut first = server.raw().await;
     first.assert_kept_open().await;
@@ -148,7 +148,7 @@ async fn one_connection_too_many_is_refused_until_another_closes() {
 }
 
 #[tokio::test]
-async fn machine_that_has_most_connections_keeps_no_other_out() {
+async fn one_client_cannot_use_all_connections() {
     let server = Server::with(limits(|limits| limits.connections_max = 8)).await;
     let from = async |machine: &str| {
         let socket = TcpSocket::new_v4().unwrap();
@@ -169,20 +169,20 @@ async fn machine_that_has_most_connections_keeps_no_other_out() {
     }
 }
 
-/// The answer does not fit the buffers of the sockets, and nobody reads it.
+/// The response exceeds the socket buffers, and the client never reads it.
 #[tokio::test]
-async fn answer_that_nobody_reads_is_given_up() {
+async fn unread_response_times_out() {
     let server = Server::with(limits(|limits| limits.write_wait_max = SHORT)).await;
     let mut raw = server.raw().await;
     raw.send("GET /len?n=50000000 HTTP/1.1\r\n\r\n").await;
-    // The server gives up by resetting the connection, which shows without reading.
+    // The server resets the connection, which is observable without reading.
     let reset = raw.0.get_ref().ready(Interest::ERROR);
     timeout(PATIENCE, reset).await.unwrap().unwrap();
     assert!(raw.rest().await.len() < 50_000_000);
 }
 
 #[tokio::test]
-async fn handler_is_dropped_some_time_after_its_client_left() {
+async fn handler_is_canceled_after_the_half_close_timeout() {
     let server = Server::with(limits(|limits| limits.half_closed_wait_max = SHORT)).await;
     let mut raw = server.raw().await;
     raw.send("GET /gate HTTP/1.1\r\n\r\n").await;
@@ -191,7 +191,7 @@ async fn handler_is_dropped_some_time_after_its_client_left() {
 }
 
 #[tokio::test]
-async fn stopping_cuts_off_what_does_not_end() {
+async fn shutdown_aborts_endless_streams() {
     let mut server = Server::with(limits(|limits| limits.shutdown_wait_max = SHORT)).await;
     let mut idle = server.raw().await;
     idle.assert_kept_open().await;
@@ -202,7 +202,7 @@ async fn stopping_cuts_off_what_does_not_end() {
     writer.closed().await;
 }
 
-/// Bytes, and lines that begin like a request but go on as they like.
+/// Random bytes, optionally after the start of a valid request.
 fn garbage() -> impl Strategy<Value = Vec<u8>> {
     let start = prop::sample::select(vec![
         "",
@@ -218,13 +218,13 @@ fn garbage() -> impl Strategy<Value = Vec<u8>> {
 }
 
 #[test]
-fn garbage_stops_neither_the_server_nor_its_own_connection_for_ever() {
+fn garbage_does_not_stop_the_server_or_hang_its_connection() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let server = runtime.block_on(Server::with(limits(|limits| limits.body_wait_max = SHORT)));
     proptest!(ProptestConfig::with_cases(128), |(garbage in garbage())| {
         runtime.block_on(async {
             let mut raw = server.raw().await;
-            // The server may have seen enough before it has seen all.
+            // The server may close the connection before it has read everything.
             let _ = raw.0.write_all(&garbage).await;
             let _ = raw.0.shutdown().await;
             raw.rest().await;
@@ -233,9 +233,9 @@ fn garbage_stops_neither_the_server_nor_its_own_connection_for_ever() {
     });
 }
 
-/// A few that announce much and send little would otherwise keep all others waiting.
+/// Otherwise a few clients that declare large bodies and send little would block all others.
 #[tokio::test]
-async fn long_body_that_comes_slowly_gives_way_to_those_that_wait() {
+async fn slow_large_body_is_rejected_when_others_are_waiting() {
     const LONG: usize = 100_000;
     let server = Server::with(limits(|limits| limits.bodies_bytes_max = LONG)).await;
     let check = async |sender: &str| {
@@ -243,7 +243,7 @@ async fn long_body_that_comes_slowly_gives_way_to_those_that_wait() {
         slow.send(format!("POST /master/m HTTP/1.1\r\n{sender}Content-Length: {LONG}\r\n\r\nslow")).await;
         let whole = "z".repeat(LONG);
         let sent = format!("POST /acc HTTP/1.1\r\nContent-Length: {LONG}\r\n\r\n{whole}");
-        // As long as the slow one has no room yet, others are answered at once.
+        // Until the slow body holds its share of the budget, the others get immediate responses.
         let others = async {
             loop {
                 assert_eq!(server.raw().await.ask(&sent).await.0.status, "202 Accepted");
@@ -251,18 +251,19 @@ async fn long_body_that_comes_slowly_gives_way_to_those_that_wait() {
         };
         let (head, text) = tokio::select! {
             given_up = slow.answer() => given_up,
-            () = others => unreachable!("they go on for ever"),
+            () = others => unreachable!("the loop never ends"),
         };
         assert_eq!(head.status, "408 Request Timeout");
-        assert_eq!(text, b"the body of the request comes too slowly while others wait to be read");
+        assert_eq!(text, b"the request body is arriving too slowly while other requests are waiting");
     };
     check("Libprocess-From: a@127.0.0.1:1\r\n").await;
     check("").await;
 }
 
-/// Bodies that are each within the bounds are not so together. Requests and messages share the room.
+/// Bodies that are each within the size limit can exceed the budget together. Requests and messages share the
+/// budget.
 #[tokio::test]
-async fn long_bodies_wait_for_room_and_short_ones_do_not() {
+async fn large_bodies_wait_for_the_budget_and_small_ones_do_not() {
     const LONG: usize = 100_000;
     let change = |limits: &mut Limits| {
         limits.body_wait_max = SHORT;
@@ -280,14 +281,14 @@ async fn long_bodies_wait_for_room_and_short_ones_do_not() {
     let mut held = server.raw().await;
     held.send(long("/gate")).await;
     let refused = async {
-        while server.raw().await.ask(&request).await.0.code() != 503 {} // Until the other one is taken.
+        while server.raw().await.ask(&request).await.0.code() != 503 {} // Until the first request holds the budget.
     };
     timeout(PATIENCE, refused).await.unwrap();
     for long in [&request, &message] {
         let mut raw = server.raw().await;
         let (head, body) = raw.ask(long).await;
         assert_eq!(head.status, "503 Service Unavailable");
-        assert_eq!(body, b"too much is being sent here at a time; try again later");
+        assert_eq!(body, b"too much request data is in flight; try again later");
         raw.assert_closed().await;
     }
     server.raw().await.assert_kept_open().await;

@@ -1,4 +1,4 @@
-//! Answers that take a while to be sent.
+//! Large responses.
 
 use bytes::Bytes;
 use libprocess::http::{Body, Client, Connection, HeaderMap, Method, Response, header};

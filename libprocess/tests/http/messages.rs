@@ -1,4 +1,4 @@
-//! How the messages of other nodes are taken in.
+//! Reception of messages from other nodes.
 
 use std::time::Duration;
 
@@ -28,7 +28,7 @@ async fn codes(raw: &mut Raw, count: usize) -> Vec<u16> {
 }
 
 #[tokio::test]
-async fn every_message_is_answered_in_its_turn_among_requests_too() {
+async fn responses_keep_their_order_when_messages_and_requests_are_mixed() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     let known = encode_message(FROM, "master", "m", b"abc");
@@ -42,7 +42,7 @@ async fn every_message_is_answered_in_its_turn_among_requests_too() {
 }
 
 #[tokio::test]
-async fn messages_of_one_write_are_all_delivered_and_answered() {
+async fn all_messages_of_one_write_are_delivered_and_acknowledged() {
     const MESSAGES: usize = 20_000;
     let server = Server::start().await;
     let raw = server.raw().await;
@@ -68,7 +68,7 @@ async fn messages_of_one_write_are_all_delivered_and_answered() {
 }
 
 #[tokio::test]
-async fn long_body_comes_whole_with_a_length_or_in_chunks() {
+async fn large_body_arrives_intact_with_content_length_or_chunked() {
     let server = Server::start().await;
     let body: Vec<u8> = (0..5_000_000_u32).map(|n| n as u8).collect();
     let plain = format!(
@@ -94,9 +94,9 @@ async fn long_body_comes_whole_with_a_length_or_in_chunks() {
     assert_eq!(messages[3].body, "end");
 }
 
-/// It was read in one piece, and would have to be counted twice.
+/// The chunk has already been read whole, and handing it to hyper would count it against the budget twice.
 #[tokio::test]
-async fn very_long_chunk_is_the_only_one() {
+async fn very_large_chunk_must_be_the_only_one() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     let head =
@@ -106,7 +106,7 @@ async fn very_long_chunk_is_the_only_one() {
 }
 
 #[tokio::test]
-async fn message_whose_body_stops_coming_is_given_up() {
+async fn message_with_a_stalled_body_times_out() {
     let server = Server::with(limits(|limits| limits.body_wait_max = SHORT)).await;
     let mut raw = server.raw().await;
     let mut message = encode_message(FROM, "master", "m", b"abc");
@@ -114,12 +114,12 @@ async fn message_whose_body_stops_coming_is_given_up() {
     raw.send(message).await;
     let (head, body) = raw.answer().await;
     assert_eq!(head.status, "408 Request Timeout");
-    assert_eq!(body, b"the body of the request does not come to its end");
+    assert_eq!(body, b"timed out waiting for the rest of the request body");
     raw.assert_closed().await;
 }
 
 #[tokio::test]
-async fn head_of_a_message_is_timed_and_silence_between_two_is_not() {
+async fn message_head_times_out_but_idle_time_between_messages_does_not() {
     let server = Server::with(limits(|limits| limits.head_wait_max = SHORT)).await;
     let message = encode_message(FROM, "master", "m", b"abc");
     let mut silent = server.raw().await;
@@ -133,14 +133,14 @@ async fn head_of_a_message_is_timed_and_silence_between_two_is_not() {
     assert_eq!(codes(&mut silent, 1).await, [202]);
 }
 
-/// What such a peer sends is not read any more, so that its answers need no memory.
+/// The server stops reading from such a peer, so that pending responses do not accumulate in memory.
 #[tokio::test]
-async fn peer_that_reads_no_answers_is_cut_off() {
+async fn peer_that_reads_no_responses_is_disconnected() {
     let server = Server::with(limits(|limits| limits.write_wait_max = SHORT)).await;
     let mut raw = server.raw().await;
     let messages = encode_message(FROM, "nobody", "m", b"").repeat(1000);
     let cut = async { while raw.0.get_mut().write_all(&messages).await.is_ok() {} };
-    timeout(PATIENCE, cut).await.expect("it is cut off");
+    timeout(PATIENCE, cut).await.expect("the peer is disconnected");
 }
 
 type Message = (String, &'static str, String, Vec<u8>);
@@ -156,9 +156,9 @@ fn message() -> impl Strategy<Value = Message> {
     (from, id, "[A-Za-z.]{1,20}", body)
 }
 
-/// However the bytes of messages are cut into pieces, the messages that come out are the same.
+/// The delivered messages are the same however their bytes are split.
 #[test]
-fn pieces_make_no_difference() {
+fn splitting_the_input_does_not_change_the_messages() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let cases = (prop::collection::vec(message(), 1..12), prop::collection::vec(1_usize..4000, 1..20));
     proptest!(ProptestConfig::with_cases(64), |((messages, pieces) in cases)| {
@@ -185,9 +185,9 @@ fn pieces_make_no_difference() {
     });
 }
 
-/// Messages that were changed here and there end their own connection at worst, and soon.
+/// At worst, mutated messages cause their own connection to close promptly.
 #[test]
-fn changed_messages_stop_neither_the_server_nor_their_own_connection_for_ever() {
+fn mutated_messages_do_not_stop_the_server_or_hang_their_connection() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let server = runtime.block_on(Server::with(limits(|limits| limits.body_wait_max = SHORT)));
     let changes = prop::collection::vec((any::<prop::sample::Index>(), any::<u8>(), 0..3), 1..5);
@@ -207,7 +207,7 @@ fn changed_messages_stop_neither_the_server_nor_their_own_connection_for_ever() 
         }
         runtime.block_on(async {
             let mut raw = server.raw().await;
-            // The server may have seen enough before it has seen all.
+            // The server may close the connection before it has read everything.
             let _ = raw.0.write_all(&bytes).await;
             let _ = raw.0.shutdown().await;
             raw.rest().await;

@@ -1,4 +1,4 @@
-#[cfg(feature = "tls")] // With `BasicAuthenticator`.
+#[cfg(feature = "tls")] // Uses `BasicAuthenticator`.
 mod bodies;
 mod client;
 mod exhaustion;

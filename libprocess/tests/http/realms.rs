@@ -1,4 +1,4 @@
-//! Requests that have to say who sends them, and endpoints that answer nobody.
+//! Authentication realms and disabled endpoints.
 
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -17,10 +17,10 @@ use super::support::{PATIENCE, Raw};
 /// `ann:hunter2`.
 const ANN: &str = "Authorization: Basic YW5uOmh1bnRlcjI=";
 
-/// No header that matters.
+/// An irrelevant header, for requests without credentials.
 const NONE: &str = "X: y";
 
-/// Tells in which order its requests came, and who sent them.
+/// Records the order of its requests, and responds with their principal.
 #[derive(Default)]
 struct Desk {
     seen: Arc<Mutex<Vec<String>>>,
@@ -29,17 +29,17 @@ struct Desk {
 impl Process for Desk {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         for realm in ["staff", "slow", "quick"] {
-            cx.route_in(realm, realm, "Who asks.", move |desk, _cx, request: Request| {
+            cx.route_in(realm, realm, "Returns the principal.", move |desk, _cx, request: Request| {
                 desk.seen.lock().unwrap().push(realm.to_owned());
                 Response::text(request.principal.map_or("nobody".to_owned(), |who| who.to_string()))
             });
         }
-        cx.serve("look", "Open to anybody.", |_| Response::text("open"));
+        cx.serve("look", "Requires no authentication.", |_| Response::text("open"));
         cx.serve_with(Route::new("peek").realm("staff"), |_| Response::text("seen"));
     }
 }
 
-/// Lets everybody in, each when there is a permit.
+/// Accepts every request, each once a permit is available.
 struct Gate {
     permits: Semaphore,
     asked: mpsc::UnboundedSender<()>,
@@ -67,7 +67,7 @@ impl Authenticator for Gate {
     }
 }
 
-/// Refuses everybody, or fails.
+/// Returns the same rejection or error for every request.
 struct Grim(Result<Authentication, Failure>);
 
 impl Authenticator for Grim {
@@ -92,7 +92,7 @@ async fn desk(node: &Node) -> Arc<Mutex<Vec<String>>> {
 }
 
 #[tokio::test]
-async fn realm_asks_who_is_there_once_it_has_an_authenticator() {
+async fn realm_requires_authentication_once_it_has_an_authenticator() {
     let node = Node::builder().start().await.unwrap();
     desk(&node).await;
     let mut raw = Raw::to(node.address()).await;
@@ -114,7 +114,7 @@ async fn realm_asks_who_is_there_once_it_has_an_authenticator() {
 }
 
 #[tokio::test]
-async fn refusals_are_told_and_failures_are_not_taken_for_them() {
+async fn rejections_are_reported_and_distinguished_from_errors() {
     let grim = |result| Arc::new(Grim(result)) as Arc<dyn Authenticator>;
     let forbids = || grim(Ok(Authentication::Forbidden("not today".to_owned())));
     let node = Node::builder()
@@ -148,7 +148,7 @@ async fn requests_to_a_process_keep_their_order_behind_a_slow_authenticator() {
     let mut second = Raw::to(node.address()).await;
     second.send("GET /desk/quick HTTP/1.1\r\n\r\n").await;
     timeout(PATIENCE, quick_asked.recv()).await.unwrap();
-    // What is open to anybody, and other processes, do not wait.
+    // Unauthenticated routes and other processes do not wait.
     let mut third = Raw::to(node.address()).await;
     assert_eq!(third.get("/desk/look", NONE).await.0, 200);
     assert_eq!(third.get("/help/desk", NONE).await.0, 200);
@@ -157,14 +157,14 @@ async fn requests_to_a_process_keep_their_order_behind_a_slow_authenticator() {
     slow.permits.add_permits(1);
     assert_eq!(second.answer().await.1, b"gate");
     assert_eq!(*seen.lock().unwrap(), ["slow", "quick"]);
-    // Nor does a connection answer out of order.
+    // Responses on one connection also stay in order.
     assert_eq!(first.answer().await.1, b"gate");
     assert_eq!(first.answer().await.1, b"open");
     node.shutdown().await;
 }
 
 #[tokio::test]
-async fn client_that_leaves_gives_its_place_up() {
+async fn disconnected_client_releases_its_place_in_the_queue() {
     let (slow, mut slow_asked) = Gate::new(0);
     let mut limits = Limits::default();
     limits.half_closed_wait_max = Duration::from_millis(10);
@@ -181,7 +181,7 @@ async fn client_that_leaves_gives_its_place_up() {
 }
 
 #[tokio::test]
-async fn authenticator_that_never_answers_is_given_up() {
+async fn stalled_authenticator_times_out() {
     let (slow, mut slow_asked) = Gate::new(0);
     let clock = Clock::paused(Time::EPOCH);
     let node = Node::builder().clock(clock.clone()).authenticator("slow", slow).start().await.unwrap();
@@ -199,7 +199,7 @@ async fn authenticator_that_never_answers_is_given_up() {
 }
 
 #[tokio::test]
-async fn disabled_endpoint_is_refused_by_whatever_path() {
+async fn disabled_endpoint_is_rejected_under_every_form_of_its_path() {
     let disabled = ["/desk/staff", "/desk/nothing/", "/metrics/snapshot"];
     let node = Node::builder()
         .disable_endpoints(disabled)
@@ -232,7 +232,7 @@ async fn disabled_endpoint_is_refused_by_whatever_path() {
 }
 
 #[tokio::test]
-async fn pages_of_the_node_belong_to_a_realm_if_that_is_wanted() {
+async fn builtin_endpoints_can_be_placed_in_a_realm() {
     let node = Node::builder().pages_realm("staff").authenticator("staff", basic()).start().await.unwrap();
     let mut raw = Raw::to(node.address()).await;
     for path in ["/metrics", "/metrics/snapshot", "/__processes__"] {
@@ -240,7 +240,7 @@ async fn pages_of_the_node_belong_to_a_realm_if_that_is_wanted() {
         assert_eq!(raw.get(path, ANN).await.0, 200, "{path}");
     }
     assert_eq!(raw.get("/help", NONE).await.0, 200);
-    // So does what changes something, unless it has one of its own.
+    // Endpoints that change settings use the same realm, unless they have their own.
     libprocess::Logging::start(&node, |_| {}).unwrap();
     assert_eq!(raw.get("/logging/toggle", NONE).await.0, 401);
     let open = Node::builder().pages_realm("staff").settings_realm("nobody").authenticator("staff", basic());

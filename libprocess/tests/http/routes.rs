@@ -1,4 +1,4 @@
-//! What holds for the requests to one route.
+//! Per-route settings.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -11,7 +11,7 @@ use tokio::time::timeout;
 use super::support::{PATIENCE, Raw};
 
 struct Shop {
-    /// Lets `gate` answer.
+    /// Releases the response of `gate`.
     gate: Arc<Semaphore>,
     opened: mpsc::UnboundedSender<Writer>,
 }
@@ -70,7 +70,7 @@ impl Rig {
 }
 
 #[tokio::test]
-async fn parameters_of_the_path_reach_the_handler() {
+async fn path_parameters_reach_the_handler() {
     let rig = Rig::start(Clock::system()).await;
     let mut raw = rig.raw().await;
     let found = raw.get("/shop/items/a%20b/parts/7?x=y", "X: y").await;
@@ -82,7 +82,7 @@ async fn parameters_of_the_path_reach_the_handler() {
 }
 
 #[tokio::test]
-async fn bound_of_a_route_is_in_place_of_that_of_the_server() {
+async fn route_body_limit_overrides_the_server_limit() {
     let rig = Rig::start(Clock::system()).await;
     let ask = async |path: &str, length: usize| {
         let body = "x".repeat(length);
@@ -94,19 +94,19 @@ async fn bound_of_a_route_is_in_place_of_that_of_the_server() {
     assert_eq!(ask("/shop/large", 100).await, 200);
     assert_eq!(ask("/shop/large", 101).await, 413);
     assert_eq!(ask("/shop/items/1/parts/1", 51).await, 413);
-    // Nobody would read it.
+    // No handler would read the body, so the size limit does not apply.
     assert_eq!(ask("/shop/nothing", 1000).await, 404);
     rig.node.shutdown().await;
 }
 
 #[tokio::test]
-async fn short_body_of_a_refused_request_does_not_cost_the_connection() {
+async fn rejected_request_with_a_small_body_keeps_the_connection_open() {
     let rig = Rig::start(Clock::system()).await;
     let mut raw = rig.raw().await;
     let (head, _) = raw.ask("POST /shop/nothing HTTP/1.1\r\nContent-Length: 4\r\n\r\nbody").await;
     assert_eq!((head.code().as_u16(), head.header("connection")), (404, None));
     assert_eq!(raw.get("/shop/items/1/parts/2", "X: y").await.0, 200);
-    // It will not come, since it is not asked for.
+    // The body will not arrive, because the server does not send `100 Continue`.
     let (head, _) =
         raw.ask("POST /shop/nothing HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n").await;
     assert_eq!((head.code().as_u16(), head.header("connection")), (404, Some("close")));
@@ -115,7 +115,7 @@ async fn short_body_of_a_refused_request_does_not_cost_the_connection() {
 }
 
 #[tokio::test]
-async fn answer_that_takes_too_long_is_given_up() {
+async fn slow_response_times_out() {
     let clock = Clock::paused(Time::EPOCH);
     let rig = Rig::start(clock.clone()).await;
     let mut raw = rig.raw().await;
@@ -124,25 +124,25 @@ async fn answer_that_takes_too_long_is_given_up() {
         clock.advance(Duration::from_secs(5)).await;
         tokio::task::yield_now().await;
     }
-    assert_eq!(answered.await.unwrap(), (504, "the answer took longer than 5s".to_owned()));
+    assert_eq!(answered.await.unwrap(), (504, "the response timed out after 5s".to_owned()));
     rig.node.shutdown().await;
 }
 
 #[tokio::test]
-async fn one_request_too_many_at_a_time_is_refused() {
+async fn request_over_the_concurrency_limit_is_rejected() {
     let mut rig = Rig::start(Clock::system()).await;
-    // Which of the two comes first is theirs to find out.
+    // Either request may arrive first.
     let get = |mut raw: Raw| tokio::spawn(async move { raw.get("/shop/gate", "X: y").await });
     let (one, other) = (get(rig.raw().await), get(rig.raw().await));
     let mut both = futures::future::select(one, other);
     let (refused, waiting) = timeout(PATIENCE, &mut both).await.unwrap().factor_first();
-    let text = "'/shop/gate' answers 1 requests already, which is its bound";
+    let text = "'/shop/gate' has reached its limit of 1 concurrent requests";
     assert_eq!(refused.unwrap(), (503, text.to_owned()));
     rig.gate.add_permits(2);
     assert_eq!(waiting.await.unwrap().0, 200);
     assert_eq!(rig.raw().await.get("/shop/gate", "X: y").await.0, 200);
 
-    // A stream is under way until its end.
+    // A streaming response is in flight until it ends.
     let mut streaming = rig.raw().await;
     streaming.send("GET /shop/open HTTP/1.1\r\n\r\n").await;
     let writer = timeout(PATIENCE, rig.opened.recv()).await.unwrap().unwrap();

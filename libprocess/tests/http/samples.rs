@@ -1,4 +1,4 @@
-//! Requests to, and messages from, a libprocess server of C++, replayed against ours.
+//! Replays requests and messages recorded from a C++ libprocess server against this implementation.
 
 use libprocess::http::{Limits, encode_message};
 use serde_json::Value;
@@ -11,22 +11,22 @@ fn samples(kind: &str) -> Vec<Value> {
     samples.filter(|sample| sample["kind"] == kind).collect()
 }
 
-/// The samples hold bytes as the characters of the same numbers.
+/// The samples store each byte as the character with the same code point.
 fn bytes(text: &Value) -> Vec<u8> {
     text.as_str().unwrap().chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect()
 }
 
 #[tokio::test]
-async fn requests_are_answered_as_measured() {
+async fn responses_match_the_recording() {
     replay(usize::MAX).await;
 }
 
 #[tokio::test]
-async fn requests_that_come_byte_by_byte_are_answered_alike() {
+async fn responses_match_the_recording_when_sent_byte_by_byte() {
     replay(1).await;
 }
 
-/// Sends every request in pieces of that many bytes.
+/// Sends every recorded request in chunks of the given size.
 async fn replay(piece_bytes: usize) {
     let server = Server::start().await;
     let mut limits = Limits::default();
@@ -43,7 +43,7 @@ async fn replay(piece_bytes: usize) {
             tokio::task::yield_now().await;
         }
         if sample["status"].is_null() {
-            // Different on purpose: the C++ server closes without a word, ours says what it is.
+            // An intentional difference: the C++ server closes silently, whereas this one responds with 400.
             assert_eq!(raw.answer().await.0.status, "400 Bad Request");
         } else {
             check(sample, &mut raw).await;
@@ -78,8 +78,8 @@ fn check_headers(sample: &Value, head: &Head) {
     }
 }
 
-/// The sample's body is all that follows: the chunks, byte by byte, and the answer to the request
-/// behind the stream, of which only the order of the headers may differ.
+/// The sample's body is the rest of the connection's output: the chunks, which must match exactly, and the
+/// response to the next request, whose header order may differ.
 async fn check_stream(sample: &Value, raw: &mut Raw) {
     let expected = bytes(&sample["body"]);
     let expected = String::from_utf8(expected).unwrap();
@@ -90,7 +90,7 @@ async fn check_stream(sample: &Value, raw: &mut Raw) {
 }
 
 #[test]
-fn messages_are_the_bytes_that_were_measured() {
+fn encoded_messages_match_the_recording() {
     for sample in samples("sent") {
         let from = "slave-observer(1)@127.0.0.1:5050";
         let ping = encode_message(from, "you(1)", "mesos.internal.PingSlaveMessage", &[8, 1]);
@@ -101,7 +101,7 @@ fn messages_are_the_bytes_that_were_measured() {
 }
 
 #[tokio::test]
-async fn message_reaches_the_service_as_it_was_sent() {
+async fn message_reaches_the_service_unchanged() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
     raw.send(encode_message("me(1)@127.0.0.1:5051", "slave-observer(1)", "some.Name", b"abc")).await;

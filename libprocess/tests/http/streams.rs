@@ -1,12 +1,12 @@
-//! Answers that go on.
+//! Streaming responses.
 
 use super::support::{PATIENCE, STREAM_BYTES_MAX, Server};
 use bytes::Bytes;
 use tokio::time::timeout;
 
-/// Although nothing is being sent that could fail.
+/// The disconnect is detected even though there is no write that could fail.
 #[tokio::test]
-async fn client_that_leaves_is_noticed_at_once() {
+async fn client_disconnect_is_detected_immediately() {
     let mut server = Server::start().await;
     let (raw, writer) = server.open_stream().await;
     drop(raw);
@@ -14,9 +14,9 @@ async fn client_that_leaves_is_noticed_at_once() {
     assert!(!writer.write("event"));
 }
 
-/// The socket takes no more, so that the server cannot learn from it that the stream has failed.
+/// The socket is full, so the server cannot learn of the stream's failure by writing to it.
 #[tokio::test]
-async fn client_that_does_not_read_is_cut_off_at_the_bound() {
+async fn stalled_client_is_disconnected_at_the_pipe_capacity() {
     let mut server = Server::start().await;
     let (mut raw, writer) = server.open_stream().await;
     let event = Bytes::from(vec![b'e'; 10_000]);
@@ -24,9 +24,9 @@ async fn client_that_does_not_read_is_cut_off_at_the_bound() {
     while writer.write(event.clone()) {
         written += event.len();
         tokio::task::yield_now().await;
-        // The bound, and what the sockets of the two sides may hold.
+        // The pipe's capacity plus the socket buffers of both sides.
         let sockets_bytes_max = if cfg!(target_os = "linux") { 1 << 20 } else { 16 << 20 };
-        assert!(written < STREAM_BYTES_MAX + sockets_bytes_max, "the pipe takes everything");
+        assert!(written < STREAM_BYTES_MAX + sockets_bytes_max, "the pipe is unbounded");
     }
     timeout(PATIENCE, writer.closed()).await.unwrap();
     let read = raw.rest().await;
@@ -45,7 +45,7 @@ async fn failed_stream_ends_without_its_last_chunk() {
 }
 
 #[tokio::test]
-async fn chunks_that_are_written_together_keep_their_framing() {
+async fn batched_chunks_keep_their_framing() {
     let mut server = Server::start().await;
     let (mut raw, writer) = server.open_stream().await;
     assert!(writer.write_all(["one", "", "twelve bytes"].map(Bytes::from)));
@@ -53,7 +53,7 @@ async fn chunks_that_are_written_together_keep_their_framing() {
     assert_eq!(raw.chunk().await, b"twelve bytes");
 }
 
-/// Again and again the socket takes a part of what the writer sends, or nothing, and the connection has to go on.
+/// The socket repeatedly accepts only part of a write, or none of it, and the connection must resume.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn chunks_stay_whole_and_in_order_under_backpressure() {
     const CHUNKS: usize = 4_000;
@@ -62,7 +62,7 @@ async fn chunks_stay_whole_and_in_order_under_backpressure() {
     let (mut raw, writer) = server.open_stream().await;
     let (mut written, mut read) = (0, 0);
     while read < CHUNKS {
-        // Until the socket is full.
+        // Write until the socket is full.
         while written < CHUNKS && writer.is_drained() {
             let (one, other) = (chunk(written), chunk(written + 1));
             let is_taken = match written % 202 {
@@ -85,7 +85,7 @@ async fn chunks_stay_whole_and_in_order_under_backpressure() {
 }
 
 #[tokio::test]
-async fn client_of_http_1_0_gets_what_is_written_together_as_it_is() {
+async fn http_1_0_client_gets_batched_chunks_without_framing() {
     let mut server = Server::start().await;
     let mut raw = server.raw().await;
     raw.send("GET /open HTTP/1.0\r\n\r\n").await;

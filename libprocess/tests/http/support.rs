@@ -1,4 +1,4 @@
-//! A server with the routes that the samples were measured with, and a client that sees every byte.
+//! A server with the routes that the samples were recorded against, and a raw byte-level client.
 
 use std::collections::HashMap;
 use std::net::{Ipv4Addr, SocketAddr};
@@ -13,18 +13,18 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::{Notify, mpsc};
 use tokio::time::timeout;
 
-/// Far longer than anything here takes on a busy machine.
+/// Far longer than any of these tests needs on a busy machine.
 pub(super) const PATIENCE: Duration = Duration::from_secs(20);
 
-/// How much the streams of `/open` hold.
+/// The pipe capacity of the `/open` streams.
 pub(super) const STREAM_BYTES_MAX: usize = 1 << 20;
 
-/// The process `master`, to which everything is delegated, and `slave-observer(1)`.
+/// A service with two processes: `master`, which is the delegate, and `slave-observer(1)`.
 pub(super) struct Sample {
     pub(super) messages: Mutex<Vec<Incoming>>,
-    /// Lets `/gate` answer.
+    /// Releases the response of `/gate`.
     pub(super) gate: Arc<Notify>,
-    /// The streams of `/open`.
+    /// Receives the writers of the `/open` streams.
     opened: mpsc::UnboundedSender<Writer>,
 }
 
@@ -84,7 +84,7 @@ fn stream(writes: &[&'static str]) -> Reply {
     Response::stream("application/json", reader).into()
 }
 
-/// The server of a test, which stops with it.
+/// A server that runs for the duration of a test.
 pub(super) struct Server {
     pub(super) address: SocketAddr,
     pub(super) sample: Arc<Sample>,
@@ -116,8 +116,7 @@ impl Server {
         Raw::to(self.address).await
     }
 
-    /// A connection that has asked for `/open`, after the head of the answer, and the other end of
-    /// its stream.
+    /// Requests `/open` and reads the response head. Returns the connection and the stream's writer.
     pub(super) async fn open_stream(&mut self) -> (Raw, Writer) {
         let mut raw = self.raw().await;
         raw.send("GET /open HTTP/1.1\r\n\r\n").await;
@@ -126,12 +125,12 @@ impl Server {
         (raw, writer)
     }
 
-    /// The other end of the stream that was asked for.
+    /// Returns the writer of the next requested stream.
     pub(super) async fn opened(&mut self) -> Writer {
         timeout(PATIENCE, self.opened.recv()).await.unwrap().unwrap()
     }
 
-    /// Waits until that many messages have been delivered.
+    /// Waits until `count` messages have been delivered.
     pub(super) async fn delivered(&self, count: usize) -> Vec<Incoming> {
         let all = async {
             while self.sample.messages.lock().unwrap().len() < count {
@@ -151,7 +150,7 @@ impl Server {
 /// A TCP connection to the server.
 pub(super) struct Raw(pub(super) BufReader<TcpStream>);
 
-/// The first line and the headers of an answer; the names of the headers are in lower case.
+/// The status line and headers of a response, with header names in lowercase.
 pub(super) struct Head {
     pub(super) status: String,
     pub(super) headers: HashMap<String, String>,
@@ -174,7 +173,7 @@ impl Raw {
         Self(BufReader::new(stream))
     }
 
-    /// Sends a GET request with one more header, and reads the status and the text of the answer.
+    /// Sends a GET request with one header, and returns the status and text of the response.
     pub(super) async fn get(&mut self, path: &str, header: &str) -> (u16, String) {
         let (head, body) = self.ask(format!("GET {path} HTTP/1.1\r\n{header}\r\n\r\n")).await;
         (head.code().as_u16(), String::from_utf8(body).unwrap())
@@ -184,7 +183,7 @@ impl Raw {
         self.0.write_all(bytes.as_ref()).await.unwrap();
     }
 
-    /// Reads the head of an answer.
+    /// Reads the head of a response.
     pub(super) async fn head(&mut self) -> Head {
         let first = self.line().await;
         let status = first.split_once(' ').unwrap_or_else(|| panic!("no status in {first:?}")).1.to_owned();
@@ -199,7 +198,7 @@ impl Raw {
         }
     }
 
-    /// Reads a line without its end.
+    /// Reads a line, without its terminator.
     pub(super) async fn line(&mut self) -> String {
         let mut line = String::new();
         timeout(PATIENCE, self.0.read_line(&mut line)).await.unwrap().unwrap();
@@ -221,7 +220,7 @@ impl Raw {
         bytes
     }
 
-    /// Reads an answer whose head tells its length.
+    /// Reads a response that has a `Content-Length`.
     pub(super) async fn answer(&mut self) -> (Head, Vec<u8>) {
         let head = self.head().await;
         let length = head.header("content-length").map_or(0, |length| length.parse().unwrap());
@@ -229,18 +228,19 @@ impl Raw {
         (head, body)
     }
 
-    /// Asks, and reads an answer whose head tells its length.
+    /// Sends a request and reads a response that has a `Content-Length`.
     pub(super) async fn ask(&mut self, request: impl AsRef<[u8]>) -> (Head, Vec<u8>) {
         self.send(request).await;
         self.answer().await
     }
 
-    /// Reads until the server closes the connection, in order or not.
+    /// Reads until the server closes or resets the connection.
     pub(super) async fn rest(&mut self) -> Vec<u8> {
         let mut rest = Vec::new();
-        // An error is an end too: what was read before it is there.
-        let _ =
-            timeout(PATIENCE, self.0.read_to_end(&mut rest)).await.expect("the server keeps the connection");
+        // An error also ends the read, and the bytes read so far are kept.
+        let _ = timeout(PATIENCE, self.0.read_to_end(&mut rest))
+            .await
+            .expect("the server did not close the connection");
         rest
     }
 

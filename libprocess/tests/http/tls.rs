@@ -1,4 +1,4 @@
-//! The client over TLS, against a server of OpenSSL with a certificate that it made itself.
+//! Tests of the client over TLS, against an OpenSSL server with a self-signed certificate.
 
 use std::error::Error;
 use std::io::{BufRead, BufReader, Write};
@@ -18,7 +18,7 @@ use openssl::ssl::{SslAcceptor, SslMethod};
 use openssl::x509::extension::{BasicConstraints, SubjectAlternativeName};
 use openssl::x509::{X509, X509NameBuilder};
 
-/// Tells the test that it was started by itself, and what to ask.
+/// Marks the test as running in its own child process, and gives it the URL to request.
 const URL_VARIABLE: &str = "LIBPROCESS_TEST_HTTPS_URL";
 
 struct TlsServer {
@@ -27,7 +27,7 @@ struct TlsServer {
 }
 
 impl TlsServer {
-    /// Answers each request with `secret`, until the test ends.
+    /// Starts a server that responds to every request with `secret` until the test ends.
     fn start() -> Self {
         let (certificate, key) = self_signed();
         let directory = tempfile::tempdir().unwrap();
@@ -40,7 +40,7 @@ impl TlsServer {
         let address = listener.local_addr().unwrap();
         std::thread::spawn(move || {
             for stream in listener.incoming() {
-                // A client that does not trust us ends the handshake.
+                // A client that does not trust the certificate aborts the handshake.
                 let Ok(stream) = acceptor.accept(stream.unwrap()) else { continue };
                 let mut stream = BufReader::new(stream);
                 let mut line = String::new();
@@ -90,7 +90,7 @@ async fn assert_secret(client: &Client, url: &str) {
 }
 
 #[tokio::test]
-async fn server_is_trusted_by_a_certificate_that_the_client_was_given() {
+async fn explicitly_trusted_certificate_is_accepted() {
     let server = TlsServer::start();
     let client = Client::builder().trust(server.certificate()).build();
     assert_secret(&client, &server.url()).await;
@@ -100,13 +100,13 @@ async fn server_is_trusted_by_a_certificate_that_the_client_was_given() {
 }
 
 #[tokio::test]
-async fn server_is_trusted_by_the_file_in_the_environment() {
+async fn certificate_in_ssl_cert_file_is_trusted() {
     if let Ok(url) = std::env::var(URL_VARIABLE) {
         return assert_secret(&Client::new(), &url).await;
     }
-    // The environment of this process is not this test's to change.
+    // Use a child process, because a test must not change the shared environment.
     let server = TlsServer::start();
-    let test = "http::tls::server_is_trusted_by_the_file_in_the_environment";
+    let test = "http::tls::certificate_in_ssl_cert_file_is_trusted";
     let status = Command::new(std::env::current_exe().unwrap())
         .args(["--exact", test])
         .env(URL_VARIABLE, server.url())
@@ -119,32 +119,32 @@ async fn server_is_trusted_by_the_file_in_the_environment() {
 async fn unknown_certificate_is_not_trusted() {
     let server = TlsServer::start();
     let error = Client::new().connect(&server.url()).await.unwrap_err();
-    assert_eq!(error.to_string(), format!("failed to connect for {}", server.url()));
+    assert_eq!(error.to_string(), format!("failed to connect to {}", server.url()));
     let source = error.source().unwrap().to_string();
     assert!(source.contains("certificate"), "{source}");
 }
 
 #[tokio::test]
-async fn any_certificate_will_do_when_anyone_is_trusted() {
+async fn trust_anyone_accepts_any_certificate() {
     let server = TlsServer::start();
     let client = Client::builder().trust_anyone().build();
     assert_secret(&client, &server.url()).await;
-    // Not even the name has to be right.
+    // The host name is not verified either.
     assert_secret(&client, &server.url().replace("127.0.0.1", "localhost")).await;
 }
 
 #[tokio::test]
-async fn unreadable_certificate_file_is_named() {
+async fn error_names_the_unreadable_certificate_file() {
     let client = Client::builder().trust("/nonexistent/ca.pem").build();
     let error = client.connect(&TlsServer::start().url()).await.unwrap_err();
     assert!(error.source().unwrap().to_string().contains("/nonexistent/ca.pem"));
 }
 
 #[tokio::test]
-async fn server_that_does_not_answer_the_handshake_is_given_up() {
+async fn stalled_handshake_times_out() {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
     let url = format!("https://{}/", listener.local_addr().unwrap());
     let client = Client::builder().connect_wait_max(Duration::from_millis(50)).build();
     let error = client.connect(&url).await.unwrap_err();
-    assert_eq!(error.source().unwrap().to_string(), "not connected after 50ms");
+    assert_eq!(error.source().unwrap().to_string(), "connection timed out after 50ms");
 }

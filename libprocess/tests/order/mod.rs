@@ -1,4 +1,4 @@
-//! The order of messages.
+//! Message ordering.
 
 use std::time::Duration;
 
@@ -25,9 +25,10 @@ struct Sender;
 
 impl Process for Sender {}
 
-/// Without a link a connection ends when nothing waits: what is sent over the next one comes later.
+/// Without a link, a connection closes when its queue is empty. Messages on the next connection must arrive
+/// later.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn messages_keep_their_order_over_connections_that_come_and_go() {
+async fn messages_keep_their_order_across_reconnects() {
     let (here, there) = (Node::builder().start().await.unwrap(), Node::builder().start().await.unwrap());
     let (numbers, mut received) = mpsc::unbounded_channel();
     let to: Upid = there.spawn(Receiver { numbers }).upid().clone();
@@ -35,14 +36,14 @@ async fn messages_keep_their_order_over_connections_that_come_and_go() {
     for number in 0..MESSAGES {
         let to = to.clone();
         sender.tell(move |_sender, cx| cx.send_raw(&to, "Number", number.to_be_bytes().to_vec()));
-        // Connections end between some of them.
+        // Let the connection close between some of the messages.
         for _ in 0..number % 50 {
             tokio::task::yield_now().await;
         }
     }
     for expected in 0..MESSAGES {
         let number = timeout(Duration::from_secs(20), received.recv()).await;
-        assert_eq!(number.expect("all of them come"), Some(expected));
+        assert_eq!(number.expect("all messages arrive"), Some(expected));
     }
     here.shutdown().await;
     there.shutdown().await;

@@ -1,4 +1,4 @@
-//! Nodes that are reached at IPv6 addresses, or behind a translation of addresses.
+//! Nodes with IPv6 addresses or behind NAT.
 
 use std::net::SocketAddr;
 
@@ -7,7 +7,7 @@ use tokio::net::{TcpListener, TcpStream};
 
 use super::support::{Recorder, node, until};
 
-/// A message there and one back, a link, and its end.
+/// Checks a message in each direction, a link, and its exit notification.
 async fn check_both_ways(here: Node, there: Node) {
     let asking = here.spawn(Recorder::default());
     let answering = there.spawn(Recorder::default());
@@ -28,7 +28,7 @@ async fn check_both_ways(here: Node, there: Node) {
 }
 
 #[tokio::test]
-async fn nodes_at_ipv6_addresses_talk_with_each_other() {
+async fn nodes_communicate_over_ipv6() {
     if std::net::TcpListener::bind("[::1]:0").is_err() {
         eprintln!("skipped: this machine has no IPv6");
         return;
@@ -42,7 +42,7 @@ async fn nodes_at_ipv6_addresses_talk_with_each_other() {
 }
 
 #[tokio::test]
-async fn node_at_all_ipv6_addresses_is_reached_at_one() {
+async fn node_bound_to_the_ipv6_wildcard_advertises_a_specific_address() {
     let Ok(node) = Node::builder().bind("[::]:0".parse().unwrap()).start().await else {
         eprintln!("skipped: this machine has no IPv6");
         return;
@@ -51,7 +51,7 @@ async fn node_at_all_ipv6_addresses_is_reached_at_one() {
     assert!(!node.address().ip().is_unspecified());
 }
 
-/// Takes connections in at one address, and passes them on to another.
+/// Forwards the connections accepted by `listener` to another address.
 async fn forward(listener: TcpListener, to: SocketAddr) {
     while let Ok((mut near, _)) = listener.accept().await {
         tokio::spawn(async move {
@@ -61,12 +61,12 @@ async fn forward(listener: TcpListener, to: SocketAddr) {
     }
 }
 
-/// Neither the address nor the port at which it listens is one that others know.
+/// Other nodes know neither the address nor the port on which the node listens.
 #[tokio::test]
-async fn node_behind_a_translation_is_reached_at_the_address_that_it_tells() {
+async fn node_behind_nat_is_reachable_at_its_advertised_address() {
     let outside = TcpListener::bind("127.0.0.3:0").await.unwrap();
     let known = outside.local_addr().unwrap();
-    // Nobody else here listens at this address, so that the port is still free afterwards.
+    // No other test listens on this address, so the port stays free.
     let inside = std::net::TcpListener::bind("127.0.0.2:0").unwrap().local_addr().unwrap();
     let start = || async {
         let node = Node::builder().bind(inside).advertise_ip(known.ip()).advertise_port(known.port());
@@ -77,7 +77,7 @@ async fn node_behind_a_translation_is_reached_at_the_address_that_it_tells() {
     assert_eq!(hidden.address(), known);
     check_both_ways(hidden.clone(), node().await).await;
 
-    // What it sends to itself does not leave it.
+    // Messages to itself are delivered locally.
     let (one, two) = (hidden.spawn(Recorder::default()), hidden.spawn(Recorder::default()));
     let to: Pid<Recorder> = two.clone();
     one.tell(move |_recorder, cx| cx.send_raw(to.upid(), "note", b"x".to_vec()));

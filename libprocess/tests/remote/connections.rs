@@ -1,4 +1,4 @@
-//! Over which connections messages go, and what their ends mean.
+//! The lifecycle of connections between nodes, and its effect on messages and links.
 
 use libprocess::http::encode_message;
 use libprocess::{Node, Pid};
@@ -8,7 +8,7 @@ use tokio::time::timeout;
 
 use super::support::{Ear, PATIENCE, Recorder, assert_ends, bodies, node, read_to, until};
 
-/// The end of a message with a body, and of one without.
+/// The terminator of a message with a body; `HEAD_END` is that of one without.
 const BODY_END: &[u8] = b"\r\n0\r\n\r\n";
 const HEAD_END: &[u8] = b"\r\n\r\n";
 
@@ -28,7 +28,7 @@ async fn exits(pid: &Pid<Recorder>) -> usize {
 }
 
 #[tokio::test]
-async fn messages_are_the_bytes_that_cpp_libprocess_sends() {
+async fn messages_match_the_bytes_of_cpp_libprocess() {
     let lines = include_str!("../samples/libprocess.jsonl").lines();
     let samples = lines.map(|line| serde_json::from_str::<Value>(line).unwrap());
     let sent: Vec<_> = samples.filter(|sample| sample["kind"] == "sent").collect();
@@ -73,7 +73,7 @@ async fn messages_of_any_length_keep_their_order() {
 }
 
 #[tokio::test]
-async fn connection_without_a_link_is_used_again_and_then_closed() {
+async fn connection_without_a_link_is_reused_and_then_closed() {
     let ear = Ear::open().await;
     let (_node, pid) = recorder().await;
     send(&pid, &ear, "first", b"1").await;
@@ -86,7 +86,7 @@ async fn connection_without_a_link_is_used_again_and_then_closed() {
 
 /// Otherwise a message could overtake one that was sent before it.
 #[tokio::test]
-async fn new_connection_waits_for_the_end_of_the_one_before() {
+async fn new_connection_waits_for_the_previous_one_to_close() {
     let ear = Ear::open().await;
     let (_node, pid) = recorder().await;
     send(&pid, &ear, "first", b"1").await;
@@ -100,7 +100,7 @@ async fn new_connection_waits_for_the_end_of_the_one_before() {
 }
 
 #[tokio::test]
-async fn link_holds_the_connection_and_each_has_one_exit() {
+async fn links_keep_the_connection_open_and_each_gets_one_exit() {
     let ear = Ear::open().await;
     let (node, one) = recorder().await;
     let two = node.spawn(Recorder::default());
@@ -119,7 +119,7 @@ async fn link_holds_the_connection_and_each_has_one_exit() {
 }
 
 #[tokio::test]
-async fn link_anew_replaces_the_connection_without_an_exit() {
+async fn relink_replaces_the_connection_without_an_exit() {
     let ear = Ear::open().await;
     let (_node, pid) = recorder().await;
     let to = ear.upid();
@@ -138,9 +138,9 @@ async fn link_anew_replaces_the_connection_without_an_exit() {
     assert_eq!(exits(&pid).await, 1);
 }
 
-/// As behind a firewall that has forgotten the connection: it neither works nor ends.
+/// Simulates a firewall that has dropped the connection's state: it neither works nor closes.
 #[tokio::test]
-async fn dead_connection_does_not_hold_up_the_one_that_replaces_it() {
+async fn dead_connection_does_not_block_its_replacement() {
     let ear = Ear::open().await;
     let (_node, pid) = recorder().await;
     let to = ear.upid();
@@ -153,26 +153,26 @@ async fn dead_connection_does_not_hold_up_the_one_that_replaces_it() {
     assert_eq!(exits(&pid).await, 0);
 }
 
-/// Otherwise it would arrive after what is sent next.
+/// Otherwise the data would arrive after later messages.
 #[tokio::test]
-async fn what_a_dead_connection_still_had_to_send_is_dropped() {
+async fn unsent_data_of_a_dead_connection_is_discarded() {
     const LONG: usize = 32 << 20;
     let ear = Ear::open().await;
     let (node, pid) = recorder().await;
     node.send_raw(pid.upid(), &ear.upid(), "long", vec![7; LONG]);
     let mut dead = ear.accept().await;
-    dead.read_u8().await.unwrap(); // It is being sent.
+    dead.read_u8().await.unwrap(); // The transfer has started.
     let to = ear.upid();
     pid.ask(move |_recorder, cx| cx.link_anew(&to)).await.unwrap();
     send(&pid, &ear, "m", b"x").await;
     read_to(&mut ear.accept().await, b"\r\nx\r\n0\r\n\r\n").await;
     let mut rest = Vec::new();
-    let end = timeout(PATIENCE, dead.read_to_end(&mut rest)).await.expect("it is kept");
+    let end = timeout(PATIENCE, dead.read_to_end(&mut rest)).await.expect("the connection was not closed");
     assert_eq!(end.map_err(|error| error.kind()), Err(std::io::ErrorKind::ConnectionReset));
 }
 
 #[tokio::test]
-async fn link_anew_to_where_nobody_listens_any_more_is_an_exit_of_all_links() {
+async fn failed_relink_reports_an_exit_to_all_links() {
     let ear = Ear::open().await;
     let (node, one) = recorder().await;
     let two = node.spawn(Recorder::default());
@@ -189,11 +189,11 @@ async fn link_anew_to_where_nobody_listens_any_more_is_an_exit_of_all_links() {
 }
 
 #[tokio::test]
-async fn sender_can_wait_until_a_slow_peer_has_room() {
+async fn sender_can_wait_for_capacity_to_a_slow_peer() {
     const LONG: usize = 8 << 20;
     let ear = Ear::open().await;
     let (node, pid) = recorder().await;
-    node.room(&ear.upid()).await; // Nothing waits.
+    node.room(&ear.upid()).await; // The queue is empty.
     for _ in 0..6 {
         node.send_raw(pid.upid(), &ear.upid(), "m", vec![7; LONG]);
     }
@@ -209,11 +209,11 @@ async fn sender_can_wait_until_a_slow_peer_has_room() {
             read += stream.read(&mut buffer).await.unwrap();
         }
     };
-    timeout(PATIENCE, async { tokio::join!(reading, room) }).await.expect("there is room");
+    timeout(PATIENCE, async { tokio::join!(reading, room) }).await.expect("the queue drains");
 }
 
 #[tokio::test]
-async fn message_to_a_process_that_is_not_there_hurts_nobody() {
+async fn message_to_a_missing_process_does_not_affect_others() {
     let (_there, receiver) = recorder().await;
     let (here, sender) = recorder().await;
     let gone = libprocess::Upid::new("gone", receiver.upid().address());
@@ -223,9 +223,9 @@ async fn message_to_a_process_that_is_not_there_hurts_nobody() {
     until(&receiver, |recorder| recorder.notes.len() == 2).await;
 }
 
-/// What C++ libprocess would answer to the same bytes.
+/// C++ libprocess responds to the same bytes in the same way.
 #[tokio::test]
-async fn dead_process_is_answered_with_404() {
+async fn message_to_a_dead_process_returns_404() {
     let (node, _pid) = recorder().await;
     let mut stream = tokio::net::TcpStream::connect(node.address()).await.unwrap();
     let message = encode_message("me@127.0.0.1:1", "gone", "m", b"x");

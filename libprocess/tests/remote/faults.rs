@@ -1,4 +1,4 @@
-//! Faults on purpose.
+//! Fault injection.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use super::support::{Recorder, bodies, node, until};
 struct Pair {
     faults: Faults,
     clock: Clock,
-    /// Has the faults.
+    /// The process on the node with the fault rules.
     near: Pid<Recorder>,
     far: Pid<Recorder>,
 }
@@ -22,7 +22,7 @@ async fn pair() -> Pair {
     Pair { faults, clock, near: near.spawn(Recorder::default()), far: far.spawn(Recorder::default()) }
 }
 
-/// Sends notes in order, the last of which no test touches.
+/// Sends the notes in order. No test injects a fault into the last one.
 async fn send(from: &Pid<Recorder>, to: &Pid<Recorder>, notes: &[&'static str]) {
     for &note in notes {
         let to = to.upid().clone();
@@ -40,7 +40,7 @@ fn has(body: &'static str) -> impl Fn(&Passing<'_>) -> bool {
 }
 
 #[tokio::test]
-async fn message_is_lost_on_its_way_out_or_in() {
+async fn message_is_dropped_in_either_direction() {
     let Pair { faults, near, far, .. } = pair().await;
     let lost = faults.always(Fault::Drop, has("x"));
     send(&near, &far, &["x", "last"]).await;
@@ -51,7 +51,7 @@ async fn message_is_lost_on_its_way_out_or_in() {
 }
 
 #[tokio::test]
-async fn message_is_doubled() {
+async fn message_is_duplicated() {
     let Pair { faults, near, far, .. } = pair().await;
     let (from, to) = (near.upid().clone(), far.upid().clone());
     faults.always(Fault::Duplicate, move |message| {
@@ -66,7 +66,7 @@ async fn message_is_doubled() {
 }
 
 #[tokio::test]
-async fn message_is_late_by_the_clock_of_the_node() {
+async fn message_is_delayed_on_the_node_clock() {
     let Pair { faults, clock, near, far } = pair().await;
     let late = faults.always(Fault::Delay(Duration::from_secs(60)), has("x"));
     send(&near, &far, &["x", "last"]).await;
@@ -80,7 +80,7 @@ async fn message_is_late_by_the_clock_of_the_node() {
 }
 
 #[tokio::test]
-async fn rule_ends_after_its_count_or_when_told() {
+async fn rule_ends_after_its_count_or_when_removed() {
     let Pair { faults, near, far, .. } = pair().await;
     let counted = faults.times(2, Fault::Drop, has("x"));
     let ended = faults.always(Fault::Drop, has("y"));

@@ -1,4 +1,4 @@
-//! Processes that note what they see, and a peer that sees every byte.
+//! A process that records events, and a raw byte-level peer.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -8,10 +8,10 @@ use tokio::io::AsyncReadExt;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 
-/// Far longer than anything here takes on a busy machine.
+/// Far longer than any of these tests needs on a busy machine.
 pub(super) const PATIENCE: Duration = Duration::from_secs(20);
 
-/// Notes the messages `note`, and who exits; answers `ask` with a `note` of the same body.
+/// Records `note` messages and exits, and replies to `ask` with a `note` that has the same body.
 #[derive(Default)]
 pub(super) struct Recorder {
     pub(super) notes: Vec<(Upid, Vec<u8>)>,
@@ -37,7 +37,7 @@ pub(super) async fn node() -> Node {
     Node::builder().start().await.unwrap()
 }
 
-/// Waits until the recorder is as wanted: for what crosses a socket, which no clock covers.
+/// Polls until the recorder satisfies the predicate. Socket traffic cannot be awaited through the test clock.
 pub(super) async fn until(
     pid: &Pid<Recorder>,
     is_wanted: impl Fn(&mut Recorder) -> bool + Copy + Send + 'static,
@@ -47,14 +47,14 @@ pub(super) async fn until(
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
     };
-    timeout(PATIENCE, wanted).await.expect("it does not come to be");
+    timeout(PATIENCE, wanted).await.expect("timed out waiting for the condition");
 }
 
 pub(super) async fn bodies(pid: &Pid<Recorder>) -> Vec<Vec<u8>> {
     pid.ask(|recorder, _cx| recorder.notes.iter().map(|(_, body)| body.clone()).collect()).await.unwrap()
 }
 
-/// Where a node sends to and nobody answers.
+/// A raw listener that a node can send to, and that never responds.
 pub(super) struct Ear(TcpListener);
 
 impl Ear {
@@ -71,11 +71,11 @@ impl Ear {
     }
 
     pub(super) async fn accept(&self) -> TcpStream {
-        timeout(PATIENCE, self.0.accept()).await.expect("nobody connects").unwrap().0
+        timeout(PATIENCE, self.0.accept()).await.expect("timed out waiting for a connection").unwrap().0
     }
 }
 
-/// Reads until what came ends so.
+/// Reads until the input ends with `end`.
 pub(super) async fn read_to(stream: &mut TcpStream, end: &[u8]) -> Vec<u8> {
     let mut bytes = Vec::new();
     let reading = async {
@@ -84,13 +84,13 @@ pub(super) async fn read_to(stream: &mut TcpStream, end: &[u8]) -> Vec<u8> {
             assert_ne!(count, 0, "the connection ended after {}", String::from_utf8_lossy(&bytes));
         }
     };
-    timeout(PATIENCE, reading).await.expect("it does not come");
+    timeout(PATIENCE, reading).await.expect("timed out waiting for the expected bytes");
     bytes
 }
 
-/// Waits for the end of the connection, before which nothing may come.
+/// Waits for the connection to close, and asserts that no data arrives first.
 pub(super) async fn assert_ends(stream: &mut TcpStream) {
     let mut bytes = Vec::new();
-    let _ = timeout(PATIENCE, stream.read_to_end(&mut bytes)).await.expect("it is kept");
+    let _ = timeout(PATIENCE, stream.read_to_end(&mut bytes)).await.expect("the connection was not closed");
     assert_eq!(String::from_utf8_lossy(&bytes), "");
 }

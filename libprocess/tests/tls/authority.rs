@@ -1,4 +1,4 @@
-//! An authority, and the certificates that it issues.
+//! A test certificate authority.
 
 use std::path::{Path, PathBuf};
 
@@ -18,7 +18,7 @@ pub(super) struct Authority {
     dir: PathBuf,
 }
 
-/// Whom a certificate is for, and until when.
+/// The subject and validity of a certificate.
 #[derive(Clone, Copy)]
 pub(super) struct Subject {
     pub(super) dns: &'static str,
@@ -27,7 +27,7 @@ pub(super) struct Subject {
     pub(super) expired: bool,
 }
 
-/// What nodes on this machine are.
+/// The subject for nodes on this machine.
 pub(super) const LOCALHOST: Subject =
     Subject { dns: "localhost", ip: Some("127.0.0.1"), serial: 7, expired: false };
 
@@ -46,7 +46,7 @@ impl Authority {
         Self { key, certificate, dir }
     }
 
-    /// Writes a certificate and its key as `<file>.pem` and `<file>.key`, each replaced in one step.
+    /// Writes a certificate and its key as `<file>.pem` and `<file>.key`, replacing each atomically.
     pub(super) fn issue(&self, file: &str, subject: Subject) {
         let key = new_key();
         let mut builder = begin(&key, subject.dns, subject.serial);
@@ -76,7 +76,7 @@ impl Authority {
         self.dir.join(name)
     }
 
-    /// Settings of a node with a certificate of ours that trusts us.
+    /// Returns settings that use a certificate from this authority, and trust the authority.
     pub(super) fn settings(&self, file: &str) -> Settings {
         let mut settings = Settings::default();
         settings.key_file = Some(self.path(&format!("{file}.key")));
@@ -85,7 +85,7 @@ impl Authority {
         settings
     }
 
-    /// Settings as [`Authority::settings`], after issuing the certificate.
+    /// Issues a certificate for `subject` and returns its [`Authority::settings`].
     pub(super) fn node(&self, subject: Subject) -> Settings {
         self.issue("node", subject);
         self.settings("node")

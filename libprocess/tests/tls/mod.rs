@@ -1,4 +1,4 @@
-//! Nodes that speak TLS, with each other and with clients.
+//! TLS between nodes, and between nodes and clients.
 
 mod authority;
 
@@ -14,10 +14,10 @@ use openssl::ssl::{SslConnector, SslMethod, SslStream, SslVerifyMode, SslVersion
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-/// Far longer than anything here takes on a busy machine.
+/// Far longer than any of these tests needs on a busy machine.
 const PATIENCE: Duration = Duration::from_secs(20);
 
-/// Tells what it hears, and greets who asks.
+/// Reports the messages and exits that it receives, and serves a greeting.
 struct Echo {
     heard: mpsc::UnboundedSender<String>,
     linked: Option<Upid>,
@@ -60,7 +60,7 @@ impl Peer {
     }
 
     async fn next(&mut self) -> String {
-        timeout(PATIENCE, self.heard.recv()).await.expect("something is heard").unwrap()
+        timeout(PATIENCE, self.heard.recv()).await.expect("an event is received").unwrap()
     }
 
     async fn get(&self, scheme: &str, client: &Client) -> Result<String, String> {
@@ -85,7 +85,7 @@ fn client(settings: Settings) -> Client {
     Client::builder().tls(&Tls::new(settings).unwrap()).build()
 }
 
-/// Two nodes, one of which links to the other and sends to it.
+/// Starts two nodes, one of which links to the other and sends it messages.
 async fn talk(server: Option<Settings>, sender: Option<Settings>) -> Result<(), String> {
     let mut server = Peer::start(server, None).await;
     let mut sender = Peer::start(sender, Some(&server.upid)).await;
@@ -115,7 +115,7 @@ fn downgrading(mut settings: Settings) -> Settings {
 }
 
 #[tokio::test]
-async fn nodes_with_tls_send_messages_and_hear_of_exits() {
+async fn nodes_with_tls_exchange_messages_and_report_exits() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     let settings = verifying(ours.node(LOCALHOST));
@@ -123,7 +123,7 @@ async fn nodes_with_tls_send_messages_and_hear_of_exits() {
 }
 
 #[tokio::test]
-async fn without_downgrade_plain_nodes_are_not_spoken_with() {
+async fn plaintext_nodes_are_rejected_without_downgrade() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     let settings = ours.node(LOCALHOST);
@@ -132,7 +132,7 @@ async fn without_downgrade_plain_nodes_are_not_spoken_with() {
 }
 
 #[tokio::test]
-async fn with_downgrade_nodes_and_clients_may_be_plain() {
+async fn downgrade_allows_plaintext_nodes_and_clients() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     let settings = downgrading(ours.node(LOCALHOST));
@@ -146,7 +146,7 @@ async fn with_downgrade_nodes_and_clients_may_be_plain() {
 }
 
 #[tokio::test]
-async fn http_clients_must_speak_tls() {
+async fn http_clients_must_use_tls() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     let settings = verifying(ours.node(LOCALHOST));
@@ -157,14 +157,14 @@ async fn http_clients_must_speak_tls() {
 }
 
 #[tokio::test]
-async fn certificates_that_fit_not_are_refused_where_they_are_verified() {
+async fn invalid_certificates_are_rejected_if_verification_is_on() {
     let dir = tempfile::tempdir().unwrap();
     let (ours, other) = (Authority::new(dir.path(), "ours"), Authority::new(dir.path(), "other"));
     ours.issue("client", LOCALHOST);
     for (server, cause) in [
-        (other.node(LOCALHOST), "of an authority that is not trusted"),
+        (other.node(LOCALHOST), "untrusted authority"),
         (ours.node(Subject { expired: true, ..LOCALHOST }), "expired"),
-        (ours.node(Subject { dns: "elsewhere", ip: None, ..LOCALHOST }), "for somebody else"),
+        (ours.node(Subject { dns: "elsewhere", ip: None, ..LOCALHOST }), "wrong subject"),
     ] {
         let trusting = ours.settings("client");
         assert_eq!(talk(Some(server.clone()), Some(trusting.clone())).await, Ok(()), "{cause}, not verified");
@@ -174,20 +174,20 @@ async fn certificates_that_fit_not_are_refused_where_they_are_verified() {
 }
 
 #[tokio::test]
-async fn certificate_may_be_for_the_name_or_the_address() {
+async fn certificate_may_match_the_name_or_the_address() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     ours.issue("client", LOCALHOST);
     let by_address = ours.node(Subject { dns: "elsewhere", ..LOCALHOST });
     assert_eq!(talk(Some(by_address.clone()), Some(verifying(ours.settings("client")))).await, Ok(()));
-    // Not unless addresses are looked at.
+    // The address matches only if IP address verification is enabled.
     let mut by_name = ours.settings("client");
     by_name.verify_cert = true;
     assert!(talk(Some(by_address), Some(by_name)).await.is_err());
 }
 
 #[tokio::test]
-async fn client_that_asks_an_address_takes_a_certificate_for_that_or_for_its_name() {
+async fn client_accepts_a_certificate_for_the_address_or_its_name() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     ours.issue("client", LOCALHOST);
@@ -207,7 +207,7 @@ async fn client_that_asks_an_address_takes_a_certificate_for_that_or_for_its_nam
 }
 
 #[tokio::test]
-async fn required_certificates_are_required() {
+async fn require_cert_rejects_clients_without_a_valid_certificate() {
     let dir = tempfile::tempdir().unwrap();
     let (ours, other) = (Authority::new(dir.path(), "ours"), Authority::new(dir.path(), "other"));
     let mut server = verifying(ours.node(LOCALHOST));
@@ -226,7 +226,7 @@ async fn required_certificates_are_required() {
     peer.node.shutdown().await;
 }
 
-/// A handshake with one version of TLS.
+/// Performs a handshake with exactly one TLS version.
 fn handshake(address: SocketAddr, version: SslVersion) -> Result<SslStream<TcpStream>, String> {
     let mut builder = SslConnector::builder(SslMethod::tls_client()).unwrap();
     builder.set_verify(SslVerifyMode::NONE);
@@ -245,7 +245,7 @@ async fn speaks(peer: &Peer, version: SslVersion) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn old_versions_are_spoken_only_where_that_is_asked_for() {
+async fn old_tls_versions_work_only_if_enabled() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     let mut settings = ours.node(LOCALHOST);
@@ -260,7 +260,7 @@ async fn old_versions_are_spoken_only_where_that_is_asked_for() {
     settings.tls_1_3 = true;
     let peer = Peer::start(Some(settings), None).await;
     assert!(speaks(&peer, SslVersion::TLS1_1).await);
-    assert!(!speaks(&peer, SslVersion::TLS1_2).await, "a version in the middle is off");
+    assert!(!speaks(&peer, SslVersion::TLS1_2).await, "a version between two enabled ones can be disabled");
     assert!(speaks(&peer, SslVersion::TLS1_3).await);
     peer.node.shutdown().await;
 }
@@ -278,13 +278,13 @@ async fn serial(peer: &Peer) -> String {
 async fn wait_for_serial(peer: &Peer, wanted: &str) {
     let begun = Instant::now();
     while serial(peer).await != wanted {
-        assert!(begun.elapsed() < PATIENCE, "the certificate is not read anew");
+        assert!(begun.elapsed() < PATIENCE, "the certificate was not reloaded");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn certificates_are_read_anew_when_their_files_change() {
+async fn certificates_are_reloaded_when_their_files_change() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     let peer = Peer::start(Some(ours.node(LOCALHOST)), None).await;
@@ -295,7 +295,7 @@ async fn certificates_are_read_anew_when_their_files_change() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn garbage_ends_its_own_connection_only() {
+async fn garbage_closes_only_its_own_connection() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     let settings = downgrading(ours.node(LOCALHOST));
@@ -306,9 +306,9 @@ async fn garbage_ends_its_own_connection_only() {
             let mut stream = TcpStream::connect(address).unwrap();
             stream.set_read_timeout(Some(PATIENCE)).unwrap();
             stream.write_all(garbage).unwrap();
-            // It may be closed already.
+            // The connection may already be closed.
             let _ = stream.shutdown(std::net::Shutdown::Write);
-            // An alert may come first, or a reset.
+            // The server may send an alert first, or reset the connection.
             let _ = stream.read_to_end(&mut Vec::new());
         }
     });
@@ -318,7 +318,7 @@ async fn garbage_ends_its_own_connection_only() {
 }
 
 #[test]
-fn files_and_settings_that_cannot_be_used_are_named() {
+fn errors_name_the_invalid_file_or_setting() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     ours.issue("node", LOCALHOST);
@@ -333,10 +333,10 @@ fn files_and_settings_that_cannot_be_used_are_named() {
         (settings(&|it| it.key_file = Some(ours.path("missing"))), "missing: No such file"),
         (
             settings(&|it| it.key_file = Some(ours.path("other.key"))),
-            "other.key: it is not the certificate's",
+            "other.key: it does not match the certificate",
         ),
-        (settings(&|it| it.cert_file = Some(ours.path("empty"))), "the certificate in"),
-        (settings(&|it| it.ca_file = Some(ours.path("empty"))), "empty: there is no certificate"),
+        (settings(&|it| it.cert_file = Some(ours.path("empty"))), "the certificate from"),
+        (settings(&|it| it.ca_file = Some(ours.path("empty"))), "empty: the file contains no certificates"),
         (settings(&|it| it.ciphers = Some("NO-SUCH".to_owned())), "LIBPROCESS_SSL_CIPHERS: 'NO-SUCH'"),
         (settings(&|it| it.ecdh_curves = Some("oval".to_owned())), "LIBPROCESS_SSL_ECDH_CURVES: 'oval'"),
     ];
@@ -345,13 +345,14 @@ fn files_and_settings_that_cannot_be_used_are_named() {
     }
 }
 
-/// OpenSSL takes whom the system trusts from the environment, so the test runs once more as a program of its own.
+/// OpenSSL locates the system trust store through the environment, so the test reruns itself in a child
+/// process.
 #[tokio::test]
-async fn named_authority_is_trusted_in_place_of_those_of_the_system() {
+async fn configured_ca_replaces_the_system_trust_store() {
     let Some(dir) = std::env::var_os("AUTHORITIES_OF_TEST").map(std::path::PathBuf::from) else {
         let dir = tempfile::tempdir().unwrap();
         let mut test = std::process::Command::new(std::env::current_exe().unwrap());
-        test.arg("named_authority_is_trusted_in_place").env("AUTHORITIES_OF_TEST", dir.path());
+        test.arg("configured_ca_replaces_the_system_trust_store").env("AUTHORITIES_OF_TEST", dir.path());
         let output = test.env("SSL_CERT_FILE", dir.path().join("system/ca.pem")).output().unwrap();
         let said = String::from_utf8_lossy(&output.stdout);
         return assert!(said.contains("ok. 1 passed"), "{said}");
@@ -361,7 +362,7 @@ async fn named_authority_is_trusted_in_place_of_those_of_the_system() {
     let mut settings = verifying(ours.node(LOCALHOST));
     let peer = Peer::start(Some(stranger.clone()), None).await;
     let refused = peer.get("https", &client(settings.clone())).await.unwrap_err();
-    assert!(refused.contains("its certificate is refused"), "{refused}");
+    assert!(refused.contains("server certificate verification failed"), "{refused}");
     assert_eq!(talk(Some(stranger), Some(settings.clone())).await, Err("echo exited".to_owned()));
     settings.ca_file = None;
     assert_eq!(peer.get("https", &client(settings)).await.unwrap(), "hello");
@@ -369,12 +370,12 @@ async fn named_authority_is_trusted_in_place_of_those_of_the_system() {
 }
 
 #[test]
-fn key_of_another_kind_than_the_certificate_is_refused() {
+fn key_of_a_different_type_than_the_certificate_is_rejected() {
     let dir = tempfile::tempdir().unwrap();
     let ours = Authority::new(dir.path(), "ours");
     let settings = ours.node(LOCALHOST);
     let key = openssl::pkey::PKey::generate_ed25519().unwrap();
     std::fs::write(ours.path("node.key"), key.private_key_to_pem_pkcs8().unwrap()).unwrap();
     let error = Tls::new(settings).unwrap_err().to_string();
-    assert!(error.contains("node.key: it is not the certificate's"), "{error}");
+    assert!(error.contains("node.key: it does not match the certificate"), "{error}");
 }

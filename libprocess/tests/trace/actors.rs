@@ -1,4 +1,4 @@
-//! Traces on one machine.
+//! Traces on a single node.
 
 use std::time::Duration;
 
@@ -9,7 +9,7 @@ use tracing::info_span;
 
 use super::support::{Quiet, assert_below, handled, handled_by, node, subscribe};
 
-/// Begins a trace.
+/// Runs `f` in a new trace.
 fn begin(f: impl FnOnce()) -> TraceContext {
     let context = TraceContext::root();
     context.scope(f);
@@ -17,7 +17,7 @@ fn begin(f: impl FnOnce()) -> TraceContext {
 }
 
 #[tokio::test]
-async fn message_is_below_the_one_in_whose_handler_it_was_sent() {
+async fn message_is_a_child_of_the_message_whose_handler_sent_it() {
     let node = node().await;
     let [a, b, c] = [(); 3].map(|()| node.spawn(Quiet));
     let (promise, done) = Promise::pair();
@@ -48,7 +48,7 @@ async fn message_is_below_the_one_in_whose_handler_it_was_sent() {
 }
 
 #[tokio::test]
-async fn message_outside_of_any_trace_begins_one() {
+async fn message_outside_any_trace_starts_one() {
     let node = node().await;
     let pid = node.spawn(Quiet);
     let one = pid.ask(|_quiet, _cx| current()).await.unwrap().unwrap();
@@ -59,7 +59,7 @@ async fn message_outside_of_any_trace_begins_one() {
     assert_eq!(current(), None);
 }
 
-/// What `f` sets in motion comes back to its process as another piece of work.
+/// Checks that work started by `f` returns to its process as a child span.
 async fn check_comes_back(clock: Option<Clock>, f: impl FnOnce(&Pid<Quiet>, Promise<()>) + Send + 'static) {
     subscribe();
     let builder = clock.iter().fold(Node::builder(), |builder, clock| builder.clock(clock.clone()));
@@ -79,7 +79,7 @@ async fn check_comes_back(clock: Option<Clock>, f: impl FnOnce(&Pid<Quiet>, Prom
 }
 
 #[tokio::test]
-async fn deferred_and_background_work_is_below_what_began_it() {
+async fn deferred_and_background_work_is_a_child_of_its_origin() {
     check_comes_back(None, |pid, promise| {
         let promise = std::sync::Mutex::new(Some(promise));
         let deferred = pid.defer(move |_quiet, _cx, ()| promise.lock().unwrap().take().unwrap().set(()));
@@ -102,7 +102,7 @@ async fn deferred_and_background_work_is_below_what_began_it() {
 }
 
 #[tokio::test]
-async fn what_a_context_brings_back_is_below_what_asked_for_it() {
+async fn context_callbacks_are_children_of_the_scheduling_handler() {
     let clock = Clock::paused(Time::EPOCH);
     let node = Node::builder().clock(clock.clone()).start().await.unwrap();
     subscribe();
@@ -124,7 +124,7 @@ async fn what_a_context_brings_back_is_below_what_asked_for_it() {
 }
 
 #[tokio::test]
-async fn messages_to_a_process_with_a_bound_are_traced() {
+async fn messages_to_a_bounded_mailbox_are_traced() {
     let node = node().await;
     for bound in [Bound::wait(10), Bound::refuse(10), Bound::drop_oldest(10)] {
         let pid = node.spawn_bounded(Quiet, bound);
@@ -137,13 +137,13 @@ async fn messages_to_a_process_with_a_bound_are_traced() {
 }
 
 #[tokio::test]
-async fn handler_that_panics_leaves_no_trace_behind() {
+async fn panicking_handler_does_not_leak_its_trace_context() {
     let node = node().await;
     let pid = node.spawn(Quiet);
     let end = pid.wait();
     begin(|| pid.tell(|_quiet, _cx| panic!("on purpose")));
     end.await.unwrap();
-    // On every worker.
+    // Repeat to reach every worker.
     for _ in 0..100 {
         let found = node.run(async { current() }).await;
         assert_eq!(found, Ok(None));

@@ -1,4 +1,4 @@
-//! Traces between machines.
+//! Traces across nodes.
 
 use std::time::Duration;
 
@@ -13,7 +13,7 @@ use super::support::{assert_below, handled_by, node};
 
 const PATIENCE: Duration = Duration::from_secs(20);
 
-/// Answers `ping` with `pong`, and tells in which trace that came.
+/// Replies to `ping` with `pong`, and reports the trace context in which the message arrived.
 #[derive(Default)]
 struct Player {
     heard: Option<Promise<Option<TraceContext>>>,
@@ -40,8 +40,8 @@ impl Player {
 }
 
 #[tokio::test]
-async fn answer_from_another_machine_belongs_to_the_trace_of_the_question() {
-    // Short and long messages take different ways.
+async fn reply_from_another_node_belongs_to_the_trace_of_the_request() {
+    // Short and long messages take different code paths.
     for length in [0, 10, 100_000] {
         let (here, there) = (node().await, node().await);
         let (promise, heard) = Promise::pair();
@@ -66,7 +66,7 @@ async fn answer_from_another_machine_belongs_to_the_trace_of_the_question() {
 }
 
 #[tokio::test]
-async fn message_on_the_same_machine_is_below_its_sender() {
+async fn local_message_is_a_child_of_its_sender() {
     let node = node().await;
     let (promise, heard) = Promise::pair();
     let (one, two) = (node.spawn(Player::default()), node.spawn(Player { heard: Some(promise) }));
@@ -79,7 +79,7 @@ async fn message_on_the_same_machine_is_below_its_sender() {
 }
 
 #[tokio::test]
-async fn message_is_the_plain_bytes_and_one_header() {
+async fn tracing_adds_exactly_one_header() {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let node = node().await;
     let (from, to) = (Upid::new("me", node.address()), Upid::new("you", listener.local_addr().unwrap()));
@@ -95,7 +95,7 @@ async fn message_is_the_plain_bytes_and_one_header() {
     assert_eq!(text.replacen(&header, "", 1).into_bytes(), plain);
 }
 
-/// In which trace a message with these headers is handled.
+/// Returns the trace context in which a message with these headers is handled.
 async fn trace_of(player: &Pid<Player>, headers: &str) -> TraceContext {
     let (promise, heard) = Promise::pair();
     player.ask(move |player, _cx| player.heard = Some(promise)).await.unwrap();
@@ -108,11 +108,11 @@ async fn trace_of(player: &Pid<Player>, headers: &str) -> TraceContext {
 }
 
 #[tokio::test]
-async fn header_is_read_on_both_ways_and_ignored_if_it_is_garbage() {
+async fn header_is_read_by_both_parsers_and_ignored_if_malformed() {
     let node = node().await;
     let player = node.spawn(Player::default());
     let known = TraceContext::root();
-    // What has more than the plain headers is for the HTTP server.
+    // Additional headers send the message through the HTTP server instead of the fast path.
     for way in ["", "Connection: close\r\nContent-Length: 0\r\n"] {
         let found = trace_of(&player, &format!("{way}traceparent: {known}\r\n")).await;
         assert_eq!(found.trace_id(), known.trace_id(), "{way}");

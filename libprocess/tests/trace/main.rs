@@ -1,4 +1,4 @@
-//! What a subscriber sees of messages. A program of its own: the subscriber is that of the whole program.
+//! Tests of message tracing. This is a separate test binary because the subscriber is global.
 
 #![cfg(feature = "remote")]
 

@@ -6,7 +6,7 @@ use libprocess::{Context, Process};
 
 use super::support::{assert_below, handled, handled_by, node};
 
-/// Says in which trace it was asked.
+/// Responds with the trace context in which the request is handled.
 struct Pages;
 
 fn place() -> Response {
@@ -26,7 +26,7 @@ impl Process for Pages {
     }
 }
 
-/// The answer to a request with these headers.
+/// Returns the response body for a request with these headers.
 async fn ask(url: &str, headers: HeaderMap) -> String {
     let response = Client::new().request(Method::GET, url, headers, "").await.unwrap();
     String::from_utf8(response.bytes(1000).await.unwrap().to_vec()).unwrap()
@@ -39,7 +39,7 @@ fn traceparent(value: &str) -> HeaderMap {
 }
 
 #[tokio::test]
-async fn request_is_handled_below_what_its_header_says() {
+async fn request_span_is_a_child_of_its_traceparent() {
     let node = node().await;
     let pages = node.spawn_as("pages", Pages).unwrap();
     for path in ["within", "later", "beside", "beside_later"] {
@@ -58,7 +58,7 @@ async fn request_is_handled_below_what_its_header_says() {
 }
 
 #[tokio::test]
-async fn what_the_handler_of_a_request_asks_is_below_the_request() {
+async fn ask_from_a_request_handler_is_a_child_of_the_request() {
     let node = node().await;
     node.spawn_as("pages", Pages).unwrap();
     let context = TraceContext::root();
@@ -71,7 +71,7 @@ async fn what_the_handler_of_a_request_asks_is_below_the_request() {
 }
 
 #[tokio::test]
-async fn request_with_garbage_begins_a_trace() {
+async fn malformed_traceparent_starts_a_new_trace() {
     let node = node().await;
     let pages = node.spawn_as("pages", Pages).unwrap();
     let url = format!("http://{}/pages/within", node.address());
@@ -84,7 +84,7 @@ async fn request_with_garbage_begins_a_trace() {
 }
 
 #[tokio::test]
-async fn client_tells_the_trace_that_it_is_in() {
+async fn client_propagates_the_current_trace() {
     let node = node().await;
     let pages = node.spawn_as("pages", Pages).unwrap();
     let url = format!("http://{}/pages/within", node.address());

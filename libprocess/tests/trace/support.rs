@@ -1,4 +1,4 @@
-//! A subscriber that notes spans, for all tests here.
+//! A subscriber that records spans, shared by all trace tests.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -13,12 +13,12 @@ use tracing_subscriber::filter::Targets;
 use tracing_subscriber::layer::{Context, Layer, SubscriberExt};
 use tracing_subscriber::registry::LookupSpan;
 
-/// What was noted of a span.
+/// A recorded span.
 #[derive(Clone, Debug)]
 pub(super) struct Noted {
     pub(super) name: &'static str,
     pub(super) fields: BTreeMap<&'static str, String>,
-    /// The place of its parent among all that was noted.
+    /// The index of its parent among the recorded spans.
     parent: Option<usize>,
 }
 
@@ -60,7 +60,7 @@ impl Visit for Noted {
     }
 }
 
-/// Notes spans from now on.
+/// Installs the recording subscriber, once.
 pub(super) fn subscribe() {
     static ONCE: Once = Once::new();
     ONCE.call_once(|| {
@@ -70,14 +70,14 @@ pub(super) fn subscribe() {
     });
 }
 
-/// What was handled in a trace so far.
+/// Returns the spans recorded so far in a trace.
 pub(super) fn handled(context: TraceContext) -> Vec<Noted> {
     let trace_id = format!("{:032x}", context.trace_id());
     let all = NOTED.lock().unwrap();
     all.iter().filter(|noted| noted.field("trace_id") == trace_id).cloned().collect()
 }
 
-/// The one that a process has handled in a trace.
+/// Returns the only span that a process has handled in a trace.
 pub(super) fn handled_by(context: TraceContext, pid: &impl fmt::Display) -> Noted {
     let by = |noted: &Noted| noted.field("pid") == pid.to_string();
     let mut found: Vec<_> = handled(context).into_iter().filter(by).collect();
@@ -85,7 +85,7 @@ pub(super) fn handled_by(context: TraceContext, pid: &impl fmt::Display) -> Note
     found.remove(0)
 }
 
-/// Whether one was sent while the other was handled, as far as ids tell.
+/// Asserts that, according to their ids, the first span is a child of the second.
 pub(super) fn assert_below(below: &Noted, above: &Noted) {
     assert_eq!(below.field("parent_id"), above.field("span_id"), "{below:?} {above:?}");
     assert_ne!(below.field("span_id"), above.field("span_id"));

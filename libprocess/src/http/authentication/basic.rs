@@ -1,4 +1,4 @@
-//! Names and secrets in the `Authorization` header.
+//! HTTP Basic authentication.
 
 use std::collections::HashMap;
 use std::fmt;
@@ -13,12 +13,13 @@ use super::{Authentication, Authenticator};
 use crate::Failure;
 use crate::http::{Principal, Request};
 
-/// What the secret of an unknown name is compared with, so that the answer takes as long.
+/// The digest to compare against for an unknown name, so that the response time does not reveal which names
+/// exist.
 const NO_DIGEST: [u8; 32] = [0; 32];
 
-/// The `Basic` scheme of RFC 7617 over a table of names and secrets.
+/// An authenticator for the `Basic` scheme (RFC 7617), backed by a table of credentials.
 ///
-/// A wrong secret takes as long to refuse as a wrong name, whatever the table holds.
+/// Rejecting a wrong secret takes as long as rejecting an unknown name, regardless of the table's contents.
 ///
 /// ```
 /// use libprocess::http::{Authentication, Authenticator, BasicAuthenticator, Request};
@@ -32,13 +33,13 @@ const NO_DIGEST: [u8; 32] = [0; 32];
 /// ```
 pub struct BasicAuthenticator {
     challenge: String,
-    /// The secrets are kept as digests: all have one length, and can be compared in one time.
+    /// Secrets are stored as digests, whose fixed length allows constant-time comparison.
     digests: HashMap<String, [u8; 32]>,
 }
 
 impl BasicAuthenticator {
-    /// Lets in whoever shows one of the pairs of a name and a secret. `realm` is what people are told
-    /// they need credentials for.
+    /// Creates an authenticator that accepts the given `(name, secret)` pairs. `realm` is sent to clients in
+    /// the challenge.
     pub fn new<N: Into<String>, S: AsRef<[u8]>>(
         realm: &str,
         credentials: impl IntoIterator<Item = (N, S)>,
@@ -71,14 +72,14 @@ impl Authenticator for BasicAuthenticator {
     }
 }
 
-/// Tells no secrets.
+/// Omits the credentials.
 impl fmt::Debug for BasicAuthenticator {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("BasicAuthenticator").field("challenge", &self.challenge).finish_non_exhaustive()
     }
 }
 
-/// The value of the `Authorization` header by which a client shows a name and its secret.
+/// Returns the `Authorization` header value for Basic authentication with the given credentials.
 ///
 /// ```
 /// use libprocess::http::basic_authorization;
@@ -87,13 +88,13 @@ impl fmt::Debug for BasicAuthenticator {
 /// ```
 pub fn basic_authorization(name: &str, secret: &str) -> HeaderValue {
     let text = format!("Basic {}", STANDARD.encode(format!("{name}:{secret}")));
-    let mut value = HeaderValue::try_from(text).expect("base64 can stand in a header");
+    let mut value = HeaderValue::try_from(text).expect("base64 is valid in a header value");
     value.set_sensitive(true);
     value
 }
 
-/// The name and the secret in the value of an `Authorization` header. The secret may hold colons, as
-/// the name may not.
+/// Parses the name and secret from an `Authorization` header value. The secret may contain colons, but the
+/// name may not.
 fn credentials(value: &str) -> Option<(String, Vec<u8>)> {
     let (scheme, encoded) = value.trim().split_once(' ')?;
     if !scheme.eq_ignore_ascii_case("basic") {
@@ -124,7 +125,7 @@ mod tests {
     }
 
     #[test]
-    fn right_pairs_get_in_and_nothing_else() {
+    fn only_valid_credentials_are_accepted() {
         let encode = |pair: &str| STANDARD.encode(pair);
         check(Some(&format!("Basic {}", encode("ann:hunter2"))), Some("ann"));
         check(Some(&format!("basic  {}", encode("bob:a:b"))), Some("bob"));

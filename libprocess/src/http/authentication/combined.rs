@@ -1,4 +1,4 @@
-//! Several ways to authenticate at once.
+//! An authenticator that combines several others.
 
 use std::fmt;
 use std::sync::Arc;
@@ -9,16 +9,16 @@ use super::{Authentication, Authenticator};
 use crate::Failure;
 use crate::http::Request;
 
-/// Asks several authenticators in turn; the first that knows the sender decides.
+/// An authenticator that tries several authenticators in order and accepts the first success.
 ///
-/// When none does, the sender gets the challenges of all (401), or, where none had one, the reasons of
-/// those that forbid (403). One that fails is passed over, unless nobody else has an answer.
+/// If none succeeds, the client receives all of their challenges (401) or, if none returned a challenge,
+/// their reasons for denying access (403). Errors are ignored unless every authenticator fails with one.
 pub struct CombinedAuthenticator {
     authenticators: Vec<Arc<dyn Authenticator>>,
 }
 
 impl CombinedAuthenticator {
-    /// Combines authenticators, in the order in which they are to be asked.
+    /// Creates an authenticator that tries `authenticators` in the given order.
     pub fn new(authenticators: impl IntoIterator<Item = Arc<dyn Authenticator>>) -> Self {
         Self { authenticators: authenticators.into_iter().collect() }
     }
@@ -50,7 +50,7 @@ impl CombinedAuthenticator {
         } else if forbidden {
             Ok(Authentication::Forbidden(reasons.join("\n\n")))
         } else if failures.is_empty() {
-            Err("there is no authenticator to ask".into())
+            Err("no authenticators are configured".into())
         } else {
             Err(failures.join("\n\n").into())
         }
@@ -58,7 +58,7 @@ impl CombinedAuthenticator {
 }
 
 impl Authenticator for CombinedAuthenticator {
-    /// The schemes of all, with spaces between them.
+    /// Returns the schemes of all authenticators, separated by spaces.
     fn scheme(&self) -> String {
         let mut schemes: Vec<String> = self.authenticators.iter().map(|one| one.scheme()).collect();
         schemes.sort();
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn first_success_wins_and_refusals_are_told_together() {
+    fn first_success_wins_and_rejections_are_combined() {
         let yes = |name: &str| Ok(Authentication::Authenticated(Principal::new(name)));
         let ask = |challenge: &str| Ok(Authentication::unauthorized(challenge));
         let no = |reason: &str| Ok(Authentication::Forbidden(reason.to_owned()));
@@ -112,11 +112,11 @@ mod tests {
         check(vec![ask("A"), no("never"), broken(), ask("B")], Ok(both));
         check(vec![no("never"), broken(), no("")], no("\"S\" authenticator returned:\nnever"));
         check(vec![broken()], Err("\"S\" authenticator returned:\ndown".into()));
-        check(vec![], Err("there is no authenticator to ask".into()));
+        check(vec![], Err("no authenticators are configured".into()));
     }
 
     #[test]
-    fn scheme_names_each_once() {
+    fn scheme_lists_each_name_once() {
         let fixed = ["Bearer", "Basic", "Basic"]
             .map(|scheme| Arc::new(Fixed(scheme, Err("unused".into()))) as Arc<dyn Authenticator>);
         assert_eq!(CombinedAuthenticator::new(fixed).scheme(), "Basic Bearer");

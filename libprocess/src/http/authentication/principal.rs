@@ -1,27 +1,27 @@
-//! Who asks.
+//! The authenticated identity of a client.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// Who sends a request, as the authenticator of its realm found out.
+/// The identity of a request's sender, as established by the realm's authenticator.
 ///
-/// A principal has a name, claims (key and value pairs, as a token carries them), or both.
+/// A principal has a name, claims (key-value pairs, such as those in a token), or both.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub struct Principal {
-    /// The name, when there is one.
+    /// The principal's name, if any.
     pub value: Option<String>,
-    /// What else the credentials say about the sender.
+    /// Additional attributes of the sender, taken from its credentials.
     pub claims: BTreeMap<String, String>,
 }
 
 impl Principal {
-    /// A principal that has a name and no claims.
+    /// Creates a principal with a name and no claims.
     pub fn new(value: impl Into<String>) -> Self {
         Self { value: Some(value.into()), claims: BTreeMap::new() }
     }
 }
 
-/// The name, or the claims when there is no name.
+/// Displays the name, or the claims if there is no name.
 impl fmt::Display for Principal {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(value) = &self.value {
@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nameless_principal_shows_its_claims() {
+    fn principal_without_name_displays_its_claims() {
         let claims = BTreeMap::from([("eid".to_owned(), "e".to_owned()), ("fid".to_owned(), "f".to_owned())]);
         let principal = Principal { value: None, claims };
         assert_eq!(principal.to_string(), "{eid: e, fid: f}");

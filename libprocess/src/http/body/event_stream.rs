@@ -7,10 +7,11 @@ use std::time::Duration;
 use crate::Node;
 use crate::http::{Response, Writer, pipe};
 
-/// A stream of events for a browser: what writes them, and the response to answer with.
+/// Creates a stream of server-sent events, and returns its sender and the response to send to the client.
 ///
-/// At most `bytes_max` bytes wait for a browser that does not read; then it is cut off, and connects
-/// anew by itself. It tells the id of the last event that it got in the header `Last-Event-ID`.
+/// At most `bytes_max` bytes are buffered for a slow client. Beyond that the client is disconnected. A
+/// browser then reconnects automatically and sends the id of the last event that it received in the
+/// `Last-Event-ID` header.
 ///
 /// ```
 /// use std::time::Duration;
@@ -18,7 +19,7 @@ use crate::http::{Response, Writer, pipe};
 /// use libprocess::http::{Event, Events, Response, events};
 /// use libprocess::{Context, Process};
 ///
-/// /// Tells every browser what is printed.
+/// /// Notifies every connected browser of printed pages.
 /// #[derive(Default)]
 /// struct Printer {
 ///     watchers: Vec<Events>,
@@ -33,7 +34,7 @@ use crate::http::{Response, Writer, pipe};
 ///
 /// impl Process for Printer {
 ///     fn initialize(&mut self, cx: &mut Context<Self>) {
-///         cx.route("watch", "What is printed, as server-sent events.", |printer, cx, _request| {
+///         cx.route("watch", "Streams printed pages as server-sent events.", |printer, cx, _request| {
 ///             let (watcher, response) = events(64 << 10);
 ///             watcher.keep_alive(cx.node(), Duration::from_secs(15));
 ///             printer.watchers.push(watcher);
@@ -48,37 +49,37 @@ pub fn events(bytes_max: usize) -> (Events, Response) {
     (Events { writer: Arc::new(writer) }, response)
 }
 
-/// Writes the events of one stream, which ends when this is dropped.
+/// The sending half of a server-sent event stream. Dropping it ends the stream.
 #[derive(Debug)]
 pub struct Events {
     writer: Arc<Writer>,
 }
 
 impl Events {
-    /// Sends an event. False says that the browser is gone, or was cut off, and this is of no use any
-    /// more.
+    /// Sends an event. Returns `false` if the client has disconnected or was dropped for being too slow, in
+    /// which case the stream is closed.
     pub fn send(&self, event: &Event) -> bool {
         self.writer.write(event.to_string())
     }
 
-    /// Sends what browsers pass over, a line of text; returns as [`Events::send`] does.
+    /// Sends a one-line comment, which browsers ignore. The return value is the same as for [`Events::send`].
     pub fn comment(&self, text: &str) -> bool {
         self.writer.write(format!(": {}\n\n", one_line(text)))
     }
 
-    /// Sends an empty comment from time to time for as long as the stream lasts, so that nothing on the
-    /// way takes it for dead, and a browser that has gone silently is noticed.
+    /// Sends an empty comment periodically until the stream ends. This keeps intermediaries from closing the
+    /// connection as idle, and detects clients that disappear without closing it.
     pub fn keep_alive(&self, node: &Node, every: Duration) {
         let clock = node.clock().clone();
         let closed = self.writer.closed();
         let writer = Arc::downgrade(&self.writer);
         let beats = async move {
-            // Ends when the writer has gone, or cannot be written to.
+            // Ends when the writer is dropped or a write fails.
             while clock.sleep(every).await.is_ok()
                 && writer.upgrade().is_some_and(|writer| writer.write(":\n\n"))
             {}
         };
-        // It ends with the stream: nobody waits for it.
+        // The task ends with the stream, so it does not need to be joined.
         let _running = node.run(async move {
             tokio::select! {
                 () = closed => {}
@@ -87,12 +88,12 @@ impl Events {
         });
     }
 
-    /// Whether writing is of no use any more.
+    /// Returns whether the stream is closed.
     pub fn is_closed(&self) -> bool {
         self.writer.is_closed()
     }
 
-    /// Waits until writing is of no use any more. The future does not borrow the stream.
+    /// Waits until the stream is closed. The future does not borrow `self`.
     pub fn closed(&self) -> impl Future<Output = ()> + Send + 'static {
         self.writer.closed()
     }
@@ -100,12 +101,12 @@ impl Events {
 
 impl Drop for Events {
     fn drop(&mut self) {
-        // The keep-alive may hold the writer at this moment.
+        // Close explicitly, because the keep-alive task may be holding a reference to the writer.
         self.writer.close();
     }
 }
 
-/// One event of a stream. Its text is as it goes over the wire.
+/// A server-sent event. Its `Display` output is the wire format.
 ///
 /// ```
 /// use libprocess::http::Event;
@@ -122,26 +123,26 @@ pub struct Event {
 }
 
 impl Event {
-    /// An event with data, which may have several lines.
+    /// Creates an event with the given data, which may span multiple lines.
     pub fn new(data: impl Into<String>) -> Self {
         Self { data: data.into(), ..Self::default() }
     }
 
-    /// What kind of event it is, in one line; browsers call it `message` when nothing is said.
+    /// Sets the event type, as a single line. Browsers default to `message`.
     #[must_use]
     pub fn name(mut self, name: &str) -> Self {
         self.name = Some(one_line(name));
         self
     }
 
-    /// What the browser tells when it connects anew, in one line.
+    /// Sets the event id, as a single line. The browser sends it back when it reconnects.
     #[must_use]
     pub fn id(mut self, id: impl AsRef<str>) -> Self {
         self.id = Some(one_line(id.as_ref()));
         self
     }
 
-    /// How long the browser is to wait before it connects anew, from now on.
+    /// Sets the browser's reconnection delay for the rest of the stream.
     #[must_use]
     pub fn retry(mut self, wait: Duration) -> Self {
         self.retry = Some(wait);
@@ -167,7 +168,7 @@ impl fmt::Display for Event {
     }
 }
 
-/// Text without what would end its line, or make browsers pass over it.
+/// Replaces the characters that would end the line or make browsers ignore it.
 fn one_line(text: &str) -> String {
     text.replace(['\r', '\n', '\0'], " ")
 }
@@ -180,7 +181,7 @@ mod tests {
     use stout::Time;
 
     #[test]
-    fn text_cannot_make_fields_of_its_own() {
+    fn text_cannot_inject_fields() {
         let event = Event::new("a\r\nid: 8\rb").name("x\ndata: y").id("1\0").retry(Duration::from_secs(2));
         let expected = "event: x data: y\nid: 1 \nretry: 2000\ndata: a\ndata: id: 8\ndata: b\n\n";
         assert_eq!(event.to_string(), expected);

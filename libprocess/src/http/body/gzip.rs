@@ -1,4 +1,4 @@
-//! Packing and unpacking of bodies.
+//! Gzip compression and decompression of bodies.
 
 use std::io::{Read, Write};
 
@@ -8,25 +8,25 @@ use flate2::read::MultiGzDecoder;
 use flate2::write::GzEncoder;
 use tokio::task::spawn_blocking;
 
-/// Bodies as long as this are packed when the client takes it.
+/// The minimum size of a body that is compressed, if the client accepts gzip.
 pub(in crate::http) const PACKED_BYTES_MIN: usize = 1024;
 
-/// Longer bodies are packed and unpacked away from the task of the connection.
+/// Larger bodies are compressed and decompressed on a blocking thread instead of the connection's task.
 const INLINE_BYTES_MAX: usize = 64 << 10;
 
-/// No body unpacks to more than so many times its length: what one bit in deflate can stand for.
+/// The maximum compression ratio of the deflate format.
 pub(in crate::http) const RATIO_MAX: usize = 1032;
 
-/// Why a body cannot be unpacked.
+/// An error from decompressing a body.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::http) enum UnpackError {
-    /// It is not gzip, or ends too soon.
+    /// The body is not gzip, or is truncated.
     Malformed,
-    /// There is more in it than the bound allows.
+    /// The decompressed body exceeds the size limit.
     TooLong,
 }
 
-/// Packs a body, or says that it cannot be done.
+/// Compresses a body, or returns `None` on failure.
 pub(in crate::http) async fn pack(body: Bytes) -> Option<Bytes> {
     if body.len() <= INLINE_BYTES_MAX {
         return pack_now(&body);
@@ -34,12 +34,12 @@ pub(in crate::http) async fn pack(body: Bytes) -> Option<Bytes> {
     spawn_blocking(move || pack_now(&body)).await.ok()?
 }
 
-/// Unpacks a body that has at most `bytes_max` bytes in it.
+/// Decompresses a body to at most `bytes_max` bytes.
 pub(in crate::http) async fn unpack(body: Bytes, bytes_max: usize) -> Result<Bytes, UnpackError> {
     if body.is_empty() {
         return Ok(body);
     }
-    // What it unpacks to cannot be known, only that short input cannot take long.
+    // The output size is unknown in advance, but short input is always fast to decompress.
     if body.len() <= INLINE_BYTES_MAX / 64 {
         return unpack_now(&body, bytes_max);
     }
@@ -47,7 +47,7 @@ pub(in crate::http) async fn unpack(body: Bytes, bytes_max: usize) -> Result<Byt
 }
 
 pub(in crate::http) fn pack_now(body: &[u8]) -> Option<Bytes> {
-    // The quickest level whose codes are fitted to the text.
+    // The fastest level that uses dynamic Huffman codes.
     let mut encoder = GzEncoder::new(Vec::with_capacity(body.len() / 4), Compression::new(2));
     encoder.write_all(body).ok()?;
     encoder.finish().ok().map(Bytes::from)
@@ -68,7 +68,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn what_is_packed_unpacks_to_the_same() {
+    async fn compression_round_trips() {
         for length in [1, 1024, 100_000] {
             let body = Bytes::from("ab".repeat(length));
             let packed = pack(body.clone()).await.unwrap();
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn bomb_stops_at_the_bound() {
+    async fn decompression_bomb_stops_at_the_limit() {
         let packed = pack(Bytes::from(vec![0; 10 << 20])).await.unwrap();
         assert!(packed.len() < 1 << 20);
         assert_eq!(unpack(packed, 1 << 20).await, Err(UnpackError::TooLong));

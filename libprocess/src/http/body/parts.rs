@@ -1,4 +1,4 @@
-//! A body that lies in several places.
+//! A body made of multiple shared buffers.
 
 use std::fmt;
 use std::sync::Arc;
@@ -6,15 +6,15 @@ use std::task::{Context, Poll};
 
 use bytes::Bytes;
 
-/// No more is given to the connection at a time.
+/// The maximum number of bytes passed to the connection at once.
 const FRAME_BYTES_MAX: usize = 64 << 10;
 
-/// After so many bytes other connections have their turn: one that takes a long answer as quickly as it can be given
-/// would hold them up.
+/// The body yields to other connections after this many bytes. Otherwise a fast client that downloads a large
+/// response would starve them.
 const TURN_BYTES_MAX: usize = 256 << 10;
 
-/// A body in parts that follow one another. Others may hold the same parts: an answer that many get, or that is mostly
-/// the same as the one before, is in memory once.
+/// A body made of a sequence of buffers. The buffers can be shared, so a response that goes to many clients,
+/// or is mostly the same as the previous one, is stored in memory only once.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -27,31 +27,31 @@ const TURN_BYTES_MAX: usize = 256 << 10;
 /// # drop(body);
 /// ```
 #[derive(Clone, Default)]
-pub struct Parts(Box<Progress>); // In a box, since every response is as large as its largest body.
+pub struct Parts(Box<Progress>); // Boxed, because every response is as large as the largest `Body` variant.
 
 #[derive(Clone, Default)]
 struct Progress {
     parts: Arc<[Bytes]>,
-    /// The part to go on with, and how much of it was given.
+    /// The index of the current part; the next field is the offset within it.
     next: usize,
     given: usize,
     left: u64,
-    /// How much was given since others had their turn.
+    /// The number of bytes sent since the last yield.
     unbroken: usize,
 }
 
 impl Parts {
-    /// How many bytes are left to be sent.
+    /// Returns the number of bytes that remain to be sent.
     pub fn len(&self) -> u64 {
         self.0.left
     }
 
-    /// Whether there are none.
+    /// Returns whether no bytes remain.
     pub fn is_empty(&self) -> bool {
         self.0.left == 0
     }
 
-    /// The next piece of the body.
+    /// Polls for the next chunk of the body.
     pub(in crate::http) fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Option<Bytes>> {
         let progress = &mut *self.0;
         if progress.unbroken >= TURN_BYTES_MAX {
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn all_is_given_in_order_and_others_have_their_turn() {
+    fn parts_are_sent_in_order_with_periodic_yields() {
         let long: Vec<u8> = (0..u8::MAX).cycle().take(TURN_BYTES_MAX + 10).collect();
         let mut parts: Parts = [Bytes::new(), Bytes::from("first"), long.clone().into(), Bytes::from("last")]
             .into_iter()

@@ -1,4 +1,4 @@
-//! A body that is written while it is read.
+//! An in-memory pipe for streaming bodies.
 
 use std::collections::VecDeque;
 use std::fmt;
@@ -10,11 +10,12 @@ use bytes::Bytes;
 use parking_lot::Mutex;
 use tokio::sync::{Notify, OwnedSemaphorePermit};
 
-/// Makes a pipe that holds at most `bytes_max` bytes that were written and not yet read.
+/// Creates a pipe that buffers at most `bytes_max` unread bytes.
 ///
-/// The write that would take it over the bound fails the pipe instead: the reader gets an error, and
-/// the connection it belongs to is cut off. A write into an empty pipe is always taken, however long
-/// it is, so that the one large event at the start of a stream does not need a bound of its size.
+/// A write that would exceed this capacity fails the pipe: the reader gets an error, and its connection is
+/// aborted. To apply backpressure instead, wait for [`Writer::drained`] between writes. A write to an empty
+/// pipe always succeeds, regardless of its size, so the capacity does not have to cover a single large event
+/// at the start of a stream.
 ///
 /// ```
 /// use bytes::Bytes;
@@ -25,7 +26,7 @@ use tokio::sync::{Notify, OwnedSemaphorePermit};
 /// assert!(writer.write(Bytes::from("first")));
 /// assert_eq!(reader.read().await, Some(Ok(Bytes::from("first"))));
 /// assert!(writer.write(Bytes::from("second")));
-/// assert!(!writer.write(Bytes::from("third"))); // nobody has read the second
+/// assert!(!writer.write(Bytes::from("third"))); // "second" has not been read yet.
 /// assert!(reader.read().await.unwrap().is_err());
 /// # });
 /// # Ok::<(), std::io::Error>(())
@@ -58,22 +59,22 @@ struct State {
     pending_bytes: usize,
     end: End,
     read_by: Option<Waker>,
-    /// Who cuts the connection when the pipe fails, even while nothing of it can be sent.
+    /// Wakes the task that aborts the connection if the pipe fails, even while the connection cannot send.
     cut_by: Option<Waker>,
 }
 
 enum End {
-    /// Both sides are there.
+    /// Both halves are open.
     Open,
-    /// All was written; what is pending can still be read.
+    /// The writer has finished; buffered chunks can still be read.
     Closed,
     Failed(PipeError),
-    /// The reader does not want any more.
+    /// The reader was dropped.
     Gone,
 }
 
 impl Shared {
-    /// Ends the pipe, unless it has ended before.
+    /// Moves the pipe to a terminal state, unless it is already in one.
     fn end(&self, end: End) {
         let mut state = self.state.lock();
         if !matches!(state.end, End::Open) {
@@ -92,19 +93,18 @@ impl Shared {
     }
 }
 
-/// The end of a pipe into which somebody writes.
+/// The writing half of a [`pipe`].
 ///
-/// Dropping it closes the pipe, or fails it if that happens in a panic.
+/// Dropping it closes the pipe, or fails the pipe if the thread is panicking.
 pub struct Writer {
     shared: Arc<Shared>,
 }
 
 impl Writer {
-    /// Writes a chunk; what is written at once is read at once and leaves as one chunk of HTTP. An
-    /// empty one changes nothing.
+    /// Writes a chunk. Each write is read as one unit and sent as one HTTP chunk. Empty chunks are ignored.
     ///
-    /// Returns false when it is of no use to write any more: the pipe was closed, its reader is
-    /// gone, or this write would have taken it over its bound, which fails it.
+    /// Returns `false` if the pipe is closed, the reader was dropped, or this write would exceed the
+    /// capacity, which fails the pipe.
     pub fn write(&self, chunk: impl Into<Bytes>) -> bool {
         self.write_all([chunk.into()])
     }
@@ -120,7 +120,7 @@ impl Writer {
             let bytes = state.pending_bytes.saturating_add(chunk.len());
             if state.pending_bytes > 0 && bytes > self.shared.bytes_max {
                 drop(state);
-                let reason = format!("more than {} bytes were written and not read", self.shared.bytes_max);
+                let reason = format!("buffer full: more than {} unread bytes", self.shared.bytes_max);
                 self.shared.end(End::Failed(PipeError(reason)));
                 return false;
             }
@@ -138,24 +138,24 @@ impl Writer {
         true
     }
 
-    /// Ends the stream well: what was written is still read.
+    /// Closes the pipe. The reader still receives the chunks that were already written.
     pub fn close(&self) {
         self.shared.end(End::Closed);
     }
 
-    /// Ends the stream badly: what was not read yet is dropped, and the connection is cut off, so
-    /// that the other side can tell.
+    /// Fails the pipe. Unread chunks are discarded and the connection is aborted, so that the peer can tell
+    /// that the body is incomplete.
     pub fn fail(&self, reason: impl Into<String>) {
         self.shared.end(End::Failed(PipeError(reason.into())));
     }
 
-    /// Whether writing is of no use any more.
+    /// Returns whether the pipe no longer accepts writes.
     pub fn is_closed(&self) -> bool {
         !matches!(self.shared.state.lock().end, End::Open)
     }
 
-    /// Waits until writing is of no use any more: the reader has gone, the pipe has failed, or it
-    /// was closed. The future does not borrow the writer.
+    /// Waits until the pipe no longer accepts writes, because it was closed, it failed, or the reader was
+    /// dropped. The future does not borrow the writer.
     pub fn closed(&self) -> impl Future<Output = ()> + Send + 'static {
         let shared = Arc::clone(&self.shared);
         async move {
@@ -170,14 +170,14 @@ impl Writer {
         }
     }
 
-    /// Whether all that was written is read, or writing is of no use any more.
+    /// Returns whether all written chunks have been read, or the pipe no longer accepts writes.
     pub fn is_drained(&self) -> bool {
         let state = self.shared.state.lock();
         state.pending.is_empty() || !matches!(state.end, End::Open)
     }
 
-    /// Waits until all that was written is read, or writing is of no use any more: so that a long
-    /// body is written no faster than it is read.
+    /// Waits until all written chunks have been read, or the pipe no longer accepts writes. Call it between
+    /// writes to apply backpressure to a large body.
     pub async fn drained(&self) {
         loop {
             let mut drained = std::pin::pin!(self.shared.drained.notified());
@@ -206,25 +206,25 @@ impl fmt::Debug for Writer {
     }
 }
 
-/// The end of a pipe from which somebody reads, usually the connection of a response.
+/// The reading half of a [`pipe`], usually owned by the connection that sends a response.
 ///
-/// Dropping it tells the writer that nobody reads any more.
+/// Dropping it closes the pipe for the writer.
 pub struct Reader {
     shared: Arc<Shared>,
-    /// What lasts for as long as the stream does.
+    /// A permit that is held until the stream ends.
     _kept: Option<OwnedSemaphorePermit>,
 }
 
 impl Reader {
-    /// The next chunk as it was written, or `None` at the end.
+    /// Returns the next chunk as it was written, or `None` at the end of the stream.
     ///
     /// # Errors
     ///
-    /// Says why the pipe failed. It does so again when read again.
+    /// Returns an error if the pipe has failed. Later reads return the same error.
     ///
     /// # Cancel safety
     ///
-    /// Nothing is lost when the future is dropped.
+    /// This method is cancel safe: no data is lost if the future is dropped.
     pub async fn read(&mut self) -> Option<Result<Bytes, PipeError>> {
         poll_fn(|context| self.poll_read(context)).await
     }
@@ -253,12 +253,12 @@ impl Reader {
         }
     }
 
-    /// Gives the permit back when this is dropped.
+    /// Holds `permit` until the reader is dropped.
     pub(crate) fn keep(&mut self, permit: OwnedSemaphorePermit) {
         self._kept = Some(permit);
     }
 
-    /// A view of the pipe that tells when it fails, without reading it.
+    /// Returns a handle that observes failure of the pipe without reading from it.
     pub(in crate::http) fn watch(&self) -> Watch {
         Watch(Arc::clone(&self.shared))
     }
@@ -279,11 +279,11 @@ impl fmt::Debug for Reader {
     }
 }
 
-/// A pipe as its connection sees it, beside the reader.
+/// A handle through which a connection observes failure of a pipe, independently of the reader.
 pub(in crate::http) struct Watch(Arc<Shared>);
 
 impl Watch {
-    /// Ready once the pipe has failed.
+    /// Returns `Ready` once the pipe has failed.
     pub(in crate::http) fn poll_failed(&self, context: &mut Context<'_>) -> Poll<PipeError> {
         let mut state = self.0.state.lock();
         match &state.end {
@@ -297,13 +297,13 @@ impl Watch {
     }
 }
 
-/// Why a pipe ended badly.
+/// The error returned when reading from a failed pipe.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PipeError(String);
 
 impl PipeError {
     pub(in crate::http) fn peer_left() -> Self {
-        Self("the peer has closed the connection".to_owned())
+        Self("the peer closed the connection".to_owned())
     }
 }
 
@@ -321,7 +321,7 @@ mod tests {
     use futures::FutureExt;
 
     #[tokio::test]
-    async fn what_was_written_is_read_after_the_close() {
+    async fn buffered_chunks_are_readable_after_close() {
         let (writer, mut reader) = pipe(1024);
         assert!(writer.write("one"));
         assert!(writer.write("two"));
@@ -333,7 +333,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn write_over_the_bound_fails_the_pipe_and_drops_what_is_pending() {
+    async fn write_over_capacity_fails_the_pipe_and_discards_buffered_chunks() {
         let (writer, mut reader) = pipe(8);
         assert!(writer.write("12345"));
         assert!(writer.write("678"));
@@ -341,12 +341,12 @@ mod tests {
         assert!(writer.is_closed());
         assert_eq!(writer.shared.state.lock().pending_bytes, 0);
         let error = reader.read().await.unwrap().unwrap_err();
-        assert_eq!(error.to_string(), "stream failed: more than 8 bytes were written and not read");
+        assert_eq!(error.to_string(), "stream failed: buffer full: more than 8 unread bytes");
         writer.closed().await;
     }
 
     #[tokio::test]
-    async fn chunks_that_are_written_together_stay_apart_and_count_towards_the_bound() {
+    async fn batched_chunks_stay_separate_and_count_toward_capacity() {
         let (writer, mut reader) = pipe(6);
         assert!(writer.write_all(["one", "", "two"].map(Bytes::from)));
         assert_eq!(reader.read().await, Some(Ok(Bytes::from("one"))));
@@ -356,7 +356,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn empty_pipe_takes_one_write_over_its_bound() {
+    async fn empty_pipe_accepts_one_write_over_capacity() {
         let (writer, mut reader) = pipe(4);
         assert!(writer.write("snapshot"));
         assert_eq!(reader.read().await, Some(Ok(Bytes::from("snapshot"))));
@@ -365,7 +365,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn reader_that_goes_is_noticed_by_those_who_wait() {
+    async fn dropping_the_reader_wakes_closed_waiters() {
         let (writer, reader) = pipe(4);
         let mut closed = Box::pin(writer.closed());
         assert!(closed.as_mut().now_or_never().is_none());
@@ -375,7 +375,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn writer_can_wait_until_all_is_read() {
+    async fn writer_can_wait_until_drained() {
         let (writer, mut reader) = pipe(4);
         writer.drained().await;
         writer.write("one");
@@ -405,7 +405,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn failure_reaches_a_watch_that_reads_nothing() {
+    async fn watch_observes_failure_without_reading() {
         let (writer, reader) = pipe(4);
         let watch = reader.watch();
         writer.write("kept");

@@ -1,4 +1,4 @@
-//! The body of a request as it comes.
+//! Streaming request bodies.
 
 use std::fmt;
 use std::future::poll_fn;
@@ -15,18 +15,19 @@ use tokio::time::timeout;
 
 use crate::http::Response;
 
-/// Reads the body of a request to a route that [streams](crate::http::Route::stream_body) it.
+/// A reader for the request body on a route that [streams](crate::http::Route::stream_body) it.
 ///
-/// A sender is read from no faster than this is. The body ends badly when its sender is silent for too
-/// long while it is waited for, sends more than the route allows, or leaves; and when the request has
-/// been answered to the last byte, since nothing holds the connection open after that.
+/// The connection is read only as fast as this reader is, which applies backpressure to the client. Reading
+/// fails if the client sends nothing within the idle timeout, exceeds the route's size limit or disconnects.
+/// It also fails once the response has been sent completely, because nothing keeps the connection open after
+/// that.
 #[derive(Debug)]
 pub struct BodyReader {
     shared: Arc<Shared>,
     silence_max: Duration,
 }
 
-/// What the reader, and the answer to the same request, know of a body.
+/// Body state shared by the reader and the response to the same request.
 pub(in crate::http) struct Shared(Mutex<State>);
 
 struct State {
@@ -34,7 +35,7 @@ struct State {
     bytes_left: usize,
     bytes_max: usize,
     read_by: Option<Waker>,
-    /// Who waits for the end.
+    /// Wakes the task that waits for the end of the body.
     watched_by: Option<Waker>,
 }
 
@@ -55,15 +56,15 @@ impl BodyReader {
         Arc::clone(&self.shared)
     }
 
-    /// The next bytes of the body, as many as have come, or `None` at its end.
+    /// Returns the bytes that have arrived, waiting for some if necessary, or `None` at the end of the body.
     ///
     /// # Errors
     ///
-    /// Says why the body ended badly. It does so again when read again.
+    /// Returns an error if the body cannot be read to its end. Later reads return the same error.
     ///
     /// # Cancel safety
     ///
-    /// Nothing is lost when the future is dropped.
+    /// This method is cancel safe: no data is lost if the future is dropped.
     pub async fn read(&mut self) -> Option<Result<Bytes, BodyError>> {
         let read = poll_fn(|context| self.shared.poll_read(context));
         match timeout(self.silence_max, read).await {
@@ -98,7 +99,7 @@ impl Shared {
                 Poll::Ready(None) => break Ok(()),
                 Poll::Ready(Some(Err(_))) => break Err(BodyError::Broken),
                 Poll::Ready(Some(Ok(frame))) => {
-                    // Trailers are of no interest.
+                    // Ignore trailers.
                     let Ok(data) = frame.into_data() else { continue };
                     if data.is_empty() {
                         continue;
@@ -116,7 +117,7 @@ impl Shared {
         Poll::Ready(end.err().map(Err))
     }
 
-    /// Ends the body, unless it has ended before.
+    /// Moves the body to a terminal state, unless it is already in one.
     fn end(&self, end: Result<(), BodyError>) {
         let mut state = self.0.lock();
         if matches!(state.body, Progress::Ended(_)) {
@@ -129,17 +130,17 @@ impl Shared {
         wakers.into_iter().flatten().for_each(Waker::wake);
     }
 
-    /// Nothing more is read, since the answer is out.
+    /// Stops reading the body because the response has been sent.
     pub(in crate::http) fn answered(&self) {
         self.end(Err(BodyError::Answered));
     }
 
-    /// Whether all was read that there was.
+    /// Returns whether the body was read to its end.
     pub(in crate::http) fn is_read(&self) -> bool {
         matches!(self.0.lock().body, Progress::Ended(Ok(())))
     }
 
-    /// Ready once no more of the body is wanted from the connection.
+    /// Returns `Ready` once no more of the body will be read from the connection.
     pub(in crate::http) fn poll_ended(&self, context: &mut Context<'_>) -> Poll<()> {
         let mut state = self.0.lock();
         if matches!(state.body, Progress::Ended(_)) {
@@ -161,33 +162,33 @@ impl fmt::Debug for Shared {
     }
 }
 
-/// Why the body of a request ended badly. As a [`Response`], it is what to answer.
+/// An error from reading a request body. Converting it into a [`Response`] gives the matching error response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum BodyError {
-    /// The sender was silent for too long: 408.
+    /// The client sent no data within the idle timeout (408).
     TooSlow {
-        /// For how long.
+        /// The timeout that expired.
         wait: Duration,
     },
-    /// The sender sent more than it may: 413.
+    /// The body exceeds the size limit (413).
     TooLong {
-        /// How much that is.
+        /// The limit in bytes.
         bytes_max: usize,
     },
-    /// The sender left, or what it sends is not framed as HTTP says: 400.
+    /// The client disconnected, or the body's HTTP framing is invalid (400).
     Broken,
-    /// The request was answered before all of its body was read.
+    /// The response was sent before the whole body was read.
     Answered,
 }
 
 impl fmt::Display for BodyError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::TooSlow { wait } => write!(f, "nothing more of the body of the request came for {wait:?}"),
-            Self::TooLong { bytes_max } => write!(f, "expecting a body of at most {bytes_max} bytes"),
-            Self::Broken => f.write_str("failed to read the body of the request"),
-            Self::Answered => f.write_str("the request was answered before its body was read"),
+            Self::TooSlow { wait } => write!(f, "timed out reading the request body: no data for {wait:?}"),
+            Self::TooLong { bytes_max } => write!(f, "request body exceeds the limit of {bytes_max} bytes"),
+            Self::Broken => f.write_str("failed to read the request body"),
+            Self::Answered => f.write_str("the response was sent before the request body was read"),
         }
     }
 }

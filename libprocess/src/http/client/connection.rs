@@ -1,4 +1,4 @@
-//! One connection that is kept.
+//! A persistent client connection.
 
 use futures::future::BoxFuture;
 use hyper::client::conn::http1::{self, SendRequest};
@@ -11,11 +11,12 @@ use super::connector::Connector;
 use super::{ClientError, ClientResponse, assemble};
 use crate::http::Body;
 
-/// A connection to one server, over which requests go in their order.
+/// A persistent connection to one server that sends requests in order.
 ///
-/// A request is written once the body of the answer before it has been read to its end, or dropped,
-/// which closes the connection. So a stream needs a connection to itself. When either side closes
-/// it, the connection stays closed; dropping it closes it when the answer under way has been read.
+/// A request is sent only after the previous response body has been read to its end; dropping that body early
+/// closes the connection. A streaming response therefore needs a dedicated connection. After either side
+/// closes the connection, it does not reconnect. Dropping a `Connection` closes it once the response in
+/// flight has been read.
 #[derive(Debug)]
 pub struct Connection {
     // Fair, so requests are sent in the order in which `request` was first polled.
@@ -39,7 +40,7 @@ impl Connection {
 
     async fn handshake(connector: Connector, uri: Uri, url: &str) -> Result<Self, ClientError> {
         let host = uri.authority().and_then(|authority| {
-            // What stands before the @ is for the client.
+            // The userinfo before the `@` does not belong in the `Host` header.
             let host = authority.as_str().rsplit('@').next()?;
             HeaderValue::from_str(host).ok()
         });
@@ -50,20 +51,20 @@ impl Connection {
         let (sender, driver) = http1::handshake(stream).await.map_err(|error| failed(error.into()))?;
         let (end, ended) = watch::channel(());
         let task = tokio::spawn(async move {
-            // Whoever waits for an answer gets the error.
+            // The error is reported to any request that is waiting for a response.
             let _ = driver.await;
             drop(end);
         });
         Ok(Self { sender: Mutex::new(sender), host, origin, driver: task.abort_handle(), ended })
     }
 
-    /// Sends a request for a path, maybe with a query, when its turn has come, and waits for the head
-    /// of the answer.
+    /// Sends a request for `path`, which may include a query, after all earlier requests, and waits for the
+    /// response headers.
     ///
     /// # Errors
     ///
-    /// [`ClientError`] if the path is none, or the connection is closed or breaks before the head of
-    /// the answer has come.
+    /// Returns a [`ClientError`] if the path is invalid, or the connection is closed or fails before the
+    /// response headers arrive.
     pub async fn request(
         &self,
         method: Method,
@@ -88,13 +89,12 @@ impl Connection {
         }
     }
 
-    /// Closes the connection at once, whatever is under way.
+    /// Closes the connection immediately, aborting any request in flight.
     pub fn disconnect(&self) {
         self.driver.abort();
     }
 
-    /// Waits until the connection is closed, by either side. The future does not borrow the
-    /// connection.
+    /// Waits until either side closes the connection. The future does not borrow the connection.
     pub fn disconnected(&self) -> impl Future<Output = ()> + Send + 'static {
         let mut ended = self.ended.clone();
         async move { while ended.changed().await.is_ok() {} }

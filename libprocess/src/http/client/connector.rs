@@ -1,4 +1,4 @@
-//! How a client gets its connections.
+//! Connection establishment for the client.
 
 use std::fmt;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use crate::http::server::keep_alive::{INTERVAL, SILENCE_MAX};
 
 pub(super) type Error = Box<dyn std::error::Error + Send + Sync>;
 
-/// Makes connections for `http` and `https` URLs, each within its time.
+/// A connector for `http` and `https` URLs, with a connect timeout.
 #[derive(Clone)]
 pub(super) struct Connector {
     http: HttpConnector,
@@ -30,13 +30,13 @@ impl Connector {
         let mut http = HttpConnector::new();
         http.enforce_http(false);
         http.set_nodelay(true);
-        // An answer may take as long as it wants, but not for ever where the server has gone without a word.
+        // Responses have no timeout, so TCP keepalive is needed to detect a server that has disappeared.
         http.set_keepalive(Some(SILENCE_MAX));
         http.set_keepalive_interval(Some(INTERVAL));
         Self { http, secure: Arc::new(Secure::new(trust)), wait_max }
     }
 
-    /// The stream for requests to a URL.
+    /// Opens a stream to the server in `uri`.
     pub(super) async fn connect(mut self, uri: Uri) -> Result<Stream, Error> {
         let wait_max = self.wait_max;
         let stream = async move {
@@ -47,7 +47,7 @@ impl Connector {
         };
         timeout(wait_max, stream)
             .await
-            .unwrap_or_else(|_| Err(format!("not connected after {wait_max:?}").into()))
+            .unwrap_or_else(|_| Err(format!("connection timed out after {wait_max:?}").into()))
     }
 }
 

@@ -1,4 +1,4 @@
-//! What can go wrong with a request to another server.
+//! Errors of the HTTP client.
 
 use std::error::Error;
 use std::fmt;
@@ -7,49 +7,49 @@ use hyper::Method;
 
 type Source = Box<dyn Error + Send + Sync>;
 
-/// Why there is no answer from a server, or not all of it.
+/// An error from sending a request or receiving its response.
 #[derive(Debug)]
 #[non_exhaustive]
 pub enum ClientError {
-    /// The URL cannot be used.
+    /// The URL is invalid or unsupported.
     Url {
         /// The URL.
         url: String,
-        /// What is wrong with it, unless it is just not an `http` or `https` one.
+        /// The parse error, or `None` if the URL is well-formed but not an `http` or `https` URL.
         source: Option<Source>,
     },
-    /// There is no connection to the server.
+    /// Connecting to the server failed.
     Connect {
-        /// The URL that was asked for.
+        /// The requested URL.
         url: String,
-        /// What failed.
+        /// The underlying error.
         source: Source,
     },
-    /// The connection broke before the head of the answer had come.
+    /// The connection failed before the response headers arrived.
     Request {
         /// The method of the request.
         method: Method,
         /// The URL of the request.
         url: String,
-        /// What failed.
+        /// The underlying error.
         source: Source,
     },
-    /// The connection broke before the whole body of the answer had come.
+    /// The connection failed before the response body was complete.
     Body {
         /// The method of the request.
         method: Method,
         /// The URL of the request.
         url: String,
-        /// What failed.
+        /// The underlying error.
         source: Source,
     },
-    /// The body of the answer is longer than what was asked for.
+    /// The response body exceeds the caller's size limit.
     TooLong {
         /// The method of the request.
         method: Method,
         /// The URL of the request.
         url: String,
-        /// How many bytes would have been taken.
+        /// The limit in bytes.
         bytes_max: usize,
     },
 }
@@ -71,7 +71,8 @@ impl ClientError {
         Self::Request { method: method.clone(), url: url.to_owned(), source: source.into() }
     }
 
-    /// Whether the request was certainly not sent, so that sending it again does it once.
+    /// Returns whether the request was definitely not sent, so that it is safe to retry even if it is not
+    /// idempotent.
     pub fn is_unsent(&self) -> bool {
         matches!(self, Self::Url { .. } | Self::Connect { .. })
     }
@@ -81,15 +82,15 @@ impl fmt::Display for ClientError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Url { url, .. } => write!(formatter, "'{url}' is not an http or https URL"),
-            Self::Connect { url, .. } => write!(formatter, "failed to connect for {url}"),
+            Self::Connect { url, .. } => write!(formatter, "failed to connect to {url}"),
             Self::Request { method, url, .. } => {
-                write!(formatter, "{method} {url} got no answer")
+                write!(formatter, "no response to {method} {url}")
             }
             Self::Body { method, url, .. } => {
-                write!(formatter, "failed to read the answer to {method} {url}")
+                write!(formatter, "failed to read the response to {method} {url}")
             }
             Self::TooLong { method, url, bytes_max } => {
-                write!(formatter, "the answer to {method} {url} is longer than {bytes_max} bytes")
+                write!(formatter, "the response to {method} {url} exceeds the limit of {bytes_max} bytes")
             }
         }
     }

@@ -1,4 +1,4 @@
-//! A client that speaks no `https`.
+//! The client transport for builds without TLS support.
 
 use hyper::Uri;
 use hyper_util::client::legacy::connect::HttpConnector;
@@ -24,7 +24,7 @@ impl Secure {
     }
 
     pub(super) async fn connect(&self, _http: HttpConnector, _uri: Uri) -> Result<Stream, Error> {
-        Err("this program cannot speak https: it lacks libprocess' feature `tls`".into())
+        Err("https is not supported: libprocess was built without the feature `tls`".into())
     }
 }
 
@@ -35,7 +35,7 @@ mod tests {
     use crate::http::{Client, HeaderMap, Method};
 
     #[tokio::test]
-    async fn https_is_refused_with_the_reason() {
+    async fn https_error_names_the_missing_feature() {
         let asked = Client::new().request(Method::GET, "https://127.0.0.1:1/", HeaderMap::new(), "").await;
         let error = asked.unwrap_err();
         let causes = std::iter::successors(Some(&error as &(dyn Error + 'static)), |error| (*error).source());

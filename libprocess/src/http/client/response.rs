@@ -1,4 +1,4 @@
-//! An answer from another server.
+//! Responses received by the client.
 
 use bytes::{Bytes, BytesMut};
 use http_body_util::BodyExt;
@@ -7,15 +7,15 @@ use hyper::{HeaderMap, Method, StatusCode};
 
 use super::ClientError;
 
-/// The head of an answer, and its body as it comes.
+/// A response from a server: its status, its headers and a streaming body.
 ///
-/// Dropping it before the body has ended closes the connection.
+/// Dropping it before the end of the body closes the connection.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct ClientResponse {
     /// The status code.
     pub status: StatusCode,
-    /// The headers; their names compare in any case.
+    /// The response headers. Names are case-insensitive.
     pub headers: HeaderMap,
     body: Incoming,
     method: Method,
@@ -28,25 +28,25 @@ impl ClientResponse {
         Self { status: head.status, headers: head.headers, body, method, url: url.to_owned() }
     }
 
-    /// The text of a header, unless it is absent or not ASCII.
+    /// Returns the value of a header, or `None` if it is missing or not ASCII.
     pub fn header(&self, name: &str) -> Option<&str> {
         self.headers.get(name)?.to_str().ok()
     }
 
-    /// The next piece of the body as it arrived, or `None` at the end. Pieces need not be what the
-    /// server wrote at a time.
+    /// Returns the next chunk of the body, or `None` at the end. Chunk boundaries do not necessarily match
+    /// the server's writes.
     ///
     /// # Errors
     ///
-    /// [`ClientError::Body`] if the connection breaks before the end.
+    /// Returns [`ClientError::Body`] if the connection fails before the end of the body.
     ///
     /// # Cancel safety
     ///
-    /// Nothing is lost when the future is dropped.
+    /// This method is cancel safe: no data is lost if the future is dropped.
     pub async fn chunk(&mut self) -> Option<Result<Bytes, ClientError>> {
         loop {
             match self.body.frame().await? {
-                // Trailers are no part of the body.
+                // Trailers are not part of the body.
                 Ok(frame) => match frame.into_data() {
                     Ok(data) if !data.is_empty() => return Some(Ok(data)),
                     _ => {}
@@ -59,12 +59,12 @@ impl ClientResponse {
         }
     }
 
-    /// The rest of the body, which may have at most `bytes_max` bytes.
+    /// Reads the rest of the body, up to a limit of `bytes_max` bytes.
     ///
     /// # Errors
     ///
-    /// [`ClientError::Body`] if the connection breaks before the end, [`ClientError::TooLong`] if
-    /// there is more.
+    /// Returns [`ClientError::Body`] if the connection fails before the end of the body, or
+    /// [`ClientError::TooLong`] if the body exceeds the limit.
     pub async fn bytes(mut self, bytes_max: usize) -> Result<Bytes, ClientError> {
         let mut bytes = BytesMut::new();
         while let Some(chunk) = self.chunk().await {

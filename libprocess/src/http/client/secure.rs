@@ -1,4 +1,4 @@
-//! `https`, and whose certificates count.
+//! The client's `https` transport and certificate verification.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -21,24 +21,24 @@ use crate::tls::{Settings, Tls, TlsError};
 
 pub(super) type Stream = MaybeHttpsStream<TokioIo<TcpStream>>;
 
-/// The stream of a connection without TLS.
+/// Wraps a plaintext stream.
 pub(super) fn plain(stream: TokioIo<TcpStream>) -> Stream {
     MaybeHttpsStream::Http(stream)
 }
 
-/// Whom a client trusts.
+/// The certificate verification settings of a client.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Trust {
-    /// What the node says, instead of all else, or why it cannot be used.
+    /// A node's TLS configuration, which overrides the other fields, or the error from loading it.
     node: Option<Result<Tls, TlsError>>,
     trusted: Vec<PathBuf>,
     anyone: bool,
 }
 
-/// Makes connections for `https` URLs.
+/// A connector for `https` URLs.
 pub(super) struct Secure {
     trust: Trust,
-    /// Made when it is first needed: reading what the system trusts takes some milliseconds.
+    /// Initialized lazily, because loading the system trust store takes several milliseconds.
     connector: OnceLock<Result<HttpsConnector<HttpConnector>, String>>,
 }
 
@@ -56,11 +56,12 @@ impl Secure {
     }
 }
 
-/// Takes certificates for the name that belongs to an address, too, and reads files anew that have changed.
+/// Connects with a node's TLS configuration, which also accepts a certificate for the host name that an
+/// address resolves to, and reloads files that have changed.
 async fn connect_as_node(tls: &Tls, mut http: HttpConnector, uri: Uri) -> Result<Stream, Error> {
     let host = uri.host().unwrap_or_default().trim_matches(['[', ']']).to_owned();
     let stream = http.call(uri).await?;
-    // The address in a URL is as good a name as any.
+    // An IP address in a URL counts as a name of the server.
     let (ssl, subject) = tls.to_host(&host, true).await?;
     let mut stream = SslStream::new(ssl, stream)?;
     let connected = Pin::new(&mut stream).connect().await;
@@ -68,36 +69,37 @@ async fn connect_as_node(tls: &Tls, mut http: HttpConnector, uri: Uri) -> Result
     Ok(MaybeHttpsStream::Https(stream))
 }
 
-/// With the feature `tls`.
+/// TLS settings, available with the `tls` feature.
 #[cfg_attr(docsrs, doc(cfg(feature = "tls")))]
 impl ClientBuilder {
-    /// Also trusts the certificates in a PEM file. It is read when the first `https` connection is
-    /// made.
+    /// Adds the certificates in a PEM file to the trusted set. The file is read on the first `https`
+    /// connection.
     #[must_use]
     pub fn trust(mut self, pem: impl Into<PathBuf>) -> Self {
         self.trust.trusted.push(pem.into());
         self
     }
 
-    /// Takes any certificate of an `https` server, so that anybody may be at the other end: for
-    /// asking whether somebody is there, and for nothing else.
+    /// Disables verification of server certificates, so any server can impersonate the intended one. Use this
+    /// only to check whether a server is reachable.
     #[must_use]
     pub fn trust_anyone(mut self) -> Self {
         self.trust.anyone = true;
         self
     }
 
-    /// Speaks TLS as a node with these settings does: it shows the node's certificate, trusts the node's
-    /// authorities and nobody else, and checks certificates only where the settings say so.
+    /// Uses a node's TLS configuration. The client presents the node's certificate, trusts only the node's
+    /// certificate authorities, and verifies certificates only if the configuration requires it.
     #[must_use]
     pub fn tls(mut self, tls: &Tls) -> Self {
         self.trust.node = Some(Ok(tls.clone()));
         self
     }
 
-    /// Speaks TLS as the `LIBPROCESS_SSL_*` variables of this program say, where they
-    /// [enable it](crate::tls::scheme). A key that this program may not read is done without: a server that wants no
-    /// certificate does not mind. If the variables make no sense, `https` requests fail and say why.
+    /// Configures TLS from the `LIBPROCESS_SSL_*` environment variables, if they [enable
+    /// it](crate::tls::scheme). If the key file is unreadable, the client presents no certificate, which
+    /// works with servers that do not require one. If the variables are invalid, `https` requests fail with
+    /// an error that explains the problem.
     #[must_use]
     pub fn tls_of_environment(mut self) -> Self {
         self.trust.node = Settings::from_environment().transpose().map(|settings| {
@@ -126,7 +128,7 @@ fn https(http: HttpConnector, trust: &Trust) -> Result<HttpsConnector<HttpConnec
     HttpsConnector::with_connector(http, tls).map_err(set_up)
 }
 
-/// Trusts what the system does; what it lacks shows when a certificate is checked.
+/// Loads the system trust store. Errors are ignored here; they surface when a certificate fails verification.
 fn trust_system(tls: &mut SslConnectorBuilder) {
     let found = openssl_probe::probe();
     if let Some(file) = &found.cert_file {

@@ -1,19 +1,19 @@
-//! Ranges of bytes, as RFC 9110 (section 14) has them.
+//! Byte ranges, as specified in RFC 9110, section 14.
 
-/// What is to be sent of a file.
+/// The part of a file to send.
 #[derive(Debug, PartialEq, Eq)]
 pub(in crate::http) enum Wanted {
     All,
-    /// The bytes up to `to`, which is not one of them.
+    /// The bytes in `from..to`.
     Part {
         from: u64,
         to: u64,
     },
-    /// There is nothing in the range.
+    /// The range is not satisfiable.
     Nothing,
 }
 
-/// What a `Range` header asks for. What is no single range of bytes is ignored, as it may be.
+/// Parses a `Range` header. Anything other than a single byte range is ignored, as the RFC allows.
 pub(in crate::http) fn wanted(header: Option<&str>, length: u64) -> Wanted {
     let Some((first, last)) = header.and_then(|header| header.trim().strip_prefix("bytes=")?.split_once('-'))
     else {
@@ -22,7 +22,7 @@ pub(in crate::http) fn wanted(header: Option<&str>, length: u64) -> Wanted {
     let number = |text: &str| match text.trim() {
         "" => Some(None),
         digits if digits.bytes().all(|byte| byte.is_ascii_digit()) => {
-            // What is too large for a number is beyond every file.
+            // A number that overflows is past the end of any file.
             Some(Some(digits.parse().unwrap_or(u64::MAX)))
         }
         _ => None,
@@ -53,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ranges_of_ten_bytes() {
+    fn ranges_resolve_against_a_ten_byte_file() {
         let part = |from, to| Wanted::Part { from, to };
         let rows = [
             ("bytes=0-0", part(0, 1)),
@@ -81,7 +81,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn part_is_within_the_file(header in "bytes=[0-9]{0,21}-[0-9]{0,21}", length in any::<u64>()) {
+        fn range_is_within_the_file(header in "bytes=[0-9]{0,21}-[0-9]{0,21}", length in any::<u64>()) {
             if let Wanted::Part { from, to } = wanted(Some(&header), length) {
                 prop_assert!(from < to && to <= length);
             }

@@ -1,4 +1,4 @@
-//! What messages are answered with.
+//! Responses to messages.
 
 use super::date::Date;
 use crate::http::Delivery;
@@ -6,7 +6,7 @@ use crate::http::Delivery;
 const ACCEPTED: &str = "HTTP/1.1 202 Accepted\r\nContent-Length: 0\r\n";
 const NOT_FOUND: &str = "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n";
 
-/// The answers to a run of messages, one after the other.
+/// A buffer of the responses to a batch of messages.
 #[derive(Default)]
 pub(super) struct Answers {
     bytes: Vec<u8>,

@@ -1,9 +1,10 @@
-//! The date as answers tell it.
+//! A cached `Date` header.
 
 use std::fmt::Write;
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// The last header of an answer, with the end of its head. It is written anew once a second.
+/// The final header of a response, followed by the blank line that ends the head. It is reformatted at most
+/// once per second.
 #[derive(Default)]
 pub(super) struct Date {
     text: String,
@@ -11,7 +12,7 @@ pub(super) struct Date {
 }
 
 impl Date {
-    /// The text for now.
+    /// Returns the header for the current time.
     pub(super) fn now(&mut self) -> &str {
         let now = SystemTime::now();
         let second = now.duration_since(UNIX_EPOCH).map_or(0, |time| time.as_secs());
@@ -19,13 +20,13 @@ impl Date {
             self.second = second;
             self.text.clear();
             let date = httpdate::HttpDate::from(now.max(UNIX_EPOCH));
-            // A text takes all that is written to it.
+            // Writing to a `String` cannot fail.
             let _ = write!(self.text, "Date: {date}\r\n\r\n");
         }
         &self.text
     }
 
-    /// The text as it was made last.
+    /// Returns the most recently formatted header.
     pub(super) fn last(&self) -> &str {
         &self.text
     }

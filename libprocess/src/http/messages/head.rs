@@ -1,4 +1,4 @@
-//! Where a message begins and ends in the bytes of a connection.
+//! Message framing: finds message boundaries in the bytes of a connection.
 
 use std::ops::Range;
 
@@ -8,38 +8,37 @@ use super::message;
 use crate::http::Limits;
 use crate::trace::{TRACEPARENT, TraceContext};
 
-/// What every plain message begins with.
+/// The prefix of every plain message.
 const BEGINNING: &[u8] = b"POST /";
 
-/// The head of a message is far shorter.
+/// Real message heads are far shorter than this.
 const HEAD_BYTES_MAX: usize = 4096;
 
 const HEADERS_MAX: usize = 32;
 
-/// What may follow the length of a chunk, and what follows the only one.
+/// The terminator of a chunk-size line; `BODY_END` follows the only chunk of a body.
 const LINE_END: &[u8] = b"\r\n";
 const BODY_END: &[u8] = b"\r\n0\r\n\r\n";
 
-/// The longest line that tells the length of a chunk.
+/// The maximum length of a chunk-size line.
 const CHUNK_LINE_BYTES_MAX: usize = 16;
 
-/// The head of the message that was found last.
+/// The most recently parsed message head.
 ///
-/// A sender repeats itself: the head of the next message is mostly the same, byte by byte, and then
-/// there is nothing to parse.
+/// Consecutive messages from a sender usually have byte-identical heads, in which case parsing is skipped.
 #[derive(Default)]
 pub(super) struct Head {
     bytes: Vec<u8>,
     pub(super) from: String,
-    /// The id of the receiver.
+    /// The id of the recipient.
     pub(super) id: String,
     pub(super) name: String,
-    /// The trace that it belongs to.
+    /// The trace context of the message.
     pub(super) trace: Option<TraceContext>,
     framing: Framing,
 }
 
-/// What says how long the body is.
+/// The way that the body's length is specified.
 #[derive(Default, Clone, Copy, PartialEq, Eq, Debug)]
 enum Framing {
     #[default]
@@ -48,22 +47,23 @@ enum Framing {
     Chunked,
 }
 
-/// What the bytes of a connection begin with.
+/// The result of parsing the start of a buffer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) enum Found {
-    /// A whole message, whose head says the rest.
+    /// A complete message. Its other fields are in the [`Head`].
     Message { body: Range<usize>, end: usize },
-    /// The first part of something that may become a message.
+    /// A prefix of a possible message.
     Part(Part),
-    /// Something else: a request, or a message that is framed or packed in a way that nodes do not use.
+    /// Anything else: a request, or a message with framing or compression that nodes do not use.
     Other,
 }
 
-/// How much of a message is there.
+/// The extent of an incomplete message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Part {
     Head,
-    /// The head and some of the body; it cannot be whole before so many bytes of both are there.
+    /// The head and part of the body. The complete message has at least `bytes_min` bytes, including the
+    /// head.
     Body {
         head_bytes: usize,
         bytes_min: usize,
@@ -71,7 +71,7 @@ pub(super) enum Part {
 }
 
 impl Head {
-    /// Looks at what `bytes` begin with.
+    /// Parses the start of `bytes`.
     pub(super) fn find(&mut self, bytes: &[u8], limits: &Limits) -> Found {
         if self.bytes.is_empty() || !bytes.starts_with(&self.bytes) {
             match self.read(bytes, limits) {
@@ -122,14 +122,14 @@ impl Head {
     }
 }
 
-/// What became of the attempt to read a head.
+/// The result of parsing a head.
 enum Read {
     Whole,
     Part,
     Other,
 }
 
-/// What of the headers matters.
+/// The headers that are relevant to a message.
 #[derive(Default)]
 struct Said<'a> {
     sender: Option<&'a [u8]>,
@@ -139,7 +139,7 @@ struct Said<'a> {
     traces: Traces<'a>,
 }
 
-/// What is said of traces.
+/// The `traceparent` headers of a message.
 #[derive(Default)]
 enum Traces<'a> {
     #[default]
@@ -155,7 +155,7 @@ impl<'a> Traces<'a> {
 }
 
 impl<'a> Said<'a> {
-    /// Nothing where a header calls for more than is done here.
+    /// Returns `None` if a header requires handling that the fast path does not implement.
     fn by(headers: &[Header<'a>]) -> Option<Self> {
         let mut said = Self::default();
         for header in headers {
@@ -181,7 +181,7 @@ impl<'a> Said<'a> {
         Some(said)
     }
 
-    /// The PID of the sender, if this is a message.
+    /// Returns the sender's PID, if this is a message.
     fn from(&self) -> Option<&'a str> {
         let from = match self.sender {
             Some(sender) => sender,
@@ -190,7 +190,7 @@ impl<'a> Said<'a> {
         std::str::from_utf8(from).ok()
     }
 
-    /// The trace that it belongs to, unless it says several.
+    /// Returns the trace context, if there is exactly one `traceparent` header.
     fn trace(&self) -> Option<TraceContext> {
         match self.traces {
             Traces::One(text) => TraceContext::from_bytes(text),
@@ -216,17 +216,17 @@ impl Framing {
     }
 }
 
-/// What a path is made of in which nothing has a meaning of its own but `/` and `%`.
+/// Returns whether a byte may appear in a path whose only special characters are `/` and `%`.
 fn is_plain(byte: u8) -> bool {
     byte.is_ascii_alphanumeric() || b"/%-._~!$&'()*+,;=:@".contains(&byte)
 }
 
-/// Whether `bytes` begin as `whole` does, as far as they go.
+/// Returns whether `bytes` and `whole` match up to the length of the shorter one.
 fn is_beginning(bytes: &[u8], whole: &[u8]) -> bool {
     bytes.iter().zip(whole).all(|(byte, wanted)| byte == wanted)
 }
 
-/// A body of one chunk, or none, and the end of all chunks.
+/// Finds a chunked body of at most one chunk, followed by the terminating chunk.
 fn find_chunk(bytes: &[u8], head: usize, bytes_max: usize) -> Found {
     let rest = bytes.get(head..).unwrap_or_default();
     let part = |bytes_min| Found::Part(Part::Body { head_bytes: head, bytes_min });
@@ -246,7 +246,7 @@ fn find_chunk(bytes: &[u8], head: usize, bytes_max: usize) -> Found {
     if length > 0 {
         return found(bytes, head, start, length, BODY_END.len());
     }
-    // No more than the end of the chunks.
+    // An empty body: only the terminating chunk.
     match bytes.get(start..).unwrap_or_default() {
         rest if rest.starts_with(LINE_END) => {
             Found::Message { body: start..start, end: start + LINE_END.len() }
@@ -256,7 +256,7 @@ fn find_chunk(bytes: &[u8], head: usize, bytes_max: usize) -> Found {
     }
 }
 
-/// A body that is `length` bytes from `start`, and then `end_bytes` of [`BODY_END`].
+/// Finds a body of `length` bytes at `start`, followed by `end_bytes` bytes of [`BODY_END`].
 fn found(bytes: &[u8], head_bytes: usize, start: usize, length: usize, end_bytes: usize) -> Found {
     let body = start..start.saturating_add(length);
     let end = body.end.saturating_add(end_bytes);

@@ -1,4 +1,4 @@
-//! Messages between processes as HTTP carries them.
+//! The HTTP wire format of messages between processes.
 
 use std::future::poll_fn;
 use std::io::{self, Write};
@@ -16,39 +16,39 @@ use crate::Upid;
 use crate::http::target;
 use crate::trace::{TRACEPARENT, TraceContext};
 
-/// The header that makes a POST a message, and says who sends it.
+/// The header that marks a POST as a message and identifies its sender.
 pub(in crate::http) const SENDER: &str = "libprocess-from";
 
-/// What a `User-Agent` begins with that does the same.
+/// The `User-Agent` prefix that has the same effect.
 pub(in crate::http) const AGENT_PREFIX: &str = "libprocess/";
 
 /// A message from a process on another node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Incoming {
-    /// The PID of the sender as it was given, which may be no PID at all.
+    /// The sender's PID as received, which may not be a valid PID.
     pub from: String,
-    /// The id of the process that it is for.
+    /// The id of the recipient process.
     pub id: String,
     /// The name of the message.
     pub name: String,
-    /// The message.
+    /// The message body.
     pub body: Bytes,
 }
 
-/// A message from a process on another node, as it lies in what was read.
+/// A message from a process on another node, borrowed from the connection's buffers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Arrival<'a> {
     /// The PID of the sender, or [`Upid::nobody`].
     pub from: &'a Upid,
-    /// The PID of the sender as it was given, which may be no PID at all.
+    /// The sender's PID as received, which may not be a valid PID.
     pub sender: &'a str,
-    /// The id of the process that it is for.
+    /// The id of the recipient process.
     pub id: &'a str,
     /// The name of the message.
     pub name: &'a str,
-    /// The message.
+    /// The message body.
     pub body: Bytes,
 }
 
@@ -59,16 +59,16 @@ impl From<Arrival<'_>> for Incoming {
     }
 }
 
-/// What became of a message.
+/// The outcome of delivering a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Delivery {
-    /// It is in the queue of its process, known there or not: 202.
+    /// The message was queued for its process, whether or not that process has a handler for it (202).
     Delivered,
-    /// There is no such process: 404.
+    /// The recipient process does not exist (404).
     NoSuchProcess,
 }
 
-/// The PID of the sender, if the request is a message.
+/// Returns the sender's PID, if the request is a message.
 pub(in crate::http) fn sender(method: &Method, headers: &HeaderMap) -> Option<String> {
     if method != Method::POST {
         return None;
@@ -81,30 +81,29 @@ pub(in crate::http) fn sender(method: &Method, headers: &HeaderMap) -> Option<St
     agent.strip_prefix(AGENT_PREFIX).map(str::to_owned)
 }
 
-/// The id of the receiver, decoded, and the name of the message, which is not encoded.
+/// Splits a path into the percent-decoded recipient id and the message name, which is not encoded.
 ///
 /// # Errors
 ///
-/// Says why the id cannot be decoded.
+/// Returns an error if the id cannot be decoded.
 pub(in crate::http) fn receiver(path: &str) -> Result<(String, String), String> {
     let (id, name) = target::split(path);
     let id = target::decode(id)?;
     Ok((id, name.trim_start_matches('/').to_owned()))
 }
 
-/// Whether the PID `from` names the IP address of the peer.
+/// Returns whether the PID `from` contains the peer's IP address.
 pub(in crate::http) fn is_from_peer(from: &str, peer: SocketAddr) -> bool {
     let canonical = |ip: IpAddr| ip.to_canonical();
     let address = from.rsplit_once('@').and_then(|(_, address)| address.parse::<SocketAddr>().ok());
     address.is_some_and(|address| canonical(address.ip()) == canonical(peer.ip()))
 }
 
-/// The bytes of a message from the process `from` (a PID) to the process `to_id` of the node at the
-/// other end of a connection.
+/// Encodes a message from the process `from` (a PID) to the process `to_id` on the node at the other end of a
+/// connection.
 ///
-/// They are exactly those that C++ libprocess writes, as long as the PID, the id and the name hold
-/// what such names hold. Whatever could end the line or change its meaning is percent-encoded, since
-/// PIDs also come out of messages that others made.
+/// For ordinary PIDs, ids and names, the output is byte-identical to that of C++ libprocess. Characters that
+/// could end a line or change its meaning are percent-encoded, because PIDs can come from untrusted messages.
 ///
 /// ```
 /// let bytes = libprocess::http::encode_message("a(1)@10.0.0.1:5050", "b(1)", "Ping", b"hi");
@@ -115,7 +114,7 @@ pub fn encode_message(from: &str, to_id: &str, name: &str, body: &[u8]) -> Vec<u
     encode_traced(from, to_id, name, body, None)
 }
 
-/// A message that says, if it belongs to a trace, to which.
+/// Encodes a message with an optional trace context.
 pub(crate) fn encode_traced(
     from: &str,
     to_id: &str,
@@ -128,12 +127,12 @@ pub(crate) fn encode_traced(
     bytes
 }
 
-/// About how long a message becomes: longer only where something has to be escaped, or a trace is told.
+/// Estimates the encoded size of a message. The actual size is larger only with escaping or a trace context.
 pub(crate) fn message_bytes(from: &str, to_id: &str, name: &str, body: &[u8]) -> usize {
     192 + 2 * from.len() + to_id.len() + name.len() + body.len()
 }
 
-/// Appends what [`encode_message`] makes, and the trace that it belongs to.
+/// Appends the output of [`encode_message`] to `bytes`, with an optional trace context.
 pub(crate) fn append_message(
     bytes: &mut Vec<u8>,
     from: &str,
@@ -154,7 +153,7 @@ pub(crate) fn append_message(
     bytes.extend_from_within(sender);
     bytes.extend_from_slice(b"\r\nConnection: Keep-Alive\r\nHost: \r\n");
     if let Some(trace) = trace {
-        // A vector takes all that is written to it.
+        // Writing to a `Vec` cannot fail.
         let _ = write!(bytes, "{TRACEPARENT}: {trace}\r\n");
     }
     if body.is_empty() {
@@ -169,9 +168,9 @@ pub(crate) fn append_message(
     bytes.extend_from_slice(b"\r\n0\r\n\r\n");
 }
 
-/// Appends a text, percent-encoding the special characters and everything but visible ASCII.
+/// Appends `text`, percent-encoding the special characters and everything other than visible ASCII.
 fn escape<const N: usize>(bytes: &mut Vec<u8>, text: &str, special: &[u8; N]) {
-    // Without branches, many bytes are looked at in one step.
+    // Branch-free, so that the compiler can vectorize the check.
     let is_plain =
         |byte: &u8| special.iter().fold(byte.is_ascii_graphic(), |plain, other| plain & (other != byte));
     if text.as_bytes().iter().fold(true, |plain, byte| plain & is_plain(byte)) {
@@ -187,17 +186,17 @@ fn escape<const N: usize>(bytes: &mut Vec<u8>, text: &str, special: &[u8; N]) {
     }
 }
 
-/// How much of the answers is read at a time.
+/// The read size for responses.
 const ANSWERS_BYTES: usize = 16 << 10;
 
-/// Reads and drops the answers to messages until the other side closes the connection.
+/// Reads and discards the responses to messages until the peer closes the connection.
 ///
 /// # Errors
 ///
-/// What broke the connection, if it did not end in good order.
+/// Returns the I/O error if the connection does not close cleanly.
 pub async fn drain(mut reader: impl AsyncRead + Unpin) -> io::Result<()> {
     poll_fn(|context| {
-        // On the stack, and only while there is something to read.
+        // The buffer is on the stack, so an idle connection holds none.
         let mut answers = [const { MaybeUninit::uninit() }; ANSWERS_BYTES];
         loop {
             let mut answers = ReadBuf::uninit(&mut answers);
@@ -223,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn trace_is_one_header_more() {
+    fn trace_context_adds_one_header() {
         let traced = |body| {
             let trace = TraceContext::root();
             let header = format!("{TRACEPARENT}: {trace}\r\n");
@@ -246,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn forged_names_cannot_end_the_line() {
+    fn forged_names_cannot_inject_headers() {
         let bytes = encode_message("a\r\nX: y@h:1", "b c/d\r\n", "n\r\nY: z?q", b"");
         let text = String::from_utf8(bytes).unwrap();
         assert!(text.starts_with("POST /b%20c%2Fd%0D%0A/n%0D%0AY:%20z%3Fq HTTP/1.1\r\n"), "{text}");
@@ -254,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn encoded_id_is_the_id_that_is_decoded() {
+    fn recipient_id_round_trips() {
         let bytes = encode_message("a@h:1", "100%/(1)", "n", b"");
         let text = String::from_utf8(bytes).unwrap();
         let path = text.split(' ').nth(1).unwrap();

@@ -1,9 +1,10 @@
-//! Order across connections: what a node sent over one that is at its end is delivered before what it sends over
-//! the next.
+//! Message ordering across connections: messages that a node sent on a closing connection are delivered
+//! before those that it sends on the next one.
 //!
-//! When a connection breaks, what it brought may still lie unread here while the next one delivers already. So the
-//! first message of a node on a connection waits for all that older ones had brought by then. Those that have
-//! nothing unread hold nobody up: a node of C++ libprocess may have several.
+//! When a connection breaks, its messages may still be unread while the next connection is already
+//! delivering. The first message from a node on a connection therefore waits for everything that older
+//! connections had received by then. Connections with no unread data cause no delay, which matters because a
+//! C++ libprocess node may have several open.
 
 use std::collections::{HashMap, VecDeque};
 use std::net::{IpAddr, SocketAddr};
@@ -16,33 +17,33 @@ use tracing::debug;
 
 use crate::http::server::peer::{Peer, WeakPeer};
 
-/// How long messages wait at most: what is unread may be that of a peer that only says that it is the same node.
+/// The maximum delay of a message. The unread data may belong to a peer that only claims to be the same node.
 const WAIT_MAX: Duration = Duration::from_secs(1);
 
-/// So many connections of one origin are kept in mind, the newest.
+/// The maximum number of connections tracked per origin; the newest are kept.
 const CONNECTIONS_MAX: usize = 64;
 
-/// For so many nodes a connection is kept in mind, the last that it brought messages of. There is one, unless
-/// somebody passes on the messages of others.
+/// The maximum number of nodes tracked per connection; the most recent are kept. A connection carries
+/// messages from only one node unless it is a relay.
 const NODES_MAX: usize = 8;
 
-/// The connections of a server by whose messages they bring.
+/// The connections of a server, indexed by the origin of their messages.
 #[derive(Default)]
 pub(in crate::http) struct Precedence(Mutex<State>);
 
 #[derive(Default)]
 struct State {
     by_origin: HashMap<Origin, VecDeque<Connection>>,
-    /// How many there have been.
+    /// The number of connections accepted so far.
     connections: u64,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Origin {
-    /// Of a connection that has brought nothing yet: the next messages of any node there may be older.
+    /// A connection that has delivered nothing yet. It may hold older messages from any node at this address.
     Machine(IpAddr),
-    /// What the PIDs of the senders say, for one machine each: whoever only says that he is a node that runs elsewhere
-    /// is not to hold up its messages.
+    /// The peer's IP address and the node address in the senders' PIDs. Including the IP address keeps a peer
+    /// that impersonates a node on another host from delaying that node's messages.
     Node(IpAddr, SocketAddr),
 }
 
@@ -51,18 +52,18 @@ struct Connection {
     peer: WeakPeer,
 }
 
-/// The place of one connection among the others.
+/// The position of a connection in the delivery order.
 pub(in crate::http) struct Place {
     precedence: Arc<Precedence>,
     number: u64,
     peer: WeakPeer,
     machine: IpAddr,
-    /// Where it is kept in mind.
+    /// The origins under which the connection is registered.
     origins: Mutex<VecDeque<Origin>>,
 }
 
 impl Precedence {
-    /// Gives a new connection its place, behind all others.
+    /// Registers a new connection after all existing ones.
     pub(in crate::http) fn place(self: &Arc<Self>, peer: &Peer, machine: IpAddr) -> Place {
         let (origin, peer) = (Origin::Machine(machine), peer.downgrade());
         let mut state = self.0.lock();
@@ -91,7 +92,7 @@ impl State {
         }
     }
 
-    /// Those of an origin that are older than the one with this number.
+    /// Returns the connections of an origin that are older than connection `number`.
     fn older(&self, origin: Origin, number: u64) -> impl Iterator<Item = WeakPeer> {
         let connections = self.by_origin.get(&origin).into_iter().flatten();
         connections.filter(move |other| other.number < number).map(|other| other.peer.clone())
@@ -99,10 +100,11 @@ impl State {
 }
 
 impl Place {
-    /// To be waited for before a message of this node is delivered: the first time that takes until all is
-    /// delivered, or dropped, that older connections have brought of the node by now, or a second at most.
+    /// Must be awaited before delivering a message from `node`. The first call waits, for at most one second,
+    /// until everything that older connections have received from the node so far is delivered or dropped.
     pub(in crate::http) async fn follow(&self, node: SocketAddr) {
-        // What is left unread is looked at without the lock: there the last of a connection may be dropped.
+        // Check for unread data outside the lock, because doing so may drop the last reference to a
+        // connection.
         let older = self.enter(node);
         let unread: Vec<_> = older.iter().filter_map(WeakPeer::unread).collect();
         if unread.is_empty() {
@@ -110,15 +112,16 @@ impl Place {
         }
         let read = async {
             for unread in unread {
-                let _ = unread.await; // Fails when it is read.
+                let _ = unread.await; // Resolves with an error once the data has been read.
             }
         };
         if timeout(WAIT_MAX, read).await.is_err() {
-            debug!(%node, "not waiting any longer for what older connections have brought");
+            debug!(%node, "timed out waiting for messages on older connections");
         }
     }
 
-    /// Has the connection be known as one of a node, and gives the older ones, if it was not known so before.
+    /// Registers the connection under `node` and returns the older connections, or none if it was already
+    /// registered.
     fn enter(&self, node: SocketAddr) -> Vec<WeakPeer> {
         let (machine, node) = (Origin::Machine(self.machine), Origin::Node(self.machine, node));
         let mut origins = self.origins.lock();
@@ -135,7 +138,8 @@ impl Place {
         older
     }
 
-    /// The connection asks for something, and need not be waited for unless it has brought messages before.
+    /// Marks the connection as carrying requests. Other connections need not wait for it, unless it has
+    /// already delivered messages.
     pub(in crate::http) fn asks(&self) {
         let machine = Origin::Machine(self.machine);
         let mut origins = self.origins.lock();

@@ -1,11 +1,11 @@
-//! Who sends the messages of a connection.
+//! The cached sender of a connection's messages.
 
 use std::net::SocketAddr;
 
 use crate::Upid;
 use crate::http::messages::message;
 
-/// The sender of the last message: mostly that of the next one too.
+/// The sender of the previous message, which usually sends the next one too.
 pub(super) struct Sender {
     text: String,
     pid: Upid,
@@ -19,8 +19,8 @@ impl Default for Sender {
 }
 
 impl Sender {
-    /// Makes this the sender that a message tells, over a connection from `peer`; says whether it is on another
-    /// node than the one before.
+    /// Sets the sender from the PID in a message received from `peer`. Returns whether it is on a different
+    /// node than the previous sender.
     pub(super) fn update(&mut self, text: &str, peer: SocketAddr) -> bool {
         if text == self.text {
             return false;
@@ -36,7 +36,7 @@ impl Sender {
         &self.pid
     }
 
-    /// Whether its PID names the IP address of the peer.
+    /// Returns whether the sender's PID contains the peer's IP address.
     pub(super) fn is_from_peer(&self) -> bool {
         self.from_peer
     }

@@ -1,4 +1,4 @@
-//! An answer on its way to hyper.
+//! Response compression and conversion to hyper's response type.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -17,14 +17,15 @@ use crate::http::body::reader::Shared as Streamed;
 use crate::http::server::peer::Exchange;
 use crate::http::{Body, Response};
 
-/// Whether the peer has left a stream is looked at whenever that pauses, and once in so many chunks while it does not.
+/// A streaming response checks whether the peer has disconnected whenever the stream is idle, and otherwise
+/// once per this many chunks.
 const CHUNKS_PER_LOOK: u64 = 32;
 
-/// Packs it if that is worth it, for who accepts that.
+/// Compresses a response if that is worthwhile. The client must accept gzip.
 pub(in crate::http) async fn pack(mut response: Response) -> Response {
     let Body::Full(body) = &response.body else { return response };
     let is_short = body.len() < gzip::PACKED_BYTES_MIN;
-    // A part is put together with others, by the bytes that they have in the whole.
+    // Clients assemble ranges by their offsets in the uncompressed body.
     let is_part = response.status == StatusCode::PARTIAL_CONTENT;
     if is_short || is_part || response.headers.contains_key(CONTENT_ENCODING) {
         return response;
@@ -38,7 +39,7 @@ pub(in crate::http) async fn pack(mut response: Response) -> Response {
     response
 }
 
-/// Says that the tag is not for just these bytes: nobody is to ask for parts of them by it.
+/// Makes the entity tag weak, so that clients do not use it for range requests on the compressed bytes.
 fn weaken_tag(response: &mut Response) {
     let Some(tag) = response.headers.get_mut(ETAG) else { return };
     if !tag.as_bytes().starts_with(b"W/")
@@ -48,7 +49,7 @@ fn weaken_tag(response: &mut Response) {
     }
 }
 
-/// The response as hyper writes it, which adds the date and the length.
+/// Converts a response for hyper, which adds the date and length headers.
 pub(in crate::http) fn finish(
     response: Response,
     close: bool,
@@ -73,18 +74,19 @@ pub(in crate::http) fn finish(
     answer
 }
 
-/// The body of an answer. While it is a stream, it ends as soon as the peer closes its side.
+/// The body of a response. A streaming body ends as soon as the peer closes its side of the connection.
 pub(in crate::http) struct Answer {
     body: Body,
     exchange: Exchange,
-    /// The body of the request, where that may still be coming.
+    /// The request body, if it may still be arriving.
     streamed: Option<Arc<Streamed>>,
-    /// How many chunks of a stream were given.
+    /// The number of chunks streamed so far.
     chunks: u64,
 }
 
 impl Answer {
-    /// Ready once the peer has closed its side, as far as that can be seen behind its request.
+    /// Returns `Ready` once the peer has closed its side, which can only be observed after the request body
+    /// has ended.
     fn poll_gone(&self, context: &mut Context<'_>) -> Poll<()> {
         if let Some(body) = &self.streamed {
             std::task::ready!(body.poll_ended(context));

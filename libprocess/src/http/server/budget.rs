@@ -1,12 +1,13 @@
-//! What the bodies of all requests together may take of memory.
+//! The memory budget shared by all request bodies.
 //!
-//! A bound for each body alone does not hold a server: a hundred connections that each keep a body just below
-//! it are as good as one without bound. So long bodies take their share of a common budget before they are read,
-//! and wait for it where others have all of it. What waits is not read from its connection, which slows its
-//! sender down. A body that comes slowly may take its time only as long as nobody waits for what it holds.
+//! A per-body size limit is not enough to protect a server: a hundred connections that each hold a body just
+//! under the limit are as harmful as one unlimited body. Large bodies therefore reserve a share of a common
+//! budget before they are read, and wait if it is exhausted. A waiting body is not read from its connection,
+//! which applies backpressure to the sender. A slow body may keep its share only as long as no other body is
+//! waiting.
 //!
-//! Those who wait have their turn by machines, so that one that sends much keeps no other out; of one machine the shortest
-//! comes first. Nobody who holds a share asks for more, so that no two wait for each other.
+//! Waiters are served round-robin by client, so that one heavy sender cannot starve the others, and smallest
+//! first within a client. A body that holds a share never requests more, which rules out deadlock.
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
@@ -18,16 +19,16 @@ use tokio::time::{Instant, timeout};
 
 use crate::http::server::machine::Machine;
 
-/// Shorter bodies are not counted: as many as there may be connections, they do no harm, and calls that
-/// everything depends on get through whatever others send.
+/// Bodies up to this size are not counted. They are harmless even at the connection limit, and exempting them
+/// lets critical calls through regardless of other traffic.
 pub(in crate::http) const UNCOUNTED_BYTES_MAX: usize = 64 << 10;
 
-/// How long a body may hold its share while others wait: so long before anything of it has come, and so much longer
-/// until it is whole, in proportion to what has come.
+/// The time for which a body may hold its share while others wait: an initial grace period, plus a fraction
+/// of the second duration that is proportional to the bytes received.
 const HURRIED_FIRST_MAX: Duration = Duration::from_secs(4);
 const HURRIED_WHOLE_MAX: Duration = Duration::from_secs(20);
 
-/// The memory that bodies of one server may take.
+/// The memory budget for the bodies of one server.
 pub(in crate::http) struct Budget {
     state: Arc<Mutex<State>>,
     bytes: usize,
@@ -35,9 +36,9 @@ pub(in crate::http) struct Budget {
 
 struct State {
     free_bytes: usize,
-    /// The shortest bodies first.
+    /// The waiters of each client, smallest body first.
     waiting: HashMap<Machine, VecDeque<Waiter>>,
-    /// The machines of those who wait, each once, the next one first.
+    /// The clients that have waiters, each listed once, in round-robin order.
     turns: VecDeque<Machine>,
 }
 
@@ -46,7 +47,7 @@ struct Waiter {
     share: oneshot::Sender<Share>,
 }
 
-/// What one body takes of a [`Budget`], until this is dropped.
+/// One body's reservation in a [`Budget`], released on drop.
 #[derive(Default)]
 pub(in crate::http) struct Share(Option<Held>);
 
@@ -56,7 +57,7 @@ struct Held {
     state: Arc<Mutex<State>>,
 }
 
-/// Others have held the budget for too long.
+/// The error returned when waiting for the budget times out.
 #[derive(Debug)]
 pub(in crate::http) struct Exhausted;
 
@@ -66,8 +67,8 @@ impl Budget {
         Self { state: Arc::new(Mutex::new(state)), bytes }
     }
 
-    /// Has a share cover so many bytes, if it covers nothing yet. A body that is larger than the whole budget waits until
-    /// it has all of it.
+    /// Reserves `bytes` for `share`, unless it already holds a reservation. A body larger than the entire
+    /// budget waits until it can reserve all of it.
     pub(in crate::http) async fn cover(
         &self,
         share: &mut Share,
@@ -90,19 +91,20 @@ impl Budget {
             state.wait(machine, Waiter { bytes, share: waiter });
             waits
         };
-        // The other end is dropped with this one.
+        // The sender is only dropped together with this receiver.
         if let Ok(Ok(granted)) = timeout(wait_max, &mut waits).await {
             *share = granted;
             return Ok(());
         }
         waits.close();
-        let granted = waits.try_recv(); // In the last moment.
-        give_back(&self.state, 0); // Others may have waited for this one's turn.
+        let granted = waits.try_recv(); // The share may have been granted at the last moment.
+        give_back(&self.state, 0); // Other waiters may have been queued behind this one.
         *share = granted.map_err(|_| Exhausted)?;
         Ok(())
     }
 
-    /// Whether others wait for what a body holds that should be further: so many of its bytes have come.
+    /// Returns whether a body, of which `come` bytes have arrived, is too slow to keep its share while others
+    /// are waiting.
     pub(in crate::http) fn wants_back(&self, share: &Share, come: usize) -> bool {
         let Some(held) = &share.0 else { return false };
         if !self.state.lock().is_waited_for() {
@@ -123,7 +125,7 @@ impl State {
         waiting.insert(behind, waiter);
     }
 
-    /// Takes out the next one if there is enough for it.
+    /// Dequeues the next waiter, if enough of the budget is free for it.
     fn next(&mut self) -> Option<Waiter> {
         if !self.is_waited_for() {
             return None;
@@ -141,7 +143,7 @@ impl State {
         Some(waiter)
     }
 
-    /// Forgets those who have given up, as far as it is their turn, and says whether anybody is left.
+    /// Removes canceled waiters from the front of the queue, and returns whether any waiter remains.
     fn is_waited_for(&mut self) -> bool {
         while let Some(machine) = self.turns.front() {
             let waiting = self.waiting.entry(*machine).or_default();
@@ -155,7 +157,7 @@ impl State {
         false
     }
 }
-/// Gives back so many bytes, and gives them to those who wait.
+/// Returns `bytes` to the budget and grants shares to waiters.
 fn give_back(state: &Arc<Mutex<State>>, bytes: usize) {
     let next: Vec<_> = {
         let mut state = state.lock();
@@ -163,7 +165,7 @@ fn give_back(state: &Arc<Mutex<State>>, bytes: usize) {
         std::iter::from_fn(|| state.next()).collect()
     };
     for waiter in next {
-        // One that has given up gives it back in turn.
+        // If the waiter was canceled, dropping the share releases it again.
         let _ = waiter.share.send(Share::new(state, waiter.bytes));
     }
 }
@@ -179,12 +181,12 @@ impl Share {
         Self(Some(Held { bytes, since: Instant::now(), state: Arc::clone(state) }))
     }
 
-    /// Whether there is something that others may wait for.
+    /// Returns whether this share holds a reservation.
     pub(in crate::http) fn is_held(&self) -> bool {
         self.0.is_some()
     }
 
-    /// Gives back what is not needed for so many bytes.
+    /// Shrinks the reservation to `bytes`, releasing the rest.
     pub(in crate::http) fn shrink(&mut self, bytes: usize) {
         if bytes <= UNCOUNTED_BYTES_MAX {
             self.0 = None;
@@ -229,7 +231,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn shares_wait_until_there_is_room_and_not_for_ever() {
+    async fn shares_wait_for_capacity_until_the_timeout() {
         let budget = Budget::new(10 * MIB);
         let mut first = budget.take(6 * MIB, 1).await.unwrap();
         assert!(budget.take(6 * MIB, 1).await.is_err());
@@ -243,7 +245,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn each_machine_has_its_turn() {
+    async fn clients_are_served_round_robin() {
         let budget = Budget::new(MIB);
         let order = Mutex::new(Vec::new());
         let held = budget.take(MIB, 9).await.unwrap();
@@ -263,7 +265,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn short_body_goes_before_long_ones_of_its_machine() {
+    async fn smaller_body_goes_first_within_a_client() {
         let budget = Budget::new(10 * MIB);
         let held = budget.take(10 * MIB, 1).await.unwrap();
         let (mut long, mut short) = (pin!(budget.take(10 * MIB, 1)), pin!(budget.take(MIB, 1)));
@@ -275,7 +277,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_gives_up_holds_up_nobody_behind() {
+    async fn timed_out_waiter_does_not_block_the_queue() {
         let budget = Budget::new(10 * MIB);
         let held = budget.take(5 * MIB, 1).await.unwrap();
         let greedy = budget.take(10 * MIB, 1);
@@ -290,7 +292,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_leaves_holds_up_nobody_who_comes_later() {
+    async fn canceled_waiter_does_not_block_later_ones() {
         let budget = Budget::new(10 * MIB);
         let held = budget.take(5 * MIB, 1).await.unwrap();
         assert!(budget.take(10 * MIB, 1).now_or_never().is_none());
@@ -300,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn machine_has_one_turn_however_often_it_comes_back() {
+    fn client_is_queued_once_however_often_it_waits() {
         let mut state = State { free_bytes: 100, waiting: HashMap::new(), turns: VecDeque::new() };
         let mut waits = Vec::new();
         let mut wait = |state: &mut State, number: u8, bytes: usize| {
@@ -319,7 +321,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn body_longer_than_the_budget_comes_alone() {
+    async fn body_larger_than_the_budget_reserves_all_of_it() {
         let budget = Budget::new(MIB);
         let mut long = budget.take(100 * MIB, 1).await.unwrap();
         assert!(budget.take(MIB, 1).await.is_err());
@@ -328,21 +330,21 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn who_comes_slowly_gives_way_once_others_wait() {
+    async fn slow_body_loses_its_share_once_others_wait() {
         let budget = Budget::new(10 * MIB);
         let slow = budget.take(10 * MIB, 1).await.unwrap();
         sleep(Duration::from_secs(10)).await;
-        assert!(!budget.wants_back(&slow, 0), "nobody waits");
+        assert!(!budget.wants_back(&slow, 0), "there are no waiters");
         let looking = async {
             yield_now().await;
             [0, 2, 4, 10].map(|come| budget.wants_back(&slow, come * MIB))
         };
         assert_eq!(join(budget.take(MIB, 2), looking).await.1, [true, true, false, false]);
-        assert!(!budget.wants_back(&slow, 0), "the other one has given up");
+        assert!(!budget.wants_back(&slow, 0), "the waiter has timed out");
     }
 
     #[tokio::test(start_paused = true)]
-    async fn short_bodies_need_no_room() {
+    async fn small_bodies_need_no_reservation() {
         let budget = Budget::new(0);
         let _long = budget.take(MIB, 1).await.unwrap();
         budget.take(UNCOUNTED_BYTES_MAX, 1).await.unwrap();

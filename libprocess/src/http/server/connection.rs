@@ -1,4 +1,4 @@
-//! One connection of the server, from the accept to the close.
+//! The lifecycle of a server connection, from accept to close.
 
 use std::future::poll_fn;
 use std::net::SocketAddr;
@@ -26,14 +26,14 @@ use crate::http::{Limits, Service};
 /// hyper does not work with a smaller buffer.
 const BUFFER_BYTES_MIN: usize = 8192;
 
-/// hyper makes room on the stack for so many headers, and asks for memory for any other number.
+/// hyper keeps this many headers on the stack; configuring any other limit makes it allocate.
 const HEADERS_ON_STACK: usize = 100;
 
-/// How long a connection that is closed with something still unread is kept, so that the answer is
-/// not lost to the reset that would follow.
+/// The time for which a closing connection with unread input stays open. Closing it earlier would cause a TCP
+/// reset, which could discard the response.
 const LINGER_WAIT_MAX: Duration = Duration::from_secs(2);
 
-/// What all connections of a server have in common.
+/// State shared by all connections of a server.
 pub(in crate::http) struct Server {
     pub(in crate::http) service: Arc<dyn Service>,
     pub(in crate::http) limits: Limits,
@@ -48,8 +48,8 @@ impl Server {
     }
 }
 
-/// Serves a connection until either side closes it or `stopped` becomes true. Its place is behind those for which
-/// this was called before.
+/// Serves a connection until either side closes it or `stopped` becomes true. The order of calls to this
+/// function determines the delivery order between connections.
 pub(in crate::http) fn serve_connection<T: Transport + 'static>(
     transport: T,
     address: SocketAddr,
@@ -62,7 +62,7 @@ pub(in crate::http) fn serve_connection<T: Transport + 'static>(
 }
 
 async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
-    // Links of which nothing is sent yet are many: until then they hold no buffers.
+    // Links that have not sent anything yet are numerous, so allocate no buffers before the first byte.
     tokio::select! {
         () = receiver.peer.first_byte() => {}
         _ = stopped.wait_for(|stopped| *stopped) => return,
@@ -93,11 +93,11 @@ async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bo
     let mut stops = false;
     let mut told: Option<Waker> = None;
     let ended = poll_fn(|context| {
-        // Polled first, so that a request that has already arrived is answered despite a shutdown.
+        // Polled first, so that a request that has already arrived gets a response despite a shutdown.
         if let Poll::Ready(ended) = connection.as_mut().poll(context) {
             return Poll::Ready(ended.map_err(Cut::from));
         }
-        // Once it knows whom to wake, there is nothing to be heard from it before it does.
+        // Once the waker is registered, the shutdown signal need not be polled again until it changes.
         let knows = told.as_ref().is_some_and(|waker| waker.will_wake(context.waker()));
         if !stops && (!knows || news.has_changed().unwrap_or(true)) {
             told = Some(context.waker().clone());
@@ -109,7 +109,7 @@ async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bo
                 }
             }
         }
-        // hyper looks at a stream only when it can send more of it.
+        // hyper polls a streaming body only when it can send more data, so check for failure here.
         peer.poll_stream_failed(context).map(|failed| Err(failed.into()))
     });
     match ended.await {
@@ -120,7 +120,7 @@ async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bo
 }
 
 async fn end_badly(peer: &Peer, address: SocketAddr, cut: &Cut) {
-    debug!(peer = %address, reason = cut.reason, "closing a connection");
+    debug!(peer = %address, reason = cut.reason, "closing connection");
     if cut.answered || peer.refuse_late_head().await {
         linger(peer).await;
     } else {
@@ -128,10 +128,10 @@ async fn end_badly(peer: &Peer, address: SocketAddr, cut: &Cut) {
     }
 }
 
-/// Why a connection does not end well.
+/// The cause of an abnormal end of a connection.
 struct Cut {
     reason: String,
-    /// hyper has told the peer, who should get to read it.
+    /// Whether hyper has sent an error response, which the peer should get a chance to read.
     answered: bool,
 }
 
@@ -147,10 +147,10 @@ impl From<PipeError> for Cut {
     }
 }
 
-/// Ends our side, and waits a little for the peer to end its own.
+/// Shuts down the write side, and waits briefly for the peer to close its side.
 async fn linger(peer: &Peer) {
     let drained = async {
-        // If it cannot be told, it finds out.
+        // If this fails, the peer finds out when the socket is closed.
         let _ = peer.clone().shutdown().await;
         poll_fn(|context| peer.poll_drained(context)).await;
     };
@@ -161,7 +161,7 @@ fn builder(limits: &Limits) -> http1::Builder {
     let mut builder = http1::Builder::new();
     builder
         .timer(TokioTimer::new())
-        // `Peer` times heads, and lets idle connections be.
+        // `Peer` enforces the header timeout, without timing out idle connections.
         .header_read_timeout(None)
         .half_close(true)
         .title_case_headers(true)

@@ -1,48 +1,51 @@
-//! Requests that a browser sends for pages of other sites.
+//! Protection against cross-site requests from browsers (CSRF).
 
 use hyper::header::{HOST, HeaderValue, ORIGIN};
 use hyper::{HeaderMap, Method};
 
 use crate::http::{Request, Response};
 
-/// Refuses what a page of another site makes a browser send, with whatever the browser has on its user, if it
-/// may change something. Such a page can send forms and texts without asking, and what stands between
-/// machines is often only that strangers cannot reach them; the browser can.
+/// Rejects cross-site requests that may change state. A page on another site can make a browser submit forms
+/// and plain text, with the user's credentials and without a preflight. Clusters are often protected only by
+/// being unreachable from outside, but the browser can reach them.
 ///
-/// Who is no browser says nothing of sites, and is not concerned. Nor is GET: what others may read by it is
-/// up to its handler.
+/// Other clients do not send the relevant headers and are unaffected. So are GET requests: their handlers
+/// decide what other sites may read.
 pub(in crate::http) fn refusal(method: &Method, headers: &HeaderMap) -> Option<Response> {
     let only_reads = matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS);
     (!only_reads && is_foreign(headers)).then(|| {
         Response::forbidden(
-            "a page of another site must not change anything here: the browser says that it sends this request",
+            "cross-site request rejected: a page on another site may not change state on this server",
         )
     })
 }
 
-/// Refuses an answer in the form of a script to a page of another site, which could read it so. A browser says that only by
-/// TLS and on its own machine. Other hosts of the same site get it: the web page of Mesos reads agents in this way.
+/// Rejects cross-site JSONP requests, which would let a page on another site read the response. Browsers send
+/// the `Sec-Fetch-Site` header only over TLS and to localhost. Other hosts of the same site are allowed,
+/// because the Mesos web UI queries agents this way.
 pub(in crate::http) fn script_refusal(request: &Request) -> Option<Response> {
-    (request.query.get("jsonp").is_some() && request.header("sec-fetch-site") == Some("cross-site"))
-        .then(|| Response::forbidden("a page of another site must not read anything here by 'jsonp'"))
+    (request.query.get("jsonp").is_some() && request.header("sec-fetch-site") == Some("cross-site")).then(
+        || Response::forbidden("cross-site request rejected: a page on another site may not use 'jsonp'"),
+    )
 }
 
-/// Whether a browser says that a page of another site is behind a request.
+/// Returns whether the browser's headers mark the request as coming from another site.
 fn is_foreign(headers: &HeaderMap) -> bool {
-    // Browsers tell this only to servers that they trust, by TLS or because they are on the same machine.
+    // Browsers send this header only to trustworthy origins: over TLS or to localhost.
     if let Some(site) = headers.get("sec-fetch-site") {
         return site != "same-origin" && site != "none";
     }
-    // A proxy may ask by another name, and says by which one it was asked. No page can make a browser say so.
+    // A proxy may rewrite `Host` and pass the original in `X-Forwarded-Host`. A page cannot make a browser
+    // send that header.
     let hosts = [headers.get(HOST), headers.get("x-forwarded-host")];
     headers.get(ORIGIN).is_some_and(|origin| !hosts.into_iter().any(|host| is_of_host(origin, host)))
 }
 
-/// Whether an origin, such as `http://master:5050`, is the server that the request went to.
+/// Returns whether an origin, such as `http://master:5050`, matches the host that the request was sent to.
 fn is_of_host(origin: &HeaderValue, host: Option<&HeaderValue>) -> bool {
     let text = |value: &HeaderValue| value.to_str().map(str::to_ascii_lowercase).unwrap_or_default();
     let (origin, host) = (text(origin), host.map(text).unwrap_or_default());
-    // Browsers leave out the port in both where it is that of the scheme.
+    // Browsers omit the scheme's default port from both.
     origin.split_once("://").is_some_and(|(_, authority)| !authority.is_empty() && authority == host)
 }
 
@@ -59,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn pages_of_other_sites_get_no_scripts() {
+    fn cross_site_jsonp_is_rejected() {
         for (target, site, refused) in [
             ("/state?jsonp=f", "cross-site", true),
             ("/state?json%70=f", "cross-site", true),
@@ -73,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn pages_of_other_sites_change_nothing() {
+    fn cross_site_writes_are_rejected() {
         let host = ("host", "Master:5050");
         check(Method::POST, &[], false);
         check(Method::POST, &[host], false);
@@ -85,7 +88,7 @@ mod tests {
         check(Method::PUT, &[("sec-fetch-site", "cross-site")], true);
         check(Method::DELETE, &[("sec-fetch-site", "same-site")], true);
         check(Method::POST, &[("sec-fetch-site", "none")], false);
-        // Behind a proxy that gives it another name.
+        // Behind a proxy that rewrites the host name.
         check(Method::POST, &[host, ("origin", "https://ui"), ("x-forwarded-host", "ui")], false);
         check(Method::POST, &[host, ("origin", "https://ui"), ("sec-fetch-site", "same-origin")], false);
         check(Method::GET, &[host, ("origin", "http://evil.example")], false);

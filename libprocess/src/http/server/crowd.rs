@@ -1,4 +1,4 @@
-//! How many connections there may be, of all machines and of one.
+//! Total and per-client connection limits.
 
 use std::collections::HashMap;
 use std::net::IpAddr;
@@ -8,7 +8,7 @@ use tokio::task::Id;
 use crate::http::server::machine::Machine;
 use crate::open_files;
 
-/// The connections of a server, by the tasks that serve them.
+/// A count of a server's open connections, keyed by the tasks that serve them.
 pub(in crate::http) struct Crowd {
     room: usize,
     machines: HashMap<Id, Machine>,
@@ -16,13 +16,13 @@ pub(in crate::http) struct Crowd {
 }
 
 impl Crowd {
-    /// With room for so many, or for as many as the files that the program may open allow.
+    /// Creates a tracker whose capacity is `connections_max`, or lower if the open file limit requires it.
     pub(in crate::http) fn new(connections_max: usize) -> Self {
         let room = connections_max.min(open_files::for_incoming());
         Self { room, machines: HashMap::new(), counts: HashMap::new() }
     }
 
-    /// Whether a machine may have one more.
+    /// Returns whether a client may open another connection.
     pub(in crate::http) fn has_room(&self, machine: IpAddr) -> bool {
         let of_machine = self.counts.get(&Machine::from(machine)).copied().unwrap_or(0);
         self.machines.len() < self.room && of_machine < self.room - self.room / 4

@@ -1,19 +1,19 @@
-//! What is to become of a request before its body has come.
+//! Admission of requests, decided before their body is read.
 
 use std::time::Duration;
 
 use crate::Future;
 use crate::http::Response;
 
-/// What a [`Service`](crate::http::Service) says to the head of a request.
+/// The decision of a [`Service`](crate::http::Service) on a request, based on its head.
 #[derive(Debug)]
 pub enum Admission {
-    /// It is to be answered once so much of its body has come.
+    /// The request is accepted, and its body is read according to this policy.
     Granted(Intake),
-    /// It gets this answer, and no further.
+    /// The request is rejected with this response.
     Refused(Response),
-    /// Who answers it has only begun to exist: it is to be looked at again when this is ready or has failed.
-    /// One that has to wait then, too, is dropped with its connection.
+    /// The request's handler is still initializing. Admission is retried once this future completes or fails.
+    /// If the request would have to wait again, it is dropped and its connection is closed.
     Waits(Future<()>),
 }
 
@@ -23,17 +23,18 @@ impl From<Response> for Admission {
     }
 }
 
-/// What a [`Service`](crate::http::Service) wants of the body of a request. The default is all of it, within
-/// the bounds of the server.
+/// The way that a [`Service`](crate::http::Service) wants a request body to be read. By default the whole
+/// body is buffered, within the server's limits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Intake {
-    /// How long it may be, in place of [`Limits::request_bytes_max`](crate::http::Limits::request_bytes_max).
-    /// A streamed body has no bound without this one.
+    /// The maximum body size, overriding
+    /// [`Limits::request_bytes_max`](crate::http::Limits::request_bytes_max). If `None`, a streamed body is
+    /// unlimited.
     pub bytes_max: Option<usize>,
-    /// Whether the request is handled before its body has come.
+    /// Whether the body is streamed, so that the handler runs before it has arrived.
     pub streams: bool,
-    /// How long the sender of a streamed body may be silent, in place of
+    /// The idle timeout for a streamed body, overriding
     /// [`Limits::body_wait_max`](crate::http::Limits::body_wait_max).
     pub silence_max: Option<Duration>,
 }

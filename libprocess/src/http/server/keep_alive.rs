@@ -1,4 +1,4 @@
-//! How connections that have died without a word are found out, whichever side made them.
+//! TCP keepalive, which detects dead peers on both incoming and outgoing connections.
 
 use std::io;
 use std::time::Duration;
@@ -6,10 +6,10 @@ use std::time::Duration;
 use socket2::{SockRef, TcpKeepalive};
 use tokio::net::TcpStream;
 
-/// After how much silence TCP begins to ask whether the peer is still there, unless said otherwise.
+/// The default idle time before TCP starts to send keepalive probes.
 pub(crate) const SILENCE_MAX: Duration = Duration::from_secs(60);
 
-/// How long it waits for a sign of life before it asks again; it gives up after some times.
+/// The interval between probes. TCP drops the connection after several of them go unacknowledged.
 pub(in crate::http) const INTERVAL: Duration = Duration::from_secs(10);
 
 pub(crate) fn keep_alive(stream: &TcpStream, silence_max: Duration) -> io::Result<()> {

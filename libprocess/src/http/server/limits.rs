@@ -1,64 +1,70 @@
-//! The bounds within which the server works.
+//! Server limits and timeouts.
 
 use std::time::Duration;
 
 use crate::http::server::keep_alive::SILENCE_MAX;
 
-/// The longest body of a message between processes, sent or received: 64 MiB, the default bound of
-/// the protobuf parsers on the other side.
+/// The maximum body size of a message between processes, sent or received: 64 MiB, which is the default limit
+/// of the peer's protobuf parser.
 pub const MESSAGE_BYTES_MAX: usize = 64 << 20;
 
-/// The longest body of a request to a route, unpacked: 64 MiB. No call of an API comes near it.
+/// The default maximum body size of a request to a route, after decompression: 64 MiB. This is far more than
+/// any API call needs.
 pub const REQUEST_BYTES_MAX: usize = 64 << 20;
 
-/// What all long bodies together may take: 512 MiB, room for eight of the longest.
+/// The default memory budget for all large bodies: 512 MiB, enough for eight of the maximum size.
 const BODIES_BYTES_MAX: usize = 512 << 20;
 
-/// The longest head of a request, from its first line to the empty one: 64 KiB.
+/// The default maximum size of a request head (the request line and headers): 64 KiB.
 pub const HEAD_BYTES_MAX: usize = 64 << 10;
 
-/// What a server allows its peers. Start from the default and change what is to be different.
+/// The limits and timeouts of a server. Start from the default and override individual fields.
 ///
-/// A connection on which nothing is being asked may stay open for ever: links between processes are
-/// such connections, and so are those of schedulers between two calls. What holds them in check is
-/// [`connections_max`](Self::connections_max), and TCP keep-alive, which finds the dead ones.
+/// There is no idle timeout, because links between processes, and scheduler connections between calls, are
+/// idle for long periods. Idle connections are instead bounded by [`connections_max`](Self::connections_max),
+/// and TCP keepalive detects dead ones.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct Limits {
-    /// Connections that may be open at a time, or half of the files that the program may open, if that is less;
-    /// one more is answered with 503. One machine can have three quarters of them, so that it keeps nobody else out.
+    /// The connection limit, capped at half of the open file limit. Further connections are rejected
+    /// with 503. A single client may use at most three quarters of the limit, so that it cannot lock out the
+    /// others.
     pub connections_max: usize,
-    /// How long the head of a request may take from its first byte to its last; then 408.
+    /// The timeout for reading a request head, from its first byte to its last. The server responds with 408
+    /// if it expires.
     pub head_wait_max: Duration,
-    /// How long a head may be, at least 8 KiB; a longer one is answered with 431.
+    /// The maximum size of a request head, at least 8 KiB. Larger heads are rejected with 431.
     pub head_bytes_max: usize,
-    /// How many headers a request may have; 431 beyond.
+    /// The maximum number of request headers. Requests with more are rejected with 431.
     pub headers_max: usize,
-    /// How long a peer may be silent in the middle of a body; then 408.
+    /// The idle timeout while reading a body. The server responds with 408 if it expires.
     pub body_wait_max: Duration,
-    /// How many bytes of a body must have come in each second of the time after
-    /// [`body_wait_max`](Self::body_wait_max), on the whole; then 408. Otherwise a body that comes drop by drop
-    /// would hold what it takes for ever.
+    /// The minimum average transfer rate of a body, after a grace period of
+    /// [`body_wait_max`](Self::body_wait_max). Slower bodies are rejected with 408, so that a trickling body
+    /// cannot hold its memory indefinitely.
     pub body_bytes_per_second_min: usize,
-    /// How long the body of a request may be, packed or unpacked; then 413.
+    /// The maximum size of a request body, both compressed and decompressed. Larger bodies are rejected with
+    /// 413.
     pub request_bytes_max: usize,
-    /// How long the body of a message may be, packed or unpacked; then 413.
+    /// The maximum size of a message body, both compressed and decompressed. Larger bodies are rejected with
+    /// 413.
     pub message_bytes_max: usize,
-    /// How much memory the bodies of all connections together may take while they come, are unpacked, or wait for
-    /// their answer. Those up to 64 KiB are not counted; a longer one waits for room, no longer than
-    /// [`body_wait_max`](Self::body_wait_max); then 503. While some wait, one that would take more than about 20
-    /// seconds to come gives way, with 408.
+    /// The memory budget for the bodies of all connections, while they are being received, decompressed or
+    /// handled.
+    ///
+    /// Bodies of up to 64 KiB are not counted. A larger body waits for capacity for up to
+    /// [`body_wait_max`](Self::body_wait_max), and is then rejected with 503. While any body is waiting, one
+    /// that would take more than about 20 seconds to arrive is rejected with 408.
     pub bodies_bytes_max: usize,
-    /// How long a peer may take nothing of an answer that it was sent; then it is cut off.
+    /// The write timeout. A peer that accepts no response data for this long is disconnected.
     pub write_wait_max: Duration,
-    /// How long an answer may still take once the peer has closed its side of the connection.
+    /// The time allowed for a response after the peer has half-closed the connection.
     pub half_closed_wait_max: Duration,
-    /// How long answers under way may take after the server was told to stop.
+    /// The grace period for responses in flight when the server shuts down.
     pub shutdown_wait_max: Duration,
-    /// After how much silence TCP begins to ask whether the peer is still there.
+    /// The idle time before TCP starts to send keepalive probes.
     pub tcp_keepalive: Duration,
-    /// Whether messages are refused unless they come from the IP address that their sender's PID
-    /// names.
+    /// Whether to reject messages that do not come from the IP address in their sender's PID.
     pub require_peer_address_ip_match: bool,
 }
 
@@ -84,7 +90,7 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// How long it may take until so many bytes of a body have come.
+    /// Returns the time allowed for receiving the first `bytes` bytes of a body.
     pub(in crate::http) fn body_time_max(&self, bytes: usize) -> Duration {
         let seconds = bytes / self.body_bytes_per_second_min.max(1);
         self.body_wait_max.saturating_add(Duration::from_secs(seconds as u64))

@@ -1,8 +1,9 @@
-//! Who is one among those who connect.
+//! Identifies a client by IPv4 address or IPv6 network.
 
 use std::net::{IpAddr, Ipv6Addr};
 
-/// What a machine is known by: with IPv6 it has a network of its own, and as many addresses there as it likes.
+/// The key for per-client limits. IPv6 clients are keyed by their /64 network, because a host can use any
+/// number of addresses in it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(in crate::http) struct Machine(IpAddr);
 

@@ -1,4 +1,4 @@
-//! How fast a body has to come.
+//! Enforces the minimum transfer rate of bodies.
 
 use std::pin::pin;
 use std::time::Duration;
@@ -8,15 +8,15 @@ use tokio::time::{Instant, timeout};
 use crate::http::server::budget::Share;
 use crate::http::server::connection::Server;
 
-/// How often one looks whether others wait for what a body holds.
+/// The interval between checks for other bodies that are waiting for this body's share of the budget.
 const LOOK_INTERVAL: Duration = Duration::from_secs(1);
 
-/// When a body began to come.
+/// Tracks the transfer rate of one body.
 pub(in crate::http) struct Pace {
     begun: Instant,
 }
 
-/// It is not worth waiting for the rest of a body, for this reason.
+/// The error for a body that arrives too slowly, with the message for the client.
 #[derive(Debug)]
 pub(in crate::http) struct TooSlow(pub(in crate::http) &'static str);
 
@@ -25,8 +25,8 @@ impl Pace {
         Self { begun: Instant::now() }
     }
 
-    /// Waits for more of a body, which holds `share`, and of which so many bytes have come: as long as the
-    /// [limits](crate::http::Limits) allow.
+    /// Waits for more of a body, for as long as the [limits](crate::http::Limits) allow. The body holds
+    /// `share`, and `come` bytes of it have arrived.
     pub(in crate::http) async fn wait<T>(
         &self,
         server: &Server,
@@ -36,20 +36,22 @@ impl Pace {
     ) -> Result<T, TooSlow> {
         let Server { budget, limits, .. } = server;
         if self.begun.elapsed() > limits.body_time_max(come) {
-            return Err(TooSlow("the body of the request comes too slowly"));
+            return Err(TooSlow("the request body is below the minimum transfer rate"));
         }
         let mut more = pin!(more);
         let silent_since = Instant::now();
         loop {
             if budget.wants_back(share, come) {
-                return Err(TooSlow("the body of the request comes too slowly while others wait to be read"));
+                return Err(TooSlow(
+                    "the request body is arriving too slowly while other requests are waiting",
+                ));
             }
             let left = limits.body_wait_max.saturating_sub(silent_since.elapsed());
             let wait = if share.is_held() { left.min(LOOK_INTERVAL) } else { left };
             match timeout(wait, &mut more).await {
                 Ok(more) => return Ok(more),
                 Err(_) if wait == left => {
-                    return Err(TooSlow("the body of the request does not come to its end"));
+                    return Err(TooSlow("timed out waiting for the rest of the request body"));
                 }
                 Err(_) => {}
             }

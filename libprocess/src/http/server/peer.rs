@@ -1,9 +1,9 @@
-//! The socket of a connection, with an eye on what the other side does.
+//! A socket wrapper that tracks the state of the peer.
 //!
-//! hyper reads a socket only when it wants a request, and gives up at the first failed write. That
-//! is not enough here: a client that leaves a stream must be noticed while nothing is being sent, a
-//! head that trickles in must not take for ever although an idle connection may, and a node that
-//! sends messages and closes without reading the answers must have all its messages read.
+//! hyper reads from a socket only when it expects a request, and gives up at the first failed write. This
+//! server needs more: it must notice that a client has left a stream even while nothing is being sent, time
+//! out a trickling head without timing out idle connections, and read all messages from a node that closes
+//! without reading the responses.
 
 use std::cell::RefCell;
 use std::future::poll_fn;
@@ -25,34 +25,35 @@ use tokio::time::{Instant, Sleep, sleep_until};
 use crate::http::Limits;
 use crate::http::body::pipe::{PipeError, Watch};
 
-/// How much is read in advance while nobody wants it, to see behind it the end of the connection.
+/// The maximum number of bytes read ahead in order to detect the end of the connection behind them.
 const AHEAD_BYTES_MAX: usize = 16 << 10;
 
-/// How much of a stream the kernel keeps that it cannot send yet. Left alone it takes megabytes for each peer that does
-/// not read, which no bound of ours counts.
+/// The limit on unsent stream data in the kernel. By default the kernel buffers megabytes for each stalled
+/// peer, which no limit of the server accounts for.
 #[cfg(target_os = "linux")]
 const UNSENT_BYTES_MAX: u32 = 32 << 10;
 
-/// Pieces that have no more than this together, as some chunks with their heads do, are joined here: the kernel takes longer
-/// to go through them.
+/// Vectored writes up to this total size, such as a few chunks and their framing, are copied into one buffer,
+/// which is faster than having the kernel iterate over the slices.
 const JOINED_BYTES_MAX: usize = 8 << 10;
 
 thread_local! {
     static JOINED: RefCell<Vec<u8>> = const { RefCell::new(Vec::new()) };
 }
 
-/// What a connection runs over.
+/// The byte stream underlying a connection.
 pub(in crate::http) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
-    /// Makes the close that follows drop what is still to be sent.
+    /// Makes the subsequent close reset the connection and discard unsent data.
     fn reset(&self);
 
-    /// Ready when there is something to read, or the other side has closed the connection.
+    /// Returns `Ready` when there is data to read or the peer has closed the connection.
     fn poll_first_byte(&self, context: &mut Context<'_>) -> Poll<()>;
 
-    /// How many bytes may have come that were not read; none only if that is certain.
+    /// Returns an upper bound on the number of bytes received but not yet read. Zero means that there are
+    /// definitely none.
     fn unread_bytes_max(&self) -> usize;
 
-    /// From now on it takes little more than the other side has room for.
+    /// Limits the send buffer to little more than the peer can receive.
     fn hold_little(&self) {}
 }
 
@@ -63,11 +64,11 @@ impl Transport for tokio_openssl::SslStream<TcpStream> {
     }
 
     fn poll_first_byte(&self, _: &mut Context<'_>) -> Poll<()> {
-        Poll::Ready(()) // The handshake was something.
+        Poll::Ready(()) // The peer has already sent the handshake.
     }
 
     fn unread_bytes_max(&self) -> usize {
-        self.get_ref().unread_bytes_max() // They are not more when they are decrypted.
+        self.get_ref().unread_bytes_max() // Decryption does not increase the size.
     }
 
     fn hold_little(&self) {
@@ -77,12 +78,12 @@ impl Transport for tokio_openssl::SslStream<TcpStream> {
 
 impl Transport for TcpStream {
     fn reset(&self) {
-        // A close that cannot be made hard is still a close.
+        // If this fails, an ordinary close is good enough.
         let _ = socket2::SockRef::from(self).set_linger(Some(Duration::ZERO));
     }
 
     fn poll_first_byte(&self, context: &mut Context<'_>) -> Poll<()> {
-        // What is wrong shows again when it is read.
+        // Any error is reported again by the next read.
         self.poll_read_ready(context).map(drop)
     }
 
@@ -96,48 +97,48 @@ impl Transport for TcpStream {
 
     #[cfg(target_os = "linux")]
     fn hold_little(&self) {
-        // One that holds more works, too.
+        // If this fails, the socket still works with a larger buffer.
         let _ = socket2::SockRef::from(self).set_tcp_notsent_lowat(UNSENT_BYTES_MAX);
     }
 }
 
-/// A handle on the socket that the connection's driver, its requests and its answers share. All of
-/// them run on one task.
+/// A handle to the socket, shared by the connection's driver, requests and responses, which all run on one
+/// task.
 #[derive(Clone)]
 pub(in crate::http) struct Peer(Arc<Mutex<State>>);
 
-/// A [`Peer`] as others see it: they do not keep its connection open.
+/// A weak reference to a [`Peer`], which does not keep the connection open.
 #[derive(Clone)]
 pub(in crate::http) struct WeakPeer(Weak<Mutex<State>>);
 
 struct State {
     transport: Box<dyn Transport>,
-    /// What was read and nobody wanted yet.
+    /// Bytes that were read ahead and not yet consumed.
     ahead: BytesMut,
-    /// How many bytes were read in all.
+    /// The total number of bytes read.
     read_bytes: u64,
-    /// The last read found nothing, so that all before it is dealt with.
+    /// Whether the last read returned no data, which means that all earlier input has been processed.
     drained: bool,
-    /// Who waits until so many bytes are dealt with: dropped then.
+    /// Waiters for the input to be processed up to an offset. Each is notified by dropping its sender.
     waiting: Vec<(u64, oneshot::Sender<()>)>,
     phase: Phase,
     receiving: Receiving,
     sending: Sending,
-    /// The stream that is being sent, if any.
+    /// The streaming body that is being sent, if any.
     stream: Option<Watch>,
     head_timer: Deadline,
-    /// It has passed.
+    /// Whether `head_timer` has expired.
     head_is_late: bool,
     write_timer: Deadline,
 }
 
-/// What is going on between the peer and the server.
+/// The phase of the request cycle on a connection.
 pub(in crate::http) enum Phase {
-    /// Nothing is being asked. This may last.
+    /// No request is in progress. This phase has no timeout.
     Idle,
-    /// Part of a head has come.
+    /// Part of a request head has arrived.
     Head,
-    /// A request is being read or answered.
+    /// A request is being read or responded to.
     Exchange,
 }
 
@@ -151,7 +152,7 @@ enum Receiving {
 #[derive(PartialEq)]
 enum Sending {
     Open,
-    /// The peer takes nothing more: what is written is dropped.
+    /// Writing to the peer has failed, so further writes are discarded.
     Broken,
 }
 
@@ -177,12 +178,12 @@ impl Peer {
         WeakPeer(Arc::downgrade(&self.0))
     }
 
-    /// Waits until there is something to read, or the other side has closed the connection.
+    /// Waits until there is data to read or the peer has closed the connection.
     pub(in crate::http) async fn first_byte(&self) {
         poll_fn(|context| self.0.lock().transport.poll_first_byte(context)).await;
     }
 
-    /// Says what is going on where it is not hyper that finds out.
+    /// Sets the phase while the message fast path, rather than hyper, is reading the connection.
     pub(in crate::http) fn set_phase(&self, phase: Phase) {
         let mut state = self.0.lock();
         match phase {
@@ -192,14 +193,14 @@ impl Peer {
         state.phase = phase;
     }
 
-    /// Has what was read be read again, before what comes then.
+    /// Pushes bytes back, so that they are read again before any other input.
     pub(in crate::http) fn give_back(&self, mut bytes: BytesMut) {
         let mut state = self.0.lock();
         bytes.extend_from_slice(&state.ahead);
         state.ahead = bytes;
     }
 
-    /// A request has come; until the guard is dropped, it is being read or answered.
+    /// Marks a request as in progress until the returned guard is dropped.
     pub(in crate::http) fn exchange(&self) -> Exchange {
         let mut state = self.0.lock();
         state.phase = Phase::Exchange;
@@ -207,7 +208,7 @@ impl Peer {
         Exchange(self.clone())
     }
 
-    /// Ready once the peer has closed its side or takes nothing more.
+    /// Returns `Ready` once the peer has closed its side or can no longer be written to.
     pub(in crate::http) fn poll_gone(&self, context: &mut Context<'_>) -> Poll<()> {
         let mut state = self.0.lock();
         if state.sending == Sending::Broken {
@@ -216,12 +217,12 @@ impl Peer {
         state.poll_ended(context)
     }
 
-    /// Whether nothing more can be sent.
+    /// Returns whether the peer can no longer be written to.
     pub(in crate::http) fn is_broken(&self) -> bool {
         self.0.lock().sending == Sending::Broken
     }
 
-    /// Ready with the reason once the stream that is being sent has failed.
+    /// Returns the error once the streaming body that is being sent has failed.
     pub(in crate::http) fn poll_stream_failed(&self, context: &mut Context<'_>) -> Poll<PipeError> {
         match &self.0.lock().stream {
             Some(stream) => stream.poll_failed(context),
@@ -229,7 +230,7 @@ impl Peer {
         }
     }
 
-    /// Reads and drops what comes, and is ready once the peer has closed its side.
+    /// Discards all input, and returns `Ready` once the peer has closed its side.
     pub(in crate::http) fn poll_drained(&self, context: &mut Context<'_>) -> Poll<()> {
         let mut state = self.0.lock();
         loop {
@@ -242,16 +243,16 @@ impl Peer {
         }
     }
 
-    /// Tells a peer whose head did not come to its end that it took too long; says whether that was why.
+    /// Sends a 408 response if the header timeout has expired. Returns whether it did.
     pub(in crate::http) async fn refuse_late_head(&self) -> bool {
         if !self.0.lock().head_is_late {
             return false;
         }
-        // hyper has given up the connection, and told nothing.
-        self.refuse(StatusCode::REQUEST_TIMEOUT, "the head of the request is too slow").await
+        // hyper has abandoned the connection without responding.
+        self.refuse(StatusCode::REQUEST_TIMEOUT, "timed out reading the request headers").await
     }
 
-    /// Tells a peer why its connection is closed; says whether it could be told.
+    /// Sends an error response that closes the connection. Returns whether the write succeeded.
     pub(in crate::http) async fn refuse(&self, status: StatusCode, text: &str) -> bool {
         let length = text.len();
         let answer = format!(
@@ -261,14 +262,15 @@ impl Peer {
         tokio::io::AsyncWriteExt::write_all(&mut self.clone(), answer.as_bytes()).await.is_ok()
     }
 
-    /// Makes the close that follows drop what is still to be sent.
+    /// Makes the subsequent close reset the connection and discard unsent data.
     pub(in crate::http) fn reset(&self) {
         self.0.lock().transport.reset();
     }
 }
 
 impl WeakPeer {
-    /// Fails when all that has come by now is dealt with; `None` if it is.
+    /// Returns a receiver whose sender is dropped once all input received so far has been processed, or
+    /// `None` if it already has been.
     pub(in crate::http) fn unread(&self) -> Option<oneshot::Receiver<()>> {
         let peer = self.0.upgrade()?;
         let mut state = peer.lock();
@@ -284,7 +286,8 @@ impl WeakPeer {
 }
 
 impl State {
-    /// More is wanted: so all that was read before, and is not kept for later, is dealt with.
+    /// Called before a read, which implies that all earlier input, except the read-ahead buffer, has been
+    /// processed.
     fn wants_more(&mut self) {
         if !self.waiting.is_empty() {
             let done = self.read_bytes.saturating_sub(self.ahead.len() as u64);
@@ -297,7 +300,7 @@ impl State {
         self.waiting.clear();
     }
 
-    /// Ready once the peer has closed its side, as far as can be seen past what it sent before.
+    /// Returns `Ready` once the peer has closed its side, as far as the read-ahead limit allows detecting it.
     fn poll_ended(&mut self, context: &mut Context<'_>) -> Poll<()> {
         let mut bytes = [MaybeUninit::uninit(); 4096];
         while self.receiving == Receiving::Open {
@@ -311,7 +314,7 @@ impl State {
                     self.read_bytes += buffer.filled().len() as u64;
                 }
                 Poll::Ready(Ok(())) => self.receiving = Receiving::Ended,
-                // It was reset: nobody reads an answer any more.
+                // The connection was reset, so the peer will not read a response.
                 Poll::Ready(Err(_)) => (self.receiving, self.sending) = (Receiving::Ended, Sending::Broken),
                 Poll::Pending => return Poll::Pending,
             }
@@ -325,7 +328,7 @@ impl State {
         }
     }
 
-    /// What hyper gets to see of a write.
+    /// Translates the result of a write for hyper: hides errors and applies the write timeout.
     fn written(
         &mut self,
         context: &mut Context<'_>,
@@ -346,7 +349,7 @@ impl State {
                 if self.write_timer.poll_passed(context).is_pending() {
                     return Poll::Pending;
                 }
-                Poll::Ready(Err(timed_out("the peer takes nothing of its answer")))
+                Poll::Ready(Err(timed_out("write timed out: the peer is not reading the response")))
             }
         }
     }
@@ -356,7 +359,7 @@ fn timed_out(text: &'static str) -> io::Error {
     io::Error::new(io::ErrorKind::TimedOut, text)
 }
 
-/// Lasts while a request is being read or answered.
+/// A guard that is held while a request is being read or responded to.
 pub(in crate::http) struct Exchange(Peer);
 
 impl Exchange {
@@ -364,7 +367,7 @@ impl Exchange {
         &self.0
     }
 
-    /// The response body is this stream.
+    /// Registers the streaming body of the response.
     pub(in crate::http) fn streams(&self, stream: Watch) {
         let mut state = self.0.0.lock();
         state.transport.hold_little();
@@ -380,7 +383,7 @@ impl Drop for Exchange {
     }
 }
 
-/// A time-out that costs nothing until something has to be waited for.
+/// A timeout that allocates no timer until it is polled.
 struct Deadline {
     wait: Duration,
     at: Option<Instant>,
@@ -392,7 +395,7 @@ impl Deadline {
         Self { wait, at: None, sleep: None }
     }
 
-    /// Starts, unless it has started.
+    /// Starts the timeout, unless it is already running.
     fn start(&mut self) {
         if self.at.is_none() {
             self.at = Instant::now().checked_add(self.wait);
@@ -424,7 +427,7 @@ impl AsyncRead for Peer {
             buffer.put_slice(&state.ahead[..length]);
             state.ahead.advance(length);
             if state.ahead.is_empty() {
-                state.ahead = BytesMut::new(); // Which may have been large.
+                state.ahead = BytesMut::new(); // Free the buffer, which may be large.
             }
             state.received();
             return Poll::Ready(Ok(()));
@@ -448,11 +451,11 @@ impl AsyncRead for Peer {
             }
             Poll::Pending if matches!(state.phase, Phase::Head) => {
                 state.found_nothing();
-                // A head that comes in one piece costs no look at the clock.
+                // Started only here, so that a head that arrives in one read needs no clock access.
                 state.head_timer.start();
                 let late = state.head_timer.poll_passed(context);
                 state.head_is_late |= late.is_ready();
-                late.map(|()| Err(timed_out("the head of a request took too long")))
+                late.map(|()| Err(timed_out("timed out reading the request headers")))
             }
             Poll::Pending => {
                 state.found_nothing();
@@ -521,10 +524,11 @@ mod tests {
 
     use super::*;
 
-    /// So it is on Linux; elsewhere a reset may drop it, and then there is nothing to be delivered.
+    /// Linux behavior. On other systems a reset may discard the data, in which case there is nothing to
+    /// deliver.
     #[cfg(target_os = "linux")]
     #[tokio::test]
-    async fn what_came_before_a_reset_is_unread_until_it_is_read() {
+    async fn data_received_before_a_reset_counts_as_unread() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let mut there = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
         let (mut here, _) = listener.accept().await.unwrap();

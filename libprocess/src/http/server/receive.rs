@@ -1,4 +1,4 @@
-//! From what hyper parsed to what the service answers.
+//! Request processing, from hyper's parsed request to the service's response.
 
 use std::future::poll_fn;
 use std::net::SocketAddr;
@@ -32,14 +32,14 @@ use crate::http::{
 };
 use crate::{Upid, panic, trace};
 
-/// A body that nobody wants is read when it is no longer than this, so that the connection can be
-/// used again.
+/// The body of a rejected request is drained if it is at most this large, so that the connection can be
+/// reused.
 const UNWANTED_BYTES_MAX: usize = 64 << 10;
 
-/// What is answered when others have held the memory for bodies for too long.
-pub(in crate::http) const NO_ROOM: &str = "too much is being sent here at a time; try again later";
+/// The error message for a body that timed out waiting for the memory budget.
+pub(in crate::http) const NO_ROOM: &str = "too much request data is in flight; try again later";
 
-/// Answers the requests of one connection.
+/// The request handler of one connection.
 pub(in crate::http) struct Receiver {
     pub(in crate::http) server: Arc<Server>,
     pub(in crate::http) peer: Peer,
@@ -47,27 +47,27 @@ pub(in crate::http) struct Receiver {
     pub(in crate::http) place: Place,
 }
 
-/// The connection is of no use any more, and there is nobody to tell.
+/// The peer has disconnected, so no response can be sent.
 #[derive(Debug)]
 pub(in crate::http) struct Gone;
 
 impl std::fmt::Display for Gone {
     fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        formatter.write_str("the peer has left before its request was answered")
+        formatter.write_str("the peer disconnected before the response was sent")
     }
 }
 
 impl std::error::Error for Gone {}
 
-/// A response, and the body of the request if that is still being read when the answer begins.
+/// A response, and the request body if it is still being streamed when the response starts.
 type Responded = (Response, Option<Arc<Streamed>>);
 
-/// Why a request gets no further.
+/// The reason that processing of a request stops early.
 enum Refusal {
     Gone,
-    /// The connection can be used again.
+    /// Send this response; the connection can be reused.
     Answer(Response),
-    /// What is left of the request was not read.
+    /// Send this response and close the connection, because the rest of the request was not read.
     Last(Response),
 }
 
@@ -77,11 +77,11 @@ impl From<Gone> for Refusal {
     }
 }
 
-/// How far a request has come by its head.
+/// The admission state of a request, based on its head.
 enum Step {
     Admitted(Box<Request>, Intake),
     Refused(Response),
-    /// Who answers it has only begun to exist.
+    /// The request's handler is still initializing.
     Waits(Box<Request>, crate::Future<()>),
 }
 
@@ -90,7 +90,7 @@ impl Receiver {
         self.address.ip().into()
     }
 
-    /// Answers a request that hyper has parsed.
+    /// Responds to a request that hyper has parsed.
     pub(in crate::http) fn answer(
         self: &Arc<Self>,
         request: hyper::Request<Stream>,
@@ -164,14 +164,15 @@ impl Receiver {
         })
     }
 
-    /// What can be said of a request by its head.
+    /// Validates the head of a request and asks the service to admit it.
     fn look_at(&self, method: Method, uri: &Uri, headers: HeaderMap) -> Step {
         if target::climbs(uri.path()) {
             return Step::Refused(Response::not_found());
         }
-        // Who goes by the first one and who goes by the last would not mean the same.
+        // With duplicate `Host` headers, a component that uses the first would disagree with one that uses
+        // the last.
         if headers.get_all(HOST).iter().nth(1).is_some() {
-            return Step::Refused(Response::bad_request("expecting one 'Host' header at most"));
+            return Step::Refused(Response::bad_request("expected at most one 'Host' header"));
         }
         if let Some(refusal) = cross_site::refusal(&method, &headers) {
             return Step::Refused(refusal);
@@ -191,11 +192,11 @@ impl Receiver {
         }
     }
 
-    /// Reads the body of a request as far as it is wanted, and answers.
+    /// Reads the request body as the body policy requires, and produces the response.
     async fn go_on(&self, step: Step, expects: bool, body: Stream) -> Result<Responded, Refusal> {
         let step = match step {
             Step::Waits(request, ready) => {
-                // Abandoned when who would answer has ended: then there is nothing to be found.
+                // The future is abandoned if the process has terminated; admission then finds no route.
                 let _ = ready.await;
                 self.admit(request)
             }
@@ -204,10 +205,10 @@ impl Receiver {
         let (mut request, intake) = match step {
             Step::Admitted(request, intake) => (request, intake),
             Step::Refused(response) => return Err(self.refuse(response, expects, body).await),
-            Step::Waits(..) => return Err(Refusal::Gone), // Not twice.
+            Step::Waits(..) => return Err(Refusal::Gone), // A request waits only once.
         };
         let mut streamed = None;
-        let mut share = Share::default(); // Held until the request is answered.
+        let mut share = Share::default(); // Held until the response is ready.
         if intake.streams {
             streamed = Some(self.stream(&mut request, body, intake)?);
         } else {
@@ -218,13 +219,13 @@ impl Receiver {
         Ok((self.wait_for(reply, streamed.as_deref()).await?, streamed))
     }
 
-    /// Calls the handler.
+    /// Calls the handler, converting a panic into a 500 response.
     fn ask(&self, request: Box<Request>) -> Reply {
         panic::catch(|| self.server.service.route(request))
             .unwrap_or_else(|panic| panicked(panic.text()).into())
     }
 
-    /// Waits for a response as long as there is somebody to get it.
+    /// Waits for the response, unless the peer disconnects first.
     async fn wait_for(&self, reply: Reply, streamed: Option<&Streamed>) -> Result<Response, Gone> {
         let response = match reply {
             Reply::Now(response) => return Ok(response),
@@ -238,7 +239,7 @@ impl Receiver {
         }
     }
 
-    /// Refuses a request whose body is not wanted.
+    /// Rejects a request, draining its body if it is small.
     async fn refuse(&self, response: Response, expects: bool, body: Stream) -> Refusal {
         let ends = |length: u64| length <= UNWANTED_BYTES_MAX as u64;
         let short = body.is_end_stream() || (!expects && body.size_hint().exact().is_some_and(ends));
@@ -248,10 +249,10 @@ impl Receiver {
         Refusal::Last(response)
     }
 
-    /// Lets the handler of a request read its body.
+    /// Attaches a streaming body reader to the request.
     fn stream(&self, request: &mut Request, body: Stream, intake: Intake) -> Result<Arc<Streamed>, Refusal> {
         if is_packed(&request.headers) {
-            let text = "a body that is read as it comes cannot be packed";
+            let text = "Content-Encoding is not supported for streaming request bodies";
             return Err(Refusal::Last(Response::unsupported_media_type(text)));
         }
         match intake.bytes_max {
@@ -267,10 +268,10 @@ impl Receiver {
         Ok(streamed)
     }
 
-    /// Waits until the peer has closed its side, and has then got its time to read the answer.
+    /// Waits until the peer has closed its side and the half-close timeout has expired.
     async fn left(&self, streamed: Option<&Streamed>) {
         if let Some(body) = streamed {
-            // Until then hyper reads the connection, and whoever reads the body sees how it ends.
+            // Until the body ends, hyper reads the connection and the body's reader observes a disconnect.
             poll_fn(|context| body.poll_ended(context)).await;
         }
         poll_fn(|context| self.peer.poll_gone(context)).await;
@@ -279,7 +280,7 @@ impl Receiver {
         }
     }
 
-    /// Reads the whole body and unpacks it. `share` then covers what it takes.
+    /// Reads and decompresses the whole body. On return, `share` covers its size.
     async fn collect(
         &self,
         headers: &HeaderMap,
@@ -306,14 +307,14 @@ impl Receiver {
         Ok(body)
     }
 
-    /// Waits until a body may take so many bytes, if it has no share yet.
+    /// Reserves `bytes` of the memory budget, unless the body already holds a share.
     async fn make_room(&self, share: &mut Share, bytes: usize) -> Result<(), Response> {
         let Server { budget, limits, .. } = &*self.server;
         let covered = budget.cover(share, bytes, self.machine(), limits.body_wait_max).await;
         covered.map_err(|Exhausted| no_room())
     }
 
-    /// Reads a body. `needs` says how much memory one of such a length takes in the end.
+    /// Reads a body. `needs` maps a body length to the total memory that such a body requires.
     async fn read(
         &self,
         mut body: Stream,
@@ -324,8 +325,8 @@ impl Receiver {
         if body.size_hint().lower() > bytes_max as u64 {
             return Err(Refusal::Last(too_long(bytes_max)));
         }
-        // What a body says of its length is believed as long as it comes at the pace that is asked for. One that does not
-        // say it may become as long as it likes, once it is not a short one.
+        // A declared length is trusted as long as the body meets the minimum transfer rate. A body of unknown
+        // length is assumed to reach the maximum size once it is too large to go uncounted.
         let announced = body.size_hint().exact().and_then(|length| usize::try_from(length).ok());
         if let Some(length) = announced.filter(|length| *length > UNCOUNTED_BYTES_MAX) {
             self.make_room(share, needs(length)).await.map_err(Refusal::Last)?;
@@ -343,7 +344,7 @@ impl Receiver {
             if first.len() + all.len() + data.len() > UNCOUNTED_BYTES_MAX {
                 self.make_room(share, needs(bytes_max)).await.map_err(Refusal::Last)?;
             }
-            // A body of one frame, as nearly all are, is not copied.
+            // Almost all bodies are a single frame, which is not copied.
             if first.is_empty() && all.is_empty() {
                 first = data;
                 continue;
@@ -358,12 +359,12 @@ impl Receiver {
     }
 }
 
-/// The answer to a body that is sent in a form that is not undone here: in chunks it may come, but not packed by the way
+/// Returns the rejection for an unsupported transfer coding. Only `chunked` is supported, not compression
 /// ([RFC 9112, 6.1](https://www.rfc-editor.org/rfc/rfc9112#section-6.1)).
 fn foreign_coding(headers: &HeaderMap) -> Option<Response> {
     let mut codings = headers.get_all(TRANSFER_ENCODING).iter();
     let is_plain = codings.next()?.as_bytes().eq_ignore_ascii_case(b"chunked") && codings.next().is_none();
-    let text = "the only 'Transfer-Encoding' that is known here is 'chunked', once";
+    let text = "unsupported 'Transfer-Encoding': expected a single 'chunked'";
     (!is_plain).then(|| Response::new(StatusCode::NOT_IMPLEMENTED).with_text(text))
 }
 
@@ -371,7 +372,8 @@ fn is_packed(headers: &HeaderMap) -> bool {
     headers.get(CONTENT_ENCODING).is_some_and(|value| value.as_bytes().eq_ignore_ascii_case(b"gzip"))
 }
 
-/// How much of a body is still to come, if it has said so, as far as one believes it in advance.
+/// Returns the number of bytes to preallocate for the rest of a body: its declared remaining length, up to a
+/// cap.
 fn body_left(body: &Stream, bytes_max: usize) -> usize {
     const BELIEVED_BYTES_MAX: usize = 1 << 20;
     let left = usize::try_from(body.size_hint().lower()).unwrap_or(usize::MAX);
@@ -387,19 +389,19 @@ fn too_slow(text: &str) -> Response {
 }
 
 fn too_long(bytes_max: usize) -> Response {
-    let text = format!("expecting a body of at most {bytes_max} bytes");
+    let text = format!("request body exceeds the limit of {bytes_max} bytes");
     Response::new(StatusCode::PAYLOAD_TOO_LARGE).with_text(text)
 }
 
-/// A body that is not framed as HTTP says is refused; one that just ends has nobody to refuse it to.
+/// Rejects a body with invalid framing. A truncated body gets no response, because the peer has disconnected.
 fn refuse_body(error: hyper::Error) -> Refusal {
     if error.is_incomplete_message() {
         return Refusal::Gone;
     }
-    Refusal::Last(Response::bad_request("failed to read the body of the request"))
+    Refusal::Last(Response::bad_request("failed to read the request body"))
 }
 
 fn panicked(text: &str) -> Response {
-    error!(panic = text, "the handler of a request panicked");
-    Response::internal_server_error("the handler of the request panicked")
+    error!(panic = text, "request handler panicked");
+    Response::internal_server_error("the request handler panicked")
 }

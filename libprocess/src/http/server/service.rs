@@ -1,29 +1,29 @@
-//! What stands behind a server.
+//! The interface between a server and its application.
 
 use crate::http::{Admission, Arrival, Delivery, Incoming, Intake, Reply, Request};
 
-/// Takes the messages and requests that a [server](crate::http::serve) receives.
+/// A handler for the messages and requests that a [server](crate::http::serve) receives.
 ///
-/// All methods are called on the task of a connection, in the order in which that connection
-/// brought what they get, and must not block: what takes time is a [`Reply::Later`].
+/// All methods are called on a connection's task, in the order in which that connection received the input.
+/// They must not block; return a [`Reply::Later`] for slow work.
 pub trait Service: Send + Sync + 'static {
-    /// Puts a message into the queue of its process.
+    /// Queues a message for its process.
     fn message(&self, message: Incoming) -> Delivery;
 
-    /// Does what [`message`](Self::message) does, without the copies that it would need. Most messages
-    /// come this way.
+    /// Like [`message`](Self::message), but borrows the message's fields instead of copying them. Most
+    /// messages are delivered through this method.
     fn deliver(&self, arrival: Arrival<'_>) -> Delivery {
         self.message(arrival.into())
     }
 
-    /// Looks at the head of a request to a route, before any of its body is read, and says what is
-    /// wanted of that. A request that had to wait is looked at once more.
+    /// Decides whether to accept a request to a route and how to read its body, before any of the body is
+    /// read. Called a second time for a request that had to wait.
     fn admit(&self, _request: &mut Request) -> Admission {
         Admission::Granted(Intake::default())
     }
 
-    /// Answers a request to a route that was admitted.
+    /// Responds to a request that was admitted.
     ///
-    /// Its path starts with `/` and does not climb (`/..`). Authentication has not been done.
+    /// The path starts with `/` and contains no `/..`. The request has not been authenticated.
     fn route(&self, request: Box<Request>) -> Reply;
 }

@@ -1,35 +1,35 @@
-//! What kind each metric is, as Prometheus wants to know.
+//! Metric kinds and descriptions for the Prometheus endpoint.
 
 use std::collections::BTreeMap;
 
 use super::{Metrics, Source};
 use crate::metrics::Described;
 
-/// What a metric is to those who read it.
+/// The kind of a registered metric.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(in crate::metrics) enum Kind {
     Counter,
     Gauge,
     Timer {
-        /// How many samples there ever were, and their sum.
+        /// The count and sum of all samples ever recorded.
         count: u64,
         sum_ms: f64,
     },
 }
 
 impl Metrics {
-    /// Says what metrics are to Prometheus, for [`text`](crate::metrics::text). Of several rows that fit a metric
-    /// the one that was given first counts.
+    /// Registers Prometheus metadata for use by [`text`](crate::metrics::text). If several entries match a
+    /// metric, the first one registered wins.
     pub fn describe(&self, table: &[Described]) {
         self.registry.described.lock().extend_from_slice(table);
     }
 
-    /// What metrics are to Prometheus.
+    /// Returns the registered Prometheus metadata.
     pub(in crate::metrics) fn described(&self) -> Vec<Described> {
         self.registry.described.lock().clone()
     }
 
-    /// What each metric is, those about the machine left out.
+    /// Returns the kind of each registered metric, which excludes the system metrics.
     pub(in crate::metrics) fn kinds(&self) -> BTreeMap<String, Kind> {
         let kind = |source: &Source| match source {
             Source::Counter(_) => Kind::Counter,

@@ -1,4 +1,4 @@
-//! The numbers of all metrics at one time.
+//! Point-in-time snapshots of all metrics.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -14,22 +14,22 @@ use super::{Metrics, Source};
 use crate::metrics::system;
 use crate::{Clock, panic};
 
-/// How long a snapshot waits for gauges when nobody says how long.
+/// The default timeout for asynchronous gauges.
 const GAUGE_WAIT_MAX: Duration = Duration::from_secs(30);
 
-/// Numbers that are being collected, for any number of those who wait for them.
+/// A snapshot that is being collected. Any number of callers can wait for it.
 pub(super) struct Snapshot {
     clock: Clock,
     numbers: Arc<Mutex<BTreeMap<String, f64>>>,
-    /// Ready when the last gauge has its number, if there are some that need time.
+    /// Completes when all asynchronous gauges have; `None` if there are none.
     late: Option<Shared<BoxFuture<'static, ()>>>,
 }
 
 impl Snapshot {
-    /// All numbers that are there in time, by name.
+    /// Returns the values that are available within the timeout, by name.
     pub(super) async fn numbers(&self, timeout: Option<Duration>) -> BTreeMap<String, f64> {
         if let Some(late) = &self.late {
-            // The gauges that are late are left out.
+            // Gauges that time out are omitted.
             let _ = self.clock.timeout(timeout.unwrap_or(GAUGE_WAIT_MAX), late.clone()).await;
         }
         let numbers = self.numbers.lock();
@@ -42,15 +42,16 @@ impl Snapshot {
 }
 
 impl Metrics {
-    /// All metrics by name, with those about the machine (`system/...`).
+    /// Returns the values of all metrics by name, including the system metrics (`system/...`).
     ///
-    /// Gauges that fail, have no finite number, or are not there after `timeout` (30 seconds, unless
-    /// given) are left out.
+    /// Gauges are omitted if they fail, have no finite value, or do not complete within `timeout` (30 seconds
+    /// by default).
     pub async fn snapshot(&self, timeout: Option<Duration>) -> BTreeMap<String, f64> {
         self.begin_snapshot().numbers(timeout).await
     }
 
-    /// The same of the metrics that were registered under these names: no other gauge is asked for its number.
+    /// Like [`Metrics::snapshot`], but only for the metrics registered under `names`. No other gauge is
+    /// evaluated.
     pub async fn snapshot_of(&self, names: &[&str], timeout: Option<Duration>) -> BTreeMap<String, f64> {
         let source =
             |name: &&str| Some(((*name).to_owned(), self.registry.sources.lock().get(*name)?.clone()));
@@ -63,7 +64,7 @@ impl Metrics {
         self.collect(sources, BTreeMap::from_iter(system::gauges()))
     }
 
-    /// Begins to add the numbers of these to those that are known.
+    /// Starts collecting the values of `sources` into the given map.
     fn collect(&self, sources: BTreeMap<String, Source>, mut shown: BTreeMap<String, f64>) -> Snapshot {
         let registry = &self.registry;
         let now = registry.clock.now();
@@ -105,16 +106,16 @@ impl Metrics {
     }
 }
 
-/// A gauge that panics has no number, and takes none away from the others.
+/// Logs the panic of a gauge, which is omitted without affecting the others.
 fn panicked(name: &str, panic: &str) -> Option<f64> {
-    warn!(name, panic, "a gauge panicked");
+    warn!(name, panic, "gauge panicked");
     None
 }
 
 #[cfg(test)]
 mod tests {
     #[tokio::test]
-    async fn snapshot_of_some_has_no_others() {
+    async fn snapshot_of_returns_only_the_named_metrics() {
         let node = crate::Node::builder().start().await.unwrap();
         let _gauges = ["a", "b"].map(|name| node.metrics().pull(name, || 1.0).unwrap());
         assert_eq!(node.metrics().snapshot_of(&["a", "c"], None).await, [("a".to_owned(), 1.0)].into());

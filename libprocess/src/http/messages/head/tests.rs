@@ -14,7 +14,7 @@ fn head(rest: &str) -> String {
 }
 
 #[test]
-fn message_is_found_with_all_that_it_says() {
+fn message_is_parsed_with_all_fields() {
     let mut head = Head::default();
     let one = encode_message(FROM, "slave(1)", "some.Name", b"abc");
     let two = encode_message(FROM, "slave(1)", "some.Name", b"");
@@ -30,7 +30,7 @@ fn message_is_found_with_all_that_it_says() {
 }
 
 #[test]
-fn head_like_the_last_one_says_the_same() {
+fn cached_head_works_for_any_body_length() {
     let mut head = Head::default();
     for length in [1, 15, 16, 4096, 0, 70_000] {
         let message = encode_message(FROM, "b", "n", &vec![7; length]);
@@ -42,7 +42,7 @@ fn head_like_the_last_one_says_the_same() {
 }
 
 #[test]
-fn what_is_not_plain_is_left_to_others() {
+fn other_input_is_left_to_the_http_server() {
     let check = |text: &str| assert_eq!(find(text.as_bytes()), Found::Other, "{text}");
     check("GET / HTTP/1.1\r\n\r\n");
     check("G");
@@ -75,7 +75,7 @@ fn what_is_not_plain_is_left_to_others() {
 }
 
 #[test]
-fn bounds_are_those_of_the_server() {
+fn server_limits_apply() {
     let message = head("X: y\r\nContent-Length: 10\r\n\r\n0123456789");
     let mut limits = Limits::default();
     let found = |limits: &Limits| Head::default().find(message.as_bytes(), limits);
@@ -88,7 +88,7 @@ fn bounds_are_those_of_the_server() {
 }
 
 #[test]
-fn part_says_how_much_is_still_to_come() {
+fn partial_message_reports_its_minimum_length() {
     let whole = encode_message(FROM, "b", "n", &[b'x'; 300]);
     let start = whole.len() - 300 - BODY_END.len();
     let part = Found::Part(Part::Body { head_bytes: start - "12c\r\n".len(), bytes_min: whole.len() });
@@ -107,9 +107,9 @@ fn message() -> impl Strategy<Value = Vec<u8>> {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(200))]
 
-    /// Every beginning of a message is a part of one, and never taken for something else.
+    /// Every prefix of a message parses as incomplete, never as other input.
     #[test]
-    fn beginnings_are_parts(message in message(), cut in any::<prop::sample::Index>()) {
+    fn prefixes_parse_as_incomplete(message in message(), cut in any::<prop::sample::Index>()) {
         let cut = cut.index(message.len());
         prop_assume!(cut > 0);
         let found = find(&message[..cut]);
@@ -121,9 +121,9 @@ proptest! {
         prop_assert!(is_part, "{found:?} in {cut} of {} bytes", message.len());
     }
 
-    /// However messages are changed, what is found lies within what came.
+    /// However messages are mutated, the parsed ranges lie within the input.
     #[test]
-    fn what_is_found_lies_within_what_came(
+    fn parsed_ranges_lie_within_the_input(
         messages in prop::collection::vec(message(), 1..3),
         changes in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>(), 0..3), 0..6),
     ) {
@@ -147,7 +147,7 @@ proptest! {
 }
 
 #[test]
-fn trace_is_read_if_it_is_said_once_and_well() {
+fn trace_is_read_from_a_single_valid_header() {
     let text = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
     let check = |headers: &str, expected: Option<&str>| {
         let mut found = Head::default();
@@ -164,7 +164,7 @@ fn trace_is_read_if_it_is_said_once_and_well() {
     check("traceparent: garbage\r\n", None);
     check("traceparent:\r\n", None);
     check(&format!("traceparent: {text}\r\ntraceparent: {text}\r\n"), None);
-    // The head of the next message may say something else.
+    // The next message's head may have a different trace context.
     let mut found = Head::default();
     let messages = [head(&format!("traceparent: {text}\r\n\r\n")), head("\r\n")];
     let traces = messages.map(|message| {

@@ -16,7 +16,7 @@ use crate::http::{Delivery, Incoming, Limits, Reply, Request, Response, Service,
 
 const NODE: &str = "a@10.0.0.1:5050";
 
-/// What the other side of a connection does.
+/// A fake transport, through which the test plays the peer.
 #[derive(Clone, Default)]
 struct Wire(Arc<Mutex<Line>>);
 
@@ -92,7 +92,7 @@ impl Service for Recorder {
     }
 }
 
-/// A server whose connections go on when the test says so.
+/// A server whose connections make progress only when the test polls them.
 struct Server {
     recorder: Arc<Recorder>,
     common: Arc<Common>,
@@ -129,14 +129,14 @@ impl Server {
 }
 
 impl Served {
-    /// Goes on as far as it can, and says whether that was the end.
+    /// Polls the connection once, and returns whether it has finished.
     fn go_on(&mut self) -> bool {
         (&mut self.serving).now_or_never().is_some()
     }
 }
 
 #[tokio::test]
-async fn what_a_broken_connection_brought_comes_before_the_messages_of_the_next() {
+async fn messages_of_a_broken_connection_precede_those_of_the_next() {
     let server = Server::new();
     let (mut old, mut new) = (server.accept(), server.accept());
     old.wire.send(NODE, "1");
@@ -153,7 +153,7 @@ async fn what_a_broken_connection_brought_comes_before_the_messages_of_the_next(
 }
 
 #[tokio::test]
-async fn connection_that_broke_before_its_first_message_was_read_comes_first_too() {
+async fn connection_that_broke_before_its_first_read_is_also_delivered_first() {
     let server = Server::new();
     let (mut old, mut new) = (server.accept(), server.accept());
     old.wire.send(NODE, "1");
@@ -166,7 +166,7 @@ async fn connection_that_broke_before_its_first_message_was_read_comes_first_too
 }
 
 #[tokio::test]
-async fn live_connection_without_anything_unread_holds_nobody_up() {
+async fn open_connection_without_unread_data_causes_no_delay() {
     let server = Server::new();
     let (mut silent, mut old, mut new) = (server.accept(), server.accept(), server.accept());
     silent.go_on();
@@ -181,7 +181,7 @@ async fn live_connection_without_anything_unread_holds_nobody_up() {
 }
 
 #[tokio::test]
-async fn connection_of_another_node_holds_nobody_up() {
+async fn connection_of_another_node_causes_no_delay() {
     let server = Server::new();
     let (mut other, mut new) = (server.accept(), server.accept());
     other.wire.send("a@10.0.0.1:5051", "1");
@@ -193,7 +193,7 @@ async fn connection_of_another_node_holds_nobody_up() {
 }
 
 #[tokio::test]
-async fn who_pretends_to_be_a_node_of_another_machine_does_not_hold_it_up() {
+async fn impostor_on_another_host_does_not_delay_a_node() {
     let server = Server::new();
     let (mut forger, mut node) = (server.accept_from([10, 0, 0, 2]), server.accept());
     forger.wire.send(NODE, "1");
@@ -205,7 +205,7 @@ async fn who_pretends_to_be_a_node_of_another_machine_does_not_hold_it_up() {
 }
 
 #[tokio::test]
-async fn who_pretends_to_be_a_node_does_not_hold_it_up_for_ever() {
+async fn impostor_cannot_delay_a_node_indefinitely() {
     let server = Server::new();
     let (mut forger, mut node) = (server.accept(), server.accept());
     forger.wire.send(NODE, "1");
@@ -218,12 +218,12 @@ async fn who_pretends_to_be_a_node_does_not_hold_it_up_for_ever() {
         assert!(node.serving.poll_unpin(context).is_pending());
         if server.recorder.0.lock().len() == 1 { Poll::Pending } else { Poll::Ready(()) }
     });
-    timeout(20 * WAIT_MAX, delivered).await.expect("it is held up for ever");
+    timeout(20 * WAIT_MAX, delivered).await.expect("the message was delayed indefinitely");
     server.assert_delivered(&["1", "3"]);
 }
 
 #[tokio::test]
-async fn nothing_is_kept_of_connections_that_have_ended() {
+async fn closed_connections_leave_no_state() {
     let server = Server::new();
     for _ in 0..3 {
         let mut connection = server.accept();
