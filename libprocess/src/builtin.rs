@@ -13,10 +13,10 @@ use crate::{Context, Node, Process};
 /// Spawns the processes behind `/metrics`, `/system`, `/help` and `/__processes__`.
 pub(crate) fn spawn(node: &Node) {
     let in_realm = |route| node.in_pages_realm(route);
-    let manual = {
+    let help_endpoints = {
         let (all, one) = (node.downgrade(), node.downgrade());
         let all_help = "Lists the endpoints of this node. Use format=json for machine-readable output.";
-        Pages::new("help")
+        Endpoints::new("help")
             .page(Route::new("").help(all_help), move |request| help::page(&all, &request))
             .page(Route::new("{process}").help("Lists the endpoints of one process."), move |request| {
                 help::page(&one, &request)
@@ -28,15 +28,15 @@ pub(crate) fn spawn(node: &Node) {
              (handled), the time spent in handlers (busy_secs), and the time spent runnable but waiting \
              to be scheduled (waited_secs). Both times are sampled every 10 ms, so they are correct on \
              average, with an error of about sqrt(10 ms * time).";
-        Pages::new("__processes__").page(in_realm(Route::new("").help(help)), move |_| processes(&node))
+        Endpoints::new("__processes__").page(in_realm(Route::new("").help(help)), move |_| processes(&node))
     };
     let profiler = {
         let refuse = |_| Response::bad_request(NO_PROFILER).into();
         let page =
             |path| in_realm(Route::new(path).help("Not supported: this program has no built-in profiler."));
-        Pages::new("profiler").page(page("start"), refuse).page(page("stop"), refuse)
+        Endpoints::new("profiler").page(page("start"), refuse).page(page("stop"), refuse)
     };
-    for pages in numbers(node, in_realm).into_iter().chain([manual, table, profiler]) {
+    for pages in metrics_endpoints(node, in_realm).into_iter().chain([help_endpoints, table, profiler]) {
         let id = pages.id;
         // The node is new, so these ids are not in use.
         node.spawn_as(id, pages).expect("the ids of the built-in endpoints are unused on a new node");
@@ -47,39 +47,39 @@ pub(crate) fn spawn(node: &Node) {
 const NO_PROFILER: &str = "this program has no built-in profiler; use 'perf record -g -p PID' instead\n";
 
 #[cfg(feature = "metrics")]
-fn numbers(node: &Node, in_realm: impl Fn(Route) -> Route) -> Vec<Pages> {
+fn metrics_endpoints(node: &Node, in_realm: impl Fn(Route) -> Route) -> Vec<Endpoints> {
     use crate::metrics;
 
     let (text, json) = (node.metrics().clone(), node.metrics().clone());
     let text_help = "Returns all metrics of this node in the Prometheus text format.";
     let json_help =
         "Returns all metrics of this node as JSON. The timeout parameter limits the wait for slow metrics.";
-    let pages = Pages::new("metrics")
+    let pages = Endpoints::new("metrics")
         .page(in_realm(Route::new("").help(text_help)), move |request| metrics::text(&text, request))
         .page(in_realm(Route::new("snapshot").help(json_help)), move |request| {
             metrics::snapshot(&json, request)
         });
     let help = "Returns the load average, CPU count and memory of this machine as JSON.";
-    let machine = Pages::new("system").page(in_realm(Route::new("stats.json").help(help)), |request| {
-        Response::jsonp(metrics::machine().to_string(), request.query.get("jsonp")).into()
+    let machine = Endpoints::new("system").page(in_realm(Route::new("stats.json").help(help)), |request| {
+        Response::jsonp(metrics::system_stats().to_string(), request.query.get("jsonp")).into()
     });
     vec![pages, machine]
 }
 
 #[cfg(not(feature = "metrics"))]
-fn numbers(_node: &Node, _in_realm: impl Fn(Route) -> Route) -> Vec<Pages> {
+fn metrics_endpoints(_node: &Node, _in_realm: impl Fn(Route) -> Route) -> Vec<Endpoints> {
     Vec::new()
 }
 
 type Handler = Arc<dyn Fn(Request) -> Reply + Send + Sync>;
 
 /// A process that only serves routes.
-struct Pages {
+struct Endpoints {
     id: &'static str,
     pages: Vec<(Route, Handler)>,
 }
 
-impl Pages {
+impl Endpoints {
     fn new(id: &'static str) -> Self {
         Self { id, pages: Vec::new() }
     }
@@ -90,7 +90,7 @@ impl Pages {
     }
 }
 
-impl Process for Pages {
+impl Process for Endpoints {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         for (route, handler) in self.pages.drain(..) {
             cx.serve_with(route, move |request| handler(request));

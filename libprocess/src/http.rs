@@ -103,10 +103,15 @@ pub(crate) use messages::message::{append_message, encode_traced, message_bytes}
 pub use request::{Params, Query, Request};
 pub use response::{Reply, Response};
 pub use route::Route;
-pub use server::intake::{Admission, Intake};
+pub use server::admission::{Admission, BodyPolicy};
 #[cfg(feature = "remote")]
-pub(crate) use server::keep_alive::{SILENCE_MAX, keep_alive};
+pub(crate) use server::keep_alive::{KEEPALIVE_TIME, keep_alive};
 pub use server::limits::{HEAD_BYTES_MAX, Limits, MESSAGE_BYTES_MAX, REQUEST_BYTES_MAX};
 pub use server::serve;
 pub use server::service::Service;
 pub use stout::recordio;
+
+/// Former name of [`BodyPolicy`].
+#[deprecated(note = "use `BodyPolicy`")]
+#[doc(hidden)]
+pub type Intake = BodyPolicy;

@@ -128,23 +128,23 @@ mod tests {
 
     async fn start() -> (Node, Logging, Arc<AtomicU32>) {
         let node = Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();
-        let told = Arc::new(AtomicU32::new(0));
-        let set = Arc::clone(&told);
+        let reported = Arc::new(AtomicU32::new(0));
+        let set = Arc::clone(&reported);
         let logging = Logging::start(&node, move |level| set.store(level, Ordering::Relaxed)).unwrap();
-        (node, logging, told)
+        (node, logging, reported)
     }
 
     #[tokio::test]
     async fn level_reverts_after_its_duration() {
-        let (node, logging, told) = start().await;
+        let (node, logging, reported) = start().await;
         logging.set_level(2, Duration::from_secs(5)).await.unwrap();
-        assert_eq!((logging.level().await.unwrap(), told.load(Ordering::Relaxed)), (2, 2));
+        assert_eq!((logging.level().await.unwrap(), reported.load(Ordering::Relaxed)), (2, 2));
         node.clock().advance(Duration::from_secs(3)).await;
         logging.set_level(1, Duration::from_secs(5)).await.unwrap();
         node.clock().advance(Duration::from_secs(4)).await;
         assert_eq!(logging.level().await.unwrap(), 1);
         node.clock().advance(Duration::from_secs(1)).await;
-        assert_eq!((logging.level().await.unwrap(), told.load(Ordering::Relaxed)), (0, 0));
+        assert_eq!((logging.level().await.unwrap(), reported.load(Ordering::Relaxed)), (0, 0));
         node.shutdown().await;
     }
 

@@ -53,6 +53,6 @@ pub use prometheus::text;
 pub use registry::{DuplicateMetric, Metrics};
 pub use statistics::Statistics;
 #[cfg(feature = "http")]
-pub(crate) use system::machine;
+pub(crate) use system::system_stats;
 pub use time_series::TimeSeries;
 pub use timer::{Started, Timer};

@@ -11,20 +11,20 @@
 //! For tests, [`Faults`] drops, delays and duplicates messages between nodes. A custom [`Network`], such as a
 //! simulated one, can replace the sockets entirely.
 
+mod backpressure;
 mod faults;
 mod links;
 mod monitors;
-mod own;
+mod network;
 mod peer;
 mod queue;
-mod room;
 mod settings;
 mod task;
 #[cfg(test)]
 mod tests;
 
-pub use faults::{Direction, Fault, Faults, Passing, Rule};
-pub use own::{Network, Port};
+pub use faults::{Direction, Fault, Faults, InFlightMessage, Rule};
+pub use network::{Network, Port};
 pub(crate) use settings::Settings;
 
 use std::collections::HashMap;
@@ -42,9 +42,14 @@ use crate::http::{MESSAGE_BYTES_MAX, encode_traced};
 use crate::pid::{AnyProcess, Hook, Link};
 use crate::tls::Tls;
 use crate::{Clock, Node, Upid, open_files, trace};
-use own::Own;
+use network::CustomNetwork;
 use peer::{ALL_PENDING_BYTES_MAX, Peer, Stage};
 use task::Task;
+
+/// Former name of [`InFlightMessage`].
+#[deprecated(note = "use `InFlightMessage`")]
+#[doc(hidden)]
+pub type Passing<'a> = InFlightMessage<'a>;
 
 /// The time for which a node that is shutting down waits for queued messages to be sent. This is real time,
 /// because the peer does not follow the node's clock.
@@ -55,24 +60,24 @@ const CLOSE_WAIT_MAX: Duration = Duration::from_secs(1);
 const LONG_BODY_BYTES_MIN: usize = 16 << 10;
 
 /// The maximum number of connections examined when looking for one to evict.
-const LOOKED_AT_MAX: usize = 1024;
+const EVICTION_SCAN_MAX: usize = 1024;
 
 pub(crate) struct Remote {
-    way: Way,
+    transport: Transport,
     /// The fault injection rules, and the clock for their delays.
     faults: Option<(Faults, Clock)>,
 }
 
 /// The transport for messages and links.
 #[derive(Clone)]
-pub(crate) enum Way {
+pub(crate) enum Transport {
     Sockets(Arc<Sockets>),
-    Own(Arc<Own>),
+    Custom(Arc<CustomNetwork>),
 }
 
-enum WeakWay {
+enum WeakTransport {
     Sockets(Weak<Sockets>),
-    Own(Weak<Own>),
+    Custom(Weak<CustomNetwork>),
 }
 
 /// The connections of a node.
@@ -88,17 +93,17 @@ pub(crate) struct Sockets {
 
 /// The purpose of a connection. Links take priority over messages, which untrusted peers can trigger.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Need {
+enum Purpose {
     Link,
     Message,
 }
 
 /// The side on whose behalf a connection is watched.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Whose {
-    Ours,
+pub(crate) enum Owner {
+    Local,
     /// A process on the remote node.
-    Theirs,
+    Remote,
 }
 
 #[derive(Default)]
@@ -110,44 +115,44 @@ struct Peers {
     is_full: bool,
 }
 
-impl Way {
+impl Transport {
     fn sockets(runtime: tokio::runtime::Handle, tls: Option<Tls>) -> Self {
         let (peers, pending_bytes, tasks) = (Mutex::default(), Arc::default(), watch::Sender::new(()));
         Self::Sockets(Arc::new(Sockets { runtime, tls, peers, pending_bytes, tasks }))
     }
 
-    fn own(network: Arc<dyn Network>) -> Self {
-        Self::Own(Arc::new(Own::new(network)))
+    fn custom(network: Arc<dyn Network>) -> Self {
+        Self::Custom(Arc::new(CustomNetwork::new(network)))
     }
 
     #[inline]
     fn send(&self, from: &Upid, to: &Upid, name: &str, body: &[u8]) {
         match self {
             Self::Sockets(sockets) => sockets.send(from, to, name, body),
-            Self::Own(own) => own.send(from, to, name, body),
+            Self::Custom(custom) => custom.send(from, to, name, body),
         }
     }
 
-    fn downgrade(&self) -> WeakWay {
+    fn downgrade(&self) -> WeakTransport {
         match self {
-            Self::Sockets(sockets) => WeakWay::Sockets(Arc::downgrade(sockets)),
-            Self::Own(own) => WeakWay::Own(Arc::downgrade(own)),
+            Self::Sockets(sockets) => WeakTransport::Sockets(Arc::downgrade(sockets)),
+            Self::Custom(custom) => WeakTransport::Custom(Arc::downgrade(custom)),
         }
     }
 }
 
-impl WeakWay {
-    fn upgrade(&self) -> Option<Way> {
+impl WeakTransport {
+    fn upgrade(&self) -> Option<Transport> {
         match self {
-            Self::Sockets(sockets) => sockets.upgrade().map(Way::Sockets),
-            Self::Own(own) => own.upgrade().map(Way::Own),
+            Self::Sockets(sockets) => sockets.upgrade().map(Transport::Sockets),
+            Self::Custom(custom) => custom.upgrade().map(Transport::Custom),
         }
     }
 }
 
 impl Remote {
-    fn new(way: Way, faults: Option<(Faults, Clock)>) -> Self {
-        Self { way, faults }
+    fn new(transport: Transport, faults: Option<(Faults, Clock)>) -> Self {
+        Self { transport, faults }
     }
 
     /// Attaches a custom network to its node.
@@ -156,9 +161,9 @@ impl Remote {
     ///
     /// Returns an error if the network rejects the node.
     pub(crate) fn start(&self, node: &Node) -> std::io::Result<()> {
-        match &self.way {
-            Way::Sockets(_) => Ok(()),
-            Way::Own(own) => own.start(Port::new(node.address(), node.downgrade())),
+        match &self.transport {
+            Transport::Sockets(_) => Ok(()),
+            Transport::Custom(custom) => custom.start(Port::new(node.address(), node.downgrade())),
         }
     }
 
@@ -167,22 +172,22 @@ impl Remote {
             warn!(name, to = %to, bytes = body.len(), "dropping message that exceeds the maximum message size");
             return;
         }
-        let Some((faults, clock)) = &self.faults else { return self.way.send(from, to, name, body) };
-        match faults.strike(&Passing { direction: Direction::Sent, from, to, name, body }) {
-            None => self.way.send(from, to, name, body),
+        let Some((faults, clock)) = &self.faults else { return self.transport.send(from, to, name, body) };
+        match faults.apply(&InFlightMessage { direction: Direction::Sent, from, to, name, body }) {
+            None => self.transport.send(from, to, name, body),
             Some(Fault::Drop) => {}
             Some(Fault::Duplicate) => {
-                self.way.send(from, to, name, body);
-                self.way.send(from, to, name, body);
+                self.transport.send(from, to, name, body);
+                self.transport.send(from, to, name, body);
             }
             Some(Fault::Delay(wait)) => {
                 let (from, to, name, body) = (from.clone(), to.clone(), name.to_owned(), body.to_vec());
-                let way = self.way.downgrade();
+                let transport = self.transport.downgrade();
                 let origin = trace::origin();
                 clock.after(wait, move || {
                     let _there = origin.as_deref().map(trace::Origin::enter);
-                    if let Some(way) = way.upgrade() {
-                        way.send(&from, &to, &name, &body);
+                    if let Some(transport) = transport.upgrade() {
+                        transport.send(&from, &to, &name, &body);
                     }
                 });
             }
@@ -190,50 +195,50 @@ impl Remote {
     }
 
     pub(crate) fn link(&self, pid: &Upid, linker: Arc<dyn AnyProcess>) -> Link {
-        match &self.way {
-            Way::Sockets(sockets) => sockets.link(pid, linker),
-            Way::Own(own) => own.link(pid, linker),
+        match &self.transport {
+            Transport::Sockets(sockets) => sockets.link(pid, linker),
+            Transport::Custom(custom) => custom.link(pid, linker),
         }
     }
 
     pub(crate) fn unlink(&self, pid: &Upid, linker: &Upid) {
-        match &self.way {
-            Way::Sockets(sockets) => sockets.unlink(pid, linker),
-            Way::Own(own) => own.unlink(pid, linker),
+        match &self.transport {
+            Transport::Sockets(sockets) => sockets.unlink(pid, linker),
+            Transport::Custom(custom) => custom.unlink(pid, linker),
         }
     }
 
     /// Registers a hook to be called when the connection to `address` closes, or calls it immediately if no
     /// connection is possible. Returns whether it was registered.
-    fn watch(&self, address: SocketAddr, number: u64, whose: Whose, hook: Hook) -> bool {
-        match &self.way {
-            Way::Sockets(sockets) => sockets.watch(address, number, whose, hook),
-            Way::Own(own) => own.watch(address, number, hook),
+    fn watch(&self, address: SocketAddr, number: u64, owner: Owner, hook: Hook) -> bool {
+        match &self.transport {
+            Transport::Sockets(sockets) => sockets.watch(address, number, owner, hook),
+            Transport::Custom(custom) => custom.watch(address, number, hook),
         }
     }
 
     /// Removes a hook and returns it, unless it has already been called.
     pub(crate) fn unwatch(&self, address: SocketAddr, number: u64) -> Option<Hook> {
-        match &self.way {
-            Way::Sockets(sockets) => sockets.unwatch(address, number),
-            Way::Own(own) => own.unwatch(address, number),
+        match &self.transport {
+            Transport::Sockets(sockets) => sockets.unwatch(address, number),
+            Transport::Custom(custom) => custom.unwatch(address, number),
         }
     }
 
     /// Replaces the connection to an address, if there is one.
     fn reconnect(&self, address: SocketAddr) {
-        match &self.way {
-            Way::Sockets(sockets) => sockets.reconnect(address),
-            Way::Own(own) => own.reconnect(address),
+        match &self.transport {
+            Transport::Sockets(sockets) => sockets.reconnect(address),
+            Transport::Custom(custom) => custom.reconnect(address),
         }
     }
 
     /// Stops opening connections, waits briefly for the existing ones to flush their queues, and then closes
     /// them.
     pub(crate) async fn close(&self) {
-        match &self.way {
-            Way::Sockets(sockets) => sockets.close().await,
-            Way::Own(own) => own.close(),
+        match &self.transport {
+            Transport::Sockets(sockets) => sockets.close().await,
+            Transport::Custom(custom) => custom.close(),
         }
     }
 }
@@ -247,7 +252,7 @@ impl Sockets {
         }
         if tokio::time::timeout(CLOSE_WAIT_MAX, self.tasks.closed()).await.is_err() {
             let peers = self.peers.lock();
-            peers.by_address.values().for_each(|peer| peer.signals.cut.notify_one());
+            peers.by_address.values().for_each(|peer| peer.signals.abort.notify_one());
         }
     }
 
@@ -255,19 +260,19 @@ impl Sockets {
         let trace = trace::outgoing();
         let long = (body.len() >= LONG_BODY_BYTES_MIN)
             .then(|| encode_traced(&from.to_string(), to.id(), name, body, trace));
-        let cut_off = self.with_peer(to.address(), Need::Message, |peer| match long {
+        let disconnected = self.with_peer(to.address(), Purpose::Message, |peer| match long {
             Some(message) => peer.push(message),
             None => peer.append(from, to.id(), name, body, trace),
         });
-        if cut_off == Some(true) {
+        if disconnected == Some(true) {
             warn!(to = %to, "disconnecting slow peer: send queue is full");
         }
         if self.pending_bytes.load(Ordering::Relaxed) > ALL_PENDING_BYTES_MAX {
-            self.cut_off_slowest();
+            self.disconnect_slowest();
         }
     }
 
-    fn cut_off_slowest(&self) {
+    fn disconnect_slowest(&self) {
         let mut peers = self.peers.lock();
         if self.pending_bytes.load(Ordering::Relaxed) <= ALL_PENDING_BYTES_MAX {
             return; // Another thread has already freed space.
@@ -275,7 +280,7 @@ impl Sockets {
         let slowest = peers.by_address.iter_mut().max_by_key(|(_, peer)| peer.queue.bytes());
         if let Some((address, peer)) = slowest {
             warn!(%address, "total send queue limit reached; disconnecting the peer with the largest queue");
-            peer.cut_off();
+            peer.disconnect();
         }
     }
 
@@ -284,7 +289,7 @@ impl Sockets {
     fn with_peer<R>(
         self: &Arc<Self>,
         address: SocketAddr,
-        need: Need,
+        purpose: Purpose,
         f: impl FnOnce(&mut Peer) -> R,
     ) -> Option<R> {
         let mut peers = self.peers.lock();
@@ -294,12 +299,12 @@ impl Sockets {
         if let Some(peer) = peers.by_address.get_mut(&address) {
             return Some(f(peer));
         }
-        let mut given_up = None;
+        let mut evicted = None;
         if peers.by_address.len() >= open_files::for_outgoing() {
             if !std::mem::replace(&mut peers.is_full, true) {
                 warn!(%address, "outgoing connection limit reached; raise the open file limit (ulimit -n)");
             }
-            given_up = Some(peers.give_up_one(need)?);
+            evicted = Some(peers.evict_one(purpose)?);
         } else {
             peers.is_full = false;
         }
@@ -308,8 +313,8 @@ impl Sockets {
         let task = self.connection(address, peers.next(), &mut peer);
         peers.by_address.insert(address, peer);
         drop(peers);
-        if let Some(mut peer) = given_up {
-            peer.cut_off();
+        if let Some(mut peer) = evicted {
+            peer.disconnect();
             peer.end();
         }
         self.runtime.spawn(task.run());
@@ -334,12 +339,12 @@ impl Sockets {
 impl Peers {
     /// Evicts a connection to free capacity for another. This is needed because untrusted peers can make this
     /// node connect to many addresses, and need not close their end.
-    fn give_up_one(&mut self, need: Need) -> Option<Peer> {
-        let may_go = |peer: &Peer| match need {
-            Need::Link => !peer.is_ours(),
-            Need::Message => !peer.is_linked() && peer.stage == Stage::Closing,
+    fn evict_one(&mut self, purpose: Purpose) -> Option<Peer> {
+        let is_evictable = |peer: &Peer| match purpose {
+            Purpose::Link => !peer.has_local_links(),
+            Purpose::Message => !peer.is_linked() && peer.stage == Stage::Closing,
         };
-        let found = self.by_address.iter().take(LOOKED_AT_MAX).find(|(_, peer)| may_go(peer));
+        let found = self.by_address.iter().take(EVICTION_SCAN_MAX).find(|(_, peer)| is_evictable(peer));
         let address = *found?.0;
         self.by_address.remove(&address)
     }
@@ -358,7 +363,13 @@ impl Node {
         let deliver = |body| self.deliver(from.clone(), id, name.to_owned(), body);
         let Some((faults, clock)) = &self.remote().faults else { return deliver(body) };
         let to = Upid::new(id, self.address());
-        match faults.strike(&Passing { direction: Direction::Received, from, to: &to, name, body: &body }) {
+        match faults.apply(&InFlightMessage {
+            direction: Direction::Received,
+            from,
+            to: &to,
+            name,
+            body: &body,
+        }) {
             None => deliver(body),
             Some(Fault::Drop) => true,
             Some(Fault::Duplicate) => deliver(body.clone()) && deliver(body),

@@ -2,12 +2,12 @@
 
 mod endpoint;
 mod guard;
+mod request_queue;
 mod tree;
-mod turns;
 
 pub(crate) use endpoint::{Admitted, Endpoint};
 pub(crate) use guard::{Authorization, Guard};
-use turns::{Turn, Turns};
+use request_queue::{RequestQueue, Ticket};
 
 use std::sync::Arc;
 
@@ -15,7 +15,7 @@ use parking_lot::RwLock;
 
 use crate::Context;
 use crate::http::{Reply, Request, Route};
-use tree::Part;
+use tree::Segment;
 
 /// A handler that runs inside the process.
 pub(crate) type ActorHandler<P> = Arc<dyn Fn(&mut P, &mut Context<P>, Box<Request>) -> Reply + Send + Sync>;
@@ -26,15 +26,15 @@ pub(crate) type Handler = Arc<dyn Fn(Box<Request>) -> Reply + Send + Sync>;
 /// The routes of one process.
 #[derive(Default)]
 pub(crate) struct Routes {
-    tree: RwLock<Part>,
-    turns: Arc<Turns>,
+    tree: RwLock<Segment>,
+    queue: Arc<RequestQueue>,
 }
 
 impl Routes {
     /// Adds a route, replacing any with the same path. `in_process` means that the handler runs inside the
     /// process, where requests are handled in arrival order.
     pub(crate) fn add(&self, route: Route, in_process: bool, handler: Handler) {
-        let endpoint = Arc::new(Endpoint::new(route, handler, in_process, Arc::clone(&self.turns)));
+        let endpoint = Arc::new(Endpoint::new(route, handler, in_process, Arc::clone(&self.queue)));
         let replaced = self.tree.write().add(endpoint);
         drop(replaced); // Drop outside the lock.
     }
@@ -143,7 +143,7 @@ mod tests {
 
     /// The reference implementation: ranks every route by the number of matching segments, then by which of
     /// them are literal.
-    fn found_slowly<'a>(paths: &'a [String], path: &str) -> Option<&'a str> {
+    fn find_linearly<'a>(paths: &'a [String], path: &str) -> Option<&'a str> {
         let parts: Vec<&str> = path.trim_start_matches('/').split('/').collect();
         let rank = |route: &str| {
             let names: Vec<&str> = route.split('/').collect();
@@ -164,7 +164,7 @@ mod tests {
             let names: Vec<&str> = paths.iter().map(String::as_str).collect();
             let found = routes(&names).find(&path);
             let found = found.as_ref().map(|endpoint| endpoint.route.path.as_str());
-            proptest::prop_assert_eq!(found, found_slowly(&paths, &path));
+            proptest::prop_assert_eq!(found, find_linearly(&paths, &path));
         }
     }
 }

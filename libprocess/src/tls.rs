@@ -45,7 +45,7 @@ pub fn scheme() -> &'static str {
 }
 
 /// The minimum interval between checks for changed files.
-const LOOK_INTERVAL: Duration = Duration::from_secs(1);
+const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// A TLS configuration loaded from [`Settings`] and ready for connections. Clones share the same state.
 #[derive(Clone)]
@@ -63,7 +63,7 @@ struct Current {
     connector: SslConnector,
     /// The metadata of the files at the time they were loaded.
     stamps: Stamps,
-    looked: Instant,
+    last_check: Instant,
 }
 
 /// An error from setting up TLS.
@@ -130,7 +130,7 @@ impl Tls {
 
     fn with_current<R>(&self, f: impl FnOnce(&Current) -> R) -> R {
         let mut current = self.inner.current.lock();
-        if current.looked.elapsed() >= LOOK_INTERVAL {
+        if current.last_check.elapsed() >= CHECK_INTERVAL {
             current.refresh(&self.inner.settings);
         }
         f(&current)
@@ -143,11 +143,11 @@ impl Current {
         let stamps = Stamps::of(settings);
         let acceptor = context::acceptor(settings)?;
         let connector = context::connector(settings)?;
-        Ok(Self { acceptor, connector, stamps, looked: Instant::now() })
+        Ok(Self { acceptor, connector, stamps, last_check: Instant::now() })
     }
 
     fn refresh(&mut self, settings: &Settings) {
-        self.looked = Instant::now();
+        self.last_check = Instant::now();
         let stamps = Stamps::of(settings);
         if stamps == self.stamps {
             return;

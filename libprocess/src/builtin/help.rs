@@ -8,7 +8,7 @@ use crate::http::{Reply, Request, Response, Route};
 use crate::node::WeakNode;
 
 /// A process and those of its routes that the request selects.
-struct Chapter {
+struct Section {
     process: String,
     routes: Vec<Route>,
 }
@@ -18,7 +18,7 @@ pub(super) fn page(node: &WeakNode, request: &Request) -> Reply {
     let Some(node) = node.upgrade() else { return Response::service_unavailable("shutting down").into() };
     let below = percent_encoding::percent_decode_str(request.rest.trim_matches('/')).decode_utf8_lossy();
     let (wanted, path) = below.split_once('/').unwrap_or((&below, ""));
-    let mut chapters = Vec::new();
+    let mut sections = Vec::new();
     for process in node.processes() {
         let id = process.shared().upid().id();
         if !wanted.is_empty() && id != wanted {
@@ -27,22 +27,22 @@ pub(super) fn page(node: &WeakNode, request: &Request) -> Reply {
         let fits = |route: &Route| path.is_empty() || route.path == path;
         let all = process.shared().routes().map(|routes| routes.all()).unwrap_or_default();
         let routes = all.iter().map(|endpoint| endpoint.route.clone()).filter(fits).collect();
-        let chapter = Chapter { process: id.to_owned(), routes };
-        if !chapter.routes.is_empty() {
-            chapters.push(chapter);
+        let section = Section { process: id.to_owned(), routes };
+        if !section.routes.is_empty() {
+            sections.push(section);
         }
     }
-    if chapters.is_empty() {
+    if sections.is_empty() {
         let text = format!("no help found for '/{below}'; see '/help' for a list of endpoints\n");
         return Response::not_found().with_text(text).into();
     }
     if request.query.get("format") == Some("json") {
-        return Response::json(to_json(&chapters)).into();
+        return Response::json(to_json(&sections)).into();
     }
     if wants_html(request) {
-        return Response::ok().with_body("text/html; charset=utf-8", to_html(&chapters)).into();
+        return Response::ok().with_body("text/html; charset=utf-8", to_html(&sections)).into();
     }
-    Response::text(to_text(&chapters)).into()
+    Response::text(to_text(&sections)).into()
 }
 
 /// Detects browsers, the only clients that list HTML explicitly in `Accept`.
@@ -51,9 +51,9 @@ fn wants_html(request: &Request) -> bool {
         && request.accepts("text/html")
 }
 
-fn to_text(chapters: &[Chapter]) -> String {
+fn to_text(sections: &[Section]) -> String {
     let mut text = String::from("Endpoints of this node:\n\n");
-    for (path, route) in chapters.iter().flat_map(Chapter::entries) {
+    for (path, route) in sections.iter().flat_map(Section::entries) {
         let _ = writeln!(text, "{path}");
         for line in lines(route) {
             let _ = writeln!(text, "    {line}");
@@ -62,15 +62,15 @@ fn to_text(chapters: &[Chapter]) -> String {
     text
 }
 
-fn to_html(chapters: &[Chapter]) -> String {
+fn to_html(sections: &[Section]) -> String {
     let mut html = String::from(
         "<!DOCTYPE html>\n<html lang=\"en\"><head><meta charset=\"utf-8\"><title>Help</title></head><body>\n\
          <h1><a href=\"/help\">Endpoints of this node</a></h1>\n",
     );
-    for chapter in chapters {
-        let process = escape(&chapter.process);
+    for section in sections {
+        let process = escape(&section.process);
         let _ = writeln!(html, "<h2><a href=\"/help/{process}\">{process}</a></h2>\n<dl>");
-        for (path, route) in chapter.entries() {
+        for (path, route) in section.entries() {
             let path = escape(&path);
             // A path with parameters is a template, so it cannot be linked.
             let _ = match path.contains('{') {
@@ -86,17 +86,17 @@ fn to_html(chapters: &[Chapter]) -> String {
     html
 }
 
-fn to_json(chapters: &[Chapter]) -> String {
+fn to_json(sections: &[Section]) -> String {
     let endpoint =
         |route: &Route| json!({"name": format!("/{}", route.path), "text": lines(route).join("\n")});
-    let process = |chapter: &Chapter| {
-        let endpoints: Vec<_> = chapter.routes.iter().map(endpoint).collect();
-        json!({"id": chapter.process, "endpoints": endpoints})
+    let process = |section: &Section| {
+        let endpoints: Vec<_> = section.routes.iter().map(endpoint).collect();
+        json!({"id": section.process, "endpoints": endpoints})
     };
-    json!({"processes": chapters.iter().map(process).collect::<Vec<_>>()}).to_string()
+    json!({"processes": sections.iter().map(process).collect::<Vec<_>>()}).to_string()
 }
 
-impl Chapter {
+impl Section {
     /// Returns the routes with their full paths.
     fn entries(&self) -> impl Iterator<Item = (String, &Route)> {
         self.routes.iter().map(|route| {
@@ -116,7 +116,7 @@ fn lines(route: &Route) -> Vec<String> {
         None => {}
     }
     lines.extend(route.body_bytes_max.map(|bytes| format!("Maximum body size: {bytes} bytes.")));
-    lines.extend(route.answer_wait_max.map(|wait| format!("Response timeout: {wait:?}.")));
+    lines.extend(route.response_timeout.map(|wait| format!("Response timeout: {wait:?}.")));
     lines.extend(route.concurrent_max.map(|count| format!("Maximum concurrent requests: {count}.")));
     lines
 }

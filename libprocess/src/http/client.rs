@@ -48,13 +48,13 @@ pub struct Client {
 /// A builder that configures a [`Client`].
 #[derive(Clone, Debug)]
 pub struct ClientBuilder {
-    connect_wait_max: Duration,
+    connect_timeout: Duration,
     trust: Trust,
 }
 
 impl Default for ClientBuilder {
     fn default() -> Self {
-        Self { connect_wait_max: Duration::from_secs(10), trust: Default::default() }
+        Self { connect_timeout: Duration::from_secs(10), trust: Default::default() }
     }
 }
 
@@ -62,14 +62,22 @@ impl ClientBuilder {
     /// Sets the connect timeout, which includes DNS resolution and the TLS handshake. The default is 10
     /// seconds.
     #[must_use]
-    pub fn connect_wait_max(mut self, wait: Duration) -> Self {
-        self.connect_wait_max = wait;
+    pub fn connect_timeout(mut self, wait: Duration) -> Self {
+        self.connect_timeout = wait;
         self
+    }
+
+    /// Former name of [`ClientBuilder::connect_timeout`].
+    #[deprecated(note = "use `connect_timeout`")]
+    #[doc(hidden)]
+    #[must_use]
+    pub fn connect_wait_max(self, wait: Duration) -> Self {
+        self.connect_timeout(wait)
     }
 
     /// Builds the client.
     pub fn build(self) -> Client {
-        let connector = Connector::new(self.connect_wait_max, self.trust);
+        let connector = Connector::new(self.connect_timeout, self.trust);
         let mut builder = legacy::Client::builder(TokioExecutor::new());
         builder.pool_timer(TokioTimer::new()).timer(TokioTimer::new());
         Client { pool: builder.build(connector.clone()), connector }

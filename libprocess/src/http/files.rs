@@ -19,13 +19,13 @@ use nix::errno::Errno;
 use nix::fcntl::OFlag;
 
 use super::{Reply, Request, Response, pipe, target};
-use range::Wanted;
+use range::RangeSelection;
 
 /// Files up to this size are sent in one buffer, with a `Content-Length`.
 const WHOLE_BYTES_MAX: u64 = 1 << 20;
 
 /// The read size for larger files, which is also the most that is buffered per client.
-const PIECE_BYTES: usize = 64 << 10;
+const CHUNK_BYTES: usize = 64 << 10;
 
 /// Returns a handler for [`Context::serve_with`](crate::Context::serve_with) that serves the files under
 /// `root`, or `root` itself if it is a file. `route` is the path of the [`Route`](super::Route), which should
@@ -59,13 +59,13 @@ pub fn files(route: &str, root: impl Into<PathBuf>) -> impl Fn(Request) -> Reply
         let below = request.rest.trim_start_matches('/').strip_prefix(&route).unwrap_or_default().to_owned();
         let root = Arc::clone(&root);
         Reply::later(async move {
-            let answered = tokio::task::spawn_blocking(move || answer(&root, &below, &request)).await;
-            answered.unwrap_or_else(|_| Response::internal_server_error("failed to read the file"))
+            let served = tokio::task::spawn_blocking(move || serve_path(&root, &below, &request)).await;
+            served.unwrap_or_else(|_| Response::internal_server_error("failed to read the file"))
         })
     }
 }
 
-fn answer(root: &Path, below: &str, request: &Request) -> Response {
+fn serve_path(root: &Path, below: &str, request: &Request) -> Response {
     match find(root, below) {
         Ok(Found::File(found)) => {
             let (path, file, metadata) = *found;
@@ -139,13 +139,13 @@ fn respond(path: &Path, file: File, metadata: &Metadata, request: &Request) -> R
     let range = request.headers.get(RANGE).and_then(|range| range.to_str().ok());
     // A weak tag was sent with the compressed file, so it cannot validate a range.
     let fits = request.headers.get(IF_RANGE).is_none_or(|known| known.as_bytes() == tag.as_bytes());
-    let (response, from, to) = match range::wanted(range.filter(|_| fits), length) {
-        Wanted::All => (response(StatusCode::OK), 0, length),
-        Wanted::Part { from, to } => {
+    let (response, from, to) = match range::select(range.filter(|_| fits), length) {
+        RangeSelection::All => (response(StatusCode::OK), 0, length),
+        RangeSelection::Part { from, to } => {
             let range = format!("bytes {from}-{}/{length}", to - 1);
             (response(StatusCode::PARTIAL_CONTENT).with_header(CONTENT_RANGE, range), from, to)
         }
-        Wanted::Nothing => {
+        RangeSelection::Nothing => {
             let range = format!("bytes */{length}");
             return response(StatusCode::RANGE_NOT_SATISFIABLE).with_header(CONTENT_RANGE, range);
         }
@@ -172,7 +172,7 @@ fn send(mut response: Response, mut file: File, from: u64, length: u64, only_hea
             Err(error) => Response::internal_server_error(format!("failed to read the file: {error}")),
         };
     }
-    let (writer, reader) = pipe(PIECE_BYTES);
+    let (writer, reader) = pipe(CHUNK_BYTES);
     response.body = super::Body::Stream(reader);
     if only_head {
         return response;
@@ -180,21 +180,21 @@ fn send(mut response: Response, mut file: File, from: u64, length: u64, only_hea
     tokio::spawn(async move {
         loop {
             let read = tokio::task::spawn_blocking(move || {
-                let mut piece = vec![0; PIECE_BYTES];
-                let read = rest.read(&mut piece);
+                let mut chunk = vec![0; CHUNK_BYTES];
+                let read = rest.read(&mut chunk);
                 (
                     rest,
                     read.map(|count| {
-                        piece.truncate(count);
-                        Bytes::from(piece)
+                        chunk.truncate(count);
+                        Bytes::from(chunk)
                     }),
                 )
             });
             match read.await {
-                Ok((_, Ok(piece))) if piece.is_empty() => return writer.close(),
-                Ok((left, Ok(piece))) => {
+                Ok((_, Ok(chunk))) if chunk.is_empty() => return writer.close(),
+                Ok((left, Ok(chunk))) => {
                     rest = left;
-                    if !writer.write(piece) {
+                    if !writer.write(chunk) {
                         return;
                     }
                     writer.drained().await;
@@ -291,9 +291,9 @@ mod tests {
         let dir = site();
         let handler = files("/app/", dir.path().join("site"));
         for path in ["/ui/app/", "/ui/app//", "/ui/app/index.html"] {
-            let answer = ask(&handler, path, &[]).await;
+            let response = ask(&handler, path, &[]).await;
             assert_eq!(
-                (text(&answer), header(&answer, "content-type")),
+                (text(&response), header(&response, "content-type")),
                 ("<p>start", "text/html; charset=utf-8")
             );
         }
@@ -301,8 +301,8 @@ mod tests {
         assert_eq!(text(&ask(&handler, "/ui/app/inner", &[]).await), "0123456789");
         std::fs::write(dir.path().join("site/sub dir/index.html"), "<p>sub").unwrap();
         for (path, location) in [("//ui/app", "./app/"), ("/ui/app/sub%20dir", "./sub%20dir/")] {
-            let answer = ask(&handler, path, &[]).await;
-            assert_eq!((answer.status.as_u16(), header(&answer, "location")), (307, location), "{path}");
+            let response = ask(&handler, path, &[]).await;
+            assert_eq!((response.status.as_u16(), header(&response, "location")), (307, location), "{path}");
         }
         assert_eq!(text(&ask(&handler, "/ui/app/sub%20dir/", &[]).await), "<p>sub");
         assert_eq!(ask(&handler, "/ui/app/index.html/", &[]).await.status, StatusCode::NOT_FOUND);
@@ -323,11 +323,11 @@ mod tests {
             "app/a%00b",
             "app/%ff",
         ] {
-            let answer = ask(&handler, &format!("/ui/{path}"), &[]).await;
-            assert_eq!(answer.status, StatusCode::NOT_FOUND, "{path}");
+            let response = ask(&handler, &format!("/ui/{path}"), &[]).await;
+            assert_eq!(response.status, StatusCode::NOT_FOUND, "{path}");
         }
-        let Reply::Now(answer) = handler(Request::post("/ui/app", "")) else { panic!("later") };
-        assert_eq!(answer.status, StatusCode::METHOD_NOT_ALLOWED);
+        let Reply::Now(response) = handler(Request::post("/ui/app", "")) else { panic!("later") };
+        assert_eq!(response.status, StatusCode::METHOD_NOT_ALLOWED);
     }
 
     #[tokio::test]
@@ -347,8 +347,8 @@ mod tests {
         for (known, expected) in
             [(&tag, StatusCode::PARTIAL_CONTENT), (&old, StatusCode::OK), (&weak, StatusCode::OK)]
         {
-            let answer = ask(&handler, path, &[("range", "bytes=2-4"), ("if-range", known)]).await;
-            assert_eq!(answer.status, expected, "{known}");
+            let response = ask(&handler, path, &[("range", "bytes=2-4"), ("if-range", known)]).await;
+            assert_eq!(response.status, expected, "{known}");
         }
     }
 
@@ -358,11 +358,11 @@ mod tests {
         let content: Vec<u8> = (0..3 << 20).map(|byte| (byte % 251) as u8).collect();
         std::fs::write(dir.path().join("site/long"), &content).unwrap();
         let handler = files("app", dir.path().join("site"));
-        let answer = ask(&handler, "/ui/app/long", &[("range", "bytes=1-")]).await;
-        let Body::Stream(mut reader) = answer.body else { panic!("no stream") };
+        let response = ask(&handler, "/ui/app/long", &[("range", "bytes=1-")]).await;
+        let Body::Stream(mut reader) = response.body else { panic!("no stream") };
         let mut read = Vec::new();
-        while let Some(piece) = reader.read().await {
-            read.extend_from_slice(&piece.unwrap());
+        while let Some(chunk) = reader.read().await {
+            read.extend_from_slice(&chunk.unwrap());
         }
         assert_eq!(read, content[1..]);
     }

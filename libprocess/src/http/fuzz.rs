@@ -13,8 +13,8 @@ use parking_lot::Mutex;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::watch;
 
-use super::body::gzip as packing;
-use super::files::range::{self, Wanted};
+use super::body::gzip as compression;
+use super::files::range::{self, RangeSelection};
 use super::{
     Authenticator, BasicAuthenticator, Delivery, Incoming, Limits, Method, Reply, Request, Response, Service,
     client, target,
@@ -30,7 +30,7 @@ pub(crate) fn url(bytes: &[u8]) {
     let _ = client::parse(&text);
     let (process, rest) = target::split(&text);
     assert!(text.ends_with(&format!("{process}{rest}")));
-    let _ = target::climbs(&text);
+    let _ = target::has_traversal(&text);
     let _ = target::parameters(&text);
     if let Ok(decoded) = target::decode(&text) {
         let encoded = percent_encoding::utf8_percent_encode(&decoded, percent_encoding::NON_ALPHANUMERIC);
@@ -44,7 +44,7 @@ pub(crate) fn url(bytes: &[u8]) {
 pub(crate) fn range(bytes: &[u8]) {
     let Some((length, header)) = bytes.split_first_chunk() else { return };
     let length = u64::from_le_bytes(*length);
-    if let Wanted::Part { from, to } = range::wanted(Some(&String::from_utf8_lossy(header)), length) {
+    if let RangeSelection::Part { from, to } = range::select(Some(&String::from_utf8_lossy(header)), length) {
         assert!(from < to && to <= length);
     }
 }
@@ -52,14 +52,15 @@ pub(crate) fn range(bytes: &[u8]) {
 /// Decompression respects its size limit, and compression round-trips.
 pub(crate) fn gzip(bytes: &[u8]) {
     const BYTES_MAX: usize = 64 << 10;
-    if let Ok(unpacked) = packing::unpack_now(bytes, BYTES_MAX) {
-        assert!(unpacked.len() <= BYTES_MAX);
-        assert_eq!(packing::unpack_now(bytes, unpacked.len()), Ok(unpacked));
+    if let Ok(decompressed) = compression::decompress_blocking(bytes, BYTES_MAX) {
+        assert!(decompressed.len() <= BYTES_MAX);
+        assert_eq!(compression::decompress_blocking(bytes, decompressed.len()), Ok(decompressed));
     }
     if bytes.len() <= BYTES_MAX {
-        let packed = packing::pack_now(bytes);
-        let unpacked = packed.map(|packed| packing::unpack_now(&packed, BYTES_MAX));
-        assert_eq!(unpacked, Some(Ok(Bytes::copy_from_slice(bytes))));
+        let compressed = compression::compress_blocking(bytes);
+        let decompressed =
+            compressed.map(|compressed| compression::decompress_blocking(&compressed, BYTES_MAX));
+        assert_eq!(decompressed, Some(Ok(Bytes::copy_from_slice(bytes))));
     }
 }
 
@@ -101,28 +102,28 @@ pub(crate) fn connection(bytes: &[u8]) {
 
 /// A message or request received by the service.
 #[derive(Debug, PartialEq, Eq)]
-enum Got {
+enum Received {
     Message(Incoming),
     Request { method: Method, path: String, body: Bytes },
 }
 
 #[derive(Default)]
-struct Recorder(Mutex<Vec<Got>>);
+struct Recorder(Mutex<Vec<Received>>);
 
 impl Service for Recorder {
     fn message(&self, message: Incoming) -> Delivery {
-        self.0.lock().push(Got::Message(message));
+        self.0.lock().push(Received::Message(message));
         Delivery::Delivered
     }
 
     fn route(&self, request: Box<Request>) -> Reply {
         let Request { method, path, body, .. } = *request;
-        self.0.lock().push(Got::Request { method, path, body });
+        self.0.lock().push(Received::Request { method, path, body });
         Response::ok().into()
     }
 }
 
-fn serve(pieces: VecDeque<Vec<u8>>) -> Vec<Got> {
+fn serve(pieces: VecDeque<Vec<u8>>) -> Vec<Received> {
     thread_local! {
         static RUNTIME: tokio::runtime::Runtime =
             tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");

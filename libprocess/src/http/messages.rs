@@ -5,13 +5,13 @@
 //! remaining bytes go to the HTTP server, which handles every form of request and message and serves the
 //! connection from then on.
 
-mod answers;
 mod date;
+pub(super) mod delivery_order;
 #[cfg(all(any(test, fuzzing), feature = "tls"))]
 pub(super) mod fuzz;
 mod head;
 pub(super) mod message;
-pub(super) mod precedence;
+mod responses;
 mod sender;
 
 use std::future::poll_fn;
@@ -27,14 +27,14 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::watch;
 use tracing::debug;
 
-use self::answers::Answers;
 use self::head::{Found, Head, Part};
+use self::responses::Responses;
 use self::sender::Sender;
 use super::Arrival;
 use crate::http::server::budget::Share;
-use crate::http::server::pace::{Pace, TooSlow};
 use crate::http::server::peer::{Peer, Phase};
-use crate::http::server::receive::{NO_ROOM, Receiver};
+use crate::http::server::receive::{BUDGET_EXHAUSTED, Receiver};
+use crate::http::server::transfer_rate::{TooSlow, TransferRate};
 use crate::trace;
 
 /// The maximum size of a read.
@@ -45,10 +45,10 @@ const COPIED_BYTES_MAX: usize = 8 << 10;
 
 /// The maximum number of buffered bytes handed to the HTTP server, which does not count them against the
 /// memory budget until it has read them.
-const GIVEN_BACK_BYTES_MAX: usize = 128 << 10;
+const PUSHBACK_BYTES_MAX: usize = 128 << 10;
 
 /// The maximum buffer space reserved in advance for a body, regardless of its declared length.
-const BELIEVED_BYTES_MAX: usize = 1 << 20;
+const PREALLOCATED_BYTES_MAX: usize = 1 << 20;
 
 /// The reason that the fast path ended.
 pub(super) enum End {
@@ -57,7 +57,7 @@ pub(super) enum End {
     /// The server is shutting down.
     Stopped,
     /// A message was rejected, and the peer was sent the reason.
-    Refused,
+    Rejected,
 }
 
 /// The message reader for one connection, starting at its first byte.
@@ -68,16 +68,16 @@ pub(super) struct Messages {
     sender: Sender,
     /// Bytes that were read but not yet consumed.
     buffer: BytesMut,
-    answers: Answers,
+    responses: Responses,
     /// The transfer rate check for the incomplete body, if there is one.
-    pace: Option<Pace>,
+    rate: Option<TransferRate>,
     /// That body's share of the memory budget.
     share: Share,
 }
 
 /// The state of the unconsumed bytes in the buffer.
 #[derive(PartialEq, Eq)]
-enum Left {
+enum Remainder {
     Nothing,
     Part(Part),
     /// A message from this node, which is not the node that sent the previous message, if any.
@@ -93,8 +93,8 @@ impl Messages {
             head: Head::default(),
             sender: Sender::default(),
             buffer: BytesMut::new(),
-            answers: Answers::default(),
-            pace: None,
+            responses: Responses::default(),
+            rate: None,
             share: Share::default(),
         }
     }
@@ -107,29 +107,29 @@ impl Messages {
     pub(super) async fn run(mut self, stopped: &mut watch::Receiver<bool>) -> io::Result<End> {
         loop {
             let left = self.take();
-            let answers = self.answers.take();
-            if !answers.is_empty() {
+            let responses = self.responses.take();
+            if !responses.is_empty() {
                 self.peer.set_phase(Phase::Idle);
-                self.pace = None;
+                self.rate = None;
                 self.share = Share::default();
-                self.peer.write_all(&answers).await?;
+                self.peer.write_all(&responses).await?;
                 self.peer.flush().await?;
             }
-            drop(answers); // Free the buffer before a potentially long wait.
+            drop(responses); // Free the buffer before a potentially long wait.
             match left {
-                Left::Nothing => {}
-                Left::Part(Part::Head) => self.peer.set_phase(Phase::Head),
-                Left::Part(Part::Body { .. }) => self.peer.set_phase(Phase::Exchange),
-                Left::Of(node) => {
-                    self.receiver.place.follow(node).await;
+                Remainder::Nothing => {}
+                Remainder::Part(Part::Head) => self.peer.set_phase(Phase::Head),
+                Remainder::Part(Part::Body { .. }) => self.peer.set_phase(Phase::Exchange),
+                Remainder::Of(node) => {
+                    self.receiver.position.wait_for_older(node).await;
                     continue;
                 }
-                Left::Other if self.share.is_held() && self.buffer.len() > GIVEN_BACK_BYTES_MAX => {
+                Remainder::Other if self.share.is_held() && self.buffer.len() > PUSHBACK_BYTES_MAX => {
                     let text = "chunk is too large for a message with multiple chunks";
-                    self.peer.refuse(StatusCode::BAD_REQUEST, text).await;
-                    return Ok(End::Refused);
+                    self.peer.reject(StatusCode::BAD_REQUEST, text).await;
+                    return Ok(End::Rejected);
                 }
-                Left::Other => return Ok(self.give_back()),
+                Remainder::Other => return Ok(self.push_back()),
             }
             let read = tokio::select! {
                 biased;
@@ -140,40 +140,40 @@ impl Messages {
                 Read::Some => {}
                 Read::End if self.share.is_held() => return Err(io::ErrorKind::UnexpectedEof.into()),
                 // The HTTP server also handles truncated input.
-                Read::End => return Ok(self.give_back()),
-                Read::Refused(status, text) => {
-                    self.peer.refuse(status, text).await;
-                    return Ok(End::Refused);
+                Read::End => return Ok(self.push_back()),
+                Read::Rejected(status, text) => {
+                    self.peer.reject(status, text).await;
+                    return Ok(End::Rejected);
                 }
             }
         }
     }
 
-    fn give_back(self) -> End {
+    fn push_back(self) -> End {
         self.peer.set_phase(Phase::Idle);
-        self.peer.give_back(self.buffer);
+        self.peer.push_back(self.buffer);
         End::Other
     }
 
     /// Delivers the complete messages in the buffer, and classifies the remaining bytes.
-    fn take(&mut self) -> Left {
+    fn take(&mut self) -> Remainder {
         let mut taken = 0;
         let left = loop {
             let bytes = self.buffer.get(taken..).unwrap_or_default();
             if bytes.is_empty() {
-                break Left::Nothing;
+                break Remainder::Nothing;
             }
             let (body, end) = match self.head.find(bytes, &self.receiver.server.limits) {
                 Found::Message { body, end } => (body, end),
-                Found::Part(part) => break Left::Part(part),
-                Found::Other => break Left::Other,
+                Found::Part(part) => break Remainder::Part(part),
+                Found::Other => break Remainder::Other,
             };
             let other_node = self.sender.update(&self.head.from, self.receiver.address);
             if self.receiver.server.limits.require_peer_address_ip_match && !self.sender.is_from_peer() {
-                break Left::Other; // The HTTP server rejects it with an explanation.
+                break Remainder::Other; // The HTTP server rejects it with an explanation.
             }
             if other_node {
-                break Left::Of(self.sender.pid().address());
+                break Remainder::Of(self.sender.pid().address());
             }
             let body = if body.len() <= COPIED_BYTES_MAX {
                 taken += end;
@@ -199,30 +199,30 @@ impl Messages {
             Some(trace) if trace::enabled() => trace.scope(|| self.receiver.server.service.deliver(arrival)),
             _ => self.receiver.server.service.deliver(arrival),
         };
-        self.answers.add(delivery);
+        self.responses.add(delivery);
     }
 
     /// Waits for more input. Only the rest of a body times out here; the [`Peer`] enforces the header
     /// timeout.
-    async fn read(&mut self, left: &Left) -> io::Result<Read> {
-        let Left::Part(Part::Body { head_bytes, bytes_min }) = *left else {
+    async fn read(&mut self, left: &Remainder) -> io::Result<Read> {
+        let Remainder::Part(Part::Body { head_bytes, bytes_min }) = *left else {
             return self.fill(READ_BYTES).await;
         };
-        let (server, machine) = (Arc::clone(&self.receiver.server), self.receiver.machine());
+        let (server, client) = (Arc::clone(&self.receiver.server), self.receiver.client_key());
         if server
             .budget
-            .cover(&mut self.share, bytes_min, machine, server.limits.body_wait_max)
+            .reserve(&mut self.share, bytes_min, client, server.limits.body_wait_max)
             .await
             .is_err()
         {
-            return Ok(Read::Refused(StatusCode::SERVICE_UNAVAILABLE, NO_ROOM));
+            return Ok(Read::Rejected(StatusCode::SERVICE_UNAVAILABLE, BUDGET_EXHAUSTED));
         }
-        let (share, pace) = (take(&mut self.share), self.pace.take().unwrap_or_else(Pace::begin));
-        let come = self.buffer.len().saturating_sub(head_bytes);
-        let wanted = bytes_min.saturating_sub(self.buffer.len()).clamp(READ_BYTES, BELIEVED_BYTES_MAX);
-        let read = pace.wait(&server, &share, come, self.fill(wanted)).await;
-        (self.share, self.pace) = (share, Some(pace));
-        read.unwrap_or_else(|TooSlow(text)| Ok(Read::Refused(StatusCode::REQUEST_TIMEOUT, text)))
+        let (share, rate) = (take(&mut self.share), self.rate.take().unwrap_or_else(TransferRate::begin));
+        let received = self.buffer.len().saturating_sub(head_bytes);
+        let wanted = bytes_min.saturating_sub(self.buffer.len()).clamp(READ_BYTES, PREALLOCATED_BYTES_MAX);
+        let read = rate.wait(&server, &share, received, self.fill(wanted)).await;
+        (self.share, self.rate) = (share, Some(rate));
+        read.unwrap_or_else(|TooSlow(text)| Ok(Read::Rejected(StatusCode::REQUEST_TIMEOUT, text)))
     }
 
     /// Reads at most `bytes_max` bytes into the buffer.
@@ -247,5 +247,5 @@ enum Read {
     /// The peer has closed its side.
     End,
     /// The message must be rejected with this status and reason.
-    Refused(StatusCode, &'static str),
+    Rejected(StatusCode, &'static str),
 }

@@ -24,7 +24,7 @@ use std::time::Duration;
 ///             .help("Returns one task as text.")
 ///             .realm("operators")
 ///             .body_bytes_max(64 << 10)
-///             .answer_wait_max(Duration::from_secs(5))
+///             .response_timeout(Duration::from_secs(5))
 ///             .concurrent_max(100);
 ///         cx.route_with(task, |_tasks, _cx, request| {
 ///             Response::text(format!("task {}", request.params.get("id").unwrap_or_default()))
@@ -46,8 +46,8 @@ pub struct Route {
     /// If set, only bodies of this media type are streamed.
     pub(crate) streamed_media: Option<&'static str>,
     pub(crate) body_bytes_max: Option<usize>,
-    pub(crate) body_silence_max: Option<Duration>,
-    pub(crate) answer_wait_max: Option<Duration>,
+    pub(crate) body_idle_timeout: Option<Duration>,
+    pub(crate) response_timeout: Option<Duration>,
     pub(crate) concurrent_max: Option<usize>,
     pub(crate) directory: bool,
 }
@@ -62,8 +62,8 @@ impl Route {
             streams_body: false,
             streamed_media: None,
             body_bytes_max: None,
-            body_silence_max: None,
-            answer_wait_max: None,
+            body_idle_timeout: None,
+            response_timeout: None,
             concurrent_max: None,
             directory: false,
         }
@@ -107,18 +107,32 @@ impl Route {
 
     /// Sets the idle timeout for reading a streamed body, overriding
     /// [`Limits::body_wait_max`](super::Limits::body_wait_max).
-    pub fn body_silence_max(mut self, wait: Duration) -> Self {
-        self.body_silence_max = Some(wait);
+    pub fn body_idle_timeout(mut self, wait: Duration) -> Self {
+        self.body_idle_timeout = Some(wait);
         self
+    }
+
+    /// Former name of [`Route::body_idle_timeout`].
+    #[deprecated(note = "use `body_idle_timeout`")]
+    #[doc(hidden)]
+    pub fn body_silence_max(self, wait: Duration) -> Self {
+        self.body_idle_timeout(wait)
     }
 
     /// Sets the response timeout. If it expires, the server abandons the reply and responds with 504.
     ///
     /// The timeout runs on the node's clock, from the end of the request (or of its headers, if the body is
     /// streamed) until the response headers are ready.
-    pub fn answer_wait_max(mut self, wait: Duration) -> Self {
-        self.answer_wait_max = Some(wait);
+    pub fn response_timeout(mut self, wait: Duration) -> Self {
+        self.response_timeout = Some(wait);
         self
+    }
+
+    /// Former name of [`Route::response_timeout`].
+    #[deprecated(note = "use `response_timeout`")]
+    #[doc(hidden)]
+    pub fn answer_wait_max(self, wait: Duration) -> Self {
+        self.response_timeout(wait)
     }
 
     /// Limits the number of requests in flight. A streaming response counts until it ends. Requests over the

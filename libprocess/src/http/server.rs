@@ -1,18 +1,18 @@
 //! The HTTP server's accept loop.
 
-pub(super) mod answer;
+pub(super) mod admission;
 pub(super) mod budget;
+pub(super) mod client_key;
 pub(super) mod connection;
+pub(super) mod connection_limits;
 pub(super) mod cross_site;
-pub(super) mod crowd;
-pub(super) mod intake;
 pub(super) mod keep_alive;
 pub(super) mod limits;
-pub(super) mod machine;
-pub(super) mod pace;
 pub(super) mod peer;
 pub(super) mod receive;
+pub(super) mod response_body;
 pub(super) mod service;
+pub(super) mod transfer_rate;
 
 use std::io;
 use std::net::SocketAddr;
@@ -29,18 +29,19 @@ use tracing::{error, warn};
 
 use super::{Limits, Service};
 use crate::http::server::connection::{Server, serve_connection};
-use crate::http::server::crowd::Crowd;
+use crate::http::server::connection_limits::ConnectionLimits;
 use crate::http::server::keep_alive::keep_alive;
 use crate::tls::Tls;
 
 /// The response to a connection that exceeds the connection limit.
-const REFUSAL: &[u8] = b"HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
+const REJECTION: &[u8] =
+    b"HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nContent-Length: 0\r\n\r\n";
 
 /// The delay before accepting again after an error, such as running out of file descriptors.
 const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
 
 /// The maximum number of pending connections that are rejected before that delay.
-const REFUSED_MAX: usize = 1024;
+const REJECTED_MAX: usize = 1024;
 
 /// Serves HTTP/1.0 and HTTP/1.1 on a listener until `shutdown` completes.
 ///
@@ -68,10 +69,10 @@ pub async fn serve(
     let limits = &server.limits;
     let (stop, stopped) = watch::channel(false);
     let mut connections = JoinSet::new();
-    let mut crowd = Crowd::new(limits.connections_max);
+    let mut open_connections = ConnectionLimits::new(limits.connections_max);
     // A TLS client could not read a plaintext response.
-    let refusal = if tls.is_none() { REFUSAL } else { &[] };
-    let mut spare = Spare::of(&listener);
+    let rejection = if tls.is_none() { REJECTION } else { &[] };
+    let mut spare = ReservedDescriptor::of(&listener);
     let mut is_full = false;
     let mut shutdown = std::pin::pin!(shutdown);
     loop {
@@ -79,15 +80,15 @@ pub async fn serve(
             biased;
             () = &mut shutdown => break,
             Some(ended) = connections.join_next_with_id() => {
-                crowd.leave(ended.as_ref().map_or_else(JoinError::id, |(task, ())| *task));
+                open_connections.leave(ended.as_ref().map_or_else(JoinError::id, |(task, ())| *task));
                 log_panic(ended);
             }
             accepted = listener.accept() => match accepted {
-                Ok((stream, address)) if !crowd.has_room(address.ip().to_canonical()) => {
+                Ok((stream, address)) if !open_connections.has_capacity(address.ip().to_canonical()) => {
                     if !std::mem::replace(&mut is_full, true) {
                         warn!(peer = %address, "rejecting connections: total or per-client connection limit reached");
                     }
-                    refuse(&stream, refusal);
+                    reject(&stream, rejection);
                 }
                 Ok((stream, address)) => {
                     is_full = false;
@@ -101,12 +102,12 @@ pub async fn serve(
                             serve_secure(&tls, stream, address, server, stopped).await;
                         }),
                     };
-                    crowd.enter(task.id(), address.ip());
+                    open_connections.enter(task.id(), address.ip());
                 }
                 Err(error) if concerns_one_connection(&error) => {}
                 Err(error) => {
                     warn!(%error, "failed to accept a connection");
-                    spare.refuse_waiting(&listener, refusal);
+                    spare.reject_pending(&listener, rejection);
                     sleep(ACCEPT_RETRY_WAIT).await;
                 }
             },
@@ -166,25 +167,25 @@ fn log_panic<T>(ended: Result<T, JoinError>) {
 }
 
 /// Sends the rejection, if that is possible without blocking.
-fn refuse(stream: &TcpStream, refusal: &[u8]) {
-    let _ = stream.try_write(refusal);
+fn reject(stream: &TcpStream, rejection: &[u8]) {
+    let _ = stream.try_write(rejection);
 }
 
 /// A reserved file descriptor. It is released when descriptors run out, so that pending connections can be
 /// accepted and rejected instead of left hanging.
-struct Spare(Option<Socket>);
+struct ReservedDescriptor(Option<Socket>);
 
-impl Spare {
+impl ReservedDescriptor {
     fn of(listener: &TcpListener) -> Self {
         // Any descriptor works. Without one, pending connections just cannot be rejected.
         Self(SockRef::from(listener).try_clone().ok())
     }
 
-    fn refuse_waiting(&mut self, listener: &TcpListener, refusal: &[u8]) {
+    fn reject_pending(&mut self, listener: &TcpListener, rejection: &[u8]) {
         self.0 = None;
-        for _ in 0..REFUSED_MAX {
+        for _ in 0..REJECTED_MAX {
             match listener.accept().now_or_never() {
-                Some(Ok((stream, _))) => refuse(&stream, refusal),
+                Some(Ok((stream, _))) => reject(&stream, rejection),
                 _ => break,
             }
         }

@@ -32,7 +32,7 @@ pub(super) fn split(path: &str) -> (&str, &str) {
 }
 
 /// Returns whether the path contains `/..`, before or after percent-decoding.
-pub(super) fn climbs(path: &str) -> bool {
+pub(super) fn has_traversal(path: &str) -> bool {
     let (mut dots, mut escapes) = (false, false);
     for byte in path.bytes() {
         dots |= byte == b'.';
@@ -82,10 +82,10 @@ mod tests {
     #[test]
     fn path_traversal_is_detected_even_if_encoded() {
         for path in ["/a/../b", "/..", "/a/%2e%2e/b", "/a%2f../b"] {
-            assert!(climbs(path), "{path}");
+            assert!(has_traversal(path), "{path}");
         }
         for path in ["/a/b", "/a..b", "/%zz"] {
-            assert!(!climbs(path), "{path}");
+            assert!(!has_traversal(path), "{path}");
         }
     }
 

@@ -16,7 +16,7 @@ use crate::http::{Reply, Request, Response};
 pub fn snapshot(metrics: &Metrics, request: Request) -> Reply {
     let timeout = match timeout(&request) {
         Ok(timeout) => timeout,
-        Err(refusal) => return refusal.into(),
+        Err(rejection) => return rejection.into(),
     };
     let metrics = metrics.clone();
     Reply::later(async move {
@@ -88,8 +88,8 @@ mod tests {
         // Some requests are canceled, as when clients time out.
         drop((0..100).map(|_| ask(&metrics, "/").boxed().now_or_never()).collect::<Vec<_>>());
         let waiting = join_all((0..100).map(|_| ask(&metrics, "/")));
-        let (answers, ()) = tokio::join!(waiting, clock.advance(Duration::from_secs(1)));
-        assert!(answers.iter().all(|(_, body)| body.contains(r#""taken":2.0"#)), "{answers:?}");
+        let (responses, ()) = tokio::join!(waiting, clock.advance(Duration::from_secs(1)));
+        assert!(responses.iter().all(|(_, body)| body.contains(r#""taken":2.0"#)), "{responses:?}");
         assert_eq!(taken.load(Ordering::Relaxed), 2);
     }
 

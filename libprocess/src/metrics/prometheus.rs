@@ -38,7 +38,7 @@ const QUANTILES: [(&str, &str); 8] = [
 pub fn text(metrics: &Metrics, request: Request) -> Reply {
     let timeout = match endpoint::timeout(&request) {
         Ok(timeout) => timeout,
-        Err(refusal) => return refusal.into(),
+        Err(rejection) => return rejection.into(),
     };
     let metrics = metrics.clone();
     Reply::later(async move {
@@ -84,7 +84,7 @@ fn to_text(
     kinds: &BTreeMap<String, Kind>,
     described: &[Described],
 ) -> String {
-    let mut page = Page::default();
+    let mut page = Exposition::default();
     for (name, value) in snapshot {
         let kind = match kinds.get(name) {
             Some(kind) => *kind,
@@ -107,7 +107,7 @@ fn to_text(
         let metric = match known {
             Some((row, _)) if row.name.is_empty() => continue,
             Some((row, found)) => Metric::described(row, &found),
-            None => Metric::guessed(name, of_kind),
+            None => Metric::derived(name, of_kind),
         };
         let samples = samples(name, *value, kind, snapshot);
         page.add(metric, of_kind, samples);
@@ -157,22 +157,22 @@ impl Metric {
     }
 
     /// Derives the metadata of a metric that has no description.
-    fn guessed(name: &str, kind: DescribedKind) -> Self {
-        let mended = mend(name);
-        let (mended, factor) = match kind {
-            DescribedKind::Counter => (format!("{}_total", mended.trim_end_matches("_total")), 1.0),
+    fn derived(name: &str, kind: DescribedKind) -> Self {
+        let sanitized = sanitize(name);
+        let (sanitized, factor) = match kind {
+            DescribedKind::Counter => (format!("{}_total", sanitized.trim_end_matches("_total")), 1.0),
             // The `_total` suffix is reserved for counters.
-            DescribedKind::Gauge => (mended.trim_end_matches("_total").to_owned(), 1.0),
-            DescribedKind::Timer => (format!("{}_seconds", mended.trim_end_matches("_ms")), 1e-3),
+            DescribedKind::Gauge => (sanitized.trim_end_matches("_total").to_owned(), 1.0),
+            DescribedKind::Timer => (format!("{}_seconds", sanitized.trim_end_matches("_ms")), 1e-3),
         };
         let help = format!("'{name}' in /metrics/snapshot.");
-        Self { name: mended, labels: String::new(), help, factor }
+        Self { name: sanitized, labels: String::new(), help, factor }
     }
 }
 
 /// The output, grouped by metric family.
 #[derive(Default)]
-struct Page(BTreeMap<String, Family>);
+struct Exposition(BTreeMap<String, Family>);
 
 struct Family {
     kind: DescribedKind,
@@ -181,7 +181,7 @@ struct Family {
     lines: BTreeMap<String, String>,
 }
 
-impl Page {
+impl Exposition {
     fn add(&mut self, metric: Metric, kind: DescribedKind, samples: Vec<Sample>) {
         // Sanitized names can collide, and Prometheus rejects the whole scrape if it contains duplicates.
         let is_free = |name: &str| {
@@ -231,13 +231,13 @@ fn escape(value: &str) -> String {
 }
 
 /// Converts a name to one that Prometheus accepts: ASCII letters, digits and `_`, not starting with a digit.
-fn mend(name: &str) -> String {
+fn sanitize(name: &str) -> String {
     let fits = |c: char| if c.is_ascii_alphanumeric() { c } else { '_' };
-    let mended: String = name.chars().map(fits).collect();
-    if mended.starts_with(|c: char| c.is_ascii_digit()) || mended.is_empty() {
-        format!("_{mended}")
+    let sanitized: String = name.chars().map(fits).collect();
+    if sanitized.starts_with(|c: char| c.is_ascii_digit()) || sanitized.is_empty() {
+        format!("_{sanitized}")
     } else {
-        mended
+        sanitized
     }
 }
 

@@ -3,7 +3,7 @@
 #[cfg(feature = "http")]
 mod kinds;
 #[cfg(feature = "http")]
-mod page;
+mod shared_snapshot;
 mod snapshot;
 
 use std::collections::{BTreeMap, btree_map};
@@ -37,7 +37,7 @@ pub(super) struct Registry {
     described: Mutex<Vec<super::Described>>,
     /// The pending snapshot that requests to the metrics endpoints are waiting for.
     #[cfg(feature = "http")]
-    next_page: Mutex<Option<Arc<page::Next>>>,
+    pending_snapshot: Mutex<Option<Arc<shared_snapshot::PendingSnapshot>>>,
 }
 
 /// The source of a metric's value.
@@ -68,7 +68,7 @@ impl Metrics {
             #[cfg(feature = "http")]
             described: Mutex::default(),
             #[cfg(feature = "http")]
-            next_page: Mutex::default(),
+            pending_snapshot: Mutex::default(),
         };
         Self { registry: Arc::new(registry) }
     }

@@ -20,7 +20,7 @@ pub(super) fn gauges() -> impl Iterator<Item = (String, f64)> {
 
 /// Returns the system gauges in the format of C++ libprocess's `/system/stats.json`.
 #[cfg(feature = "http")]
-pub(crate) fn machine() -> serde_json::Value {
+pub(crate) fn system_stats() -> serde_json::Value {
     let named = gauges().map(|(name, value)| {
         let name = name.trim_start_matches("system/");
         (if name.starts_with("load") { format!("avg_{name}") } else { name.to_owned() }, value.into())
@@ -64,10 +64,10 @@ mod tests {
             "mem_free_bytes",
             "mem_total_bytes",
         ];
-        let machine = machine();
-        let mut told: Vec<_> = machine.as_object().unwrap().keys().collect();
-        told.sort_unstable();
-        assert_eq!(told, names);
+        let system_stats = system_stats();
+        let mut keys: Vec<_> = system_stats.as_object().unwrap().keys().collect();
+        keys.sort_unstable();
+        assert_eq!(keys, names);
     }
 
     #[test]

@@ -60,7 +60,7 @@ impl<T> TimeSeries<T> {
             self.forget(latest);
         }
         if self.values.len() > self.capacity {
-            self.thin_out();
+            self.downsample();
         }
     }
 
@@ -104,7 +104,7 @@ impl<T> TimeSeries<T> {
         Statistics::of(self.values.iter().map(|(_, value)| (*value).into()))
     }
 
-    fn thin_out(&mut self) {
+    fn downsample(&mut self) {
         let half = self.values.len() / 2;
         let mut index = 0;
         self.values.retain(|_| {

@@ -33,7 +33,7 @@ pub enum Direction {
 /// A message in transit between two nodes.
 #[derive(Debug, Clone, Copy)]
 #[non_exhaustive]
-pub struct Passing<'a> {
+pub struct InFlightMessage<'a> {
     /// The direction of the message.
     pub direction: Direction,
     /// The sender.
@@ -75,7 +75,7 @@ pub struct Faults {
 
 struct Inner {
     fault: Fault,
-    fits: Box<dyn Fn(&Passing<'_>) -> bool + Send + Sync>,
+    matches: Box<dyn Fn(&InFlightMessage<'_>) -> bool + Send + Sync>,
     hits: AtomicU64,
     hits_max: u64,
 }
@@ -94,8 +94,12 @@ impl Faults {
     }
 
     /// Adds a rule that injects `fault` into every matching message.
-    pub fn always(&self, fault: Fault, fits: impl Fn(&Passing<'_>) -> bool + Send + Sync + 'static) -> Rule {
-        self.times(u64::MAX, fault, fits)
+    pub fn always(
+        &self,
+        fault: Fault,
+        matches: impl Fn(&InFlightMessage<'_>) -> bool + Send + Sync + 'static,
+    ) -> Rule {
+        self.times(u64::MAX, fault, matches)
     }
 
     /// Adds a rule that injects `fault` into the next `count` matching messages.
@@ -103,9 +107,10 @@ impl Faults {
         &self,
         count: u64,
         fault: Fault,
-        fits: impl Fn(&Passing<'_>) -> bool + Send + Sync + 'static,
+        matches: impl Fn(&InFlightMessage<'_>) -> bool + Send + Sync + 'static,
     ) -> Rule {
-        let inner = Arc::new(Inner { fault, fits: Box::new(fits), hits: AtomicU64::new(0), hits_max: count });
+        let inner =
+            Arc::new(Inner { fault, matches: Box::new(matches), hits: AtomicU64::new(0), hits_max: count });
         self.rules.lock().push(Arc::clone(&inner));
         Rule { faults: self.clone(), inner }
     }
@@ -116,12 +121,13 @@ impl Faults {
     }
 
     /// Returns the fault to inject into a message, if any.
-    pub(super) fn strike(&self, message: &Passing<'_>) -> Option<Fault> {
+    pub(super) fn apply(&self, message: &InFlightMessage<'_>) -> Option<Fault> {
         // Clone the rules and release the lock, because a predicate may add rules.
         let rules = self.rules.lock().clone();
         let rule = rules.iter().find(|rule| {
             let left = |hits| (hits < rule.hits_max).then_some(hits + 1);
-            (rule.fits)(message) && rule.hits.fetch_update(Ordering::Relaxed, Ordering::Relaxed, left).is_ok()
+            (rule.matches)(message)
+                && rule.hits.fetch_update(Ordering::Relaxed, Ordering::Relaxed, left).is_ok()
         })?;
         Some(rule.fault)
     }

@@ -3,13 +3,13 @@
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use super::{Need, Sockets, Whose};
+use super::{Owner, Purpose, Sockets};
 use crate::pid::{AnyProcess, Hook, Link};
 use crate::{Context, Exit, Process, Upid};
 
 impl Sockets {
     pub(super) fn link(self: &Arc<Self>, pid: &Upid, linker: Arc<dyn AnyProcess>) -> Link {
-        let link = self.with_peer(pid.address(), Need::Link, |peer| peer.link(pid, linker));
+        let link = self.with_peer(pid.address(), Purpose::Link, |peer| peer.link(pid, linker));
         link.unwrap_or(Link::Gone)
     }
 
@@ -28,14 +28,14 @@ impl Sockets {
         self: &Arc<Self>,
         address: SocketAddr,
         number: u64,
-        whose: Whose,
+        owner: Owner,
         hook: Hook,
     ) -> bool {
         let mut hook = Some(hook);
-        let need = if whose == Whose::Ours { Need::Link } else { Need::Message };
-        self.with_peer(address, need, |peer| {
+        let purpose = if owner == Owner::Local { Purpose::Link } else { Purpose::Message };
+        self.with_peer(address, purpose, |peer| {
             if let Some(hook) = hook.take() {
-                let hooks = if whose == Whose::Ours { &mut peer.hooks } else { &mut peer.guests };
+                let hooks = if owner == Owner::Local { &mut peer.hooks } else { &mut peer.remote_hooks };
                 hooks.insert(number, hook);
                 peer.signals.work.notify_one(); // Cancel the idle timeout.
             }
@@ -51,7 +51,7 @@ impl Sockets {
     pub(super) fn unwatch(&self, address: SocketAddr, number: u64) -> Option<Hook> {
         let mut peers = self.peers.lock();
         let peer = peers.by_address.get_mut(&address)?;
-        let removed = peer.hooks.remove(number).or_else(|| peer.guests.remove(number));
+        let removed = peer.hooks.remove(number).or_else(|| peer.remote_hooks.remove(number));
         peer.signals.work.notify_one(); // The connection may close once it has no links and no queued messages.
         removed
     }
@@ -62,7 +62,7 @@ impl Sockets {
         let connection = peers.next();
         let closed = peers.closed;
         let Some(peer) = peers.by_address.get_mut(&address) else { return };
-        if closed || peer.stage == super::peer::Stage::CutOff {
+        if closed || peer.stage == super::peer::Stage::Aborted {
             return;
         }
         let task = self.connection(address, connection, peer);
@@ -79,10 +79,17 @@ impl<P: Process> Context<P> {
     /// one closed. If the new connection cannot be established, all of them receive an exit notification.
     /// Messages that do not arrive over the old connection within one second may be lost; all others arrive
     /// in order.
-    pub fn link_anew(&mut self, pid: &Upid) {
+    pub fn relink(&mut self, pid: &Upid) {
         if pid.address() != self.node().address() {
             self.node().remote().reconnect(pid.address());
         }
         self.link(pid);
+    }
+
+    /// Former name of [`Context::relink`].
+    #[deprecated(note = "use `relink`")]
+    #[doc(hidden)]
+    pub fn link_anew(&mut self, pid: &Upid) {
+        self.relink(pid);
     }
 }

@@ -15,7 +15,7 @@ use std::sync::LazyLock;
 use bytes::Bytes;
 use tracing::debug;
 
-use super::Whose;
+use super::Owner;
 use crate::pid::Hook;
 use crate::{Context, Exit, Monitor, Node, Process, Upid};
 
@@ -24,7 +24,7 @@ const ID: &str = "__monitors__";
 /// `<token> <id>`: requests a notification, under this token, when the process exits.
 const SET: &str = "libprocess.Monitor";
 /// `<token>`: cancels that request.
-const TAKE_BACK: &str = "libprocess.Demonitor";
+const CANCEL: &str = "libprocess.Demonitor";
 /// `<token> <how> <text>`: reports the exit.
 const EXITED: &str = "libprocess.Exited";
 
@@ -59,14 +59,14 @@ impl Process for Monitors {
                 monitors.set(cx, from.address(), token, id);
             }
         });
-        cx.install_raw(TAKE_BACK, |monitors, cx, from, body| {
+        cx.install_raw(CANCEL, |monitors, cx, from, body| {
             if let Some((token, _)) = read(body) {
-                monitors.take_back(cx, from.address(), token);
+                monitors.cancel(cx, from.address(), token);
             }
         });
         cx.install_raw(EXITED, |_monitors, cx, from, body| {
             if let Some((token, exit)) = read(body)
-                && let Some(exit) = read_exit(exit)
+                && let Some(exit) = decode_exit(exit)
                 && let Some(number) = cx.node().number_of(token)
                 && let Some(hook) = cx.node().remote().unwatch(from.address(), number)
             {
@@ -78,31 +78,31 @@ impl Process for Monitors {
 
 impl Monitors {
     fn set(&mut self, cx: &mut Context<Self>, by: SocketAddr, token: Token, id: &str) {
-        self.take_back(cx, by, token); // The message may be a duplicate.
+        self.cancel(cx, by, token); // The message may be a duplicate.
         if self.count >= MONITORS_MAX {
             debug!(%by, id, "rejecting remote monitor: monitor limit reached");
-            return cx.node().tell_monitors(by, EXITED, lost(token));
+            return cx.node().send_to_monitors(by, EXITED, lost(token));
         }
-        let whom = Upid::new(id, cx.node().address());
-        let monitor = cx.monitor(&whom, move |monitors, cx, exit| {
+        let target = Upid::new(id, cx.node().address());
+        let monitor = cx.monitor(&target, move |monitors, cx, exit| {
             // A node shutdown is reported by the connection closing instead, because the process might be
             // restarted at the same address.
             if !cx.node().is_closing() {
-                cx.node().tell_monitors(by, EXITED, format!("{token} {}", written(&exit)));
+                cx.node().send_to_monitors(by, EXITED, format!("{token} {}", encode_exit(&exit)));
             }
-            monitors.take_back(cx, by, token);
+            monitors.cancel(cx, by, token);
         });
         let watcher = self.watchers.entry(by).or_insert_with(|| {
             let connection = cx.node().next_number();
             let gone = cx.hook(move |monitors: &mut Self, cx, _exit| monitors.gone(cx, by, connection));
-            cx.node().remote().watch(by, connection, Whose::Theirs, gone);
+            cx.node().remote().watch(by, connection, Owner::Remote, gone);
             Watcher { connection, monitors: BTreeMap::new() }
         });
         watcher.monitors.insert(token, monitor);
         self.count += 1;
     }
 
-    fn take_back(&mut self, cx: &mut Context<Self>, by: SocketAddr, token: Token) {
+    fn cancel(&mut self, cx: &mut Context<Self>, by: SocketAddr, token: Token) {
         let Some(watcher) = self.watchers.get_mut(&by) else { return };
         let Some(monitor) = watcher.monitors.remove(&token) else { return };
         self.count -= 1;
@@ -122,7 +122,7 @@ impl Monitors {
         for (token, monitor) in self.watchers.remove(&by).into_iter().flat_map(|watcher| watcher.monitors) {
             self.count -= 1;
             cx.demonitor(&monitor);
-            cx.node().tell_monitors(by, EXITED, lost(token));
+            cx.node().send_to_monitors(by, EXITED, lost(token));
         }
     }
 }
@@ -134,7 +134,7 @@ fn read(body: &Bytes) -> Option<(Token, &str)> {
     Some((token.parse().ok()?, rest))
 }
 
-fn written(exit: &Exit) -> String {
+fn encode_exit(exit: &Exit) -> String {
     let (how, text) = match exit {
         Exit::Normal => ("terminated", String::new()),
         Exit::Failed(failure) => ("failed", failure.to_string()),
@@ -147,10 +147,10 @@ fn written(exit: &Exit) -> String {
 }
 
 fn lost(token: Token) -> String {
-    format!("{token} {}", written(&Exit::ConnectionLost))
+    format!("{token} {}", encode_exit(&Exit::ConnectionLost))
 }
 
-fn read_exit(exit: &str) -> Option<Exit> {
+fn decode_exit(exit: &str) -> Option<Exit> {
     let (how, text) = exit.split_once(' ')?;
     Some(match how {
         "terminated" => Exit::Normal,
@@ -169,9 +169,9 @@ impl Node {
     /// Registers a hook to be called when a remote process exits or the connection to its node closes, or
     /// calls it immediately if no connection is possible. Returns whether it was registered.
     pub(crate) fn watch_far(&self, pid: &Upid, number: u64, hook: Hook) -> bool {
-        let waits = self.remote().watch(pid.address(), number, Whose::Ours, hook);
+        let waits = self.remote().watch(pid.address(), number, Owner::Local, hook);
         if waits {
-            self.tell_monitors(pid.address(), SET, format!("{} {}", self.token(number), pid.id()));
+            self.send_to_monitors(pid.address(), SET, format!("{} {}", self.token(number), pid.id()));
         }
         waits
     }
@@ -179,7 +179,7 @@ impl Node {
     pub(crate) fn unwatch_far(&self, address: SocketAddr, number: u64) {
         let hook = self.remote().unwatch(address, number);
         if hook.is_some() {
-            self.tell_monitors(address, TAKE_BACK, self.token(number).to_string());
+            self.send_to_monitors(address, CANCEL, self.token(number).to_string());
         }
     }
 
@@ -197,7 +197,7 @@ impl Node {
         (self.token(number) == token).then_some(number)
     }
 
-    fn tell_monitors(&self, address: SocketAddr, name: &str, body: String) {
+    fn send_to_monitors(&self, address: SocketAddr, name: &str, body: String) {
         let (from, to) = (Upid::new(ID, self.address()), Upid::new(ID, address));
         self.send_raw(&from, &to, name, body.into_bytes());
     }

@@ -22,7 +22,7 @@ pub(super) const PENDING_BYTES_MAX: usize = 256 << 20;
 pub(super) const ALL_PENDING_BYTES_MAX: usize = 4 * PENDING_BYTES_MAX;
 
 /// The low-water mark: a queue of at most this size counts as having capacity.
-pub(super) const ROOM_BYTES: usize = 4 << 20;
+pub(super) const LOW_WATER_BYTES: usize = 4 << 20;
 
 #[derive(Default)]
 pub(super) struct Peer {
@@ -33,7 +33,7 @@ pub(super) struct Peer {
     pub(super) queue: Queue,
     pub(super) signals: Signals,
     /// Notifies senders that are waiting for queue capacity.
-    pub(super) room: Arc<Notify>,
+    pub(super) has_capacity: Arc<Notify>,
     /// Resolves with an error when the connection's task exits.
     ended: Option<oneshot::Receiver<()>>,
     /// Keyed by (link target, linking process).
@@ -41,7 +41,7 @@ pub(super) struct Peer {
     /// Other local hooks to call when the connection closes.
     pub(super) hooks: Hooks,
     /// Hooks held on behalf of processes on the remote node. Any peer can request these.
-    pub(super) guests: Hooks,
+    pub(super) remote_hooks: Hooks,
     /// The sender of the last message, with its cached text form.
     sender: Option<(Upid, String)>,
 }
@@ -54,7 +54,7 @@ pub(super) enum Stage {
     /// for the next connection.
     Closing,
     /// A message was dropped, so no later message may be sent.
-    CutOff,
+    Aborted,
 }
 
 /// The signals for a connection's task.
@@ -63,12 +63,12 @@ pub(super) struct Signals {
     /// The peer's state has changed.
     pub(super) work: Arc<Notify>,
     /// The task must abort immediately.
-    pub(super) cut: Arc<Notify>,
+    pub(super) abort: Arc<Notify>,
 }
 
 /// The previous connection, which is closing.
 pub(super) struct Predecessor {
-    cut: Arc<Notify>,
+    abort: Arc<Notify>,
     ended: oneshot::Receiver<()>,
 }
 
@@ -82,7 +82,7 @@ impl Predecessor {
 
 impl Drop for Predecessor {
     fn drop(&mut self) {
-        self.cut.notify_one();
+        self.abort.notify_one();
     }
 }
 
@@ -101,7 +101,7 @@ impl Peer {
         self.connection = connection;
         self.stage = Stage::Open;
         self.queue.abandon();
-        (ended.map(|ended| Predecessor { cut: before.cut, ended }), ends)
+        (ended.map(|ended| Predecessor { abort: before.abort, ended }), ends)
     }
 
     /// Encodes and queues a message. Returns whether this overflowed the queue and disconnected the peer.
@@ -119,11 +119,11 @@ impl Peer {
         };
         let text = sender.1.as_str();
         let bytes = message_bytes(text, to_id, name, body);
-        let cut_off = self.add(bytes, |queue| {
+        let disconnected = self.add(bytes, |queue| {
             queue.append(bytes, |segment| append_message(segment, text, to_id, name, body, trace));
         });
         self.sender = Some(sender);
-        cut_off
+        disconnected
     }
 
     /// Queues an encoded message. Returns whether this overflowed the queue and disconnected the peer.
@@ -132,11 +132,11 @@ impl Peer {
     }
 
     fn add(&mut self, bytes: usize, add: impl FnOnce(&mut Queue)) -> bool {
-        if self.stage == Stage::CutOff {
+        if self.stage == Stage::Aborted {
             return false;
         }
         if self.queue.bytes().saturating_add(bytes) > PENDING_BYTES_MAX {
-            self.cut_off();
+            self.disconnect();
             return true;
         }
         let was_empty = self.queue.is_empty();
@@ -148,28 +148,28 @@ impl Peer {
     }
 
     /// Discards the queue and aborts the connection.
-    pub(super) fn cut_off(&mut self) {
-        self.stage = Stage::CutOff;
+    pub(super) fn disconnect(&mut self) {
+        self.stage = Stage::Aborted;
         self.queue.clear();
-        self.signals.cut.notify_one();
+        self.signals.abort.notify_one();
     }
 
     /// Returns whether any link or hook depends on the connection.
     pub(super) fn is_linked(&self) -> bool {
-        self.is_ours() || !self.guests.is_empty()
+        self.has_local_links() || !self.remote_hooks.is_empty()
     }
 
     /// Returns whether a local process depends on the connection.
-    pub(super) fn is_ours(&self) -> bool {
+    pub(super) fn has_local_links(&self) -> bool {
         !(self.links.is_empty() && self.hooks.is_empty())
     }
 
     /// Notifies all waiters, links and hooks that the connection has closed.
     pub(super) fn end(self) {
-        self.room.notify_waiters();
+        self.has_capacity.notify_waiters();
         self.links.into_iter().for_each(|((pid, _), linker)| linker.exited(pid));
         self.hooks.call(&Exit::ConnectionLost);
-        self.guests.call(&Exit::ConnectionLost);
+        self.remote_hooks.call(&Exit::ConnectionLost);
     }
 
     pub(super) fn link(&mut self, pid: &Upid, linker: Arc<dyn AnyProcess>) -> Link {

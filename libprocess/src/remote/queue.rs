@@ -22,18 +22,18 @@ pub(super) struct Queue {
 #[derive(Default)]
 struct Held {
     bytes: usize,
-    of_all: Arc<AtomicUsize>,
+    total: Arc<AtomicUsize>,
 }
 
 impl Held {
     fn add(&mut self, bytes: usize) {
         self.bytes += bytes;
-        self.of_all.fetch_add(bytes, Ordering::Relaxed);
+        self.total.fetch_add(bytes, Ordering::Relaxed);
     }
 
     fn subtract(&mut self, bytes: usize) {
         self.bytes -= bytes;
-        self.of_all.fetch_sub(bytes, Ordering::Relaxed);
+        self.total.fetch_sub(bytes, Ordering::Relaxed);
     }
 }
 
@@ -45,8 +45,8 @@ impl Drop for Held {
 
 impl Queue {
     /// Creates a queue whose bytes count toward the given total.
-    pub(super) fn counted(of_all: &Arc<AtomicUsize>) -> Self {
-        Self { held: Held { bytes: 0, of_all: Arc::clone(of_all) }, ..Self::default() }
+    pub(super) fn counted(total: &Arc<AtomicUsize>) -> Self {
+        Self { held: Held { bytes: 0, total: Arc::clone(total) }, ..Self::default() }
     }
 
     /// Queues the bytes that `write` appends. `bytes` is their estimated length.
@@ -78,7 +78,7 @@ impl Queue {
     }
 
     /// Marks a segment as written and keeps its buffer for reuse.
-    pub(super) fn give_back(&mut self, mut segment: Vec<u8>) {
+    pub(super) fn recycle(&mut self, mut segment: Vec<u8>) {
         self.abandon();
         if segment.capacity() <= 2 * SEGMENT_BYTES {
             segment.clear();
@@ -101,12 +101,12 @@ impl Queue {
     }
 
     /// Frees the spare buffer.
-    pub(super) fn rest(&mut self) {
+    pub(super) fn free_spare(&mut self) {
         self.spare = Vec::new();
     }
 
     pub(super) fn clear(&mut self) {
-        *self = Self::counted(&self.held.of_all);
+        *self = Self::counted(&self.held.total);
     }
 }
 
@@ -120,16 +120,16 @@ mod tests {
 
     #[test]
     fn queues_count_toward_the_total_until_dropped() {
-        let of_all = Arc::<AtomicUsize>::default();
-        let held = || of_all.load(Ordering::Relaxed);
-        let [mut one, mut other] = [&of_all; 2].map(Queue::counted);
+        let total = Arc::<AtomicUsize>::default();
+        let held = || total.load(Ordering::Relaxed);
+        let [mut one, mut other] = [&total; 2].map(Queue::counted);
         append(&mut one, b"one");
         other.push(b"other".to_vec());
         append(&mut other, b"s");
         assert_eq!((one.bytes(), other.bytes(), held()), (3, 6, 9));
         let segment = other.take().unwrap();
         assert_eq!(held(), 9, "it is being written");
-        other.give_back(segment);
+        other.recycle(segment);
         assert_eq!(held(), 3 + other.bytes());
         other.clear();
         assert_eq!(held(), 3);
@@ -150,7 +150,7 @@ mod tests {
         while let Some(segment) = queue.take() {
             all.extend_from_slice(&segment);
             assert!(queue.bytes() >= segment.len(), "it is still being written");
-            queue.give_back(segment);
+            queue.recycle(segment);
         }
         assert_eq!(all, b"one two three four");
         assert_eq!(queue.bytes(), 0);

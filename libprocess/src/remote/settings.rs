@@ -3,7 +3,7 @@
 use std::fmt;
 use std::sync::Arc;
 
-use super::{Faults, Network, Remote, Way};
+use super::{Faults, Network, Remote, Transport};
 use crate::tls::Tls;
 use crate::{Clock, NodeBuilder};
 
@@ -22,11 +22,11 @@ impl Settings {
 
     /// Creates the node's transport on the current tokio runtime.
     pub(crate) fn open(self, tls: Option<Tls>, clock: &Clock) -> Remote {
-        let way = match self.network {
-            Some(network) => Way::own(network),
-            None => Way::sockets(tokio::runtime::Handle::current(), tls),
+        let transport = match self.network {
+            Some(network) => Transport::custom(network),
+            None => Transport::sockets(tokio::runtime::Handle::current(), tls),
         };
-        Remote::new(way, self.faults.map(|faults| (faults, clock.clone())))
+        Remote::new(transport, self.faults.map(|faults| (faults, clock.clone())))
     }
 }
 

@@ -15,23 +15,23 @@ use tokio::time::timeout;
 use tracing::debug;
 
 use super::Sockets;
-use super::peer::{Predecessor, ROOM_BYTES, Signals, Stage};
-use crate::http::{SILENCE_MAX, drain, keep_alive};
+use super::peer::{LOW_WATER_BYTES, Predecessor, Signals, Stage};
+use crate::http::{KEEPALIVE_TIME, drain, keep_alive};
 use crate::tls::Tls;
 
 /// These timeouts use real time, because the peer does not follow the node's clock.
-const CONNECT_MAX: Duration = Duration::from_secs(10);
-const ANSWERS_MAX: Duration = Duration::from_secs(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
+const CLOSE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The number of times to wait that long for the peer to close, if nothing else is queued for it.
-const ANSWERS_PATIENCE: u32 = 12;
+const CLOSE_ATTEMPTS: u32 = 12;
 /// The write timeout: how long the peer may accept no data.
-const WRITE_MAX: Duration = Duration::from_secs(120);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(120);
 
 /// The idle timeout of a connection without links.
-const REST_MAX: Duration = Duration::from_secs(1);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The time allowed for the previous connection to deliver its remaining messages.
-const PREDECESSOR_MAX: Duration = Duration::from_secs(1);
+const PREDECESSOR_TIMEOUT: Duration = Duration::from_secs(1);
 
 pub(super) struct Task {
     pub(super) address: SocketAddr,
@@ -46,7 +46,7 @@ pub(super) struct Task {
 }
 
 pub(super) async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
-    let connecting = timeout(CONNECT_MAX, TcpStream::connect(address));
+    let connecting = timeout(CONNECT_TIMEOUT, TcpStream::connect(address));
     let stream = connecting.await.map_err(|_| io::Error::other("connection timed out"))??;
     // If nothing listens on a local port, a socket that is assigned that same port connects to itself. That
     // would keep a restarting node from binding its address.
@@ -54,7 +54,7 @@ pub(super) async fn connect(address: SocketAddr) -> io::Result<TcpStream> {
         return Err(io::ErrorKind::ConnectionRefused.into());
     }
     stream.set_nodelay(true)?;
-    keep_alive(&stream, SILENCE_MAX)?;
+    keep_alive(&stream, KEEPALIVE_TIME)?;
     Ok(stream)
 }
 
@@ -63,11 +63,11 @@ async fn write_all(to: &mut (impl AsyncWrite + Unpin), mut bytes: &[u8]) -> io::
         done.unwrap_or_else(|_| Err(io::Error::other("write timed out: the peer is not reading")))
     };
     while !bytes.is_empty() {
-        let written = in_time(timeout(WRITE_MAX, to.write(bytes)).await)?;
+        let written = in_time(timeout(WRITE_TIMEOUT, to.write(bytes)).await)?;
         bytes = bytes.get(written..).filter(|_| written > 0).ok_or(io::ErrorKind::WriteZero)?;
     }
     // TLS buffers writes.
-    in_time(timeout(WRITE_MAX, to.flush()).await.map(|done| done.map(|()| 0)))?;
+    in_time(timeout(WRITE_TIMEOUT, to.flush()).await.map(|done| done.map(|()| 0)))?;
     Ok(())
 }
 
@@ -76,7 +76,7 @@ enum Next {
     /// The connection has links, so it stays open.
     Wait,
     /// The connection stays open until the idle timeout expires.
-    Rest,
+    Idle,
     Finish,
 }
 
@@ -89,7 +89,7 @@ impl Task {
     }
 
     async fn serve(&self) -> io::Result<()> {
-        let stream = self.unless_cut(connect(self.address)).await?;
+        let stream = self.unless_aborted(connect(self.address)).await?;
         match &self.sockets.tls {
             None => self.serve_plain(stream).await,
             Some(tls) => self.serve_secure(tls, stream).await,
@@ -97,15 +97,15 @@ impl Task {
     }
 
     /// Runs `work` unless the connection is aborted first.
-    async fn unless_cut<T>(&self, work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
+    async fn unless_aborted<T>(&self, work: impl Future<Output = io::Result<T>>) -> io::Result<T> {
         tokio::select! {
             done = work => done,
-            () = self.signals.cut.notified() => Err(io::Error::other("connection aborted")),
+            () = self.signals.abort.notified() => Err(io::Error::other("connection aborted")),
         }
     }
 
     async fn serve_plain(&self, mut stream: TcpStream) -> io::Result<()> {
-        let served = self.unless_cut(self.serve_over(stream.split())).await;
+        let served = self.unless_aborted(self.serve_over(stream.split())).await;
         self.forget_unsent(&served, &stream);
         served
     }
@@ -122,16 +122,16 @@ impl Task {
     #[cfg(feature = "tls")]
     async fn serve_secure(&self, tls: &Tls, stream: TcpStream) -> io::Result<()> {
         let connecting = async { Ok(tls.connect(stream, self.address).await) };
-        match self.unless_cut(connecting).await? {
+        match self.unless_aborted(connecting).await? {
             Ok(mut secured) => {
-                let served = self.unless_cut(self.serve_over(tokio::io::split(&mut secured))).await;
+                let served = self.unless_aborted(self.serve_over(tokio::io::split(&mut secured))).await;
                 self.forget_unsent(&served, secured.get_ref());
                 served
             }
             // The peer may not support TLS.
             Err(error) if tls.settings().support_downgrade => {
                 debug!(address = %self.address, %error, "TLS handshake with remote node failed; downgrading to plaintext");
-                self.serve_plain(self.unless_cut(connect(self.address)).await?).await
+                self.serve_plain(self.unless_aborted(connect(self.address)).await?).await
             }
             Err(error) => {
                 tracing::warn!(address = %self.address, %error, "TLS handshake with remote node failed");
@@ -147,24 +147,24 @@ impl Task {
 
     async fn serve_over(
         &self,
-        (mut answers, mut messages): (impl AsyncRead + Unpin, impl AsyncWrite + Unpin),
+        (mut responses, mut messages): (impl AsyncRead + Unpin, impl AsyncWrite + Unpin),
     ) -> io::Result<()> {
         tokio::select! {
             written = self.write(&mut messages) => written?,
             // Responses are discarded; end of input means that the peer is gone.
-            read = drain(&mut answers) => {
+            read = drain(&mut responses) => {
                 read?;
                 return Err(io::Error::other("the peer closed the connection"));
             }
         }
         // Closing with unread responses would reset the connection and could lose sent messages.
         messages.shutdown().await?;
-        let mut ending = pin!(drain(&mut answers));
-        for _ in 0..ANSWERS_PATIENCE {
-            if timeout(ANSWERS_MAX, &mut ending).await.is_ok() {
+        let mut ending = pin!(drain(&mut responses));
+        for _ in 0..CLOSE_ATTEMPTS {
+            if timeout(CLOSE_TIMEOUT, &mut ending).await.is_ok() {
                 return Ok(());
             }
-            if self.is_waited_for() {
+            if self.has_successor() {
                 break;
             }
         }
@@ -172,7 +172,7 @@ impl Task {
     }
 
     /// Returns whether another connection is waiting for this one to close.
-    fn is_waited_for(&self) -> bool {
+    fn has_successor(&self) -> bool {
         let peers = self.sockets.peers.lock();
         let peer = peers.by_address.get(&self.address);
         peer.is_none_or(|peer| {
@@ -184,51 +184,53 @@ impl Task {
     async fn write(&self, messages: &mut (impl AsyncWrite + Unpin)) -> io::Result<()> {
         let predecessor = self.predecessor.lock().take();
         if let Some(mut predecessor) = predecessor
-            && timeout(PREDECESSOR_MAX, predecessor.end()).await.is_err()
+            && timeout(PREDECESSOR_TIMEOUT, predecessor.end()).await.is_err()
         {
             debug!(address = %self.address, "timed out waiting for the replaced connection to close; aborting it");
         }
         let mut written = None;
-        let mut rested = false;
+        let mut idle_expired = false;
         loop {
-            match self.next(written.take(), rested) {
+            match self.next(written.take(), idle_expired) {
                 Next::Write(segment) => {
                     write_all(messages, &segment).await?;
                     written = Some(segment);
-                    rested = false;
+                    idle_expired = false;
                 }
                 Next::Wait => self.signals.work.notified().await,
-                Next::Rest => rested = timeout(REST_MAX, self.signals.work.notified()).await.is_err(),
+                Next::Idle => {
+                    idle_expired = timeout(IDLE_TIMEOUT, self.signals.work.notified()).await.is_err()
+                }
                 Next::Finish => return Ok(()),
             }
         }
     }
 
-    fn next(&self, written: Option<Vec<u8>>, rested: bool) -> Next {
+    fn next(&self, written: Option<Vec<u8>>, idle_expired: bool) -> Next {
         let mut peers = self.sockets.peers.lock();
         let closed = peers.closed;
         let Some(peer) = peers.by_address.get_mut(&self.address) else { return Next::Finish };
         if peer.connection != self.connection {
             return Next::Finish;
         }
-        if peer.stage == Stage::CutOff {
+        if peer.stage == Stage::Aborted {
             return Next::Wait; // Wait for the abort signal.
         }
         if let Some(segment) = written {
-            peer.queue.give_back(segment);
-            if peer.queue.bytes() <= ROOM_BYTES {
-                peer.room.notify_waiters();
+            peer.queue.recycle(segment);
+            if peer.queue.bytes() <= LOW_WATER_BYTES {
+                peer.has_capacity.notify_waiters();
             }
         }
         if let Some(segment) = peer.queue.take() {
             return Next::Write(segment);
         }
-        peer.queue.rest();
+        peer.queue.free_spare();
         if peer.is_linked() {
             return Next::Wait;
         }
-        if !rested && !closed {
-            return Next::Rest;
+        if !idle_expired && !closed {
+            return Next::Idle;
         }
         peer.stage = Stage::Closing;
         Next::Finish

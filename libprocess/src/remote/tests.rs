@@ -1,6 +1,6 @@
 use super::peer::{PENDING_BYTES_MAX, Peer, Stage};
 use super::task::connect;
-use crate::http::SILENCE_MAX;
+use crate::http::KEEPALIVE_TIME;
 
 #[test]
 fn disconnected_peer_queues_nothing_after_the_dropped_message() {
@@ -10,7 +10,7 @@ fn disconnected_peer_queues_nothing_after_the_dropped_message() {
     assert!(peer.queue.is_empty());
     assert!(!peer.push(b"y".to_vec()));
     assert!(peer.queue.is_empty());
-    assert_eq!(peer.stage, Stage::CutOff);
+    assert_eq!(peer.stage, Stage::Aborted);
 }
 
 #[test]
@@ -22,7 +22,7 @@ fn segment_counts_toward_the_limit_until_written() {
     let mut peer = Peer::default();
     assert!(!peer.push(segment));
     let segment = peer.queue.take().unwrap();
-    peer.queue.give_back(segment);
+    peer.queue.recycle(segment);
     assert!(!peer.push(b"x".to_vec()));
 }
 
@@ -31,6 +31,6 @@ async fn outgoing_connections_use_the_same_keepalive_as_the_server() {
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let stream = connect(listener.local_addr().unwrap()).await.unwrap();
     let socket = socket2::SockRef::from(&stream);
-    assert_eq!(socket.tcp_keepalive_time().unwrap(), SILENCE_MAX);
+    assert_eq!(socket.tcp_keepalive_time().unwrap(), KEEPALIVE_TIME);
     assert_eq!(socket.tcp_keepalive_interval().unwrap(), std::time::Duration::from_secs(10));
 }

@@ -9,9 +9,9 @@ use futures::future::BoxFuture;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tracing::warn;
 
-use super::{Guard, Handler, Turn, Turns};
+use super::{Guard, Handler, RequestQueue, Ticket};
 use crate::Clock;
-use crate::http::{Body, Intake, Params, Reply, Request, Response, Route};
+use crate::http::{Body, BodyPolicy, Params, Reply, Request, Response, Route};
 
 /// The endpoint for a request, and the access checks that apply to it.
 #[derive(Clone, Debug)]
@@ -26,24 +26,24 @@ pub(crate) struct Endpoint {
     handler: Handler,
     /// Whether the handler runs inside the process, one request at a time.
     in_process: bool,
-    turns: Arc<Turns>,
-    free: Option<Arc<Semaphore>>,
+    queue: Arc<RequestQueue>,
+    permits: Option<Arc<Semaphore>>,
 }
 
 impl Endpoint {
-    pub(super) fn new(route: Route, handler: Handler, in_process: bool, turns: Arc<Turns>) -> Self {
-        let bound = |requests: usize| Arc::new(Semaphore::new(requests.min(Semaphore::MAX_PERMITS)));
-        let free = route.concurrent_max.map(bound);
-        Self { route, handler, in_process, turns, free }
+    pub(super) fn new(route: Route, handler: Handler, in_process: bool, queue: Arc<RequestQueue>) -> Self {
+        let semaphore = |requests: usize| Arc::new(Semaphore::new(requests.min(Semaphore::MAX_PERMITS)));
+        let permits = route.concurrent_max.map(semaphore);
+        Self { route, handler, in_process, queue, permits }
     }
 
     /// Returns the body policy for a request.
-    pub(crate) fn intake(&self, request: &Request) -> Intake {
+    pub(crate) fn intake(&self, request: &Request) -> BodyPolicy {
         let streamed = |media: &str| request.header("content-type") == Some(media);
-        Intake {
+        BodyPolicy {
             bytes_max: self.route.body_bytes_max,
             streams: self.route.streams_body && self.route.streamed_media.is_none_or(streamed),
-            silence_max: self.route.body_silence_max,
+            silence_max: self.route.body_idle_timeout,
         }
     }
 
@@ -63,38 +63,38 @@ impl Endpoint {
     /// Responds to a request: authenticates and authorizes it if required, waits for earlier requests, and
     /// calls the handler.
     pub(crate) fn answer(self: Arc<Self>, guard: Guard, clock: &Clock, request: Box<Request>) -> Reply {
-        let direct = guard.is_none() && (!self.in_process || self.turns.is_empty());
+        let direct = guard.is_none() && (!self.in_process || self.queue.is_empty());
         let reply = if direct {
             self.handle(request)
         } else {
-            let turn = self.turns.join();
-            Reply::Later(Arc::clone(&self).in_turn(guard, turn, clock.clone(), request).boxed())
+            let ticket = self.queue.join();
+            Reply::Later(Arc::clone(&self).handle_in_order(guard, ticket, clock.clone(), request).boxed())
         };
-        match (reply, self.route.answer_wait_max) {
-            (Reply::Later(response), Some(wait)) => self.within(wait, clock.clone(), response),
+        match (reply, self.route.response_timeout) {
+            (Reply::Later(response), Some(wait)) => self.with_timeout(wait, clock.clone(), response),
             (reply, _) => reply,
         }
     }
 
-    async fn in_turn(
+    async fn handle_in_order(
         self: Arc<Self>,
         guard: Guard,
-        turn: Turn,
+        ticket: Ticket,
         clock: Clock,
         mut request: Box<Request>,
     ) -> Response {
         if let Err(refused) = guard.check(&clock, &mut request).await {
             return refused;
         }
-        turn.come().await;
+        ticket.wait().await;
         let reply = self.handle(request);
-        drop(turn);
+        drop(ticket);
         reply.response().await
     }
 
     fn handle(&self, request: Box<Request>) -> Reply {
-        let Some(free) = &self.free else { return (self.handler)(request) };
-        let Ok(permit) = Arc::clone(free).try_acquire_owned() else {
+        let Some(permits) = &self.permits else { return (self.handler)(request) };
+        let Ok(permit) = Arc::clone(permits).try_acquire_owned() else {
             let count = self.route.concurrent_max.unwrap_or_default();
             let text = format!("'{}' has reached its limit of {count} concurrent requests", request.path);
             return Response::service_unavailable(text).into();
@@ -105,7 +105,7 @@ impl Endpoint {
         }
     }
 
-    fn within(&self, wait: Duration, clock: Clock, response: BoxFuture<'static, Response>) -> Reply {
+    fn with_timeout(&self, wait: Duration, clock: Clock, response: BoxFuture<'static, Response>) -> Reply {
         let path = self.route.path.clone();
         Reply::later(async move {
             clock.timeout(wait, response).await.unwrap_or_else(|| {

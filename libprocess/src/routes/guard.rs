@@ -12,7 +12,7 @@ use crate::http::{Authenticator, Request, Response};
 
 /// The timeout for authentication, and again for authorization. Later requests are queued behind these
 /// checks.
-const WAIT_MAX: Duration = Duration::from_secs(30);
+const CHECK_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// A callback that authorizes a request.
 pub(crate) type Authorization =
@@ -39,18 +39,21 @@ impl Guard {
     pub(super) async fn check(&self, clock: &Clock, request: &mut Request) -> Result<(), Response> {
         if let Some(authenticator) = &self.authenticator {
             let asked = authenticator.authenticate(request);
-            let found = clock.timeout(WAIT_MAX, asked).await.ok_or_else(|| late(request))?;
+            let found = clock.timeout(CHECK_TIMEOUT, asked).await.ok_or_else(|| timed_out(request))?;
             let found = found.map_err(|failure| Response::internal_server_error(failure.to_string()))?;
             request.principal = Some(found.into_principal()?);
         }
         if let Some(authorization) = &self.authorization {
-            clock.timeout(WAIT_MAX, authorization(request)).await.unwrap_or_else(|| Err(late(request)))?;
+            clock
+                .timeout(CHECK_TIMEOUT, authorization(request))
+                .await
+                .unwrap_or_else(|| Err(timed_out(request)))?;
         }
         Ok(())
     }
 }
 
-fn late(request: &Request) -> Response {
+fn timed_out(request: &Request) -> Response {
     warn!(path = request.path, "request authentication or authorization timed out");
     Response::service_unavailable("authentication or authorization timed out; try again later")
 }

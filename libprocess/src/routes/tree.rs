@@ -7,15 +7,15 @@ use super::{Endpoint, parameter};
 
 /// A trie node: one path segment and its children.
 #[derive(Default)]
-pub(super) struct Part {
-    named: BTreeMap<String, Part>,
+pub(super) struct Segment {
+    named: BTreeMap<String, Segment>,
     /// The child for a path parameter, which matches any segment. It is used if no literal child matches as
     /// well.
-    any: Option<Box<Part>>,
+    any: Option<Box<Segment>>,
     endpoint: Option<Arc<Endpoint>>,
 }
 
-impl Part {
+impl Segment {
     /// Adds an endpoint and returns the one that it replaces, if any.
     pub(super) fn add(&mut self, endpoint: Arc<Endpoint>) -> Option<Arc<Endpoint>> {
         let mut part = self;
@@ -57,7 +57,7 @@ impl Part {
     /// Returns all endpoints in this subtree.
     pub(super) fn all(&self) -> Vec<Arc<Endpoint>> {
         let below = self.named.values().chain(self.any.as_deref());
-        self.endpoint.iter().cloned().chain(below.flat_map(Part::all)).collect()
+        self.endpoint.iter().cloned().chain(below.flat_map(Segment::all)).collect()
     }
 }
 

@@ -16,7 +16,7 @@ use super::{Settings, TlsError};
 const WEAK_CIPHERS: &str = "DEFAULT@SECLEVEL=0";
 
 pub(super) fn acceptor(settings: &Settings) -> Result<SslAcceptor, TlsError> {
-    let mut builder = SslAcceptor::mozilla_intermediate_v5(SslMethod::tls_server()).map_err(refused)?;
+    let mut builder = SslAcceptor::mozilla_intermediate_v5(SslMethod::tls_server()).map_err(openssl_error)?;
     common(&mut builder, settings)?;
     let verify = match (settings.verify_cert, settings.require_cert) {
         (_, true) => SslVerifyMode::PEER | SslVerifyMode::FAIL_IF_NO_PEER_CERT,
@@ -25,12 +25,12 @@ pub(super) fn acceptor(settings: &Settings) -> Result<SslAcceptor, TlsError> {
     };
     builder.set_verify(verify);
     // OpenSSL requires a session id context when client certificates are used.
-    builder.set_session_id_context(b"libprocess").map_err(refused)?;
+    builder.set_session_id_context(b"libprocess").map_err(openssl_error)?;
     Ok(builder.build())
 }
 
 pub(super) fn connector(settings: &Settings) -> Result<SslConnector, TlsError> {
-    let mut builder = SslConnector::builder(SslMethod::tls_client()).map_err(refused)?;
+    let mut builder = SslConnector::builder(SslMethod::tls_client()).map_err(openssl_error)?;
     common(&mut builder, settings)?;
     builder.set_verify(if settings.verify_cert { SslVerifyMode::PEER } else { SslVerifyMode::NONE });
     Ok(builder.build())
@@ -47,29 +47,29 @@ fn common(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), Tl
     }
     builder.set_verify_depth(settings.verification_depth);
     match (&settings.ca_file, &settings.ca_dir) {
-        (None, None) => builder.set_default_verify_paths().map_err(refused)?,
+        (None, None) => builder.set_default_verify_paths().map_err(openssl_error)?,
         (file, directory) => {
             // A connector starts with the system trust store, whose CAs issue certificates to any domain
             // owner.
-            builder.set_cert_store(X509StoreBuilder::new().map_err(refused)?.build());
+            builder.set_cert_store(X509StoreBuilder::new().map_err(openssl_error)?.build());
             if let Some(file) = file {
                 trust(builder, file)?;
             }
             if let Some(directory) = directory {
                 let loaded = builder.load_verify_locations(None, Some(directory));
-                loaded.map_err(|error| wrong_file("authorities", directory, &error.to_string()))?;
+                loaded.map_err(|error| file_error("authorities", directory, &error.to_string()))?;
             }
         }
     }
     if let Some(file) = &settings.cert_file {
         let read = builder.set_certificate_chain_file(file);
-        read.map_err(|error| wrong_file("certificate", file, &reason(file, &error)))?;
+        read.map_err(|error| file_error("certificate", file, &reason(file, &error)))?;
     }
     if let Some(file) = &settings.key_file {
-        let pem = std::fs::read(file).map_err(|error| wrong_file("key", file, &error.to_string()))?;
+        let pem = std::fs::read(file).map_err(|error| file_error("key", file, &error.to_string()))?;
         let key = PKey::private_key_from_pem(&pem);
-        let key = key.map_err(|error| wrong_file("key", file, &error.to_string()))?;
-        let foreign = |_| wrong_file("key", file, "it does not match the certificate");
+        let key = key.map_err(|error| file_error("key", file, &error.to_string()))?;
+        let foreign = |_| file_error("key", file, "it does not match the certificate");
         builder.set_private_key(&key).map_err(foreign)?;
         // So far, OpenSSL has only checked the key against a certificate of the same key type.
         if settings.cert_file.is_some() {
@@ -89,8 +89,8 @@ fn versions(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), 
     let mut enabled = all.iter().filter(|(on, ..)| *on).map(|(_, version, _)| *version);
     let first = enabled.next();
     let last = enabled.next_back().or(first);
-    builder.set_min_proto_version(first).map_err(refused)?;
-    builder.set_max_proto_version(last).map_err(refused)?;
+    builder.set_min_proto_version(first).map_err(openssl_error)?;
+    builder.set_max_proto_version(last).map_err(openssl_error)?;
     for (on, _, option) in all {
         match on {
             true => drop(builder.clear_options(option)),
@@ -101,14 +101,14 @@ fn versions(builder: &mut SslContextBuilder, settings: &Settings) -> Result<(), 
 }
 
 fn trust(builder: &mut SslContextBuilder, file: &Path) -> Result<(), TlsError> {
-    let pem = std::fs::read(file).map_err(|error| wrong_file("authorities", file, &error.to_string()))?;
+    let pem = std::fs::read(file).map_err(|error| file_error("authorities", file, &error.to_string()))?;
     let read = X509::stack_from_pem(&pem);
-    let certificates = read.map_err(|error| wrong_file("authorities", file, &error.to_string()))?;
+    let certificates = read.map_err(|error| file_error("authorities", file, &error.to_string()))?;
     if certificates.is_empty() {
-        return Err(wrong_file("authorities", file, "the file contains no certificates"));
+        return Err(file_error("authorities", file, "the file contains no certificates"));
     }
     for certificate in certificates {
-        builder.cert_store_mut().add_cert(certificate).map_err(refused)?;
+        builder.cert_store_mut().add_cert(certificate).map_err(openssl_error)?;
     }
     Ok(())
 }
@@ -118,7 +118,7 @@ fn reason(file: &Path, error: &ErrorStack) -> String {
     std::fs::File::open(file).map_or_else(|cause| cause.to_string(), |_| error.to_string())
 }
 
-fn wrong_file(what: &'static str, path: &Path, reason: &str) -> TlsError {
+fn file_error(what: &'static str, path: &Path, reason: &str) -> TlsError {
     TlsError::File { what, path: path.display().to_string(), reason: reason.to_owned() }
 }
 
@@ -126,6 +126,6 @@ fn setting(name: &str, value: &str, error: &ErrorStack) -> TlsError {
     TlsError::Setting { name: format!("LIBPROCESS_SSL_{name}"), reason: format!("'{value}': {error}") }
 }
 
-fn refused(error: ErrorStack) -> TlsError {
+fn openssl_error(error: ErrorStack) -> TlsError {
     TlsError::OpenSsl(error.to_string())
 }

@@ -105,7 +105,10 @@ impl Settings {
             return Ok(None);
         }
         if variables.flag("ENABLE_SSL_V3", false)? {
-            return Err(wrong("ENABLE_SSL_V3", "SSL 3 is insecure and no longer supported by OpenSSL"));
+            return Err(setting_error(
+                "ENABLE_SSL_V3",
+                "SSL 3 is insecure and no longer supported by OpenSSL",
+            ));
         }
         let require_cert = variables.flag("REQUIRE_CERT", false)?;
         let settings = Self {
@@ -127,11 +130,11 @@ impl Settings {
         };
         for (name, file) in [("KEY_FILE", &settings.key_file), ("CERT_FILE", &settings.cert_file)] {
             if file.is_none() {
-                return Err(wrong(name, "required when TLS is enabled"));
+                return Err(setting_error(name, "required when TLS is enabled"));
             }
         }
         if !(settings.tls_1_0 || settings.tls_1_1 || settings.tls_1_2 || settings.tls_1_3) {
-            return Err(wrong("ENABLE_TLS_V1_2", "at least one TLS version must be enabled"));
+            return Err(setting_error("ENABLE_TLS_V1_2", "at least one TLS version must be enabled"));
         }
         Ok(Some(settings))
     }
@@ -158,7 +161,7 @@ impl<F: Fn(&str) -> Option<String>> Variables<F> {
             Some("1" | "true") => Ok(true),
             Some("0" | "false") => Ok(false),
             Some(other) => {
-                Err(wrong(name, &format!("invalid value '{other}': expected 1, true, 0 or false")))
+                Err(setting_error(name, &format!("invalid value '{other}': expected 1, true, 0 or false")))
             }
         }
     }
@@ -166,14 +169,14 @@ impl<F: Fn(&str) -> Option<String>> Variables<F> {
     fn number<N: FromStr>(&self, name: &str, default: N) -> Result<N, TlsError> {
         match self.get(name) {
             None => Ok(default),
-            Some(text) => {
-                text.parse().map_err(|_| wrong(name, &format!("invalid value '{text}': expected a number")))
-            }
+            Some(text) => text
+                .parse()
+                .map_err(|_| setting_error(name, &format!("invalid value '{text}': expected a number"))),
         }
     }
 }
 
-fn wrong(name: &str, reason: &str) -> TlsError {
+fn setting_error(name: &str, reason: &str) -> TlsError {
     TlsError::Setting { name: format!("{PREFIX}{name}"), reason: reason.to_owned() }
 }
 

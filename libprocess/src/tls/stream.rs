@@ -15,7 +15,7 @@ use tokio_openssl::SslStream;
 use super::Tls;
 
 /// The handshake timeout. This is real time, because the peer does not follow the node's clock.
-const HANDSHAKE_MAX: Duration = Duration::from_secs(10);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The first byte of a TLS connection: the content type of a handshake record.
 const HANDSHAKE_RECORD: u8 = 0x16;
@@ -40,7 +40,7 @@ impl Tls {
             self.check_client(&stream, from)?;
             Ok(Accepted::Secure(stream))
         };
-        timeout(HANDSHAKE_MAX, accepting).await.unwrap_or_else(|_| Err(took_too_long()))
+        timeout(HANDSHAKE_TIMEOUT, accepting).await.unwrap_or_else(|_| Err(handshake_timed_out()))
     }
 
     /// If client certificates are required and IP address verification is enabled, checks that the
@@ -71,7 +71,7 @@ impl Tls {
             subject.check(stream.ssl(), connected).await?;
             Ok(stream)
         };
-        timeout(HANDSHAKE_MAX, connecting).await.unwrap_or_else(|_| Err(took_too_long()))
+        timeout(HANDSHAKE_TIMEOUT, connecting).await.unwrap_or_else(|_| Err(handshake_timed_out()))
     }
 
     /// Returns the session for a handshake with `host`, and the identity that its certificate must match: its
@@ -159,6 +159,6 @@ fn is_for_name(certificate: &X509Ref, host: &str) -> bool {
     names.any(|name| name.data().to_string().is_ok_and(|name| matches(&name)))
 }
 
-fn took_too_long() -> io::Error {
+fn handshake_timed_out() -> io::Error {
     io::Error::new(io::ErrorKind::TimedOut, "the TLS handshake timed out")
 }

@@ -39,7 +39,7 @@ impl TraceContext {
     }
 
     /// Returns the context in which a process on `node` handles a message sent from `parent`.
-    pub(super) fn below(parent: Option<Self>, node: &Node) -> Self {
+    pub(super) fn child(parent: Option<Self>, node: &Node) -> Self {
         let next = || ids::next(node);
         match parent {
             Some(parent) => Self { span_id: ids::span(next), ..parent },

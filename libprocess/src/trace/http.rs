@@ -35,7 +35,7 @@ pub(crate) fn add_to(headers: &mut HeaderMap) {
 pub(crate) fn handler<P: Process>(handler: ActorHandler<P>, request: &Request) -> ActorHandler<P> {
     let origin = Origin::of_request(context(&request.headers));
     Arc::new(move |process, cx, request| {
-        let handled = origin.below(cx.shared(), Kind::Request(&request.path));
+        let handled = origin.child(cx.shared(), Kind::Request(&request.path));
         in_span(handled, || handler(process, cx, request))
     })
 }
@@ -45,7 +45,7 @@ pub(crate) fn handler<P: Process>(handler: ActorHandler<P>, request: &Request) -
 #[inline(never)]
 pub(crate) fn serve(process: &Shared, request: Box<Request>, handler: &dyn Fn(Request) -> Reply) -> Reply {
     let origin = Origin::of_request(context(&request.headers));
-    let handled = origin.below(process, Kind::Request(&request.path));
+    let handled = origin.child(process, Kind::Request(&request.path));
     in_span(handled, || handler(*request))
 }
 

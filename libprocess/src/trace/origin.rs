@@ -50,7 +50,7 @@ pub(super) enum Kind<'a> {
 /// current context or span.
 #[inline]
 pub(crate) fn origin() -> Option<Box<Origin>> {
-    if enabled() { Origin::somewhere() } else { None }
+    if enabled() { Origin::capture() } else { None }
 }
 
 impl Origin {
@@ -71,7 +71,7 @@ impl Origin {
 
     #[cold]
     #[inline(never)]
-    fn somewhere() -> Option<Box<Self>> {
+    fn capture() -> Option<Box<Self>> {
         let here = Self::here();
         (here.context.is_some() || !here.span.is_none()).then(|| Box::new(here))
     }
@@ -91,8 +91,8 @@ impl Origin {
     }
 
     /// Creates the child span in which a process handles a message sent from this origin.
-    pub(super) fn below(&self, to: &Shared, kind: Kind<'_>) -> Self {
-        let context = TraceContext::below(self.context, &to.node);
+    pub(super) fn child(&self, to: &Shared, kind: Kind<'_>) -> Self {
+        let context = TraceContext::child(self.context, &to.node);
         let (kind, name, path): (_, _, Option<&str>) = match kind {
             Kind::Dispatch => ("dispatch", None, None),
             Kind::Message(name) => ("message", Some(name), None),
@@ -138,7 +138,7 @@ fn in_span<P: Process>(name: Option<Box<str>>, job: Job<P>) -> impl FnOnce(&mut 
     move |body: &mut Body<P>| {
         let (origin, name) = &*sent;
         let kind = name.as_deref().map_or(Kind::Dispatch, Kind::Message);
-        let handled = origin.below(body.cx.shared(), kind);
+        let handled = origin.child(body.cx.shared(), kind);
         let _here = handled.enter();
         job(body);
     }

@@ -54,8 +54,8 @@ fn ids_are_deterministic_under_a_custom_scheduler() {
         let node = Node::builder().bind(address).scheduler(std::sync::Arc::new(Never)).network(network);
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
         let node = runtime.block_on(node.start()).unwrap();
-        let first = TraceContext::below(None, &node);
-        [first, TraceContext::below(Some(first), &node)]
+        let first = TraceContext::child(None, &node);
+        [first, TraceContext::child(Some(first), &node)]
     };
     let [first, second] = run("10.0.0.1:1");
     assert_eq!(first.trace_id(), second.trace_id());

@@ -9,7 +9,7 @@ use libprocess::{Context, Node, Process};
 use tokio::sync::mpsc;
 use tokio::time::timeout;
 
-use super::support::{PATIENCE, Raw};
+use super::support::{Raw, TIMEOUT};
 
 type Read = Option<Result<Bytes, BodyError>>;
 
@@ -27,7 +27,7 @@ impl Process for Sink {
         let route = |path: &str| Route::new(path).stream_body();
         cx.route_with(route("count"), Self::count);
         cx.route_with(route("count/few").body_bytes_max(10), Self::count);
-        cx.route_with(route("count/brisk").body_silence_max(Duration::from_millis(50)), Self::count);
+        cx.route_with(route("count/brisk").body_idle_timeout(Duration::from_millis(50)), Self::count);
         cx.route_with(route("count/private").realm("staff"), Self::count);
         cx.route_with(Route::new("typed").stream_body_of("a/b"), |_: &mut Self, _, request| {
             let streams = request.take_body().is_some();
@@ -75,14 +75,14 @@ impl Sink {
     }
 }
 
-struct Rig {
+struct Fixture {
     node: Node,
     read: mpsc::UnboundedReceiver<Read>,
     held: mpsc::UnboundedReceiver<BodyReader>,
     idle: mpsc::UnboundedReceiver<BodyReader>,
 }
 
-impl Rig {
+impl Fixture {
     async fn start() -> Self {
         let basic = BasicAuthenticator::new("staff", [("ann", "hunter2")]);
         let node = Node::builder().authenticator("staff", Arc::new(basic)).start().await.unwrap();
@@ -102,50 +102,50 @@ impl Rig {
     }
 
     async fn read(&mut self) -> Read {
-        timeout(PATIENCE, self.read.recv()).await.unwrap().unwrap()
+        timeout(TIMEOUT, self.read.recv()).await.unwrap().unwrap()
     }
 }
 
 const CHUNKED: &str = "Transfer-Encoding: chunked";
 
 async fn next<T>(received: &mut mpsc::UnboundedReceiver<T>) -> T {
-    timeout(PATIENCE, received.recv()).await.unwrap().unwrap()
+    timeout(TIMEOUT, received.recv()).await.unwrap().unwrap()
 }
 
 #[tokio::test]
 async fn handler_reads_chunks_before_the_body_is_complete() {
-    let mut rig = Rig::start().await;
-    let mut raw = rig.post("/sink/count", CHUNKED).await;
+    let mut fixture = Fixture::start().await;
+    let mut raw = fixture.post("/sink/count", CHUNKED).await;
     for chunk in ["3\r\none\r\n", "5\r\nthree\r\n"] {
         raw.send(chunk).await;
         let expected = chunk.split("\r\n").nth(1).unwrap();
-        assert_eq!(rig.read().await, Some(Ok(Bytes::from(expected))));
+        assert_eq!(fixture.read().await, Some(Ok(Bytes::from(expected))));
     }
     raw.send("0\r\n\r\n").await;
-    let (head, body) = raw.answer().await;
+    let (head, body) = raw.read_response().await;
     assert_eq!((head.header("connection"), body.as_slice()), (None, &b"8"[..]));
     // The connection is reusable, and complete or empty bodies are read the same way.
     assert_eq!(raw.ask("POST /sink/count HTTP/1.1\r\nContent-Length: 2\r\n\r\nhi").await.1, b"2");
     assert_eq!(raw.get("/sink/count", "X: y").await, (200, "0".to_owned()));
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn streaming_can_be_limited_to_one_content_type() {
-    let rig = Rig::start().await;
+    let fixture = Fixture::start().await;
     for (media, expected) in [("a/b", "true 0"), ("a/c", "false 2")] {
         let headers = format!("Content-Type: {media}\r\nContent-Length: 2");
-        let mut raw = rig.post("/sink/typed", &headers).await;
+        let mut raw = fixture.post("/sink/typed", &headers).await;
         raw.send("hi").await;
-        assert_eq!(raw.answer().await.1, expected.as_bytes(), "{media}");
+        assert_eq!(raw.read_response().await.1, expected.as_bytes(), "{media}");
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn request_and_response_can_stream_concurrently() {
-    let rig = Rig::start().await;
-    let mut raw = rig.post("/sink/echo", CHUNKED).await;
+    let fixture = Fixture::start().await;
+    let mut raw = fixture.post("/sink/echo", CHUNKED).await;
     raw.send("3\r\none\r\n").await;
     assert_eq!(raw.head().await.code(), 200);
     assert_eq!(raw.chunk().await, b"one");
@@ -155,15 +155,15 @@ async fn request_and_response_can_stream_concurrently() {
     }
     raw.send("0\r\n\r\n").await;
     assert_eq!(raw.chunk().await, b"");
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn unread_body_applies_backpressure() {
     const LENGTH: usize = 64 << 20;
-    let mut rig = Rig::start().await;
-    let raw = rig.post("/sink/idle", &format!("Content-Length: {LENGTH}")).await;
-    let mut body = next(&mut rig.idle).await;
+    let mut fixture = Fixture::start().await;
+    let raw = fixture.post("/sink/idle", &format!("Content-Length: {LENGTH}")).await;
+    let mut body = next(&mut fixture.idle).await;
     let stream = raw.0.into_inner();
     let piece = vec![0; 1 << 16];
     let mut sent = 0;
@@ -180,63 +180,63 @@ async fn unread_body_applies_backpressure() {
     }
     drop(stream);
     assert_eq!(body.read().await, Some(Err(BodyError::Broken)));
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn body_that_violates_a_limit_fails() {
-    let mut rig = Rig::start().await;
-    let mut raw = rig.post("/sink/count/few", CHUNKED).await;
+    let mut fixture = Fixture::start().await;
+    let mut raw = fixture.post("/sink/count/few", CHUNKED).await;
     raw.send("6\r\n123456\r\n6\r\n123456\r\n").await;
-    let (head, body) = raw.answer().await;
+    let (head, body) = raw.read_response().await;
     assert_eq!((head.code().as_u16(), head.header("connection")), (413, Some("close")));
     assert_eq!(body, b"request body exceeds the limit of 10 bytes");
     raw.assert_closed().await;
 
-    let mut raw = rig.post("/sink/count/few", "Content-Length: 11").await;
-    assert_eq!(raw.answer().await.0.code(), 413);
+    let mut raw = fixture.post("/sink/count/few", "Content-Length: 11").await;
+    assert_eq!(raw.read_response().await.0.code(), 413);
 
-    let mut raw = rig.post("/sink/count/brisk", CHUNKED).await;
+    let mut raw = fixture.post("/sink/count/brisk", CHUNKED).await;
     raw.send("3\r\none\r\n").await;
-    let (head, body) = raw.answer().await;
+    let (head, body) = raw.read_response().await;
     assert_eq!(head.code(), 408);
     assert_eq!(body, b"timed out reading the request body: no data for 50ms");
 
-    let mut raw = rig.post("/sink/count", &format!("{CHUNKED}\r\nContent-Encoding: gzip")).await;
-    assert_eq!(raw.answer().await.0.code(), 415);
+    let mut raw = fixture.post("/sink/count", &format!("{CHUNKED}\r\nContent-Encoding: gzip")).await;
+    assert_eq!(raw.read_response().await.0.code(), 415);
 
-    while rig.read.try_recv().is_ok() {}
-    let mut raw = rig.post("/sink/count", CHUNKED).await;
+    while fixture.read.try_recv().is_ok() {}
+    let mut raw = fixture.post("/sink/count", CHUNKED).await;
     raw.send("5\r\nth").await;
-    assert_eq!(rig.read().await, Some(Ok(Bytes::from("th"))));
+    assert_eq!(fixture.read().await, Some(Ok(Bytes::from("th"))));
     drop(raw);
-    assert_eq!(rig.read().await, Some(Err(BodyError::Broken)));
-    rig.node.shutdown().await;
+    assert_eq!(fixture.read().await, Some(Err(BodyError::Broken)));
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn body_is_not_read_before_authentication() {
-    let mut rig = Rig::start().await;
-    let mut raw = rig.post("/sink/count/private", CHUNKED).await;
-    let (head, _) = raw.answer().await;
+    let mut fixture = Fixture::start().await;
+    let mut raw = fixture.post("/sink/count/private", CHUNKED).await;
+    let (head, _) = raw.read_response().await;
     assert_eq!((head.code().as_u16(), head.header("connection")), (401, Some("close")));
-    assert!(rig.read.try_recv().is_err());
-    rig.node.shutdown().await;
+    assert!(fixture.read.try_recv().is_err());
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn body_ends_when_the_response_is_sent() {
-    let mut rig = Rig::start().await;
-    let mut raw = rig.post("/sink/held", CHUNKED).await;
+    let mut fixture = Fixture::start().await;
+    let mut raw = fixture.post("/sink/held", CHUNKED).await;
     raw.send("3\r\none\r\n").await;
-    assert_eq!(raw.answer().await.0.code(), 202);
-    let mut body = next(&mut rig.held).await;
+    assert_eq!(raw.read_response().await.0.code(), 202);
+    let mut body = next(&mut fixture.held).await;
     raw.assert_closed().await;
     loop {
-        match timeout(PATIENCE, body.read()).await.unwrap() {
+        match timeout(TIMEOUT, body.read()).await.unwrap() {
             Some(Ok(_)) => {}
             end => break assert_eq!(end, Some(Err(BodyError::Answered))),
         }
     }
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }

@@ -7,7 +7,7 @@ use libprocess::http::{Client, ClientError, HeaderMap, Method, StatusCode, pipe}
 use tokio::net::TcpListener;
 use tokio::time::timeout;
 
-use super::support::{PATIENCE, Server};
+use super::support::{Server, TIMEOUT};
 
 async fn get(client: &Client, url: &str) -> Result<(StatusCode, String), ClientError> {
     let response = client.request(Method::GET, url, HeaderMap::new(), "").await?;
@@ -24,7 +24,7 @@ async fn requests_to_one_server_share_a_connection() {
     assert_eq!(status, StatusCode::OK);
     // The connection returns to the pool once its task has seen the end of the response.
     let same = async { while get(&client, &url).await.unwrap().1 != first {} };
-    timeout(PATIENCE, same).await.unwrap();
+    timeout(TIMEOUT, same).await.unwrap();
 }
 
 #[tokio::test]
@@ -70,7 +70,7 @@ async fn stream_ends_for_the_server_when_the_response_is_dropped() {
     let response = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await.unwrap();
     let writer = server.opened().await;
     drop(response);
-    timeout(PATIENCE, writer.closed()).await.unwrap();
+    timeout(TIMEOUT, writer.closed()).await.unwrap();
 }
 
 #[tokio::test]
@@ -95,7 +95,7 @@ async fn connection_sends_requests_in_order() {
     assert_eq!(names, ["a", "b", "c"]);
     let disconnected = connection.disconnected();
     server.stop().await;
-    timeout(PATIENCE, disconnected).await.unwrap();
+    timeout(TIMEOUT, disconnected).await.unwrap();
     let error = connection.request(Method::GET, "/peer", HeaderMap::new(), "").await.unwrap_err();
     assert!(error.is_unsent(), "{error:?}");
 }
@@ -107,14 +107,14 @@ async fn disconnecting_ends_the_stream_for_both_sides() {
     let mut response = connection.request(Method::GET, "/open", HeaderMap::new(), "").await.unwrap();
     let writer = server.opened().await;
     connection.disconnect();
-    timeout(PATIENCE, connection.disconnected()).await.unwrap();
-    timeout(PATIENCE, writer.closed()).await.unwrap();
+    timeout(TIMEOUT, connection.disconnected()).await.unwrap();
+    timeout(TIMEOUT, writer.closed()).await.unwrap();
     assert!(response.chunk().await.unwrap().is_err());
 }
 
 #[tokio::test]
 async fn errors_name_the_operation_and_the_url() {
-    let client = Client::builder().connect_wait_max(Duration::from_millis(100)).build();
+    let client = Client::builder().connect_timeout(Duration::from_millis(100)).build();
     for url in ["/relative", "ftp://host/x", "http:///x", "host:5050", ""] {
         let error = get(&client, url).await.unwrap_err();
         assert_eq!(error.to_string(), format!("'{url}' is not an http or https URL"));

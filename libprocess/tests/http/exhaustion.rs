@@ -22,8 +22,8 @@ fn connection_gets_503_when_file_descriptors_run_out() {
         .env(INSIDE, "1")
         .output()
         .unwrap();
-    let told = String::from_utf8_lossy(&output.stdout);
-    assert!(output.status.success() && told.contains("1 passed"), "{told}");
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    assert!(output.status.success() && stdout.contains("1 passed"), "{stdout}");
 }
 
 async fn run_out() {
@@ -35,7 +35,7 @@ async fn run_out() {
         // Free one descriptor for the client's end of the connection, and none for the server's.
         files.pop();
         let mut refused = server.raw().await;
-        assert_eq!(refused.answer().await.0.status, "503 Service Unavailable");
+        assert_eq!(refused.read_response().await.0.status, "503 Service Unavailable");
         refused.assert_closed().await;
         drop(refused);
         files.push(File::open("/dev/null").unwrap());

@@ -33,9 +33,9 @@ async fn pipelined_responses_keep_request_order() {
     let mut raw = server.raw().await;
     raw.send("GET /gate HTTP/1.1\r\n\r\nGET /len?n=7 HTTP/1.1\r\n\r\nGET /fail HTTP/1.1\r\n\r\n").await;
     server.sample.gate.notify_one();
-    assert_eq!(raw.answer().await.1, b"opened");
-    assert_eq!(raw.answer().await.1, b"xxxxxxx");
-    assert_eq!(raw.answer().await.1, b"boom");
+    assert_eq!(raw.read_response().await.1, b"opened");
+    assert_eq!(raw.read_response().await.1, b"xxxxxxx");
+    assert_eq!(raw.read_response().await.1, b"boom");
 }
 
 /// A fresh connection starts on the message fast path; the other has already been handed to hyper.
@@ -124,7 +124,7 @@ async fn stream_flows_while_a_request_is_queued_behind_it() {
     }
     writer.close();
     assert_eq!(raw.chunk().await, b"");
-    assert_eq!(raw.answer().await.0.status, "202 Accepted");
+    assert_eq!(raw.read_response().await.0.status, "202 Accepted");
     assert_eq!(raw.ask("n?n=2 HTTP/1.1\r\n\r\n").await.1, b"xx");
 }
 
@@ -135,8 +135,8 @@ async fn half_closed_connection_still_gets_its_responses() {
     raw.send("GET /gate HTTP/1.1\r\n\r\nGET /len?n=2 HTTP/1.1\r\n\r\n").await;
     raw.0.shutdown().await.unwrap();
     server.sample.gate.notify_one();
-    assert_eq!(raw.answer().await.1, b"opened");
-    assert_eq!(raw.answer().await.1, b"xx");
+    assert_eq!(raw.read_response().await.1, b"opened");
+    assert_eq!(raw.read_response().await.1, b"xx");
     raw.assert_closed().await;
 }
 

@@ -11,13 +11,15 @@ use libprocess::{Context, Node, Process};
 
 use super::support::{Raw, Server};
 
-async fn post_packed(raw: &mut Raw, body: &[u8]) -> (String, Vec<u8>) {
+async fn post_compressed(raw: &mut Raw, body: &[u8]) -> (String, Vec<u8>) {
     let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
     encoder.write_all(body).unwrap();
-    let packed = encoder.finish().unwrap();
-    let head =
-        format!("POST /echo HTTP/1.1\r\nContent-Encoding: gzip\r\nContent-Length: {}\r\n\r\n", packed.len());
-    let (head, body) = raw.ask([head.as_bytes(), &packed].concat()).await;
+    let compressed = encoder.finish().unwrap();
+    let head = format!(
+        "POST /echo HTTP/1.1\r\nContent-Encoding: gzip\r\nContent-Length: {}\r\n\r\n",
+        compressed.len()
+    );
+    let (head, body) = raw.ask([head.as_bytes(), &compressed].concat()).await;
     (head.status, body)
 }
 
@@ -25,7 +27,7 @@ async fn post_packed(raw: &mut Raw, body: &[u8]) -> (String, Vec<u8>) {
 async fn bodies_from_1024_bytes_are_compressed_if_the_client_accepts_gzip() {
     let server = Server::start().await;
     let mut raw = server.raw().await;
-    for (length, accept, packed) in [
+    for (length, accept, compressed) in [
         (1023, "gzip", false),
         (1024, "deflate, GZIP", true),
         (200_000, "*", true),
@@ -34,9 +36,9 @@ async fn bodies_from_1024_bytes_are_compressed_if_the_client_accepts_gzip() {
     ] {
         let request = format!("GET /len?n={length} HTTP/1.1\r\nAccept-Encoding: {accept}\r\n\r\n");
         let (head, body) = raw.ask(request).await;
-        assert_eq!(head.header("content-encoding"), packed.then_some("gzip"), "{length} for {accept}");
+        assert_eq!(head.header("content-encoding"), compressed.then_some("gzip"), "{length} for {accept}");
         let mut text = String::new();
-        if packed {
+        if compressed {
             assert!(body.len() < 1024);
             assert_eq!(head.header("vary"), Some("Accept-Encoding"));
             GzDecoder::new(&body[..]).read_to_string(&mut text).unwrap();
@@ -92,9 +94,9 @@ async fn decompressed_request_size_is_limited() {
     limits.request_bytes_max = 1 << 20;
     let server = Server::with(limits).await;
     let mut raw = server.raw().await;
-    let (status, body) = post_packed(&mut raw, &vec![b'z'; 1 << 20]).await;
+    let (status, body) = post_compressed(&mut raw, &vec![b'z'; 1 << 20]).await;
     assert_eq!((status.as_str(), body.len()), ("200 OK", (1 << 20) + 2));
-    let (status, _) = post_packed(&mut raw, &vec![b'z'; (1 << 20) + 1]).await;
+    let (status, _) = post_compressed(&mut raw, &vec![b'z'; (1 << 20) + 1]).await;
     assert_eq!(status, "413 Payload Too Large");
     raw.assert_kept_open().await;
 }

@@ -8,9 +8,9 @@ use libprocess::{Context, Node, Pid, Process};
 use super::support::Raw;
 
 /// Responds with the name of the thread that runs the handler.
-struct Teller;
+struct Responder;
 
-impl Process for Teller {
+impl Process for Responder {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         let thread = |_: &mut Self, _: &mut Context<Self>, _| {
             Response::text(std::thread::current().name().unwrap_or("none"))
@@ -22,9 +22,9 @@ impl Process for Teller {
     }
 }
 
-async fn start() -> (Node, Pid<Teller>) {
+async fn start() -> (Node, Pid<Responder>) {
     let node = Node::builder().start().await.unwrap();
-    let teller = node.spawn_as("teller", Teller).unwrap();
+    let teller = node.spawn_as("teller", Responder).unwrap();
     teller.ask(|_, _| ()).await.unwrap();
     (node, teller)
 }
@@ -75,8 +75,8 @@ async fn handler_that_blocks_a_tokio_thread_does_not_delay_other_requests() {
     let mut second = connect();
     second.set_read_timeout(Some(Duration::from_secs(30))).unwrap();
     ask(&second, "where");
-    let answered = second.read_exact(&mut [0]);
+    let responded = second.read_exact(&mut [0]);
     meeting.wait();
-    answered.expect("the second request completes while the first is blocked");
+    responded.expect("the second request completes while the first is blocked");
     node.shutdown().await;
 }

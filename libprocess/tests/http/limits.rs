@@ -9,7 +9,7 @@ use tokio::io::{AsyncWriteExt, BufReader, Interest};
 use tokio::net::TcpSocket;
 use tokio::time::timeout;
 
-use super::support::{PATIENCE, Raw, Server};
+use super::support::{Raw, Server, TIMEOUT};
 
 fn limits(change: impl FnOnce(&mut Limits)) -> Limits {
     let mut limits = Limits::default();
@@ -115,7 +115,7 @@ async fn trickling_body_times_out() {
             }
         }
     };
-    timeout(PATIENCE, drops).await.expect("the server times out the request");
+    timeout(TIMEOUT, drops).await.expect("the server times out the request");
     let rest = String::from_utf8(raw.rest().await).unwrap();
     assert!(rest.starts_with("TTP/1.1 408 Request Timeout"), "{rest}");
     assert!(rest.ends_with("the request body is below the minimum transfer rate"), "{rest}");
@@ -136,7 +136,7 @@ async fn connection_over_the_limit_is_rejected_until_another_closes() {
     let mut first = server.raw().await;
     first.assert_kept_open().await;
     let mut second = server.raw().await;
-    assert_eq!(second.answer().await.0.status, "503 Service Unavailable");
+    assert_eq!(second.read_response().await.0.status, "503 Service Unavailable");
     drop(first);
     loop {
         let mut next = server.raw().await;
@@ -159,11 +159,11 @@ async fn one_client_cannot_use_all_connections() {
     for _ in 0..6 {
         greedy.push(from("127.0.0.2:0").await);
     }
-    assert_eq!(from("127.0.0.2:0").await.answer().await.0.status, "503 Service Unavailable");
+    assert_eq!(from("127.0.0.2:0").await.read_response().await.0.status, "503 Service Unavailable");
     let mut others = (from("127.0.0.1:0").await, from("127.0.0.3:0").await);
     others.0.assert_kept_open().await;
     others.1.assert_kept_open().await;
-    assert_eq!(from("127.0.0.3:0").await.answer().await.0.status, "503 Service Unavailable");
+    assert_eq!(from("127.0.0.3:0").await.read_response().await.0.status, "503 Service Unavailable");
     for raw in &mut greedy {
         raw.assert_kept_open().await;
     }
@@ -177,7 +177,7 @@ async fn unread_response_times_out() {
     raw.send("GET /len?n=50000000 HTTP/1.1\r\n\r\n").await;
     // The server resets the connection, which is observable without reading.
     let reset = raw.0.get_ref().ready(Interest::ERROR);
-    timeout(PATIENCE, reset).await.unwrap().unwrap();
+    timeout(TIMEOUT, reset).await.unwrap().unwrap();
     assert!(raw.rest().await.len() < 50_000_000);
 }
 
@@ -250,7 +250,7 @@ async fn slow_large_body_is_rejected_when_others_are_waiting() {
             }
         };
         let (head, text) = tokio::select! {
-            given_up = slow.answer() => given_up,
+            rejected = slow.read_response() => rejected,
             () = others => unreachable!("the loop never ends"),
         };
         assert_eq!(head.status, "408 Request Timeout");
@@ -283,7 +283,7 @@ async fn large_bodies_wait_for_the_budget_and_small_ones_do_not() {
     let refused = async {
         while server.raw().await.ask(&request).await.0.code() != 503 {} // Until the first request holds the budget.
     };
-    timeout(PATIENCE, refused).await.unwrap();
+    timeout(TIMEOUT, refused).await.unwrap();
     for long in [&request, &message] {
         let mut raw = server.raw().await;
         let (head, body) = raw.ask(long).await;
@@ -293,7 +293,7 @@ async fn large_bodies_wait_for_the_budget_and_small_ones_do_not() {
     }
     server.raw().await.assert_kept_open().await;
     server.sample.gate.notify_one();
-    assert_eq!(held.answer().await.1, b"opened");
+    assert_eq!(held.read_response().await.1, b"opened");
     for long in [&request, &message] {
         assert_eq!(server.raw().await.ask(long).await.0.code(), 202);
     }

@@ -7,7 +7,7 @@ use proptest::prelude::*;
 use tokio::io::AsyncWriteExt;
 use tokio::time::timeout;
 
-use super::support::{PATIENCE, Raw, Server};
+use super::support::{Raw, Server, TIMEOUT};
 
 const FROM: &str = "me(1)@127.0.0.1:5051";
 
@@ -22,7 +22,7 @@ fn limits(change: impl FnOnce(&mut Limits)) -> Limits {
 async fn codes(raw: &mut Raw, count: usize) -> Vec<u16> {
     let mut codes = Vec::new();
     for _ in 0..count {
-        codes.push(raw.answer().await.0.code().as_u16());
+        codes.push(raw.read_response().await.0.code().as_u16());
     }
     codes
 }
@@ -53,16 +53,16 @@ async fn all_messages_of_one_write_are_delivered_and_acknowledged() {
         writing.write_all(&all).await.unwrap();
         writing
     });
-    let mut answers = Vec::new();
+    let mut responses = Vec::new();
     let reading = async {
         let mut reading = reading;
-        while answers.windows(4).filter(|end| end == b"\r\n\r\n").count() < MESSAGES {
-            tokio::io::AsyncReadExt::read_buf(&mut reading, &mut answers).await.unwrap();
+        while responses.windows(4).filter(|end| end == b"\r\n\r\n").count() < MESSAGES {
+            tokio::io::AsyncReadExt::read_buf(&mut reading, &mut responses).await.unwrap();
         }
     };
-    timeout(PATIENCE, reading).await.unwrap();
+    timeout(TIMEOUT, reading).await.unwrap();
     drop(sending.await.unwrap());
-    assert_eq!(String::from_utf8(answers).unwrap().matches("HTTP/1.1 202 Accepted\r\n").count(), MESSAGES);
+    assert_eq!(String::from_utf8(responses).unwrap().matches("HTTP/1.1 202 Accepted\r\n").count(), MESSAGES);
     let messages = server.delivered(MESSAGES).await;
     assert!(messages.iter().enumerate().all(|(n, message)| message.name == format!("m{n}")));
 }
@@ -102,7 +102,7 @@ async fn very_large_chunk_must_be_the_only_one() {
     let head =
         format!("POST /master/m HTTP/1.1\r\nLibprocess-From: {FROM}\r\nTransfer-Encoding: chunked\r\n\r\n");
     raw.send(format!("{head}{:x}\r\n{}\r\n1\r\nx\r\n0\r\n\r\n", 1 << 20, "y".repeat(1 << 20))).await;
-    assert_eq!(raw.answer().await.0.status, "400 Bad Request");
+    assert_eq!(raw.read_response().await.0.status, "400 Bad Request");
 }
 
 #[tokio::test]
@@ -112,7 +112,7 @@ async fn message_with_a_stalled_body_times_out() {
     let mut message = encode_message(FROM, "master", "m", b"abc");
     message.truncate(message.len() - 1);
     raw.send(message).await;
-    let (head, body) = raw.answer().await;
+    let (head, body) = raw.read_response().await;
     assert_eq!(head.status, "408 Request Timeout");
     assert_eq!(body, b"timed out waiting for the rest of the request body");
     raw.assert_closed().await;
@@ -140,7 +140,7 @@ async fn peer_that_reads_no_responses_is_disconnected() {
     let mut raw = server.raw().await;
     let messages = encode_message(FROM, "nobody", "m", b"").repeat(1000);
     let cut = async { while raw.0.get_mut().write_all(&messages).await.is_ok() {} };
-    timeout(PATIENCE, cut).await.expect("the peer is disconnected");
+    timeout(TIMEOUT, cut).await.expect("the peer is disconnected");
 }
 
 type Message = (String, &'static str, String, Vec<u8>);

@@ -5,8 +5,8 @@ mod exhaustion;
 mod framing;
 mod gzip;
 mod handlers;
+mod large_responses;
 mod limits;
-mod long;
 mod messages;
 #[cfg(all(feature = "metrics", feature = "tls"))]
 mod realms;

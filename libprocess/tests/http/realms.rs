@@ -12,7 +12,7 @@ use libprocess::{Clock, Context, Failure, Node, Process, Time};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::time::timeout;
 
-use super::support::{PATIENCE, Raw};
+use super::support::{Raw, TIMEOUT};
 
 /// `ann:hunter2`.
 const ANN: &str = "Authorization: Basic YW5uOmh1bnRlcjI=";
@@ -68,9 +68,9 @@ impl Authenticator for Gate {
 }
 
 /// Returns the same rejection or error for every request.
-struct Grim(Result<Authentication, Failure>);
+struct Fixed(Result<Authentication, Failure>);
 
-impl Authenticator for Grim {
+impl Authenticator for Fixed {
     fn scheme(&self) -> String {
         "Grim".to_owned()
     }
@@ -115,11 +115,11 @@ async fn realm_requires_authentication_once_it_has_an_authenticator() {
 
 #[tokio::test]
 async fn rejections_are_reported_and_distinguished_from_errors() {
-    let grim = |result| Arc::new(Grim(result)) as Arc<dyn Authenticator>;
-    let forbids = || grim(Ok(Authentication::Forbidden("not today".to_owned())));
+    let fixed = |result| Arc::new(Fixed(result)) as Arc<dyn Authenticator>;
+    let forbids = || fixed(Ok(Authentication::Forbidden("not today".to_owned())));
     let node = Node::builder()
         .authenticator("slow", forbids())
-        .authenticator("quick", grim(Err("the directory is down".into())))
+        .authenticator("quick", fixed(Err("the directory is down".into())))
         .authenticator("staff", Arc::new(CombinedAuthenticator::new([forbids(), basic()])))
         .start()
         .await
@@ -144,10 +144,10 @@ async fn requests_to_a_process_keep_their_order_behind_a_slow_authenticator() {
 
     let mut first = Raw::to(node.address()).await;
     first.send("GET /desk/slow HTTP/1.1\r\n\r\nGET /desk/look HTTP/1.1\r\n\r\n").await;
-    timeout(PATIENCE, slow_asked.recv()).await.unwrap();
+    timeout(TIMEOUT, slow_asked.recv()).await.unwrap();
     let mut second = Raw::to(node.address()).await;
     second.send("GET /desk/quick HTTP/1.1\r\n\r\n").await;
-    timeout(PATIENCE, quick_asked.recv()).await.unwrap();
+    timeout(TIMEOUT, quick_asked.recv()).await.unwrap();
     // Unauthenticated routes and other processes do not wait.
     let mut third = Raw::to(node.address()).await;
     assert_eq!(third.get("/desk/look", NONE).await.0, 200);
@@ -155,11 +155,11 @@ async fn requests_to_a_process_keep_their_order_behind_a_slow_authenticator() {
     assert!(seen.lock().unwrap().is_empty());
 
     slow.permits.add_permits(1);
-    assert_eq!(second.answer().await.1, b"gate");
+    assert_eq!(second.read_response().await.1, b"gate");
     assert_eq!(*seen.lock().unwrap(), ["slow", "quick"]);
     // Responses on one connection also stay in order.
-    assert_eq!(first.answer().await.1, b"gate");
-    assert_eq!(first.answer().await.1, b"open");
+    assert_eq!(first.read_response().await.1, b"gate");
+    assert_eq!(first.read_response().await.1, b"open");
     node.shutdown().await;
 }
 
@@ -172,11 +172,11 @@ async fn disconnected_client_releases_its_place_in_the_queue() {
     desk(&node).await;
     let mut first = Raw::to(node.address()).await;
     first.send("GET /desk/slow HTTP/1.1\r\n\r\n").await;
-    timeout(PATIENCE, slow_asked.recv()).await.unwrap();
+    timeout(TIMEOUT, slow_asked.recv()).await.unwrap();
     let mut second = Raw::to(node.address()).await;
     second.send("GET /desk/quick HTTP/1.1\r\n\r\n").await;
     drop(first);
-    assert_eq!(second.answer().await.1, b"nobody");
+    assert_eq!(second.read_response().await.1, b"nobody");
     node.shutdown().await;
 }
 
@@ -188,13 +188,13 @@ async fn stalled_authenticator_times_out() {
     desk(&node).await;
     let mut raw = Raw::to(node.address()).await;
     raw.send("GET /desk/slow HTTP/1.1\r\n\r\n").await;
-    timeout(PATIENCE, slow_asked.recv()).await.unwrap();
-    let answered = tokio::spawn(async move { raw.answer().await.0.code().as_u16() });
-    while !answered.is_finished() {
+    timeout(TIMEOUT, slow_asked.recv()).await.unwrap();
+    let responded = tokio::spawn(async move { raw.read_response().await.0.code().as_u16() });
+    while !responded.is_finished() {
         clock.advance(Duration::from_secs(31)).await;
         tokio::task::yield_now().await;
     }
-    assert_eq!(answered.await.unwrap(), 503);
+    assert_eq!(responded.await.unwrap(), 503);
     node.shutdown().await;
 }
 

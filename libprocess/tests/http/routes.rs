@@ -8,7 +8,7 @@ use libprocess::{Clock, Context, Node, Process, Time};
 use tokio::sync::{Semaphore, mpsc};
 use tokio::time::timeout;
 
-use super::support::{PATIENCE, Raw};
+use super::support::{Raw, TIMEOUT};
 
 struct Shop {
     /// Releases the response of `gate`.
@@ -29,7 +29,7 @@ impl Process for Shop {
         cx.route_with(Route::new("large").body_bytes_max(100), |_, _, request| {
             Response::text(request.body.len().to_string())
         });
-        let slow = Route::new("slow").answer_wait_max(Duration::from_secs(5));
+        let slow = Route::new("slow").response_timeout(Duration::from_secs(5));
         cx.route_with(slow, |_, _, _| Reply::later(std::future::pending()));
         let gate = Arc::clone(&self.gate);
         cx.serve_with(Route::new("gate").concurrent_max(1), move |_| {
@@ -47,13 +47,13 @@ impl Process for Shop {
     }
 }
 
-struct Rig {
+struct Fixture {
     node: Node,
     gate: Arc<Semaphore>,
     opened: mpsc::UnboundedReceiver<Writer>,
 }
 
-impl Rig {
+impl Fixture {
     async fn start(clock: Clock) -> Self {
         let mut limits = Limits::default();
         limits.request_bytes_max = 50;
@@ -71,23 +71,23 @@ impl Rig {
 
 #[tokio::test]
 async fn path_parameters_reach_the_handler() {
-    let rig = Rig::start(Clock::system()).await;
-    let mut raw = rig.raw().await;
+    let fixture = Fixture::start(Clock::system()).await;
+    let mut raw = fixture.raw().await;
     let found = raw.get("/shop/items/a%20b/parts/7?x=y", "X: y").await;
     assert_eq!(found, (200, "item=a b;part=7;".to_owned()));
     let (status, text) = raw.get("/shop/items/%zz/parts/7", "X: y").await;
     assert_eq!((status, text.as_str()), (400, "Malformed % escape in '%zz': '%zz'"));
     assert_eq!(raw.get("/shop/items/7", "X: y").await.0, 404);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn route_body_limit_overrides_the_server_limit() {
-    let rig = Rig::start(Clock::system()).await;
+    let fixture = Fixture::start(Clock::system()).await;
     let ask = async |path: &str, length: usize| {
         let body = "x".repeat(length);
         let request = format!("POST {path} HTTP/1.1\r\nContent-Length: {length}\r\n\r\n{body}");
-        rig.raw().await.ask(request).await.0.code().as_u16()
+        fixture.raw().await.ask(request).await.0.code().as_u16()
     };
     assert_eq!(ask("/shop/small", 4).await, 200);
     assert_eq!(ask("/shop/small", 5).await, 413);
@@ -96,13 +96,13 @@ async fn route_body_limit_overrides_the_server_limit() {
     assert_eq!(ask("/shop/items/1/parts/1", 51).await, 413);
     // No handler would read the body, so the size limit does not apply.
     assert_eq!(ask("/shop/nothing", 1000).await, 404);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn rejected_request_with_a_small_body_keeps_the_connection_open() {
-    let rig = Rig::start(Clock::system()).await;
-    let mut raw = rig.raw().await;
+    let fixture = Fixture::start(Clock::system()).await;
+    let mut raw = fixture.raw().await;
     let (head, _) = raw.ask("POST /shop/nothing HTTP/1.1\r\nContent-Length: 4\r\n\r\nbody").await;
     assert_eq!((head.code().as_u16(), head.header("connection")), (404, None));
     assert_eq!(raw.get("/shop/items/1/parts/2", "X: y").await.0, 200);
@@ -111,47 +111,47 @@ async fn rejected_request_with_a_small_body_keeps_the_connection_open() {
         raw.ask("POST /shop/nothing HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n").await;
     assert_eq!((head.code().as_u16(), head.header("connection")), (404, Some("close")));
     raw.assert_closed().await;
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn slow_response_times_out() {
     let clock = Clock::paused(Time::EPOCH);
-    let rig = Rig::start(clock.clone()).await;
-    let mut raw = rig.raw().await;
-    let answered = tokio::spawn(async move { raw.get("/shop/slow", "X: y").await });
-    while !answered.is_finished() {
+    let fixture = Fixture::start(clock.clone()).await;
+    let mut raw = fixture.raw().await;
+    let responded = tokio::spawn(async move { raw.get("/shop/slow", "X: y").await });
+    while !responded.is_finished() {
         clock.advance(Duration::from_secs(5)).await;
         tokio::task::yield_now().await;
     }
-    assert_eq!(answered.await.unwrap(), (504, "the response timed out after 5s".to_owned()));
-    rig.node.shutdown().await;
+    assert_eq!(responded.await.unwrap(), (504, "the response timed out after 5s".to_owned()));
+    fixture.node.shutdown().await;
 }
 
 #[tokio::test]
 async fn request_over_the_concurrency_limit_is_rejected() {
-    let mut rig = Rig::start(Clock::system()).await;
+    let mut fixture = Fixture::start(Clock::system()).await;
     // Either request may arrive first.
     let get = |mut raw: Raw| tokio::spawn(async move { raw.get("/shop/gate", "X: y").await });
-    let (one, other) = (get(rig.raw().await), get(rig.raw().await));
+    let (one, other) = (get(fixture.raw().await), get(fixture.raw().await));
     let mut both = futures::future::select(one, other);
-    let (refused, waiting) = timeout(PATIENCE, &mut both).await.unwrap().factor_first();
+    let (refused, waiting) = timeout(TIMEOUT, &mut both).await.unwrap().factor_first();
     let text = "'/shop/gate' has reached its limit of 1 concurrent requests";
     assert_eq!(refused.unwrap(), (503, text.to_owned()));
-    rig.gate.add_permits(2);
+    fixture.gate.add_permits(2);
     assert_eq!(waiting.await.unwrap().0, 200);
-    assert_eq!(rig.raw().await.get("/shop/gate", "X: y").await.0, 200);
+    assert_eq!(fixture.raw().await.get("/shop/gate", "X: y").await.0, 200);
 
     // A streaming response is in flight until it ends.
-    let mut streaming = rig.raw().await;
+    let mut streaming = fixture.raw().await;
     streaming.send("GET /shop/open HTTP/1.1\r\n\r\n").await;
-    let writer = timeout(PATIENCE, rig.opened.recv()).await.unwrap().unwrap();
+    let writer = timeout(TIMEOUT, fixture.opened.recv()).await.unwrap().unwrap();
     assert_eq!(streaming.head().await.code(), 200);
-    let mut raw = rig.raw().await;
+    let mut raw = fixture.raw().await;
     assert_eq!(raw.get("/shop/open", "X: y").await.0, 503);
     drop(writer);
     assert!(streaming.chunk().await.is_empty());
     raw.send("GET /shop/open HTTP/1.1\r\n\r\n").await;
     assert_eq!(raw.head().await.code(), 200);
-    rig.node.shutdown().await;
+    fixture.node.shutdown().await;
 }

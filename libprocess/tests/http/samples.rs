@@ -44,7 +44,7 @@ async fn replay(piece_bytes: usize) {
         }
         if sample["status"].is_null() {
             // An intentional difference: the C++ server closes silently, whereas this one responds with 400.
-            assert_eq!(raw.answer().await.0.status, "400 Bad Request");
+            assert_eq!(raw.read_response().await.0.status, "400 Bad Request");
         } else {
             check(sample, &mut raw).await;
         }
@@ -56,7 +56,7 @@ async fn replay(piece_bytes: usize) {
 }
 
 async fn check(sample: &Value, raw: &mut Raw) {
-    let (head, body) = raw.answer().await;
+    let (head, body) = raw.read_response().await;
     assert_eq!(head.status, sample["status"]);
     check_headers(sample, &head);
     if head.header("transfer-encoding") == Some("chunked") {
@@ -85,7 +85,7 @@ async fn check_stream(sample: &Value, raw: &mut Raw) {
     let expected = String::from_utf8(expected).unwrap();
     let (chunks, behind) = expected.split_once("HTTP/1.1 ").unwrap();
     assert_eq!(String::from_utf8(raw.exactly(chunks.len()).await).unwrap(), chunks);
-    let (head, _) = raw.answer().await;
+    let (head, _) = raw.read_response().await;
     assert_eq!(head.status, behind.lines().next().unwrap());
 }
 

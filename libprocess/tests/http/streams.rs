@@ -1,6 +1,6 @@
 //! Streaming responses.
 
-use super::support::{PATIENCE, STREAM_BYTES_MAX, Server};
+use super::support::{STREAM_BYTES_MAX, Server, TIMEOUT};
 use bytes::Bytes;
 use tokio::time::timeout;
 
@@ -10,7 +10,7 @@ async fn client_disconnect_is_detected_immediately() {
     let mut server = Server::start().await;
     let (raw, writer) = server.open_stream().await;
     drop(raw);
-    timeout(PATIENCE, writer.closed()).await.unwrap();
+    timeout(TIMEOUT, writer.closed()).await.unwrap();
     assert!(!writer.write("event"));
 }
 
@@ -28,7 +28,7 @@ async fn stalled_client_is_disconnected_at_the_pipe_capacity() {
         let sockets_bytes_max = if cfg!(target_os = "linux") { 1 << 20 } else { 16 << 20 };
         assert!(written < STREAM_BYTES_MAX + sockets_bytes_max, "the pipe is unbounded");
     }
-    timeout(PATIENCE, writer.closed()).await.unwrap();
+    timeout(TIMEOUT, writer.closed()).await.unwrap();
     let read = raw.rest().await;
     assert!(read.len() < written);
     assert!(!read.ends_with(b"0\r\n\r\n"));

@@ -14,7 +14,7 @@ use tokio::sync::{Notify, mpsc};
 use tokio::time::timeout;
 
 /// Far longer than any of these tests needs on a busy machine.
-pub(super) const PATIENCE: Duration = Duration::from_secs(20);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The pipe capacity of the `/open` streams.
 pub(super) const STREAM_BYTES_MAX: usize = 1 << 20;
@@ -127,7 +127,7 @@ impl Server {
 
     /// Returns the writer of the next requested stream.
     pub(super) async fn opened(&mut self) -> Writer {
-        timeout(PATIENCE, self.opened.recv()).await.unwrap().unwrap()
+        timeout(TIMEOUT, self.opened.recv()).await.unwrap().unwrap()
     }
 
     /// Waits until `count` messages have been delivered.
@@ -137,13 +137,13 @@ impl Server {
                 tokio::task::yield_now().await;
             }
         };
-        timeout(PATIENCE, all).await.unwrap();
+        timeout(TIMEOUT, all).await.unwrap();
         self.sample.messages.lock().unwrap().clone()
     }
 
     pub(super) async fn stop(self) {
         self.stop.notify_one();
-        timeout(PATIENCE, self.task).await.unwrap().unwrap();
+        timeout(TIMEOUT, self.task).await.unwrap().unwrap();
     }
 }
 
@@ -201,14 +201,14 @@ impl Raw {
     /// Reads a line, without its terminator.
     pub(super) async fn line(&mut self) -> String {
         let mut line = String::new();
-        timeout(PATIENCE, self.0.read_line(&mut line)).await.unwrap().unwrap();
+        timeout(TIMEOUT, self.0.read_line(&mut line)).await.unwrap().unwrap();
         assert!(line.ends_with("\r\n"), "the connection ended in {line:?}");
         line.trim_end().to_owned()
     }
 
     pub(super) async fn exactly(&mut self, length: usize) -> Vec<u8> {
         let mut bytes = vec![0; length];
-        timeout(PATIENCE, self.0.read_exact(&mut bytes)).await.unwrap().unwrap();
+        timeout(TIMEOUT, self.0.read_exact(&mut bytes)).await.unwrap().unwrap();
         bytes
     }
 
@@ -221,7 +221,7 @@ impl Raw {
     }
 
     /// Reads a response that has a `Content-Length`.
-    pub(super) async fn answer(&mut self) -> (Head, Vec<u8>) {
+    pub(super) async fn read_response(&mut self) -> (Head, Vec<u8>) {
         let head = self.head().await;
         let length = head.header("content-length").map_or(0, |length| length.parse().unwrap());
         let body = self.exactly(length).await;
@@ -231,14 +231,14 @@ impl Raw {
     /// Sends a request and reads a response that has a `Content-Length`.
     pub(super) async fn ask(&mut self, request: impl AsRef<[u8]>) -> (Head, Vec<u8>) {
         self.send(request).await;
-        self.answer().await
+        self.read_response().await
     }
 
     /// Reads until the server closes or resets the connection.
     pub(super) async fn rest(&mut self) -> Vec<u8> {
         let mut rest = Vec::new();
         // An error also ends the read, and the bytes read so far are kept.
-        let _ = timeout(PATIENCE, self.0.read_to_end(&mut rest))
+        let _ = timeout(TIMEOUT, self.0.read_to_end(&mut rest))
             .await
             .expect("the server did not close the connection");
         rest

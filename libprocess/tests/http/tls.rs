@@ -47,8 +47,8 @@ impl TlsServer {
                 while stream.read_line(&mut line).is_ok_and(|read| read > 2) {
                     line.clear();
                 }
-                let answer = b"HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nsecret";
-                let _ = stream.get_mut().write_all(answer);
+                let response = b"HTTP/1.1 200 OK\r\nContent-Length: 6\r\n\r\nsecret";
+                let _ = stream.get_mut().write_all(response);
             }
         });
         Self { address, directory }
@@ -144,7 +144,7 @@ async fn error_names_the_unreadable_certificate_file() {
 async fn stalled_handshake_times_out() {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).unwrap();
     let url = format!("https://{}/", listener.local_addr().unwrap());
-    let client = Client::builder().connect_wait_max(Duration::from_millis(50)).build();
+    let client = Client::builder().connect_timeout(Duration::from_millis(50)).build();
     let error = client.connect(&url).await.unwrap_err();
     assert_eq!(error.source().unwrap().to_string(), "connection timed out after 50ms");
 }

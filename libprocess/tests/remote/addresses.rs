@@ -9,22 +9,22 @@ use super::support::{Recorder, node, until};
 
 /// Checks a message in each direction, a link, and its exit notification.
 async fn check_both_ways(here: Node, there: Node) {
-    let asking = here.spawn(Recorder::default());
-    let answering = there.spawn(Recorder::default());
-    let to = answering.upid().clone();
-    asking
+    let sender = here.spawn(Recorder::default());
+    let responder = there.spawn(Recorder::default());
+    let to = responder.upid().clone();
+    sender
         .ask(move |_recorder, cx| {
             cx.link(&to);
             cx.send_raw(&to, "ask", b"hi".to_vec());
         })
         .await
         .unwrap();
-    until(&asking, |recorder| recorder.notes.iter().any(|(_, body)| body == b"hi")).await;
-    let from = asking.ask(|recorder, _cx| recorder.notes[0].0.clone()).await.unwrap();
-    assert_eq!(&from, answering.upid());
+    until(&sender, |recorder| recorder.notes.iter().any(|(_, body)| body == b"hi")).await;
+    let from = sender.ask(|recorder, _cx| recorder.notes[0].0.clone()).await.unwrap();
+    assert_eq!(&from, responder.upid());
     there.shutdown().await;
-    until(&asking, |recorder| !recorder.exits.is_empty()).await;
-    assert_eq!(asking.ask(|recorder, _cx| recorder.exits.clone()).await.unwrap(), [from]);
+    until(&sender, |recorder| !recorder.exits.is_empty()).await;
+    assert_eq!(sender.ask(|recorder, _cx| recorder.exits.clone()).await.unwrap(), [from]);
 }
 
 #[tokio::test]

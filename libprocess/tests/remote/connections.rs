@@ -6,13 +6,13 @@ use serde_json::Value;
 use tokio::io::AsyncReadExt;
 use tokio::time::timeout;
 
-use super::support::{Ear, PATIENCE, Recorder, assert_ends, bodies, node, read_to, until};
+use super::support::{RawPeer, Recorder, TIMEOUT, assert_ends, bodies, node, read_to, until};
 
 /// The terminator of a message with a body; `HEAD_END` is that of one without.
 const BODY_END: &[u8] = b"\r\n0\r\n\r\n";
 const HEAD_END: &[u8] = b"\r\n\r\n";
 
-async fn send(pid: &Pid<Recorder>, to: &Ear, name: &'static str, body: &'static [u8]) {
+async fn send(pid: &Pid<Recorder>, to: &RawPeer, name: &'static str, body: &'static [u8]) {
     let to = to.upid();
     pid.ask(move |_recorder, cx| cx.send_raw(&to, name, body.to_vec())).await.unwrap();
 }
@@ -34,16 +34,16 @@ async fn messages_match_the_bytes_of_cpp_libprocess() {
     let sent: Vec<_> = samples.filter(|sample| sample["kind"] == "sent").collect();
     assert!(!sent.is_empty());
     for sample in sent {
-        let ear = Ear::open().await;
+        let raw_peer = RawPeer::open().await;
         let node = node().await;
         let pid = node.spawn_as("slave-observer(1)", Recorder::default()).unwrap();
-        send(&pid, &ear, "mesos.internal.PingSlaveMessage", &[8, 1]).await;
-        send(&pid, &ear, "mesos.internal.PongSlaveMessage", b"").await;
-        let mut stream = ear.accept().await;
+        send(&pid, &raw_peer, "mesos.internal.PingSlaveMessage", &[8, 1]).await;
+        send(&pid, &raw_peer, "mesos.internal.PongSlaveMessage", b"").await;
+        let mut stream = raw_peer.accept().await;
         let measured = sample["bytes"].as_str().unwrap();
         let measured = measured.replace("127.0.0.1:5050", &node.address().to_string());
         let mut came = vec![0; measured.len()];
-        timeout(PATIENCE, stream.read_exact(&mut came)).await.unwrap().unwrap();
+        timeout(TIMEOUT, stream.read_exact(&mut came)).await.unwrap().unwrap();
         assert_eq!(String::from_utf8(came).unwrap(), measured);
     }
 }
@@ -61,7 +61,7 @@ async fn messages_of_any_length_keep_their_order() {
             let mut body = number.to_le_bytes().to_vec();
             body.resize(length(number), 7);
             sending.send_raw(sender.upid(), &to, "note", body);
-            sending.room(&to).await;
+            sending.wait_for_capacity(&to).await;
         }
     });
     until(&receiver, |recorder| recorder.notes.len() == MESSAGES).await;
@@ -74,12 +74,12 @@ async fn messages_of_any_length_keep_their_order() {
 
 #[tokio::test]
 async fn connection_without_a_link_is_reused_and_then_closed() {
-    let ear = Ear::open().await;
+    let raw_peer = RawPeer::open().await;
     let (_node, pid) = recorder().await;
-    send(&pid, &ear, "first", b"1").await;
-    let mut stream = ear.accept().await;
+    send(&pid, &raw_peer, "first", b"1").await;
+    let mut stream = raw_peer.accept().await;
     read_to(&mut stream, BODY_END).await;
-    send(&pid, &ear, "second", b"2").await;
+    send(&pid, &raw_peer, "second", b"2").await;
     read_to(&mut stream, BODY_END).await;
     assert_ends(&mut stream).await;
 }
@@ -87,29 +87,29 @@ async fn connection_without_a_link_is_reused_and_then_closed() {
 /// Otherwise a message could overtake one that was sent before it.
 #[tokio::test]
 async fn new_connection_waits_for_the_previous_one_to_close() {
-    let ear = Ear::open().await;
+    let raw_peer = RawPeer::open().await;
     let (_node, pid) = recorder().await;
-    send(&pid, &ear, "first", b"1").await;
-    let mut old = ear.accept().await;
+    send(&pid, &raw_peer, "first", b"1").await;
+    let mut old = raw_peer.accept().await;
     read_to(&mut old, BODY_END).await;
     assert_ends(&mut old).await;
-    send(&pid, &ear, "second", b"2").await;
-    assert!(futures::FutureExt::now_or_never(ear.accept()).is_none());
+    send(&pid, &raw_peer, "second", b"2").await;
+    assert!(futures::FutureExt::now_or_never(raw_peer.accept()).is_none());
     drop(old);
-    read_to(&mut ear.accept().await, BODY_END).await;
+    read_to(&mut raw_peer.accept().await, BODY_END).await;
 }
 
 #[tokio::test]
 async fn links_keep_the_connection_open_and_each_gets_one_exit() {
-    let ear = Ear::open().await;
+    let raw_peer = RawPeer::open().await;
     let (node, one) = recorder().await;
     let two = node.spawn(Recorder::default());
     for pid in [&one, &two] {
-        let to = ear.upid();
+        let to = raw_peer.upid();
         pid.ask(move |_recorder, cx| (cx.link(&to), cx.link(&to))).await.unwrap();
     }
-    let mut stream = ear.accept().await;
-    send(&one, &ear, "m", b"").await;
+    let mut stream = raw_peer.accept().await;
+    send(&one, &raw_peer, "m", b"").await;
     read_to(&mut stream, HEAD_END).await;
     drop(stream);
     for pid in [&one, &two] {
@@ -120,17 +120,17 @@ async fn links_keep_the_connection_open_and_each_gets_one_exit() {
 
 #[tokio::test]
 async fn relink_replaces_the_connection_without_an_exit() {
-    let ear = Ear::open().await;
+    let raw_peer = RawPeer::open().await;
     let (_node, pid) = recorder().await;
-    let to = ear.upid();
+    let to = raw_peer.upid();
     pid.ask(move |_recorder, cx| cx.link(&to)).await.unwrap();
-    let mut old = ear.accept().await;
-    let to = ear.upid();
-    pid.ask(move |_recorder, cx| cx.link_anew(&to)).await.unwrap();
-    let mut new = ear.accept().await;
+    let mut old = raw_peer.accept().await;
+    let to = raw_peer.upid();
+    pid.ask(move |_recorder, cx| cx.relink(&to)).await.unwrap();
+    let mut new = raw_peer.accept().await;
     assert_ends(&mut old).await;
     drop(old);
-    send(&pid, &ear, "m", b"x").await;
+    send(&pid, &raw_peer, "m", b"x").await;
     read_to(&mut new, BODY_END).await;
     assert_eq!(exits(&pid).await, 0);
     drop(new);
@@ -141,15 +141,15 @@ async fn relink_replaces_the_connection_without_an_exit() {
 /// Simulates a firewall that has dropped the connection's state: it neither works nor closes.
 #[tokio::test]
 async fn dead_connection_does_not_block_its_replacement() {
-    let ear = Ear::open().await;
+    let raw_peer = RawPeer::open().await;
     let (_node, pid) = recorder().await;
-    let to = ear.upid();
+    let to = raw_peer.upid();
     pid.ask(move |_recorder, cx| cx.link(&to)).await.unwrap();
-    let _dead = ear.accept().await;
-    let to = ear.upid();
-    pid.ask(move |_recorder, cx| cx.link_anew(&to)).await.unwrap();
-    send(&pid, &ear, "m", b"x").await;
-    read_to(&mut ear.accept().await, BODY_END).await;
+    let _dead = raw_peer.accept().await;
+    let to = raw_peer.upid();
+    pid.ask(move |_recorder, cx| cx.relink(&to)).await.unwrap();
+    send(&pid, &raw_peer, "m", b"x").await;
+    read_to(&mut raw_peer.accept().await, BODY_END).await;
     assert_eq!(exits(&pid).await, 0);
 }
 
@@ -157,31 +157,31 @@ async fn dead_connection_does_not_block_its_replacement() {
 #[tokio::test]
 async fn unsent_data_of_a_dead_connection_is_discarded() {
     const LONG: usize = 32 << 20;
-    let ear = Ear::open().await;
+    let raw_peer = RawPeer::open().await;
     let (node, pid) = recorder().await;
-    node.send_raw(pid.upid(), &ear.upid(), "long", vec![7; LONG]);
-    let mut dead = ear.accept().await;
+    node.send_raw(pid.upid(), &raw_peer.upid(), "long", vec![7; LONG]);
+    let mut dead = raw_peer.accept().await;
     dead.read_u8().await.unwrap(); // The transfer has started.
-    let to = ear.upid();
-    pid.ask(move |_recorder, cx| cx.link_anew(&to)).await.unwrap();
-    send(&pid, &ear, "m", b"x").await;
-    read_to(&mut ear.accept().await, b"\r\nx\r\n0\r\n\r\n").await;
+    let to = raw_peer.upid();
+    pid.ask(move |_recorder, cx| cx.relink(&to)).await.unwrap();
+    send(&pid, &raw_peer, "m", b"x").await;
+    read_to(&mut raw_peer.accept().await, b"\r\nx\r\n0\r\n\r\n").await;
     let mut rest = Vec::new();
-    let end = timeout(PATIENCE, dead.read_to_end(&mut rest)).await.expect("the connection was not closed");
+    let end = timeout(TIMEOUT, dead.read_to_end(&mut rest)).await.expect("the connection was not closed");
     assert_eq!(end.map_err(|error| error.kind()), Err(std::io::ErrorKind::ConnectionReset));
 }
 
 #[tokio::test]
 async fn failed_relink_reports_an_exit_to_all_links() {
-    let ear = Ear::open().await;
+    let raw_peer = RawPeer::open().await;
     let (node, one) = recorder().await;
     let two = node.spawn(Recorder::default());
-    let to = ear.upid();
+    let to = raw_peer.upid();
     one.ask(move |_recorder, cx| cx.link(&to)).await.unwrap();
-    let _old = ear.accept().await;
-    let to = ear.upid();
-    drop(ear);
-    two.ask(move |_recorder, cx| cx.link_anew(&to)).await.unwrap();
+    let _old = raw_peer.accept().await;
+    let to = raw_peer.upid();
+    drop(raw_peer);
+    two.ask(move |_recorder, cx| cx.relink(&to)).await.unwrap();
     for pid in [&one, &two] {
         until(pid, |recorder| !recorder.exits.is_empty()).await;
         assert_eq!(exits(pid).await, 1);
@@ -191,16 +191,16 @@ async fn failed_relink_reports_an_exit_to_all_links() {
 #[tokio::test]
 async fn sender_can_wait_for_capacity_to_a_slow_peer() {
     const LONG: usize = 8 << 20;
-    let ear = Ear::open().await;
+    let raw_peer = RawPeer::open().await;
     let (node, pid) = recorder().await;
-    node.room(&ear.upid()).await; // The queue is empty.
+    node.wait_for_capacity(&raw_peer.upid()).await; // The queue is empty.
     for _ in 0..6 {
-        node.send_raw(pid.upid(), &ear.upid(), "m", vec![7; LONG]);
+        node.send_raw(pid.upid(), &raw_peer.upid(), "m", vec![7; LONG]);
     }
-    let stream = ear.accept().await;
-    let to = ear.upid();
-    let mut room = Box::pin(node.room(&to));
-    assert!(futures::FutureExt::now_or_never(&mut room).is_none());
+    let stream = raw_peer.accept().await;
+    let to = raw_peer.upid();
+    let mut capacity = Box::pin(node.wait_for_capacity(&to));
+    assert!(futures::FutureExt::now_or_never(&mut capacity).is_none());
     let mut read = 0;
     let mut buffer = vec![0; 1 << 20];
     let mut stream = stream;
@@ -209,7 +209,7 @@ async fn sender_can_wait_for_capacity_to_a_slow_peer() {
             read += stream.read(&mut buffer).await.unwrap();
         }
     };
-    timeout(PATIENCE, async { tokio::join!(reading, room) }).await.expect("the queue drains");
+    timeout(TIMEOUT, async { tokio::join!(reading, capacity) }).await.expect("the queue drains");
 }
 
 #[tokio::test]
@@ -230,6 +230,6 @@ async fn message_to_a_dead_process_returns_404() {
     let mut stream = tokio::net::TcpStream::connect(node.address()).await.unwrap();
     let message = encode_message("me@127.0.0.1:1", "gone", "m", b"x");
     tokio::io::AsyncWriteExt::write_all(&mut stream, &message).await.unwrap();
-    let answer = read_to(&mut stream, HEAD_END).await;
-    assert!(answer.starts_with(b"HTTP/1.1 404 Not Found\r\n"));
+    let response = read_to(&mut stream, HEAD_END).await;
+    assert!(response.starts_with(b"HTTP/1.1 404 Not Found\r\n"));
 }

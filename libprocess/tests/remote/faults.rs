@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use libprocess::remote::{Direction, Fault, Faults, Passing};
+use libprocess::remote::{Direction, Fault, Faults, InFlightMessage};
 use libprocess::{Clock, Node, Pid, Time};
 
 use super::support::{Recorder, bodies, node, until};
@@ -30,12 +30,12 @@ async fn send(from: &Pid<Recorder>, to: &Pid<Recorder>, notes: &[&'static str]) 
     }
 }
 
-async fn come(pid: &Pid<Recorder>) -> Vec<String> {
+async fn received_notes(pid: &Pid<Recorder>) -> Vec<String> {
     until(pid, |recorder| recorder.notes.iter().any(|(_, body)| body == b"last")).await;
     bodies(pid).await.into_iter().map(|body| String::from_utf8(body).unwrap()).collect()
 }
 
-fn has(body: &'static str) -> impl Fn(&Passing<'_>) -> bool {
+fn has(body: &'static str) -> impl Fn(&InFlightMessage<'_>) -> bool {
     move |message| message.body == body.as_bytes()
 }
 
@@ -44,9 +44,9 @@ async fn message_is_dropped_in_either_direction() {
     let Pair { faults, near, far, .. } = pair().await;
     let lost = faults.always(Fault::Drop, has("x"));
     send(&near, &far, &["x", "last"]).await;
-    assert_eq!(come(&far).await, ["last"]);
+    assert_eq!(received_notes(&far).await, ["last"]);
     send(&far, &near, &["x", "last"]).await;
-    assert_eq!(come(&near).await, ["last"]);
+    assert_eq!(received_notes(&near).await, ["last"]);
     assert_eq!(lost.hits(), 2);
 }
 
@@ -60,9 +60,9 @@ async fn message_is_duplicated() {
     faults
         .always(Fault::Duplicate, |message| message.direction == Direction::Received && message.body == b"y");
     send(&near, &far, &["x", "y", "last"]).await;
-    assert_eq!(come(&far).await, ["x", "x", "y", "last"]);
+    assert_eq!(received_notes(&far).await, ["x", "x", "y", "last"]);
     send(&far, &near, &["x", "y", "last"]).await;
-    assert_eq!(come(&near).await, ["x", "y", "y", "last"]);
+    assert_eq!(received_notes(&near).await, ["x", "y", "y", "last"]);
 }
 
 #[tokio::test]
@@ -70,9 +70,9 @@ async fn message_is_delayed_on_the_node_clock() {
     let Pair { faults, clock, near, far } = pair().await;
     let late = faults.always(Fault::Delay(Duration::from_secs(60)), has("x"));
     send(&near, &far, &["x", "last"]).await;
-    assert_eq!(come(&far).await, ["last"]);
+    assert_eq!(received_notes(&far).await, ["last"]);
     send(&far, &near, &["x", "last"]).await;
-    assert_eq!(come(&near).await, ["last"]);
+    assert_eq!(received_notes(&near).await, ["last"]);
     assert_eq!(late.hits(), 2);
     clock.advance(Duration::from_secs(60)).await;
     until(&far, |recorder| recorder.notes.len() == 2).await;
@@ -86,6 +86,6 @@ async fn rule_ends_after_its_count_or_when_removed() {
     let ended = faults.always(Fault::Drop, has("y"));
     ended.end();
     send(&near, &far, &["x", "x", "x", "y", "last"]).await;
-    assert_eq!(come(&far).await, ["x", "y", "last"]);
+    assert_eq!(received_notes(&far).await, ["x", "y", "last"]);
     assert_eq!((counted.hits(), ended.hits()), (2, 0));
 }

@@ -9,7 +9,7 @@ use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 
 /// Far longer than any of these tests needs on a busy machine.
-pub(super) const PATIENCE: Duration = Duration::from_secs(20);
+pub(super) const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Records `note` messages and exits, and replies to `ask` with a `note` that has the same body.
 #[derive(Default)]
@@ -47,7 +47,7 @@ pub(super) async fn until(
             tokio::time::sleep(Duration::from_millis(2)).await;
         }
     };
-    timeout(PATIENCE, wanted).await.expect("timed out waiting for the condition");
+    timeout(TIMEOUT, wanted).await.expect("timed out waiting for the condition");
 }
 
 pub(super) async fn bodies(pid: &Pid<Recorder>) -> Vec<Vec<u8>> {
@@ -55,9 +55,9 @@ pub(super) async fn bodies(pid: &Pid<Recorder>) -> Vec<Vec<u8>> {
 }
 
 /// A raw listener that a node can send to, and that never responds.
-pub(super) struct Ear(TcpListener);
+pub(super) struct RawPeer(TcpListener);
 
-impl Ear {
+impl RawPeer {
     pub(super) async fn open() -> Self {
         Self(TcpListener::bind("127.0.0.1:0").await.unwrap())
     }
@@ -71,7 +71,7 @@ impl Ear {
     }
 
     pub(super) async fn accept(&self) -> TcpStream {
-        timeout(PATIENCE, self.0.accept()).await.expect("timed out waiting for a connection").unwrap().0
+        timeout(TIMEOUT, self.0.accept()).await.expect("timed out waiting for a connection").unwrap().0
     }
 }
 
@@ -84,13 +84,13 @@ pub(super) async fn read_to(stream: &mut TcpStream, end: &[u8]) -> Vec<u8> {
             assert_ne!(count, 0, "the connection ended after {}", String::from_utf8_lossy(&bytes));
         }
     };
-    timeout(PATIENCE, reading).await.expect("timed out waiting for the expected bytes");
+    timeout(TIMEOUT, reading).await.expect("timed out waiting for the expected bytes");
     bytes
 }
 
 /// Waits for the connection to close, and asserts that no data arrives first.
 pub(super) async fn assert_ends(stream: &mut TcpStream) {
     let mut bytes = Vec::new();
-    let _ = timeout(PATIENCE, stream.read_to_end(&mut bytes)).await.expect("the connection was not closed");
+    let _ = timeout(TIMEOUT, stream.read_to_end(&mut bytes)).await.expect("the connection was not closed");
     assert_eq!(String::from_utf8_lossy(&bytes), "");
 }

@@ -15,18 +15,18 @@ use tokio::sync::mpsc;
 use tokio::time::timeout;
 
 /// Far longer than any of these tests needs on a busy machine.
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Reports the messages and exits that it receives, and serves a greeting.
 struct Echo {
-    heard: mpsc::UnboundedSender<String>,
+    received: mpsc::UnboundedSender<String>,
     linked: Option<Upid>,
 }
 
 impl Process for Echo {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install_raw("Say", |echo, _cx, _from, body| {
-            let _ = echo.heard.send(String::from_utf8_lossy(body).into_owned());
+            let _ = echo.received.send(String::from_utf8_lossy(body).into_owned());
         });
         cx.route("hello", "Greets.", |_echo, _cx, _request| Response::text("hello"));
         if let Some(linked) = self.linked.clone() {
@@ -37,14 +37,14 @@ impl Process for Echo {
     }
 
     fn exited(&mut self, _cx: &mut Context<Self>, pid: &Upid) {
-        let _ = self.heard.send(format!("{} exited", pid.id()));
+        let _ = self.received.send(format!("{} exited", pid.id()));
     }
 }
 
 struct Peer {
     node: Node,
     upid: Upid,
-    heard: mpsc::UnboundedReceiver<String>,
+    received: mpsc::UnboundedReceiver<String>,
 }
 
 impl Peer {
@@ -54,19 +54,20 @@ impl Peer {
             builder = builder.tls(Tls::new(settings).unwrap());
         }
         let node = builder.start().await.unwrap();
-        let (sender, heard) = mpsc::unbounded_channel();
-        let echo = node.spawn_as("echo", Echo { heard: sender, linked: linked.cloned() }).unwrap();
-        Self { upid: echo.upid().clone(), node, heard }
+        let (sender, received) = mpsc::unbounded_channel();
+        let echo = node.spawn_as("echo", Echo { received: sender, linked: linked.cloned() }).unwrap();
+        Self { upid: echo.upid().clone(), node, received }
     }
 
     async fn next(&mut self) -> String {
-        timeout(PATIENCE, self.heard.recv()).await.expect("an event is received").unwrap()
+        timeout(TIMEOUT, self.received.recv()).await.expect("an event is received").unwrap()
     }
 
     async fn get(&self, scheme: &str, client: &Client) -> Result<String, String> {
         let url = format!("{scheme}://{}/echo/hello", self.node.address());
-        let answer = client.request(Method::GET, &url, HeaderMap::new(), "").await;
-        let body = answer.map_err(|error| chain(&error))?.bytes(100).await.map_err(|error| chain(&error))?;
+        let response = client.request(Method::GET, &url, HeaderMap::new(), "").await;
+        let body =
+            response.map_err(|error| chain(&error))?.bytes(100).await.map_err(|error| chain(&error))?;
         Ok(String::from_utf8_lossy(&body).into_owned())
     }
 }
@@ -90,13 +91,13 @@ async fn talk(server: Option<Settings>, sender: Option<Settings>) -> Result<(), 
     let mut server = Peer::start(server, None).await;
     let mut sender = Peer::start(sender, Some(&server.upid)).await;
     let outcome = tokio::select! {
-        said = server.next() => {
-            assert_eq!((said.as_str(), server.next().await.as_str()), ("first", "second"));
+        event = server.next() => {
+            assert_eq!((event.as_str(), server.next().await.as_str()), ("first", "second"));
             server.node.shutdown().await;
             assert_eq!(sender.next().await, "echo exited");
             Ok(())
         }
-        said = sender.next() => Err(said),
+        event = sender.next() => Err(event),
     };
     sender.node.shutdown().await;
     server.node.shutdown().await;
@@ -200,8 +201,8 @@ async fn client_accepts_a_certificate_for_the_address_or_its_name() {
         (Subject { dns: "elsewhere", ip: None, ..LOCALHOST }, false),
     ] {
         let peer = Peer::start(Some(ours.node(subject)), None).await;
-        let answer = peer.get("https", &client).await;
-        assert_eq!(answer.is_ok(), expected, "{} {:?}: {answer:?}", subject.dns, subject.ip);
+        let response = peer.get("https", &client).await;
+        assert_eq!(response.is_ok(), expected, "{} {:?}: {response:?}", subject.dns, subject.ip);
         peer.node.shutdown().await;
     }
 }
@@ -234,12 +235,12 @@ fn handshake(address: SocketAddr, version: SslVersion) -> Result<SslStream<TcpSt
     builder.set_min_proto_version(Some(version)).unwrap();
     builder.set_max_proto_version(Some(version)).unwrap();
     let stream = TcpStream::connect(address).unwrap();
-    stream.set_read_timeout(Some(PATIENCE)).unwrap();
+    stream.set_read_timeout(Some(TIMEOUT)).unwrap();
     let configuration = builder.build().configure().unwrap().verify_hostname(false);
     configuration.connect("localhost", stream).map_err(|error| error.to_string())
 }
 
-async fn speaks(peer: &Peer, version: SslVersion) -> bool {
+async fn supports(peer: &Peer, version: SslVersion) -> bool {
     let address = peer.node.address();
     tokio::task::spawn_blocking(move || handshake(address, version).is_ok()).await.unwrap()
 }
@@ -250,18 +251,18 @@ async fn old_tls_versions_work_only_if_enabled() {
     let ours = Authority::new(dir.path(), "ours");
     let mut settings = ours.node(LOCALHOST);
     let peer = Peer::start(Some(settings.clone()), None).await;
-    assert!(!speaks(&peer, SslVersion::TLS1_1).await);
-    assert!(speaks(&peer, SslVersion::TLS1_2).await);
-    assert!(speaks(&peer, SslVersion::TLS1_3).await);
+    assert!(!supports(&peer, SslVersion::TLS1_1).await);
+    assert!(supports(&peer, SslVersion::TLS1_2).await);
+    assert!(supports(&peer, SslVersion::TLS1_3).await);
     peer.node.shutdown().await;
 
     settings.tls_1_1 = true;
     settings.tls_1_2 = false;
     settings.tls_1_3 = true;
     let peer = Peer::start(Some(settings), None).await;
-    assert!(speaks(&peer, SslVersion::TLS1_1).await);
-    assert!(!speaks(&peer, SslVersion::TLS1_2).await, "a version between two enabled ones can be disabled");
-    assert!(speaks(&peer, SslVersion::TLS1_3).await);
+    assert!(supports(&peer, SslVersion::TLS1_1).await);
+    assert!(!supports(&peer, SslVersion::TLS1_2).await, "a version between two enabled ones can be disabled");
+    assert!(supports(&peer, SslVersion::TLS1_3).await);
     peer.node.shutdown().await;
 }
 
@@ -278,7 +279,7 @@ async fn serial(peer: &Peer) -> String {
 async fn wait_for_serial(peer: &Peer, wanted: &str) {
     let begun = Instant::now();
     while serial(peer).await != wanted {
-        assert!(begun.elapsed() < PATIENCE, "the certificate was not reloaded");
+        assert!(begun.elapsed() < TIMEOUT, "the certificate was not reloaded");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
@@ -304,7 +305,7 @@ async fn garbage_closes_only_its_own_connection() {
     let closed = tokio::task::spawn_blocking(move || {
         for garbage in [&b"\x16\x03\x01\xff\xff"[..], b"\x16garbage garbage garbage garbage", b"\x16"] {
             let mut stream = TcpStream::connect(address).unwrap();
-            stream.set_read_timeout(Some(PATIENCE)).unwrap();
+            stream.set_read_timeout(Some(TIMEOUT)).unwrap();
             stream.write_all(garbage).unwrap();
             // The connection may already be closed.
             let _ = stream.shutdown(std::net::Shutdown::Write);
@@ -354,8 +355,8 @@ async fn configured_ca_replaces_the_system_trust_store() {
         let mut test = std::process::Command::new(std::env::current_exe().unwrap());
         test.arg("configured_ca_replaces_the_system_trust_store").env("AUTHORITIES_OF_TEST", dir.path());
         let output = test.env("SSL_CERT_FILE", dir.path().join("system/ca.pem")).output().unwrap();
-        let said = String::from_utf8_lossy(&output.stdout);
-        return assert!(said.contains("ok. 1 passed"), "{said}");
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        return assert!(stdout.contains("ok. 1 passed"), "{stdout}");
     };
     let (ours, system) = (Authority::new(&dir, "ours"), Authority::new(&dir, "system"));
     let stranger = system.node(LOCALHOST);

@@ -7,7 +7,7 @@ use libprocess::trace::{TraceContext, current};
 use libprocess::{Clock, Node, Pid, Promise, Time};
 use tracing::info_span;
 
-use super::support::{Quiet, assert_below, handled, handled_by, node, subscribe};
+use super::support::{Quiet, assert_child_of, handled, handled_by, node, subscribe};
 
 /// Runs `f` in a new trace.
 fn begin(f: impl FnOnce()) -> TraceContext {
@@ -41,10 +41,12 @@ async fn message_is_a_child_of_the_message_whose_handler_sent_it() {
     let inner = c.parent().unwrap();
     assert_eq!((inner.name, inner.parent().unwrap().fields), ("inner", b.fields.clone()));
     assert_eq!(a.field("parent_id"), format!("{:016x}", context.span_id()));
-    assert_below(&b, &a);
-    assert_below(&c, &b);
+    assert_child_of(&b, &a);
+    assert_child_of(&c, &b);
     assert_eq!(c.field("span_id"), format!("{:016x}", place.unwrap().span_id()));
-    assert!([a, b, c].iter().all(|noted| noted.name == "message" && noted.field("kind") == "dispatch"));
+    assert!(
+        [a, b, c].iter().all(|recorded| recorded.name == "message" && recorded.field("kind") == "dispatch")
+    );
 }
 
 #[tokio::test]
@@ -54,8 +56,8 @@ async fn message_outside_any_trace_starts_one() {
     let one = pid.ask(|_quiet, _cx| current()).await.unwrap().unwrap();
     let two = pid.ask(|_quiet, _cx| current()).await.unwrap().unwrap();
     assert_ne!(one.trace_id(), two.trace_id());
-    let noted = handled_by(one, &pid);
-    assert!(noted.parent().is_none() && noted.field("parent_id").is_empty(), "{noted:?}");
+    let recorded = handled_by(one, &pid);
+    assert!(recorded.parent().is_none() && recorded.field("parent_id").is_empty(), "{recorded:?}");
     assert_eq!(current(), None);
 }
 
@@ -74,7 +76,7 @@ async fn check_comes_back(clock: Option<Clock>, f: impl FnOnce(&Pid<Quiet>, Prom
     done.await.unwrap();
     let handled = handled(context);
     let [first, second] = &handled[..] else { panic!("{handled:?}") };
-    assert_below(second, first);
+    assert_child_of(second, first);
     assert_eq!(second.parent().unwrap().fields, first.fields);
 }
 
@@ -120,7 +122,7 @@ async fn context_callbacks_are_children_of_the_scheduling_handler() {
     let handled = handled(context);
     let [first, back @ ..] = &handled[..] else { panic!("{handled:?}") };
     assert_eq!(back.len(), 3);
-    back.iter().for_each(|noted| assert_below(noted, first));
+    back.iter().for_each(|recorded| assert_child_of(recorded, first));
 }
 
 #[tokio::test]
@@ -130,9 +132,9 @@ async fn messages_to_a_bounded_mailbox_are_traced() {
         let pid = node.spawn_bounded(Quiet, bound);
         let context = TraceContext::root();
         let place = context.scope(|| pid.try_ask(|_quiet, _cx| current())).unwrap().await.unwrap().unwrap();
-        let noted = handled_by(context, &pid);
-        assert_eq!(noted.field("span_id"), format!("{:016x}", place.span_id()));
-        assert_eq!(noted.field("parent_id"), format!("{:016x}", context.span_id()));
+        let recorded = handled_by(context, &pid);
+        assert_eq!(recorded.field("span_id"), format!("{:016x}", place.span_id()));
+        assert_eq!(recorded.field("parent_id"), format!("{:016x}", context.span_id()));
     }
 }
 

@@ -9,14 +9,14 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::timeout;
 
-use super::support::{assert_below, handled_by, node};
+use super::support::{assert_child_of, handled_by, node};
 
-const PATIENCE: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Replies to `ping` with `pong`, and reports the trace context in which the message arrived.
 #[derive(Default)]
 struct Player {
-    heard: Option<Promise<Option<TraceContext>>>,
+    received: Option<Promise<Option<TraceContext>>>,
 }
 
 impl Process for Player {
@@ -24,17 +24,17 @@ impl Process for Player {
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install_raw("ping", |player, cx, from, _body| {
-            player.hear();
+            player.record();
             cx.send_raw(from, "pong", Vec::new());
         });
-        cx.install_raw("pong", |player, _cx, _from, _body| player.hear());
+        cx.install_raw("pong", |player, _cx, _from, _body| player.record());
     }
 }
 
 impl Player {
-    fn hear(&mut self) {
-        if let Some(heard) = self.heard.take() {
-            heard.set(current());
+    fn record(&mut self) {
+        if let Some(received) = self.received.take() {
+            received.set(current());
         }
     }
 }
@@ -44,21 +44,21 @@ async fn reply_from_another_node_belongs_to_the_trace_of_the_request() {
     // Short and long messages take different code paths.
     for length in [0, 10, 100_000] {
         let (here, there) = (node().await, node().await);
-        let (promise, heard) = Promise::pair();
-        let asking = here.spawn(Player { heard: Some(promise) });
-        let answering = there.spawn(Player::default());
-        let (context, to) = (TraceContext::root(), answering.upid().clone());
-        context.scope(|| asking.tell(move |_player, cx| cx.send_raw(&to, "ping", vec![7; length])));
-        heard.await.unwrap().unwrap();
-        let ping = handled_by(context, &answering);
+        let (promise, received) = Promise::pair();
+        let sender = here.spawn(Player { received: Some(promise) });
+        let responder = there.spawn(Player::default());
+        let (context, to) = (TraceContext::root(), responder.upid().clone());
+        context.scope(|| sender.tell(move |_player, cx| cx.send_raw(&to, "ping", vec![7; length])));
+        received.await.unwrap().unwrap();
+        let ping = handled_by(context, &responder);
         assert_eq!((ping.field("kind"), ping.field("name")), ("message", "ping"));
         assert!(ping.parent().is_none(), "{ping:?}");
-        let asker = asking.upid().to_string();
-        let noted = super::support::handled(context);
-        let by_asker: Vec<_> = noted.iter().filter(|noted| noted.field("pid") == asker).collect();
+        let asker = sender.upid().to_string();
+        let recorded = super::support::handled(context);
+        let by_asker: Vec<_> = recorded.iter().filter(|recorded| recorded.field("pid") == asker).collect();
         let [asked, pong] = by_asker[..] else { panic!("{by_asker:?}") };
-        assert_below(&ping, asked);
-        assert_below(pong, &ping);
+        assert_child_of(&ping, asked);
+        assert_child_of(pong, &ping);
         assert_eq!(pong.field("name"), "pong");
         here.shutdown().await;
         there.shutdown().await;
@@ -68,13 +68,13 @@ async fn reply_from_another_node_belongs_to_the_trace_of_the_request() {
 #[tokio::test]
 async fn local_message_is_a_child_of_its_sender() {
     let node = node().await;
-    let (promise, heard) = Promise::pair();
-    let (one, two) = (node.spawn(Player::default()), node.spawn(Player { heard: Some(promise) }));
+    let (promise, received) = Promise::pair();
+    let (one, two) = (node.spawn(Player::default()), node.spawn(Player { received: Some(promise) }));
     let (context, to) = (TraceContext::root(), two.upid().clone());
     context.scope(|| one.tell(move |_player, cx| cx.send_raw(&to, "pong", Vec::new())));
-    heard.await.unwrap().unwrap();
+    received.await.unwrap().unwrap();
     let (one, two) = (handled_by(context, &one), handled_by(context, &two));
-    assert_below(&two, &one);
+    assert_child_of(&two, &one);
     assert_eq!(two.parent().unwrap().fields, one.fields);
 }
 
@@ -89,7 +89,7 @@ async fn tracing_adds_exactly_one_header() {
     let header = format!("traceparent: {context}\r\n");
     let mut bytes = vec![0; plain.len() + header.len()];
     let (mut stream, _) = listener.accept().await.unwrap();
-    timeout(PATIENCE, stream.read_exact(&mut bytes)).await.unwrap().unwrap();
+    timeout(TIMEOUT, stream.read_exact(&mut bytes)).await.unwrap().unwrap();
     let text = String::from_utf8(bytes).unwrap();
     assert!(text.contains(&header), "{text}");
     assert_eq!(text.replacen(&header, "", 1).into_bytes(), plain);
@@ -97,14 +97,14 @@ async fn tracing_adds_exactly_one_header() {
 
 /// Returns the trace context in which a message with these headers is handled.
 async fn trace_of(player: &Pid<Player>, headers: &str) -> TraceContext {
-    let (promise, heard) = Promise::pair();
-    player.ask(move |player, _cx| player.heard = Some(promise)).await.unwrap();
+    let (promise, received) = Promise::pair();
+    player.ask(move |player, _cx| player.received = Some(promise)).await.unwrap();
     let upid = player.upid();
     let mut stream = TcpStream::connect(upid.address()).await.unwrap();
     let head =
         format!("POST /{}/pong HTTP/1.1\r\nLibprocess-From: x@127.0.0.1:1\r\n{headers}\r\n", upid.id());
     stream.write_all(head.as_bytes()).await.unwrap();
-    timeout(PATIENCE, heard).await.unwrap().unwrap().expect("it is traced")
+    timeout(TIMEOUT, received).await.unwrap().unwrap().expect("it is traced")
 }
 
 #[tokio::test]

@@ -4,7 +4,7 @@ use libprocess::http::{Client, HeaderMap, Method, Reply, Response};
 use libprocess::trace::{TraceContext, current};
 use libprocess::{Context, Process};
 
-use super::support::{assert_below, handled, handled_by, node};
+use super::support::{assert_child_of, handled, handled_by, node};
 
 /// Responds with the trace context in which the request is handled.
 struct Pages;
@@ -47,11 +47,11 @@ async fn request_span_is_a_child_of_its_traceparent() {
         let url = format!("http://{}/pages/{path}", node.address());
         let place: TraceContext = ask(&url, traceparent(&context.to_string())).await.parse().unwrap();
         assert_eq!(place.trace_id(), context.trace_id(), "{path}");
-        let noted = handled_by(context, &pages);
-        assert_eq!(noted.field("span_id"), format!("{:016x}", place.span_id()), "{path}");
-        assert_eq!(noted.field("parent_id"), format!("{:016x}", context.span_id()), "{path}");
+        let recorded = handled_by(context, &pages);
+        assert_eq!(recorded.field("span_id"), format!("{:016x}", place.span_id()), "{path}");
+        assert_eq!(recorded.field("parent_id"), format!("{:016x}", context.span_id()), "{path}");
         assert_eq!(
-            (noted.field("kind"), noted.field("path")),
+            (recorded.field("kind"), recorded.field("path")),
             ("request", &url[url.find("/pages").unwrap()..])
         );
     }
@@ -66,7 +66,7 @@ async fn ask_from_a_request_handler_is_a_child_of_the_request() {
     ask(&url, traceparent(&context.to_string())).await;
     let handled = handled(context);
     let [request, told] = &handled[..] else { panic!("{handled:?}") };
-    assert_below(told, request);
+    assert_child_of(told, request);
     assert_eq!(told.field("kind"), "dispatch");
 }
 

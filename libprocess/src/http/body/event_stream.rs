@@ -73,7 +73,7 @@ impl Events {
         let clock = node.clock().clone();
         let closed = self.writer.closed();
         let writer = Arc::downgrade(&self.writer);
-        let beats = async move {
+        let heartbeats = async move {
             // Ends when the writer is dropped or a write fails.
             while clock.sleep(every).await.is_ok()
                 && writer.upgrade().is_some_and(|writer| writer.write(":\n\n"))
@@ -83,7 +83,7 @@ impl Events {
         let _running = node.run(async move {
             tokio::select! {
                 () = closed => {}
-                () = beats => {}
+                () = heartbeats => {}
             }
         });
     }

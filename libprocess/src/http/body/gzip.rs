@@ -9,7 +9,7 @@ use flate2::write::GzEncoder;
 use tokio::task::spawn_blocking;
 
 /// The minimum size of a body that is compressed, if the client accepts gzip.
-pub(in crate::http) const PACKED_BYTES_MIN: usize = 1024;
+pub(in crate::http) const COMPRESSION_BYTES_MIN: usize = 1024;
 
 /// Larger bodies are compressed and decompressed on a blocking thread instead of the connection's task.
 const INLINE_BYTES_MAX: usize = 64 << 10;
@@ -19,7 +19,7 @@ pub(in crate::http) const RATIO_MAX: usize = 1032;
 
 /// An error from decompressing a body.
 #[derive(Debug, PartialEq, Eq)]
-pub(in crate::http) enum UnpackError {
+pub(in crate::http) enum DecompressError {
     /// The body is not gzip, or is truncated.
     Malformed,
     /// The decompressed body exceeds the size limit.
@@ -27,40 +27,42 @@ pub(in crate::http) enum UnpackError {
 }
 
 /// Compresses a body, or returns `None` on failure.
-pub(in crate::http) async fn pack(body: Bytes) -> Option<Bytes> {
+pub(in crate::http) async fn compress(body: Bytes) -> Option<Bytes> {
     if body.len() <= INLINE_BYTES_MAX {
-        return pack_now(&body);
+        return compress_blocking(&body);
     }
-    spawn_blocking(move || pack_now(&body)).await.ok()?
+    spawn_blocking(move || compress_blocking(&body)).await.ok()?
 }
 
 /// Decompresses a body to at most `bytes_max` bytes.
-pub(in crate::http) async fn unpack(body: Bytes, bytes_max: usize) -> Result<Bytes, UnpackError> {
+pub(in crate::http) async fn decompress(body: Bytes, bytes_max: usize) -> Result<Bytes, DecompressError> {
     if body.is_empty() {
         return Ok(body);
     }
     // The output size is unknown in advance, but short input is always fast to decompress.
     if body.len() <= INLINE_BYTES_MAX / 64 {
-        return unpack_now(&body, bytes_max);
+        return decompress_blocking(&body, bytes_max);
     }
-    spawn_blocking(move || unpack_now(&body, bytes_max)).await.unwrap_or(Err(UnpackError::Malformed))
+    spawn_blocking(move || decompress_blocking(&body, bytes_max))
+        .await
+        .unwrap_or(Err(DecompressError::Malformed))
 }
 
-pub(in crate::http) fn pack_now(body: &[u8]) -> Option<Bytes> {
+pub(in crate::http) fn compress_blocking(body: &[u8]) -> Option<Bytes> {
     // The fastest level that uses dynamic Huffman codes.
     let mut encoder = GzEncoder::new(Vec::with_capacity(body.len() / 4), Compression::new(2));
     encoder.write_all(body).ok()?;
     encoder.finish().ok().map(Bytes::from)
 }
 
-pub(in crate::http) fn unpack_now(body: &[u8], bytes_max: usize) -> Result<Bytes, UnpackError> {
-    let mut unpacked = Vec::new();
-    let bound = u64::try_from(bytes_max).unwrap_or(u64::MAX).saturating_add(1);
-    let read = MultiGzDecoder::new(body).take(bound).read_to_end(&mut unpacked);
-    if unpacked.len() > bytes_max {
-        return Err(UnpackError::TooLong);
+pub(in crate::http) fn decompress_blocking(body: &[u8], bytes_max: usize) -> Result<Bytes, DecompressError> {
+    let mut decompressed = Vec::new();
+    let limit = u64::try_from(bytes_max).unwrap_or(u64::MAX).saturating_add(1);
+    let read = MultiGzDecoder::new(body).take(limit).read_to_end(&mut decompressed);
+    if decompressed.len() > bytes_max {
+        return Err(DecompressError::TooLong);
     }
-    read.map(|_| unpacked.into()).map_err(|_| UnpackError::Malformed)
+    read.map(|_| decompressed.into()).map_err(|_| DecompressError::Malformed)
 }
 
 #[cfg(test)]
@@ -71,23 +73,23 @@ mod tests {
     async fn compression_round_trips() {
         for length in [1, 1024, 100_000] {
             let body = Bytes::from("ab".repeat(length));
-            let packed = pack(body.clone()).await.unwrap();
-            assert_eq!(unpack(packed, body.len()).await, Ok(body));
+            let compressed = compress(body.clone()).await.unwrap();
+            assert_eq!(decompress(compressed, body.len()).await, Ok(body));
         }
     }
 
     #[tokio::test]
     async fn decompression_bomb_stops_at_the_limit() {
-        let packed = pack(Bytes::from(vec![0; 10 << 20])).await.unwrap();
-        assert!(packed.len() < 1 << 20);
-        assert_eq!(unpack(packed, 1 << 20).await, Err(UnpackError::TooLong));
+        let compressed = compress(Bytes::from(vec![0; 10 << 20])).await.unwrap();
+        assert!(compressed.len() < 1 << 20);
+        assert_eq!(decompress(compressed, 1 << 20).await, Err(DecompressError::TooLong));
     }
 
     #[tokio::test]
     async fn truncated_body_is_malformed() {
-        let packed = pack(Bytes::from(vec![7; 5000])).await.unwrap();
-        let truncated = packed.slice(..packed.len() - 4);
-        assert_eq!(unpack(truncated, 1 << 20).await, Err(UnpackError::Malformed));
-        assert_eq!(unpack(Bytes::from("hello"), 1 << 20).await, Err(UnpackError::Malformed));
+        let compressed = compress(Bytes::from(vec![7; 5000])).await.unwrap();
+        let truncated = compressed.slice(..compressed.len() - 4);
+        assert_eq!(decompress(truncated, 1 << 20).await, Err(DecompressError::Malformed));
+        assert_eq!(decompress(Bytes::from("hello"), 1 << 20).await, Err(DecompressError::Malformed));
     }
 }

@@ -11,7 +11,7 @@ const FRAME_BYTES_MAX: usize = 64 << 10;
 
 /// The body yields to other connections after this many bytes. Otherwise a fast client that downloads a large
 /// response would starve them.
-const TURN_BYTES_MAX: usize = 256 << 10;
+const YIELD_INTERVAL_BYTES: usize = 256 << 10;
 
 /// A body made of a sequence of buffers. The buffers can be shared, so a response that goes to many clients,
 /// or is mostly the same as the previous one, is stored in memory only once.
@@ -34,10 +34,10 @@ struct Progress {
     parts: Arc<[Bytes]>,
     /// The index of the current part; the next field is the offset within it.
     next: usize,
-    given: usize,
+    sent: usize,
     left: u64,
     /// The number of bytes sent since the last yield.
-    unbroken: usize,
+    since_yield: usize,
 }
 
 impl Parts {
@@ -54,23 +54,23 @@ impl Parts {
     /// Polls for the next chunk of the body.
     pub(in crate::http) fn poll_next(&mut self, context: &mut Context<'_>) -> Poll<Option<Bytes>> {
         let progress = &mut *self.0;
-        if progress.unbroken >= TURN_BYTES_MAX {
-            progress.unbroken = 0;
+        if progress.since_yield >= YIELD_INTERVAL_BYTES {
+            progress.since_yield = 0;
             context.waker().wake_by_ref();
             return Poll::Pending;
         }
         while let Some(part) = progress.parts.get(progress.next) {
-            let end = part.len().min(progress.given + FRAME_BYTES_MAX);
-            let piece = part.slice(progress.given..end);
+            let end = part.len().min(progress.sent + FRAME_BYTES_MAX);
+            let chunk = part.slice(progress.sent..end);
             if end == part.len() {
-                (progress.next, progress.given) = (progress.next + 1, 0);
+                (progress.next, progress.sent) = (progress.next + 1, 0);
             } else {
-                progress.given = end;
+                progress.sent = end;
             }
-            if !piece.is_empty() {
-                progress.left -= piece.len() as u64;
-                progress.unbroken += piece.len();
-                return Poll::Ready(Some(piece));
+            if !chunk.is_empty() {
+                progress.left -= chunk.len() as u64;
+                progress.since_yield += chunk.len();
+                return Poll::Ready(Some(chunk));
             }
         }
         Poll::Ready(None)
@@ -106,23 +106,23 @@ mod tests {
 
     #[test]
     fn parts_are_sent_in_order_with_periodic_yields() {
-        let long: Vec<u8> = (0..u8::MAX).cycle().take(TURN_BYTES_MAX + 10).collect();
+        let long: Vec<u8> = (0..u8::MAX).cycle().take(YIELD_INTERVAL_BYTES + 10).collect();
         let mut parts: Parts = [Bytes::new(), Bytes::from("first"), long.clone().into(), Bytes::from("last")]
             .into_iter()
             .collect();
         assert_eq!(parts.len(), (5 + long.len() + 4) as u64);
-        let (mut given, mut breaks) = (Vec::new(), 0);
+        let (mut sent, mut breaks) = (Vec::new(), 0);
         loop {
             match poll_fn(|context| parts.poll_next(context)).now_or_never() {
-                Some(Some(piece)) => {
-                    assert!(!piece.is_empty() && piece.len() <= FRAME_BYTES_MAX);
-                    given.extend_from_slice(&piece);
+                Some(Some(chunk)) => {
+                    assert!(!chunk.is_empty() && chunk.len() <= FRAME_BYTES_MAX);
+                    sent.extend_from_slice(&chunk);
                 }
                 Some(None) => break,
                 None => breaks += 1,
             }
         }
-        assert_eq!(given, [b"first", &long[..], b"last"].concat());
+        assert_eq!(sent, [b"first", &long[..], b"last"].concat());
         assert_eq!((breaks, parts.is_empty()), (1, true));
     }
 }

@@ -37,14 +37,14 @@ pub fn pipe(bytes_max: usize) -> (Writer, Reader) {
             pending: VecDeque::new(),
             pending_bytes: 0,
             end: End::Open,
-            read_by: None,
-            cut_by: None,
+            reader_waker: None,
+            abort_waker: None,
         }),
         bytes_max,
         gone: Notify::new(),
         drained: Notify::new(),
     });
-    (Writer { shared: Arc::clone(&shared) }, Reader { shared, _kept: None })
+    (Writer { shared: Arc::clone(&shared) }, Reader { shared, _permit: None })
 }
 
 struct Shared {
@@ -58,9 +58,9 @@ struct State {
     pending: VecDeque<Bytes>,
     pending_bytes: usize,
     end: End,
-    read_by: Option<Waker>,
+    reader_waker: Option<Waker>,
     /// Wakes the task that aborts the connection if the pipe fails, even while the connection cannot send.
-    cut_by: Option<Waker>,
+    abort_waker: Option<Waker>,
 }
 
 enum End {
@@ -85,7 +85,7 @@ impl Shared {
             state.pending_bytes = 0;
         }
         state.end = end;
-        let wakers = [state.read_by.take(), state.cut_by.take()];
+        let wakers = [state.reader_waker.take(), state.abort_waker.take()];
         drop(state);
         wakers.into_iter().flatten().for_each(Waker::wake);
         self.gone.notify_waiters();
@@ -130,7 +130,7 @@ impl Writer {
         if state.pending.is_empty() {
             return true;
         }
-        let reader = state.read_by.take();
+        let reader = state.reader_waker.take();
         drop(state);
         if let Some(reader) = reader {
             reader.wake();
@@ -212,7 +212,7 @@ impl fmt::Debug for Writer {
 pub struct Reader {
     shared: Arc<Shared>,
     /// A permit that is held until the stream ends.
-    _kept: Option<OwnedSemaphorePermit>,
+    _permit: Option<OwnedSemaphorePermit>,
 }
 
 impl Reader {
@@ -245,7 +245,7 @@ impl Reader {
         }
         match &state.end {
             End::Open => {
-                state.read_by = Some(context.waker().clone());
+                state.reader_waker = Some(context.waker().clone());
                 Poll::Pending
             }
             End::Failed(error) => Poll::Ready(Some(Err(error.clone()))),
@@ -255,7 +255,7 @@ impl Reader {
 
     /// Holds `permit` until the reader is dropped.
     pub(crate) fn keep(&mut self, permit: OwnedSemaphorePermit) {
-        self._kept = Some(permit);
+        self._permit = Some(permit);
     }
 
     /// Returns a handle that observes failure of the pipe without reading from it.
@@ -289,7 +289,7 @@ impl Watch {
         match &state.end {
             End::Failed(error) => Poll::Ready(error.clone()),
             End::Open => {
-                state.cut_by = Some(context.waker().clone());
+                state.abort_waker = Some(context.waker().clone());
                 Poll::Pending
             }
             End::Closed | End::Gone => Poll::Pending,

@@ -24,7 +24,7 @@ use crate::http::Response;
 #[derive(Debug)]
 pub struct BodyReader {
     shared: Arc<Shared>,
-    silence_max: Duration,
+    idle_timeout: Duration,
 }
 
 /// Body state shared by the reader and the response to the same request.
@@ -34,9 +34,9 @@ struct State {
     body: Progress,
     bytes_left: usize,
     bytes_max: usize,
-    read_by: Option<Waker>,
+    reader_waker: Option<Waker>,
     /// Wakes the task that waits for the end of the body.
-    watched_by: Option<Waker>,
+    end_waker: Option<Waker>,
 }
 
 enum Progress {
@@ -45,11 +45,11 @@ enum Progress {
 }
 
 impl BodyReader {
-    pub(in crate::http) fn new(body: Stream, bytes_max: Option<usize>, silence_max: Duration) -> Self {
+    pub(in crate::http) fn new(body: Stream, bytes_max: Option<usize>, idle_timeout: Duration) -> Self {
         let bytes_max = bytes_max.unwrap_or(usize::MAX);
         let body = if body.is_end_stream() { Progress::Ended(Ok(())) } else { Progress::Open(body) };
-        let state = State { body, bytes_left: bytes_max, bytes_max, read_by: None, watched_by: None };
-        Self { shared: Arc::new(Shared(Mutex::new(state))), silence_max }
+        let state = State { body, bytes_left: bytes_max, bytes_max, reader_waker: None, end_waker: None };
+        Self { shared: Arc::new(Shared(Mutex::new(state))), idle_timeout }
     }
 
     pub(in crate::http) fn shared(&self) -> Arc<Shared> {
@@ -67,11 +67,11 @@ impl BodyReader {
     /// This method is cancel safe: no data is lost if the future is dropped.
     pub async fn read(&mut self) -> Option<Result<Bytes, BodyError>> {
         let read = poll_fn(|context| self.shared.poll_read(context));
-        match timeout(self.silence_max, read).await {
+        match timeout(self.idle_timeout, read).await {
             Ok(read) => read,
             Err(_) => {
-                self.shared.end(Err(BodyError::TooSlow { wait: self.silence_max }));
-                Some(Err(BodyError::TooSlow { wait: self.silence_max }))
+                self.shared.end(Err(BodyError::TooSlow { wait: self.idle_timeout }));
+                Some(Err(BodyError::TooSlow { wait: self.idle_timeout }))
             }
         }
     }
@@ -93,7 +93,7 @@ impl Shared {
             };
             match Pin::new(stream).poll_frame(context) {
                 Poll::Pending => {
-                    state.read_by = Some(context.waker().clone());
+                    state.reader_waker = Some(context.waker().clone());
                     return Poll::Pending;
                 }
                 Poll::Ready(None) => break Ok(()),
@@ -124,14 +124,14 @@ impl Shared {
             return;
         }
         let stream = std::mem::replace(&mut state.body, Progress::Ended(end));
-        let wakers = [state.read_by.take(), state.watched_by.take()];
+        let wakers = [state.reader_waker.take(), state.end_waker.take()];
         drop(state);
         drop(stream);
         wakers.into_iter().flatten().for_each(Waker::wake);
     }
 
     /// Stops reading the body because the response has been sent.
-    pub(in crate::http) fn answered(&self) {
+    pub(in crate::http) fn response_sent(&self) {
         self.end(Err(BodyError::Answered));
     }
 
@@ -146,7 +146,7 @@ impl Shared {
         if matches!(state.body, Progress::Ended(_)) {
             return Poll::Ready(());
         }
-        state.watched_by = Some(context.waker().clone());
+        state.end_waker = Some(context.waker().clone());
         Poll::Pending
     }
 }

@@ -13,7 +13,7 @@ use tokio::time::timeout;
 use tower_service::Service;
 
 use super::secure::{Secure, Stream, Trust, plain};
-use crate::http::server::keep_alive::{INTERVAL, SILENCE_MAX};
+use crate::http::server::keep_alive::{KEEPALIVE_INTERVAL, KEEPALIVE_TIME};
 
 pub(super) type Error = Box<dyn std::error::Error + Send + Sync>;
 
@@ -22,32 +22,32 @@ pub(super) type Error = Box<dyn std::error::Error + Send + Sync>;
 pub(super) struct Connector {
     http: HttpConnector,
     secure: Arc<Secure>,
-    wait_max: Duration,
+    connect_timeout: Duration,
 }
 
 impl Connector {
-    pub(super) fn new(wait_max: Duration, trust: Trust) -> Self {
+    pub(super) fn new(connect_timeout: Duration, trust: Trust) -> Self {
         let mut http = HttpConnector::new();
         http.enforce_http(false);
         http.set_nodelay(true);
         // Responses have no timeout, so TCP keepalive is needed to detect a server that has disappeared.
-        http.set_keepalive(Some(SILENCE_MAX));
-        http.set_keepalive_interval(Some(INTERVAL));
-        Self { http, secure: Arc::new(Secure::new(trust)), wait_max }
+        http.set_keepalive(Some(KEEPALIVE_TIME));
+        http.set_keepalive_interval(Some(KEEPALIVE_INTERVAL));
+        Self { http, secure: Arc::new(Secure::new(trust)), connect_timeout }
     }
 
     /// Opens a stream to the server in `uri`.
     pub(super) async fn connect(mut self, uri: Uri) -> Result<Stream, Error> {
-        let wait_max = self.wait_max;
+        let connect_timeout = self.connect_timeout;
         let stream = async move {
             match uri.scheme_str() {
                 Some("https") => self.secure.connect(self.http, uri).await,
                 _ => Ok(plain(self.http.call(uri).await?)),
             }
         };
-        timeout(wait_max, stream)
+        timeout(connect_timeout, stream)
             .await
-            .unwrap_or_else(|_| Err(format!("connection timed out after {wait_max:?}").into()))
+            .unwrap_or_else(|_| Err(format!("connection timed out after {connect_timeout:?}").into()))
     }
 }
 

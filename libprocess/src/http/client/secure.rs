@@ -101,7 +101,7 @@ impl ClientBuilder {
     /// works with servers that do not require one. If the variables are invalid, `https` requests fail with
     /// an error that explains the problem.
     #[must_use]
-    pub fn tls_of_environment(mut self) -> Self {
+    pub fn tls_from_environment(mut self) -> Self {
         self.trust.node = Settings::from_environment().transpose().map(|settings| {
             let mut settings = settings?;
             if settings.key_file.as_ref().is_some_and(|path| File::open(path).is_err()) {
@@ -110,6 +110,14 @@ impl ClientBuilder {
             Tls::new(settings)
         });
         self
+    }
+
+    /// Former name of [`ClientBuilder::tls_from_environment`].
+    #[deprecated(note = "use `tls_from_environment`")]
+    #[doc(hidden)]
+    #[must_use]
+    pub fn tls_of_environment(self) -> Self {
+        self.tls_from_environment()
     }
 }
 

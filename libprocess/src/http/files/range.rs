@@ -2,7 +2,7 @@
 
 /// The part of a file to send.
 #[derive(Debug, PartialEq, Eq)]
-pub(in crate::http) enum Wanted {
+pub(in crate::http) enum RangeSelection {
     All,
     /// The bytes in `from..to`.
     Part {
@@ -14,10 +14,10 @@ pub(in crate::http) enum Wanted {
 }
 
 /// Parses a `Range` header. Anything other than a single byte range is ignored, as the RFC allows.
-pub(in crate::http) fn wanted(header: Option<&str>, length: u64) -> Wanted {
+pub(in crate::http) fn select(header: Option<&str>, length: u64) -> RangeSelection {
     let Some((first, last)) = header.and_then(|header| header.trim().strip_prefix("bytes=")?.split_once('-'))
     else {
-        return Wanted::All;
+        return RangeSelection::All;
     };
     let number = |text: &str| match text.trim() {
         "" => Some(None),
@@ -30,19 +30,19 @@ pub(in crate::http) fn wanted(header: Option<&str>, length: u64) -> Wanted {
     match (number(first), number(last)) {
         (Some(Some(first)), Some(last)) => {
             if last.is_some_and(|last| last < first) {
-                Wanted::All
+                RangeSelection::All
             } else if first >= length {
-                Wanted::Nothing
+                RangeSelection::Nothing
             } else {
                 let to = last.map_or(length, |last| last.saturating_add(1).min(length));
-                Wanted::Part { from: first, to }
+                RangeSelection::Part { from: first, to }
             }
         }
         (Some(None), Some(Some(count))) => match count.min(length) {
-            0 => Wanted::Nothing,
-            count => Wanted::Part { from: length - count, to: length },
+            0 => RangeSelection::Nothing,
+            count => RangeSelection::Part { from: length - count, to: length },
         },
-        _ => Wanted::All,
+        _ => RangeSelection::All,
     }
 }
 
@@ -54,7 +54,7 @@ mod tests {
 
     #[test]
     fn ranges_resolve_against_a_ten_byte_file() {
-        let part = |from, to| Wanted::Part { from, to };
+        let part = |from, to| RangeSelection::Part { from, to };
         let rows = [
             ("bytes=0-0", part(0, 1)),
             ("bytes=2-4", part(2, 5)),
@@ -63,26 +63,26 @@ mod tests {
             ("bytes=-3", part(7, 10)),
             ("bytes=-99", part(0, 10)),
             ("bytes=9-18446744073709551615", part(9, 10)),
-            ("bytes=99999999999999999999-", Wanted::Nothing),
-            ("bytes=10-", Wanted::Nothing),
-            ("bytes=-0", Wanted::Nothing),
-            ("bytes=4-2", Wanted::All),
-            ("bytes=0-1,3-4", Wanted::All),
-            ("bytes=-", Wanted::All),
-            ("bytes=+1-2", Wanted::All),
-            ("lines=1-2", Wanted::All),
+            ("bytes=99999999999999999999-", RangeSelection::Nothing),
+            ("bytes=10-", RangeSelection::Nothing),
+            ("bytes=-0", RangeSelection::Nothing),
+            ("bytes=4-2", RangeSelection::All),
+            ("bytes=0-1,3-4", RangeSelection::All),
+            ("bytes=-", RangeSelection::All),
+            ("bytes=+1-2", RangeSelection::All),
+            ("lines=1-2", RangeSelection::All),
         ];
         for (header, expected) in rows {
-            assert_eq!(wanted(Some(header), 10), expected, "{header}");
+            assert_eq!(select(Some(header), 10), expected, "{header}");
         }
-        assert_eq!(wanted(None, 10), Wanted::All);
-        assert_eq!(wanted(Some("bytes=0-"), 0), Wanted::Nothing);
+        assert_eq!(select(None, 10), RangeSelection::All);
+        assert_eq!(select(Some("bytes=0-"), 0), RangeSelection::Nothing);
     }
 
     proptest! {
         #[test]
         fn range_is_within_the_file(header in "bytes=[0-9]{0,21}-[0-9]{0,21}", length in any::<u64>()) {
-            if let Wanted::Part { from, to } = wanted(Some(&header), length) {
+            if let RangeSelection::Part { from, to } = select(Some(&header), length) {
                 prop_assert!(from < to && to <= length);
             }
         }

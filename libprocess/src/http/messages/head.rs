@@ -9,7 +9,7 @@ use crate::http::Limits;
 use crate::trace::{TRACEPARENT, TraceContext};
 
 /// The prefix of every plain message.
-const BEGINNING: &[u8] = b"POST /";
+const REQUEST_PREFIX: &[u8] = b"POST /";
 
 /// Real message heads are far shorter than this.
 const HEAD_BYTES_MAX: usize = 4096;
@@ -89,7 +89,7 @@ impl Head {
     }
 
     fn read(&mut self, bytes: &[u8], limits: &Limits) -> Read {
-        if !is_beginning(bytes, BEGINNING) {
+        if !matches_prefix(bytes, REQUEST_PREFIX) {
             return Read::Other;
         }
         let mut headers = [const { std::mem::MaybeUninit::uninit() }; HEADERS_MAX];
@@ -103,9 +103,9 @@ impl Head {
             return Read::Other;
         }
         let (Some(path), Some(head)) = (request.path, bytes.get(..length)) else { return Read::Other };
-        let Some(said) = Said::by(request.headers) else { return Read::Other };
-        let Some(from) = said.from() else { return Read::Other };
-        let Some(framing) = said.framing().filter(|it| it.fits(limits.message_bytes_max)) else {
+        let Some(parsed) = MessageHeaders::by(request.headers) else { return Read::Other };
+        let Some(from) = parsed.from() else { return Read::Other };
+        let Some(framing) = parsed.framing().filter(|it| it.fits(limits.message_bytes_max)) else {
             return Read::Other;
         };
         if !path.bytes().all(is_plain) {
@@ -113,7 +113,7 @@ impl Head {
         }
         let Ok((id, name)) = message::receiver(path) else { return Read::Other };
         (self.id, self.name, self.framing) = (id, name, framing);
-        self.trace = said.trace();
+        self.trace = parsed.trace();
         self.from.clear();
         self.from.push_str(from);
         self.bytes.clear();
@@ -131,7 +131,7 @@ enum Read {
 
 /// The headers that are relevant to a message.
 #[derive(Default)]
-struct Said<'a> {
+struct MessageHeaders<'a> {
     sender: Option<&'a [u8]>,
     agent: Option<&'a [u8]>,
     length: Option<&'a [u8]>,
@@ -154,23 +154,23 @@ impl<'a> Traces<'a> {
     }
 }
 
-impl<'a> Said<'a> {
+impl<'a> MessageHeaders<'a> {
     /// Returns `None` if a header requires handling that the fast path does not implement.
     fn by(headers: &[Header<'a>]) -> Option<Self> {
-        let mut said = Self::default();
+        let mut parsed = Self::default();
         for header in headers {
             let is = |name: &str| header.name.eq_ignore_ascii_case(name);
             match header.name.len() {
-                15 if is(message::SENDER) => said.sender = said.sender.or(Some(header.value)),
-                10 if is("user-agent") => said.agent = said.agent.or(Some(header.value)),
-                11 if is(TRACEPARENT) => said.traces.add(header.value),
+                15 if is(message::SENDER) => parsed.sender = parsed.sender.or(Some(header.value)),
+                10 if is("user-agent") => parsed.agent = parsed.agent.or(Some(header.value)),
+                11 if is(TRACEPARENT) => parsed.traces.add(header.value),
                 10 if is("connection") && !header.value.eq_ignore_ascii_case(b"keep-alive") => return None,
-                14 if is("content-length") && said.length.replace(header.value).is_some() => return None,
+                14 if is("content-length") && parsed.length.replace(header.value).is_some() => return None,
                 17 if is("transfer-encoding") => {
-                    if said.chunked || !header.value.eq_ignore_ascii_case(b"chunked") {
+                    if parsed.chunked || !header.value.eq_ignore_ascii_case(b"chunked") {
                         return None;
                     }
-                    said.chunked = true;
+                    parsed.chunked = true;
                 }
                 6 if is("expect") => return None,
                 7 if is("upgrade") || is("trailer") => return None,
@@ -178,7 +178,7 @@ impl<'a> Said<'a> {
                 _ => {}
             }
         }
-        Some(said)
+        Some(parsed)
     }
 
     /// Returns the sender's PID, if this is a message.
@@ -222,7 +222,7 @@ fn is_plain(byte: u8) -> bool {
 }
 
 /// Returns whether `bytes` and `whole` match up to the length of the shorter one.
-fn is_beginning(bytes: &[u8], whole: &[u8]) -> bool {
+fn matches_prefix(bytes: &[u8], whole: &[u8]) -> bool {
     bytes.iter().zip(whole).all(|(byte, wanted)| byte == wanted)
 }
 
@@ -235,7 +235,7 @@ fn find_chunk(bytes: &[u8], head: usize, bytes_max: usize) -> Found {
         return Found::Other;
     }
     let (number, line_end) = rest.split_at_checked(digits).unwrap_or_default();
-    if line_end.len() < LINE_END.len() && is_beginning(line_end, LINE_END) {
+    if line_end.len() < LINE_END.len() && matches_prefix(line_end, LINE_END) {
         return part(bytes.len() + 1);
     }
     let number = std::str::from_utf8(number).ok().and_then(|text| usize::from_str_radix(text, 16).ok());
@@ -251,7 +251,7 @@ fn find_chunk(bytes: &[u8], head: usize, bytes_max: usize) -> Found {
         rest if rest.starts_with(LINE_END) => {
             Found::Message { body: start..start, end: start + LINE_END.len() }
         }
-        rest if is_beginning(rest, LINE_END) => part(bytes.len() + 1),
+        rest if matches_prefix(rest, LINE_END) => part(bytes.len() + 1),
         _ => Found::Other,
     }
 }
@@ -261,7 +261,7 @@ fn found(bytes: &[u8], head_bytes: usize, start: usize, length: usize, end_bytes
     let body = start..start.saturating_add(length);
     let end = body.end.saturating_add(end_bytes);
     let behind = bytes.get(body.end..).unwrap_or_default();
-    if end_bytes > 0 && !is_beginning(behind, BODY_END) {
+    if end_bytes > 0 && !matches_prefix(behind, BODY_END) {
         return Found::Other;
     }
     if bytes.len() < end {

@@ -187,7 +187,7 @@ fn escape<const N: usize>(bytes: &mut Vec<u8>, text: &str, special: &[u8; N]) {
 }
 
 /// The read size for responses.
-const ANSWERS_BYTES: usize = 16 << 10;
+const RESPONSE_BUFFER_BYTES: usize = 16 << 10;
 
 /// Reads and discards the responses to messages until the peer closes the connection.
 ///
@@ -197,11 +197,11 @@ const ANSWERS_BYTES: usize = 16 << 10;
 pub async fn drain(mut reader: impl AsyncRead + Unpin) -> io::Result<()> {
     poll_fn(|context| {
         // The buffer is on the stack, so an idle connection holds none.
-        let mut answers = [const { MaybeUninit::uninit() }; ANSWERS_BYTES];
+        let mut responses = [const { MaybeUninit::uninit() }; RESPONSE_BUFFER_BYTES];
         loop {
-            let mut answers = ReadBuf::uninit(&mut answers);
-            ready!(Pin::new(&mut reader).poll_read(context, &mut answers))?;
-            if answers.filled().is_empty() {
+            let mut responses = ReadBuf::uninit(&mut responses);
+            ready!(Pin::new(&mut reader).poll_read(context, &mut responses))?;
+            if responses.filled().is_empty() {
                 return Poll::Ready(Ok(()));
             }
         }

@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 use tokio::sync::oneshot;
 use tokio::time::{Instant, timeout};
 
-use crate::http::server::machine::Machine;
+use crate::http::server::client_key::ClientKey;
 
 /// Bodies up to this size are not counted. They are harmless even at the connection limit, and exempting them
 /// lets critical calls through regardless of other traffic.
@@ -25,8 +25,8 @@ pub(in crate::http) const UNCOUNTED_BYTES_MAX: usize = 64 << 10;
 
 /// The time for which a body may hold its share while others wait: an initial grace period, plus a fraction
 /// of the second duration that is proportional to the bytes received.
-const HURRIED_FIRST_MAX: Duration = Duration::from_secs(4);
-const HURRIED_WHOLE_MAX: Duration = Duration::from_secs(20);
+const CONTENDED_GRACE_PERIOD: Duration = Duration::from_secs(4);
+const CONTENDED_TRANSFER_MAX: Duration = Duration::from_secs(20);
 
 /// The memory budget for the bodies of one server.
 pub(in crate::http) struct Budget {
@@ -37,9 +37,9 @@ pub(in crate::http) struct Budget {
 struct State {
     free_bytes: usize,
     /// The waiters of each client, smallest body first.
-    waiting: HashMap<Machine, VecDeque<Waiter>>,
+    waiting: HashMap<ClientKey, VecDeque<Waiter>>,
     /// The clients that have waiters, each listed once, in round-robin order.
-    turns: VecDeque<Machine>,
+    rotation: VecDeque<ClientKey>,
 }
 
 struct Waiter {
@@ -63,17 +63,17 @@ pub(in crate::http) struct Exhausted;
 
 impl Budget {
     pub(in crate::http) fn new(bytes: usize) -> Self {
-        let state = State { free_bytes: bytes, waiting: HashMap::new(), turns: VecDeque::new() };
+        let state = State { free_bytes: bytes, waiting: HashMap::new(), rotation: VecDeque::new() };
         Self { state: Arc::new(Mutex::new(state)), bytes }
     }
 
     /// Reserves `bytes` for `share`, unless it already holds a reservation. A body larger than the entire
     /// budget waits until it can reserve all of it.
-    pub(in crate::http) async fn cover(
+    pub(in crate::http) async fn reserve(
         &self,
         share: &mut Share,
         bytes: usize,
-        machine: Machine,
+        client: ClientKey,
         wait_max: Duration,
     ) -> Result<(), Exhausted> {
         if bytes <= UNCOUNTED_BYTES_MAX || share.is_held() {
@@ -82,13 +82,13 @@ impl Budget {
         let bytes = bytes.min(self.bytes);
         let mut waits = {
             let mut state = self.state.lock();
-            if !state.is_waited_for() && state.free_bytes >= bytes {
+            if !state.has_waiters() && state.free_bytes >= bytes {
                 state.free_bytes -= bytes;
                 *share = Share::new(&self.state, bytes);
                 return Ok(());
             }
             let (waiter, waits) = oneshot::channel();
-            state.wait(machine, Waiter { bytes, share: waiter });
+            state.wait(client, Waiter { bytes, share: waiter });
             waits
         };
         // The sender is only dropped together with this receiver.
@@ -98,28 +98,28 @@ impl Budget {
         }
         waits.close();
         let granted = waits.try_recv(); // The share may have been granted at the last moment.
-        give_back(&self.state, 0); // Other waiters may have been queued behind this one.
+        release(&self.state, 0); // Other waiters may have been queued behind this one.
         *share = granted.map_err(|_| Exhausted)?;
         Ok(())
     }
 
-    /// Returns whether a body, of which `come` bytes have arrived, is too slow to keep its share while others
+    /// Returns whether a body, of which `received` bytes have arrived, is too slow to keep its share while others
     /// are waiting.
-    pub(in crate::http) fn wants_back(&self, share: &Share, come: usize) -> bool {
+    pub(in crate::http) fn should_revoke(&self, share: &Share, received: usize) -> bool {
         let Some(held) = &share.0 else { return false };
-        if !self.state.lock().is_waited_for() {
+        if !self.state.lock().has_waiters() {
             return false;
         }
-        let of_whole = come as f64 / held.bytes.max(1) as f64;
-        held.since.elapsed() > HURRIED_FIRST_MAX + HURRIED_WHOLE_MAX.mul_f64(of_whole.min(1.0))
+        let of_whole = received as f64 / held.bytes.max(1) as f64;
+        held.since.elapsed() > CONTENDED_GRACE_PERIOD + CONTENDED_TRANSFER_MAX.mul_f64(of_whole.min(1.0))
     }
 }
 
 impl State {
-    fn wait(&mut self, machine: Machine, waiter: Waiter) {
-        let waiting = self.waiting.entry(machine).or_default();
+    fn wait(&mut self, client: ClientKey, waiter: Waiter) {
+        let waiting = self.waiting.entry(client).or_default();
         if waiting.is_empty() {
-            self.turns.push_back(machine);
+            self.rotation.push_back(client);
         }
         let behind = waiting.partition_point(|other| other.bytes <= waiter.bytes);
         waiting.insert(behind, waiter);
@@ -127,38 +127,38 @@ impl State {
 
     /// Dequeues the next waiter, if enough of the budget is free for it.
     fn next(&mut self) -> Option<Waiter> {
-        if !self.is_waited_for() {
+        if !self.has_waiters() {
             return None;
         }
-        let waiting = self.waiting.get_mut(self.turns.front()?)?;
+        let waiting = self.waiting.get_mut(self.rotation.front()?)?;
         let waiter = waiting.pop_front_if(|waiter| waiter.bytes <= self.free_bytes)?;
         self.free_bytes -= waiter.bytes;
-        let goes_on = !waiting.is_empty();
-        let machine = self.turns.pop_front()?;
-        if goes_on {
-            self.turns.push_back(machine);
+        let has_more = !waiting.is_empty();
+        let client = self.rotation.pop_front()?;
+        if has_more {
+            self.rotation.push_back(client);
         } else {
-            self.waiting.remove(&machine);
+            self.waiting.remove(&client);
         }
         Some(waiter)
     }
 
     /// Removes canceled waiters from the front of the queue, and returns whether any waiter remains.
-    fn is_waited_for(&mut self) -> bool {
-        while let Some(machine) = self.turns.front() {
-            let waiting = self.waiting.entry(*machine).or_default();
+    fn has_waiters(&mut self) -> bool {
+        while let Some(client) = self.rotation.front() {
+            let waiting = self.waiting.entry(*client).or_default();
             while waiting.pop_front_if(|waiter| waiter.share.is_closed()).is_some() {}
             if !waiting.is_empty() {
                 return true;
             }
-            self.waiting.remove(machine);
-            self.turns.pop_front();
+            self.waiting.remove(client);
+            self.rotation.pop_front();
         }
         false
     }
 }
 /// Returns `bytes` to the budget and grants shares to waiters.
-fn give_back(state: &Arc<Mutex<State>>, bytes: usize) {
+fn release(state: &Arc<Mutex<State>>, bytes: usize) {
     let next: Vec<_> = {
         let mut state = state.lock();
         state.free_bytes += bytes;
@@ -172,7 +172,7 @@ fn give_back(state: &Arc<Mutex<State>>, bytes: usize) {
 
 impl Drop for Held {
     fn drop(&mut self) {
-        give_back(&self.state, self.bytes);
+        release(&self.state, self.bytes);
     }
 }
 
@@ -193,7 +193,7 @@ impl Share {
         } else if let Some(held) = &mut self.0 {
             let surplus = held.bytes.saturating_sub(bytes);
             held.bytes -= surplus;
-            give_back(&held.state, surplus);
+            release(&held.state, surplus);
         }
     }
 }
@@ -213,20 +213,20 @@ mod tests {
     const WAIT: Duration = Duration::from_secs(1);
     const MIB: usize = 1 << 20;
 
-    fn machine(number: u8) -> Machine {
+    fn client(number: u8) -> ClientKey {
         IpAddr::from([10, 0, 0, number]).into()
     }
 
     impl Budget {
         async fn take(&self, bytes: usize, of: u8) -> Result<Share, Exhausted> {
             let mut share = Share::default();
-            self.cover(&mut share, bytes, machine(of), WAIT).await?;
+            self.reserve(&mut share, bytes, client(of), WAIT).await?;
             Ok(share)
         }
 
         fn assert_free(&self, bytes: usize) {
             let state = self.state.lock();
-            assert_eq!((state.free_bytes, state.turns.len(), state.waiting.len()), (bytes, 0, 0));
+            assert_eq!((state.free_bytes, state.rotation.len(), state.waiting.len()), (bytes, 0, 0));
         }
     }
 
@@ -303,12 +303,12 @@ mod tests {
 
     #[test]
     fn client_is_queued_once_however_often_it_waits() {
-        let mut state = State { free_bytes: 100, waiting: HashMap::new(), turns: VecDeque::new() };
+        let mut state = State { free_bytes: 100, waiting: HashMap::new(), rotation: VecDeque::new() };
         let mut waits = Vec::new();
         let mut wait = |state: &mut State, number: u8, bytes: usize| {
             let (share, waiter) = oneshot::channel();
             waits.push(waiter);
-            state.wait(machine(number), Waiter { bytes, share });
+            state.wait(client(number), Waiter { bytes, share });
         };
         wait(&mut state, 1, 1);
         wait(&mut state, 2, 2);
@@ -334,13 +334,13 @@ mod tests {
         let budget = Budget::new(10 * MIB);
         let slow = budget.take(10 * MIB, 1).await.unwrap();
         sleep(Duration::from_secs(10)).await;
-        assert!(!budget.wants_back(&slow, 0), "there are no waiters");
+        assert!(!budget.should_revoke(&slow, 0), "there are no waiters");
         let looking = async {
             yield_now().await;
-            [0, 2, 4, 10].map(|come| budget.wants_back(&slow, come * MIB))
+            [0, 2, 4, 10].map(|received| budget.should_revoke(&slow, received * MIB))
         };
         assert_eq!(join(budget.take(MIB, 2), looking).await.1, [true, true, false, false]);
-        assert!(!budget.wants_back(&slow, 0), "the waiter has timed out");
+        assert!(!budget.should_revoke(&slow, 0), "the waiter has timed out");
     }
 
     #[tokio::test(start_paused = true)]

@@ -16,7 +16,7 @@ use tokio::time::timeout;
 use tracing::debug;
 
 use crate::http::body::pipe::PipeError;
-use crate::http::messages::precedence::Precedence;
+use crate::http::messages::delivery_order::DeliveryOrder;
 use crate::http::messages::{End, Messages};
 use crate::http::server::budget::Budget;
 use crate::http::server::peer::{Peer, Transport};
@@ -38,13 +38,13 @@ pub(in crate::http) struct Server {
     pub(in crate::http) service: Arc<dyn Service>,
     pub(in crate::http) limits: Limits,
     pub(in crate::http) budget: Budget,
-    pub(in crate::http) precedence: Arc<Precedence>,
+    pub(in crate::http) delivery_order: Arc<DeliveryOrder>,
 }
 
 impl Server {
     pub(in crate::http) fn new(service: Arc<dyn Service>, limits: Limits) -> Arc<Self> {
         let budget = Budget::new(limits.bodies_bytes_max);
-        Arc::new(Self { service, limits, budget, precedence: Arc::default() })
+        Arc::new(Self { service, limits, budget, delivery_order: Arc::default() })
     }
 }
 
@@ -57,8 +57,8 @@ pub(in crate::http) fn serve_connection<T: Transport + 'static>(
     stopped: watch::Receiver<bool>,
 ) -> impl Future<Output = ()> + Send + use<T> {
     let peer = Peer::new(transport, &server.limits);
-    let place = server.precedence.place(&peer, address.ip());
-    serve(Arc::new(Receiver { server, peer, address, place }), stopped)
+    let position = server.delivery_order.position(&peer, address.ip());
+    serve(Arc::new(Receiver { server, peer, address, position }), stopped)
 }
 
 async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
@@ -69,14 +69,14 @@ async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
     }
     match Messages::new(Arc::clone(&receiver)).run(&mut stopped).await {
         Ok(End::Other) => {
-            receiver.place.asks();
+            receiver.position.mark_as_requests();
             serve_requests(receiver, stopped).await;
         }
         Ok(End::Stopped) => {}
-        Ok(End::Refused) => linger(&receiver.peer).await,
+        Ok(End::Rejected) => linger(&receiver.peer).await,
         Err(error) => {
-            let cut = Cut { reason: error.to_string(), answered: false };
-            end_badly(&receiver.peer, receiver.address, &cut).await;
+            let failure = Failure { reason: error.to_string(), response_sent: false };
+            close_after_error(&receiver.peer, receiver.address, &failure).await;
         }
     }
 }
@@ -85,27 +85,27 @@ async fn serve(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
 async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bool>) {
     let (peer, address) = (receiver.peer.clone(), receiver.address);
     let builder = builder(&receiver.server.limits);
-    let answer = service_fn(move |request| receiver.answer(request));
-    let connection = builder.serve_connection(TokioIo::new(peer.clone()), answer);
+    let service = service_fn(move |request| receiver.handle(request));
+    let connection = builder.serve_connection(TokioIo::new(peer.clone()), service);
     let mut connection = pin!(connection);
-    let news = stopped.clone();
+    let stop_signal = stopped.clone();
     let mut stopping = pin!(async move { stopped.wait_for(|stopped| *stopped).await.is_ok() });
     let mut stops = false;
-    let mut told: Option<Waker> = None;
+    let mut registered: Option<Waker> = None;
     let ended = poll_fn(|context| {
         // Polled first, so that a request that has already arrived gets a response despite a shutdown.
         if let Poll::Ready(ended) = connection.as_mut().poll(context) {
-            return Poll::Ready(ended.map_err(Cut::from));
+            return Poll::Ready(ended.map_err(Failure::from));
         }
         // Once the waker is registered, the shutdown signal need not be polled again until it changes.
-        let knows = told.as_ref().is_some_and(|waker| waker.will_wake(context.waker()));
-        if !stops && (!knows || news.has_changed().unwrap_or(true)) {
-            told = Some(context.waker().clone());
+        let is_registered = registered.as_ref().is_some_and(|waker| waker.will_wake(context.waker()));
+        if !stops && (!is_registered || stop_signal.has_changed().unwrap_or(true)) {
+            registered = Some(context.waker().clone());
             if stopping.as_mut().poll(context).is_ready() {
                 stops = true;
                 connection.as_mut().graceful_shutdown();
                 if let Poll::Ready(ended) = connection.as_mut().poll(context) {
-                    return Poll::Ready(ended.map_err(Cut::from));
+                    return Poll::Ready(ended.map_err(Failure::from));
                 }
             }
         }
@@ -115,13 +115,13 @@ async fn serve_requests(receiver: Arc<Receiver>, mut stopped: watch::Receiver<bo
     match ended.await {
         Ok(()) if stops => {}
         Ok(()) => linger(&peer).await,
-        Err(cut) => end_badly(&peer, address, &cut).await,
+        Err(failure) => close_after_error(&peer, address, &failure).await,
     }
 }
 
-async fn end_badly(peer: &Peer, address: SocketAddr, cut: &Cut) {
-    debug!(peer = %address, reason = cut.reason, "closing connection");
-    if cut.answered || peer.refuse_late_head().await {
+async fn close_after_error(peer: &Peer, address: SocketAddr, failure: &Failure) {
+    debug!(peer = %address, reason = failure.reason, "closing connection");
+    if failure.response_sent || peer.reject_late_head().await {
         linger(peer).await;
     } else {
         peer.reset();
@@ -129,21 +129,21 @@ async fn end_badly(peer: &Peer, address: SocketAddr, cut: &Cut) {
 }
 
 /// The cause of an abnormal end of a connection.
-struct Cut {
+struct Failure {
     reason: String,
     /// Whether hyper has sent an error response, which the peer should get a chance to read.
-    answered: bool,
+    response_sent: bool,
 }
 
-impl From<hyper::Error> for Cut {
+impl From<hyper::Error> for Failure {
     fn from(error: hyper::Error) -> Self {
-        Self { reason: error.to_string(), answered: error.is_parse() }
+        Self { reason: error.to_string(), response_sent: error.is_parse() }
     }
 }
 
-impl From<PipeError> for Cut {
+impl From<PipeError> for Failure {
     fn from(error: PipeError) -> Self {
-        Self { reason: error.to_string(), answered: false }
+        Self { reason: error.to_string(), response_sent: false }
     }
 }
 

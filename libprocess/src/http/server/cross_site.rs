@@ -11,9 +11,9 @@ use crate::http::{Request, Response};
 ///
 /// Other clients do not send the relevant headers and are unaffected. So are GET requests: their handlers
 /// decide what other sites may read.
-pub(in crate::http) fn refusal(method: &Method, headers: &HeaderMap) -> Option<Response> {
+pub(in crate::http) fn rejection(method: &Method, headers: &HeaderMap) -> Option<Response> {
     let only_reads = matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS);
-    (!only_reads && is_foreign(headers)).then(|| {
+    (!only_reads && is_cross_site(headers)).then(|| {
         Response::forbidden(
             "cross-site request rejected: a page on another site may not change state on this server",
         )
@@ -23,14 +23,14 @@ pub(in crate::http) fn refusal(method: &Method, headers: &HeaderMap) -> Option<R
 /// Rejects cross-site JSONP requests, which would let a page on another site read the response. Browsers send
 /// the `Sec-Fetch-Site` header only over TLS and to localhost. Other hosts of the same site are allowed,
 /// because the Mesos web UI queries agents this way.
-pub(in crate::http) fn script_refusal(request: &Request) -> Option<Response> {
+pub(in crate::http) fn jsonp_rejection(request: &Request) -> Option<Response> {
     (request.query.get("jsonp").is_some() && request.header("sec-fetch-site") == Some("cross-site")).then(
         || Response::forbidden("cross-site request rejected: a page on another site may not use 'jsonp'"),
     )
 }
 
 /// Returns whether the browser's headers mark the request as coming from another site.
-fn is_foreign(headers: &HeaderMap) -> bool {
+fn is_cross_site(headers: &HeaderMap) -> bool {
     // Browsers send this header only to trustworthy origins: over TLS or to localhost.
     if let Some(site) = headers.get("sec-fetch-site") {
         return site != "same-origin" && site != "none";
@@ -57,7 +57,7 @@ mod tests {
         let map = headers.iter().map(|(name, value)| ((*name).parse().unwrap(), value.parse().unwrap()));
         let map: HeaderMap =
             map.collect::<Vec<(hyper::header::HeaderName, HeaderValue)>>().into_iter().collect();
-        let status = refusal(&method, &map).map(|response| response.status.as_u16());
+        let status = rejection(&method, &map).map(|response| response.status.as_u16());
         assert_eq!(status, refused.then_some(403), "{method} {headers:?}");
     }
 
@@ -71,7 +71,7 @@ mod tests {
         ] {
             let mut request = Request::get(target);
             request.headers.insert("sec-fetch-site", HeaderValue::from_static(site));
-            assert_eq!(script_refusal(&request).is_some(), refused, "{target} {site}");
+            assert_eq!(jsonp_rejection(&request).is_some(), refused, "{target} {site}");
         }
     }
 

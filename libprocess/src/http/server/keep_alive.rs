@@ -7,12 +7,12 @@ use socket2::{SockRef, TcpKeepalive};
 use tokio::net::TcpStream;
 
 /// The default idle time before TCP starts to send keepalive probes.
-pub(crate) const SILENCE_MAX: Duration = Duration::from_secs(60);
+pub(crate) const KEEPALIVE_TIME: Duration = Duration::from_secs(60);
 
 /// The interval between probes. TCP drops the connection after several of them go unacknowledged.
-pub(in crate::http) const INTERVAL: Duration = Duration::from_secs(10);
+pub(in crate::http) const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
 
-pub(crate) fn keep_alive(stream: &TcpStream, silence_max: Duration) -> io::Result<()> {
-    let keepalive = TcpKeepalive::new().with_time(silence_max).with_interval(INTERVAL);
+pub(crate) fn keep_alive(stream: &TcpStream, idle_time: Duration) -> io::Result<()> {
+    let keepalive = TcpKeepalive::new().with_time(idle_time).with_interval(KEEPALIVE_INTERVAL);
     SockRef::from(stream).set_tcp_keepalive(&keepalive)
 }

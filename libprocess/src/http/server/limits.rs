@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::http::server::keep_alive::SILENCE_MAX;
+use crate::http::server::keep_alive::KEEPALIVE_TIME;
 
 /// The maximum body size of a message between processes, sent or received: 64 MiB, which is the default limit
 /// of the peer's protobuf parser.
@@ -83,7 +83,7 @@ impl Default for Limits {
             write_wait_max: Duration::from_secs(120),
             half_closed_wait_max: Duration::from_secs(30),
             shutdown_wait_max: Duration::from_secs(1),
-            tcp_keepalive: SILENCE_MAX,
+            tcp_keepalive: KEEPALIVE_TIME,
             require_peer_address_ip_match: false,
         }
     }

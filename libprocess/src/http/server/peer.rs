@@ -54,7 +54,7 @@ pub(in crate::http) trait Transport: AsyncRead + AsyncWrite + Send + Unpin {
     fn unread_bytes_max(&self) -> usize;
 
     /// Limits the send buffer to little more than the peer can receive.
-    fn hold_little(&self) {}
+    fn limit_send_buffer(&self) {}
 }
 
 #[cfg(feature = "tls")]
@@ -71,8 +71,8 @@ impl Transport for tokio_openssl::SslStream<TcpStream> {
         self.get_ref().unread_bytes_max() // Decryption does not increase the size.
     }
 
-    fn hold_little(&self) {
-        self.get_ref().hold_little();
+    fn limit_send_buffer(&self) {
+        self.get_ref().limit_send_buffer();
     }
 }
 
@@ -96,7 +96,7 @@ impl Transport for TcpStream {
     }
 
     #[cfg(target_os = "linux")]
-    fn hold_little(&self) {
+    fn limit_send_buffer(&self) {
         // If this fails, the socket still works with a larger buffer.
         let _ = socket2::SockRef::from(self).set_tcp_notsent_lowat(UNSENT_BYTES_MAX);
     }
@@ -194,7 +194,7 @@ impl Peer {
     }
 
     /// Pushes bytes back, so that they are read again before any other input.
-    pub(in crate::http) fn give_back(&self, mut bytes: BytesMut) {
+    pub(in crate::http) fn push_back(&self, mut bytes: BytesMut) {
         let mut state = self.0.lock();
         bytes.extend_from_slice(&state.ahead);
         state.ahead = bytes;
@@ -237,29 +237,29 @@ impl Peer {
             let ended = state.poll_ended(context);
             let more = !std::mem::take(&mut state.ahead).is_empty();
             if ended.is_ready() || !more {
-                state.found_nothing();
+                state.mark_drained();
                 return ended;
             }
         }
     }
 
     /// Sends a 408 response if the header timeout has expired. Returns whether it did.
-    pub(in crate::http) async fn refuse_late_head(&self) -> bool {
+    pub(in crate::http) async fn reject_late_head(&self) -> bool {
         if !self.0.lock().head_is_late {
             return false;
         }
         // hyper has abandoned the connection without responding.
-        self.refuse(StatusCode::REQUEST_TIMEOUT, "timed out reading the request headers").await
+        self.reject(StatusCode::REQUEST_TIMEOUT, "timed out reading the request headers").await
     }
 
     /// Sends an error response that closes the connection. Returns whether the write succeeded.
-    pub(in crate::http) async fn refuse(&self, status: StatusCode, text: &str) -> bool {
+    pub(in crate::http) async fn reject(&self, status: StatusCode, text: &str) -> bool {
         let length = text.len();
-        let answer = format!(
+        let response = format!(
             "HTTP/1.1 {status}\r\nConnection: close\r\n\
             Content-Type: text/plain; charset=utf-8\r\nContent-Length: {length}\r\n\r\n{text}"
         );
-        tokio::io::AsyncWriteExt::write_all(&mut self.clone(), answer.as_bytes()).await.is_ok()
+        tokio::io::AsyncWriteExt::write_all(&mut self.clone(), response.as_bytes()).await.is_ok()
     }
 
     /// Makes the subsequent close reset the connection and discard unsent data.
@@ -288,14 +288,14 @@ impl WeakPeer {
 impl State {
     /// Called before a read, which implies that all earlier input, except the read-ahead buffer, has been
     /// processed.
-    fn wants_more(&mut self) {
+    fn release_waiters(&mut self) {
         if !self.waiting.is_empty() {
             let done = self.read_bytes.saturating_sub(self.ahead.len() as u64);
             self.waiting.retain(|(bytes, _)| *bytes > done);
         }
     }
 
-    fn found_nothing(&mut self) {
+    fn mark_drained(&mut self) {
         self.drained = true;
         self.waiting.clear();
     }
@@ -370,7 +370,7 @@ impl Exchange {
     /// Registers the streaming body of the response.
     pub(in crate::http) fn streams(&self, stream: Watch) {
         let mut state = self.0.0.lock();
-        state.transport.hold_little();
+        state.transport.limit_send_buffer();
         state.stream = Some(stream);
     }
 }
@@ -420,7 +420,7 @@ impl AsyncRead for Peer {
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         let state = &mut *self.0.lock();
-        state.wants_more();
+        state.release_waiters();
         if !state.ahead.is_empty() {
             state.drained = false;
             let length = state.ahead.len().min(buffer.remaining());
@@ -433,7 +433,7 @@ impl AsyncRead for Peer {
             return Poll::Ready(Ok(()));
         }
         if state.receiving == Receiving::Ended {
-            state.found_nothing();
+            state.mark_drained();
             return Poll::Ready(Ok(()));
         }
         let before = buffer.filled().len();
@@ -445,12 +445,12 @@ impl AsyncRead for Peer {
                 Poll::Ready(Ok(()))
             }
             Poll::Ready(result) => {
-                state.found_nothing();
+                state.mark_drained();
                 state.receiving = Receiving::Ended;
                 Poll::Ready(result)
             }
             Poll::Pending if matches!(state.phase, Phase::Head) => {
-                state.found_nothing();
+                state.mark_drained();
                 // Started only here, so that a head that arrives in one read needs no clock access.
                 state.head_timer.start();
                 let late = state.head_timer.poll_passed(context);
@@ -458,7 +458,7 @@ impl AsyncRead for Peer {
                 late.map(|()| Err(timed_out("timed out reading the request headers")))
             }
             Poll::Pending => {
-                state.found_nothing();
+                state.mark_drained();
                 Poll::Pending
             }
         }

@@ -16,35 +16,35 @@ use hyper::{HeaderMap, Method, StatusCode, Uri};
 use tokio::time::sleep;
 use tracing::{debug, error};
 
-use crate::http::body::gzip::{self, UnpackError};
+use crate::http::body::gzip::{self, DecompressError};
 use crate::http::body::reader::Shared as Streamed;
+use crate::http::messages::delivery_order::Position;
 use crate::http::messages::message;
-use crate::http::messages::precedence::Place;
-use crate::http::server::answer::{Answer, finish, pack};
 use crate::http::server::budget::{Exhausted, Share, UNCOUNTED_BYTES_MAX};
+use crate::http::server::client_key::ClientKey;
 use crate::http::server::connection::Server;
 use crate::http::server::cross_site;
-use crate::http::server::machine::Machine;
-use crate::http::server::pace::{Pace, TooSlow};
 use crate::http::server::peer::Peer;
+use crate::http::server::response_body::{ResponseBody, compress, finish};
+use crate::http::server::transfer_rate::{TooSlow, TransferRate};
 use crate::http::{
-    Admission, BodyReader, Delivery, Incoming, Intake, Reply, Request, Response, accept, target,
+    Admission, BodyPolicy, BodyReader, Delivery, Incoming, Reply, Request, Response, accept, target,
 };
 use crate::{Upid, panic, trace};
 
 /// The body of a rejected request is drained if it is at most this large, so that the connection can be
 /// reused.
-const UNWANTED_BYTES_MAX: usize = 64 << 10;
+const DISCARDED_BYTES_MAX: usize = 64 << 10;
 
 /// The error message for a body that timed out waiting for the memory budget.
-pub(in crate::http) const NO_ROOM: &str = "too much request data is in flight; try again later";
+pub(in crate::http) const BUDGET_EXHAUSTED: &str = "too much request data is in flight; try again later";
 
 /// The request handler of one connection.
 pub(in crate::http) struct Receiver {
     pub(in crate::http) server: Arc<Server>,
     pub(in crate::http) peer: Peer,
     pub(in crate::http) address: SocketAddr,
-    pub(in crate::http) place: Place,
+    pub(in crate::http) position: Position,
 }
 
 /// The peer has disconnected, so no response can be sent.
@@ -63,15 +63,15 @@ impl std::error::Error for Gone {}
 type Responded = (Response, Option<Arc<Streamed>>);
 
 /// The reason that processing of a request stops early.
-enum Refusal {
+enum Rejection {
     Gone,
     /// Send this response; the connection can be reused.
-    Answer(Response),
+    KeepAlive(Response),
     /// Send this response and close the connection, because the rest of the request was not read.
-    Last(Response),
+    Close(Response),
 }
 
-impl From<Gone> for Refusal {
+impl From<Gone> for Rejection {
     fn from(Gone: Gone) -> Self {
         Self::Gone
     }
@@ -79,63 +79,63 @@ impl From<Gone> for Refusal {
 
 /// The admission state of a request, based on its head.
 enum Step {
-    Admitted(Box<Request>, Intake),
+    Admitted(Box<Request>, BodyPolicy),
     Refused(Response),
     /// The request's handler is still initializing.
     Waits(Box<Request>, crate::Future<()>),
 }
 
 impl Receiver {
-    pub(in crate::http) fn machine(&self) -> Machine {
+    pub(in crate::http) fn client_key(&self) -> ClientKey {
         self.address.ip().into()
     }
 
     /// Responds to a request that hyper has parsed.
-    pub(in crate::http) fn answer(
+    pub(in crate::http) fn handle(
         self: &Arc<Self>,
         request: hyper::Request<Stream>,
-    ) -> BoxFuture<'static, Result<hyper::Response<Answer>, Gone>> {
+    ) -> BoxFuture<'static, Result<hyper::Response<ResponseBody>, Gone>> {
         let this = Arc::clone(self);
         let exchange = self.peer.exchange();
         let (head, body) = request.into_parts();
-        let packs = head.method != Method::HEAD && accept::accepts_encoding(&head.headers, "gzip");
-        let answering = async move {
+        let compresses = head.method != Method::HEAD && accept::accepts_encoding(&head.headers, "gzip");
+        let responding = async move {
             let (response, streamed, close) = match this.respond(head, body).await {
                 Ok((response, streamed)) => (response, streamed, false),
-                Err(Refusal::Answer(response)) => (response, None, false),
-                Err(Refusal::Last(response)) => (response, None, true),
-                Err(Refusal::Gone) => return Err(Gone),
+                Err(Rejection::KeepAlive(response)) => (response, None, false),
+                Err(Rejection::Close(response)) => (response, None, true),
+                Err(Rejection::Gone) => return Err(Gone),
             };
-            let response = if packs { pack(response).await } else { response };
+            let response = if compresses { compress(response).await } else { response };
             let close = close || streamed.as_ref().is_some_and(|body| !body.is_read());
             Ok(finish(response, close, exchange, streamed))
         };
-        answering.boxed()
+        responding.boxed()
     }
 
-    async fn respond(&self, head: Parts, body: Stream) -> Result<Responded, Refusal> {
+    async fn respond(&self, head: Parts, body: Stream) -> Result<Responded, Rejection> {
         if !head.uri.path().starts_with('/') {
             let response = Response::bad_request("Request URL path must start with '/'");
-            return Err(Refusal::Last(response));
+            return Err(Rejection::Close(response));
         }
-        if let Some(refusal) = foreign_coding(&head.headers) {
-            return Err(Refusal::Last(refusal));
+        if let Some(rejection) = unsupported_coding(&head.headers) {
+            return Err(Rejection::Close(rejection));
         }
         if let Some(from) = message::sender(&head.method, &head.headers) {
             return Ok((self.deliver(from, head, body).await?, None));
         }
         let expects = head.headers.contains_key(EXPECT);
-        let step = self.look_at(head.method, &head.uri, head.headers);
-        self.go_on(step, expects, body).await
+        let step = self.validate_head(head.method, &head.uri, head.headers);
+        self.read_and_respond(step, expects, body).await
     }
 
-    async fn deliver(&self, from: String, head: Parts, body: Stream) -> Result<Response, Refusal> {
+    async fn deliver(&self, from: String, head: Parts, body: Stream) -> Result<Response, Rejection> {
         let expects = head.headers.contains_key(EXPECT);
         let (id, name) = match message::receiver(head.uri.path()) {
             Ok(receiver) => receiver,
             Err(error) => {
                 let text = format!("Failed to decode URL path: {error}");
-                return Err(self.refuse(Response::internal_server_error(text), expects, body).await);
+                return Err(self.reject(Response::internal_server_error(text), expects, body).await);
             }
         };
         if self.server.limits.require_peer_address_ip_match && !message::is_from_peer(&from, self.address) {
@@ -143,13 +143,13 @@ impl Receiver {
                 "UPID IP address validation failed: Message from {from} was sent from IP {}",
                 self.address
             );
-            return Err(self.refuse(Response::bad_request(text), expects, body).await);
+            return Err(self.reject(Response::bad_request(text), expects, body).await);
         }
         let mut share = Share::default();
         let body =
             self.collect(&head.headers, body, self.server.limits.message_bytes_max, &mut share).await?;
         if let Ok(sender) = from.parse::<Upid>() {
-            self.place.follow(sender.address()).await;
+            self.position.wait_for_older(sender.address()).await;
         }
         debug!(%from, id, name, bytes = body.len(), "received a message");
         let trace = if trace::enabled() { trace::http::context(&head.headers) } else { None };
@@ -165,8 +165,8 @@ impl Receiver {
     }
 
     /// Validates the head of a request and asks the service to admit it.
-    fn look_at(&self, method: Method, uri: &Uri, headers: HeaderMap) -> Step {
-        if target::climbs(uri.path()) {
+    fn validate_head(&self, method: Method, uri: &Uri, headers: HeaderMap) -> Step {
+        if target::has_traversal(uri.path()) {
             return Step::Refused(Response::not_found());
         }
         // With duplicate `Host` headers, a component that uses the first would disagree with one that uses
@@ -174,26 +174,31 @@ impl Receiver {
         if headers.get_all(HOST).iter().nth(1).is_some() {
             return Step::Refused(Response::bad_request("expected at most one 'Host' header"));
         }
-        if let Some(refusal) = cross_site::refusal(&method, &headers) {
-            return Step::Refused(refusal);
+        if let Some(rejection) = cross_site::rejection(&method, &headers) {
+            return Step::Refused(rejection);
         }
         let request = match Request::received(method, uri, headers, self.address) {
             Ok(request) => Box::new(request),
             Err(text) => return Step::Refused(Response::bad_request(text)),
         };
-        cross_site::script_refusal(&request).map_or_else(|| self.admit(request), Step::Refused)
+        cross_site::jsonp_rejection(&request).map_or_else(|| self.admit(request), Step::Refused)
     }
 
     fn admit(&self, mut request: Box<Request>) -> Step {
         match self.server.service.admit(&mut request) {
-            Admission::Granted(intake) => Step::Admitted(request, intake),
+            Admission::Granted(policy) => Step::Admitted(request, policy),
             Admission::Refused(response) => Step::Refused(response),
             Admission::Waits(ready) => Step::Waits(request, ready),
         }
     }
 
     /// Reads the request body as the body policy requires, and produces the response.
-    async fn go_on(&self, step: Step, expects: bool, body: Stream) -> Result<Responded, Refusal> {
+    async fn read_and_respond(
+        &self,
+        step: Step,
+        expects: bool,
+        body: Stream,
+    ) -> Result<Responded, Rejection> {
         let step = match step {
             Step::Waits(request, ready) => {
                 // The future is abandoned if the process has terminated; admission then finds no route.
@@ -202,25 +207,25 @@ impl Receiver {
             }
             step => step,
         };
-        let (mut request, intake) = match step {
-            Step::Admitted(request, intake) => (request, intake),
-            Step::Refused(response) => return Err(self.refuse(response, expects, body).await),
-            Step::Waits(..) => return Err(Refusal::Gone), // A request waits only once.
+        let (mut request, policy) = match step {
+            Step::Admitted(request, policy) => (request, policy),
+            Step::Refused(response) => return Err(self.reject(response, expects, body).await),
+            Step::Waits(..) => return Err(Rejection::Gone), // A request waits only once.
         };
         let mut streamed = None;
         let mut share = Share::default(); // Held until the response is ready.
-        if intake.streams {
-            streamed = Some(self.stream(&mut request, body, intake)?);
+        if policy.streams {
+            streamed = Some(self.stream(&mut request, body, policy)?);
         } else {
-            let bytes_max = intake.bytes_max.unwrap_or(self.server.limits.request_bytes_max);
+            let bytes_max = policy.bytes_max.unwrap_or(self.server.limits.request_bytes_max);
             request.body = self.collect(&request.headers, body, bytes_max, &mut share).await?;
         }
-        let reply = self.ask(request);
+        let reply = self.call_handler(request);
         Ok((self.wait_for(reply, streamed.as_deref()).await?, streamed))
     }
 
     /// Calls the handler, converting a panic into a 500 response.
-    fn ask(&self, request: Box<Request>) -> Reply {
+    fn call_handler(&self, request: Box<Request>) -> Reply {
         panic::catch(|| self.server.service.route(request))
             .unwrap_or_else(|panic| panicked(panic.text()).into())
     }
@@ -240,29 +245,34 @@ impl Receiver {
     }
 
     /// Rejects a request, draining its body if it is small.
-    async fn refuse(&self, response: Response, expects: bool, body: Stream) -> Refusal {
-        let ends = |length: u64| length <= UNWANTED_BYTES_MAX as u64;
+    async fn reject(&self, response: Response, expects: bool, body: Stream) -> Rejection {
+        let ends = |length: u64| length <= DISCARDED_BYTES_MAX as u64;
         let short = body.is_end_stream() || (!expects && body.size_hint().exact().is_some_and(ends));
-        if short && self.read(body, UNWANTED_BYTES_MAX, &mut Share::default(), |bytes| bytes).await.is_ok() {
-            return Refusal::Answer(response);
+        if short && self.read(body, DISCARDED_BYTES_MAX, &mut Share::default(), |bytes| bytes).await.is_ok() {
+            return Rejection::KeepAlive(response);
         }
-        Refusal::Last(response)
+        Rejection::Close(response)
     }
 
     /// Attaches a streaming body reader to the request.
-    fn stream(&self, request: &mut Request, body: Stream, intake: Intake) -> Result<Arc<Streamed>, Refusal> {
-        if is_packed(&request.headers) {
+    fn stream(
+        &self,
+        request: &mut Request,
+        body: Stream,
+        policy: BodyPolicy,
+    ) -> Result<Arc<Streamed>, Rejection> {
+        if is_compressed(&request.headers) {
             let text = "Content-Encoding is not supported for streaming request bodies";
-            return Err(Refusal::Last(Response::unsupported_media_type(text)));
+            return Err(Rejection::Close(Response::unsupported_media_type(text)));
         }
-        match intake.bytes_max {
+        match policy.bytes_max {
             Some(bytes_max) if body.size_hint().lower() > bytes_max as u64 => {
-                return Err(Refusal::Last(too_long(bytes_max)));
+                return Err(Rejection::Close(too_long(bytes_max)));
             }
             _ => {}
         }
-        let silence_max = intake.silence_max.unwrap_or(self.server.limits.body_wait_max);
-        let reader = BodyReader::new(body, intake.bytes_max, silence_max);
+        let silence_max = policy.silence_max.unwrap_or(self.server.limits.body_wait_max);
+        let reader = BodyReader::new(body, policy.bytes_max, silence_max);
         let streamed = reader.shared();
         request.set_stream(reader);
         Ok(streamed)
@@ -287,20 +297,20 @@ impl Receiver {
         body: Stream,
         bytes_max: usize,
         share: &mut Share,
-    ) -> Result<Bytes, Refusal> {
-        if !is_packed(headers) {
+    ) -> Result<Bytes, Rejection> {
+        if !is_compressed(headers) {
             let body = self.read(body, bytes_max, share, |bytes| bytes).await?;
             share.shrink(body.len());
             return Ok(body);
         }
-        let with_unpacked =
+        let with_decompressed =
             |bytes: usize| bytes.saturating_add(bytes.saturating_mul(gzip::RATIO_MAX).min(bytes_max));
-        let body = self.read(body, bytes_max, share, with_unpacked).await?;
-        self.make_room(share, with_unpacked(body.len())).await.map_err(Refusal::Answer)?;
-        let body = gzip::unpack(body, bytes_max).await.map_err(|error| {
-            Refusal::Answer(match error {
-                UnpackError::Malformed => Response::internal_server_error("failed to decode body"),
-                UnpackError::TooLong => too_long(bytes_max),
+        let body = self.read(body, bytes_max, share, with_decompressed).await?;
+        self.reserve_budget(share, with_decompressed(body.len())).await.map_err(Rejection::KeepAlive)?;
+        let body = gzip::decompress(body, bytes_max).await.map_err(|error| {
+            Rejection::KeepAlive(match error {
+                DecompressError::Malformed => Response::internal_server_error("failed to decode body"),
+                DecompressError::TooLong => too_long(bytes_max),
             })
         })?;
         share.shrink(body.len());
@@ -308,10 +318,10 @@ impl Receiver {
     }
 
     /// Reserves `bytes` of the memory budget, unless the body already holds a share.
-    async fn make_room(&self, share: &mut Share, bytes: usize) -> Result<(), Response> {
+    async fn reserve_budget(&self, share: &mut Share, bytes: usize) -> Result<(), Response> {
         let Server { budget, limits, .. } = &*self.server;
-        let covered = budget.cover(share, bytes, self.machine(), limits.body_wait_max).await;
-        covered.map_err(|Exhausted| no_room())
+        let covered = budget.reserve(share, bytes, self.client_key(), limits.body_wait_max).await;
+        covered.map_err(|Exhausted| budget_exhausted())
     }
 
     /// Reads a body. `needs` maps a body length to the total memory that such a body requires.
@@ -321,28 +331,28 @@ impl Receiver {
         bytes_max: usize,
         share: &mut Share,
         needs: impl Fn(usize) -> usize,
-    ) -> Result<Bytes, Refusal> {
+    ) -> Result<Bytes, Rejection> {
         if body.size_hint().lower() > bytes_max as u64 {
-            return Err(Refusal::Last(too_long(bytes_max)));
+            return Err(Rejection::Close(too_long(bytes_max)));
         }
         // A declared length is trusted as long as the body meets the minimum transfer rate. A body of unknown
         // length is assumed to reach the maximum size once it is too large to go uncounted.
         let announced = body.size_hint().exact().and_then(|length| usize::try_from(length).ok());
         if let Some(length) = announced.filter(|length| *length > UNCOUNTED_BYTES_MAX) {
-            self.make_room(share, needs(length)).await.map_err(Refusal::Last)?;
+            self.reserve_budget(share, needs(length)).await.map_err(Rejection::Close)?;
         }
         let mut first = Bytes::new();
         let mut all = BytesMut::new();
-        let pace = Pace::begin();
+        let rate = TransferRate::begin();
         while !body.is_end_stream() {
-            let frame = pace.wait(&self.server, share, first.len() + all.len(), body.frame()).await;
-            let Some(frame) = frame.map_err(|TooSlow(text)| Refusal::Last(too_slow(text)))? else { break };
-            let Ok(data) = frame.map_err(refuse_body)?.into_data() else { continue };
+            let frame = rate.wait(&self.server, share, first.len() + all.len(), body.frame()).await;
+            let Some(frame) = frame.map_err(|TooSlow(text)| Rejection::Close(too_slow(text)))? else { break };
+            let Ok(data) = frame.map_err(reject_body)?.into_data() else { continue };
             if first.len() + all.len() + data.len() > bytes_max {
-                return Err(Refusal::Last(too_long(bytes_max)));
+                return Err(Rejection::Close(too_long(bytes_max)));
             }
             if first.len() + all.len() + data.len() > UNCOUNTED_BYTES_MAX {
-                self.make_room(share, needs(bytes_max)).await.map_err(Refusal::Last)?;
+                self.reserve_budget(share, needs(bytes_max)).await.map_err(Rejection::Close)?;
             }
             // Almost all bodies are a single frame, which is not copied.
             if first.is_empty() && all.is_empty() {
@@ -361,27 +371,27 @@ impl Receiver {
 
 /// Returns the rejection for an unsupported transfer coding. Only `chunked` is supported, not compression
 /// ([RFC 9112, 6.1](https://www.rfc-editor.org/rfc/rfc9112#section-6.1)).
-fn foreign_coding(headers: &HeaderMap) -> Option<Response> {
+fn unsupported_coding(headers: &HeaderMap) -> Option<Response> {
     let mut codings = headers.get_all(TRANSFER_ENCODING).iter();
     let is_plain = codings.next()?.as_bytes().eq_ignore_ascii_case(b"chunked") && codings.next().is_none();
     let text = "unsupported 'Transfer-Encoding': expected a single 'chunked'";
     (!is_plain).then(|| Response::new(StatusCode::NOT_IMPLEMENTED).with_text(text))
 }
 
-fn is_packed(headers: &HeaderMap) -> bool {
+fn is_compressed(headers: &HeaderMap) -> bool {
     headers.get(CONTENT_ENCODING).is_some_and(|value| value.as_bytes().eq_ignore_ascii_case(b"gzip"))
 }
 
 /// Returns the number of bytes to preallocate for the rest of a body: its declared remaining length, up to a
 /// cap.
 fn body_left(body: &Stream, bytes_max: usize) -> usize {
-    const BELIEVED_BYTES_MAX: usize = 1 << 20;
+    const PREALLOCATED_BYTES_MAX: usize = 1 << 20;
     let left = usize::try_from(body.size_hint().lower()).unwrap_or(usize::MAX);
-    left.min(bytes_max).min(BELIEVED_BYTES_MAX)
+    left.min(bytes_max).min(PREALLOCATED_BYTES_MAX)
 }
 
-fn no_room() -> Response {
-    Response::service_unavailable(NO_ROOM)
+fn budget_exhausted() -> Response {
+    Response::service_unavailable(BUDGET_EXHAUSTED)
 }
 
 fn too_slow(text: &str) -> Response {
@@ -394,11 +404,11 @@ fn too_long(bytes_max: usize) -> Response {
 }
 
 /// Rejects a body with invalid framing. A truncated body gets no response, because the peer has disconnected.
-fn refuse_body(error: hyper::Error) -> Refusal {
+fn reject_body(error: hyper::Error) -> Rejection {
     if error.is_incomplete_message() {
-        return Refusal::Gone;
+        return Rejection::Gone;
     }
-    Refusal::Last(Response::bad_request("failed to read the request body"))
+    Rejection::Close(Response::bad_request("failed to read the request body"))
 }
 
 fn panicked(text: &str) -> Response {

@@ -1,6 +1,6 @@
 //! The interface between a server and its application.
 
-use crate::http::{Admission, Arrival, Delivery, Incoming, Intake, Reply, Request};
+use crate::http::{Admission, Arrival, BodyPolicy, Delivery, Incoming, Reply, Request};
 
 /// A handler for the messages and requests that a [server](crate::http::serve) receives.
 ///
@@ -19,7 +19,7 @@ pub trait Service: Send + Sync + 'static {
     /// Decides whether to accept a request to a route and how to read its body, before any of the body is
     /// read. Called a second time for a request that had to wait.
     fn admit(&self, _request: &mut Request) -> Admission {
-        Admission::Granted(Intake::default())
+        Admission::Granted(BodyPolicy::default())
     }
 
     /// Responds to a request that was admitted.

@@ -20,20 +20,20 @@ const GAUGE_WAIT_MAX: Duration = Duration::from_secs(30);
 /// A snapshot that is being collected. Any number of callers can wait for it.
 pub(super) struct Snapshot {
     clock: Clock,
-    numbers: Arc<Mutex<BTreeMap<String, f64>>>,
+    values: Arc<Mutex<BTreeMap<String, f64>>>,
     /// Completes when all asynchronous gauges have; `None` if there are none.
     late: Option<Shared<BoxFuture<'static, ()>>>,
 }
 
 impl Snapshot {
     /// Returns the values that are available within the timeout, by name.
-    pub(super) async fn numbers(&self, timeout: Option<Duration>) -> BTreeMap<String, f64> {
+    pub(super) async fn values(&self, timeout: Option<Duration>) -> BTreeMap<String, f64> {
         if let Some(late) = &self.late {
             // Gauges that time out are omitted.
             let _ = self.clock.timeout(timeout.unwrap_or(GAUGE_WAIT_MAX), late.clone()).await;
         }
-        let numbers = self.numbers.lock();
-        numbers
+        let values = self.values.lock();
+        values
             .iter()
             .filter(|(_, value)| value.is_finite())
             .map(|(name, value)| (name.clone(), *value))
@@ -47,7 +47,7 @@ impl Metrics {
     /// Gauges are omitted if they fail, have no finite value, or do not complete within `timeout` (30 seconds
     /// by default).
     pub async fn snapshot(&self, timeout: Option<Duration>) -> BTreeMap<String, f64> {
-        self.begin_snapshot().numbers(timeout).await
+        self.begin_snapshot().values(timeout).await
     }
 
     /// Like [`Metrics::snapshot`], but only for the metrics registered under `names`. No other gauge is
@@ -56,7 +56,7 @@ impl Metrics {
         let source =
             |name: &&str| Some(((*name).to_owned(), self.registry.sources.lock().get(*name)?.clone()));
         let sources = names.iter().filter_map(source).collect();
-        self.collect(sources, BTreeMap::new()).numbers(timeout).await
+        self.collect(sources, BTreeMap::new()).values(timeout).await
     }
 
     pub(super) fn begin_snapshot(&self) -> Snapshot {
@@ -93,16 +93,16 @@ impl Metrics {
                 }),
             }
         }
-        let numbers = Arc::new(Mutex::new(shown));
+        let values = Arc::new(Mutex::new(shown));
         let late = (!later.is_empty()).then(|| {
-            let numbers = Arc::clone(&numbers);
+            let values = Arc::clone(&values);
             let arrive = later.for_each(move |value| {
-                numbers.lock().extend(value);
+                values.lock().extend(value);
                 std::future::ready(())
             });
             arrive.boxed().shared()
         });
-        Snapshot { clock: registry.clock.clone(), numbers, late }
+        Snapshot { clock: registry.clock.clone(), values, late }
     }
 }
 

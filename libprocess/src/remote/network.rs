@@ -33,9 +33,9 @@ use crate::{Exit, Upid};
 ///
 /// /// Records messages instead of sending them.
 /// #[derive(Default)]
-/// struct Notes(Mutex<Vec<String>>);
+/// struct Recorder(Mutex<Vec<String>>);
 ///
-/// impl Network for Notes {
+/// impl Network for Recorder {
 ///     fn start(&self, _port: Port) -> std::io::Result<()> {
 ///         Ok(())
 ///     }
@@ -48,7 +48,7 @@ use crate::{Exit, Upid};
 /// }
 ///
 /// # tokio::runtime::Runtime::new().unwrap().block_on(async {
-/// let notes = Arc::new(Notes::default());
+/// let notes = Arc::new(Recorder::default());
 /// let node =
 ///     Node::builder().bind("10.0.0.1:5050".parse().unwrap()).network(notes.clone()).start().await?;
 /// let (from, to) = (Upid::new("a", node.address()), "b@10.0.0.2:5050".parse().unwrap());
@@ -109,9 +109,9 @@ impl Port {
     /// processes at that address receive exit notifications.
     pub fn disconnected(&self, from: SocketAddr) {
         if let Some(node) = self.node.upgrade()
-            && let super::Way::Own(own) = &node.remote().way
+            && let super::Transport::Custom(custom) = &node.remote().transport
         {
-            own.disconnected(from);
+            custom.disconnected(from);
         }
     }
 }
@@ -123,7 +123,7 @@ impl fmt::Debug for Port {
 }
 
 /// A custom network and the links that use it.
-pub(crate) struct Own {
+pub(crate) struct CustomNetwork {
     network: Arc<dyn Network>,
     links: Mutex<Links>,
 }
@@ -131,25 +131,25 @@ pub(crate) struct Own {
 /// Ordered by address, so that exit notifications are deterministic.
 #[derive(Default)]
 struct Links {
-    by_address: BTreeMap<SocketAddr, There>,
+    by_address: BTreeMap<SocketAddr, AddressLinks>,
     closed: bool,
 }
 
 /// The links and hooks that need the connection to an address.
 #[derive(Default)]
-struct There {
+struct AddressLinks {
     /// Keyed by (link target, linking process).
     linkers: BTreeMap<(Upid, Upid), Arc<dyn AnyProcess>>,
     hooks: Hooks,
 }
 
-impl There {
+impl AddressLinks {
     fn is_needed(&self) -> bool {
         !(self.linkers.is_empty() && self.hooks.is_empty())
     }
 }
 
-impl Own {
+impl CustomNetwork {
     pub(super) fn new(network: Arc<dyn Network>) -> Self {
         Self { network, links: Mutex::default() }
     }
@@ -216,7 +216,7 @@ impl Own {
 
     /// Removes a link or hook, and releases the connection if it was the last. The caller must drop the
     /// result without holding a lock, because it may be the last reference to a process.
-    fn take<T>(&self, address: SocketAddr, remove: impl FnOnce(&mut There) -> Option<T>) -> Option<T> {
+    fn take<T>(&self, address: SocketAddr, remove: impl FnOnce(&mut AddressLinks) -> Option<T>) -> Option<T> {
         let mut links = self.links.lock();
         let there = links.by_address.get_mut(&address)?;
         let removed = remove(there);
@@ -248,7 +248,9 @@ impl Own {
     }
 
     fn disconnected(&self, from: SocketAddr) {
-        let Some(There { linkers, hooks }) = self.links.lock().by_address.remove(&from) else { return };
+        let Some(AddressLinks { linkers, hooks }) = self.links.lock().by_address.remove(&from) else {
+            return;
+        };
         linkers.into_iter().for_each(|((pid, _), linker)| linker.exited(pid));
         hooks.call(&Exit::ConnectionLost);
     }
@@ -261,12 +263,12 @@ mod tests {
 
     /// A network that records the calls made to it.
     #[derive(Default)]
-    struct Notes {
+    struct Recorder {
         calls: Mutex<Vec<String>>,
         port: Mutex<Option<Port>>,
     }
 
-    impl Notes {
+    impl Recorder {
         fn note(&self, call: impl Into<String>) {
             self.calls.lock().push(call.into());
         }
@@ -276,7 +278,7 @@ mod tests {
         }
     }
 
-    impl Network for Notes {
+    impl Network for Recorder {
         fn start(&self, port: Port) -> io::Result<()> {
             *self.port.lock() = Some(port);
             Ok(())
@@ -319,8 +321,8 @@ mod tests {
         }
     }
 
-    async fn node() -> (Arc<Notes>, Node) {
-        let notes = Arc::new(Notes::default());
+    async fn node() -> (Arc<Recorder>, Node) {
+        let notes = Arc::new(Recorder::default());
         let builder = Node::builder().bind("10.0.0.1:5050".parse().unwrap());
         let node = builder.network(Arc::clone(&notes) as _).start().await.unwrap();
         (notes, node)
@@ -354,7 +356,7 @@ mod tests {
         let linkers = [node.spawn(Linker::default()), node.spawn(Linker::default())];
         for linker in &linkers {
             let there = there.clone();
-            linker.ask(move |_linker, cx| cx.link_anew(&there)).await.unwrap();
+            linker.ask(move |_linker, cx| cx.relink(&there)).await.unwrap();
         }
         for linker in linkers {
             linker.terminate();

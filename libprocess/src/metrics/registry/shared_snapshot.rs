@@ -12,12 +12,12 @@ use super::{Kind, Metrics};
 use crate::Future;
 
 /// The next snapshot for the endpoints.
-pub(super) struct Next {
+pub(super) struct PendingSnapshot {
     permit: Shared<Future<()>>,
-    page: OnceLock<Page>,
+    page: OnceLock<Collected>,
 }
 
-struct Page {
+struct Collected {
     /// Collected before the values, so a metric that is removed in between has no value.
     kinds: BTreeMap<String, Kind>,
     snapshot: Snapshot,
@@ -30,15 +30,15 @@ impl Metrics {
         &self,
         timeout: Option<Duration>,
     ) -> (BTreeMap<String, Kind>, BTreeMap<String, f64>) {
-        let begin = || Arc::new(Next { permit: self.permit().shared(), page: OnceLock::new() });
-        let next = Arc::clone(self.registry.next_page.lock().get_or_insert_with(begin));
+        let begin = || Arc::new(PendingSnapshot { permit: self.permit().shared(), page: OnceLock::new() });
+        let next = Arc::clone(self.registry.pending_snapshot.lock().get_or_insert_with(begin));
         // The limiter lives as long as the registry, so the wait is never abandoned.
         let _ = next.permit.clone().await;
         let page = next.page.get_or_init(|| {
             // Requests that arrive from now on need a newer snapshot.
-            *self.registry.next_page.lock() = None;
-            Page { kinds: self.kinds(), snapshot: self.begin_snapshot() }
+            *self.registry.pending_snapshot.lock() = None;
+            Collected { kinds: self.kinds(), snapshot: self.begin_snapshot() }
         });
-        (page.kinds.clone(), page.snapshot.numbers(timeout).await)
+        (page.kinds.clone(), page.snapshot.values(timeout).await)
     }
 }

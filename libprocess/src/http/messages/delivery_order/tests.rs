@@ -115,9 +115,9 @@ impl Server {
         self.accept_from([10, 0, 0, 1])
     }
 
-    fn accept_from(&self, machine: [u8; 4]) -> Served {
+    fn accept_from(&self, peer_ip: [u8; 4]) -> Served {
         let wire = Wire::default();
-        let (address, stopped) = ((machine, 1).into(), self.stop.subscribe());
+        let (address, stopped) = ((peer_ip, 1).into(), self.stop.subscribe());
         let serving = serve_connection(wire.clone(), address, Arc::clone(&self.common), stopped);
         Served { wire, serving: serving.boxed() }
     }
@@ -130,7 +130,7 @@ impl Server {
 
 impl Served {
     /// Polls the connection once, and returns whether it has finished.
-    fn go_on(&mut self) -> bool {
+    fn poll_once(&mut self) -> bool {
         (&mut self.serving).now_or_never().is_some()
     }
 }
@@ -140,15 +140,15 @@ async fn messages_of_a_broken_connection_precede_those_of_the_next() {
     let server = Server::new();
     let (mut old, mut new) = (server.accept(), server.accept());
     old.wire.send(NODE, "1");
-    old.go_on();
+    old.poll_once();
     old.wire.send(NODE, "2");
     old.wire.send(NODE, "3");
     old.wire.0.lock().ended = true;
     new.wire.send(NODE, "4");
-    new.go_on();
+    new.poll_once();
     server.assert_delivered(&["1"]);
-    old.go_on();
-    new.go_on();
+    old.poll_once();
+    new.poll_once();
     server.assert_delivered(&["1", "2", "3", "4"]);
 }
 
@@ -158,10 +158,10 @@ async fn connection_that_broke_before_its_first_read_is_also_delivered_first() {
     let (mut old, mut new) = (server.accept(), server.accept());
     old.wire.send(NODE, "1");
     new.wire.send(NODE, "2");
-    new.go_on();
+    new.poll_once();
     server.assert_delivered(&[]);
-    old.go_on();
-    new.go_on();
+    old.poll_once();
+    new.poll_once();
     server.assert_delivered(&["1", "2"]);
 }
 
@@ -169,14 +169,14 @@ async fn connection_that_broke_before_its_first_read_is_also_delivered_first() {
 async fn open_connection_without_unread_data_causes_no_delay() {
     let server = Server::new();
     let (mut silent, mut old, mut new) = (server.accept(), server.accept(), server.accept());
-    silent.go_on();
+    silent.poll_once();
     old.wire.send(NODE, "1");
-    old.go_on();
+    old.poll_once();
     let part = encode_message(NODE, "b", "m", b"part of it");
     old.wire.0.lock().unread.extend_from_slice(&part[..part.len() - 12]);
-    old.go_on();
+    old.poll_once();
     new.wire.send(NODE, "2");
-    new.go_on();
+    new.poll_once();
     server.assert_delivered(&["1", "2"]);
 }
 
@@ -185,10 +185,10 @@ async fn connection_of_another_node_causes_no_delay() {
     let server = Server::new();
     let (mut other, mut new) = (server.accept(), server.accept());
     other.wire.send("a@10.0.0.1:5051", "1");
-    other.go_on();
+    other.poll_once();
     other.wire.send("a@10.0.0.1:5051", "2");
     new.wire.send(NODE, "3");
-    new.go_on();
+    new.poll_once();
     server.assert_delivered(&["1", "3"]);
 }
 
@@ -197,10 +197,10 @@ async fn impostor_on_another_host_does_not_delay_a_node() {
     let server = Server::new();
     let (mut forger, mut node) = (server.accept_from([10, 0, 0, 2]), server.accept());
     forger.wire.send(NODE, "1");
-    forger.go_on();
+    forger.poll_once();
     forger.wire.send(NODE, "2");
     node.wire.send(NODE, "3");
-    node.go_on();
+    node.poll_once();
     server.assert_delivered(&["1", "3"]);
 }
 
@@ -209,10 +209,10 @@ async fn impostor_cannot_delay_a_node_indefinitely() {
     let server = Server::new();
     let (mut forger, mut node) = (server.accept(), server.accept());
     forger.wire.send(NODE, "1");
-    forger.go_on();
+    forger.poll_once();
     forger.wire.send(NODE, "2");
     node.wire.send(NODE, "3");
-    node.go_on();
+    node.poll_once();
     server.assert_delivered(&["1"]);
     let delivered = poll_fn(|context| {
         assert!(node.serving.poll_unpin(context).is_pending());
@@ -230,10 +230,10 @@ async fn closed_connections_leave_no_state() {
         for node in 0..2 * NODES_MAX {
             connection.wire.send(&format!("a@10.0.0.1:{node}"), "");
         }
-        assert!(!connection.go_on());
-        assert_eq!(server.common.precedence.0.lock().by_origin.len(), NODES_MAX);
+        assert!(!connection.poll_once());
+        assert_eq!(server.common.delivery_order.0.lock().by_origin.len(), NODES_MAX);
         connection.wire.0.lock().ended = true;
-        assert!(connection.go_on());
+        assert!(connection.poll_once());
     }
-    assert!(server.common.precedence.0.lock().by_origin.is_empty());
+    assert!(server.common.delivery_order.0.lock().by_origin.is_empty());
 }

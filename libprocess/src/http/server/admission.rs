@@ -9,7 +9,7 @@ use crate::http::Response;
 #[derive(Debug)]
 pub enum Admission {
     /// The request is accepted, and its body is read according to this policy.
-    Granted(Intake),
+    Granted(BodyPolicy),
     /// The request is rejected with this response.
     Refused(Response),
     /// The request's handler is still initializing. Admission is retried once this future completes or fails.
@@ -27,7 +27,7 @@ impl From<Response> for Admission {
 /// body is buffered, within the server's limits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Intake {
+pub struct BodyPolicy {
     /// The maximum body size, overriding
     /// [`Limits::request_bytes_max`](crate::http::Limits::request_bytes_max). If `None`, a streamed body is
     /// unlimited.

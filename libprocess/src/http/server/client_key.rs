@@ -5,9 +5,9 @@ use std::net::{IpAddr, Ipv6Addr};
 /// The key for per-client limits. IPv6 clients are keyed by their /64 network, because a host can use any
 /// number of addresses in it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub(in crate::http) struct Machine(IpAddr);
+pub(in crate::http) struct ClientKey(IpAddr);
 
-impl From<IpAddr> for Machine {
+impl From<IpAddr> for ClientKey {
     fn from(address: IpAddr) -> Self {
         match address {
             IpAddr::V4(_) => Self(address),

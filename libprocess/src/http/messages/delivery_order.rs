@@ -29,7 +29,7 @@ const NODES_MAX: usize = 8;
 
 /// The connections of a server, indexed by the origin of their messages.
 #[derive(Default)]
-pub(in crate::http) struct Precedence(Mutex<State>);
+pub(in crate::http) struct DeliveryOrder(Mutex<State>);
 
 #[derive(Default)]
 struct State {
@@ -41,7 +41,7 @@ struct State {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Origin {
     /// A connection that has delivered nothing yet. It may hold older messages from any node at this address.
-    Machine(IpAddr),
+    Host(IpAddr),
     /// The peer's IP address and the node address in the senders' PIDs. Including the IP address keeps a peer
     /// that impersonates a node on another host from delaying that node's messages.
     Node(IpAddr, SocketAddr),
@@ -53,25 +53,31 @@ struct Connection {
 }
 
 /// The position of a connection in the delivery order.
-pub(in crate::http) struct Place {
-    precedence: Arc<Precedence>,
+pub(in crate::http) struct Position {
+    delivery_order: Arc<DeliveryOrder>,
     number: u64,
     peer: WeakPeer,
-    machine: IpAddr,
+    peer_ip: IpAddr,
     /// The origins under which the connection is registered.
     origins: Mutex<VecDeque<Origin>>,
 }
 
-impl Precedence {
+impl DeliveryOrder {
     /// Registers a new connection after all existing ones.
-    pub(in crate::http) fn place(self: &Arc<Self>, peer: &Peer, machine: IpAddr) -> Place {
-        let (origin, peer) = (Origin::Machine(machine), peer.downgrade());
+    pub(in crate::http) fn position(self: &Arc<Self>, peer: &Peer, peer_ip: IpAddr) -> Position {
+        let (origin, peer) = (Origin::Host(peer_ip), peer.downgrade());
         let mut state = self.0.lock();
         state.connections += 1;
         let number = state.connections;
         state.add(origin, Connection { number, peer: peer.clone() });
         drop(state);
-        Place { precedence: Arc::clone(self), number, peer, machine, origins: Mutex::new([origin].into()) }
+        Position {
+            delivery_order: Arc::clone(self),
+            number,
+            peer,
+            peer_ip,
+            origins: Mutex::new([origin].into()),
+        }
     }
 }
 
@@ -99,10 +105,10 @@ impl State {
     }
 }
 
-impl Place {
+impl Position {
     /// Must be awaited before delivering a message from `node`. The first call waits, for at most one second,
     /// until everything that older connections have received from the node so far is delivered or dropped.
-    pub(in crate::http) async fn follow(&self, node: SocketAddr) {
+    pub(in crate::http) async fn wait_for_older(&self, node: SocketAddr) {
         // Check for unread data outside the lock, because doing so may drop the last reference to a
         // connection.
         let older = self.enter(node);
@@ -123,14 +129,14 @@ impl Place {
     /// Registers the connection under `node` and returns the older connections, or none if it was already
     /// registered.
     fn enter(&self, node: SocketAddr) -> Vec<WeakPeer> {
-        let (machine, node) = (Origin::Machine(self.machine), Origin::Node(self.machine, node));
+        let (peer_ip, node) = (Origin::Host(self.peer_ip), Origin::Node(self.peer_ip, node));
         let mut origins = self.origins.lock();
         if origins.contains(&node) {
             return Vec::new();
         }
-        let mut state = self.precedence.0.lock();
-        let older = state.older(machine, self.number).chain(state.older(node, self.number)).collect();
-        if origins.len() == NODES_MAX || origins.front() == Some(&machine) {
+        let mut state = self.delivery_order.0.lock();
+        let older = state.older(peer_ip, self.number).chain(state.older(node, self.number)).collect();
+        if origins.len() == NODES_MAX || origins.front() == Some(&peer_ip) {
             origins.pop_front().into_iter().for_each(|origin| state.remove(origin, self.number));
         }
         origins.push_back(node);
@@ -140,19 +146,19 @@ impl Place {
 
     /// Marks the connection as carrying requests. Other connections need not wait for it, unless it has
     /// already delivered messages.
-    pub(in crate::http) fn asks(&self) {
-        let machine = Origin::Machine(self.machine);
+    pub(in crate::http) fn mark_as_requests(&self) {
+        let peer_ip = Origin::Host(self.peer_ip);
         let mut origins = self.origins.lock();
-        if origins.front() == Some(&machine) {
+        if origins.front() == Some(&peer_ip) {
             origins.clear();
-            self.precedence.0.lock().remove(machine, self.number);
+            self.delivery_order.0.lock().remove(peer_ip, self.number);
         }
     }
 }
 
-impl Drop for Place {
+impl Drop for Position {
     fn drop(&mut self) {
-        let mut state = self.precedence.0.lock();
+        let mut state = self.delivery_order.0.lock();
         self.origins.get_mut().drain(..).for_each(|origin| state.remove(origin, self.number));
     }
 }

@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 
 /// A FIFO queue of requests. Each waits for all earlier ones, however long they take to authenticate.
 #[derive(Default)]
-pub(crate) struct Turns {
+pub(crate) struct RequestQueue {
     line: Mutex<Line>,
     length: AtomicUsize,
 }
@@ -21,34 +21,34 @@ struct Line {
     waiting: BTreeMap<u64, Option<Waker>>,
 }
 
-impl Turns {
+impl RequestQueue {
     /// Returns whether the queue is empty.
     pub(crate) fn is_empty(&self) -> bool {
         self.length.load(Ordering::Acquire) == 0
     }
 
     /// Joins the end of the queue.
-    pub(crate) fn join(self: &Arc<Self>) -> Turn {
+    pub(crate) fn join(self: &Arc<Self>) -> Ticket {
         let mut line = self.line.lock();
         let number = line.next;
         line.next += 1;
         line.waiting.insert(number, None);
         self.length.store(line.waiting.len(), Ordering::Release);
-        Turn { turns: Arc::clone(self), number }
+        Ticket { queue: Arc::clone(self), number }
     }
 }
 
 /// A position in the queue, released on drop.
-pub(crate) struct Turn {
-    turns: Arc<Turns>,
+pub(crate) struct Ticket {
+    queue: Arc<RequestQueue>,
     number: u64,
 }
 
-impl Turn {
+impl Ticket {
     /// Waits until this position is at the front of the queue.
-    pub(crate) async fn come(&self) {
+    pub(crate) async fn wait(&self) {
         poll_fn(|context| {
-            let mut line = self.turns.line.lock();
+            let mut line = self.queue.line.lock();
             if line.waiting.first_key_value().is_none_or(|(first, _)| *first == self.number) {
                 return Poll::Ready(());
             }
@@ -59,11 +59,11 @@ impl Turn {
     }
 }
 
-impl Drop for Turn {
+impl Drop for Ticket {
     fn drop(&mut self) {
-        let mut line = self.turns.line.lock();
+        let mut line = self.queue.line.lock();
         line.waiting.remove(&self.number);
-        self.turns.length.store(line.waiting.len(), Ordering::Release);
+        self.queue.length.store(line.waiting.len(), Ordering::Release);
         let next = line.waiting.first_entry().and_then(|mut first| first.get_mut().take());
         drop(line);
         if let Some(next) = next {
@@ -79,18 +79,18 @@ mod tests {
 
     #[tokio::test]
     async fn ticket_waits_for_all_earlier_ones_even_if_one_is_dropped() {
-        let turns = Arc::new(Turns::default());
-        assert!(turns.is_empty());
-        let [first, second, third] = [turns.join(), turns.join(), turns.join()];
-        assert!(first.come().now_or_never().is_some());
-        assert!(third.come().now_or_never().is_none());
-        let waiting = tokio::spawn(async move { third.come().await });
+        let queue = Arc::new(RequestQueue::default());
+        assert!(queue.is_empty());
+        let [first, second, third] = [queue.join(), queue.join(), queue.join()];
+        assert!(first.wait().now_or_never().is_some());
+        assert!(third.wait().now_or_never().is_none());
+        let waiting = tokio::spawn(async move { third.wait().await });
         tokio::task::yield_now().await;
         drop(second);
         tokio::task::yield_now().await;
         assert!(!waiting.is_finished());
         drop(first);
         waiting.await.unwrap();
-        assert!(turns.is_empty());
+        assert!(queue.is_empty());
     }
 }

@@ -19,19 +19,19 @@ use crate::http::{Body, Response};
 
 /// A streaming response checks whether the peer has disconnected whenever the stream is idle, and otherwise
 /// once per this many chunks.
-const CHUNKS_PER_LOOK: u64 = 32;
+const CHUNKS_PER_CHECK: u64 = 32;
 
 /// Compresses a response if that is worthwhile. The client must accept gzip.
-pub(in crate::http) async fn pack(mut response: Response) -> Response {
+pub(in crate::http) async fn compress(mut response: Response) -> Response {
     let Body::Full(body) = &response.body else { return response };
-    let is_short = body.len() < gzip::PACKED_BYTES_MIN;
+    let is_short = body.len() < gzip::COMPRESSION_BYTES_MIN;
     // Clients assemble ranges by their offsets in the uncompressed body.
     let is_part = response.status == StatusCode::PARTIAL_CONTENT;
     if is_short || is_part || response.headers.contains_key(CONTENT_ENCODING) {
         return response;
     }
-    if let Some(packed) = gzip::pack(body.clone()).await {
-        response.body = Body::Full(packed);
+    if let Some(compressed) = gzip::compress(body.clone()).await {
+        response.body = Body::Full(compressed);
         response.headers.insert(CONTENT_ENCODING, HeaderValue::from_static("gzip"));
         response.headers.append(VARY, HeaderValue::from_static("Accept-Encoding"));
         weaken_tag(&mut response);
@@ -55,7 +55,7 @@ pub(in crate::http) fn finish(
     close: bool,
     exchange: Exchange,
     streamed: Option<Arc<Streamed>>,
-) -> hyper::Response<Answer> {
+) -> hyper::Response<ResponseBody> {
     let Response { status, mut headers, body } = response;
     headers.remove(CONTENT_LENGTH);
     headers.remove(TRANSFER_ENCODING);
@@ -68,14 +68,14 @@ pub(in crate::http) fn finish(
     if let Body::Stream(reader) = &body {
         exchange.streams(reader.watch());
     }
-    let mut answer = hyper::Response::new(Answer { body, exchange, streamed, chunks: 0 });
-    *answer.status_mut() = status;
-    *answer.headers_mut() = headers;
-    answer
+    let mut converted = hyper::Response::new(ResponseBody { body, exchange, streamed, chunks: 0 });
+    *converted.status_mut() = status;
+    *converted.headers_mut() = headers;
+    converted
 }
 
 /// The body of a response. A streaming body ends as soon as the peer closes its side of the connection.
-pub(in crate::http) struct Answer {
+pub(in crate::http) struct ResponseBody {
     body: Body,
     exchange: Exchange,
     /// The request body, if it may still be arriving.
@@ -84,7 +84,7 @@ pub(in crate::http) struct Answer {
     chunks: u64,
 }
 
-impl Answer {
+impl ResponseBody {
     /// Returns `Ready` once the peer has closed its side, which can only be observed after the request body
     /// has ended.
     fn poll_gone(&self, context: &mut Context<'_>) -> Poll<()> {
@@ -95,15 +95,15 @@ impl Answer {
     }
 }
 
-impl Drop for Answer {
+impl Drop for ResponseBody {
     fn drop(&mut self) {
         if let Some(body) = &self.streamed {
-            body.answered();
+            body.response_sent();
         }
     }
 }
 
-impl hyper::body::Body for Answer {
+impl hyper::body::Body for ResponseBody {
     type Data = Bytes;
     type Error = PipeError;
 
@@ -112,15 +112,15 @@ impl hyper::body::Body for Answer {
         context: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, PipeError>>> {
         let frame = Pin::new(&mut self.body).poll_frame(context);
-        let looks = match frame {
+        let should_check = match frame {
             _ if !matches!(self.body, Body::Stream(_)) => false,
             Poll::Ready(Some(Ok(_))) => {
                 self.chunks += 1;
-                self.chunks % CHUNKS_PER_LOOK == 1
+                self.chunks % CHUNKS_PER_CHECK == 1
             }
             Poll::Ready(_) | Poll::Pending => true,
         };
-        if looks && self.poll_gone(context).is_ready() {
+        if should_check && self.poll_gone(context).is_ready() {
             self.body = Body::Empty;
             return Poll::Ready(Some(Err(PipeError::peer_left())));
         }

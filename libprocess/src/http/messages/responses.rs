@@ -8,12 +8,12 @@ const NOT_FOUND: &str = "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n";
 
 /// A buffer of the responses to a batch of messages.
 #[derive(Default)]
-pub(super) struct Answers {
+pub(super) struct Responses {
     bytes: Vec<u8>,
     date: Date,
 }
 
-impl Answers {
+impl Responses {
     pub(super) fn add(&mut self, delivery: Delivery) {
         if self.bytes.is_empty() {
             self.date.now();
