@@ -1,4 +1,4 @@
-//! Where a daemon listens, as it is typed.
+//! Daemon addresses, as given on the command line.
 
 use std::fmt;
 use std::str::FromStr;
@@ -12,12 +12,12 @@ pub(crate) struct Address {
 }
 
 impl Address {
-    /// The URL of a path.
+    /// Returns the URL of `path` on this daemon.
     pub(crate) fn url(&self, path: &str) -> String {
         format!("{}://{}{path}", self.scheme, self.authority)
     }
 
-    /// Where a redirect leads to; one without a scheme keeps ours.
+    /// Returns the target of a redirect. A location without a scheme inherits the scheme of this address.
     pub(crate) fn redirected(&self, location: &str) -> Option<Self> {
         let to =
             url::Url::parse(&self.url("/")).ok()?.join(location).ok().filter(|_| location.contains("//"))?;
@@ -43,7 +43,10 @@ impl FromStr for Address {
         let authority = rest.strip_suffix('/').unwrap_or(rest);
         let good = matches!(scheme, "http" | "https") && Self::check(authority).is_some();
         if !good {
-            return Err(format!("'{text}' is not HOST:PORT, as in 10.0.0.1:5050 or http://10.0.0.1:5050"));
+            return Err(format!(
+                "invalid address '{text}': expected HOST:PORT, such as 10.0.0.1:5050 or \
+                 http://10.0.0.1:5050"
+            ));
         }
         Ok(Self { scheme: scheme.to_owned(), authority: authority.to_owned() })
     }
@@ -63,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn daemon_is_named_with_or_without_scheme() {
+    fn address_parses_with_or_without_scheme() {
         let check = |text: &str, url: &str, shown: &str| {
             let address: Address = text.parse().unwrap();
             assert_eq!((address.url("/x").as_str(), address.to_string().as_str()), (url, shown));
@@ -75,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_address_is_refused_with_the_form_of_one() {
+    fn invalid_address_error_shows_expected_format() {
         for text in ["", "m", "m:", "m:0", "m:65536", ":1", "zk://m:2181/mesos", "m:1/x", "::1:5050", "a b:1"]
         {
             let problem = text.parse::<Address>().unwrap_err();
@@ -84,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn redirect_without_scheme_keeps_it() {
+    fn redirect_without_scheme_inherits_scheme() {
         let check = |from: &str, location: &str, expected: Option<&str>| {
             let from: Address = from.parse().unwrap();
             assert_eq!(from.redirected(location).map(|to| to.url("")).as_deref(), expected, "{location}");

@@ -1,4 +1,4 @@
-//! The v1 operator API of a master or an agent, as the commands call it.
+//! Client for the v1 operator API of masters and agents.
 
 use std::time::Duration;
 
@@ -17,50 +17,50 @@ use tokio::time::timeout;
 use crate::address::Address;
 use crate::args::{Login, Master};
 
-/// An answer longer than this is not read.
+/// Maximum size of a response body.
 const ANSWER_BYTES_MAX: usize = 1 << 30;
 
-/// Subscribers hear of a master every fifteen seconds, however little happens.
+/// Minimum read timeout of an event stream. The master sends a heartbeat every 15 seconds, even when idle.
 const EVENT_WAIT_MAX: Duration = Duration::from_secs(60);
 
-/// So many redirects are followed, from master to master.
+/// Maximum number of redirects to follow between masters.
 const REDIRECTS_MAX: usize = 3;
 
 const MASTER: &str = "master";
 
-/// The daemon does not have what was asked for.
+/// Error for a 404 response: the requested object does not exist on the daemon.
 #[derive(Debug)]
 pub(crate) struct NotFound(String);
 
 impl std::fmt::Display for NotFound {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} has no such thing", self.0)
+        write!(f, "not found on {}", self.0)
     }
 }
 
 impl std::error::Error for NotFound {}
 
-/// A daemon that answers v1 calls.
+/// A client for the v1 API of one daemon.
 #[derive(Clone)]
 pub(crate) struct Api {
     client: Client,
-    /// What it is shown, if it asks who this is.
+    /// The `Authorization` header, if credentials were given.
     authorization: Option<header::HeaderValue>,
     address: Address,
-    /// What it is, and which flag names it: for errors.
+    /// The kind of daemon and the flag that selects it, for error messages.
     role: &'static str,
     flag: &'static str,
     wait_max: Duration,
 }
 
 impl Api {
-    /// The master that a command line names.
+    /// Creates a client for the master given on the command line.
     pub(crate) async fn master(master: &Master) -> anyhow::Result<Self> {
         let address = master.master.address(master.timeout).await?;
         Ok(Self::new(MASTER, " (--master)", address, master.timeout).known_as(&master.login))
     }
 
-    /// A daemon, and how long it may be silent. `flag` is added to its address in errors.
+    /// Creates a client with a request and read timeout. `flag` is appended to the address in error messages.
     pub(crate) fn new(role: &'static str, flag: &'static str, address: Address, wait_max: Duration) -> Self {
         Self {
             client: Client::builder().tls_of_environment().build(),
@@ -72,60 +72,60 @@ impl Api {
         }
     }
 
-    /// The same, which is told who this is.
+    /// Returns this client with the credentials from `login`.
     pub(crate) fn known_as(self, login: &Login) -> Self {
         let authorization = login.credential().map(|one| basic_authorization(&one.principal, &one.secret));
         Self { authorization, ..self }
     }
 
-    /// An agent as this master lists it.
+    /// Creates a client for an agent listed by this master.
     pub(crate) fn agent(&self, listed: &Agent) -> anyhow::Result<Self> {
         let (id, pid) = (listed.agent_info.id.clone().unwrap_or_default(), listed.pid());
-        // It speaks TLS if its master does.
+        // Assume that the agent uses TLS if its master does.
         let address = pid.rsplit_once('@').and_then(|(_, to)| self.address.redirected(&format!("//{to}")));
         let address =
-            address.with_context(|| format!("the master gives '{pid}' as the PID of agent '{id}'"))?;
+            address.with_context(|| format!("the master reports an invalid PID '{pid}' for agent '{id}'"))?;
         Ok(Self { address, role: "agent", flag: "", ..self.clone() })
     }
 
-    /// The same one, for calls that it answers when something has happened.
+    /// Returns a copy with effectively no timeout, for calls that block until an event occurs.
     pub(crate) fn patient(&self) -> Self {
         Self { wait_max: Duration::from_secs(365 * 24 * 3600), ..self.clone() }
     }
 
-    /// How long it may be silent.
+    /// Returns the request and read timeout.
     pub(crate) fn wait_max(&self) -> Duration {
         self.wait_max
     }
 
-    /// Calls a master.
+    /// Sends a master call that has no arguments.
     pub(crate) async fn call_master(&self, kind: master::call::Type) -> anyhow::Result<master::Response> {
         self.require_master().await?;
         let call = master::Call { r#type: Some(kind as i32), ..Default::default() };
         self.call(&call).await
     }
 
-    /// Refuses an agent that was named as the master: it takes calls of the same form, and would answer
-    /// something else.
+    /// Fails if the address given as the master is not a master. An agent accepts calls in the same wire
+    /// format and would interpret them as different calls.
     pub(crate) async fn require_master(&self) -> anyhow::Result<()> {
         if self.role != MASTER {
             return Ok(());
         }
         let response = self.request(Method::GET, "/master/health", HeaderMap::new(), Vec::new()).await?;
         if response.status == StatusCode::NOT_FOUND {
-            bail!("{} is none: it answers 404 to /master/health", self.name());
+            bail!("{} is not a Mesos master: /master/health returned 404", self.name());
         }
         Ok(())
     }
 
-    /// Calls a master for what Mesos does not have.
+    /// Sends a call to the master's extension API, which Apache Mesos does not have.
     pub(crate) async fn call_extension(&self, call: &ext::Call) -> anyhow::Result<ext::Response> {
         let answer = self.raw_extension(call, ContentType::Protobuf).await?;
         let decoded = ContentType::Protobuf.decode(&answer);
-        decoded.with_context(|| format!("{} answers something else than it was asked", self.name()))
+        decoded.with_context(|| format!("{} returned an invalid response", self.name()))
     }
 
-    /// The same with the body of the answer, in the form asked for.
+    /// Like [`Self::call_extension`], but returns the raw response body in the `accept` format.
     pub(crate) async fn raw_extension(
         &self,
         call: &ext::Call,
@@ -135,7 +135,7 @@ impl Api {
         self.raw_at("/api/ext/v1", call, accept).await
     }
 
-    /// Calls an agent for what Mesos does not have; gives the body of the answer, in the form asked for.
+    /// Sends a call to the agent's extension API and returns the raw response body in the `accept` format.
     pub(crate) async fn raw_agent_extension(
         &self,
         call: &ext::AgentCall,
@@ -144,7 +144,7 @@ impl Api {
         self.raw_at("/api/ext/v1", call, accept).await
     }
 
-    /// Calls an agent.
+    /// Sends an agent call.
     pub(crate) async fn call_agent(&self, call: &agent::Call) -> anyhow::Result<agent::Response> {
         self.call(call).await
     }
@@ -152,10 +152,11 @@ impl Api {
     async fn call<C: Message, R: Message>(&self, call: &C) -> anyhow::Result<R> {
         let answer = self.raw(call, ContentType::Protobuf).await?;
         let decoded = ContentType::Protobuf.decode(&answer);
-        decoded.with_context(|| format!("{} does not answer as a Mesos {} does", self.name(), self.role))
+        decoded
+            .with_context(|| format!("{} did not return a valid Mesos {} response", self.name(), self.role))
     }
 
-    /// The body of the answer, in the form asked for.
+    /// Sends a call and returns the raw response body in the `accept` format.
     pub(crate) async fn raw(&self, call: &impl Message, accept: ContentType) -> anyhow::Result<Vec<u8>> {
         self.raw_at("/api/v1", call, accept).await
     }
@@ -165,8 +166,8 @@ impl Api {
         daemon.read(response).await
     }
 
-    /// Subscribes to the events of the master that leads: records in the form asked for. Gives that master, too, from
-    /// which they are to be read.
+    /// Subscribes to the leading master's events. Returns a client for that master and a stream of records in
+    /// the `accept` format, which must be read through that client.
     pub(crate) async fn subscribe(&self, accept: ContentType) -> anyhow::Result<(Self, ClientResponse)> {
         self.require_master().await?;
         let call = master::Call { r#type: Some(master::call::Type::Subscribe as i32), ..Default::default() };
@@ -174,7 +175,8 @@ impl Api {
         Ok((Self { wait_max: master.wait_max.max(EVENT_WAIT_MAX), ..master }, events))
     }
 
-    /// Posts a call to this daemon, or to the master that leads where this one does not. Gives that one and its answer.
+    /// Posts a call, following redirects to the leading master. Returns the daemon that handled it and the
+    /// response.
     async fn post(
         &self,
         path: &str,
@@ -192,7 +194,7 @@ impl Api {
             if response.status == StatusCode::TEMPORARY_REDIRECT {
                 let leader = response.header("location").and_then(|to| daemon.address.redirected(to));
                 let Some(leader) = leader else {
-                    bail!("{} does not lead, and knows no leader", daemon.name())
+                    bail!("{} is not the leader and did not redirect to one", daemon.name())
                 };
                 daemon.address = leader;
                 continue;
@@ -200,10 +202,10 @@ impl Api {
             let response = daemon.accepted(response).await?;
             return Ok((daemon, response));
         }
-        bail!("{} is one of masters that redirect to each other without end", self.name())
+        bail!("too many redirects between masters, starting from {}", self.name())
     }
 
-    /// The answer of an agent that is a stream of records in protobuf, to be read as it comes.
+    /// Sends an agent call whose response is a stream of protobuf records.
     pub(crate) async fn stream(&self, call: &agent::Call) -> anyhow::Result<ClientResponse> {
         let protobuf = header::HeaderValue::from_static(ContentType::Protobuf.name());
         let mut headers = HeaderMap::new();
@@ -215,7 +217,7 @@ impl Api {
         self.accepted(response).await
     }
 
-    /// Sends an agent records in protobuf, as they come, until it answers.
+    /// Streams protobuf records to an agent until it responds.
     pub(crate) async fn feed(&self, records: Reader) -> anyhow::Result<()> {
         let mut headers = HeaderMap::new();
         headers.insert(header::CONTENT_TYPE, header::HeaderValue::from_static(RECORDIO));
@@ -225,29 +227,30 @@ impl Api {
         let url = self.address.url("/api/v1");
         match self.client.request(Method::POST, &url, headers, Body::Stream(records)).await {
             Ok(response) => self.accepted(response).await.map(drop),
-            // It may have answered and closed the connection while more was being sent. If it is gone, others notice.
+            // The agent may have responded and closed the connection in mid-request. If it is down, other
+            // requests report that.
             Err(_) => Ok(()),
         }
     }
 
-    /// The answer to a GET, to be read as it comes.
+    /// Sends a GET request and returns the streaming response.
     pub(crate) async fn get(&self, path: &str) -> anyhow::Result<ClientResponse> {
         let response = self.request(Method::GET, path, HeaderMap::new(), Vec::new()).await?;
         self.accepted(response).await
     }
 
-    /// All that an endpoint answers to a request without a body.
+    /// Sends a request without a body and returns the complete response body.
     pub(crate) async fn endpoint(&self, method: Method, path: &str) -> anyhow::Result<Vec<u8>> {
         let response = self.request(method, path, HeaderMap::new(), Vec::new()).await?;
         self.read(self.accepted(response).await?).await
     }
 
-    /// The next piece of an answer, unless it has ended.
+    /// Returns the next chunk of a response body, or `None` at its end.
     pub(crate) async fn chunk(&self, response: &mut ClientResponse) -> anyhow::Result<Option<Vec<u8>>> {
         let Ok(chunk) = timeout(self.wait_max, response.chunk()).await else {
-            bail!("{} stopped in the middle of its answer for {}", self.name(), self.wait());
+            bail!("{} stalled in mid-response for {}", self.name(), self.wait());
         };
-        let cut = || format!("{} cut its answer short", self.name());
+        let cut = || format!("{} returned a truncated response", self.name());
         Ok(chunk.transpose().map_err(cause).with_context(cut)?.map(Vec::from))
     }
 
@@ -265,8 +268,8 @@ impl Api {
             Ok(Err(error @ ClientError::Connect { .. })) => {
                 Err(cause(error).context(format!("cannot reach {}", self.name())))
             }
-            Ok(Err(error)) => Err(cause(error).context(format!("{} does not answer", self.name()))),
-            Err(_) => bail!("{} does not answer within {} (--timeout)", self.name(), self.wait()),
+            Ok(Err(error)) => Err(cause(error).context(format!("{} did not respond", self.name()))),
+            Err(_) => bail!("{} did not respond within {} (--timeout)", self.name(), self.wait()),
         }
     }
 
@@ -274,30 +277,33 @@ impl Api {
         self.authorization.clone().map(|value| (header::AUTHORIZATION, value))
     }
 
-    /// Makes an error of an answer that does not give what was asked for.
+    /// Converts an unsuccessful HTTP status into an error.
     async fn accepted(&self, response: ClientResponse) -> anyhow::Result<ClientResponse> {
         let status = response.status;
         if status.is_success() {
             return Ok(response);
         }
-        // A daemon that was named is more likely to be another server.
+        // If the address came from a flag, a 404 more likely means that it points to some other server.
         if status == StatusCode::NOT_FOUND && self.flag.is_empty() {
             bail!(NotFound(self.name()));
         }
         if status == StatusCode::UNAUTHORIZED {
-            bail!("{} wants to know who this is: name and secret are --principal and --secret", self.name());
+            bail!(
+                "{} requires authentication: pass valid credentials with --principal and --secret",
+                self.name()
+            );
         }
         let text = self.read(response).await?;
         let text = crate::output::plain(String::from_utf8_lossy(&text).trim());
-        bail!("{} answers {status}{}{text}", self.name(), if text.is_empty() { "" } else { ": " })
+        bail!("{} returned {status}{}{text}", self.name(), if text.is_empty() { "" } else { ": " })
     }
 
-    /// All of an answer.
+    /// Reads a complete response body.
     pub(crate) async fn read(&self, mut response: ClientResponse) -> anyhow::Result<Vec<u8>> {
         let mut answer = Vec::new();
         while let Some(chunk) = self.chunk(&mut response).await? {
             if answer.len() + chunk.len() > ANSWER_BYTES_MAX {
-                bail!("the answer of {} is longer than {ANSWER_BYTES_MAX} bytes", self.name());
+                bail!("the response from {} exceeds {ANSWER_BYTES_MAX} bytes", self.name());
             }
             answer.extend(chunk);
         }
@@ -313,7 +319,7 @@ impl Api {
     }
 }
 
-/// What is at the bottom of an error: the layers between repeat what we say better.
+/// Returns the root cause of an error. The intermediate layers only repeat the context that callers add.
 fn cause(error: ClientError) -> anyhow::Error {
     let error = anyhow::Error::new(error);
     anyhow::anyhow!("{}", error.root_cause())

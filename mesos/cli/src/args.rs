@@ -1,4 +1,4 @@
-//! What can be typed after `mesos`.
+//! Command-line arguments of `mesos`.
 
 pub(crate) mod containers;
 pub(crate) mod csi;
@@ -30,8 +30,8 @@ pub(crate) use crate::args::weights::{SetWeights, Weights};
 use crate::config::Config;
 use crate::leader::Leader;
 
-/// A cluster manager: run a command on a cluster made for it, run the daemons of a real one, and
-/// look into one.
+/// A cluster manager: run a command on a temporary cluster, start master and agent daemons, or inspect a
+/// running cluster.
 #[derive(Debug, Parser)]
 #[command(name = "mesos", version, arg_required_else_help = true, max_term_width = 100)]
 #[command(after_help = examples::ALL)]
@@ -41,152 +41,152 @@ pub(crate) struct Args {
 }
 
 #[derive(Debug, Subcommand)]
-#[allow(clippy::large_enum_variant, reason = "there is one of it")]
+#[allow(clippy::large_enum_variant, reason = "only one instance is ever created")]
 pub(crate) enum Command {
     /// Run a command as a task, print its output, and exit with its status
     #[command(after_help = examples::RUN)]
     Run(Run),
-    /// Serve a cluster in this process until Ctrl-C
+    /// Run a local cluster in this process until Ctrl-C
     #[command(disable_help_flag = true)]
     Local(Rest),
-    /// Run a master (its flags: mesos master --help)
+    /// Run a master (see 'mesos master --help' for flags)
     #[command(disable_help_flag = true)]
     Master(Rest),
-    /// Run an agent (its flags: mesos agent --help)
+    /// Run an agent (see 'mesos agent --help' for flags)
     #[command(disable_help_flag = true)]
     Agent(Rest),
-    /// Launch a task or a task group and follow it (its flags: mesos execute --help)
+    /// Launch and monitor a task or task group (see 'mesos execute --help' for flags)
     #[command(disable_help_flag = true)]
     Execute(Rest),
-    /// List the agents of a cluster, or say that some are gone
+    /// List agents, or mark agents as gone
     #[command(after_help = examples::AGENTS)]
     Agents(operations::Agents),
-    /// List the frameworks of a cluster, or tear one down
+    /// List frameworks, or tear one down
     #[command(after_help = examples::FRAMEWORKS)]
     Frameworks(operations::Frameworks),
-    /// List the tasks of a cluster
+    /// List tasks
     #[command(after_help = examples::TASKS)]
     Tasks(Watched<ListAll>),
-    /// List what runs, with the memory and the processor time that it takes
+    /// List running tasks with their memory usage and CPU time
     #[command(after_help = examples::PS)]
     Ps(Watched<List>),
-    /// List the roles that are in use, with their weights and resources
+    /// List active roles with their weights and allocated resources
     #[command(after_help = examples::ROLES)]
     Roles(Watched<List>),
-    /// How much roles count for when they share the cluster
+    /// Manage the fair-share weights of roles
     #[command(subcommand, after_help = examples::WEIGHTS_SET)]
     Weights(Weights),
-    /// Why does a role get nothing now?
+    /// Explain why a role is not receiving offers
     #[command(subcommand)]
     Explain(Explain),
-    /// What roles are guaranteed, and what they are limited to
+    /// Manage the quota guarantees and limits of roles
     #[command(subcommand, after_help = examples::QUOTA_SET)]
     Quota(Quota),
-    /// Machines that are to be away for a while
+    /// Schedule machine maintenance and drain agents
     #[command(subcommand, after_help = examples::MAINTENANCE)]
     Maintenance(maintenance::Maintenance),
-    /// List the operations on resources that are under way; reserve resources, and make volumes of them
+    /// List pending resource operations, or manage reservations and persistent volumes
     #[command(after_help = examples::OPERATIONS)]
     Operations(operations::Operations),
-    /// Print all that a master knows of its cluster, as JSON
+    /// Print the master's full cluster state as JSON
     #[command(after_help = examples::STATE)]
     State(Watched<List>),
-    /// Print what happens in a cluster, as it happens, until Ctrl-C
+    /// Stream cluster events until Ctrl-C
     #[command(after_help = examples::EVENTS)]
     Events(List),
-    /// The containers of an agent: launch, look into, enter and end them; no master is needed
+    /// Launch, inspect, enter and stop containers on an agent; no master required
     #[command(subcommand, after_help = examples::CONTAINERS)]
     Containers(containers::Containers),
-    /// The container images that agents keep
+    /// Manage the container images cached on agents
     #[command(subcommand, after_help = examples::IMAGES_PRUNE)]
     Images(Images),
-    /// The files in the sandboxes of tasks: 'mesos ls', 'mesos cat' and 'mesos tail' are short for these
+    /// Browse task sandboxes; 'mesos ls', 'mesos cat' and 'mesos tail' are shortcuts
     #[command(subcommand, after_help = examples::FILES)]
     Files(Files),
-    /// List the files in the sandbox of a task
+    /// List the files in a task's sandbox
     #[command(after_help = examples::LS)]
     Ls(Ls),
-    /// Print a file in the sandbox of a task
+    /// Print a file from a task's sandbox
     #[command(after_help = examples::CAT)]
     Cat(Cat),
-    /// Print the end of a file in the sandbox of a task, and follow it
+    /// Print the last lines of a file in a task's sandbox, optionally following it
     #[command(after_help = examples::TAIL)]
     Tail(Tail),
-    /// Look into a replicated log, such as a master keeps its registry in, or run a replica
+    /// Inspect a replicated log, such as the master's registry, or run a replica
     #[command(subcommand, after_help = examples::LOG)]
     Log(log::Log),
-    /// Have single modules of a running master or agent log more, or less, for a while
+    /// Temporarily change per-module log levels on a running master or agent
     #[command(after_help = examples::LOG_LEVELS)]
     LogLevels(LogLevels),
-    /// Serve the disks of this machine as volumes, to whoever speaks CSI
+    /// Run a CSI plugin that provides volumes on this machine's disks
     #[command(after_help = examples::CSI_PLUGIN)]
     CsiPlugin(csi::CsiPlugin),
-    /// Print the version of this program, or of a running daemon
+    /// Print the version of this program or of a running daemon
     #[command(after_help = examples::VERSION)]
     Version(Version),
-    /// Print where the master listens that leads
+    /// Print the address of the leading master
     #[command(after_help = examples::RESOLVE)]
     Resolve(Resolve),
-    /// Any call of the operator API, and what the messages look like
+    /// Send operator API calls, or print the API's protobuf descriptors
     #[command(subcommand, after_help = examples::API)]
     Api(Api),
-    /// Print what a shell needs to complete these commands
+    /// Print a shell completion script
     #[command(after_help = examples::COMPLETION)]
     Completion(Completion),
-    /// Write the manual pages of all commands
+    /// Generate man pages for all commands
     #[command(after_help = examples::MAN)]
     Man(Man),
 }
 
-/// Arguments that the command reads itself.
+/// Unparsed arguments, for commands that have their own flag parser.
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Rest {
     #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
     pub(crate) arguments: Vec<String>,
 }
 
-/// Which cluster is meant.
+/// Options for connecting to a master.
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Master {
-    /// Where a master listens; one that does not lead sends on to the one that does. Or where masters settle that:
+    /// Address of any master (requests are redirected to the leader), or a ZooKeeper URL:
     /// zk://HOST:PORT,HOST:PORT/PATH
     #[arg(long, env = "MESOS_MASTER", default_value = "127.0.0.1:5050", value_name = "HOST:PORT")]
     #[arg(hide_env_values = true)]
     pub(crate) master: Leader,
-    /// How long a master or agent may be silent
+    /// Maximum time to wait for a response from a master or agent
     #[arg(long, default_value = "30secs", value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) timeout: Duration,
     #[command(flatten)]
     pub(crate) login: Login,
 }
 
-/// What can be explained.
+/// Subcommands of `mesos explain`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Explain {
-    /// Quota, share, headroom and filters of a role, and what keeps it from being offered anything
+    /// Show a role's quota, share, headroom and filters, and why it is not receiving offers
     #[command(after_help = examples::EXPLAIN)]
     Role(Explained),
 }
 
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Explained {
-    /// The role
+    /// Name of the role
     #[arg(value_name = "ROLE")]
     pub(crate) name: String,
     #[command(flatten)]
     pub(crate) master: Master,
-    /// Print the answer of the master as JSON
+    /// Print the master's response as JSON
     #[arg(long)]
     pub(crate) json: bool,
 }
 
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Run {
-    /// Run on the cluster of this master, or of those at zk://HOST:PORT,HOST:PORT/PATH; without it a cluster is made in
-    /// this process
+    /// Master address or ZooKeeper URL (zk://HOST:PORT,HOST:PORT/PATH) of the cluster to run on. If omitted,
+    /// a temporary cluster is started in this process
     #[arg(long, value_name = "HOST:PORT")]
     pub(crate) master: Option<Leader>,
-    /// How long the master may take to let the framework in, and to answer
+    /// Maximum time to wait for the master to accept the subscription or respond to a request
     #[arg(long, default_value = "30secs", value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) timeout: Duration,
     #[command(flatten)]
@@ -194,48 +194,48 @@ pub(crate) struct Run {
     /// Name of the task
     #[arg(long, default_value = "run", value_parser = Name::new())]
     pub(crate) name: String,
-    /// Resources of the task
+    /// Resources to request for the task, as NAME:VALUE pairs separated by semicolons (mem and disk in MB)
     #[arg(long, default_value = "cpus:0.1;mem:32", value_name = "RESOURCES", value_parser = resources)]
     pub(crate) resources: Resources,
-    /// Variable for the environment of the command; may be given again
+    /// Environment variable to set for the command; can be repeated
     #[arg(long = "env", value_name = "NAME=VALUE", value_parser = variable)]
     pub(crate) environment: Vec<(String, String)>,
-    /// URI to fetch into the sandbox before the command runs; may be given again
+    /// URI to fetch into the sandbox before the command runs; can be repeated
     #[arg(long = "uri", value_name = "URI")]
     pub(crate) uris: Vec<String>,
-    /// User to run the command as: by default the one who runs this
+    /// User to run the command as. Defaults to the current user
     #[arg(long)]
     pub(crate) user: Option<String>,
-    /// Role whose resources are used
+    /// Role to request resources for
     #[arg(long, default_value = "*")]
     pub(crate) role: String,
-    /// How long the command has to end after it is told to, as in 10secs
+    /// Time the command is given to exit before it is forcibly killed, such as 10secs
     #[arg(long, value_name = "DURATION", default_value = "3secs", value_parser = duration::parse)]
     pub(crate) grace_period: Duration,
-    /// Print nothing but what the command prints, and what goes wrong
+    /// Print only the command's output, warnings and errors
     #[arg(long, short)]
     pub(crate) quiet: bool,
-    /// A shell command, as one word
+    /// Shell command to run, quoted as a single argument
     #[arg(required_unless_present = "program", value_name = "COMMAND")]
     pub(crate) command: Vec<String>,
-    /// A program and its arguments, run without a shell
+    /// Program and arguments to run without a shell
     #[arg(last = true, value_name = "PROGRAM")]
     pub(crate) program: Vec<String>,
 }
 
 impl Run {
-    /// Refuses what is neither one shell command nor one program.
+    /// Checks that either a single shell command or a program was given.
     fn check(&self) -> Result<(), String> {
         match (self.command.as_slice(), self.program.as_slice()) {
             ([], _) | ([_], []) => Ok(()),
             (command, []) => Err(format!(
-                "a shell command is one word, and here are {}: quote it, as in 'mesos run \"{words}\"', or put -- \
-                 before a program and its arguments, as in 'mesos run -- {words}'",
+                "expected the shell command as one argument, got {}: quote it, as in 'mesos run \
+                 \"{words}\"', or put -- before a program and its arguments, as in 'mesos run -- {words}'",
                 command.len(),
                 words = command.join(" "),
             )),
             (command, _) => Err(format!(
-                "there is a shell command, '{}', and after -- a program: give one of them",
+                "got both a shell command ('{}') and a program after --: specify only one",
                 command.join(" ")
             )),
         }
@@ -243,7 +243,7 @@ impl Run {
 }
 
 impl Args {
-    /// Reads the command line; explains what is wrong with it, and ends the program then.
+    /// Parses the command line. On error, prints a usage message and exits.
     pub(crate) fn read(arguments: Vec<String>) -> Self {
         Self::try_read(arguments).unwrap_or_else(|error| error.exit())
     }
@@ -252,7 +252,7 @@ impl Args {
         let mut command = Self::command();
         let config = Config::of_user().map_err(|problem| {
             match command.try_get_matches_from_mut(&arguments) {
-                // Help and the version need nothing of it.
+                // --help and --version work even if the config file is invalid.
                 Err(told) if !told.use_stderr() => told,
                 _ => command.error(ErrorKind::ValueValidation, problem),
             }
@@ -260,7 +260,7 @@ impl Args {
         let args = Self::from_arg_matches(&config.defaults(command).try_get_matches_from(arguments)?)?;
         if let Command::Run(run) = &args.command {
             run.check().map_err(|problem| {
-                // Built, a command knows its whole name for the usage line.
+                // `build` gives the subcommand its full name for the usage line.
                 let mut all = Self::command();
                 all.build();
                 let command = all.find_subcommand_mut("run").map(std::mem::take).unwrap_or(all);
@@ -271,12 +271,12 @@ impl Args {
     }
 }
 
-/// What can be printed again and again.
+/// Adds `--watch` to a listing command.
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Watched<A: ClapArgs> {
     #[command(flatten)]
     pub(crate) what: A,
-    /// Print it anew every two seconds, or as often as said, until Ctrl-C
+    /// Refresh the output at this interval (2secs if no value is given) until Ctrl-C
     #[arg(long, short, value_name = "DURATION", value_parser = duration::parse)]
     #[arg(num_args = 0..=1, require_equals = true, default_missing_value = "2secs")]
     pub(crate) watch: Option<Duration>,
@@ -286,7 +286,7 @@ pub(crate) struct Watched<A: ClapArgs> {
 pub(crate) struct List {
     #[command(flatten)]
     pub(crate) master: Master,
-    /// Print JSON, as the master gave it
+    /// Print the master's response as JSON
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -295,20 +295,20 @@ pub(crate) struct List {
 pub(crate) struct ListAll {
     #[command(flatten)]
     pub(crate) list: List,
-    /// List those that are over, too
+    /// Include completed tasks or frameworks
     #[arg(long, short)]
     pub(crate) all: bool,
 }
 
-/// A place in the sandbox of a task.
+/// Options that identify a task's sandbox.
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Place {
     #[command(flatten)]
     pub(crate) master: Master,
-    /// Framework of the task, where two have one of this id
+    /// ID of the task's framework, if the task ID is not unique across frameworks
     #[arg(long, value_name = "ID", value_parser = Name::new())]
     pub(crate) framework: Option<String>,
-    /// Id of the task, or the beginning of it
+    /// Task ID or a unique prefix of it
     #[arg(value_parser = Name::new())]
     pub(crate) task: String,
 }
@@ -317,10 +317,10 @@ pub(crate) struct Place {
 pub(crate) struct Ls {
     #[command(flatten)]
     pub(crate) place: Place,
-    /// Directory or file in the sandbox
+    /// Directory or file, relative to the sandbox
     #[arg(default_value = "")]
     pub(crate) path: String,
-    /// Print JSON, as the agent gave it
+    /// Print the agent's response as JSON
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -329,7 +329,7 @@ pub(crate) struct Ls {
 pub(crate) struct Cat {
     #[command(flatten)]
     pub(crate) place: Place,
-    /// File in the sandbox
+    /// File to print, relative to the sandbox
     #[arg(default_value = "stdout")]
     pub(crate) path: String,
 }
@@ -338,27 +338,27 @@ pub(crate) struct Cat {
 pub(crate) struct Tail {
     #[command(flatten)]
     pub(crate) place: Place,
-    /// File in the sandbox
+    /// File to print, relative to the sandbox
     #[arg(default_value = "stdout")]
     pub(crate) path: String,
-    /// How many lines to begin with
+    /// Number of lines to print from the end of the file
     #[arg(long, short = 'n', default_value_t = 10)]
     pub(crate) lines: usize,
-    /// Go on as the file grows, until Ctrl-C
+    /// Keep printing as the file grows, until Ctrl-C
     #[arg(long, short)]
     pub(crate) follow: bool,
 }
 
-/// The files in sandboxes.
+/// Subcommands of `mesos files`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Files {
-    /// List the files in the sandbox of a task
+    /// List the files in a task's sandbox
     #[command(alias = "list", after_help = examples::LS)]
     Ls(Ls),
-    /// Print a file in the sandbox of a task
+    /// Print a file from a task's sandbox
     #[command(after_help = examples::CAT)]
     Cat(Cat),
-    /// Print the end of a file in the sandbox of a task, and follow it
+    /// Print the last lines of a file in a task's sandbox, optionally following it
     #[command(after_help = examples::TAIL)]
     Tail(Tail),
 }
@@ -369,9 +369,9 @@ fn resources(text: &str) -> Result<Resources, String> {
 
 fn variable(text: &str) -> Result<(String, String), &'static str> {
     match text.split_once('=') {
-        Some(("", _)) => Err("the name is missing"),
+        Some(("", _)) => Err("the variable name is missing"),
         Some((name, value)) => Ok((name.to_owned(), value.to_owned())),
-        None => Err("it is not NAME=VALUE"),
+        None => Err("expected NAME=VALUE"),
     }
 }
 
@@ -380,20 +380,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn command_line_is_sound() {
+    fn clap_definition_is_valid() {
         use clap::CommandFactory;
         Args::command().debug_assert();
     }
 
     #[test]
-    fn command_after_dashes_is_taken_as_it_is() {
+    fn arguments_after_dashes_are_passed_verbatim() {
         let args = Args::try_parse_from(["mesos", "run", "--quiet", "--", "ls", "-l", "--all"]).unwrap();
         let Command::Run(run) = args.command else { panic!("{args:?}") };
         assert_eq!((run.command.as_slice(), run.program.join(" ").as_str()), (&[][..], "ls -l --all"));
     }
 
     #[test]
-    fn command_is_one_word_and_flags_may_follow_it() {
+    fn shell_command_is_one_argument_and_flags_may_follow() {
         let read = |words: &str| {
             Args::try_read(words.split(' ').map(str::to_owned).collect()).map_err(|error| error.to_string())
         };
@@ -403,7 +403,7 @@ mod tests {
         assert_eq!((run.command, run.quiet, run.name.as_str()), (vec!["true".to_owned()], true, "n"));
         for (words, part) in [
             ("mesos run echo a", "quote it, as in 'mesos run \"echo a\"'"),
-            ("mesos run echo -- a", "give one of them"),
+            ("mesos run echo -- a", "specify only one"),
             ("mesos run echo -n", "-n"),
             ("mesos run --", "COMMAND"),
         ] {
@@ -413,7 +413,7 @@ mod tests {
     }
 
     #[test]
-    fn variables_have_names() {
+    fn environment_variable_requires_name_and_equals_sign() {
         assert!(variable("A=b=c").is_ok_and(|it| it == ("A".to_owned(), "b=c".to_owned())));
         assert!(variable("A").is_err() && variable("=b").is_err());
     }

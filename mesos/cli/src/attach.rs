@@ -1,4 +1,4 @@
-//! What a container of an agent prints, here, and what is typed here, there.
+//! Relays standard input and output between this process and a container.
 
 use std::io::Read;
 use std::time::Duration;
@@ -17,27 +17,27 @@ use crate::api::Api;
 use crate::output::{Stream, write};
 use crate::terminal;
 
-/// So much is read from the standard input at a time.
+/// Size of each read from standard input.
 const INPUT_BYTES: usize = 16 << 10;
 
-/// So much of it may be on its way; the rest is read when that has gone.
+/// Maximum input in flight. Reading pauses until it has been sent (backpressure).
 const PENDING_BYTES_MAX: usize = 256 << 10;
 
-/// How often an agent is told that somebody is still there.
+/// Interval between heartbeats on an idle input stream.
 const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(30);
 
-/// A record of output is not longer.
+/// Maximum size of an output record.
 const RECORD_BYTES_MAX: usize = 64 << 20;
 
-/// What leaves a container without ending it, on a terminal: Ctrl-P Ctrl-Q.
+/// The key sequence that detaches from a container's terminal without stopping it: Ctrl-P Ctrl-Q.
 const LEAVE: [u8; 2] = [0x10, 0x11];
 
-/// Prints what a container prints, to its end.
+/// Prints a container's output until the stream ends.
 pub(crate) async fn print(mut response: ClientResponse) -> anyhow::Result<()> {
     let mut decoder = recordio::Decoder::new(RECORD_BYTES_MAX);
     while let Some(chunk) = response.chunk().await {
-        let chunk = chunk.context("the agent cut the output short")?;
-        for record in decoder.push(&chunk).context("the agent sends something else than output")? {
+        let chunk = chunk.context("the output stream from the agent was interrupted")?;
+        for record in decoder.push(&chunk).context("the agent sent a malformed output stream")? {
             let record: ProcessIo = ContentType::Protobuf.decode(&record)?;
             let Some(data) = record.data else { continue };
             let stream = if data.r#type() == data::Type::Stderr { Stream::Err } else { Stream::Out };
@@ -47,26 +47,27 @@ pub(crate) async fn print(mut response: ClientResponse) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// What is sent to a container.
+/// The input stream to a container.
 pub(crate) struct Input {
     writer: Writer,
-    /// Whether a terminal is at the other end, too.
+    /// Whether the container has a terminal.
     terminal: bool,
-    /// Whether there are keys that leave it.
+    /// Whether the detach keys are enabled.
     leaves: bool,
 }
 
-/// How the input of a container ended.
+/// The reason that input forwarding stopped.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum InputEnd {
-    /// There is no more.
+    /// End of input, or the agent stopped accepting it.
     Over,
-    /// Whoever types wants to leave.
+    /// The user pressed the detach keys.
     Left,
 }
 
 impl Input {
-    /// Begins to send input. What the agent says against it is told by what comes second.
+    /// Opens the input stream. The returned future resolves when the agent responds, with an error if it
+    /// rejects the input.
     pub(crate) fn open(
         agent: &Api,
         id: &ContainerId,
@@ -112,7 +113,7 @@ impl Input {
         self.process_io(ProcessIo { r#type: Some(kind), control: Some(control), ..Default::default() })
     }
 
-    /// Tells the size of this terminal.
+    /// Sends the size of the local terminal.
     fn resize(&self) -> bool {
         let Some(tty_info) = tty_info() else { return true };
         let kind = control::Type::TtyInfo as i32;
@@ -126,7 +127,7 @@ impl Input {
         self.control(Control { r#type: Some(kind), heartbeat: Some(heartbeat), ..Default::default() })
     }
 
-    /// Sends the standard input of this program until its end, or until nobody takes it any more.
+    /// Forwards standard input until it ends or the agent stops accepting it.
     pub(crate) async fn relay(self) -> anyhow::Result<InputEnd> {
         let mut typed = stdin();
         let mut resized = signal(SignalKind::window_change()).context("cannot listen for SIGWINCH")?;
@@ -152,20 +153,21 @@ impl Input {
             }
             self.writer.drained().await;
         }
-        // Nothing means the end; a terminal has a key for that.
+        // An empty chunk signals EOF; a terminal takes Ctrl-D instead.
         self.data(if self.terminal { &[0x04] } else { &[] });
         self.writer.drained().await;
         Ok(InputEnd::Over)
     }
 }
 
-/// What an agent is told of this terminal.
+/// Returns the size of the local terminal as a `TtyInfo`.
 pub(crate) fn tty_info() -> Option<TtyInfo> {
     let (rows, columns) = terminal::size()?;
     Some(TtyInfo { window_size: Some(tty_info::WindowSize { rows, columns }) })
 }
 
-/// The standard input as it comes. Its thread ends with the program: nothing can wake it.
+/// Streams standard input from a dedicated thread. The blocking read cannot be canceled, so the thread may
+/// run until the process exits.
 fn stdin() -> mpsc::Receiver<Vec<u8>> {
     let (sender, receiver) = mpsc::channel(1);
     std::thread::spawn(move || {
@@ -180,15 +182,15 @@ fn stdin() -> mpsc::Receiver<Vec<u8>> {
     receiver
 }
 
-/// Looks for the keys that leave a container.
+/// Detector for the detach key sequence.
 #[derive(Default)]
 struct Keys {
-    /// The first one was pressed.
+    /// Whether the first key of the sequence was the last one pressed.
     begun: bool,
 }
 
 impl Keys {
-    /// What is to be sent; `None` when the keys were pressed.
+    /// Returns the bytes to forward, or `None` if the detach sequence was completed.
     fn press(&mut self, bytes: &[u8]) -> Option<Vec<u8>> {
         let mut rest = Vec::with_capacity(bytes.len() + 1);
         for byte in bytes {
@@ -208,10 +210,11 @@ impl Keys {
     }
 }
 
-/// Refuses an answer that is no stream.
+/// Checks that a launch response is an output stream. Any other success status means that the container
+/// exists.
 pub(crate) fn streamed(response: ClientResponse) -> anyhow::Result<ClientResponse> {
     if response.status.as_u16() != 200 {
-        bail!("there is a container with this id already");
+        bail!("a container with this ID already exists");
     }
     Ok(response)
 }
@@ -221,7 +224,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn two_keys_leave_and_each_alone_is_typed() {
+    fn detach_sequence_is_detected_and_single_keys_are_forwarded() {
         let mut keys = Keys::default();
         assert_eq!(keys.press(b"a\x11b"), Some(b"a\x11b".to_vec()));
         assert_eq!(keys.press(b"c\x10"), Some(b"c".to_vec()));

@@ -1,4 +1,4 @@
-//! What the commands do.
+//! Implementations of the subcommands.
 
 mod agent_name;
 mod api;
@@ -37,7 +37,8 @@ use crate::interrupt::Interrupts;
 use crate::output;
 use crate::temporary::Temporary;
 
-/// Does what the command line says. A directory that is made for it is to go when the runtime has ended.
+/// Runs a command. If it creates a temporary directory, that is stored in `directory`, which the caller must
+/// drop only after the runtime has shut down.
 pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>) -> anyhow::Result<ExitCode> {
     match command {
         Command::Run(args) => return run::run(args, directory).await,
@@ -83,13 +84,13 @@ pub(crate) async fn perform(command: Command, directory: &mut Option<Temporary>)
         Command::Completion(args) => manual::completion(args)?,
         Command::Man(args) => manual::man(args)?,
         Command::Local(_) | Command::Master(_) | Command::Agent(_) | Command::Execute(_) => {
-            anyhow::bail!("this command reads its own flags, and must be the first word after 'mesos'")
+            anyhow::bail!("this command parses its own flags and must be the first argument after 'mesos'")
         }
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// Prints a text; with an interval again and again, until Ctrl-C.
+/// Prints the output of `text` once or, given an interval, repeatedly until Ctrl-C.
 async fn show<T>(interval: Option<Duration>, text: impl Fn() -> T) -> anyhow::Result<()>
 where
     T: Future<Output = anyhow::Result<Vec<u8>>>,
@@ -101,7 +102,7 @@ where
         output::renew(&now)?;
         let next = async {
             tokio::time::sleep(interval).await;
-            // Whoever watches wants to see a master come back, too.
+            // Keep watching after an error, so that the output resumes when the master is back.
             text().await.unwrap_or_else(|error| format!("{error:#}\n").into_bytes())
         };
         now = tokio::select! {

@@ -1,4 +1,4 @@
-//! What a user need not type each time.
+//! The user's configuration file, which provides defaults for common options.
 
 use std::ffi::OsStr;
 use std::io::ErrorKind;
@@ -10,22 +10,22 @@ use serde::Deserialize;
 use crate::address::Address;
 use crate::leader::Leader;
 
-/// The content of `~/.config/mesos/config.toml`, or of the file that `MESOS_CONFIG` names.
+/// The contents of `~/.config/mesos/config.toml`, or of the file named by `MESOS_CONFIG`.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Config {
-    /// Stands in for `MESOS_MASTER`.
+    /// Default for `MESOS_MASTER`.
     master: Option<String>,
-    /// Stands in for `MESOS_AGENT`.
+    /// Default for `MESOS_AGENT`.
     agent: Option<String>,
-    /// Stands in for `MESOS_PRINCIPAL`.
+    /// Default for `MESOS_PRINCIPAL`.
     principal: Option<String>,
-    /// Stands in for `MESOS_SECRET`.
+    /// Default for `MESOS_SECRET`.
     secret: Option<String>,
 }
 
 impl Config {
-    /// What the user of this program has written; nothing if there is no file.
+    /// Loads the current user's configuration. It is empty if the default file does not exist.
     pub(crate) fn of_user() -> Result<Self, String> {
         let path = |name: &str| std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from);
         let below = |directory: PathBuf| directory.join("mesos/config.toml");
@@ -56,7 +56,8 @@ impl Config {
         Ok(config)
     }
 
-    /// The command line with these defaults: each for what can also be said in the environment, which wins.
+    /// Applies these defaults to every argument that has a matching environment variable. The environment
+    /// takes precedence.
     pub(crate) fn defaults(&self, command: Command) -> Command {
         let with_default = |arg: Arg| {
             let value = match arg.get_env().and_then(OsStr::to_str) {
@@ -67,7 +68,7 @@ impl Config {
                 _ => None,
             };
             match value {
-                // What has a default need not be given.
+                // An argument with a default is no longer required.
                 Some(value) => arg.required(false).default_value(value),
                 None => arg,
             }
@@ -84,7 +85,7 @@ mod tests {
     use crate::args::Args;
 
     #[test]
-    fn config_gives_defaults_to_all_commands_that_need_them() {
+    fn config_provides_defaults_to_all_subcommands() {
         let config = Config::parse("master = 'm:1'\nagent = \"a:2\"\n").unwrap();
         let default = |words: &[&str], name: &str| {
             let mut command = config.defaults(Args::command());
@@ -97,12 +98,12 @@ mod tests {
         assert_eq!(default(&["tasks"], "master").as_deref(), Some("m:1"));
         assert_eq!(default(&["quota", "set"], "master").as_deref(), Some("m:1"));
         assert_eq!(default(&["containers", "list"], "agent").as_deref(), Some("a:2"));
-        // It makes a cluster of its own unless it is told otherwise.
+        // `mesos run` starts its own cluster unless --master is given explicitly.
         assert_eq!(default(&["run"], "master"), None);
     }
 
     #[test]
-    fn what_is_wrong_in_it_is_named() {
+    fn config_errors_identify_the_problem() {
         for (text, part) in [
             ("mster = 'm:1'", "mster"),
             ("master = 'm'", "HOST:PORT"),

@@ -1,4 +1,4 @@
-//! The commands whose flags are those of the daemons: `master`, `agent`, `local`, `execute`.
+//! Commands that use Mesos-style flags instead of clap: `master`, `agent`, `local` and `execute`.
 
 use std::future::Future;
 use std::net::SocketAddr;
@@ -14,10 +14,10 @@ use crate::commands::{execute, local};
 use crate::interrupt::Interrupts;
 use crate::output::{self, note};
 
-/// Runs the daemon that the arguments call for, if they do.
+/// Runs the command if it is one of these; otherwise returns `None`.
 pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
     let (command, rest) = match arguments.get(1..)? {
-        // The same as --help after it.
+        // `mesos help COMMAND` is equivalent to `mesos COMMAND --help`.
         [help, command] if help == "help" => (command, &["--help".to_owned()][..]),
         [command, rest @ ..] => (command, rest),
         [] => return None,
@@ -26,7 +26,7 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
         "master" => Some(with_flags("mesos master", MASTER, rest, master)),
         "agent" => Some(with_flags("mesos agent", AGENT, rest, agent)),
         "local" => {
-            // The directory goes last, when nothing writes into it any more.
+            // Dropped last, after the runtime, so that nothing writes to the directory during its removal.
             let mut directory = None;
             Some(with_flags("mesos local", LOCAL, rest, |flags| local(flags, &mut directory)))
         }
@@ -35,61 +35,64 @@ pub(crate) fn dispatch(arguments: &[String]) -> Option<ExitCode> {
     }
 }
 
-/// The status after a command line that cannot be understood, as clap has it.
+/// Exit status for a usage error, the same as clap's.
 pub(crate) const USAGE: u8 = 2;
 
-/// What each is, and examples for its help.
+/// The description and the examples for each command's help.
 const MASTER: (&str, &str) = (
-    "Runs a master: it offers the resources of its agents to frameworks. Ctrl-C ends it.",
-    "Every flag can also be given in the environment, as MESOS_NAME; the command line wins.
+    "Run a master, which offers the resources of its agents to frameworks. Ctrl-C stops it.",
+    "Every flag can also be set in the environment, as MESOS_NAME. The command line takes precedence.
 
 Examples:
-  mesos master --work_dir=/var/lib/mesos                    listen on port 5050 of all addresses
+  mesos master --work_dir=/var/lib/mesos                    listen on port 5050 on all interfaces
   mesos master --zk=file:///etc/mesos/zk --quorum=2 --work_dir=/var/lib/mesos    one of three masters
-  mesos master --ip=127.0.0.1 --port=0 --work_dir=/tmp/m    only for this machine, on a free port
-  mesos agents --master 10.0.0.1:5050                       see who has registered
+  mesos master --ip=127.0.0.1 --port=0 --work_dir=/tmp/m    listen on loopback only, on a free port
+  mesos agents --master 10.0.0.1:5050                       list the registered agents
 
-Exit status: 0 after Ctrl-C or SIGTERM, 1 when it cannot go on, 2 when a flag is wrong.",
+Exit status: 0 after Ctrl-C or SIGTERM, 1 on a fatal error, 2 on an invalid flag.",
 );
 const AGENT: (&str, &str) = (
-    "Runs an agent: it runs the tasks that frameworks launch on it. Ctrl-C ends it and leaves the tasks to an \
-     agent that is started again in the same directory; after SIGUSR1 they are ended too.",
-    "Every flag can also be given in the environment, as MESOS_NAME; the command line wins.
+    "Run an agent, which runs the tasks that frameworks launch on it. Ctrl-C stops the agent and leaves \
+     its tasks running, to be recovered when it restarts with the same work directory. SIGUSR1 also stops \
+     the tasks.",
+    "Every flag can also be set in the environment, as MESOS_NAME. The command line takes precedence.
 
 Examples:
   mesos agent --master=10.0.0.1:5050 --work_dir=/var/lib/mesos-agent
   mesos agent --master=10.0.0.1:5050 --work_dir=/var/lib/mesos-agent --resources='cpus:4;mem:8192'
   mesos agent --standalone --work_dir=/var/lib/mesos-agent  without a master, for 'mesos containers'
-  mesos tasks --master 10.0.0.1:5050                        see what runs
+  mesos tasks --master 10.0.0.1:5050                        list running tasks
 
-Exit status: 0 after Ctrl-C, SIGTERM or SIGUSR1, 1 when it cannot go on, 2 when a flag is wrong.",
+Exit status: 0 after Ctrl-C, SIGTERM or SIGUSR1, 1 on a fatal error, 2 on an invalid flag.",
 );
 const LOCAL: (&str, &str) = (
-    "Serves a cluster of one master and some agents in this process, until Ctrl-C, which ends all that runs on it; a \
-     second one kills it at once. How many agents there can be depends on ulimit -n and the memory. \
-     All flags of master and agent that are not listed here are read from the environment, as MESOS_NAME.",
+    "Run a cluster of one master and one or more agents in this process. Ctrl-C shuts down the cluster \
+     and its tasks; a second Ctrl-C kills them immediately. The number of agents is limited by ulimit -n \
+     and memory. Master and agent flags that are not listed here are read from the environment, as \
+     MESOS_NAME.",
     "Examples:
-  mesos local                          one agent; the master listens at 127.0.0.1:5050
-  mesos local --agents 3 --port 0      three agents, and a free port, which is printed
-  mesos local --json                   say where all listen as JSON, once it is ready
+  mesos local                          one agent; the master listens on 127.0.0.1:5050
+  mesos local --agents 3 --port 0      three agents; the master's free port is printed
+  mesos local --json                   print all addresses as JSON once the cluster is ready
   mesos run --master 127.0.0.1:5050 'echo hello'
 
-Exit status: 0 after Ctrl-C or SIGTERM, 1 when it cannot be started, 2 when a flag is wrong.",
+Exit status: 0 after Ctrl-C or SIGTERM, 1 if the cluster fails to start, 2 on an invalid flag.",
 );
 const EXECUTE: (&str, &str) = (
-    "Launches a task or a task group, prints each update, and succeeds if all of it finished. Ctrl-C kills it; \
-     twice, and it is left at once. What the tasks print is in their sandboxes: see mesos cat, or use mesos run.",
+    "Launch a task or task group, print each status update, and succeed if all tasks finish. Ctrl-C kills \
+     the tasks; a second Ctrl-C exits immediately. Task output stays in the sandboxes: read it with \
+     'mesos cat', or use 'mesos run' instead.",
     "Examples:
   mesos execute --master=10.0.0.1:5050 --name=hello --command='echo hello'
   mesos execute --master=10.0.0.1:5050 --name=date --command='date -u' --no-shell
   mesos execute --master=10.0.0.1:5050 --task=file:///home/me/task.json
   mesos execute --master=10.0.0.1:5050 --name=s --command='sleep 1000' --kill_after=10secs
 
-Exit status: 0 when every task finished, 1 when one did not or could not be launched, 2 when a flag
-is wrong, 130 after Ctrl-C before there was anything to kill, or after a second one.",
+Exit status: 0 if every task finished, 1 if any did not or could not be launched, 2 on an invalid
+flag, 130 after Ctrl-C before the launch or after a second Ctrl-C.",
 );
 
-/// Reads the flags from arguments and environment, and runs what they are for.
+/// Parses flags from the arguments and the environment, then calls `run` with them.
 fn with_flags<F: Flags, R>(
     program: &str,
     (about, examples): (&str, &str),
@@ -111,7 +114,9 @@ where
         Ok(Parsed::Flags { flags, warnings }) => {
             warnings.iter().for_each(|warning| note(&format!("warning: {warning}")));
             if let Err(error) = crate::HEAP.purge_in_background() {
-                note(&format!("warning: no thread can be started to give back free memory: {error}"));
+                note(&format!(
+                    "warning: failed to start the thread that returns free memory to the OS: {error}"
+                ));
             }
             match crate::runtime().and_then(|runtime| runtime.block_on(run(flags))) {
                 Ok(code) => code,
@@ -130,7 +135,8 @@ fn finish(outcome: anyhow::Result<()>, code: ExitCode) -> ExitCode {
     outcome.map_or_else(|error| output::failure(&error), |()| code)
 }
 
-/// Says where a daemon listens; where the standard error is read as JSON, in the log.
+/// Prints the daemon's address. With JSON logging it is logged instead, so that standard error stays valid
+/// JSON.
 fn announce(program: &str, address: SocketAddr, is_json: bool) {
     if is_json { logging::listening(program, address) } else { note(&format!("{program} at {address}")) }
 }
@@ -152,10 +158,10 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
         () = interrupts.next() => Ok(()),
         ended = master.wait() => ended,
     };
-    // Whatever the reason, the next one is not to wait for the end of a session.
+    // Always stop cleanly, so that the next leader does not have to wait for the ZooKeeper session to expire.
     master.stop().await;
     node.shutdown().await;
-    ended.map_err(|reason| anyhow::anyhow!("the master cannot go on: {reason}"))?;
+    ended.map_err(|reason| anyhow::anyhow!("the master stopped with a fatal error: {reason}"))?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -171,8 +177,9 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     let is_json = flags.logging.is_json();
     let node = Agent::prepare(flags.network.node(flags.port)?).start().await;
     let node = node.with_context(|| format!("cannot listen on port {}", flags.port))?;
-    // Others must be able to name the files, wherever this was started.
-    flags.work_dir = std::path::absolute(&flags.work_dir).context("--work_dir cannot be made absolute")?;
+    // Other processes use paths under the work directory, so they must not depend on the current directory.
+    flags.work_dir =
+        std::path::absolute(&flags.work_dir).context("failed to resolve --work_dir to an absolute path")?;
     let _lock = crate::work_dir::lock(&flags.work_dir)?;
     let parts = Parts { verbosity, ..mesos_local::helpers::parts() };
     let agent = Agent::start(&node, flags, parts).await?;
@@ -180,7 +187,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     tokio::select! {
         () = interrupts.next() => agent.stop().await,
         _ = leave.recv() => agent.leave().await,
-        ended = agent.finished() => ended.context("the agent cannot go on")?,
+        ended = agent.finished() => ended.context("the agent stopped with a fatal error")?,
     }
     node.shutdown().await;
     Ok(ExitCode::SUCCESS)

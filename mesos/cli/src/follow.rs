@@ -1,14 +1,13 @@
-//! A file of a sandbox, read as it grows.
+//! Follows a growing sandbox file across log rotations.
 //!
-//! An agent bounds what a task prints: a full file is renamed, `stdout` to `stdout.1`, over the one that was
-//! full before. So what is read by name may be another file than a moment ago, and whoever reads more slowly than
-//! the task writes comes too late for the older ones. Here, therefore,
+//! The agent limits task output by rotating full files: `stdout` is renamed to `stdout.1`, replacing the
+//! previous one. Two reads by name may therefore hit different files, and a reader that is slower than the
+//! task can miss older files entirely. To handle this:
 //!
-//! * a [`Watch`] looks often for a file that was renamed, and at once begins to download it: that keeps it
-//!   readable after it has lost its name;
-//! * nothing that was read by name counts before a later look has shown that the name still meant the same
-//!   file;
-//! * what could not be read is told, with how much it is.
+//! * a [`Watch`] polls for rotations and immediately opens a download of each rotated file, which keeps it
+//!   readable after it is unlinked;
+//! * data read by name is accepted only after a later poll confirms that no rotation happened in between;
+//! * any data that could not be read is reported, with its size.
 
 #[cfg(test)]
 mod tests;
@@ -24,28 +23,28 @@ use crate::api::NotFound;
 use crate::sandbox::Sandbox;
 use watch::{View, Watch};
 
-/// How often a file that does not grow is read again.
+/// Interval between reads while the file is not growing.
 const READ_INTERVAL: Duration = Duration::from_millis(50);
 
-/// So much is read of a file before it is looked whether that was the file that was meant.
+/// Maximum number of bytes read before checking that the file has not been rotated.
 const READ_BYTES_MAX: u64 = 4 << 20;
 
-/// So many of the bytes read last are read again in a file that was renamed, to know it again.
+/// Number of recently read bytes that are read again from a rotated file to verify its identity.
 const OVERLAP_BYTES_MAX: usize = 256;
 
-/// What comes next.
+/// The next item from a [`Follower`].
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Piece {
     Data(Vec<u8>),
-    /// Here bytes are gone.
+    /// Data was lost at this point.
     Lost(Loss),
 }
 
-/// How many bytes are gone, as far as that is known.
+/// The amount of data lost, as far as it is known.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Loss {
     bytes: u64,
-    /// There were more, and nobody knows how many.
+    /// Whether an unknown amount was lost in addition to `bytes`.
     more: bool,
 }
 
@@ -54,7 +53,7 @@ impl Loss {
         Self { bytes: self.bytes.saturating_add(other.bytes), more: self.more || other.more }
     }
 
-    /// The warning that is due where they are missing.
+    /// Returns the warning to print in place of the missing data.
     pub(crate) fn warning(self, name: &str) -> String {
         let bytes = match self {
             Self { bytes: 0, .. } => "an unknown number of".to_owned(),
@@ -62,36 +61,37 @@ impl Loss {
             Self { bytes, more: true } => format!("at least {bytes}"),
         };
         format!(
-            "warning: {bytes} bytes of {name} were lost here: it was begun anew before they could be read"
+            "warning: {bytes} bytes of {name} were lost here: the file was rotated before they could be \
+             read"
         )
     }
 }
 
-/// Reads a file to the end that is given to it.
+/// A reader that follows a file until it is signaled that writing has finished.
 pub(crate) struct Follower {
     sandbox: Sandbox,
     name: String,
     renamed: String,
     watch: Watch,
-    /// Which file under the name is being read, counted from the one that was there first, and up to where.
+    /// The generation being read (the number of rotations since the first file) and the offset within it.
     generation: u64,
     offset: u64,
-    /// The bytes before `offset`, as far as they were read.
+    /// The most recently read bytes before `offset`.
     overlap: Vec<u8>,
     view: View,
-    /// A file that has lost its name, being read.
+    /// The download of a rotated file, while it is being read.
     copy: Option<Copy>,
-    /// Nothing is written any more.
+    /// Set once nothing more will be written.
     over: signal::Receiver<bool>,
-    /// Since when reading has failed.
+    /// The start of the current run of failed reads.
     failing: Option<Instant>,
-    /// What is gone before that which comes next.
+    /// A loss to report before the next data.
     lost: Option<Loss>,
-    /// What comes after the loss that was told.
+    /// Data to return after the loss that was just reported.
     ready: Option<Vec<u8>>,
 }
 
-/// Files came and went unseen.
+/// A loss of unknown size: files were rotated away between polls.
 const UNKNOWN: Loss = Loss { bytes: 0, more: true };
 
 struct Copy {
@@ -101,8 +101,8 @@ struct Copy {
 }
 
 impl Follower {
-    /// Reads from `offset` of what the name means now, until `over`. With offset 0, what was renamed before is read
-    /// first where `from_beginning` says so.
+    /// Starts following the file `name` until `over` is set. With `from_beginning`, an existing rotated file
+    /// is read first.
     pub(crate) async fn start(
         sandbox: Sandbox,
         name: &str,
@@ -127,23 +127,24 @@ impl Follower {
         })
     }
 
-    /// Goes on at an offset.
+    /// Continues reading at `offset`.
     pub(crate) fn seek(&mut self, offset: u64) {
         self.offset = offset;
         self.overlap.clear();
     }
 
-    /// The next piece; none when it is over and all was read.
+    /// Returns the next piece, or `None` once writing has finished and everything has been read.
     ///
     /// # Errors
     ///
-    /// Fails when the agent cannot be asked for as long as it may be silent, or is not there once it is over.
+    /// Fails if reads keep failing for the agent's timeout, or on the first failure after writing has
+    /// finished.
     pub(crate) async fn next(&mut self) -> anyhow::Result<Option<Piece>> {
         if let Some(data) = self.ready.take() {
             return Ok(Some(Piece::Data(data)));
         }
         loop {
-            // Before the read: what was written before the end is there to be read then.
+            // Check before reading, so that the read sees everything written before the end was signaled.
             let over = *self.over.borrow_and_update();
             let step = match self.step(over).await {
                 Ok(step) => step,
@@ -159,7 +160,7 @@ impl Follower {
             self.failing = None;
             match step {
                 Step::Again => {}
-                // What is lost in one place is told as one.
+                // Merge consecutive losses into one report.
                 Step::Lost(loss) => self.lost = Some(self.lost.map_or(loss, |lost| lost.and(loss))),
                 Step::Data(data) => {
                     let Some(loss) = self.lost.take() else { return Ok(Some(Piece::Data(data))) };
@@ -176,7 +177,7 @@ impl Follower {
     }
 
     async fn pause(&mut self) {
-        // Without a sender there is no end, and nothing to be told.
+        // If the sender has been dropped, the end is never signaled.
         let told = async {
             if self.over.changed().await.is_err() {
                 std::future::pending::<()>().await;
@@ -191,7 +192,8 @@ impl Follower {
         }
         match self.view.generation.saturating_sub(self.generation) {
             0 => self.step_named(over).await,
-            // It still has a name, by which the rest is had without what was read before.
+            // The file is still available under its rotated name, so the remainder can be read without
+            // starting over.
             1 if self.offset > 0 => self.step_renamed().await,
             _ => self.open_copy().await,
         }
@@ -199,7 +201,7 @@ impl Follower {
 
     async fn step_named(&mut self, over: bool) -> anyhow::Result<Step> {
         let (data, size) = match self.sandbox.read_ahead(&self.name, self.offset, READ_BYTES_MAX).await {
-            // It comes, or it is being renamed; and a task that ended before it began has no output.
+            // The file does not exist yet or is being rotated, or the task terminated before it started.
             Err(error) if error.is::<NotFound>() => (Vec::new(), self.offset),
             read => read?,
         };
@@ -213,7 +215,7 @@ impl Follower {
             return Ok(Step::Again);
         }
         if shrunk {
-            // Nobody has renamed it: it was emptied, or is another one.
+            // There was no rotation, so the file was truncated or replaced.
             self.seek(0);
             return Ok(Step::Lost(UNKNOWN));
         }
@@ -233,17 +235,17 @@ impl Follower {
                 Some(rest) => Ok(self.take(rest.to_vec())),
                 None => Ok(self.other_file()),
             },
-            // Somebody has removed it.
+            // The rotated file was removed.
             Err(error) if error.is::<NotFound>() => self.open_copy().await,
             Err(error) => Err(error),
         }
     }
 
-    /// Begins to read a file that has lost its name, or says that it cannot be had.
+    /// Starts reading the download of a rotated file, or reports a loss if there is none.
     async fn open_copy(&mut self) -> anyhow::Result<Step> {
         let Some(full) = self.watch.take(self.generation).await? else { return Ok(self.lose(UNKNOWN)) };
         if full.missed {
-            // This is a later file, none of which was read.
+            // This is a later file, none of which has been read.
             self.seek(0);
         }
         let rest = Loss { bytes: full.size.saturating_sub(self.offset), more: full.missed };
@@ -265,7 +267,7 @@ impl Follower {
         if copy.position <= known {
             return Ok(Step::Again);
         }
-        // From here on it overlaps with what was read before, unless all of that has been seen.
+        // The rest of the chunk starts within the overlap, unless all of that has already been compared.
         let chunk = chunk.get(known.saturating_sub(begin) as usize..).unwrap_or_default();
         let seen = (begin.max(known) - known) as usize;
         let expected = self.overlap.get(seen..).unwrap_or_default();
@@ -277,10 +279,10 @@ impl Follower {
         Ok(if rest.is_empty() { Step::Again } else { self.take(rest.to_vec()) })
     }
 
-    /// The file that was renamed is a later one than that which was being read.
+    /// Handles a rotated file that turns out to be newer than the one being read.
     fn other_file(&mut self) -> Step {
         if self.copy.take().is_some() {
-            // It was not read through, so it cannot be read again from its beginning.
+            // A partially consumed download cannot be rewound.
             return self.lose(UNKNOWN);
         }
         self.seek(0);
@@ -312,8 +314,8 @@ impl Follower {
 enum Step {
     Data(Vec<u8>),
     Lost(Loss),
-    /// Something else is to be done first.
+    /// No data was produced; take another step immediately.
     Again,
-    /// There is nothing more now.
+    /// No more data is available for now.
     End,
 }

@@ -1,14 +1,14 @@
-//! Ctrl-C, and the signals that mean the same.
+//! Handling of Ctrl-C and equivalent signals.
 
 use anyhow::Context as _;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-/// Tells when somebody wants this program to stop. From its making on, the signals no longer end
-/// the program by themselves.
+/// A listener for SIGINT, SIGTERM and SIGHUP. Once it is created, these signals no longer terminate the
+/// process.
 pub(crate) struct Interrupts {
     interrupt: Signal,
     terminate: Signal,
-    /// The terminal was closed; none where that is to be survived, as under nohup.
+    /// SIGHUP, sent when the terminal closes. `None` if the signal is ignored, as under `nohup`.
     hangup: Option<Signal>,
 }
 
@@ -20,7 +20,7 @@ impl Interrupts {
         Ok(Self { interrupt, terminate, hangup })
     }
 
-    /// Waits for the next one.
+    /// Waits for the next signal.
     pub(crate) async fn next(&mut self) {
         let hangup = async {
             match &mut self.hangup {
@@ -36,7 +36,7 @@ impl Interrupts {
     }
 }
 
-/// Whether this program was started so that it outlives its terminal.
+/// Returns whether the process was started with SIGHUP ignored.
 fn hangup_is_ignored() -> bool {
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
     let ignored = status.lines().find_map(|line| line.strip_prefix("SigIgn:"));

@@ -1,4 +1,4 @@
-//! The master that is meant, as it is typed.
+//! The master, as specified on the command line.
 
 use std::fmt;
 use std::str::FromStr;
@@ -10,7 +10,7 @@ use mesos_coordination::{MasterAddress, ZooKeeperUrl};
 
 use crate::address::Address;
 
-/// A master at an address, or the one that leads among those in ZooKeeper.
+/// A master at a fixed address, or the leader elected through ZooKeeper.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Leader {
     At(Address),
@@ -18,7 +18,7 @@ pub(crate) enum Leader {
 }
 
 impl Leader {
-    /// Where it listens now.
+    /// Resolves the master's current address.
     pub(crate) async fn address(&self, wait_max: Duration) -> anyhow::Result<Address> {
         let url = match self {
             Self::At(address) => return Ok(address.clone()),
@@ -30,7 +30,7 @@ impl Leader {
         found?.pid.address().to_string().parse().map_err(anyhow::Error::msg)
     }
 
-    /// As the scheduler library takes it, which follows it through failovers.
+    /// Returns the address in the form that the scheduler library accepts, so that it can follow failovers.
     pub(crate) fn for_scheduler(&self) -> String {
         match self {
             Self::At(address) => address.url(""),
@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn master_is_at_an_address_or_elected() {
+    fn master_parses_as_address_or_zookeeper_url() {
         let check = |text: &str, shown: &str, for_scheduler: &str| {
             let leader: Leader = text.parse().unwrap();
             assert_eq!(

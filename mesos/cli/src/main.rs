@@ -1,7 +1,7 @@
-//! The `mesos` command: one binary for operators, daemons and their helpers.
+//! The `mesos` command: a single binary for the operator CLI, the daemons and their helper processes.
 //!
-//! `mesos COMMAND` does one thing; `mesos help` lists them. Started under the name of one of Mesos'
-//! own programs (`mesos-master`, `mesos-cat` and others), it is that program.
+//! `mesos help` lists the subcommands. When invoked under the name of an Apache Mesos program
+//! (`mesos-master`, `mesos-cat` and others), it acts as that program.
 
 #![forbid(unsafe_code)]
 
@@ -25,7 +25,7 @@ mod work_dir;
 use std::process::ExitCode;
 use std::time::Duration;
 
-/// So long work on threads may take to end.
+/// Maximum time to wait for blocking tasks when the runtime shuts down.
 const WORK_WAIT_MAX: Duration = Duration::from_secs(1);
 
 #[global_allocator]
@@ -44,8 +44,8 @@ fn main() -> ExitCode {
     let mut directory = None;
     match runtime().and_then(|runtime| {
         let code = runtime.block_on(commands::perform(parsed.command, &mut directory));
-        // Output that nobody takes must not keep the program; but what is written to the directory must have ended
-        // before that goes.
+        // A blocked write to the output must not prevent exit, but writes to the temporary directory must
+        // finish before it is removed.
         let wait_max = if directory.is_some() { WORK_WAIT_MAX } else { Duration::from_millis(100) };
         runtime.shutdown_timeout(wait_max);
         code
@@ -60,5 +60,5 @@ fn runtime() -> anyhow::Result<tokio::runtime::Runtime> {
     tokio::runtime::Builder::new_multi_thread()
         .enable_all()
         .build()
-        .context("cannot start the threads that everything here runs on")
+        .context("failed to start the async runtime")
 }

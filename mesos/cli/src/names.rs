@@ -1,6 +1,6 @@
-//! Other names for commands: those of the programs that Mesos brings along, and `mesos agent list`.
+//! Command aliases: the names of Apache Mesos' programs, and forms such as `mesos agent list`.
 
-/// The arguments as they would have been typed after `mesos`.
+/// Rewrites the arguments to the equivalent `mesos` command line.
 pub(crate) fn meant(mut arguments: Vec<String>) -> Vec<String> {
     let name = arguments.first().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
     let command = match name {
@@ -12,7 +12,7 @@ pub(crate) fn meant(mut arguments: Vec<String>) -> Vec<String> {
         "mesos-ps" => return of_a_script(arguments, &["ps"]),
         "mesos-resolve" => "resolve",
         "mesos-cat" => return of_a_script(of_a_file(arguments), &["cat"]),
-        // It began with the first byte of the file, and never ended.
+        // The original prints the file from its first byte and follows it forever.
         "mesos-tail" => return of_a_script(of_a_file(arguments), &["tail", "--follow", "--lines", ALL]),
         _ => return list(arguments),
     };
@@ -20,10 +20,10 @@ pub(crate) fn meant(mut arguments: Vec<String>) -> Vec<String> {
     arguments
 }
 
-/// More lines than any file has.
+/// A line count larger than that of any file.
 const ALL: &str = "4294967295";
 
-/// `mesos agent list` and its like. Any other `mesos agent` is the daemon.
+/// Rewrites `mesos agent list` and similar forms. Any other `mesos agent` command line starts the daemon.
 fn list(mut arguments: Vec<String>) -> Vec<String> {
     if arguments.get(2).is_some_and(|verb| verb == "list") {
         let plural = match arguments[1].as_str() {
@@ -39,7 +39,7 @@ fn list(mut arguments: Vec<String>) -> Vec<String> {
     arguments
 }
 
-/// The command for one of Mesos' scripts, whose `--timeout` is a number of seconds.
+/// Rewrites the arguments of an Apache Mesos script, whose `--timeout` is a plain number of seconds.
 fn of_a_script(arguments: Vec<String>, command: &[&str]) -> Vec<String> {
     let mut meant: Vec<String> = ["mesos"].iter().chain(command).map(|word| (*word).to_owned()).collect();
     for mut argument in arguments.into_iter().skip(1) {
@@ -53,7 +53,7 @@ fn of_a_script(arguments: Vec<String>, command: &[&str]) -> Vec<String> {
     meant
 }
 
-/// The arguments with the task and the file at the end, where Mesos' programs take them as `--task` and `--file`.
+/// Converts the `--task` and `--file` options of Apache Mesos' scripts to trailing positional arguments.
 fn of_a_file(arguments: Vec<String>) -> Vec<String> {
     let mut arguments = arguments.into_iter();
     let mut meant: Vec<String> = arguments.next().into_iter().collect();
@@ -88,7 +88,7 @@ mod tests {
     }
 
     #[test]
-    fn name_of_the_program_stands_for_a_command() {
+    fn program_name_selects_command() {
         check("/usr/sbin/mesos-slave --port=1", "agent --port=1");
         check("mesos-agent --port=1", "agent --port=1");
         check("mesos-agent list", "agent list");
@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn task_and_file_may_have_the_options_of_mesos() {
+    fn task_and_file_options_become_positional() {
         check("mesos-cat --master=m:1 --task=t --framework f --file=x", "cat --master=m:1 --framework f t x");
         check("mesos-cat --file x --task t", "cat t x");
         check("mesos-cat t x", "cat t x");
@@ -110,14 +110,14 @@ mod tests {
     }
 
     #[test]
-    fn timeout_of_the_scripts_may_be_a_number_of_seconds() {
+    fn script_timeout_accepts_plain_seconds() {
         check("mesos-ps --timeout 5", "ps --timeout 5secs");
         check("mesos-ps --timeout 5ms", "ps --timeout 5ms");
         check("mesos-cat --timeout=2.5 --task 7", "cat --timeout=2.5secs 7");
     }
 
     #[test]
-    fn lists_have_a_name_in_the_singular() {
+    fn list_commands_accept_singular_aliases() {
         check("mesos agent list --json", "agents --json");
         check("mesos task list", "tasks");
         check("mesos tasks list --all", "tasks --all");

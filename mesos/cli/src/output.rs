@@ -1,4 +1,4 @@
-//! Text for people: tables, errors, and colour where somebody looks.
+//! Human-readable output: tables, errors, and color on terminals.
 
 use std::borrow::Cow;
 use std::io::{self, IsTerminal, Write};
@@ -6,22 +6,22 @@ use std::process::ExitCode;
 
 use mesos_api::ext::v1::Amount;
 
-/// The status of a program that ended by SIGPIPE, as the shell has it.
+/// The exit status that a shell reports for a process terminated by SIGPIPE.
 pub(crate) const NOBODY_READS: u8 = 128 + 13;
 
-/// Nobody reads the output any more. It is no failure to tell of: whoever closed it knows.
+/// Error for a closed output pipe. It is not printed, because the reader closed the pipe deliberately.
 #[derive(Debug)]
 pub(crate) struct Closed;
 
 impl std::fmt::Display for Closed {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str("nobody reads the output any more")
+        f.write_str("the output pipe was closed")
     }
 }
 
 impl std::error::Error for Closed {}
 
-/// Tells why a command failed; gives its exit status.
+/// Prints the error of a failed command and returns its exit status.
 pub(crate) fn failure(failed: &anyhow::Error) -> ExitCode {
     if failed.is::<Closed>() {
         return ExitCode::from(NOBODY_READS);
@@ -30,7 +30,7 @@ pub(crate) fn failure(failed: &anyhow::Error) -> ExitCode {
     ExitCode::FAILURE
 }
 
-/// Prints an error with what caused it.
+/// Prints an error and its causes.
 fn error(error: &anyhow::Error) {
     let label = paint(io::stderr().is_terminal(), "31;1", "error:");
     let mut text = format!("{label} {error}");
@@ -40,37 +40,38 @@ fn error(error: &anyhow::Error) {
     note(&text);
 }
 
-/// Prints a line to the standard error, where notes go that are not output.
+/// Prints a diagnostic line to standard error.
 pub(crate) fn note(text: &str) {
-    // There is nowhere left to say that this failed.
+    // There is nowhere to report a failure of this write.
     let _ = writeln!(io::stderr(), "{text}");
 }
 
-/// Prints a line of output, which is given without its end.
+/// Prints `text` and a newline to standard output.
 ///
 /// # Errors
 ///
-/// Fails when the output is closed, with [`Closed`] if its reader has gone.
+/// Fails if the write fails, with [`Closed`] on a broken pipe.
 pub(crate) fn line(text: &(impl AsRef<[u8]> + ?Sized)) -> anyhow::Result<()> {
     print(&[text.as_ref(), b"\n"].concat())
 }
 
-/// Prints bytes of output, at once. A terminal gets those codes [spelled out](spelled_out) that JSON lets pass.
+/// Writes bytes to standard output and flushes it. On a terminal, the control characters that JSON allows
+/// unescaped are [escaped](escape_controls).
 ///
 /// # Errors
 ///
-/// Fails when the output is closed, with [`Closed`] if its reader has gone.
+/// Fails if the write fails, with [`Closed`] on a broken pipe.
 pub(crate) fn print(bytes: &[u8]) -> anyhow::Result<()> {
     put(&mut io::stdout().lock(), &harmless(bytes))
 }
 
-/// Bytes as they are for the output: [spelled out](spelled_out) if that is a terminal.
+/// Returns the bytes [escaped](escape_controls) if standard output is a terminal, otherwise unchanged.
 pub(crate) fn harmless(bytes: &[u8]) -> Cow<'_, [u8]> {
     let text = io::stdout().is_terminal().then(|| std::str::from_utf8(bytes).ok()).flatten();
     text.map_or(bytes.into(), |text| spelled_out(text).into_bytes().into())
 }
 
-/// A text with the controls beyond ASCII as the escapes of JSON, in which it then means the same.
+/// Replaces non-ASCII control characters with `\uXXXX` escapes, which preserves the meaning of JSON text.
 fn spelled_out(text: &str) -> String {
     let mut spelled = String::with_capacity(text.len());
     for c in text.chars() {
@@ -82,28 +83,28 @@ fn spelled_out(text: &str) -> String {
     spelled
 }
 
-/// Prints bytes in the place of those that were there, on a terminal; below them elsewhere.
+/// Prints bytes, clearing the screen first if standard output is a terminal.
 ///
 /// # Errors
 ///
-/// Fails when the output is closed, with [`Closed`] if its reader has gone.
+/// Fails if the write fails, with [`Closed`] on a broken pipe.
 pub(crate) fn renew(bytes: &[u8]) -> anyhow::Result<()> {
     let clear: &[u8] = if io::stdout().is_terminal() { b"\x1b[H\x1b[2J" } else { b"" };
     print(&[clear, bytes].concat())
 }
 
-/// One of the two outputs of this program.
+/// Standard output or standard error.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Stream {
     Out,
     Err,
 }
 
-/// Writes bytes to a stream. A reader who takes his time holds up nothing else.
+/// Writes bytes on a blocking thread, so that a slow reader does not stall other tasks.
 ///
 /// # Errors
 ///
-/// Fails when the stream is closed, with [`Closed`] if its reader has gone.
+/// Fails if the write fails, with [`Closed`] on a broken pipe.
 pub(crate) async fn write(stream: Stream, bytes: Vec<u8>) -> anyhow::Result<()> {
     let written = tokio::task::spawn_blocking(move || match stream {
         Stream::Out => put(&mut io::stdout().lock(), &bytes),
@@ -112,20 +113,20 @@ pub(crate) async fn write(stream: Stream, bytes: Vec<u8>) -> anyhow::Result<()> 
     written.await?
 }
 
-/// The standard output, for a file that somebody else has written. A terminal is shown the codes in there, and does not
-/// obey them; all others get the bytes as they are.
+/// A writer of untrusted file contents to standard output. On a terminal, control codes are displayed instead
+/// of interpreted; otherwise the bytes pass through unchanged.
 #[derive(Debug, Default)]
 pub(crate) struct Screen {
-    /// The byte before: a character may be cut in two.
+    /// The previous byte, since a character may be split across chunks.
     last: u8,
 }
 
 impl Screen {
-    /// Writes the next piece of the file.
+    /// Writes the next chunk of the file.
     ///
     /// # Errors
     ///
-    /// As [`write()`].
+    /// Same as [`write()`].
     pub(crate) async fn write(&mut self, bytes: Vec<u8>) -> anyhow::Result<()> {
         write(Stream::Out, if io::stdout().is_terminal() { self.harmless(&bytes) } else { bytes }).await
     }
@@ -136,7 +137,8 @@ impl Screen {
             match (std::mem::replace(&mut self.last, byte), byte) {
                 (_, b'\n' | b'\r' | b'\t') => shown.push(byte),
                 (_, ..0x20 | 0x7f) => shown.extend([b'^', byte ^ 0x40]),
-                // The controls from U+0080 on, of which the first byte may be out already: they become U+00BF.
+                // C1 controls (U+0080 to U+009F) become U+00BF, because their first byte may already have
+                // been written.
                 (0xc2, 0x80..0xa0) => shown.push(0xbf),
                 _ => shown.push(byte),
             }
@@ -152,7 +154,7 @@ fn put(stream: &mut impl Write, bytes: &[u8]) -> anyhow::Result<()> {
     })
 }
 
-/// `text` in the colour of an escape code, on a terminal that has colours and whose user has not set `NO_COLOR`.
+/// Wraps `text` in an ANSI color code if the output is a color terminal and `NO_COLOR` is not set.
 pub(crate) fn paint(terminal: bool, code: &str, text: &str) -> String {
     let wanted = std::env::var_os("NO_COLOR").is_none_or(|value| value.is_empty());
     if terminal && wanted && std::env::var_os("TERM").is_none_or(|value| value != "dumb") {
@@ -162,7 +164,7 @@ pub(crate) fn paint(terminal: bool, code: &str, text: &str) -> String {
     }
 }
 
-/// Rows under a header, each column as wide as its widest cell.
+/// Formats a table in which each column is as wide as its widest cell.
 pub(crate) fn table<const N: usize>(header: [&str; N], rows: &[[String; N]]) -> String {
     let mut widths = header.map(|cell| cell.chars().count());
     for row in rows {
@@ -186,7 +188,7 @@ pub(crate) fn table<const N: usize>(header: [&str; N], rows: &[[String; N]]) -> 
     text
 }
 
-/// Amounts as operators write them, or `none`.
+/// Formats quantities as `name:value;...`, or `none`.
 pub(crate) fn amounts(all: &[Amount]) -> String {
     if all.is_empty() {
         return NONE.to_owned();
@@ -195,7 +197,7 @@ pub(crate) fn amounts(all: &[Amount]) -> String {
     plain(&all.join(";"))
 }
 
-/// Bytes for people: three digits are enough.
+/// Formats a byte count with a unit and about three digits.
 pub(crate) fn size(bytes: u64) -> String {
     const UNITS: [&str; 5] = ["B", "KB", "MB", "GB", "TB"];
     let (mut number, mut unit) = (bytes as f64, 0);
@@ -207,15 +209,16 @@ pub(crate) fn size(bytes: u64) -> String {
     format!("{number:.digits$} {}", UNITS[unit])
 }
 
-/// Where there is nothing to show.
+/// Placeholder for an empty value.
 pub(crate) const NONE: &str = "none";
 
-/// A text from elsewhere, safe to print on one line of a terminal.
+/// Sanitizes untrusted text so that it is safe to print on one line of a terminal.
 pub(crate) fn plain(text: &str) -> String {
     text.chars().map(|c| if c.is_control() || rearranges(c) { '\u{fffd}' } else { c }).collect()
 }
 
-/// Whether a character changes how others are shown: the direction of text, or where a line ends.
+/// Returns whether a character affects the layout of others, by changing the text direction or breaking the
+/// line.
 fn rearranges(c: char) -> bool {
     matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
@@ -246,7 +249,7 @@ mod tests {
     }
 
     #[test]
-    fn codes_in_a_file_are_shown_wherever_it_is_cut() {
+    fn control_codes_are_escaped_across_chunk_boundaries() {
         let text = "é\t\x1b]0;x\x07\u{9b}2J\r\n".as_bytes();
         for at in 0..text.len() {
             let mut screen = Screen::default();
@@ -256,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn escapes_of_others_do_not_reach_the_terminal() {
+    fn untrusted_escape_codes_do_not_reach_the_terminal() {
         assert_eq!(plain("a\x1b[31mb\n"), "a\u{fffd}[31mb\u{fffd}");
         assert_eq!(plain("\u{202e}nimda é"), "\u{fffd}nimda é");
         assert_eq!(spelled_out("\"\u{9b}31m\u{202e}é\"\n"), "\"\\u009b31m\\u202eé\"\n");

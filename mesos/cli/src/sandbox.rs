@@ -1,4 +1,4 @@
-//! The sandbox of a task, wherever its agent is.
+//! Remote access to a task's sandbox through its agent.
 
 use std::time::Duration;
 
@@ -12,27 +12,27 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use crate::api::Api;
 use crate::args::Place;
 
-/// So many bytes are asked for at a time, which is what an agent gives at most.
+/// Number of bytes requested per read, which is the most that an agent returns.
 const READ_BYTES: u64 = 64 << 10;
 
-/// So many reads are under way at once, where a file has that much.
+/// Maximum number of concurrent reads of one file.
 const READS_MAX: usize = 8;
 
-/// How often it is looked whether an executor has ended.
+/// Interval between checks for whether an executor has exited.
 const END_INTERVAL: Duration = Duration::from_millis(10);
 
 /// A directory on an agent.
 #[derive(Clone)]
 pub(crate) struct Sandbox {
     agent: Api,
-    /// Under which path the agent shows it.
+    /// The virtual path under which the agent serves the directory.
     directory: String,
-    /// Whose it is, unless that is nobody's.
+    /// The executor that owns the sandbox, if any.
     executor: Option<(FrameworkId, ExecutorId)>,
 }
 
 impl Sandbox {
-    /// The sandbox of the executor that runs, or last ran, a task.
+    /// Locates an executor's latest sandbox, looking up its agent on the master.
     pub(crate) async fn of(
         master: &Api,
         agent: &AgentId,
@@ -47,24 +47,24 @@ impl Sandbox {
         Ok(Self::new(master.agent(&row)?, framework, executor))
     }
 
-    /// The sandbox of an executor on an agent.
+    /// Returns the sandbox of an executor on `agent`.
     pub(crate) fn new(agent: Api, framework: &FrameworkId, executor: &ExecutorId) -> Self {
         let directory = format!("/framework/{framework}/executor/{executor}/latest");
         Self { agent, directory, executor: Some((framework.clone(), executor.clone())) }
     }
 
-    /// A directory that an agent shows under this path.
+    /// Returns the directory that `agent` serves under this virtual path.
     pub(crate) fn at(agent: Api, directory: String) -> Self {
         Self { agent, directory, executor: None }
     }
 
-    /// The sandbox of the task that the command line names.
+    /// Locates the sandbox of the task given on the command line.
     pub(crate) async fn find(place: &Place) -> anyhow::Result<Self> {
         let master = Api::master(&place.master).await?;
         let task = find(&master, place).await?;
         let executor = task.executor_id.unwrap_or_else(|| ExecutorId { value: task.task_id.value.clone() });
         let mut sandbox = Self::of(&master, &task.agent_id, &task.framework_id, &executor).await?;
-        // Tasks of a group have a directory each in that of their executor.
+        // Each task of a group has its own directory within the executor's sandbox.
         let containers = task.statuses.iter().filter_map(|status| status.container_status.as_ref());
         if containers.filter_map(|status| status.container_id.as_ref()).any(|id| id.parent.is_some()) {
             sandbox.directory = sandbox.join(&format!("tasks/{}", task.task_id));
@@ -72,7 +72,7 @@ impl Sandbox {
         Ok(sandbox)
     }
 
-    /// The call that lists a directory in the sandbox.
+    /// Builds the call that lists a directory in the sandbox.
     pub(crate) fn list_call(&self, path: &str) -> agent::Call {
         let list_files = agent::call::ListFiles { path: self.join(path) };
         agent::Call { list_files: Some(list_files), ..call(agent::call::Type::ListFiles) }
@@ -87,7 +87,7 @@ impl Sandbox {
         Ok(answer.list_files.unwrap_or_default().file_infos)
     }
 
-    /// What a directory tells of a file in it; none where this is no file.
+    /// Returns the directory entry of a file, or `None` if the path is missing or a directory.
     pub(crate) async fn file(&self, path: &str) -> anyhow::Result<Option<FileInfo>> {
         let path = path.trim_matches('/');
         let (directory, name) = path.rsplit_once('/').unwrap_or(("", path));
@@ -96,7 +96,8 @@ impl Sandbox {
         Ok(files.into_iter().find(named))
     }
 
-    /// Bytes of a file from `offset` on, and how long it is. There are none at its end.
+    /// Returns one chunk of a file starting at `offset`, and the file's size. The chunk is empty at end of
+    /// file.
     pub(crate) async fn read(&self, path: &str, offset: u64) -> anyhow::Result<(Vec<u8>, u64)> {
         let read_file = agent::call::ReadFile { path: self.join(path), offset, length: Some(READ_BYTES) };
         let call = agent::Call { read_file: Some(read_file), ..call(agent::call::Type::ReadFile) };
@@ -104,8 +105,8 @@ impl Sandbox {
         Ok((answer.data, answer.size))
     }
 
-    /// More bytes of a file from `offset` on, up to `bytes_max` and a little, and how long it
-    /// is: several reads at a time.
+    /// Like [`Self::read`], but uses concurrent reads to return up to `bytes_max` bytes, rounded up to a
+    /// whole chunk.
     pub(crate) async fn read_ahead(
         &self,
         path: &str,
@@ -122,7 +123,7 @@ impl Sandbox {
         });
         let mut reads = reads.buffered(READS_MAX);
         while let Some((at, more)) = reads.try_next().await? {
-            // Behind a short piece there is a gap.
+            // A short read leaves a gap, so stop there.
             if at != offset + data.len() as u64 {
                 break;
             }
@@ -131,14 +132,15 @@ impl Sandbox {
         Ok((data, size))
     }
 
-    /// A whole file as it is now, to be read as it comes: whatever becomes of its name meanwhile.
+    /// Starts a streaming download of a file's current contents. It is unaffected if the file is renamed or
+    /// removed.
     pub(crate) async fn download(&self, path: &str) -> anyhow::Result<ClientResponse> {
         let path = self.join(path);
         let path = utf8_percent_encode(&path, NON_ALPHANUMERIC);
         self.agent.get(&format!("/files/download?path={path}")).await
     }
 
-    /// Waits until the executor has ended: then nothing more is written.
+    /// Waits until the executor has exited, after which nothing more is written.
     pub(crate) async fn ended(&self) -> anyhow::Result<()> {
         let Some((framework, executor)) = &self.executor else { return Ok(()) };
         loop {
@@ -160,7 +162,7 @@ impl Sandbox {
     }
 }
 
-/// Whether an entry of a directory is one itself.
+/// Returns whether an entry is a directory.
 pub(crate) fn is_directory(file: &FileInfo) -> bool {
     file.mode() & 0o170_000 == 0o040_000
 }
@@ -180,10 +182,9 @@ async fn find(master: &Api, place: &Place) -> anyhow::Result<Task> {
         found.retain(|task| task.task_id.value == place.task);
     }
     match found.len() {
-        0 => bail!(
-            "no task has the id '{}', or one that begins with it: 'mesos tasks --all' lists them",
-            place.task
-        ),
+        0 => {
+            bail!("no task matches the ID or prefix '{}': run 'mesos tasks --all' to list tasks", place.task)
+        }
         1 => Ok(found.remove(0)),
         _ => {
             let names: Vec<_> = found
@@ -193,7 +194,7 @@ async fn find(master: &Api, place: &Place) -> anyhow::Result<Task> {
                 .collect();
             let more = if found.len() > names.len() { ", ..." } else { "" };
             bail!(
-                "'{}' means {} tasks, so give more of the id, or --framework: {}{more}",
+                "'{}' matches {} tasks; use a longer ID prefix or --framework: {}{more}",
                 place.task,
                 found.len(),
                 names.join(", ")

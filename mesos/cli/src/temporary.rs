@@ -1,4 +1,4 @@
-//! The temporary directory of a cluster in this process.
+//! The temporary directory of an in-process cluster.
 
 use std::fs::{self, File, OpenOptions};
 use std::os::unix::fs::{MetadataExt, OpenOptionsExt};
@@ -9,13 +9,13 @@ use tempfile::TempDir;
 
 const PREFIX: &str = "mesos-";
 
-/// A file in the directory, locked as long as the directory is in use: the lock ends with the process, however that
-/// ends.
+/// Name of the file that is locked while the directory is in use. The lock is released however the process
+/// exits.
 const LOCK: &str = "in-use";
 
-/// A directory that goes when this is dropped or, should the process be killed, when the user starts the next one.
+/// A directory that is removed on drop or, if the process is killed, when the same user creates the next one.
 pub(crate) struct Temporary {
-    // In this order: without the lock it counts as left behind.
+    // Field order matters: the directory must be removed before the lock is released, or it looks abandoned.
     directory: TempDir,
     _lock: File,
 }
@@ -24,12 +24,12 @@ impl Temporary {
     pub(crate) fn make() -> anyhow::Result<Self> {
         let parent = std::env::temp_dir();
         remove_abandoned(&parent);
-        Self::make_in(&parent).context("cannot make a temporary directory")
+        Self::make_in(&parent).context("failed to create a temporary directory")
     }
 
     fn make_in(parent: &Path) -> std::io::Result<Self> {
         let directory = tempfile::Builder::new().prefix(PREFIX).tempdir_in(parent)?;
-        // It has its name only once it is locked, so that nobody takes the directory for one that was left.
+        // Lock the file before giving it its final name, so that the directory never looks abandoned.
         let new = directory.path().join("new");
         let lock = File::create_new(&new)?;
         lock.lock()?;
@@ -42,7 +42,7 @@ impl Temporary {
     }
 }
 
-/// Removes what processes of this user left that were killed. What cannot be removed stays.
+/// Removes the directories left by killed processes of this user, ignoring any that cannot be removed.
 fn remove_abandoned(parent: &Path) {
     let Ok(entries) = fs::read_dir(parent) else { return };
     for entry in entries.flatten() {
@@ -55,23 +55,23 @@ fn remove_abandoned(parent: &Path) {
     }
 }
 
-/// The lock of a directory that is ours, and whose process has ended.
+/// Acquires the lock of a directory if the current user owns it and its process has exited.
 fn abandoned(path: &Path) -> Option<File> {
     let directory = fs::symlink_metadata(path).ok()?;
     if !directory.is_dir() || directory.uid() != nix::unistd::geteuid().as_raw() {
         return None;
     }
     let name = path.join(LOCK);
-    // Whatever it is, it must neither lead elsewhere nor be waited for.
+    // The file is untrusted: do not follow a symlink or block on opening it.
     let flags = nix::libc::O_NOFOLLOW | nix::libc::O_NONBLOCK;
     let lock = OpenOptions::new().read(true).custom_flags(flags).open(&name).ok()?;
     lock.try_lock().ok()?;
-    // Another process may have removed it meanwhile.
+    // Another process may have removed it in the meantime.
     let (named, locked) = (fs::symlink_metadata(&name).ok()?, lock.metadata().ok()?);
     (named.is_file() && (named.dev(), named.ino()) == (locked.dev(), locked.ino())).then_some(lock)
 }
 
-/// Whether something is mounted there, or a process that was left works there.
+/// Returns whether the directory contains a mount point or the working directory of a leftover process.
 fn in_use(path: &Path) -> bool {
     let Ok(path) = path.canonicalize() else { return true };
     let Ok(mounts) = fs::read_to_string("/proc/self/mountinfo") else { return true };
@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn directory_goes_with_its_owner() {
+    fn directory_is_removed_on_drop() {
         let parent = tempfile::tempdir().unwrap();
         let temporary = Temporary::make_in(parent.path()).unwrap();
         fs::write(temporary.path().join("file"), "").unwrap();
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_was_left_behind_is_removed() {
+    fn only_abandoned_directories_are_removed() {
         let parent = tempfile::tempdir().unwrap();
         let used = Temporary::make_in(parent.path()).unwrap();
         let left = Temporary::make_in(parent.path()).unwrap();

@@ -1,22 +1,22 @@
-//! The terminal that this program was started on.
+//! Size and mode of the local terminal.
 
 use std::io::{self, IsTerminal};
 
 use rustix::termios::{OptionalActions, Termios, tcgetattr, tcgetwinsize, tcsetattr};
 
-/// Rows and columns of the terminal, if there is one.
+/// Returns the rows and columns of the terminal, if there is one.
 pub(crate) fn size() -> Option<(u32, u32)> {
     let size = tcgetwinsize(io::stdin()).or_else(|_| tcgetwinsize(io::stdout())).ok()?;
     Some((size.ws_row.into(), size.ws_col.into()))
 }
 
-/// A terminal that hands on every key as it is pressed. It is as before when this is dropped.
+/// A guard that keeps the terminal in raw mode and restores the previous mode on drop.
 pub(crate) struct Raw {
     before: Termios,
 }
 
 impl Raw {
-    /// `None` if the standard input is no terminal.
+    /// Enters raw mode. Returns `None` if standard input is not a terminal.
     pub(crate) fn enter() -> io::Result<Option<Self>> {
         if !io::stdin().is_terminal() {
             return Ok(None);
@@ -31,7 +31,7 @@ impl Raw {
 
 impl Drop for Raw {
     fn drop(&mut self) {
-        // A terminal that is gone needs nothing.
+        // A terminal that has been closed does not need restoring.
         let _ = tcsetattr(io::stdin(), OptionalActions::Drain, &self.before);
     }
 }

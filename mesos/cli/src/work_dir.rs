@@ -1,4 +1,4 @@
-//! One agent for each work directory: a second would take the containers of the first for orphans.
+//! Locks the agent's work directory. A second agent in it would treat the first one's containers as orphans.
 
 use std::fs::File;
 use std::os::unix::fs::OpenOptionsExt;
@@ -9,10 +9,10 @@ use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, fcntl};
 use nix::libc;
 
-/// Claims a work directory until the file is closed or this process ends.
+/// Locks a work directory until the returned file is closed or this process exits.
 ///
-/// The lock is one of `fcntl`, which children do not inherit. One of `flock` would outlive a killed agent in a child
-/// that is between fork and exec.
+/// Uses an `fcntl` lock, which children do not inherit. A `flock` lock would outlive a killed agent in any
+/// child that is between fork and exec.
 pub(crate) fn lock(directory: &Path) -> anyhow::Result<File> {
     let path = directory.join("agent.lock");
     let failed = || format!("cannot lock '{}' in --work_dir", path.display());
@@ -22,7 +22,8 @@ pub(crate) fn lock(directory: &Path) -> anyhow::Result<File> {
     match fcntl(&file, FcntlArg::F_SETLK(&whole)) {
         Ok(_) => Ok(file),
         Err(Errno::EAGAIN | Errno::EACCES) => bail!(
-            "another agent runs in '{}': stop it, or give this one a --work_dir and a --runtime_dir of its own",
+            "another agent is running in '{}': stop it, or give this agent its own --work_dir and \
+             --runtime_dir",
             directory.display()
         ),
         Err(error) => Err(error).with_context(failed),

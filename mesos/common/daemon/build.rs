@@ -1,6 +1,6 @@
-//! Tells the crate when and by whom it is built.
+//! Passes the build time and user to the crate.
 //!
-//! `SOURCE_DATE_EPOCH` (seconds) replaces the time, so that a build can be repeated bit by bit.
+//! `SOURCE_DATE_EPOCH` (in seconds) overrides the time, for reproducible builds.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 

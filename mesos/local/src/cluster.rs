@@ -1,4 +1,4 @@
-//! How the nodes of a cluster are started and ended.
+//! Startup and shutdown of a cluster's nodes.
 
 use std::future::Future;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
@@ -13,33 +13,33 @@ use mesos_master::{Flags, Master};
 use crate::helpers;
 use crate::room::{self, PORTS_BEGIN, PORTS_END};
 
-/// Each agent offers so many ports, different ones from the others; fewer where there are not enough.
+/// Size of each agent's own port range. It is reduced if there are too many agents for the available ports.
 const PORTS_PER_AGENT: usize = 500;
 
-/// What a cluster is to be.
+/// The configuration of a cluster.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Options {
-    /// How many agents it has.
+    /// The number of agents.
     pub agents: usize,
-    /// The address at which all of it listens.
+    /// The IP address that all nodes listen on.
     pub ip: IpAddr,
-    /// The port of the master; 0 takes a free one. Agents take free ones in any case.
+    /// The port of the master; 0 selects a free port. Agents always use free ports.
     pub port: u16,
-    /// Where master and agents keep what they have, each in a directory of its own.
+    /// The parent directory of the master's and agents' work directories.
     pub work_dir: PathBuf,
-    /// The resources of each agent, as `--resources` takes them; without it each offers all that
-    /// the machine has, and a range of ports of its own.
+    /// The resources of each agent, in the format of `--resources`. If `None`, each agent offers all of the
+    /// machine's resources and its own port range.
     pub agent_resources: Option<String>,
-    /// Flags of the master, but for addresses and directories.
+    /// Flags of the master. Addresses and directories are overridden.
     pub master: Flags,
-    /// Flags of each agent, but for addresses and directories.
+    /// Flags of each agent. Addresses and directories are overridden.
     pub agent: AgentFlags,
 }
 
 impl Options {
-    /// One agent, free ports of the loopback address, and daemons that do not wait before they
-    /// register.
+    /// Returns options for one agent, with free ports on the loopback address and minimal registration
+    /// backoff.
     pub fn new(work_dir: impl Into<PathBuf>) -> Self {
         let agent =
             AgentFlags { registration_backoff_factor: Duration::from_millis(10), ..Default::default() };
@@ -55,45 +55,45 @@ impl Options {
     }
 }
 
-/// Why a cluster cannot start.
+/// An error starting a cluster.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum StartError {
-    /// An address cannot be listened at.
-    #[error("cannot listen at {address}")]
+    /// A node failed to bind its address.
+    #[error("cannot listen on {address}")]
     Listen {
         /// The address.
         address: SocketAddr,
-        /// Why not.
+        /// The underlying error.
         source: std::io::Error,
     },
-    /// The master does not start.
-    #[error("the master does not start")]
+    /// The master failed to start.
+    #[error("failed to start the master")]
     Master(#[source] mesos_master::StartError),
-    /// This machine, or this process, has no room for so many agents.
-    #[error("{agents} agents are too many: {limit} allow {most}")]
+    /// The machine or process lacks the capacity for this many agents.
+    #[error("{agents} agents are too many: at most {most} can run with {limit}")]
     NoRoom {
-        /// How many there were to be.
+        /// The number of agents requested.
         agents: usize,
-        /// How many there can be.
+        /// The maximum number of agents.
         most: usize,
-        /// What is too little for more.
+        /// A description of the limiting resource.
         limit: String,
     },
-    /// It was [stopped](Cluster::start_unless) before it had started.
-    #[error("the cluster was stopped before it had started")]
+    /// The cluster was [stopped](Cluster::start_unless) during startup.
+    #[error("the cluster was stopped during startup")]
     Stopped,
-    /// An agent does not start.
-    #[error("agent {number} does not start")]
+    /// An agent failed to start.
+    #[error("failed to start agent {number}")]
     Agent {
-        /// Which one, from 1.
+        /// The number of the agent, starting at 1.
         number: usize,
-        /// Why not.
+        /// The underlying error.
         source: mesos_agent::StartError,
     },
 }
 
-/// A running cluster. Dropped without [`shutdown`](Self::shutdown), it leaves its executors behind.
+/// A running cluster. Dropping it without calling [`shutdown`](Self::shutdown) leaves its executors running.
 #[derive(Debug)]
 pub struct Cluster {
     master: Node,
@@ -105,24 +105,24 @@ impl Cluster {
     ///
     /// # Errors
     ///
-    /// Says which daemon does not start, and why. Those that were started are ended again.
+    /// Fails if a daemon does not start. Daemons that were already started are stopped.
     pub async fn start(options: Options) -> Result<Self, StartError> {
         Self::start_unless(options, std::future::pending()).await
     }
 
-    /// Starts the master, then the agents, unless `stop` comes first. To stop takes no longer than one agent takes
-    /// to start.
+    /// Starts the master, then the agents, unless `stop` resolves first. Cancellation is delayed by at most
+    /// the startup time of one agent.
     ///
     /// # Errors
     ///
-    /// Says which daemon does not start, and why. Those that were started are ended again.
+    /// Fails if a daemon does not start. Daemons that were already started are stopped.
     pub async fn start_unless(options: Options, stop: impl Future<Output = ()>) -> Result<Self, StartError> {
         room::check(options.agents)?;
         let mut stop = std::pin::pin!(stop);
         let master = listen(SocketAddr::new(options.ip, options.port), Master::prepare).await?;
         let mut flags = options.master.clone();
         flags.work_dir = Some(options.work_dir.join("master"));
-        // It goes with the cluster, unless somebody wants it to stay.
+        // Unless configured otherwise, the registry does not outlive the cluster.
         flags.registry.get_or_insert_with(|| "in_memory".to_owned());
         Master::start(&master, flags).map_err(StartError::Master)?;
         let mut cluster = Self { master, agents: Vec::new() };
@@ -142,21 +142,21 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// Where the master listens.
+    /// Returns the address of the master.
     pub fn master(&self) -> SocketAddr {
         self.master.address()
     }
 
-    /// Where the agents listen.
+    /// Returns the addresses of the agents.
     pub fn agents(&self) -> Vec<SocketAddr> {
         self.agents.iter().map(|(node, _)| node.address()).collect()
     }
 
-    /// Ends the agents with all that they run, then the master. What runs has the grace periods that it was given.
+    /// Shuts down the agents and their tasks, then the master. Tasks get their configured grace periods.
     ///
     /// # Cancel safety
     ///
-    /// A cluster that has begun to end cannot be used any more, but [`kill`](Self::kill) may end the rest.
+    /// Once shutdown has started, the cluster is unusable, but [`kill`](Self::kill) can finish stopping it.
     pub async fn shutdown(&self) {
         let ends = self.agents.iter().map(|(node, agent)| async {
             agent.leave().await;
@@ -166,7 +166,7 @@ impl Cluster {
         self.master.shutdown().await;
     }
 
-    /// Ends everything at once: what runs is not asked to end.
+    /// Stops everything immediately, killing tasks without a grace period.
     pub async fn kill(&self) {
         let ends = self.agents.iter().map(|(node, agent)| async {
             agent.kill().await;

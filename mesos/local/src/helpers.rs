@@ -1,4 +1,4 @@
-//! The programs that an agent starts, as commands of the program that holds the agent.
+//! The helper processes that an agent launches, as subcommands of the program that embeds the agent.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
@@ -6,17 +6,18 @@ use std::process::ExitCode;
 
 use mesos_agent::{Helper, Parts, Program};
 
-/// The parent of each container.
+/// The parent process of each container.
 const CONTAINER: &str = "containerizer-launch";
-/// What runs a task that has only a command.
+/// The executor for command tasks.
 const COMMAND_EXECUTOR: &str = "command-executor";
-/// What runs a task group.
+/// The executor for task groups.
 const DEFAULT_EXECUTOR: &str = "default-executor";
-/// What runs a Docker container.
+/// The executor for Docker containers.
 const DOCKER_EXECUTOR: &str = "docker-executor";
 
-/// Runs the helper that the arguments of this program call for, if they do: `None` means that the
-/// program is to go on as itself. It must be called before the program starts a thread.
+/// Runs the helper selected by this process' arguments and returns its exit code. Returns `None` if the
+/// process was not started as a helper and should continue normally. Must be called before any thread is
+/// spawned.
 pub fn dispatch() -> Option<ExitCode> {
     helper(std::env::args_os().skip(1).collect())
 }
@@ -33,7 +34,7 @@ fn helper(mut arguments: Vec<OsString>) -> Option<ExitCode> {
     }
 }
 
-/// The parts of an agent whose helpers are this program.
+/// Returns agent [`Parts`] that use the current executable for all helpers.
 pub fn parts() -> Parts {
     let path = std::env::current_exe().unwrap_or_else(|_| PathBuf::from("/proc/self/exe"));
     let program = |command: &str| Program { path: path.clone(), arguments: vec![command.to_owned()] };

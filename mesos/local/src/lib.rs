@@ -1,8 +1,8 @@
-//! A cluster in one process: a master and agents, each on a node of its own.
+//! An in-process cluster: a master and agents, each on its own libprocess node.
 //!
-//! They talk to each other, and to everybody else, as they would on machines of their own; only the
-//! executors and what they run are processes of the system. So the program that holds the cluster
-//! must be ready to be started as a helper: its `main` begins with [`helpers::dispatch`].
+//! They communicate with each other and with clients as if they ran on separate machines. Only executors and
+//! their tasks are separate OS processes. The embedding program must therefore be able to run as a helper:
+//! its `main` must call [`helpers::dispatch`] first.
 //!
 //! ```no_run
 //! use std::process::ExitCode;

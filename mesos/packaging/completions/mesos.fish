@@ -1,2 +1,2 @@
-# What the installed program knows.
+# Generates the completions from the installed binary.
 mesos completion fish | source

@@ -1,4 +1,4 @@
-//! `mesos containers` and what follows.
+//! Arguments of `mesos containers`.
 
 use std::str::FromStr;
 use std::time::Duration;
@@ -13,56 +13,56 @@ use stout::duration;
 use super::{Login, examples, resources, variable};
 use crate::address::Address;
 
-/// What can be done to the containers of an agent.
+/// Subcommands of `mesos containers`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Containers {
-    /// Launch a container that belongs to no framework, and print its id
+    /// Launch a container without a framework and print its ID
     #[command(after_help = examples::CONTAINERS_LAUNCH)]
     Launch(LaunchContainer),
-    /// List the containers of an agent, with the time spent in each state
+    /// List an agent's containers, with the time spent in each state
     #[command(after_help = examples::CONTAINERS_LIST)]
     List(super::Watched<ListContainers>),
-    /// Wait for a container to end, and exit with its status
+    /// Wait for a container to terminate, and exit with its status
     #[command(after_help = examples::CONTAINERS_WAIT)]
     Wait(WaitContainer),
-    /// Send a signal to the command of a container
+    /// Send a signal to a container's command
     #[command(after_help = examples::CONTAINERS_KILL)]
     Kill(KillContainer),
-    /// Forget a container that has ended, with its sandbox
+    /// Remove a terminated container and its sandbox
     #[command(after_help = examples::CONTAINERS_REMOVE)]
     Remove(OneContainer),
     /// Run a program in a container, and exit with its status
     #[command(after_help = examples::CONTAINERS_EXEC)]
     Exec(Exec),
-    /// Read and write the terminal of a container
+    /// Attach to a container's terminal
     #[command(after_help = examples::CONTAINERS_ATTACH)]
     Attach(AttachContainer),
-    /// Print what a container has printed
+    /// Print a container's output
     #[command(after_help = examples::CONTAINERS_LOGS)]
     Logs(Logs),
 }
 
-/// Which agent is meant.
+/// Options for connecting to an agent.
 #[derive(Debug, ClapArgs)]
 pub(crate) struct OnAgent {
-    /// Where the agent listens
+    /// Address of the agent
     #[arg(long, env = "MESOS_AGENT", default_value = "127.0.0.1:5051", value_name = "HOST:PORT")]
     #[arg(hide_env_values = true)]
     pub(crate) agent: Address,
-    /// How long the agent may be silent
+    /// Maximum time to wait for a response from the agent
     #[arg(long, default_value = "30secs", value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) timeout: Duration,
     #[command(flatten)]
     pub(crate) login: Login,
 }
 
-/// A container as it is typed: its id after those of the containers around it, with points between, or
-/// the beginning of that.
+/// A container ID as given on the command line, or a prefix of one. A nested container is written as
+/// `parent.child`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ContainerName(pub(crate) String);
 
 impl ContainerName {
-    /// The id, if this is all of it.
+    /// Interprets the name as a full container ID.
     pub(crate) fn id(&self) -> ContainerId {
         let mut id = ContainerId::default();
         for (depth, value) in self.0.split('.').enumerate() {
@@ -78,7 +78,7 @@ impl FromStr for ContainerName {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         match text.split('.').any(str::is_empty) {
-            true => Err("it is not an id, or several with points between"),
+            true => Err("expected a container ID, or nested IDs separated by dots"),
             false => Ok(Self(text.to_owned())),
         }
     }
@@ -88,7 +88,7 @@ fn volume(text: &str) -> Result<Volume, &'static str> {
     let (from, to, mode) = match text.split(':').collect::<Vec<_>>()[..] {
         [from, to] | [from, to, "rw"] => (from, to, Mode::Rw),
         [from, to, "ro"] => (from, to, Mode::Ro),
-        _ => return Err("it is not FROM:TO or FROM:TO:ro"),
+        _ => return Err("expected FROM:TO or FROM:TO:ro"),
     };
     Ok(Volume {
         host_path: Some(from.into()),
@@ -102,7 +102,7 @@ fn volume(text: &str) -> Result<Volume, &'static str> {
 pub(crate) struct OneContainer {
     #[command(flatten)]
     pub(crate) on: OnAgent,
-    /// Id of the container, or the beginning of it
+    /// Container ID or a unique prefix of it
     #[arg(value_name = "CONTAINER")]
     pub(crate) container: ContainerName,
 }
@@ -111,34 +111,34 @@ pub(crate) struct OneContainer {
 pub(crate) struct LaunchContainer {
     #[command(flatten)]
     pub(crate) on: OnAgent,
-    /// Id of the new container; without it one is made up
+    /// ID of the new container. Defaults to a random UUID
     #[arg(long, value_name = "ID")]
     pub(crate) id: Option<ContainerName>,
-    /// Give it a terminal, for 'mesos containers attach'
+    /// Allocate a terminal, for use with 'mesos containers attach'
     #[arg(long, short)]
     pub(crate) tty: bool,
-    /// Image that it is made of; without a command, the image says what runs
+    /// Container image. If no command is given, the image's default command runs
     #[arg(long, value_name = "NAME")]
     pub(crate) image: Option<String>,
-    /// Path of the agent's machine, and where the container sees it; may be given again
+    /// Mount path FROM on the agent host at TO in the container (:ro for read-only); can be repeated
     #[arg(long = "volume", value_name = "FROM:TO[:ro]", value_parser = volume)]
     pub(crate) volumes: Vec<Volume>,
-    /// Resources that are told as its limits
+    /// Resource limits of the container, such as 'cpus:1;mem:128'
     #[arg(long, value_name = "RESOURCES", value_parser = resources)]
     pub(crate) resources: Option<Resources>,
-    /// Variable for the environment of the command; may be given again
+    /// Environment variable to set for the command; can be repeated
     #[arg(long = "env", value_name = "NAME=VALUE", value_parser = variable)]
     pub(crate) environment: Vec<(String, String)>,
-    /// URI to fetch into the sandbox before the command runs; may be given again
+    /// URI to fetch into the sandbox before the command runs; can be repeated
     #[arg(long = "uri", value_name = "URI")]
     pub(crate) uris: Vec<String>,
-    /// User to run the command as: by default that of the agent
+    /// User to run the command as. Defaults to the agent's user
     #[arg(long)]
     pub(crate) user: Option<String>,
-    /// A shell command, as one word
+    /// Shell command to run, quoted as a single argument
     #[arg(required_unless_present_any = ["program", "image"], conflicts_with = "program", value_name = "COMMAND")]
     pub(crate) command: Option<String>,
-    /// A program and its arguments, run without a shell
+    /// Program and arguments to run without a shell
     #[arg(last = true, value_name = "PROGRAM")]
     pub(crate) program: Vec<String>,
 }
@@ -147,7 +147,7 @@ pub(crate) struct LaunchContainer {
 pub(crate) struct ListContainers {
     #[command(flatten)]
     pub(crate) on: OnAgent,
-    /// Print JSON, as the agent gave it
+    /// Print the agent's response as JSON
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -156,7 +156,7 @@ pub(crate) struct ListContainers {
 pub(crate) struct WaitContainer {
     #[command(flatten)]
     pub(crate) one: OneContainer,
-    /// Print how it ended as JSON, as the agent gave it, and exit with 0
+    /// Print the agent's response as JSON and exit with status 0
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -165,7 +165,7 @@ pub(crate) struct WaitContainer {
 pub(crate) struct KillContainer {
     #[command(flatten)]
     pub(crate) one: OneContainer,
-    /// The signal, by name or number
+    /// Signal to send, by name or number
     #[arg(long, short, default_value = "KILL", value_parser = signal)]
     pub(crate) signal: Signal,
 }
@@ -174,22 +174,22 @@ pub(crate) struct KillContainer {
 pub(crate) struct Exec {
     #[command(flatten)]
     pub(crate) on: OnAgent,
-    /// Send the standard input to the program
+    /// Forward standard input to the program
     #[arg(long, short)]
     pub(crate) interactive: bool,
-    /// Give the program a terminal, of the size of this one
+    /// Allocate a terminal of the same size as the local one
     #[arg(long, short)]
     pub(crate) tty: bool,
-    /// Variable for the environment of the program; may be given again
+    /// Environment variable to set for the program; can be repeated
     #[arg(long = "env", value_name = "NAME=VALUE", value_parser = variable)]
     pub(crate) environment: Vec<(String, String)>,
-    /// User to run the program as: by default that of the container
+    /// User to run the program as. Defaults to the container's user
     #[arg(long)]
     pub(crate) user: Option<String>,
-    /// Id of the container, or the beginning of it
+    /// Container ID or a unique prefix of it
     #[arg(value_name = "CONTAINER")]
     pub(crate) container: ContainerName,
-    /// The program and its arguments
+    /// Program and arguments to run
     #[arg(required = true, trailing_var_arg = true, allow_hyphen_values = true, value_name = "PROGRAM")]
     pub(crate) program: Vec<String>,
 }
@@ -198,7 +198,7 @@ pub(crate) struct Exec {
 pub(crate) struct AttachContainer {
     #[command(flatten)]
     pub(crate) one: OneContainer,
-    /// Only print what it prints
+    /// Print the container's output without forwarding standard input
     #[arg(long)]
     pub(crate) no_stdin: bool,
 }
@@ -207,13 +207,13 @@ pub(crate) struct AttachContainer {
 pub(crate) struct Logs {
     #[command(flatten)]
     pub(crate) one: OneContainer,
-    /// Print its standard error
+    /// Print standard error instead of standard output
     #[arg(long)]
     pub(crate) stderr: bool,
-    /// Only the last lines
+    /// Print only this many lines from the end
     #[arg(long, short = 'n', value_name = "NUMBER")]
     pub(crate) lines: Option<usize>,
-    /// Go on as more comes, until Ctrl-C
+    /// Keep printing new output until Ctrl-C
     #[arg(long, short)]
     pub(crate) follow: bool,
 }
@@ -222,7 +222,7 @@ fn signal(text: &str) -> Result<Signal, String> {
     let number = text.parse::<i32>().ok().and_then(|number| Signal::try_from(number).ok());
     let name = text.to_ascii_uppercase();
     let named = || format!("SIG{}", name.strip_prefix("SIG").unwrap_or(&name)).parse().ok();
-    number.or_else(named).ok_or_else(|| format!("there is no signal '{text}'"))
+    number.or_else(named).ok_or_else(|| format!("unknown signal '{text}'"))
 }
 
 #[cfg(test)]
@@ -230,7 +230,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn container_is_named_with_those_around_it() {
+    fn nested_container_name_includes_its_parents() {
         let id = "a.b.c".parse::<ContainerName>().unwrap().id();
         assert_eq!(id.value, "c");
         assert_eq!(id.parent.unwrap().parent.unwrap(), Box::new(ContainerId::from("a")));
@@ -238,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn signals_have_names_and_numbers() {
+    fn signal_parses_by_name_or_number() {
         for text in ["TERM", "sigterm", "15"] {
             assert_eq!(signal(text), Ok(Signal::SIGTERM));
         }

@@ -1,4 +1,4 @@
-//! What can be typed after `mesos csi-plugin`.
+//! Arguments of `mesos csi-plugin`.
 
 use std::path::PathBuf;
 
@@ -6,25 +6,25 @@ use clap::Args;
 use mesos_csi_plugin::{Backing, PublishBy};
 use stout::Bytes;
 
-/// A plugin for the disks of this machine.
+/// Options of the local-disk CSI plugin.
 #[derive(Debug, Args)]
 pub(crate) struct CsiPlugin {
-    /// Unix socket to listen at
+    /// Unix socket to listen on
     #[arg(long, env = "CSI_ENDPOINT", value_name = "unix:///PATH", value_parser = socket)]
     pub(crate) endpoint: PathBuf,
-    /// Directory for volumes and snapshots; it is made if it is not there
+    /// Directory that stores volumes and snapshots; created if missing
     #[arg(long, value_name = "DIRECTORY")]
     pub(crate) root: PathBuf,
-    /// What this machine is called; by default its host name
+    /// CSI node ID of this machine. Defaults to the hostname
     #[arg(long, value_name = "ID")]
     pub(crate) node_id: Option<String>,
-    /// How much volumes and snapshots may have together, as in 100GB
+    /// Maximum total size of volumes and snapshots, such as 100GB
     #[arg(long, value_name = "BYTES")]
     pub(crate) capacity: Option<Bytes>,
-    /// What a volume is that has no parameter 'backing': a directory, or an image with a file system of its size
+    /// Storage for volumes without a 'backing' parameter: a directory, or a fixed-size file system image
     #[arg(long, value_name = "directory|image", default_value = "directory")]
     pub(crate) backing: Backing,
-    /// Mount volumes where they are wanted, or link to them; by default it mounts them if it is root
+    /// Publish volumes by mounting or linking them. Defaults to mount when running as root
     #[arg(long, value_name = "mount|link")]
     pub(crate) publish_by: Option<PublishBy>,
 }
@@ -32,6 +32,6 @@ pub(crate) struct CsiPlugin {
 fn socket(text: &str) -> Result<PathBuf, &'static str> {
     match text.strip_prefix("unix://").unwrap_or(text) {
         path if path.starts_with('/') => Ok(PathBuf::from(path)),
-        _ => Err("it is not unix:///PATH"),
+        _ => Err("expected unix:///PATH"),
     }
 }

@@ -1,121 +1,121 @@
-//! What the help of each command ends with.
+//! Examples and notes shown at the end of each command's help.
 
 pub(super) const ALL: &str = "Examples:
-  mesos run 'echo hello'                     run a command on a cluster made for it
-  mesos local --agents 3                     serve a cluster of one master and three agents
+  mesos run 'echo hello'                     run a command on a temporary cluster
+  mesos local --agents 3                     run a local cluster with one master and three agents
   mesos master --work_dir=/var/lib/mesos     start a master
   mesos agent --master=10.0.0.1:5050 --work_dir=/var/lib/mesos-agent
-  mesos tasks --master 10.0.0.1:5050         list what runs
-  mesos tail -f TASK                         follow what a task prints
-  mesos containers exec -it CONTAINER sh     a shell in a container of an agent
+  mesos tasks --master 10.0.0.1:5050         list running tasks
+  mesos tail -f TASK                         follow a task's output
+  mesos containers exec -it CONTAINER sh     open a shell in a container on an agent
 
-A master or agent is always named as HOST:PORT or http://HOST:PORT. 'mesos help COMMAND' has more.
-Who always means the same ones sets MESOS_MASTER and MESOS_AGENT, or writes ~/.config/mesos/config.toml:
+Specify a master or agent as HOST:PORT or http://HOST:PORT. See 'mesos help COMMAND' for details.
+To change the defaults, set MESOS_MASTER and MESOS_AGENT, or create ~/.config/mesos/config.toml:
   master = \"zk://zk1:2181,zk2:2181,zk3:2181/mesos\"
 
-Exit status: 0 on success, 1 on failure, 2 when the command line is wrong, 141 when nobody reads
-the output any more. 'mesos run' has the status of its command.";
+Exit status: 0 on success, 1 on failure, 2 on a usage error, 141 if the output pipe is closed.
+'mesos run' exits with the status of its command.";
 
 pub(super) const RUN: &str = "Examples:
-  mesos run 'seq 3 | sort -r'                          a shell command, on a cluster made for it
-  mesos run -- ls -l '/my dir'                         a program and its arguments, without a shell
-  mesos run --master 10.0.0.1:5050 'hostname'          on a cluster that is there
+  mesos run 'seq 3 | sort -r'                          run a shell command on a temporary cluster
+  mesos run -- ls -l '/my dir'                         run a program without a shell
+  mesos run --master 10.0.0.1:5050 'hostname'          run on an existing cluster
   mesos run --resources 'cpus:2;mem:512' --env N=4 'make -j$N'
   mesos run --uri https://example.com/data.tar.gz 'ls data'
-  mesos run -q 'cat /etc/hostname' > name              only what the command prints
+  mesos run -q 'cat /etc/hostname' > name              print only the command's output
 
-Without --master a master and an agent are started in this process, with a temporary directory,
-and nothing of them is left at the end. MESOS_MASTER is not looked at. Ctrl-C tells the command to
-end, and kills it after the grace period; a second one kills it at once. Should the command for
-long print faster than its output can be read, a warning on the standard error says how many bytes
-were lost. What the executor itself writes there is only in the sandbox: see 'mesos cat TASK stderr'.
+Without --master, a master and an agent are started in this process with a temporary directory, and
+everything is cleaned up on exit. MESOS_MASTER is ignored. Ctrl-C asks the command to exit and kills
+it after the grace period; a second Ctrl-C kills it immediately. If the command keeps producing
+output faster than it can be read, a warning on standard error reports how many bytes were lost.
+The executor's own messages appear only in the sandbox: see 'mesos cat TASK stderr'.
 
-While a master is away the task goes on, and cannot be killed; it is said when that is wanted. A
-master that only loses the connection to this command kills the task after ten seconds; one that
-is started again while this command is gone never does.
+While the master is unavailable, the task keeps running and cannot be killed; trying to kill it
+prints a warning. A master that loses its connection to 'mesos run' kills the task after 10 seconds.
+A master that restarts while 'mesos run' is not connected never kills it.
 
-Exit status: that of the command; 128 + N when signal N ended it; 1 when the task failed for
-another reason, could not be launched, or its output could not be written; 2 when the command line
-is wrong; 130 when Ctrl-C ended the command, unless it gave a status of its own; 141 when nobody reads the output any more, for which the command is
-killed.";
+Exit status: that of the command; 128 + N if it was terminated by signal N; 1 if the task failed for
+another reason, could not be launched, or its output could not be written; 2 on a usage error; 130
+if Ctrl-C stopped the command, unless it exited with its own status; 141 if the output pipe is
+closed, which also kills the command.";
 
 pub(super) const AGENTS: &str = "Examples:
-  mesos agents                                         of the master at 127.0.0.1:5050, or $MESOS_MASTER
+  mesos agents                                         use $MESOS_MASTER, or 127.0.0.1:5050 by default
   mesos agents --master 10.0.0.1:5050
-  mesos agents --watch=5secs                           again and again, until Ctrl-C
+  mesos agents --watch=5secs                           refresh until Ctrl-C
   mesos agents --json | jq '.get_agents.agents[].agent_info.hostname'
 
-'mesos agent list' is the same; any other 'mesos agent' is the daemon.";
+'mesos agent list' is an alias; any other 'mesos agent' command line starts the daemon.";
 
 pub(super) const AGENTS_GONE: &str = "Examples:
   mesos agents gone agent7.example
 
-An agent that is not registered is named by its whole id. One that still runs is shut down with its tasks.
-To take one out for a while, see 'mesos maintenance'.";
+Specify an unregistered agent by its full ID. A running agent is shut down along with its tasks.
+To take an agent out of service temporarily, see 'mesos maintenance'.";
 
 pub(super) const FRAMEWORKS_TEARDOWN: &str = "Examples:
   mesos frameworks teardown 4e1c2a90-7d1f-4c55-9d0e-6a3b8f1c2d47-0007";
 
 pub(super) const OPERATIONS: &str = "Examples:
-  mesos operations --watch                             those that are under way, or whose end is not acknowledged
+  mesos operations --watch                             list pending and unacknowledged operations
   mesos operations reserve agent7.example db 'cpus:2;disk:4096'
   mesos operations create-volume agent7.example db data --size 4096
   mesos operations destroy-volume agent7.example db data
   mesos operations unreserve agent7.example db 'cpus:2;disk:4096'
 
-Each change prints all that the agent has then.";
+Each change prints the agent's total resources afterward.";
 
 pub(super) const LOG_LEVELS: &str = "Examples:
   mesos log-levels mesos_allocator=debug --for 1hrs
-  mesos log-levels request=info --agent 10.0.0.2:5051   a line for each HTTP request
-  mesos log-levels                                     the modules that have a level of their own
+  mesos log-levels request=info --agent 10.0.0.2:5051   log every HTTP request
+  mesos log-levels                                     list the current per-module levels
   mesos log-levels mesos_allocator=default
 
-A module is what lines of the log name after their level, or the beginning of that. Each master has a
-log of its own: this is about the one that is named, or about the leader of those at zk://.";
+MODULE is the name that follows the level in a log line, or a prefix of it. Levels are set per master:
+the command applies to the master at the given address, or to the leader if a zk:// URL is given.";
 
 pub(super) const FRAMEWORKS: &str = "Examples:
   mesos frameworks --master 10.0.0.1:5050
-  mesos frameworks --all                               those that are completed, too
-  mesos frameworks teardown FRAMEWORK                  end one for good
+  mesos frameworks --all                               include completed frameworks
+  mesos frameworks teardown FRAMEWORK                  remove a framework permanently
   mesos frameworks --json | jq '.get_frameworks.frameworks[].framework_info.name'";
 
 pub(super) const TASKS: &str = "Examples:
   mesos tasks --master 10.0.0.1:5050
-  mesos tasks --all                                    those that are over, too
+  mesos tasks --all                                    include completed tasks
   mesos tasks --json | jq -r '.get_tasks.tasks[].task_id.value'";
 
 pub(super) const PS: &str = "Examples:
   mesos ps --master 10.0.0.1:5050
-  mesos ps --watch                                     again and again
+  mesos ps --watch                                     refresh until Ctrl-C
 
-Memory and time are those of the task's executor, as its agent measures them.";
+Memory usage and CPU time are those of the task's executor, as measured by its agent.";
 
 pub(super) const ROLES: &str = "Examples:
   mesos roles --master 10.0.0.1:5050
   mesos roles --json | jq '.get_roles.roles[] | select(.weight != 1)'
 
-'mesos explain role ROLE' tells why one gets nothing.";
+Use 'mesos explain role ROLE' to find out why a role is not receiving offers.";
 
 pub(super) const WEIGHTS_LIST: &str = "Examples:
   mesos weights list
   mesos weights list --json | jq '.get_weights.weight_infos'
 
-All other roles have the weight 1.";
+Roles that are not listed have weight 1.";
 
 pub(super) const WEIGHTS_SET: &str = "Examples:
-  mesos weights set web=2                              twice as much as a role of the weight 1
+  mesos weights set web=2                              twice the share of a role with weight 1
   mesos weights set web=2 batch=0.5 --master 10.0.0.1:5050";
 
 pub(super) const MAINTENANCE: &str = "Examples:
-  mesos maintenance plan agent7.example --in 2hrs --for 1hrs     frameworks are asked to leave it
-  mesos maintenance status                                       what they say to that
-  mesos maintenance start agent7.example                         its agent ends, with all that runs there
-  mesos maintenance stop agent7.example                          it may register again
-  mesos maintenance cancel agent7.example                        it stays after all
+  mesos maintenance plan agent7.example --in 2hrs --for 1hrs     ask frameworks to vacate the machine
+  mesos maintenance status                                       show the frameworks' responses
+  mesos maintenance start agent7.example                         shut down the agent and all its tasks
+  mesos maintenance stop agent7.example                          allow the agent to register again
+  mesos maintenance cancel agent7.example                        remove the machine from the schedule
 
-Of one agent, without a plan and with its machine up:
-  mesos maintenance drain agent7.example --wait                  its tasks end, and it gets no others
+To drain a single agent without scheduling maintenance or taking its machine down:
+  mesos maintenance drain agent7.example --wait                  stop its tasks and block new ones
   mesos maintenance reactivate agent7.example";
 
 pub(super) const MAINTENANCE_STATUS: &str = "Examples:
@@ -128,33 +128,35 @@ pub(super) const MAINTENANCE_SCHEDULE: &str = "Examples:
 
 pub(super) const MAINTENANCE_PLAN: &str = "Examples:
   mesos maintenance plan agent7.example --in 2hrs --for 1hrs
-  mesos maintenance plan agent7.example agent8.example           from now on, nobody knows for how long
+  mesos maintenance plan agent7.example agent8.example           start now, with no fixed duration
   mesos maintenance plan agent9.example/10.0.0.9                 a machine without a registered agent
 
-Frameworks are asked to give back what they have there, and are told of it with each offer. Nothing
-is ended before 'mesos maintenance start'. A machine that was planned already gets the new time.
-When two people plan at a time, the later one wins.";
+Frameworks are asked to release their resources on the machine, and each offer from it includes the
+maintenance window. Nothing is stopped until 'mesos maintenance start'. Planning a machine again
+replaces its window. If two operators plan the same machine concurrently, the last request wins.";
 
 pub(super) const MAINTENANCE_CANCEL: &str = "Examples:
   mesos maintenance cancel agent7.example
 
-A machine that is down must be taken back first: 'mesos maintenance stop'.";
+If the machine is down, run 'mesos maintenance stop' first.";
 
 pub(super) const MAINTENANCE_START: &str = "Examples:
   mesos maintenance start agent7.example
 
-The machine must be planned. Its tasks are lost, and its agent is refused, until 'mesos maintenance stop'.";
+The machine must be on the schedule. Its tasks are lost, and its agent cannot register until
+'mesos maintenance stop'.";
 
 pub(super) const MAINTENANCE_STOP: &str = "Examples:
   mesos maintenance stop agent7.example";
 
 pub(super) const MAINTENANCE_DRAIN: &str = "Examples:
   mesos maintenance drain agent7.example --wait && ssh agent7.example reboot
-  mesos maintenance drain agent7.example --grace-period 5mins    tasks have at most so long to end
-  mesos maintenance drain agent7.example --gone                  it never comes back
+  mesos maintenance drain agent7.example --grace-period 5mins    give tasks at most 5 minutes to exit
+  mesos maintenance drain agent7.example --gone                  remove the agent permanently
 
-The agent stays registered, also over restarts of agent and master, and gets nothing new until
-'mesos maintenance reactivate'. A task counts until its framework has heard of its end.";
+The agent stays registered, even across agent and master restarts, and receives no new tasks until
+'mesos maintenance reactivate'. A task counts as drained once its framework has received the
+terminal status update.";
 
 pub(super) const MAINTENANCE_DEACTIVATE: &str = "Examples:
   mesos maintenance deactivate agent7.example
@@ -167,15 +169,15 @@ pub(super) const STATE: &str = "Examples:
   mesos state --master 10.0.0.1:5050 > state.json
   mesos state | jq '[.get_state.get_tasks.tasks[].state] | group_by(.) | map({(.[0]): length}) | add'
 
-It is long for a large cluster. What older tools read is at http://MASTER/state.";
+The output can be very large on a big cluster. The v0 format for older tools is at http://MASTER/state.";
 
 pub(super) const EVENTS: &str = "Examples:
   mesos events --master 10.0.0.1:5050
   mesos events | grep TASK_FAILED
   mesos events --json | jq -c 'select(.type == \"AGENT_REMOVED\")'
 
-Each line has the time in UTC. With --json it is the event as the master sends it, and the first one
-has the whole state. Exit status: 0 after Ctrl-C, 1 when the master ends the stream.";
+Each line starts with the time in UTC. With --json, each line is an event as sent by the master, and the
+first contains the full state. Exit status: 0 after Ctrl-C, 1 if the master closes the stream.";
 
 pub(super) const FILES: &str = "Examples:
   mesos files ls web-1
@@ -197,7 +199,7 @@ pub(super) const API_CALL: &str = "Examples:
   mesos api call MARK_AGENT_GONE '{\"agent_id\": {\"value\": \"AGENT\"}}'";
 
 pub(super) const COMPLETION: &str = "Examples:
-  source <(mesos completion bash)                      in this shell; in ~/.bashrc for all
+  source <(mesos completion bash)                      current shell; add to ~/.bashrc to persist
   mesos completion zsh > ~/.zfunc/_mesos
   mesos completion fish > ~/.config/fish/completions/mesos.fish";
 
@@ -213,45 +215,45 @@ pub(super) const QUOTA_LIST: &str = "Examples:
   mesos quota list --master 10.0.0.1:5050
   mesos quota list --json | jq '.get_quota.quota_configs[] | select(.role == \"web\")'
 
-A limit of 'its guarantee' is a quota of Mesos 1.5: the role gets what it is guaranteed, and no more.";
+A limit of 'its guarantee' marks a Mesos 1.5 quota, where the guarantee is also the limit.";
 
 pub(super) const QUOTA_SET: &str = "Examples:
-  mesos quota set web --guarantee 'cpus:10;mem:4096'            at least this
-  mesos quota set web --guarantee cpus:10 --limit 'cpus:20'     between 10 and 20 cpus
-  mesos quota set batch test --limit 'cpus:4;gpus:0'            at most this, each; no GPUs
-  mesos quota set web/shop --limit cpus:5                       a part of what 'web' may have
+  mesos quota set web --guarantee 'cpus:10;mem:4096'            guarantee a minimum
+  mesos quota set web --guarantee cpus:10 --limit 'cpus:20'     between 10 and 20 CPUs
+  mesos quota set batch test --limit 'cpus:4;gpus:0'            limit each role to 4 CPUs and no GPUs
+  mesos quota set web/shop --limit cpus:5                       limit a subrole within the quota of 'web'
 
-Unreserved resources are kept free for what a role is guaranteed and does not have yet: others are
-not offered them. Reservations of a role count as used. A limit is for the role and all below it;
-those may have less than the roles above them, and cannot be guaranteed anything. The quota takes
-the place of the one that a role has: name both amounts to keep both. What is over a new limit
-already is not taken away; nothing more is offered.
+Unreserved resources are withheld from other roles to cover a role's unmet guarantee. A role's
+reservations count toward its quota. A limit covers the role and all its subroles; subroles can have
+lower limits than their ancestors, but no guarantees. The new quota replaces the existing one, so
+pass both --guarantee and --limit to keep both. Resources already allocated above a new limit are
+not revoked, but no more are offered.
 
-'mesos explain role ROLE' tells how far a quota is used, and what keeps a role from its guarantee.";
+Use 'mesos explain role ROLE' to see quota usage and why a guarantee is not met.";
 
 pub(super) const QUOTA_REMOVE: &str = "Examples:
   mesos quota remove web
   mesos quota remove batch test --master 10.0.0.1:5050";
 
 pub(super) const CONTAINERS: &str = "Examples:
-  mesos containers launch 'echo hello; sleep 600'      on the agent at 127.0.0.1:5051, or $MESOS_AGENT
+  mesos containers launch 'echo hello; sleep 600'      use $MESOS_AGENT, or 127.0.0.1:5051 by default
   mesos containers list --agent 10.0.0.2:5051
-  mesos containers exec -it 8a1f sh                    a shell in the container whose id begins so
+  mesos containers exec -it 8a1f sh                    open a shell in the container with this ID prefix
 
-An agent started with --standalone needs no master. 'mesos help containers COMMAND' has more.
+An agent started with --standalone needs no master. See 'mesos help containers COMMAND' for details.
 
-Exit status: 0 on success, 1 on failure, 2 when the command line is wrong. 'wait', 'exec' and 'attach'
-have the status of the container's command, 128 + N when signal N ended it, or 130 after Ctrl-C.";
+Exit status: 0 on success, 1 on failure, 2 on a usage error. 'wait', 'exec' and 'attach' exit with the
+status of the container's command, 128 + N if it was terminated by signal N, or 130 after Ctrl-C.";
 
 pub(super) const CONTAINERS_LAUNCH: &str = "Examples:
   mesos containers launch 'echo hello; sleep 600'
   mesos containers launch --id web --env PORT=80 -- ./server --verbose
   mesos containers launch --image nginx --volume /srv/www:/usr/share/nginx/html:ro
-  mesos containers launch --id web.logger 'tail -F log'     in the container 'web', which it ends with
+  mesos containers launch --id web.logger 'tail -F log'     nested in 'web', and terminated with it
   mesos containers launch --tty --id shell -- bash          then: mesos containers attach shell
 
-The container goes on when the agent is stopped or killed, and is there again when the agent is. Its
-sandbox stays until 'mesos containers remove'.";
+The container keeps running if the agent is stopped or killed, and is recovered when the agent restarts.
+Its sandbox is kept until 'mesos containers remove'.";
 
 pub(super) const CONTAINERS_LIST: &str = "Examples:
   mesos containers list
@@ -261,7 +263,7 @@ pub(super) const CONTAINERS_WAIT: &str = "Examples:
   mesos containers wait web; echo $?
   mesos containers wait web --json | jq .wait_container.exit_status
 
-A container that has ended is known until it is removed.";
+The exit status of a terminated container is available until the container is removed.";
 
 pub(super) const CONTAINERS_KILL: &str = "Examples:
   mesos containers kill web
@@ -272,75 +274,75 @@ pub(super) const CONTAINERS_REMOVE: &str = "Examples:
 
 pub(super) const CONTAINERS_EXEC: &str = "Examples:
   mesos containers exec web ps aux
-  mesos containers exec -it web sh                     a shell with a terminal
+  mesos containers exec -it web sh                     open an interactive shell
   mesos containers exec web tar c data > data.tar
   mesos containers exec -i web sh -c 'cat > new' < new
 
-The program works in the sandbox of the container, as its user, and ends with this command.
+The program runs in the container's sandbox as the container's user, and stops when this command exits.
 
-Exit status: that of the program; 128 + N when signal N ended it; 130 when Ctrl-C ended it.";
+Exit status: that of the program; 128 + N if it was terminated by signal N; 130 after Ctrl-C.";
 
 pub(super) const CONTAINERS_ATTACH: &str = "Examples:
-  mesos containers attach shell                        Ctrl-P Ctrl-Q leaves it
+  mesos containers attach shell                        press Ctrl-P Ctrl-Q to detach
   mesos containers attach shell --no-stdin
 
-Only a container with a terminal can be attached to. It does not notice when this command ends.";
+The container must have a terminal. It keeps running after this command exits.";
 
 pub(super) const CONTAINERS_LOGS: &str = "Examples:
   mesos containers logs web
   mesos containers logs web --stderr -n 20 -f";
 pub(super) const IMAGES_LIST: &str = "Examples:
-  mesos images list                                    of all agents
-  mesos images list agent-1.example                    of one, by hostname or id
+  mesos images list                                    on all agents
+  mesos images list agent-1.example                    on one agent, by hostname or ID
   mesos images list --json | jq '.list_images.images[].name'
 
-The size of an image includes layers that it shares with others.";
+An image's size includes the layers that it shares with other images.";
 
 pub(super) const IMAGES_PRUNE: &str = "Examples:
-  mesos images prune --dry-run                         what would go, and why the rest stays
-  mesos images prune                                   everything that no container is made of
-  mesos images prune agent-1.example --free 10GB       the least recently used, until 10 GB are free
+  mesos images prune --dry-run                         preview what is removed and why the rest is kept
+  mesos images prune                                   remove all unused images
+  mesos images prune agent-1.example --free 10GB       least recently used first, until 10 GB are freed
   mesos images prune --exclude busybox:1.36
 
-An image is removed when no container on its agent is made of it; it is pulled again when one is to
-be. Agents do the same by themselves when their disk fills up: see the flag --image_gc_config.";
+An image is removed if no container on its agent uses it, and is pulled again when next needed.
+Agents also prune images automatically when their disk fills up: see --image_gc_config.";
 
 pub(super) const LS: &str = "Examples:
-  mesos ls web-1                                       the sandbox of the task 'web-1'
-  mesos ls web                                         the same, if only one task begins so
-  mesos ls web-1 logs --master 10.0.0.1:5050           a directory in it
-  mesos ls web-1 stdout                                a file in it";
+  mesos ls web-1                                       list the sandbox of task 'web-1'
+  mesos ls web                                         select the task by a unique ID prefix
+  mesos ls web-1 logs --master 10.0.0.1:5050           list a subdirectory
+  mesos ls web-1 stdout                                list a single file";
 
 pub(super) const CAT: &str = "Examples:
-  mesos cat web-1                                      what it has printed
+  mesos cat web-1                                      print the task's standard output
   mesos cat web-1 stderr
-  mesos cat web-1 stdout.1                             what it printed before stdout was full
+  mesos cat web-1 stdout.1                             print the previous, rotated stdout
   mesos cat web-1 logs/access.log > access.log
 
-On a terminal escape codes are shown as text, as in ^[[31m; '| cat' lets them through.";
+On a terminal, escape codes are shown as text, such as ^[[31m; append '| cat' to pass them through.";
 
 pub(super) const TAIL: &str = "Examples:
-  mesos tail web-1                                     the last ten lines that it has printed
-  mesos tail -f web-1 stderr                           go on as more comes, until Ctrl-C
+  mesos tail web-1                                     print the last 10 lines of standard output
+  mesos tail -f web-1 stderr                           follow standard error until Ctrl-C
   mesos tail -n 100 web-1 logs/access.log
 
-A file that is full and begun anew is followed. Exit status of tail -f: 0 after Ctrl-C.
+With -f, the file is followed across rotations. Exit status of tail -f: 0 after Ctrl-C.
 
-On a terminal escape codes are shown as text, as in ^[[31m; '| cat' lets them through.";
+On a terminal, escape codes are shown as text, such as ^[[31m; append '| cat' to pass them through.";
 
 pub(super) const CSI_PLUGIN: &str = "Examples:
   mesos csi-plugin --endpoint unix:///run/csi.sock --root /var/lib/volumes
   mesos csi-plugin --endpoint unix:///run/csi.sock --root /var/lib/volumes --backing image --capacity 100GB
 
-A volume is a directory, which can grow beyond its size, or an image, which cannot; images need root, loop devices
-and the programs of e2fsprogs or xfsprogs. Volumes stay when the plugin ends, mounted ones as well. An agent that
-starts the plugin says by $CSI_ENDPOINT where it is to listen.
+A directory volume can grow beyond its requested size; an image volume cannot. Images require root, loop
+devices, and e2fsprogs or xfsprogs. Volumes, including mounted ones, persist after the plugin exits. An
+agent that launches the plugin passes the socket address in $CSI_ENDPOINT.
 
-Exit status: 0 after Ctrl-C or SIGTERM, 1 when it cannot be started, 2 when the command line is wrong.";
+Exit status: 0 after Ctrl-C or SIGTERM, 1 if the plugin fails to start, 2 on a usage error.";
 
 pub(super) const VERSION: &str = "Examples:
-  mesos version                                        of this program
-  mesos version --master 10.0.0.1:5050                 which Mesos a master speaks
+  mesos version                                        version of this program
+  mesos version --master 10.0.0.1:5050                 Mesos version reported by a master
   mesos version --agent 10.0.0.2:5051 --json";
 
 pub(super) const DESCRIPTORS: &str = "Examples:
@@ -348,41 +350,41 @@ pub(super) const DESCRIPTORS: &str = "Examples:
   mesos api descriptors | protoc --decode=google.protobuf.FileDescriptorSet google/protobuf/descriptor.proto";
 
 pub(super) const LOG: &str = "Examples:
-  mesos log status --path /var/lib/mesos/replicated_log      what the registry of a master takes, also while it runs
-  mesos log read --path /var/lib/mesos/replicated_log        what is in it
-  mesos log verify --path /var/lib/mesos/replicated_log      is it whole?
+  mesos log status --path /var/lib/mesos/replicated_log      summarize a master's registry log, even while it runs
+  mesos log read --path /var/lib/mesos/replicated_log        print its entries
+  mesos log verify --path /var/lib/mesos/replicated_log      check it for corruption
 
-A replicated log is on the disks of several machines, and goes on as long as more than half of them are there. A
-master keeps its registry in one. 'mesos help log COMMAND' has more.
+A replicated log is stored on several machines and stays available while a majority of them are up. The
+master stores its registry in one. See 'mesos help log COMMAND' for details.
 
-Exit status: 0 on success, 1 on failure, 2 when the command line is wrong.";
+Exit status: 0 on success, 1 on failure, 2 on a usage error.";
 
 pub(super) const LOG_INITIALIZE: &str = "Examples:
   mesos log initialize --path /var/lib/mesos/replicated_log
 
-Needed once for each master that was told --no-log_auto_initialize. Never do this to a replica that has lost
-its disk while others have theirs: it catches up by itself when it starts.";
+Run this once for each master that uses --no-log_auto_initialize. Never run it on a replica that has lost
+its disk while other replicas still have their data: it catches up automatically when it starts.";
 
 pub(super) const LOG_READ: &str = "Examples:
   mesos log read --path /var/lib/mesos/replicated_log
   mesos log read --path /var/lib/mesos/replicated_log --from 100 --to 200
   mesos log read --path /var/lib/mesos/replicated_log --json | jq -r 'select(.type == \"append\").data' | base64 -d
 
-The replica must not run. Data is told by its size, and as base64 with --json.";
+The replica must be stopped. Entries are shown by size, or base64-encoded with --json.";
 
 pub(super) const LOG_STATUS: &str = "Examples:
   mesos log status --path /var/lib/mesos/replicated_log
   mesos log status --path /var/lib/mesos/replicated_log --json | jq .end
 
-A replica that is 'voting' takes part; one that is 'recovering' catches up with the others first; one that is
-'empty' waits for others that vote, or for all of them to be empty as well.";
+A 'voting' replica participates in the log. A 'recovering' replica is catching up with the others. An
+'empty' replica is waiting for voting replicas, or for all replicas to be empty.";
 
 pub(super) const LOG_VERIFY: &str = "Examples:
-  mesos log verify --path /var/lib/mesos/replicated_log && echo whole
+  mesos log verify --path /var/lib/mesos/replicated_log && echo intact
 
-Every record is read and compared with its checksum; the replica must not run. Exit status: 1 when
-something is damaged. If more than half of all replicas are whole, such a one catches up from them
-when it starts. Nothing is changed, also in a directory of Mesos.";
+Reads every record and verifies its checksum. The replica must be stopped. Nothing is modified, even in
+a directory written by Apache Mesos. If a majority of replicas are intact, a corrupt replica catches
+up from them when it starts. Exit status: 1 if corruption is found.";
 
 pub(super) const LOG_REPLICA: &str = "Examples:
   mesos log replica --path /tmp/log --quorum 1
@@ -395,4 +397,4 @@ pub(super) const LOG_BENCHMARK: &str = "Examples:
   mesos log benchmark --path /tmp/log --quorum 1 --input sizes --output times
   mesos log benchmark --path /tmp/log --quorum 1 --input sizes --keep 10
 
-Each line of the output has the size of an entry, and how long it took until it was safe.";
+Each output line has the size of an entry and the time taken to commit it.";

@@ -1,4 +1,4 @@
-//! What can be typed after `mesos log`.
+//! Arguments of `mesos log`.
 
 use std::net::IpAddr;
 use std::num::NonZeroUsize;
@@ -11,36 +11,36 @@ use stout::duration;
 
 use super::examples;
 
-/// What is done with a replicated log.
+/// Subcommands of `mesos log`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Log {
-    /// Let a new replica take part, as one of the first of its log
+    /// Initialize an empty replica as a voting member of a new log
     #[command(after_help = examples::LOG_INITIALIZE)]
     Initialize(Initialize),
-    /// Print what a replica has, position by position
+    /// Print a replica's entries in position order
     #[command(after_help = examples::LOG_READ)]
     Read(Read),
-    /// Print in numbers what a replica has, also while it runs
+    /// Print a summary of a replica, even while it is running
     #[command(after_help = examples::LOG_STATUS)]
     Status(Stored),
-    /// Check all that a replica has on disk
+    /// Check a replica's files for corruption
     #[command(after_help = examples::LOG_VERIFY)]
     Verify(Stored),
     /// Run a replica until Ctrl-C
     #[command(after_help = examples::LOG_REPLICA)]
     Replica(Replica),
-    /// Append entries of given sizes, and say how long each took
+    /// Append entries of the given sizes and report the latency of each
     #[command(after_help = examples::LOG_BENCHMARK)]
     Benchmark(Benchmark),
 }
 
-/// A replica that no process runs.
+/// Options for accessing a replica's files directly.
 #[derive(Debug, Args)]
 pub(crate) struct Stored {
-    /// Directory of the replica: of a master, 'replicated_log' in its work directory
+    /// Directory of the replica. For a master, this is 'replicated_log' in its work directory
     #[arg(long, value_name = "DIRECTORY")]
     pub(crate) path: PathBuf,
-    /// Print JSON
+    /// Print the output as JSON
     #[arg(long)]
     pub(crate) json: bool,
 }
@@ -49,7 +49,7 @@ pub(crate) struct Stored {
 pub(crate) struct Initialize {
     #[command(flatten)]
     pub(crate) stored: Stored,
-    /// How long it may take; without it, for ever
+    /// Maximum time to wait, such as 30secs. Defaults to no timeout
     #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) timeout: Option<Duration>,
 }
@@ -58,45 +58,47 @@ pub(crate) struct Initialize {
 pub(crate) struct Read {
     #[command(flatten)]
     pub(crate) stored: Stored,
-    /// First position; without it, the first there is
+    /// First position to print. Defaults to the beginning of the log
     #[arg(long, value_name = "POSITION")]
     pub(crate) from: Option<u64>,
-    /// Last position; without it, the last there is
+    /// Last position to print. Defaults to the end of the log
     #[arg(long, value_name = "POSITION")]
     pub(crate) to: Option<u64>,
-    /// How long it may take; without it, for ever
+    /// Maximum time to wait, such as 30secs. Defaults to no timeout
     #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) timeout: Option<Duration>,
 }
 
-/// A replica among others.
+/// Options for running a replica as a member of a group.
 #[derive(Debug, Args)]
 pub(crate) struct Group {
     /// Directory of the replica
     #[arg(long, value_name = "DIRECTORY")]
     pub(crate) path: PathBuf,
-    /// How many replicas must have what is written: more than half of all
+    /// Number of replicas that must accept each write; must be a majority of all replicas
     #[arg(long, value_name = "COUNT", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) quorum: u32,
-    /// The other replicas, as in log-replica(1)@10.0.0.2:5050,log-replica(1)@10.0.0.3:5050
+    /// Comma-separated PIDs of the other replicas, such as
+    /// log-replica(1)@10.0.0.2:5050,log-replica(1)@10.0.0.3:5050
     #[arg(long, value_name = "PID,...", value_delimiter = ',')]
     pub(crate) replicas: Vec<Upid>,
-    /// Servers of ZooKeeper where the replicas find each other, as in zk1:2181,zk2:2181; user:password@ may stand in front
+    /// ZooKeeper servers for replica discovery, such as zk1:2181,zk2:2181, optionally prefixed with
+    /// user:password@
     #[arg(long, value_name = "HOST:PORT,...", requires = "znode", conflicts_with = "replicas")]
     pub(crate) servers: Option<String>,
-    /// Path in ZooKeeper where they do: of the masters at zk://.../mesos, '/mesos/log_replicas'
+    /// ZooKeeper path for replica discovery. Masters at zk://.../mesos use '/mesos/log_replicas'
     #[arg(long, value_name = "PATH", requires = "servers")]
     pub(crate) znode: Option<String>,
-    /// How long it may take until the replica takes part; without it, for ever
+    /// Maximum time to wait for the replica to recover and start voting. Defaults to no timeout
     #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) timeout: Option<Duration>,
-    /// Address to listen at
+    /// IP address to listen on
     #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1")]
     pub(crate) ip: IpAddr,
-    /// Port to listen at; 0 takes a free one
+    /// Port to listen on; 0 selects a free port
     #[arg(long, value_name = "PORT", default_value_t = 0)]
     pub(crate) port: u16,
-    /// Whether replicas that all have nothing begin a log by themselves
+    /// Initialize the log automatically if all replicas are empty
     #[arg(
         long,
         value_name = "BOOL",
@@ -113,7 +115,7 @@ pub(crate) struct Group {
 pub(crate) struct Replica {
     #[command(flatten)]
     pub(crate) group: Group,
-    /// Print the entries, also those that others append from now on: each once there is a later one
+    /// Print existing entries and follow new ones. An entry is printed once a later entry exists
     #[arg(long)]
     pub(crate) follow: bool,
 }
@@ -122,27 +124,27 @@ pub(crate) struct Replica {
 pub(crate) struct Benchmark {
     #[command(flatten)]
     pub(crate) group: Group,
-    /// File with the size of an entry on each line, as in 100B or 2MB
+    /// File with one entry size per line, such as 100B or 2MB
     #[arg(long, value_name = "FILE")]
     pub(crate) input: PathBuf,
-    /// File to write the times to; without it they are printed
+    /// File to write the latencies to. Defaults to standard output
     #[arg(long, value_name = "FILE")]
     pub(crate) output: Option<PathBuf>,
-    /// What the entries are made of
+    /// Contents of the entries
     #[arg(long, value_name = "KIND", value_enum, default_value = "random")]
     pub(crate) r#type: Contents,
-    /// Truncate the log after every so many entries, so that these are all that it keeps
+    /// Truncate the log after every COUNT entries, keeping only those entries
     #[arg(long, value_name = "COUNT")]
     pub(crate) keep: Option<NonZeroUsize>,
 }
 
-/// What the entries of a benchmark are made of.
+/// Contents of the entries that a benchmark appends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub(crate) enum Contents {
-    /// Bytes that cannot be made smaller
+    /// Random, incompressible bytes
     Random,
-    /// Zeros
+    /// All bits zero
     Zero,
-    /// Ones
+    /// All bits one
     One,
 }

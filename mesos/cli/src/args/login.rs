@@ -1,17 +1,17 @@
-//! Who one is to masters and agents.
+//! Credentials for authenticating with masters and agents.
 
 use std::fmt;
 
 use clap::Args;
 use mesos_scheduler::Credential;
 
-/// What is shown to those that ask who this is.
+/// Authentication options.
 #[derive(Clone, Default, Args)]
 pub(crate) struct Login {
-    /// Name to show to masters and agents that ask who this is
+    /// Principal to authenticate as with masters and agents
     #[arg(long, env = "MESOS_PRINCIPAL", value_name = "NAME", hide_env_values = true)]
     principal: Option<String>,
-    /// The secret of that name; others on this machine do not see it if it is in the environment
+    /// Secret of the principal. Prefer the environment variable, which other users on this machine cannot see
     #[arg(
         long,
         env = "MESOS_SECRET",
@@ -23,14 +23,14 @@ pub(crate) struct Login {
 }
 
 impl Login {
-    /// Nothing for who has no name.
+    /// Returns the credential, or `None` if no principal was given.
     pub(crate) fn credential(&self) -> Option<Credential> {
         let secret = self.secret.clone().unwrap_or_default();
         self.principal.clone().map(|principal| Credential { principal, secret })
     }
 }
 
-/// Tells no secret.
+/// Omits the secret.
 impl fmt::Debug for Login {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_tuple("Login").field(&self.principal).finish()

@@ -1,4 +1,4 @@
-//! What can be typed after `mesos maintenance`.
+//! Arguments of `mesos maintenance`.
 
 use std::time::Duration;
 
@@ -7,41 +7,41 @@ use stout::duration;
 
 use super::{List, Master, Name, Watched, examples};
 
-/// What can be done about machines that are to go away.
+/// Subcommands of `mesos maintenance`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Maintenance {
-    /// List the machines that are down or are to go down, and what frameworks say to that
+    /// List draining and down machines, with the frameworks' responses
     #[command(after_help = examples::MAINTENANCE_STATUS)]
     Status(Watched<List>),
-    /// List which machines are planned to be away, and when
+    /// List the scheduled maintenance windows
     #[command(after_help = examples::MAINTENANCE_SCHEDULE)]
     Schedule(Watched<List>),
-    /// Plan for machines to be away, beside those that are planned already
+    /// Add machines to the maintenance schedule, keeping the other entries
     #[command(after_help = examples::MAINTENANCE_PLAN)]
     Plan(Plan),
-    /// Plan no longer for machines to be away
+    /// Remove machines from the maintenance schedule
     #[command(after_help = examples::MAINTENANCE_CANCEL)]
     Cancel(Machines),
-    /// Take machines down that are planned: their agents end, with all that they run
+    /// Mark scheduled machines as down, shutting down their agents and tasks
     #[command(after_help = examples::MAINTENANCE_START)]
     Start(Machines),
-    /// Take machines back that were down
+    /// Bring machines back up after maintenance
     #[command(after_help = examples::MAINTENANCE_STOP)]
     Stop(Machines),
-    /// End all that runs on agents, and let nothing new run there
+    /// Stop all tasks on agents and block new ones
     #[command(after_help = examples::MAINTENANCE_DRAIN)]
     Drain(Drain),
-    /// Let nothing new run on agents; what runs there goes on
+    /// Block new tasks on agents; running tasks are not affected
     #[command(after_help = examples::MAINTENANCE_DEACTIVATE)]
     Deactivate(Agents),
-    /// Let tasks run again on agents that were drained or deactivated
+    /// Allow new tasks on drained or deactivated agents
     #[command(after_help = examples::MAINTENANCE_REACTIVATE)]
     Reactivate(Agents),
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct Agents {
-    /// Agents, by host name, address, or id or the beginning of it
+    /// Agents, by hostname, IP address, ID or ID prefix
     #[arg(value_name = "AGENT", required = true, value_parser = Name::new())]
     pub(crate) agents: Vec<String>,
     #[command(flatten)]
@@ -52,21 +52,21 @@ pub(crate) struct Agents {
 pub(crate) struct Drain {
     #[command(flatten)]
     pub(crate) what: Agents,
-    /// How long tasks have to end; without it each has its own time
+    /// Maximum time tasks are given to exit, such as 5mins. Defaults to each task's own grace period
     #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) grace_period: Option<Duration>,
-    /// Mark the agents gone when they are empty: they never come back
+    /// Mark the agents as gone once they are drained, so that they can never register again
     #[arg(long)]
     pub(crate) gone: bool,
-    /// Wait until the agents are empty
+    /// Wait until the agents are drained
     #[arg(long)]
     pub(crate) wait: bool,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct Machines {
-    /// Machines, by host name, address, or the id of an agent or the beginning of it; one that is not registered as
-    /// HOSTNAME/IP
+    /// Machines, by hostname, IP address, agent ID or agent ID prefix. Use HOSTNAME/IP for a machine with no
+    /// registered agent
     #[arg(value_name = "MACHINE", required = true, value_parser = Name::new())]
     pub(crate) machines: Vec<String>,
     #[command(flatten)]
@@ -77,10 +77,10 @@ pub(crate) struct Machines {
 pub(crate) struct Plan {
     #[command(flatten)]
     pub(crate) what: Machines,
-    /// In how long they go away
+    /// Time from now until the maintenance window starts, such as 2hrs
     #[arg(long = "in", value_name = "DURATION", default_value = "0secs", value_parser = duration::parse)]
     pub(crate) begins_in: Duration,
-    /// For how long; without it nobody knows
+    /// Length of the maintenance window, such as 1hrs. Defaults to indefinite
     #[arg(long = "for", value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) lasts: Option<Duration>,
 }

@@ -1,4 +1,4 @@
-//! What can be typed after `mesos operations`, and to change agents and frameworks.
+//! Arguments of `mesos operations`, `mesos agents` and `mesos frameworks`.
 
 use clap::{Args, Subcommand};
 use mesos_resources::Resources;
@@ -6,7 +6,7 @@ use mesos_resources::Resources;
 use super::maintenance::Agents as NamedAgents;
 use super::{List, ListAll, Master, Name, Watched, examples, resources};
 
-/// Without a command they are listed.
+/// Arguments of `mesos agents`, which lists the agents if no subcommand is given.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub(crate) struct Agents {
@@ -18,12 +18,12 @@ pub(crate) struct Agents {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ChangeAgents {
-    /// Say that agents never come back: their tasks are told as gone
+    /// Mark agents as permanently gone; their tasks are reported as gone
     #[command(after_help = examples::AGENTS_GONE)]
     Gone(NamedAgents),
 }
 
-/// Without a command they are listed.
+/// Arguments of `mesos frameworks`, which lists the frameworks if no subcommand is given.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub(crate) struct Frameworks {
@@ -35,21 +35,21 @@ pub(crate) struct Frameworks {
 
 #[derive(Debug, Subcommand)]
 pub(crate) enum ChangeFrameworks {
-    /// End a framework for good, with all that it runs
+    /// Remove a framework permanently and kill all its tasks
     #[command(after_help = examples::FRAMEWORKS_TEARDOWN)]
     Teardown(Teardown),
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct Teardown {
-    /// The whole id of the framework
+    /// Full ID of the framework
     #[arg(value_name = "FRAMEWORK", value_parser = Name::new())]
     pub(crate) framework: String,
     #[command(flatten)]
     pub(crate) master: Master,
 }
 
-/// Without a command they are listed.
+/// Arguments of `mesos operations`, which lists the operations if no subcommand is given.
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub(crate) struct Operations {
@@ -59,30 +59,30 @@ pub(crate) struct Operations {
     pub(crate) list: Watched<List>,
 }
 
-/// What an operator can do to the resources of an agent.
+/// Operator-initiated operations on an agent's resources.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Operate {
-    /// Set resources of an agent aside for a role
+    /// Reserve resources on an agent for a role
     #[command(after_help = examples::OPERATIONS)]
     Reserve(Reservation),
-    /// Give back what was set aside for a role
+    /// Release resources reserved for a role
     #[command(after_help = examples::OPERATIONS)]
     Unreserve(Reservation),
-    /// Make a persistent volume of disk that is set aside for a role
+    /// Create a persistent volume on disk reserved for a role
     #[command(after_help = examples::OPERATIONS)]
     CreateVolume(CreateVolume),
-    /// Destroy a persistent volume, with all that is in it
+    /// Destroy a persistent volume and its data
     #[command(after_help = examples::OPERATIONS)]
     DestroyVolume(Volume),
 }
 
-/// Whose resources, and where.
+/// The agent and role that an operation applies to.
 #[derive(Debug, Args)]
 pub(crate) struct Owner {
-    /// The agent, by host name, address, or id or the beginning of it
+    /// Agent, by hostname, IP address, ID or ID prefix
     #[arg(value_name = "AGENT", value_parser = Name::new())]
     pub(crate) agent: String,
-    /// The role
+    /// Role that the resources are reserved for
     #[arg(value_name = "ROLE", value_parser = Name::new())]
     pub(crate) role: String,
     #[command(flatten)]
@@ -93,7 +93,7 @@ pub(crate) struct Owner {
 pub(crate) struct Reservation {
     #[command(flatten)]
     pub(crate) owner: Owner,
-    /// How much, as in 'cpus:2;mem:1024'
+    /// Resources, such as 'cpus:2;mem:1024' (mem and disk in MB)
     #[arg(value_name = "RESOURCES", value_parser = resources)]
     pub(crate) resources: Resources,
 }
@@ -102,7 +102,7 @@ pub(crate) struct Reservation {
 pub(crate) struct Volume {
     #[command(flatten)]
     pub(crate) owner: Owner,
-    /// Id of the volume
+    /// Persistence ID of the volume
     #[arg(value_name = "ID", value_parser = Name::new())]
     pub(crate) id: String,
 }
@@ -111,10 +111,10 @@ pub(crate) struct Volume {
 pub(crate) struct CreateVolume {
     #[command(flatten)]
     pub(crate) volume: Volume,
-    /// How large it is
+    /// Size of the volume in MB
     #[arg(long, value_name = "MEGABYTES")]
     pub(crate) size: u32,
-    /// Where tasks find it in their sandboxes; by default its id
+    /// Path of the volume within a task's sandbox. Defaults to the volume ID
     #[arg(long, value_name = "PATH", value_parser = Name::new())]
     pub(crate) path: Option<String>,
 }

@@ -1,4 +1,4 @@
-//! Commands that are printed in the documentation, and in the help, can be typed.
+//! Checks that every example command in the documentation and help parses.
 
 use std::fs;
 use std::path::Path;
@@ -11,7 +11,7 @@ use super::Args;
 use crate::commands::{ExecuteFlags, LocalFlags};
 use crate::names::meant;
 
-/// The words of a command, up to a pipe, a redirection, a comment or the next command.
+/// Splits a command into words, stopping at a pipe, a redirection, a comment or the next command.
 fn words(line: &str) -> Vec<String> {
     let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
     let mut previous = ' ';
@@ -33,7 +33,8 @@ fn words(line: &str) -> Vec<String> {
     words
 }
 
-/// Commands on these lines, with those that go on behind a backslash or within quotes. Remarks stand three spaces apart.
+/// Extracts the commands from these lines, joining lines continued by a backslash or an open quote. Text
+/// after three spaces is a description and is dropped.
 fn commands<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<String> {
     let mut whole: Vec<String> = Vec::new();
     let goes_on = |line: &String| {
@@ -49,7 +50,7 @@ fn commands<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<String> {
     commands.map(|line| line.split("   ").next().unwrap_or(line).to_owned()).collect()
 }
 
-/// The commands in the blocks of a page: those between fences, and indented ones.
+/// Returns the commands in the fenced and indented code blocks of a Markdown page.
 fn of_page(page: &str) -> Vec<String> {
     let mut within = false;
     commands(page.lines().filter(|line| {
@@ -59,7 +60,7 @@ fn of_page(page: &str) -> Vec<String> {
     }))
 }
 
-/// The commands in the help of a command, and of those below it.
+/// Collects the examples in the help of a command and its subcommands.
 fn of_help(command: &clap::Command, all: &mut Vec<String>) {
     let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
     all.extend(commands(help.lines()));
@@ -70,7 +71,7 @@ fn flags<F: Flags>(arguments: &[String]) -> Result<(), String> {
     match Parser::new("mesos", "").parse::<F>(arguments.iter().cloned()) {
         Ok(Parsed::Flags { warnings, .. }) if !warnings.is_empty() => Err(warnings.join(", ")),
         Ok(_) => Ok(()),
-        // Files that a page speaks of are not there.
+        // Files mentioned in the documentation do not exist here.
         Err(error) => match error.problems().iter().find(|problem| !problem.contains("No such file")) {
             Some(problem) => Err(problem.clone()),
             None => Ok(()),
@@ -93,7 +94,7 @@ fn check(command: &str) -> Result<(), String> {
 }
 
 #[test]
-fn commands_in_documentation_and_help_can_be_typed() {
+fn commands_in_documentation_and_help_parse() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let docs = fs::read_dir(root.join("mesos/docs")).unwrap().map(|entry| entry.unwrap().path());
     let pages = docs.filter(|path| path.extension().is_some_and(|end| end == "md"));
@@ -109,7 +110,7 @@ fn commands_in_documentation_and_help_can_be_typed() {
 }
 
 #[test]
-fn wrong_commands_are_found() {
+fn invalid_example_commands_are_detected() {
     let page = "Type:\n\n```sh\nmesos tasks --al | wc -l   # all\nmesos agent --mastr=m:1 \\\n    --work_dir='a b'\n```\n\nmesos is\n";
     let found = of_page(page);
     assert_eq!(found, ["mesos tasks --al | wc -l", "mesos agent --mastr=m:1 --work_dir='a b'"]);

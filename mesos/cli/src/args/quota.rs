@@ -1,4 +1,4 @@
-//! What can be typed after `mesos quota`.
+//! Arguments of `mesos quota`.
 
 use std::collections::BTreeMap;
 
@@ -6,35 +6,36 @@ use clap::{Args, Subcommand};
 
 use super::{List, Master, Name, Watched, examples};
 
-/// By the name of the resource.
+/// Scalar quantities by resource name.
 pub(crate) type Amounts = BTreeMap<String, f64>;
 
-/// What can be done to quotas.
+/// Subcommands of `mesos quota`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Quota {
-    /// List what roles are guaranteed and limited to
+    /// List the guarantees and limits of roles
     #[command(after_help = examples::QUOTA_LIST)]
     List(Watched<List>),
-    /// Set the quota of roles, in place of the one that they have
+    /// Set the quota of roles, replacing any existing quota
     #[command(after_help = examples::QUOTA_SET)]
     Set(SetQuota),
-    /// Remove the quota of roles: its guarantee and its limit
+    /// Remove the quota of roles, both guarantee and limit
     #[command(after_help = examples::QUOTA_REMOVE)]
     Remove(RemoveQuota),
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct SetQuota {
-    /// Roles; each gets this quota, and if one cannot, none does
+    /// Roles that each get this quota. The update is atomic: if it fails for one role, no role is changed
     #[arg(value_name = "ROLE", required = true, value_parser = Name::new())]
     pub(crate) roles: Vec<String>,
-    /// What each role is sure to get, as in 'cpus:10;mem:4096'
+    /// Resources guaranteed to each role, such as 'cpus:10;mem:4096' (mem and disk in MB)
     #[arg(long, value_name = "AMOUNTS", value_parser = amounts, required_unless_present = "limit")]
     pub(crate) guarantee: Option<Amounts>,
-    /// The most that each role may have, with all roles below it; what is not named has no limit
+    /// Maximum resources for each role, including its subroles, such as 'cpus:20'. Unlisted resources are
+    /// unlimited
     #[arg(long, value_name = "AMOUNTS", value_parser = amounts)]
     pub(crate) limit: Option<Amounts>,
-    /// Also when all roles together are guaranteed more than the agents have
+    /// Set the quota even if the total of all guarantees exceeds the cluster's capacity
     #[arg(long)]
     pub(crate) force: bool,
     #[command(flatten)]
@@ -43,23 +44,23 @@ pub(crate) struct SetQuota {
 
 #[derive(Debug, Args)]
 pub(crate) struct RemoveQuota {
-    /// Roles; if one cannot lose its quota, none does
+    /// Roles whose quota to remove. The update is atomic: if it fails for one role, no role is changed
     #[arg(value_name = "ROLE", required = true, value_parser = Name::new())]
     pub(crate) roles: Vec<String>,
     #[command(flatten)]
     pub(crate) master: Master,
 }
 
-/// Reads amounts of scalar resources. Nothing of one is an amount, too.
+/// Parses scalar resource quantities. Zero is a valid quantity and is kept.
 fn amounts(text: &str) -> Result<Amounts, String> {
     let mut all = Amounts::new();
     for part in text.split(';').map(str::trim).filter(|part| !part.is_empty()) {
         let named = part.split_once(':').map(|(name, amount)| (name.trim(), amount.trim().parse::<f64>()));
         let Some((name, Ok(amount))) = named.filter(|(name, _)| !name.is_empty()) else {
-            return Err(format!("'{part}' is not an amount such as cpus:10"));
+            return Err(format!("invalid quantity '{part}': expected NAME:NUMBER, such as cpus:10"));
         };
         if all.insert(name.to_owned(), amount).is_some() {
-            return Err(format!("there are two amounts of '{name}'"));
+            return Err(format!("resource '{name}' is specified more than once"));
         }
     }
     Ok(all)
@@ -70,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn amounts_are_named_once() {
+    fn amounts_parse_and_reject_duplicates_and_bad_syntax() {
         let read = amounts(" cpus:0 ; mem:1.5;").unwrap();
         assert_eq!(read, BTreeMap::from([("cpus".to_owned(), 0.0), ("mem".to_owned(), 1.5)]));
         for wrong in ["cpus", "cpus:", ":1", "cpus:x", "cpus:1;cpus:2", "cpus=1"] {

@@ -1,13 +1,13 @@
-//! What can be typed after `mesos weights`.
+//! Arguments of `mesos weights`.
 
 use clap::{Args, Subcommand};
 
 use super::{List, Watched, examples};
 
-/// What can be done to the weights of roles.
+/// Subcommands of `mesos weights`.
 #[derive(Debug, Subcommand)]
 pub(crate) enum Weights {
-    /// List the roles that have a weight of their own
+    /// List the roles that have an explicit weight
     #[command(after_help = examples::WEIGHTS_LIST)]
     List(Watched<List>),
     /// Set the weights of roles
@@ -17,7 +17,7 @@ pub(crate) enum Weights {
 
 #[derive(Debug, Args)]
 pub(crate) struct SetWeights {
-    /// Roles with their weights
+    /// Weights to set; each must be greater than 0
     #[arg(value_name = "ROLE=WEIGHT", required = true, value_parser = weight)]
     pub(crate) weights: Vec<(String, f64)>,
     #[command(flatten)]
@@ -28,7 +28,7 @@ fn weight(text: &str) -> Result<(String, f64), &'static str> {
     let (role, weight) = text.split_once('=').unwrap_or_default();
     match weight.trim().parse::<f64>() {
         Ok(weight) if !role.is_empty() && weight.is_finite() && weight > 0.0 => Ok((role.to_owned(), weight)),
-        _ => Err("it is not a role and a number above 0, as in web=2"),
+        _ => Err("expected ROLE=WEIGHT with a weight greater than 0, such as web=2"),
     }
 }
 
@@ -37,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn weight_is_a_number_above_0() {
+    fn weight_must_be_positive_and_finite() {
         assert_eq!(weight("a/b=2.5"), Ok(("a/b".to_owned(), 2.5)));
         for wrong in ["", "a", "a=", "=1", "a=0", "a=-1", "a=NaN", "a=inf"] {
             assert!(weight(wrong).is_err(), "{wrong}");

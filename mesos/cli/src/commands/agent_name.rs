@@ -1,4 +1,4 @@
-//! Which agents are meant by what people type.
+//! Resolves agent names given on the command line.
 
 use anyhow::bail;
 use libprocess::Upid;
@@ -8,37 +8,38 @@ use mesos_api::v1::master::response::get_agents::Agent;
 
 use crate::api::Api;
 
-/// Those that are registered.
+/// Returns the registered agents.
 pub(super) async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
     Ok(master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents)
 }
 
-/// Whether an agent has this host name, address or id, or an id that begins so.
+/// Returns whether `name` is the agent's hostname, IP address, ID or a prefix of its ID.
 pub(super) fn is_called(agent: &Agent, name: &str) -> bool {
     let id = agent.agent_info.id.as_ref().map_or("", |id| &id.value);
-    // One master numbers its agents: `...-S1` is a whole id, and not the beginning of `...-S10`.
+    // Agent IDs end in a sequence number: `...-S1` is a full ID, not a prefix of `...-S10`.
     let is_whole = name.rsplit_once("-S").is_some_and(|(_, number)| number.parse::<u64>().is_ok());
     agent.agent_info.hostname.eq_ignore_ascii_case(name)
         || ip(agent).as_deref() == Some(name)
         || if is_whole { id == name } else { id.starts_with(name) }
 }
 
-/// The agent that is called so. One that is not registered has its whole id.
+/// Returns the ID of the agent that matches `name`. If no registered agent matches, `name` is taken as a full
+/// ID.
 pub(super) fn find(name: &str, agents: &[Agent]) -> anyhow::Result<AgentId> {
     let found = agents.iter().filter(|agent| is_called(agent, name));
     let found: Vec<AgentId> = found.filter_map(|agent| agent.agent_info.id.clone()).collect();
     match found.as_slice() {
         [id] => Ok(id.clone()),
-        // The master may know it from before.
+        // The master may still know the agent from an earlier registration.
         [] => Ok(name.into()),
         several => {
             let several: Vec<_> = several.iter().map(ToString::to_string).collect();
-            bail!("'{name}' means several agents: {}", several.join(", "))
+            bail!("'{name}' matches several agents: {}", several.join(", "))
         }
     }
 }
 
-/// The address in the PID of an agent, as the master has it.
+/// Returns the IP address in the agent's PID, as reported by the master.
 pub(super) fn ip(agent: &Agent) -> Option<String> {
     Some(agent.pid().parse::<Upid>().ok()?.address().ip().to_string())
 }
@@ -47,7 +48,7 @@ pub(super) fn ip(agent: &Agent) -> Option<String> {
 pub(super) mod tests {
     use super::*;
 
-    /// An agent that is registered.
+    /// Builds a registered agent.
     pub(in crate::commands) fn agent(id: &str, hostname: &str, address: &str) -> Agent {
         let mut agent = Agent { pid: Some(format!("slave(1)@{address}")), ..Default::default() };
         agent.agent_info.id = Some(id.into());
@@ -56,7 +57,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn agent_is_called_by_host_address_or_id() {
+    fn agent_matches_by_hostname_address_or_id() {
         let agent = agent("8a1f-S10", "Host", "[::1]:5051");
         for name in ["host", "::1", "8a", "8a1f-S", "8a1f-S10"] {
             assert!(is_called(&agent, name), "{name}");

@@ -12,21 +12,23 @@ use crate::api::Api;
 use crate::args::ApiCall;
 use crate::output;
 
-/// Prints the descriptors of all messages for programs that make their own types of them.
+/// Prints the descriptors of all messages, for use by code generators.
 pub(super) fn descriptors() -> anyhow::Result<()> {
     if std::io::stdout().is_terminal() {
-        bail!("a FileDescriptorSet is no text: send it to a file, as in 'mesos api descriptors > mesos.pb'");
+        bail!(
+            "a FileDescriptorSet is binary: redirect it to a file, as in 'mesos api descriptors > mesos.pb'"
+        );
     }
-    // Two sets in a row are one.
+    // Two concatenated sets decode as one.
     output::print(&[mesos_api::descriptors(), mesos_modules::descriptors()].concat())
 }
 
-/// Makes a call, and prints the answer.
+/// Sends a call and prints the response.
 pub(super) async fn call(args: ApiCall) -> anyhow::Result<()> {
     let content = match args.content.as_deref() {
         Some("-") => {
             let mut text = String::new();
-            std::io::stdin().read_to_string(&mut text).context("cannot read the standard input")?;
+            std::io::stdin().read_to_string(&mut text).context("failed to read standard input")?;
             text
         }
         content => content.unwrap_or_default().to_owned(),
@@ -47,32 +49,33 @@ pub(super) async fn call(args: ApiCall) -> anyhow::Result<()> {
             master.raw(&call, ContentType::Json).await?
         }
     };
-    // Some are answered by a status alone.
+    // Some calls return only a status code.
     if answer.is_empty() { Ok(()) } else { output::line(&answer) }
 }
 
-/// The names of all types of calls.
+/// Returns the names of all call types.
 fn names<T: TryFrom<i32>>(name: impl Fn(T) -> &'static str) -> Vec<&'static str> {
     (1..=i32::from(u8::MAX)).filter_map(|number| T::try_from(number).ok()).map(name).collect()
 }
 
-/// The call of a type whose member says this.
+/// Builds a call of type `kind` from its JSON arguments.
 fn read<C: Message>(kind: &str, content: &str, known: &[&'static str]) -> anyhow::Result<C> {
     let name = kind.to_uppercase().replace('-', "_");
     if !known.contains(&name.as_str()) {
         let meant = nearest(&name, known.iter().copied());
         let meant = meant.map_or_else(|| known.join(", "), |meant| format!("did you mean {meant}?"));
-        bail!("there is no call {}: {meant}", output::plain(&name));
+        bail!("unknown call type {}: {meant}", output::plain(&name));
     }
     if name == "SUBSCRIBE" {
-        bail!("its answer has no end: 'mesos events --json' prints it as it comes");
+        bail!("SUBSCRIBE returns an endless stream: use 'mesos events --json' instead");
     }
     let mut call = Map::from_iter([("type".to_owned(), Value::from(name.as_str()))]);
     if !content.trim().is_empty() {
-        let content: Value = serde_json::from_str(content).context("what the call says is no JSON")?;
+        let content: Value =
+            serde_json::from_str(content).context("the call arguments are not valid JSON")?;
         call.insert(name.to_lowercase(), content);
     }
-    mesos_api::json::from_value(&Value::Object(call)).with_context(|| format!("this is no {name}"))
+    mesos_api::json::from_value(&Value::Object(call)).with_context(|| format!("invalid {name} call"))
 }
 
 #[cfg(test)]
@@ -80,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn call_is_made_of_its_type_and_what_it_says() {
+    fn call_is_built_from_type_and_json_arguments() {
         let known = names(|kind: master::call::Type| kind.as_str_name());
         let call: master::Call = read("teardown", r#"{"framework_id": {"value": "f"}}"#, &known).unwrap();
         assert_eq!(call.r#type(), master::call::Type::Teardown);
@@ -88,7 +91,7 @@ mod tests {
         for (kind, content, part) in [
             ("GET_AGENT", "", "did you mean GET_AGENTS?"),
             ("x", "", "GET_HEALTH, GET_FLAGS"),
-            ("TEARDOWN", "{", "no JSON"),
+            ("TEARDOWN", "{", "not valid JSON"),
             ("TEARDOWN", "{}", "framework_id"),
             ("SUBSCRIBE", "", "mesos events"),
         ] {

@@ -1,10 +1,10 @@
-//! What is typed to be run, as Mesos takes it.
+//! Converts command-line arguments to `CommandInfo` and `ContainerInfo`.
 
 use mesos_api::v1::command_info::Uri;
 use mesos_api::v1::environment::Variable;
 use mesos_api::v1::{CommandInfo, ContainerInfo, Environment, Image, container_info, image};
 
-/// A shell command, or else a program and its arguments.
+/// Builds a `CommandInfo` for a shell command, or otherwise for a program and its arguments.
 pub(super) fn command_info(
     shell: Option<String>,
     program: Vec<String>,
@@ -23,7 +23,7 @@ pub(super) fn command_info(
     }
 }
 
-/// A container of the type MESOS with an image.
+/// Builds a `MESOS` container that uses a Docker image.
 pub(super) fn made_of(image: &str) -> ContainerInfo {
     let docker = image::Docker { name: image.to_owned(), ..Default::default() };
     let image = Image { r#type: image::Type::Docker as i32, docker: Some(docker), ..Default::default() };
@@ -34,7 +34,7 @@ pub(super) fn made_of(image: &str) -> ContainerInfo {
     }
 }
 
-/// What is fetched before a command runs.
+/// Builds the URIs to fetch before a command runs.
 pub(super) fn uris(values: Vec<String>) -> Vec<Uri> {
     values.into_iter().map(|value| Uri { value, ..Uri::default() }).collect()
 }

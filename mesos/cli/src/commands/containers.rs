@@ -1,4 +1,4 @@
-//! `mesos containers`: the containers of one agent, without a master.
+//! `mesos containers`: manages the containers of one agent, without a master.
 
 mod exec;
 mod find;
@@ -34,7 +34,7 @@ pub(super) async fn containers(command: Containers) -> anyhow::Result<ExitCode> 
     Ok(ExitCode::SUCCESS)
 }
 
-/// The agent that a command line names.
+/// Creates a client for the agent given on the command line.
 fn agent(on: &OnAgent) -> Api {
     Api::new("agent", " (--agent)", on.agent.clone(), on.timeout).known_as(&on.login)
 }
@@ -43,7 +43,7 @@ fn of(kind: call::Type) -> Call {
     Call { r#type: Some(kind as i32), ..Call::default() }
 }
 
-/// A container with a terminal of the size of this one.
+/// Builds a container with a terminal of the same size as the local one.
 fn with_terminal() -> ContainerInfo {
     ContainerInfo {
         r#type: container_info::Type::Mesos as i32,
@@ -66,15 +66,16 @@ async fn launch(args: LaunchContainer) -> anyhow::Result<()> {
     let resources = args.resources.map(|resources| resources.to_protos()).unwrap_or_default();
     let launch = call::LaunchContainer { container_id, command: Some(command), resources, container };
     let call = Call { launch_container: Some(launch), ..of(call::Type::LaunchContainer) };
-    // An answer without a body, once all is fetched: the container is new, or was there.
+    // The agent responds, with an empty body, only after fetching has finished or if the container already
+    // exists.
     agent(&args.on).patient().raw(&call, ContentType::Json).await?;
     line(&name)
 }
 
-/// How a container ended; waits for that.
+/// Waits for a container to terminate and returns its termination.
 async fn ended(agent: &Api, id: &ContainerId) -> anyhow::Result<response::WaitContainer> {
     let answer = agent.patient().call_agent(&wait_call(id)).await?;
-    answer.wait_container.context("the agent does not tell how the container ended")
+    answer.wait_container.context("the agent did not report how the container terminated")
 }
 
 fn wait_call(id: &ContainerId) -> Call {
@@ -97,8 +98,8 @@ async fn wait(args: WaitContainer) -> anyhow::Result<ExitCode> {
 fn describe(ended: &response::WaitContainer) -> String {
     let how = match ended.exit_status {
         Some(status) if status & 0x7f == 0 => format!("exited with status {}", (status >> 8) & 0xff),
-        Some(status) => format!("was ended by signal {}", status & 0x7f),
-        None => "ended, and nobody knows how".to_owned(),
+        Some(status) => format!("was terminated by signal {}", status & 0x7f),
+        None => "terminated with an unknown exit status".to_owned(),
     };
     match ended.message.as_deref().filter(|message| !message.is_empty()) {
         Some(message) => format!("{how}: {}", plain(message)),
@@ -106,7 +107,7 @@ fn describe(ended: &response::WaitContainer) -> String {
     }
 }
 
-/// The status that a shell would give.
+/// Converts a termination to an exit code, following shell conventions.
 fn exit_code(ended: &response::WaitContainer) -> ExitCode {
     let code = match ended.exit_status {
         Some(status) if status & 0x7f == 0 => (status >> 8) & 0xff,

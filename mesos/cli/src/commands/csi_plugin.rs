@@ -8,13 +8,14 @@ use crate::args::csi::CsiPlugin;
 use crate::interrupt::Interrupts;
 use crate::output::note;
 
-/// Serves the disks of this machine until Ctrl-C.
+/// Runs the local-disk CSI plugin until Ctrl-C.
 pub(super) async fn csi_plugin(args: CsiPlugin) -> anyhow::Result<()> {
     let mut interrupts = Interrupts::listen()?;
-    // Others come by the socket alone.
+    // Clients connect only through the Unix socket, so the node stays on loopback.
     let address = ([127, 0, 0, 1], 0).into();
-    let node = Node::builder().bind(address).start().await.context("cannot listen on this machine")?;
-    let root = std::path::absolute(&args.root).context("--root cannot be made absolute")?;
+    let node =
+        Node::builder().bind(address).start().await.context("cannot listen on the loopback address")?;
+    let root = std::path::absolute(&args.root).context("failed to resolve --root to an absolute path")?;
     std::fs::create_dir_all(&root).with_context(|| format!("cannot create '{}'", root.display()))?;
     let mut options = Options::new(root, args.node_id.unwrap_or_else(|| node.hostname().to_owned()));
     options.capacity = args.capacity.map(|capacity| capacity.bytes());

@@ -13,11 +13,11 @@ use crate::args::List;
 use crate::interrupt::Interrupts;
 use crate::output::{Stream, harmless, plain, write};
 
-/// The first event has the state of the whole cluster.
+/// Maximum size of an event. The first one contains the full cluster state.
 const EVENT_BYTES_MAX: usize = 1 << 30;
 
 pub(super) async fn events(args: List) -> anyhow::Result<()> {
-    // Who watches ends that by Ctrl-C: it is no failure.
+    // Ctrl-C is the normal way to stop streaming, so it is not an error.
     let mut interrupts = Interrupts::listen()?;
     tokio::select! {
         () = interrupts.next() => Ok(()),
@@ -30,7 +30,7 @@ async fn follow(args: &List) -> anyhow::Result<()> {
     let (master, mut stream) = Api::master(&args.master).await?.subscribe(form).await?;
     let mut decoder = recordio::Decoder::new(EVENT_BYTES_MAX);
     while let Some(chunk) = master.chunk(&mut stream).await? {
-        for mut event in decoder.push(&chunk).context("the master sends something else than events")? {
+        for mut event in decoder.push(&chunk).context("the master sent a malformed event stream")? {
             if args.json {
                 event = [&harmless(&event)[..], b"\n"].concat();
             } else {
@@ -40,16 +40,17 @@ async fn follow(args: &List) -> anyhow::Result<()> {
             write(Stream::Out, event).await?;
         }
     }
-    bail!("the master has ended the stream: it ended itself, or this command reads too slowly")
+    bail!("the master closed the event stream: it shut down, or this command was reading too slowly")
 }
 
-/// The hour, minute and second of a time in UTC.
+/// Formats a time as `HH:MM:SS` in UTC.
 fn time_of_day(time: SystemTime) -> String {
     let secs = time.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default().as_secs() % 86_400;
     format!("{:02}:{:02}:{:02}", secs / 3600, secs / 60 % 60, secs % 60)
 }
 
-/// An event on one line: its type, what it is about, and what is new. That the master lives is not told.
+/// Formats an event as one line with its type, subject and details. Returns `None` for heartbeats and unknown
+/// events.
 fn told(event: &Event) -> Option<String> {
     let about = match event.r#type() {
         Type::Subscribed => {
@@ -97,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn event_is_one_line() {
+    fn event_is_formatted_as_one_line() {
         let status = TaskStatus {
             task_id: "web-1".into(),
             message: Some("exited\n\x1b[2J".to_owned()),
@@ -115,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn time_of_day_is_that_of_utc() {
+    fn time_of_day_is_in_utc() {
         assert_eq!(time_of_day(SystemTime::UNIX_EPOCH + Duration::from_secs(3 * 86_400 + 3_723)), "01:02:03");
     }
 }

@@ -1,4 +1,4 @@
-//! `mesos execute`: what Mesos calls `mesos-execute`.
+//! `mesos execute`, the equivalent of Apache Mesos' `mesos-execute`.
 
 mod container;
 mod flags;
@@ -26,10 +26,10 @@ use crate::output::{line, note};
 
 pub(crate) use flags::ExecuteFlags;
 
-/// So long the master may take to hear that the framework ends.
+/// Maximum time to wait for the master to accept the framework's teardown.
 const GOODBYE_MAX: Duration = Duration::from_secs(5);
 
-/// Launches what the flags say and prints each update; success means that every task finished.
+/// Launches the tasks given by the flags and prints each status update. Succeeds only if every task finishes.
 pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
     let mut interrupts = Interrupts::listen()?;
     let mut plan = match plan::plan(&flags) {
@@ -67,7 +67,9 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
         && launched
         && !open.is_empty()
     {
-        note(&format!("the tasks are left to themselves, for the master cannot be told: {reason}"));
+        note(&format!(
+            "the tasks may still be running because the framework could not be torn down: {reason}"
+        ));
     }
     node.shutdown().await;
     outcome
@@ -80,7 +82,7 @@ fn info(flags: &ExecuteFlags) -> anyhow::Result<FrameworkInfo> {
     info.principal.clone_from(&flags.principal);
     for name in flags.framework_capabilities.iter().flat_map(|names| names.split(',')) {
         let kind = capability::Type::from_str_name(name.trim())
-            .with_context(|| format!("--framework_capabilities: there is no capability '{name}'"))?;
+            .with_context(|| format!("--framework_capabilities: unknown capability '{name}'"))?;
         let capability = Capability { r#type: Some(kind as i32) };
         if !info.capabilities.contains(&capability) {
             info.capabilities.push(capability);
@@ -111,7 +113,8 @@ async fn follow(
                     return Ok(ExitCode::from(130));
                 }
                 if unavailable.is_some() {
-                    note("the master is away: the tasks go on until it can be told; once more to leave them so");
+                    note("the master is unavailable: the tasks will be killed once it is back; press \
+                         Ctrl-C again to exit and leave them running");
                 }
                 interrupted = true;
                 kill_at = Some(Instant::now());
@@ -122,14 +125,14 @@ async fn follow(
             }
             item = news.recv() => match item {
                 Some(News::Unavailable(reason)) => {
-                    // The same reason comes with every try.
+                    // Every retry reports a reason; print it only when it changes.
                     if unavailable.as_ref() != Some(&reason) {
                         note(&format!("waiting for a master: {reason}"));
                     }
                     unavailable = Some(reason);
                 }
                 Some(News::Refused(text)) => note(&text),
-                Some(News::Error(text)) => bail!("the master refuses: {text}"),
+                Some(News::Error(text)) => bail!("the master reported an error: {text}"),
                 Some(News::Subscribed(id)) => {
                     unavailable = None;
                     line(&format!("Subscribed with ID {id}"))?;
@@ -154,7 +157,7 @@ async fn follow(
                         open.retain(|task| *task != status.task_id);
                     }
                 }
-                None => bail!("the connection to the master ended"),
+                None => bail!("the connection to the master was closed"),
             },
         }
     }

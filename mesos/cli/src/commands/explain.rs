@@ -46,7 +46,7 @@ fn text(role: &RoleExplanation) -> String {
     text
 }
 
-/// One line for each number that there is.
+/// Formats the role's figures, one per line, omitting the optional ones that are empty.
 fn numbers(role: &RoleExplanation) -> String {
     let quota = role.quota.clone().unwrap_or_default();
     let mut lines = vec![
@@ -55,40 +55,40 @@ fn numbers(role: &RoleExplanation) -> String {
         ("limits", amounts(&quota.limits)),
         ("weight", role.weight().to_string()),
         ("share", percent(role.dominant_share())),
-        ("with the roles below", shares(role.above.last())),
-        ("roles above", shares(role.above.iter().rev().skip(1).rev())),
-        ("roles below", shares(&role.below)),
+        ("including subroles", shares(role.above.last())),
+        ("ancestor roles", shares(role.above.iter().rev().skip(1).rev())),
+        ("subroles", shares(&role.below)),
         ("allocated", amounts(&role.allocated)),
         ("reserved", amounts(&role.reserved)),
-        ("charged to the quota", amounts(&role.charged)),
-        ("left below the limits", amounts(&role.room)),
-        ("headroom of the cluster", amounts(&role.headroom_available)),
-        ("kept free for quotas", amounts(&role.headroom_required)),
-        ("of that for this role", amounts(&role.headroom_required_for_role)),
+        ("charged to quota", amounts(&role.charged)),
+        ("remaining under limits", amounts(&role.room)),
+        ("available headroom", amounts(&role.headroom_available)),
+        ("required headroom", amounts(&role.headroom_required)),
+        ("required for this role", amounts(&role.headroom_required_for_role)),
     ];
     if role.below.is_empty() {
-        lines.retain(|(name, _)| *name != "with the roles below");
+        lines.retain(|(name, _)| *name != "including subroles");
     }
-    let only_if_any = ["limits", "roles above", "roles below", "left below the limits"];
+    let only_if_any = ["limits", "ancestor roles", "subroles", "remaining under limits"];
     lines.retain(|(name, value)| !only_if_any.contains(name) || value != NONE);
     let width = lines.iter().map(|(name, _)| name.len()).max().unwrap_or_default();
     lines.into_iter().map(|(name, value)| format!("{name:width$}  {value}\n")).collect()
 }
 
-/// Says what is not shown.
+/// Returns notes on the details that the master omitted.
 fn left_out(role: &RoleExplanation) -> Vec<String> {
     let mut notes = Vec::new();
     let more = |count: u64, shown: usize| count.saturating_sub(shown as u64);
     let frameworks = more(role.framework_count(), role.frameworks.len());
     if frameworks > 0 {
-        notes.push(format!("{frameworks} more frameworks, which wait less long, are not shown"));
+        notes.push(format!("{frameworks} more frameworks with shorter wait times are not shown"));
     }
     if role.frameworks.iter().any(is_not_looked_at) {
-        notes.push("agents were looked at only for the frameworks that wait longest".to_owned());
+        notes.push("agents were checked only for the frameworks that have waited longest".to_owned());
     }
     let below = more(role.below_count(), role.below.len());
     if below > 0 {
-        notes.push(format!("{below} more roles below this one are not shown"));
+        notes.push(format!("{below} more subroles are not shown"));
     }
     notes
 }
@@ -115,7 +115,7 @@ fn row(framework: &Framework) -> [String; 8] {
     let filters = match (framework.filters(), framework.next_filter_ends_secs) {
         (0, _) => NONE.to_owned(),
         (count, None) => count.to_string(),
-        (count, Some(secs)) => format!("{count}, next ends in {}", duration(secs)),
+        (count, Some(secs)) => format!("{count}, next expires in {}", duration(secs)),
     };
     let state = match framework.state() {
         State::Unknown => "?",
@@ -132,7 +132,11 @@ fn row(framework: &Framework) -> [String; 8] {
         amounts(&framework.allocated),
         percent(framework.dominant_share()),
         filters,
-        if framework.never_offered() { format!("never, in {waiting}") } else { format!("{waiting} ago") },
+        if framework.never_offered() {
+            format!("never (waiting {waiting})")
+        } else {
+            format!("{waiting} ago")
+        },
         framework.offerable_agents.map_or_else(|| "-".to_owned(), |count| count.to_string()),
     ]
 }
@@ -147,7 +151,7 @@ mod tests {
     use mesos_api::ext::v1::Amount;
 
     #[test]
-    fn role_is_told_with_its_numbers_and_reasons() {
+    fn explanation_shows_figures_and_reasons() {
         let amount = |value| vec![Amount { name: "cpus".to_owned(), value }];
         let framework = Framework {
             id: "f".into(),
@@ -169,16 +173,17 @@ mod tests {
             ..RoleExplanation::default()
         };
         let text = text(&role);
-        let parts = ["25.0%", "cpus:1.5", "suppressed", "2, next ends in 4.2secs", "- f: it is suppressed"];
+        let parts =
+            ["25.0%", "cpus:1.5", "suppressed", "2, next expires in 4.2secs", "- f: it is suppressed"];
         for part in parts.into_iter().chain(["spark\u{fffd} ", " 2hrs ago "]) {
             assert!(text.contains(part), "{part}: {text}");
         }
         assert!(!text.contains("limits"), "{text}");
-        assert!(!text.contains("nobody\nwants"), "what comes from elsewhere stays on its line: {text}");
+        assert!(!text.contains("nobody\nwants"), "untrusted text must stay on one line: {text}");
     }
 
     #[test]
-    fn what_is_left_out_is_said() {
+    fn omitted_details_are_noted() {
         let framework = |id: &str| Framework {
             id: id.into(),
             state: Some(State::Active as i32),
@@ -203,12 +208,12 @@ mod tests {
         };
         let text = text(&role);
         for part in [
-            "never, in 1mins",
+            "never (waiting 1mins)",
             "3 more frameworks",
-            "only for the frameworks that wait longest",
-            "2 more roles below",
-            "roles above              a 50.0% (weight 2)\n",
-            "with the roles below     a/b 50.0% (weight 2)\n",
+            "only for the frameworks that have waited longest",
+            "2 more subroles",
+            "ancestor roles          a 50.0% (weight 2)\n",
+            "including subroles      a/b 50.0% (weight 2)\n",
         ] {
             assert!(text.contains(part), "{part}: {text}");
         }

@@ -11,13 +11,13 @@ use crate::interrupt::Interrupts;
 use crate::output::{Screen, line, note, plain, print, table};
 use crate::sandbox::{Sandbox, is_directory};
 
-/// So much of a file is read at a time to find its last lines in.
+/// Size of the blocks read when searching backward for the last lines of a file.
 const BLOCK_BYTES: u64 = 1 << 20;
 
 pub(super) async fn ls(args: Ls) -> anyhow::Result<()> {
     let sandbox = Sandbox::find(&args.place).await?;
     let mut files = sandbox.list(&args.path).await.map_err(|error| named(error, &args.path))?;
-    // A file has no entries, as an empty directory has none.
+    // An empty listing means either an empty directory or a regular file.
     let file = if files.is_empty() { sandbox.file(&args.path).await? } else { None };
     if args.json {
         return line(&match file {
@@ -40,7 +40,7 @@ pub(super) async fn ls(args: Ls) -> anyhow::Result<()> {
     print(table(["USER", "SIZE", "NAME"], &rows).as_bytes())
 }
 
-/// What an agent would answer that lists files.
+/// Builds a `LIST_FILES` response for a single file.
 fn list_answer(file: FileInfo) -> agent::Response {
     let list_files = agent::response::ListFiles { file_infos: vec![file] };
     agent::Response {
@@ -64,7 +64,7 @@ pub(super) async fn tail(args: Tail) -> anyhow::Result<()> {
     end_of(Sandbox::find(&args.place), &args.path, args.lines, args.follow).await
 }
 
-/// Prints the last lines of a file in a sandbox, and what is added to it if that is wanted.
+/// Prints the last lines of a sandbox file and, if `follows` is set, everything appended to it.
 pub(super) async fn end_of(
     sandbox: impl Future<Output = anyhow::Result<Sandbox>>,
     path: &str,
@@ -85,7 +85,7 @@ pub(super) async fn end_of(
         }
         return Ok(());
     }
-    // Who follows ends that by Ctrl-C, whatever is under way: it is no failure.
+    // Ctrl-C is the normal way to stop following, even with a request in flight, so it is not an error.
     let mut interrupts = Interrupts::listen()?;
     tokio::select! {
         () = interrupts.next() => Ok(()),
@@ -93,7 +93,7 @@ pub(super) async fn end_of(
     }
 }
 
-/// Prints the last lines of a file, and what is added to it.
+/// Prints the last lines of a file, then everything appended to it.
 async fn follow(
     sandbox: impl Future<Output = anyhow::Result<Sandbox>>,
     path: &str,
@@ -114,11 +114,11 @@ async fn follow(
     Ok(())
 }
 
-/// Where the last lines of a file begin, and where they end now.
+/// Returns the offset of the last `lines` lines of a file, and its current size.
 async fn last_lines_of(sandbox: &Sandbox, path: &str, lines: usize) -> anyhow::Result<(u64, u64)> {
     let sized = sandbox.read(path, u64::MAX >> 1).await;
     let (_, end) = sized.map_err(|error| named(error, path))?;
-    // It has no more lines than bytes, and need not be looked through for all of them.
+    // A file cannot have more lines than bytes, so there is no need to scan it.
     if lines as u64 >= end {
         return Ok((0, end));
     }
@@ -127,7 +127,7 @@ async fn last_lines_of(sandbox: &Sandbox, path: &str, lines: usize) -> anyhow::R
         let start = begin.saturating_sub(BLOCK_BYTES);
         let (mut block, _) = sandbox.read_ahead(path, start, begin - start).await?;
         block.truncate((begin - start) as usize);
-        // The break at the very end ends the last line, and begins none.
+        // A trailing newline terminates the last line and does not start a new one.
         let body = if begin == end { block.strip_suffix(b"\n").unwrap_or(&block) } else { &block };
         match last_breaks(body, wanted) {
             Ok(at) => return Ok((start + at as u64, end)),
@@ -138,7 +138,8 @@ async fn last_lines_of(sandbox: &Sandbox, path: &str, lines: usize) -> anyhow::R
     Ok((begin, end))
 }
 
-/// Where what follows the last so many line breaks of a text begins, or how many it has.
+/// Returns the offset after the `count`-th newline from the end, or the number of newlines if there are
+/// fewer.
 fn last_breaks(text: &[u8], count: usize) -> Result<usize, usize> {
     let breaks = text.iter().enumerate().rev().filter(|(_, byte)| **byte == b'\n');
     let mut found = 0;
@@ -151,11 +152,12 @@ fn last_breaks(text: &[u8], count: usize) -> Result<usize, usize> {
     Err(found)
 }
 
-/// The error, with the file that it is about where it is that there is none.
+/// Adds the file's path to a [`NotFound`] error.
 fn named(error: anyhow::Error, path: &str) -> anyhow::Error {
     if error.is::<NotFound>() {
-        return error
-            .context(format!("there is no '{path}' in the sandbox: 'mesos ls TASK' lists what there is"));
+        return error.context(format!(
+            "'{path}' does not exist in the sandbox: run 'mesos ls TASK' to list its files"
+        ));
     }
     error
 }

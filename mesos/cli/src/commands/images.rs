@@ -15,7 +15,7 @@ use crate::args::{self, ListImages};
 use crate::commands::agent_name::is_called;
 use crate::output::{self, NONE, line, note, plain, size, table};
 
-/// What agents have answered, by their host names, and whether all have.
+/// The agents' responses by hostname, and an error if any agent failed to respond.
 struct Answers {
     told: Vec<(String, AgentResponse)>,
     all: anyhow::Result<()>,
@@ -66,22 +66,22 @@ pub(super) async fn prune(args: args::PruneImages) -> anyhow::Result<()> {
         report
             .kept
             .iter()
-            .for_each(|image| row(image, format!("stays: {}", plain(&image.reasons.join(", ")))));
+            .for_each(|image| row(image, format!("kept: {}", plain(&image.reasons.join(", ")))));
         for layer in &report.held {
-            let why = format!("stays: {}", plain(&layer.reasons.join(", ")));
-            rows.push(["(a layer without an image)".to_owned(), size(layer.bytes()), why, plain(&agent)]);
+            let why = format!("kept: {}", plain(&layer.reasons.join(", ")));
+            rows.push(["(layer without an image)".to_owned(), size(layer.bytes()), why, plain(&agent)]);
         }
     }
     if !args.images.list.json {
         output::print(table(["IMAGE", "SIZE", "WHAT", "AGENT"], &rows).as_bytes())?;
-        let free = if args.dry_run { "would be free" } else { "are free, or will be soon" };
+        let free = if args.dry_run { "would be freed" } else { "freed or pending deletion" };
         line(&format!("{} {free}", size(freed)))?;
     }
     all
 }
 
-/// Asks all agents that are meant; prints the answers if they are wanted as JSON. One that does not answer keeps nobody
-/// from hearing what the others have done.
+/// Sends a call to each selected agent, printing the responses if `--json` is set. A failing agent does not
+/// prevent the other results from being reported.
 async fn ask(args: &ListImages, call: &AgentCall) -> anyhow::Result<Answers> {
     let (mut told, mut silent) = (Vec::new(), 0);
     let form = if args.list.json { ContentType::Json } else { ContentType::Protobuf };
@@ -90,7 +90,8 @@ async fn ask(args: &ListImages, call: &AgentCall) -> anyhow::Result<Answers> {
             Ok(answer) if args.list.json => line(&answer)?,
             Ok(answer) => {
                 let answer = form.decode(&answer);
-                let answer = answer.with_context(|| format!("agent {hostname} answers something else"))?;
+                let answer =
+                    answer.with_context(|| format!("agent {hostname} returned an invalid response"))?;
                 told.push((hostname, answer));
             }
             Err(error) => {
@@ -99,17 +100,17 @@ async fn ask(args: &ListImages, call: &AgentCall) -> anyhow::Result<Answers> {
             }
         }
     }
-    let all = if silent == 0 { Ok(()) } else { Err(anyhow!("there is no answer of {silent} agents")) };
+    let all = if silent == 0 { Ok(()) } else { Err(anyhow!("{silent} agent(s) did not respond")) };
     Ok(Answers { told, all })
 }
 
-/// The agents that are meant, by their host names.
+/// Returns the hostname and a client for each selected agent.
 async fn agents(args: &ListImages) -> anyhow::Result<Vec<(String, Api)>> {
     let master = Api::master(&args.list.master).await?;
     let answer = master.call_master(master::call::Type::GetAgents).await?;
     let known = answer.get_agents.unwrap_or_default().agents;
     if let Some(name) = args.agents.iter().find(|name| !known.iter().any(|agent| is_called(agent, name))) {
-        bail!("there is no agent '{name}': 'mesos agents' lists them");
+        bail!("unknown agent '{name}': run 'mesos agents' to list agents");
     }
     let is_meant =
         |agent: &&_| args.agents.is_empty() || args.agents.iter().any(|name| is_called(agent, name));
@@ -117,7 +118,7 @@ async fn agents(args: &ListImages) -> anyhow::Result<Vec<(String, Api)>> {
     meant.map(|agent| Ok((agent.agent_info.hostname.clone(), master.agent(agent)?))).collect()
 }
 
-/// How long ago something was, in seconds since 1970.
+/// Formats the time elapsed since a Unix timestamp in seconds.
 fn ago(secs: f64) -> String {
     let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     format!("{} ago", rough(now.saturating_sub(Duration::try_from_secs_f64(secs).unwrap_or_default())))

@@ -1,5 +1,5 @@
-//! The framework behind `mesos run` and `mesos execute`: it launches what it is given once, on the
-//! first agent with room for it, and tells what becomes of it.
+//! The scheduler behind `mesos run` and `mesos execute`. It launches its tasks once, on the first offer that
+//! fits, and reports their progress.
 
 use std::time::Duration;
 
@@ -15,31 +15,31 @@ use tokio::sync::mpsc;
 
 use crate::output::plain;
 
-/// A task that is to end is killed once more after so long, until it has: a master that has just started knows only the
-/// tasks of agents that are back.
+/// Interval at which a kill is retried until the task terminates. A newly started master knows only the tasks
+/// of agents that have reregistered.
 pub(super) const KILL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// What is to be launched: single tasks, or the tasks of a group with their executor.
+/// The tasks to launch: independent tasks, or a task group with its executor.
 pub(super) struct Plan {
     pub(super) tasks: Vec<TaskInfo>,
     pub(super) group: Option<ExecutorInfo>,
 }
 
-/// What becomes of it.
+/// A progress event from the scheduler.
 pub(super) enum News {
-    /// No master takes the framework in now, and why.
+    /// No master is accepting the subscription, for the given reason.
     Unavailable(String),
     Subscribed(FrameworkId),
-    /// A call came to nothing, which need not be the end.
+    /// A call was rejected. This is not necessarily fatal.
     Refused(String),
-    /// Offers came, but none has room: what is needed, and what they have.
+    /// None of the offers fits: the required resources and those of each offer.
     NoRoom {
         needed: String,
         offers: Vec<String>,
     },
     Launched(AgentId),
     Update(Box<TaskStatus>),
-    /// The framework cannot go on.
+    /// A fatal framework error.
     Error(String),
 }
 
@@ -55,7 +55,7 @@ impl Launcher {
     }
 
     fn tell(&self, news: News) {
-        // Who does not listen any more wants no news.
+        // The receiver may already have been dropped.
         let _ = self.news.send(news);
     }
 }
@@ -106,7 +106,8 @@ impl Scheduler for Launcher {
     }
 
     fn refused(&mut self, _driver: &Driver, kind: call::Type, text: String) {
-        // Without anything launched there is nothing to wait for. The rest comes again, or is asked again.
+        // If the launch is rejected, there is nothing to wait for. Other calls are retried, or their events
+        // are redelivered.
         let text = plain(&text);
         self.tell(match kind {
             call::Type::Accept => News::Error(text),
@@ -119,29 +120,29 @@ impl Scheduler for Launcher {
     }
 }
 
-/// So many offers are told of.
+/// Maximum number of offers listed in a message.
 const OFFERS_MAX: usize = 3;
 
-/// What is asked for, and what there is.
+/// Describes the required resources and the offers that were too small.
 pub(super) fn no_room(needed: &str, offers: &[String]) -> String {
     let told = offers.get(..OFFERS_MAX).unwrap_or(offers).join(", or ");
     match offers.len() {
-        1 => format!("the offer that came has no room for {needed}: it has {told}"),
-        count @ 2..=OFFERS_MAX => format!("none of {count} offers has room for {needed}: they have {told}"),
-        count => format!("none of {count} offers has room for {needed}: they have {told}, ..."),
+        1 => format!("the offer cannot fit {needed}: it has {told}"),
+        count @ 2..=OFFERS_MAX => format!("none of {count} offers can fit {needed}: they have {told}"),
+        count => format!("none of {count} offers can fit {needed}: they have {told}, ..."),
     }
 }
 
-/// Says goodbye to the master, which kills what still runs.
+/// Tears down the framework, which makes the master kill its remaining tasks.
 ///
 /// # Errors
 ///
-/// Says why the master does not know of it.
+/// Returns the reason if the master did not confirm the teardown.
 pub(super) async fn goodbye(running: Running, wait_max: Duration) -> Result<(), String> {
     running.driver().teardown();
     match tokio::time::timeout(wait_max, running.wait()).await {
         Ok(ended) => ended.map(drop).map_err(|error| plain(&error.to_string())),
-        Err(_) => Err("the master does not answer".to_owned()),
+        Err(_) => Err("the master did not respond".to_owned()),
     }
 }
 
@@ -155,13 +156,13 @@ fn text(resources: &[mesos_api::v1::Resource]) -> String {
     }
 }
 
-/// Nothing else is to be launched: the resources may go to others for good.
+/// Returns a filter that declines resources effectively forever, since nothing else will be launched.
 fn forever() -> Option<Filters> {
     Some(Filters { refuse_seconds: Some(365.0 * 24.0 * 3600.0) })
 }
 
 impl Plan {
-    /// The resources of each part: of every task, and of the executor of a group.
+    /// Returns the resources of each task, followed by those of the group's executor.
     fn parts(&self) -> impl Iterator<Item = &Vec<mesos_api::v1::Resource>> {
         let tasks = self.tasks.iter().map(|task| &task.resources);
         tasks.chain(self.group.iter().map(|executor| &executor.resources))
@@ -171,12 +172,12 @@ impl Plan {
         text(&self.parts().flatten().cloned().collect::<Vec<_>>())
     }
 
-    /// Whether the resources on offer have room for all parts at once.
+    /// Returns whether the offer can hold all tasks and the executor together.
     fn fits(&self, offer: &Offer) -> bool {
         self.place(offer).is_some()
     }
 
-    /// The resources on offer that each part gets.
+    /// Assigns offered resources to each of the [parts](Self::parts), or returns `None` if they do not fit.
     fn place(&self, offer: &Offer) -> Option<Vec<Resources>> {
         let mut left = Resources::from_protos(offer.resources.clone()).ok()?;
         left.unallocate();
@@ -190,7 +191,7 @@ impl Plan {
             .collect()
     }
 
-    /// The operation that launches the plan on an offer that it [fits](Self::fits).
+    /// Builds the operation that launches the plan on an offer that it [fits](Self::fits).
     fn operation(mut self, offer: &Offer) -> Operation {
         let mut places = self.place(offer).unwrap_or_default().into_iter();
         for task in &mut self.tasks {

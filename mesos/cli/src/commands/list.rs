@@ -1,4 +1,4 @@
-//! `mesos agents`, `mesos frameworks`, `mesos tasks`, `mesos roles`, `mesos state`: what there is, as text.
+//! The listing commands: `mesos agents`, `frameworks`, `tasks`, `roles` and `state`.
 
 use mesos_api::ContentType;
 use mesos_api::v1::master::response::get_agents::Agent;
@@ -9,7 +9,7 @@ use crate::api::Api;
 use crate::args::{List, ListAll, Master};
 use crate::output::{plain, table};
 
-/// The answer of the master as it came.
+/// Returns the master's JSON response verbatim, followed by a newline.
 async fn raw(args: &Master, kind: master::call::Type) -> anyhow::Result<Vec<u8>> {
     let call = master::Call { r#type: Some(kind as i32), ..Default::default() };
     let api = Api::master(args).await?;
@@ -19,7 +19,7 @@ async fn raw(args: &Master, kind: master::call::Type) -> anyhow::Result<Vec<u8>>
     Ok(answer)
 }
 
-/// What a list says: the answer of the master as it came if that is wanted, or else the table that `rows` makes of it.
+/// Renders a listing: the master's response verbatim with `--json`, otherwise a table built by `rows`.
 pub(super) async fn list<const N: usize>(
     args: &List,
     kind: master::call::Type,
@@ -44,7 +44,7 @@ pub(super) async fn state(args: &Master) -> anyhow::Result<Vec<u8>> {
     raw(args, master::call::Type::GetState).await
 }
 
-/// Whether an agent is offered, or what keeps it from that.
+/// Returns the `ACTIVE` column: whether the agent's resources are offered and, if not, why.
 fn activity(agent: &Agent) -> &'static str {
     match agent.drain_info.map(|drain| drain.state()) {
         _ if agent.active => "yes",

@@ -1,4 +1,4 @@
-//! `mesos local`, and the cluster within `mesos run`.
+//! `mesos local`, and the embedded cluster of `mesos run`.
 
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -21,36 +21,39 @@ stout::flags! {
         use logging: mesos_daemon::flags::LoggingFlags;
 
         "Cluster" {
-            /// How many agents there are.
+            /// Number of agents to start.
             #[flag(alias("num_agents"), deprecated("num_slaves"), check(at_least(1)))]
             agents: usize = 1,
 
-            /// IP address that everything listens on.
+            /// IP address that the master and agents listen on.
             ip: IpAddr = IpAddr::V4(std::net::Ipv4Addr::LOCALHOST),
 
-            /// Port of the master; 0 takes a free one. Agents take free ones.
+            /// Port of the master; 0 selects a free port. Agents always use free ports.
             port: u16 = 5050,
 
-            /// Directory for what master and agents keep. Without it they keep it in a temporary one, which
-            /// is removed at the end.
+            /// Work directory for the master and agents. Defaults to a temporary directory that is removed on
+            /// exit.
             work_dir: Option<PathBuf>,
 
-            /// Resources of each agent. Without it each offers all that the machine has.
+            /// Resources of each agent, such as 'cpus:2;mem:1024'. By default each agent offers all of the
+            /// machine's resources.
             resources: Option<String>,
 
-            /// Say where everything listens as one line of JSON.
+            /// Print the master and agent addresses as one line of JSON.
             json: bool,
         }
     }
 }
 
-/// Serves a cluster until it is interrupted. A directory that is made for it may be written to until the runtime has
-/// ended.
+/// Runs a cluster until interrupted. A temporary work directory is stored in `directory`, and may be written
+/// to until the runtime has shut down.
 pub(crate) async fn local(flags: LocalFlags, directory: &mut Option<Temporary>) -> anyhow::Result<ExitCode> {
     let mut interrupts = Interrupts::listen()?;
     mesos_daemon::logging::init(&flags.logging, "mesos-local")?;
     let work_dir = match &flags.work_dir {
-        Some(work_dir) => std::path::absolute(work_dir).context("--work_dir cannot be made absolute")?,
+        Some(work_dir) => {
+            std::path::absolute(work_dir).context("failed to resolve --work_dir to an absolute path")?
+        }
         None => directory.insert(Temporary::make()?).path().to_owned(),
     };
     let mut options = Options::new(work_dir);
@@ -75,7 +78,7 @@ pub(crate) async fn local(flags: LocalFlags, directory: &mut Option<Temporary>) 
     announced.map(|()| ExitCode::SUCCESS)
 }
 
-/// Ends a cluster and, once interrupted, all of it at once.
+/// Shuts down a cluster gracefully, or kills it immediately on an interrupt.
 pub(super) async fn end(cluster: &Cluster, interrupts: &mut Interrupts) {
     tokio::select! {
         () = cluster.shutdown() => {}
@@ -97,17 +100,18 @@ fn announce(flags: &LocalFlags, cluster: &Cluster) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// The flags of a daemon, from the environment and what is given here.
+/// Parses a daemon's flags from the environment and the `given` arguments.
 fn from_environment<F: Flags>(program: &str, given: &[&str]) -> anyhow::Result<F> {
     let parser = Parser::new(program, "").environment("MESOS_");
     match parser.parse::<F>(given.iter().copied()) {
         Ok(Parsed::Flags { flags, .. }) => Ok(flags),
-        Ok(_) => bail!("the environment asks for help"),
-        Err(error) => bail!("the environment holds bad flags of {program}: {}", error.problems().join("; ")),
+        Ok(_) => bail!("unexpected help or version request in the environment"),
+        Err(error) => bail!("invalid {program} flags in the environment: {}", error.problems().join("; ")),
     }
 }
 
-/// The cluster for one command: as quick as it can be, and gone with the directory.
+/// Returns the options for a single-command cluster, with a short shutdown grace period and a temporary
+/// directory.
 pub(super) fn embedded(directory: &mut Option<Temporary>) -> anyhow::Result<Options> {
     let mut options = Options::new(directory.insert(Temporary::make()?).path());
     options.agent.executor_shutdown_grace_period = Duration::from_secs(1);

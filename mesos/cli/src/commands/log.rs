@@ -33,7 +33,7 @@ pub(super) async fn log(command: log::Log) -> anyhow::Result<()> {
     }
 }
 
-/// Gives up on work that takes too long. It has a thread that nobody waits for, since a disk may never answer.
+/// Runs `work` with a timeout. It runs on a detached thread, because disk I/O can block forever.
 async fn within(
     timeout: Option<Duration>,
     work: impl FnOnce() -> anyhow::Result<()> + Send + 'static,
@@ -41,13 +41,14 @@ async fn within(
     let Some(timeout) = timeout else { return work() };
     let (done, outcome) = tokio::sync::oneshot::channel();
     std::thread::Builder::new().spawn(move || done.send(work())).context("cannot start a thread")?;
-    let late = || format!("not done with the replica after {}: see --timeout", duration::format(timeout));
+    let late =
+        || format!("the operation on the replica timed out after {} (--timeout)", duration::format(timeout));
     tokio::time::timeout(timeout, outcome).await.with_context(late)??
 }
 
-/// A typing error must not make a new log.
+/// Checks that the directory exists, so that a typo does not create a new log.
 fn must_exist(path: &Path) -> anyhow::Result<()> {
-    anyhow::ensure!(path.is_dir(), "there is no directory '{}'", path.display());
+    anyhow::ensure!(path.is_dir(), "directory '{}' does not exist", path.display());
     Ok(())
 }
 
@@ -56,7 +57,7 @@ fn initialize(args: &Stored) -> anyhow::Result<()> {
     if args.json {
         return line(&json!({ "initialized": changed }).to_string());
     }
-    line(if changed { "the replica takes part from now on" } else { "the replica takes part already" })
+    line(if changed { "the replica is now initialized" } else { "the replica is already initialized" })
 }
 
 fn status_name(status: Status) -> &'static str {
@@ -94,21 +95,24 @@ fn verify(args: &Stored) -> anyhow::Result<()> {
         true
     })?;
     let Summary { bytes, missing, .. } = offline::summarize(&args.path)?;
-    anyhow::ensure!(bytes > 0, "there is no log in '{}'", args.path.display());
+    anyhow::ensure!(bytes > 0, "no log found in '{}'", args.path.display());
     if args.json {
         return line(&json!({ "whole": true, "positions": positions, "missing": missing }).to_string());
     }
     match missing {
-        0 => line(&format!("{positions} positions, all whole")),
+        0 => line(&format!("{positions} positions, all intact")),
         _ => line(&format!(
-            "{positions} positions, all whole; this replica has not learned {missing} of the log"
+            "{positions} positions, all intact; this replica has not learned {missing} positions of the log"
         )),
     }
 }
 
 fn read(args: &Read) -> anyhow::Result<()> {
     must_exist(&args.stored.path)?;
-    anyhow::ensure!(args.from.zip(args.to).is_none_or(|(from, to)| from <= to), "--from is after --to");
+    anyhow::ensure!(
+        args.from.zip(args.to).is_none_or(|(from, to)| from <= to),
+        "--from must not be greater than --to"
+    );
     let mut failed = None;
     offline::visit(&args.stored.path, args.from, args.to, |action| {
         let text = if args.stored.json { as_json(&action) } else { as_text(&action) };
@@ -146,26 +150,26 @@ fn as_json(action: &Action) -> String {
     object.to_string()
 }
 
-/// When nothing is heard from a replica for so long, ZooKeeper tells the others that it is gone.
+/// ZooKeeper session timeout, after which the other replicas consider a silent replica gone.
 const SESSION_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Waits until a replica takes part, as long as that may take.
+/// Waits for the replica to recover, up to `--timeout`.
 async fn until_recovered(group: &Group, log: &Log) -> anyhow::Result<()> {
-    let recovered = async { log.recovered().await.context("the replica cannot take part") };
+    let recovered = async { log.recovered().await.context("the replica failed to recover") };
     let Some(timeout) = group.timeout else { return recovered.await.map(drop) };
     let outcome = tokio::time::timeout(timeout, recovered).await;
-    let late = || format!("the replica does not take part after {}", duration::format(timeout));
+    let late = || format!("the replica did not recover within {}", duration::format(timeout));
     outcome.with_context(late)?.map(drop)
 }
 
-/// Starts a replica that has others.
+/// Starts a replica and connects it to its peers.
 async fn start(group: &Group) -> anyhow::Result<(Node, Log)> {
-    // What goes wrong without ending the replica, such as damage that it recovers from, is only logged.
+    // Non-fatal problems, such as corruption that the replica recovers from, are reported only in the log.
     let logging = LoggingFlags { logging_level: "WARNING".to_owned(), ..LoggingFlags::default() };
     mesos_daemon::logging::init(&logging, "mesos-log")?;
     let address = SocketAddr::new(group.ip, group.port);
     let node = Node::builder().bind(address).start().await;
-    let node = node.with_context(|| format!("cannot listen at {address}"))?;
+    let node = node.with_context(|| format!("cannot listen on {address}"))?;
     let network = Network::default();
     network.set(group.replicas.iter().cloned());
     let meeting = match (&group.servers, &group.znode) {
@@ -187,9 +191,9 @@ async fn start(group: &Group) -> anyhow::Result<(Node, Log)> {
     Ok((node, log))
 }
 
-/// Ends a replica with all that it has learned on its disk.
+/// Stops a replica after everything it has learned is on disk.
 async fn stop(node: Node, log: &Log) {
-    // Whatever has ended it, it is gone.
+    // An error means that the replica has already stopped.
     let _ = log.stop().await;
     node.shutdown().await;
 }
@@ -214,14 +218,14 @@ async fn take_part(args: &Replica, log: &Log) -> anyhow::Result<()> {
     }
 }
 
-/// So often a follower asks the others what is new.
+/// Interval at which `--follow` polls the other replicas for new entries.
 const FOLLOW_INTERVAL: Duration = Duration::from_millis(100);
 
 async fn follow(reader: Reader) -> anyhow::Result<()> {
     // Position 0 never has an entry.
     let mut next = 1;
     loop {
-        // These fail while there is nothing new, and for what is truncated in this very moment.
+        // These calls fail if there are no new entries, or if the range is truncated concurrently.
         if let Ok(end) = reader.catchup().await
             && let Ok(begin) = reader.beginning().await
             && let Ok(entries) = reader.read(begin.max(next), end).await
@@ -245,7 +249,10 @@ async fn benchmark(args: Benchmark) -> anyhow::Result<()> {
         .lines()
         .map(str::trim)
         .filter(|line| !line.is_empty())
-        .map(|line| line.parse().with_context(|| format!("'{line}' in the input is no size such as 100B")))
+        .map(|line| {
+            line.parse()
+                .with_context(|| format!("invalid size '{line}' in the input: expected a size such as 100B"))
+        })
         .collect::<Result<_, _>>()?;
     let mut output: Box<dyn Write> = match &args.output {
         Some(path) => Box::new(
@@ -256,22 +263,22 @@ async fn benchmark(args: Benchmark) -> anyhow::Result<()> {
     let (node, log) = start(&args.group).await?;
     until_recovered(&args.group, &log).await?;
     let writer = log.writer();
-    while writer.start().await.context("the log cannot be written")?.is_none() {}
+    while writer.start().await.context("failed to start the log writer")?.is_none() {}
     let mut total = Duration::ZERO;
     // The entries since the last truncation.
     let mut newest = Vec::new();
     for size in &sizes {
         let data = contents(args.r#type, usize::try_from(size.bytes())?);
         let started = Instant::now();
-        let appended = writer.append(data).await.context("the log cannot be written")?;
+        let appended = writer.append(data).await.context("failed to append to the log")?;
         let took = started.elapsed();
-        let position = appended.context("another writer has started")?;
+        let position = appended.context("another writer has taken over")?;
         total += took;
         writeln!(output, "{size} {}", duration::format(took)).context("cannot write the output")?;
         newest.push(position);
         if args.keep.is_some_and(|keep| newest.len() == keep.get()) {
-            let truncated = writer.truncate(newest[0]).await.context("the log cannot be truncated")?;
-            truncated.context("another writer has started")?;
+            let truncated = writer.truncate(newest[0]).await.context("failed to truncate the log")?;
+            truncated.context("another writer has taken over")?;
             newest.clear();
         }
     }

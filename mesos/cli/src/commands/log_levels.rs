@@ -26,7 +26,8 @@ pub(super) async fn log_levels(args: LogLevels) -> anyhow::Result<()> {
     if args.list.json {
         return line(&answer);
     }
-    let answer: Value = serde_json::from_slice(&answer).with_context(|| format!("{PATH} answers no JSON"))?;
+    let answer: Value =
+        serde_json::from_slice(&answer).with_context(|| format!("{PATH} returned invalid JSON"))?;
     let modules = answer["modules"].as_object().into_iter().flatten();
     let rows: Vec<_> =
         modules.map(|(module, level)| [plain(module), plain(level.as_str().unwrap_or_default())]).collect();

@@ -55,9 +55,9 @@ async fn status(args: &List) -> anyhow::Result<Vec<u8>> {
         };
         let draining = status.draining_machines.iter().map(|one| {
             let said = one.statuses.iter().map(|one| match one.status() {
-                Status::Accept => format!("{} agrees", one.framework_id),
-                Status::Decline => format!("{} declines", one.framework_id),
-                Status::Unknown => format!("{} has said nothing", one.framework_id),
+                Status::Accept => format!("{} accepted", one.framework_id),
+                Status::Decline => format!("{} declined", one.framework_id),
+                Status::Unknown => format!("{} has not responded", one.framework_id),
             });
             let said: Vec<String> = said.collect();
             row(&one.id, "draining", if said.is_empty() { NONE.to_owned() } else { plain(&said.join(", ")) })
@@ -93,7 +93,8 @@ async fn plan(args: Plan) -> anyhow::Result<()> {
     replan(args.what, Some(Unavailability { start, duration })).await
 }
 
-/// Has the master change the schedule for these machines: others may change it meanwhile, and we may not see all of it.
+/// Updates the schedule for these machines. The master applies the change, because the schedule may be
+/// modified concurrently and this client may not see all of it.
 async fn replan(args: Machines, unavailability: Option<Unavailability>) -> anyhow::Result<()> {
     let (master, planned) = planned(&args.master).await?;
     let machine_ids = meant(&master, &args.machines, &planned).await?;
@@ -104,7 +105,7 @@ async fn replan(args: Machines, unavailability: Option<Unavailability>) -> anyho
     print(&schedule(&List { master: args.master, json: false }).await?)
 }
 
-/// The master, and what is planned there.
+/// Returns a client for the master and its maintenance schedule.
 async fn planned(args: &Master) -> anyhow::Result<(Api, Schedule)> {
     let master = Api::master(args).await?;
     let answer = master.call_master(Type::GetMaintenanceSchedule).await?;
@@ -116,7 +117,7 @@ async fn meant(master: &Api, names: &[String], planned: &Schedule) -> anyhow::Re
     names.iter().map(|name| find(name, &agents, planned)).collect()
 }
 
-/// Makes a call about machines, and shows how all of them are then.
+/// Sends a call for the given machines, then prints the maintenance status of all machines.
 async fn change(
     args: Machines,
     kind: Type,
@@ -130,17 +131,17 @@ async fn change(
     print(&status(&List { master: args.master, json: false }).await?)
 }
 
-/// Nanoseconds since 1970, as the API counts.
+/// Returns the current time in nanoseconds since the Unix epoch, as used by the API.
 fn now() -> i64 {
     nanoseconds(SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default())
 }
 
-/// As the API has a time.
+/// Converts a duration to the API's nanoseconds, saturating on overflow.
 fn nanoseconds(duration: Duration) -> i64 {
     i64::try_from(duration.as_nanos()).unwrap_or(i64::MAX)
 }
 
-/// A time as one tells it.
+/// Formats a time relative to `now`.
 fn when(time: i64, now: i64) -> String {
     let distance = rough(Duration::from_nanos(time.abs_diff(now)));
     if time > now { format!("in {distance}") } else { format!("{distance} ago") }
@@ -151,7 +152,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn times_are_told_by_their_distance() {
+    fn times_are_formatted_relative_to_now() {
         assert_eq!(when(90_000_000_000, 0), "in 1mins 30secs");
         assert_eq!(when(0, 3_600_000_000_000), "1hrs ago");
     }

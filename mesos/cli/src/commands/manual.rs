@@ -1,4 +1,4 @@
-//! `mesos completion` and `mesos man`: the command line, told to shells and to `man`.
+//! `mesos completion` and `mesos man`: generate shell completions and man pages.
 
 use anyhow::Context as _;
 use clap::{Arg, ArgAction, Command, CommandFactory};
@@ -8,7 +8,7 @@ use super::{ExecuteFlags, LocalFlags};
 use crate::args::{Args, Completion, Man};
 use crate::output::print;
 
-/// The commands, also with those flags that daemons read themselves.
+/// Returns the full command tree, including the flags of commands that have their own parser.
 fn whole() -> Command {
     Args::command()
         .mut_subcommand("master", with::<mesos_master::Flags>)

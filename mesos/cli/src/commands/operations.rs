@@ -58,7 +58,7 @@ pub(super) async fn gone(args: Agents) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Carries an operation out, and prints what the agent has then.
+/// Applies an operation, then prints the agent's total resources.
 pub(super) async fn operate(command: Operate) -> anyhow::Result<()> {
     let owner = match &command {
         Operate::Reserve(args) | Operate::Unreserve(args) => &args.owner,
@@ -89,8 +89,9 @@ pub(super) async fn operate(command: Operate) -> anyhow::Result<()> {
         }
         Operate::DestroyVolume(args) => {
             let found = reserved.iter().find(|one| volume_id(one) == Some(args.id.as_str())).cloned();
-            let found =
-                found.with_context(|| format!("role '{}' has no volume '{}' there", owner.role, args.id))?;
+            let found = found.with_context(|| {
+                format!("role '{}' has no volume '{}' on this agent", owner.role, args.id)
+            })?;
             Call {
                 destroy_volumes: Some(DestroyVolumes { agent_id, volumes: vec![found] }),
                 ..of(Type::DestroyVolumes)
@@ -116,7 +117,7 @@ fn to_reserve(args: &Reservation) -> Vec<Resource> {
 fn to_create(args: &CreateVolume, reserved: &[Resource]) -> anyhow::Result<Resource> {
     let operations::Volume { owner, id } = &args.volume;
     let disk = Resources::parse(&format!("disk:{}", args.size), "*")?.to_protos().pop();
-    let mut resource = part_of(reserved, disk.context("--size is 0")?, owner)?;
+    let mut resource = part_of(reserved, disk.context("--size must be greater than 0")?, owner)?;
     let disk = resource.disk.get_or_insert_default();
     disk.persistence = Some(Persistence { id: id.clone(), principal: principal(owner) });
     let container_path = args.path.as_ref().unwrap_or(id).clone();
@@ -124,7 +125,8 @@ fn to_create(args: &CreateVolume, reserved: &[Resource]) -> anyhow::Result<Resou
     Ok(resource)
 }
 
-/// So much of what is reserved: a master wants to hear exactly by whom and with which labels that was done.
+/// Returns the `wanted` quantity out of an existing reservation. The master requires the reservation's
+/// principal and labels to match exactly.
 fn part_of(reserved: &[Resource], wanted: Resource, owner: &Owner) -> anyhow::Result<Resource> {
     let name = wanted.name.clone();
     for whole in reserved.iter().filter(|one| one.name == name && volume_id(one).is_none()) {
@@ -135,7 +137,8 @@ fn part_of(reserved: &[Resource], wanted: Resource, owner: &Owner) -> anyhow::Re
         }
     }
     bail!(
-        "role '{}' has no reservation there with so much '{name}': 'mesos agents' tells what there is",
+        "role '{}' has no reservation with enough '{name}' on this agent: run 'mesos agents' to list its \
+         resources",
         owner.role
     )
 }
@@ -148,13 +151,13 @@ fn principal(owner: &Owner) -> Option<String> {
     owner.master.login.credential().map(|credential| credential.principal)
 }
 
-/// The id of the agent that is called so, and all that it has.
+/// Returns the ID and total resources of the agent that matches `name`.
 async fn resources_of(master: &Api, name: &str) -> anyhow::Result<(AgentId, Resources)> {
     let known = agents(master).await?;
     let id = find(name, &known)?;
     let agent = known.into_iter().find(|agent| agent.agent_info.id.as_ref() == Some(&id));
-    let agent =
-        agent.with_context(|| format!("no agent '{name}' is registered: 'mesos agents' lists them"))?;
+    let agent = agent
+        .with_context(|| format!("agent '{name}' is not registered: run 'mesos agents' to list agents"))?;
     Ok((id, Resources::from_protos(agent.total_resources)?))
 }
 
@@ -167,7 +170,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn operation_is_a_row() {
+    fn operation_is_formatted_as_table_row() {
         let operation = serde_json::json!({
             "agent_id": { "value": "a" },
             "info": { "type": "CREATE_DISK", "id": { "value": "o\u{1b}" } },

@@ -14,10 +14,10 @@ use crate::api::Api;
 use crate::args::List;
 use crate::output::{plain, size, table};
 
-/// So many agents are asked at a time.
+/// Maximum number of agents queried concurrently.
 const AGENTS_MAX: usize = 32;
 
-/// What executors use, by framework and executor.
+/// Resource usage by framework ID and executor ID.
 type Used = HashMap<(String, String), ResourceStatistics>;
 
 pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
@@ -36,7 +36,7 @@ pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
     let facts = |task: &Task| {
         let framework = frameworks.get(&task.framework_id.value);
         let agent = agents.get(&task.agent_id.value);
-        // A task without an executor of its own has one by its name.
+        // The executor of a command task has the task's ID.
         let executor = task.executor_id.as_ref().map_or(&task.task_id.value, |id| &id.value);
         let used = used.get(&(task.framework_id.value.clone(), executor.clone()));
         let memory = used.and_then(|used| used.mem_rss_bytes.or(used.mem_total_bytes));
@@ -75,7 +75,7 @@ pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
     Ok(table(["USER", "FRAMEWORK", "TASK", "AGENT", "MEMORY", "CPU TIME"], &rows).into_bytes())
 }
 
-/// What is used on these agents, as far as they answer.
+/// Collects resource usage from the agents, skipping those that do not respond.
 async fn used<'a>(master: &Api, agents: impl Iterator<Item = &'a Agent>) -> Used {
     let answers = stream::iter(agents).map(|agent| async move {
         let call = agent::Call {
@@ -93,7 +93,7 @@ async fn used<'a>(master: &Api, agents: impl Iterator<Item = &'a Agent>) -> Used
         .collect()
 }
 
-/// Seconds as hours, minutes and seconds.
+/// Formats seconds as `H:MM:SS.s`.
 fn clock(secs: f64) -> String {
     let duration = Duration::try_from_secs_f64(secs).unwrap_or_default();
     let secs = duration.as_secs();
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn time_is_told_to_a_tenth_of_a_second() {
+    fn cpu_time_is_formatted_to_tenths_of_a_second() {
         assert_eq!(clock(0.25), "0:00:00.2");
         assert_eq!(clock(90_061.95), "25:01:01.9");
     }

@@ -39,7 +39,7 @@ async fn update(api: &Api, quota_configs: Vec<QuotaConfig>, force: bool) -> anyh
     Ok(())
 }
 
-/// The quotas of the roles that are `wanted`; as JSON those of all.
+/// Renders the quotas of the roles selected by `wanted`. JSON output always includes all roles.
 async fn text(api: &Api, json: bool, wanted: impl Fn(&str) -> bool) -> anyhow::Result<Vec<u8>> {
     let call = Call { r#type: Some(Type::GetQuota as i32), ..Call::default() };
     if json {

@@ -29,21 +29,21 @@ use output::Output;
 use own_lines::OwnLines;
 use voice::Voice;
 
-/// Without news for so long, whoever waits is told what for.
+/// Time without progress after which a "waiting for" message is printed.
 const PATIENCE: Duration = Duration::from_secs(10);
 
-/// So long the master may take to hear that the framework ends, and where whoever runs this has no patience.
+/// Maximum time to wait for the master to accept the teardown: normally, and when the user forces an exit.
 const GOODBYE_MAX: Duration = Duration::from_secs(5);
 const GOODBYE_MAX_AT_ONCE: Duration = Duration::from_secs(1);
 
-/// So long a master waits for this command when the connection has broken, before it kills the task.
+/// Time that the master waits for this framework to reconnect before it kills the task.
 const FAILOVER_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The status of a command that Ctrl-C has ended.
+/// Exit status after Ctrl-C.
 const INTERRUPTED: u8 = 128 + 2;
 
-/// Runs one command as a task, on the cluster of a master or on one made for it. The directory of that may be written to
-/// until the runtime has ended.
+/// Runs one command as a task, on an existing cluster or a temporary one. The temporary cluster's directory
+/// is stored in `directory`, and may be written to until the runtime has shut down.
 pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow::Result<ExitCode> {
     let mut interrupts = Interrupts::listen()?;
     let task = task::task(&args)?;
@@ -66,14 +66,14 @@ pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow:
     outcome.status
 }
 
-/// What has come of it.
+/// The result of running the task.
 struct Outcome {
     status: anyhow::Result<ExitCode>,
-    /// Whoever runs this does not want to wait for anything more.
+    /// Whether the user asked to exit without waiting.
     at_once: bool,
 }
 
-/// The framework that a command of ours is to the master.
+/// Builds the `FrameworkInfo` that `mesos run` and `mesos execute` subscribe with.
 pub(super) fn framework(name: &str, role: &str, user: &str) -> FrameworkInfo {
     let capabilities = [
         capability::Type::MultiRole,
@@ -91,7 +91,7 @@ pub(super) fn framework(name: &str, role: &str, user: &str) -> FrameworkInfo {
     }
 }
 
-/// The user who runs this.
+/// Returns the name of the effective user, or the UID if it has no name.
 pub(super) fn user() -> String {
     let user = nix::unistd::User::from_uid(nix::unistd::geteuid());
     user.ok().flatten().map_or_else(|| nix::unistd::geteuid().to_string(), |user| user.name)
@@ -141,7 +141,7 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
         Some(code) if status.is_ok() => status = Ok(code),
         _ => {}
     }
-    // With a cluster of our own everything ends with it.
+    // A temporary cluster that is about to be killed needs no teardown.
     if !(follower.own_cluster && follower.at_once) {
         follower.goodbye(running).await;
     }
@@ -151,30 +151,30 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
 
 struct Follower {
     voice: Voice,
-    /// The cluster was made for this command.
+    /// Whether the cluster was started for this command.
     own_cluster: bool,
     timeout: Duration,
     grace_period: Duration,
     master: Address,
     api: Api,
     task_id: TaskId,
-    /// What is fetched for it.
+    /// The URIs fetched for the task.
     uris: Vec<String>,
     framework: Option<FrameworkId>,
     agent: Option<AgentId>,
     output: Option<Output>,
-    /// The task was killed, and this is the status for it.
+    /// The exit status to use, set once a kill has been requested.
     end: Option<u8>,
-    /// Why there is no master now.
+    /// The reason that the master is currently unavailable.
     unavailable: Option<String>,
-    /// How the task ended, or that nobody here will know.
+    /// The task's terminal message, or the framework error that ended monitoring.
     over: Option<String>,
-    /// Nobody wants to wait any more.
+    /// Whether the user asked to exit without waiting.
     at_once: bool,
 }
 
 impl Follower {
-    /// Goes along with the task until it is over.
+    /// Monitors the task until it terminates.
     async fn follow(
         &mut self,
         running: &Running,
@@ -186,12 +186,12 @@ impl Follower {
             tokio::select! {
                 () = interrupts.next() => {
                     if self.end.is_some() || self.agent.is_none() {
-                        // Its output does not matter any more.
+                        // Discard any remaining output.
                         self.output = None;
                         self.at_once = true;
                         return Ok(ExitCode::from(INTERRUPTED));
                     }
-                    self.kill(running, INTERRUPTED, "killing the task; once more to leave at once");
+                    self.kill(running, INTERRUPTED, "killing the task; press Ctrl-C again to exit immediately");
                     self.tell_if_away();
                 }
                 () = tokio::time::sleep(KILL_INTERVAL), if self.end.is_some() => {
@@ -199,28 +199,29 @@ impl Follower {
                 }
                 error = broken(self.output.as_mut()) => self.broken(running, &error),
                 () = tokio::time::sleep_until(subscribed_by), if self.framework.is_none() => {
-                    let reason = self.unavailable.as_deref().unwrap_or("no answer");
+                    let reason = self.unavailable.as_deref().unwrap_or("no response");
                     let wait = stout::duration::format(self.timeout);
                     bail!(
-                        "the master at {} (--master) did not let the framework in within {wait} (--timeout): {reason}",
+                        "the master at {} (--master) did not accept the subscription within {wait} \
+                         (--timeout): {reason}",
                         self.master
                     );
                 }
                 () = tokio::time::sleep(PATIENCE), if self.agent.is_none() => match &self.framework {
-                    Some(_) => self.voice.say_at_length("waiting for an offer with room for the task".to_owned()),
+                    Some(_) => self.voice.say_at_length("waiting for an offer that fits the task".to_owned()),
                     None => self.voice.say(&format!("waiting for the master at {}", self.master)),
                 },
                 item = news.recv() => match item {
                     Some(item) => if let Some(code) = self.hear(item)? {
                         return Ok(code);
                     },
-                    None => bail!("the connection to the master ended"),
+                    None => bail!("the connection to the master was closed"),
                 },
             }
         }
     }
 
-    /// Takes in what the framework tells; gives the exit status once the task is over.
+    /// Handles a scheduler event. Returns the exit status once the task has terminated.
     fn hear(&mut self, news: News) -> anyhow::Result<Option<ExitCode>> {
         match news {
             News::Unavailable(reason) => {
@@ -233,14 +234,14 @@ impl Follower {
             News::Refused(text) => self.voice.say(&text),
             News::Error(text) => {
                 self.over = Some(text.clone());
-                bail!("the master refuses: {text}");
+                bail!("the master reported an error: {text}");
             }
             News::Subscribed(id) => {
                 self.framework = Some(id);
                 self.unavailable = None;
             }
             News::NoRoom { needed, offers } if self.own_cluster => bail!(
-                "the task needs {needed} (--resources), and a cluster made on this machine has {}",
+                "the task needs {needed} (--resources), but a local cluster on this machine has {}",
                 offers.join(", or ")
             ),
             News::NoRoom { needed, offers } => self.voice.say_at_length(no_room(&needed, &offers)),
@@ -250,41 +251,42 @@ impl Follower {
         Ok(None)
     }
 
-    /// Kills the task, after which `status` is that of this command.
+    /// Kills the task and records `status` as the exit status of this command.
     fn kill(&mut self, running: &Running, status: u8, why: &str) {
         self.end = Some(status);
         self.voice.say(why);
         running.driver().kill(self.task_id.clone(), self.agent.clone(), None);
     }
 
-    /// Who has the task killed is told that this may take.
+    /// Warns that a requested kill is delayed, if the master is unavailable.
     fn tell_if_away(&self) {
         if let Some(reason) = &self.unavailable {
             self.voice.warn(&format!(
-                "the master at {} is away ({reason}): the task goes on until it can be told to kill it; once more to \
-                 leave the task running",
+                "the master at {} is unavailable ({reason}): the task will be killed once it is back; \
+                 press Ctrl-C again to exit and leave the task running",
                 self.master
             ));
         }
     }
 
-    /// The output is copied no more. Where it cannot be written, the task goes, as with a pipe whose reader has gone.
+    /// Handles a failure to copy the output. If the output cannot be written, kills the task, like a broken
+    /// pipe would.
     fn broken(&mut self, running: &Running, error: &anyhow::Error) {
         match unwritable(error) {
             Some(status) if self.end.is_none() => {
                 let why = format!("{error:#}: killing the task");
-                // Whose reader has gone is not told of, as everywhere.
+                // By convention, a broken pipe is not reported.
                 if status != NOBODY_READS && self.voice.is_quiet() {
                     self.voice.warn(&why);
                 }
                 self.kill(running, status, &why);
             }
             Some(_) => {}
-            None => note(&format!("cannot read the output of the task any more: {error:#}")),
+            None => note(&format!("can no longer read the task's output: {error:#}")),
         }
     }
 
-    /// Tells of an update; gives the exit status once the task is over.
+    /// Reports a status update. Returns the exit status once the task has terminated.
     fn update(&mut self, status: &TaskStatus) -> Option<ExitCode> {
         if status.task_id != self.task_id {
             return None;
@@ -303,19 +305,21 @@ impl Follower {
         }
         self.over = Some(status.message().to_owned());
         let code = exit_status(status);
-        // A command that ends well though it was told to end has its own status; one whose output is lost has not.
+        // A command that handles the interrupt and exits by itself keeps its own status; one whose output was
+        // lost does not.
         let told = self.end.filter(|end| *end != INTERRUPTED || code == 1 || code > 128);
         Some(ExitCode::from(told.unwrap_or(code)))
     }
 
-    /// Waits for the last output of a task that is over; gives the exit status where that does not all come out.
+    /// Waits for the remaining output of a terminated task. Returns an exit status if not all of it was
+    /// copied.
     async fn drain(&mut self, interrupts: &mut Interrupts) -> Option<ExitCode> {
         let output = self.output.take()?;
         tokio::select! {
             drained = output.drain(self.over.as_deref().unwrap_or_default()) => {
                 let error = drained.err()?;
                 if !error.is::<Closed>() {
-                    note(&format!("not all output of the task could be copied: {error:#}"));
+                    note(&format!("failed to copy all of the task's output: {error:#}"));
                 }
                 Some(ExitCode::from(unwritable(&error).unwrap_or(1)))
             }
@@ -326,7 +330,7 @@ impl Follower {
         }
     }
 
-    /// Ends the framework, and says what goes on nevertheless.
+    /// Tears down the framework, and warns if the task is left running.
     async fn goodbye(&self, running: Running) {
         let wait_max = if self.at_once { GOODBYE_MAX_AT_ONCE } else { GOODBYE_MAX };
         let Err(reason) = goodbye(running, wait_max).await else { return };
@@ -335,16 +339,16 @@ impl Follower {
         }
         let framework = self.framework.as_ref().map(ToString::to_string).unwrap_or_default();
         self.voice.warn(&format!(
-            "the task is left running, for the master cannot be told ({reason}). A master that has only lost the \
-             connection kills it after {}; one that was started again meanwhile never does by itself. To kill it \
-             when the master is back: curl -d frameworkId={framework} {}",
+            "the task is left running because the framework could not be torn down ({reason}). If the \
+             master only lost the connection, it kills the task after {}; if it has restarted, it never \
+             does. To kill the task once the master is back: curl -d frameworkId={framework} {}",
             stout::duration::format(FAILOVER_TIMEOUT),
             self.master.url("/master/teardown")
         ));
     }
 }
 
-/// The exit status where the output can go nowhere.
+/// Returns the exit status for an error writing the output, or `None` for any other error.
 fn unwritable(error: &anyhow::Error) -> Option<u8> {
     match error {
         error if error.is::<Closed>() => Some(NOBODY_READS),
@@ -353,7 +357,7 @@ fn unwritable(error: &anyhow::Error) -> Option<u8> {
     }
 }
 
-/// Ends once the output of the task can go nowhere, with the reason.
+/// Resolves with the error once copying the task's output fails.
 async fn broken(output: Option<&mut Output>) -> anyhow::Error {
     match output {
         Some(output) => output.broken().await,

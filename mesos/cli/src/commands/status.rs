@@ -1,8 +1,8 @@
-//! How the end of a task becomes the exit status of a command.
+//! Maps a task's terminal status update to an exit status.
 
 use mesos_api::v1::{TaskState, TaskStatus};
 
-/// Whether a task is over in this state.
+/// Returns whether the state is terminal.
 pub(super) fn is_terminal(state: TaskState) -> bool {
     !matches!(
         state,
@@ -14,8 +14,8 @@ pub(super) fn is_terminal(state: TaskState) -> bool {
     )
 }
 
-/// The exit status for a task that ended: its command's own where the update tells it, as the
-/// shell has it for signals.
+/// Returns the exit status for a terminated task: the command's own if the update reports it, with 128 + N
+/// for signal N as in a shell.
 pub(super) fn exit_status(status: &TaskStatus) -> u8 {
     match status.state() {
         TaskState::TaskFinished => 0,
@@ -32,7 +32,7 @@ fn command_status(message: &str) -> Option<u8> {
     digits.parse().ok().filter(|status| *status != 0)
 }
 
-/// The signals that end commands, by the names that executors give them.
+/// Signals that terminate commands, by the descriptions that executors use for them.
 const SIGNALS: [(&str, u8); 15] = [
     ("Hangup", 1),
     ("Interrupt", 2),
@@ -57,12 +57,12 @@ fn signal_number(name: &str) -> Option<u8> {
     known.or_else(|| name.parse().ok().filter(|number| (1..=64).contains(number)))
 }
 
-/// Whether the update tells of the command's own end, and not of what kept it from running.
+/// Returns whether the update reports the command's own exit, rather than a failure to run it.
 pub(super) fn is_of_command(status: &TaskStatus) -> bool {
     status.state() == TaskState::TaskFinished || command_status(status.message()).is_some()
 }
 
-/// One line on an update, for who watches.
+/// Formats a status update as one line.
 pub(super) fn describe(status: &TaskStatus) -> String {
     let mut text = status.state().as_str_name().to_owned();
     if let Some(message) = status.message.as_deref().filter(|message| !message.is_empty()) {
@@ -83,7 +83,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn exit_status_is_that_of_the_command() {
+    fn exit_status_is_taken_from_the_command() {
         let check = |state: TaskState, message: &str, expected| {
             let mut status = TaskStatus { message: Some(message.to_owned()), ..TaskStatus::default() };
             status.set_state(state);

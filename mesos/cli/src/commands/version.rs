@@ -19,7 +19,7 @@ pub(super) async fn version(args: Version) -> anyhow::Result<()> {
     let version = match daemon {
         Some(daemon) => {
             let daemon = daemon.known_as(&args.login);
-            // Master and agent give this answer under the same numbers.
+            // Master and agent use the same protobuf numbers for this call and its response.
             let answer = daemon.call_master(master::call::Type::GetVersion).await?;
             answer.get_version.map(|answer| answer.version_info.version).unwrap_or_default()
         }

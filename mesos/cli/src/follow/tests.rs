@@ -14,7 +14,7 @@ use tempfile::TempDir;
 use super::*;
 use crate::api::Api;
 
-/// The calls of an agent that read sandboxes.
+/// A fake agent that implements only the calls for reading sandboxes.
 struct Agent(Files);
 
 impl Process for Agent {
@@ -54,7 +54,7 @@ impl Agent {
     }
 }
 
-/// A sandbox with a file that is written and renamed as by an agent.
+/// A sandbox with a file that is written and rotated the way an agent does it.
 struct Stage {
     node: Node,
     directory: TempDir,
@@ -84,7 +84,7 @@ impl Stage {
         self.directory.path().join(name)
     }
 
-    /// The file is full, and the next one begins.
+    /// Rotates the file and writes `next` to its replacement.
     fn rename(&self, next: &str) {
         fs::rename(self.path("stdout"), self.path("stdout.1")).unwrap();
         fs::write(self.path("stdout"), next).unwrap();
@@ -97,7 +97,7 @@ impl Stage {
         }
     }
 
-    /// All that comes until the end: text, and what is lost in it.
+    /// Reads to the end and returns the text and the reported losses.
     async fn rest(mut self) -> (String, Vec<Loss>) {
         self.over.send_replace(true);
         let (mut text, mut lost) = (String::new(), Vec::new());
@@ -112,13 +112,13 @@ impl Stage {
     }
 }
 
-/// A text that is long enough to be known again, and different for each number.
+/// Returns a text that is unique to `number` and long enough to identify a file.
 fn text(number: usize) -> String {
     format!("{number:04} ").repeat(100)
 }
 
 #[tokio::test]
-async fn file_that_grows_is_read_to_its_end() {
+async fn growing_file_is_read_to_its_end() {
     let mut stage = Stage::new(&[("stdout", "one ")]).await;
     assert_eq!(stage.data().await, "one ");
     fs::write(stage.path("stdout"), "one two").unwrap();
@@ -127,28 +127,28 @@ async fn file_that_grows_is_read_to_its_end() {
 }
 
 #[tokio::test]
-async fn file_that_never_comes_is_empty() {
+async fn missing_file_reads_as_empty() {
     assert_eq!(Stage::new(&[]).await.rest().await, (String::new(), Vec::new()));
 }
 
 #[tokio::test]
-async fn what_was_renamed_before_the_first_look_comes_first() {
+async fn file_rotated_before_first_poll_is_read_first() {
     let stage = Stage::new(&[("stdout.1", "old "), ("stdout", "new")]).await;
     assert_eq!(stage.rest().await, ("old new".to_owned(), Vec::new()));
 }
 
 #[tokio::test]
-async fn rest_of_a_file_that_was_renamed_is_read_under_its_new_name() {
+async fn remainder_of_rotated_file_is_read_under_its_new_name() {
     let mut stage = Stage::new(&[("stdout", "one ")]).await;
     assert_eq!(stage.data().await, "one ");
     fs::write(stage.path("stdout"), "one two ").unwrap();
-    // Longer than what was read of the first, so that its size tells nothing.
+    // The new file is longer than the current offset, so its size does not reveal the rotation.
     stage.rename("three four five");
     assert_eq!(stage.rest().await, ("two three four five".to_owned(), Vec::new()));
 }
 
 #[tokio::test]
-async fn files_that_lost_their_names_unread_are_read() {
+async fn files_rotated_away_before_being_read_are_not_lost() {
     let mut stage = Stage::new(&[("stdout", &text(0))]).await;
     assert_eq!(stage.data().await, text(0));
     for number in 1..10 {
@@ -159,7 +159,7 @@ async fn files_that_lost_their_names_unread_are_read() {
 }
 
 #[tokio::test]
-async fn what_is_lost_is_told_once_with_how_much_it_is() {
+async fn consecutive_losses_are_reported_once_with_their_size() {
     let stage = Stage::new(&[("stdout", &text(0))]).await;
     for number in 1..=watch::COPIES_MAX + 3 {
         stage.rename(&text(number));
@@ -175,10 +175,10 @@ async fn what_is_lost_is_told_once_with_how_much_it_is() {
 }
 
 #[tokio::test]
-async fn files_that_came_and_went_unseen_are_told_of() {
+async fn rotations_missed_between_polls_are_reported() {
     let mut stage = Stage::new(&[("stdout", &text(0))]).await;
     assert_eq!(stage.data().await, text(0));
-    // The first is known to be followed by another one only by how that begins.
+    // Only the first bytes of the rotated file reveal that it is not the one that was being read.
     for number in 1..4 {
         let next = stage.path("next");
         fs::write(&next, text(number)).unwrap();
@@ -193,7 +193,7 @@ async fn files_that_came_and_went_unseen_are_told_of() {
 }
 
 #[tokio::test]
-async fn file_that_was_emptied_is_read_from_its_beginning() {
+async fn truncated_file_is_read_from_its_beginning() {
     let mut stage = Stage::new(&[("stdout", "one two ")]).await;
     assert_eq!(stage.data().await, "one two ");
     fs::write(stage.path("stdout"), "three").unwrap();

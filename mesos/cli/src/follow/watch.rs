@@ -1,4 +1,4 @@
-//! Looks for files that are full and lose their name.
+//! Polls a sandbox for file rotations.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -12,43 +12,44 @@ use tokio::time::Instant;
 use crate::api::NotFound;
 use crate::sandbox::Sandbox;
 
-/// How often it is looked while the file grows fast, and else. At a bound of 100 MB this is enough for 2 GB a second.
+/// Poll intervals while the file grows fast, and otherwise. With rotation at 100 MB, this keeps up with 2
+/// GB/s.
 const LOOK_INTERVAL_FAST: Duration = Duration::from_millis(5);
 const LOOK_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The file grows fast when it grows by so much between two looks.
+/// Growth between two polls at which a file counts as growing fast.
 const FAST_BYTES: u64 = 1 << 20;
 
-/// While it does not, it takes so many times as long as a look until the next one: looking must not be all that an
-/// agent does.
+/// While the file grows slowly, the pause between polls is at least this multiple of a poll's duration, so
+/// that polling does not monopolize the agent.
 const REST_FACTOR: u32 = 4;
 
-/// So many files without a name are kept readable. They take room on the disk of the agent.
+/// Maximum number of rotated files kept readable through open downloads. They use disk space on the agent.
 pub(super) const COPIES_MAX: usize = 16;
 
-/// So much of the beginning of a file is kept to know it again.
+/// Number of leading bytes kept to identify a file.
 const HEAD_BYTES: usize = 256;
 
-/// So many files that were lost are remembered, to tell how much that was.
+/// Maximum number of rotated files tracked, so that the size of a loss can be reported.
 const FULL_MAX: usize = 10_000;
 
-/// What a look has shown.
+/// The result of a poll.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct View {
-    /// How many files have lost the name, and so the number of the one that has it.
+    /// The number of rotations so far, which is also the generation of the current file.
     pub(super) generation: u64,
 }
 
-/// A file that was full.
+/// A rotated file.
 pub(super) struct Full {
     pub(super) size: u64,
-    /// All of it, unless it was lost.
+    /// A download of the whole file, or `None` if it was lost.
     pub(super) copy: Option<ClientResponse>,
-    /// There were others before it, which were seen too late to be counted.
+    /// Whether earlier rotations were missed between polls.
     pub(super) missed: bool,
 }
 
-/// A task that looks. It ends when this is dropped.
+/// A handle to the polling task, which stops when the handle is dropped.
 pub(super) struct Watch {
     requests: mpsc::UnboundedSender<Request>,
     latest: signal::Receiver<View>,
@@ -61,7 +62,8 @@ enum Request {
 }
 
 impl Watch {
-    /// Begins with a look. What was renamed before counts as the first file where `from_beginning` says so.
+    /// Polls once and starts the polling task. With `from_beginning`, an existing rotated file counts as the
+    /// first generation.
     pub(super) async fn start(
         sandbox: Sandbox,
         name: &str,
@@ -91,35 +93,35 @@ impl Watch {
         Ok((Self { requests, latest }, view))
     }
 
-    /// What the last look has shown.
+    /// Returns the result of the latest poll.
     pub(super) fn latest(&self) -> View {
         *self.latest.borrow()
     }
 
-    /// Looks now.
+    /// Polls immediately.
     pub(super) async fn look(&self) -> anyhow::Result<View> {
         self.ask(Request::Look).await?
     }
 
-    /// Gives a file that has lost its name, once.
+    /// Removes and returns the rotated file of a generation.
     pub(super) async fn take(&self, generation: u64) -> anyhow::Result<Option<Full>> {
         self.ask(|answer| Request::Take(generation, answer)).await
     }
 
-    /// Files before this one are not needed any more.
+    /// Releases the files older than `generation`.
     pub(super) fn read_through(&self, generation: u64) {
-        // The watcher is there as long as this is.
+        // The polling task lives as long as this handle.
         let _ = self.requests.send(Request::ReadThrough(generation));
     }
 
     async fn ask<T>(&self, request: impl FnOnce(oneshot::Sender<T>) -> Request) -> anyhow::Result<T> {
         let (answer, answered) = oneshot::channel();
         let _ = self.requests.send(request(answer));
-        answered.await.context("nobody looks after the file any more")
+        answered.await.context("the file watcher has stopped")
     }
 }
 
-/// What tells one file under a name from another: a full one is not written any more.
+/// Distinguishes rotated files that had the same name. A rotated file is never modified.
 #[derive(Clone, Copy, PartialEq, Eq)]
 struct Identity {
     size: u64,
@@ -139,9 +141,9 @@ struct Watcher {
     renamed: Option<Identity>,
     size: u64,
     fast: bool,
-    /// The oldest first, each with its number.
+    /// The rotated files with their generations, oldest first.
     full: VecDeque<(u64, Full)>,
-    /// How the file that has the name now begins, once that is known: to know it again when it has lost it.
+    /// The first bytes of the current file, once known, used to recognize it after rotation.
     head: Vec<u8>,
     latest: signal::Sender<View>,
 }
@@ -168,7 +170,7 @@ impl Watcher {
             let looked = self.look().await;
             let usual = if self.fast { LOOK_INTERVAL_FAST } else { LOOK_INTERVAL };
             rest = if self.fast { usual } else { usual.max(start.elapsed() * REST_FACTOR) };
-            // A look that fails while nobody asks is made again.
+            // A failed background poll is simply retried.
             if let Some(answer) = answer {
                 let _ = answer.send(looked.map(|()| View { generation: self.generation }));
             }
@@ -189,7 +191,7 @@ impl Watcher {
                 false => None,
             };
             let begins = self.begins_as_before().await;
-            // Only what is still the same now is what was downloaded.
+            // The download is valid only if no further rotation has happened since.
             seen = self.list().await?;
             let copy = copy.filter(|_| seen.renamed == Some(full));
             if self.full.len() < FULL_MAX {
@@ -207,7 +209,7 @@ impl Watcher {
         Ok(())
     }
 
-    /// Keeps how the file begins, if it is certain that it is this one.
+    /// Records the first bytes of the current file, unless it was rotated during the read.
     async fn remember_head(&mut self, seen: &Listing) {
         if !self.head.is_empty() || seen.size == 0 {
             return;
@@ -219,7 +221,7 @@ impl Watcher {
         }
     }
 
-    /// Whether the file that was renamed is the one that had the name before, as far as that is known.
+    /// Returns whether the rotated file is the previously current one, or `None` if that is unknown.
     async fn begins_as_before(&self) -> Option<bool> {
         if self.head.is_empty() {
             return None;
@@ -236,7 +238,7 @@ impl Watcher {
 
     async fn list(&self) -> anyhow::Result<Listing> {
         let files = match self.sandbox.list(&self.directory).await {
-            // Nothing was written yet.
+            // Nothing has been written yet.
             Err(error) if error.is::<NotFound>() => Vec::new(),
             listed => listed?,
         };

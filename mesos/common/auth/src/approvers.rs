@@ -1,4 +1,4 @@
-//! Several actions of one subject, judged in one request.
+//! Authorization of several actions for one subject within one request.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -9,18 +9,18 @@ use mesos_access::{Action, Object, Subject};
 
 use crate::{Approver, Authorizer};
 
-/// What one subject may do in one request, for actions that were asked for before.
+/// One subject's approvers for a fixed set of actions, valid for one request.
 #[derive(Clone, Default)]
 pub struct Approvers {
     approvers: BTreeMap<Action, Arc<dyn Approver>>,
 }
 
 impl Approvers {
-    /// Asks the authorizer about each action; all questions are asked at once.
+    /// Fetches an approver for each action concurrently.
     ///
     /// # Errors
     ///
-    /// The authorizer could not answer one of them.
+    /// Fails if the authorizer fails for any of the actions.
     pub fn ask<A: Authorizer + ?Sized>(
         authorizer: &A,
         subject: &Subject,
@@ -37,17 +37,18 @@ impl Approvers {
         }
     }
 
-    /// Whether the action is allowed on the object, which is made only if that matters.
+    /// Returns whether the action is allowed on the object. The object is built only if the decision depends
+    /// on it.
     ///
-    /// An action that was not asked for is not allowed.
+    /// An action that was not fetched is denied.
     #[must_use]
     pub fn allow(&self, action: Action, object: impl FnOnce() -> Object) -> bool {
         let Some(approver) = self.approvers.get(&action) else { return false };
         approver.approves_all() || approver.approved(&object())
     }
 
-    /// Whether these surely allow the same as others: all of it, or what the same approver says. What cannot be told
-    /// counts as not.
+    /// Returns whether both sets are known to allow the same things: for each action, both approve everything
+    /// or share the same approver. Returns `false` when in doubt.
     #[must_use]
     pub fn are_surely(&self, others: &Self) -> bool {
         let mut both = self.approvers.iter().zip(&others.approvers);
@@ -58,7 +59,7 @@ impl Approvers {
             })
     }
 
-    /// Whether the action is allowed on every object.
+    /// Returns whether the action is allowed on every object.
     #[must_use]
     pub fn allow_all(&self, action: Action) -> bool {
         self.approvers.get(&action).is_some_and(|approver| approver.approves_all())
@@ -76,7 +77,7 @@ mod tests {
     use super::*;
     use crate::LocalAuthorizer;
 
-    /// Lets everybody see the role `dev` only.
+    /// Allows any subject to view only the role `dev`.
     struct OnlyDev;
 
     impl Authorizer for OnlyDev {
@@ -95,7 +96,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn objects_are_judged_one_by_one() {
+    async fn objects_are_authorized_individually() {
         let approvers = Approvers::ask(&OnlyDev, &Subject::unknown(), &[Action::ViewRole]).await.unwrap();
         assert!(approvers.allow(Action::ViewRole, || Object::of_value("dev")));
         assert!(!approvers.allow(Action::ViewRole, || Object::of_value("ops")));
@@ -105,7 +106,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_was_not_asked_or_not_answered_is_not_allowed() {
+    async fn unfetched_action_is_denied_and_authorizer_failure_is_an_error() {
         let approvers = Approvers::ask(&LocalAuthorizer::default(), &Subject::unknown(), &[Action::ViewRole])
             .await
             .unwrap();
@@ -114,7 +115,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn approvers_are_the_same_where_that_is_sure() {
+    async fn approvers_are_equivalent_only_when_provably_so() {
         let subject = Subject::unknown();
         let everything =
             Approvers::ask(&LocalAuthorizer::default(), &subject, &[Action::ViewRole]).await.unwrap();
@@ -126,14 +127,14 @@ mod tests {
         for different in [&other, &some, &Approvers::default()] {
             assert!(!everything.are_surely(different) && !different.are_surely(&everything));
         }
-        assert!(!some.are_surely(&others), "they may have been asked about different subjects");
+        assert!(!some.are_surely(&others), "they may belong to different subjects");
     }
 
     #[tokio::test]
-    async fn no_object_is_made_where_all_are_allowed() {
+    async fn object_is_not_built_when_everything_is_allowed() {
         let approvers = Approvers::ask(&LocalAuthorizer::default(), &Subject::unknown(), &[Action::ViewTask])
             .await
             .unwrap();
-        assert!(approvers.allow(Action::ViewTask, || unreachable!("nobody looks at it")));
+        assert!(approvers.allow(Action::ViewTask, || unreachable!("the object must not be built")));
     }
 }

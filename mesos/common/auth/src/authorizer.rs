@@ -1,4 +1,4 @@
-//! The trait of authorizers.
+//! The [`Authorizer`] and [`Approver`] traits.
 
 use std::sync::Arc;
 
@@ -6,33 +6,34 @@ use libprocess::Future;
 use libprocess::http::Principal;
 use mesos_access::{Action, Object, Subject};
 
-/// Decides who may do what.
+/// Decides whether a subject may perform an action on an object.
 ///
-/// An authorizer may take its time, such as to ask a server: it gives an [`Approver`], which
-/// then judges any number of objects at once.
+/// An authorizer may be asynchronous, for example to query a server. It returns an [`Approver`], which then
+/// checks any number of objects synchronously.
 pub trait Authorizer: Send + Sync + 'static {
-    /// Who judges, for one request, the objects of this subject's action.
+    /// Returns the approver for this subject and action, valid for one request.
     fn approver(&self, subject: &Subject, action: Action) -> Future<Arc<dyn Approver>>;
 
-    /// Judges one object. A failed future must be taken for a refusal.
+    /// Authorizes one object. Callers must treat a failed future as a denial.
     fn authorize(&self, subject: &Subject, action: Action, object: Object) -> Future<bool> {
         self.approver(subject, action).then(move |approver| approver.approved(&object))
     }
 }
 
-/// Judges objects of one subject's action. What it knows may grow old: ask for a new one with
-/// each request.
+/// Checks objects for one subject and action. An approver can become stale, so fetch a new one for each
+/// request.
 pub trait Approver: Send + Sync + 'static {
-    /// Whether the action is allowed on this object.
+    /// Returns whether the action is allowed on this object.
     fn approved(&self, object: &Object) -> bool;
 
-    /// Whether the action is allowed on every object, so that nobody need make one to ask.
+    /// Returns whether the action is allowed on every object, in which case callers can skip building
+    /// objects.
     fn approves_all(&self) -> bool {
         false
     }
 }
 
-/// The subject that a request's principal is.
+/// Converts a request's principal to an authorization subject.
 #[must_use]
 pub fn subject_of(principal: Option<&Principal>) -> Subject {
     let Some(principal) = principal else { return Subject::unknown() };

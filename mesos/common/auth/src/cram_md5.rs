@@ -1,8 +1,9 @@
-//! CRAM-MD5 (RFC 2195) between actors: how drivers and agents show a master who they are.
+//! CRAM-MD5 (RFC 2195) over actor messages, which scheduler drivers and agents use to authenticate with a
+//! master.
 //!
-//! The client asks by an `AuthenticateMessage`. The [`CramMd5Authenticator`] answers with a challenge, which the client
-//! returns signed with its secret; so the secret itself is never sent. Anybody who can change messages on their way can
-//! still take the place of the client afterwards: against that only TLS helps.
+//! The client sends an `AuthenticateMessage`. The [`CramMd5Authenticator`] responds with a challenge, which
+//! the client signs with its secret, so the secret itself is never sent. An attacker who can modify messages
+//! in transit can still impersonate the client afterward; only TLS prevents that.
 
 mod authenticatee;
 mod authenticator;
@@ -19,7 +20,7 @@ pub use verifier::Verifier;
 /// The name of the mechanism in messages.
 const MECHANISM: &str = "CRAM-MD5";
 
-/// What shows that one knows the secret: HMAC-MD5 of the challenge, in hexadecimal.
+/// Returns the proof that the client knows the secret: the HMAC-MD5 of the challenge, in hexadecimal.
 fn digest(secret: &str, challenge: &[u8]) -> Result<String, ErrorStack> {
     let key = PKey::hmac(secret.as_bytes())?;
     let digest = Signer::new(MessageDigest::md5(), &key)?.sign_oneshot_to_vec(challenge)?;
@@ -43,12 +44,12 @@ mod tests {
     use crate::{Credential, Credentials};
 
     #[test]
-    fn digest_is_that_of_the_example_in_the_rfc() {
+    fn digest_matches_rfc_example() {
         let digest = digest("tanstaaftanstaaf", b"<1896.697170952@postoffice.reston.mci.net>").unwrap();
         assert_eq!(digest, "b913a602c7eda7a495b4e6e7334d3890");
     }
 
-    /// Has whoever asks authenticated, as a master does.
+    /// A fake master that authenticates every client that requests it.
     struct Master {
         authenticator: CramMd5Authenticator,
         found: mpsc::UnboundedSender<Result<Option<String>, FutureError>>,
@@ -80,7 +81,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn who_knows_the_secret_is_known_and_nobody_else() {
+    async fn only_correct_principal_and_secret_authenticate() {
         let mut world = world(Clock::system()).await;
         for (principal, secret, known) in [
             ("tim", "tanstaaftanstaaf", true),
@@ -96,7 +97,7 @@ mod tests {
         world.node.shutdown().await;
     }
 
-    /// Says the wrong thing at the wrong time.
+    /// A client that sends a step message out of order.
     struct Confused(Upid, mpsc::UnboundedSender<String>);
 
     impl Process for Confused {
@@ -112,7 +113,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn client_that_is_out_of_step_is_told() {
+    async fn out_of_order_message_gets_an_error() {
         let mut world = world(Clock::system()).await;
         let (sender, mut errors) = mpsc::unbounded_channel();
         world.node.spawn(Confused(world.master.clone(), sender));
@@ -121,7 +122,7 @@ mod tests {
         world.node.shutdown().await;
     }
 
-    /// Takes one more message than the authenticator waits for.
+    /// A client that starts the exchange but never responds to the challenge.
     struct Silent(Upid);
 
     impl Process for Silent {
@@ -134,7 +135,7 @@ mod tests {
     }
 
     #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-    async fn client_that_says_no_more_is_given_up() {
+    async fn unresponsive_client_times_out() {
         let clock = Clock::paused(Time::EPOCH);
         let mut world = world(clock.clone()).await;
         world.node.spawn(Silent(world.master.clone()));

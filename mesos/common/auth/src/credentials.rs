@@ -1,4 +1,4 @@
-//! Names and secrets, as operators keep them in files.
+//! Credentials files.
 
 use std::fmt;
 use std::io::{self, Read};
@@ -8,20 +8,20 @@ use std::path::{Path, PathBuf};
 use serde::Deserialize;
 use tracing::warn;
 
-/// A file of credentials is not longer.
+/// Maximum size of a credentials file.
 const FILE_BYTES_MAX: u64 = 16 << 20;
 
-/// A name, and what shows that one has it.
+/// A principal and its secret.
 #[derive(Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Credential {
-    /// The name.
+    /// The name to authenticate as.
     pub principal: String,
-    /// What only who has the name knows.
+    /// The shared secret that proves the principal's identity.
     pub secret: String,
 }
 
-/// Names and secrets: the content of the files of `--credentials`, `--http_credentials` and `--credential`.
+/// The contents of a `--credentials`, `--http_credentials` or `--credential` file.
 ///
 /// ```
 /// use mesos_auth::Credentials;
@@ -32,13 +32,13 @@ pub struct Credential {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Credentials(Vec<Credential>);
 
-/// Why a file has no credentials. It says where, and never what stands there.
+/// An error reading a credentials file. It gives the location of the problem, but never the file's contents.
 #[derive(Debug, thiserror::Error)]
 #[error("{}: {problem}", path.display())]
 pub struct CredentialsError {
-    /// The file.
+    /// The path of the file.
     pub path: PathBuf,
-    /// What is wrong.
+    /// A description of the problem.
     pub problem: String,
 }
 
@@ -49,29 +49,29 @@ struct Listed {
 }
 
 impl Credentials {
-    /// Reads a file, and warns if others may read it, too.
+    /// Reads a credentials file, and warns if other users can access it.
     ///
     /// # Errors
     ///
-    /// It cannot be read, or holds something else.
+    /// Fails if the file cannot be read or parsed.
     pub fn read(path: &Path) -> Result<Self, CredentialsError> {
         let failed = |problem: String| CredentialsError { path: path.to_owned(), problem };
         let text = open(path).map_err(|error| failed(error.to_string()))?;
         Self::parse(&text).map_err(failed)
     }
 
-    /// Reads a file that has one credential.
+    /// Reads a file that contains exactly one credential.
     ///
     /// # Errors
     ///
-    /// It cannot be read, or holds something else.
+    /// Fails if the file cannot be read or parsed, or does not contain exactly one credential.
     pub fn read_one(path: &Path) -> Result<Credential, CredentialsError> {
         let mut all = Self::read(path)?.0;
         match (all.pop(), all.len()) {
             (Some(credential), 0) => Ok(credential),
             (last, others) => {
                 let problem = format!(
-                    "there must be one credential, and here are {}",
+                    "expected exactly one credential, found {}",
                     others + usize::from(last.is_some())
                 );
                 Err(CredentialsError { path: path.to_owned(), problem })
@@ -79,12 +79,12 @@ impl Credentials {
         }
     }
 
-    /// Reads `{"credentials": [{"principal": ..., "secret": ...}]}`, one of these alone, or lines with a name and a
-    /// secret each.
+    /// Parses `{"credentials": [{"principal": ..., "secret": ...}]}`, a single credential object, or text
+    /// with one principal and secret per line.
     ///
     /// # Errors
     ///
-    /// Says where the text is something else.
+    /// Returns a message with the location of the syntax error.
     pub fn parse(text: &str) -> Result<Self, String> {
         if !text.trim_start().starts_with('{') {
             let lines = text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty());
@@ -103,12 +103,12 @@ impl Credentials {
         Ok(Self(listed.credentials))
     }
 
-    /// All of them.
+    /// Returns an iterator over the credentials.
     pub fn iter(&self) -> impl Iterator<Item = &Credential> {
         self.0.iter()
     }
 
-    /// The secret of a name. Where it is there twice, the last one counts.
+    /// Returns the secret of a principal. If it is listed more than once, the last entry wins.
     #[must_use]
     pub fn secret(&self, principal: &str) -> Option<&str> {
         let found = self.0.iter().rfind(|credential| credential.principal == principal);
@@ -123,12 +123,14 @@ impl Credential {
             (Some(principal), Some(secret), None) => {
                 Ok(Self { principal: principal.to_owned(), secret: secret.to_owned() })
             }
-            _ => Err(format!("line {number} is not a name and a secret with a space between them")),
+            _ => Err(format!(
+                "line {number} is invalid: expected a principal and a secret separated by a space"
+            )),
         }
     }
 }
 
-/// Tells no secret.
+/// Omits the secret.
 impl fmt::Debug for Credential {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("Credential").field("principal", &self.principal).finish_non_exhaustive()
@@ -139,10 +141,10 @@ fn open(path: &Path) -> io::Result<String> {
     let file = std::fs::File::open(path)?;
     let metadata = file.metadata()?;
     if metadata.len() > FILE_BYTES_MAX {
-        return Err(io::Error::other(format!("it is longer than {FILE_BYTES_MAX} bytes")));
+        return Err(io::Error::other(format!("the file exceeds {FILE_BYTES_MAX} bytes")));
     }
     if metadata.permissions().mode() & 0o007 != 0 {
-        warn!(path = %path.display(), "everybody on this machine can get at the secrets in this file");
+        warn!(path = %path.display(), "credentials file is accessible to all users; restrict its permissions");
     }
     let mut text = String::new();
     file.take(FILE_BYTES_MAX).read_to_string(&mut text)?;
@@ -154,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn problems_are_told_by_their_place_and_without_secrets() {
+    fn parse_errors_give_location_without_leaking_secrets() {
         for (text, part) in [
             ("ann hunter2\nbob\n", "line 2 "),
             ("ann hunter2 x", "line 1 "),
@@ -172,14 +174,14 @@ mod tests {
     }
 
     #[test]
-    fn agent_has_one_credential() {
+    fn read_one_requires_exactly_one_credential() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("c");
         for (text, expected) in [
             ("{\"principal\": \"a\", \"secret\": \"b\"}", Ok("a")),
             ("a b", Ok("a")),
-            ("", Err("here are 0")),
-            ("a b\nc d\ne f", Err("here are 3")),
+            ("", Err("found 0")),
+            ("a b\nc d\ne f", Err("found 3")),
         ] {
             std::fs::write(&path, text).unwrap();
             match (Credentials::read_one(&path).map_err(|error| error.to_string()), expected) {

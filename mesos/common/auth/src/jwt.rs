@@ -1,4 +1,4 @@
-//! Tokens that say who their bearer is: JSON web tokens (RFC 7519), signed with HS256.
+//! Bearer authentication with JSON Web Tokens (RFC 7519), signed with HS256.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -15,27 +15,28 @@ use openssl::pkey::{PKey, Private};
 use openssl::sign::Signer;
 use serde_json::{Map, Value, json};
 
-/// Makes tokens, and takes those that it has made: a `Bearer` with claims, and no name.
+/// Issues and verifies `Bearer` tokens. The resulting principal has claims but no name.
 pub struct JwtAuthenticator {
     challenge: String,
     key: PKey<Private>,
 }
 
 impl JwtAuthenticator {
-    /// Signs with a key that only this one and those like it have. `realm` is what people are told they need a token for.
+    /// Creates an authenticator that signs with the secret `key`. `realm` appears in the authentication
+    /// challenge.
     ///
     /// # Errors
     ///
-    /// The key cannot be used.
+    /// Fails if the key is invalid.
     pub fn new(realm: &str, key: &[u8]) -> Result<Self, ErrorStack> {
         Ok(Self { challenge: format!("Bearer realm=\"{realm}\""), key: PKey::hmac(key)? })
     }
 
-    /// A token that says this of its bearer, for good.
+    /// Issues a token with these claims. No expiration time is added.
     ///
     /// # Errors
     ///
-    /// It cannot be signed.
+    /// Fails if signing fails.
     pub fn token(&self, claims: &BTreeMap<String, String>) -> Result<String, ErrorStack> {
         let encode = |part: Value| URL_SAFE_NO_PAD.encode(part.to_string());
         let signed = format!("{}.{}", encode(json!({ "alg": "HS256", "typ": "JWT" })), encode(json!(claims)));
@@ -47,7 +48,7 @@ impl JwtAuthenticator {
         Signer::new(MessageDigest::sha256(), &self.key)?.sign_oneshot_to_vec(text.as_bytes())
     }
 
-    /// What a token says, or why it counts for nothing.
+    /// Verifies a token and returns its claims, or the reason for rejecting it.
     fn claims(&self, token: &str, now: SystemTime) -> Result<BTreeMap<String, String>, &'static str> {
         let wrong = "Expected 3 components separated by periods";
         let (signed, signature) = token.rsplit_once('.').ok_or(wrong)?;
@@ -61,12 +62,12 @@ impl JwtAuthenticator {
             return Err("The type is not JWT");
         }
         if header.contains_key("crit") {
-            return Err("The header has a critical part that is not known");
+            return Err("The header has an unsupported critical extension");
         }
         let signature = URL_SAFE_NO_PAD.decode(signature).map_err(|_| "The signature is not base64url")?;
-        let expected = self.sign(signed).map_err(|_| "The signature cannot be checked")?;
+        let expected = self.sign(signed).map_err(|_| "The signature cannot be verified")?;
         if expected.len() != signature.len() || !openssl::memcmp::eq(&expected, &signature) {
-            return Err("The signature is not right");
+            return Err("The signature is invalid");
         }
         let payload = part(payload).ok_or("The payload is not JSON in base64url")?;
         if let Some(expiry) = payload.get("exp") {
@@ -108,7 +109,7 @@ impl Authenticator for JwtAuthenticator {
     }
 }
 
-/// Tells no key.
+/// Omits the key.
 impl fmt::Debug for JwtAuthenticator {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.debug_struct("JwtAuthenticator").field("challenge", &self.challenge).finish_non_exhaustive()
@@ -120,7 +121,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_own_tokens_count_and_not_for_ever() {
+    fn only_valid_unexpired_tokens_are_accepted() {
         let jwt = JwtAuthenticator::new("r", b"key").unwrap();
         let now = SystemTime::UNIX_EPOCH + Duration::from_secs(1000);
         let claims = BTreeMap::from([("cid".to_owned(), "c".to_owned()), ("eid".to_owned(), "e".to_owned())]);
@@ -137,7 +138,7 @@ mod tests {
         let unsigned =
             format!("{}.{}.", URL_SAFE_NO_PAD.encode("{\"alg\":\"none\"}"), URL_SAFE_NO_PAD.encode("{}"));
         for (token, part) in [
-            (other.as_str(), "signature is not right"),
+            (other.as_str(), "signature is invalid"),
             (&unsigned, "algorithm"),
             ("", "3 components"),
             ("a.b", "3 components"),
@@ -156,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn request_without_a_token_is_asked_for_one() {
+    fn request_without_valid_token_gets_a_challenge() {
         let jwt = JwtAuthenticator::new("r", b"key").unwrap();
         let ask = |value: Option<&str>| {
             let mut request = Request::get("/x");

@@ -1,8 +1,8 @@
 //! Authorizers and authenticators.
 //!
-//! Every call to a daemon has a subject and passes the daemon's [`Authorizer`]: the [`LocalAuthorizer`] goes by access
-//! control lists. Who the subject is, libprocess' own authenticators find out for requests, beside the
-//! [`JwtAuthenticator`], and [`cram_md5`] for drivers and agents.
+//! Every call to a daemon has a subject and is checked by the daemon's [`Authorizer`]; [`LocalAuthorizer`]
+//! uses access control lists. HTTP requests are authenticated by libprocess' authenticators or the
+//! [`JwtAuthenticator`]; scheduler drivers and agents use [`cram_md5`].
 //!
 //! ```
 //! use mesos_access::{Action, Object, Subject};

@@ -1,4 +1,4 @@
-//! The authorizer that has all it needs to know here.
+//! The built-in, ACL-based authorizer.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -10,22 +10,24 @@ use parking_lot::RwLock;
 
 use crate::{Approver, Authorizer};
 
-/// So many approvers are kept for the next question. Who is known is written down somewhere, so there are not many.
+/// Maximum number of cached approvers. Principals come from configuration, so there are normally few.
 const KEPT_MAX: usize = 10_000;
 
-/// Decides by access control lists, as Mesos' own authorizer does. The default has none, and allows everything.
+/// An authorizer that uses access control lists, like Apache Mesos' local authorizer. The default has no ACLs
+/// and allows everything.
 #[derive(Default)]
 pub struct LocalAuthorizer {
     acls: Acls,
-    /// What was asked before gets the same answer: by that others can see that two may see the same.
+    /// Repeated requests get the same approver, so that callers can detect identical permissions by pointer
+    /// equality.
     kept: RwLock<BTreeMap<Question, Arc<dyn Approver>>>,
 }
 
-/// Who wants to do what.
+/// A principal and an action.
 type Question = (Option<String>, Action);
 
 impl LocalAuthorizer {
-    /// One that goes by these lists.
+    /// Creates an authorizer that enforces `acls`.
     #[must_use]
     pub fn new(acls: Acls) -> Self {
         Self { acls, kept: RwLock::default() }
@@ -74,7 +76,7 @@ mod tests {
     use crate::Approvers;
 
     #[tokio::test]
-    async fn same_question_has_the_same_answer() {
+    async fn same_principal_and_action_share_an_approver() {
         let entry = json!({ "principals": { "values": ["ann"] }, "users": { "values": ["web"] } });
         let acls = Acls::from_json(&json!({ "permissive": false, "view_tasks": [entry] })).unwrap();
         let authorizer = LocalAuthorizer::new(acls);

@@ -1,4 +1,4 @@
-//! Who may ask a daemon for what: from its flags to authenticators and an authorizer.
+//! Builds a daemon's HTTP authenticators and authorizer from its flags.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -12,85 +12,85 @@ use mesos_auth::{Authorizer, Credentials, CredentialsError, JwtAuthenticator, Lo
 use crate::flags::AccessFlags;
 use crate::requests::Logged;
 
-/// The authenticator that there is without a module.
+/// Name of the built-in authenticator.
 const BASIC: &str = "basic";
 
-/// The authorizer that there is without a module.
+/// Name of the built-in authorizer.
 const LOCAL: &str = "local";
 
-/// Why nobody can be let in as the flags say.
+/// An invalid authentication or authorization configuration.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum AccessError {
-    /// A file of names and secrets cannot be used.
+    /// A credentials file cannot be read or parsed.
     #[error("invalid flag --{flag}")]
     Credentials {
-        /// The flag that names it.
+        /// The flag that specifies the file.
         flag: &'static str,
-        /// What is wrong.
+        /// The underlying error.
         source: CredentialsError,
     },
-    /// Nobody could show who he is.
-    #[error("--{flag} takes --{needs}, which says who is let in")]
+    /// Authentication is required, but no client could authenticate.
+    #[error("--{flag} requires --{needs} to be set")]
     Nobody {
-        /// The flag that wants it.
+        /// The flag that requires authentication.
         flag: &'static str,
-        /// The one that is missing.
+        /// The missing flag.
         needs: &'static str,
     },
-    /// The key of tokens cannot be used.
+    /// The JWT secret key is invalid.
     #[error("invalid flag --jwt_secret_key: {0}")]
     Key(String),
-    /// What should be access control lists is none.
+    /// The access control lists are invalid.
     #[error("invalid flag --acls")]
     Acls(#[from] InvalidAcls),
-    /// There is no such way to find out who somebody is, or what he may do.
-    #[error("--{flag}: '{name}' is neither {built_in} nor a module that --modules lists")]
+    /// An unknown authenticator or authorizer was specified.
+    #[error("--{flag}: '{name}' is neither {built_in} nor a module listed in --modules")]
     Unknown {
-        /// The flag that names it.
+        /// The flag that specifies it.
         flag: &'static str,
-        /// What it says.
+        /// The name given.
         name: String,
-        /// What there is without a module.
+        /// The name of the built-in implementation.
         built_in: &'static str,
     },
 }
 
-/// How people and programs can show over HTTP who they are.
+/// The available HTTP authentication methods.
 #[derive(Default)]
 pub struct Guards {
-    /// By a name and a secret.
+    /// Credentials for Basic authentication.
     pub credentials: Option<Arc<Credentials>>,
-    /// By a token that is signed with this key.
+    /// The key for verifying JWT bearer tokens.
     pub key: Option<Vec<u8>>,
-    /// As modules want it, by their names.
+    /// Authenticator modules by name.
     pub modules: BTreeMap<String, Arc<dyn Authenticator>>,
 }
 
-/// What wants a realm closed.
+/// The authentication settings of one realm.
 #[derive(Debug, Clone, Copy)]
 pub struct Wanted<'a> {
-    /// The realm.
+    /// The name of the realm.
     pub realm: &'a str,
-    /// The flag that says so.
+    /// The flag that requires authentication for it.
     pub flag: &'static str,
-    /// How one can show there who one is: the value of `--http_authenticators`.
+    /// The authenticators to use: the value of `--http_authenticators`.
     pub ways: &'a str,
-    /// The flag that says who is known.
+    /// The flag that provides the credentials.
     pub needs: &'static str,
 }
 
-/// Lets nobody into a realm, until it is [known](Guards::guard) how one shows who one is.
+/// Rejects all requests to a realm until its authenticators are [installed](Guards::guard).
 pub fn close(node: &Node, realm: &str) {
     node.set_authenticator(realm, Arc::new(CombinedAuthenticator::new([])));
 }
 
 impl Guards {
-    /// Has a node ask everybody who they are before they get at a realm.
+    /// Requires authentication for a realm on `node`.
     ///
     /// # Errors
     ///
-    /// Nobody could show it, a way to do so is not known, or the key cannot be used.
+    /// Fails if no authenticator is available, an authenticator name is unknown, or the key is invalid.
     pub fn guard(&self, node: &Node, wanted: Wanted<'_>) -> Result<(), AccessError> {
         let Wanted { realm, flag, needs, .. } = wanted;
         let mut ways: Vec<Arc<dyn Authenticator>> = Vec::new();
@@ -119,30 +119,31 @@ impl Guards {
     }
 }
 
-/// What makes and takes the tokens of a realm.
+/// Creates the authenticator that issues and verifies a realm's tokens.
 ///
 /// # Errors
 ///
-/// The key cannot be used.
+/// Fails if the key is invalid.
 pub fn tokens(realm: &str, key: &[u8]) -> Result<JwtAuthenticator, AccessError> {
     JwtAuthenticator::new(realm, key).map_err(|error| AccessError::Key(error.to_string()))
 }
 
-/// The names and secrets in the file that a flag names, if it does.
+/// Reads the credentials file given by `flag`, if it is set.
 ///
 /// # Errors
 ///
-/// It cannot be used.
+/// Fails if the file cannot be read or parsed.
 pub fn credentials(flag: &'static str, path: Option<&Path>) -> Result<Option<Arc<Credentials>>, AccessError> {
     let read = |path| Credentials::read(path).map(Arc::new);
     path.map(read).transpose().map_err(|source| AccessError::Credentials { flag, source })
 }
 
-/// Who decides what may be done: the module that `flag` names, or else the access control lists, if there are any.
+/// Returns the authorizer: the module selected by `flag`, or otherwise the local authorizer with any
+/// configured ACLs.
 ///
 /// # Errors
 ///
-/// There is no such module, or the lists make no sense.
+/// Fails if the module is unknown or the ACLs are invalid.
 pub fn authorizer(
     flags: &AccessFlags,
     flag: &'static str,
@@ -156,7 +157,7 @@ pub fn authorizer(
         return Err(AccessError::Unknown { flag, name: name.to_owned(), built_in: LOCAL });
     }
     let acls = flags.acls.as_ref().map(Acls::from_json).transpose()?;
-    // Without lists, too, executors may do no more than is theirs.
+    // Even without ACLs, executors are restricted to their own objects.
     Ok(Arc::new(LocalAuthorizer::new(acls.unwrap_or_default())))
 }
 
@@ -165,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lists_that_make_no_sense_allow_nothing() {
+    fn invalid_acls_are_rejected() {
         let acls = Some(serde_json::json!({ "run_task": [] }));
         let flags = AccessFlags { acls, ..AccessFlags::default() };
         assert!(matches!(authorizer(&flags, "authorizers", LOCAL, None), Err(AccessError::Acls(_))));

@@ -1,4 +1,4 @@
-//! Work that has time: it leaves the processor to everything else that wants it.
+//! Low-priority work that yields the CPU to all other threads.
 
 use std::num::NonZero;
 use std::panic::resume_unwind;
@@ -6,14 +6,14 @@ use std::thread;
 
 use libprocess::runtime::give_way;
 
-/// How many cores one piece of work takes at most.
+/// Maximum number of threads used by one call to [`each`].
 const SHARES_MAX: usize = 4;
 
-/// For fewer things than this on each core another thread is not worth its start.
+/// Minimum number of items per thread that justifies starting another thread.
 const SHARE_MIN: usize = 8;
 
-/// Does work that may take a while, on a thread that lets all others go first, and waits for it. `None` when the work
-/// panics, or the machine gives no thread.
+/// Runs long work on a low-priority thread and waits for it. Returns `None` if the work panics or the thread
+/// cannot be spawned.
 ///
 /// ```
 /// assert_eq!(mesos_daemon::background::run(|| 6 * 7), Some(42));
@@ -28,8 +28,8 @@ pub fn run<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
     })
 }
 
-/// Does the same with each of many things, on several cores, and gives the results in their order. The threads that it
-/// starts for that let others go first, as this one does within [`run`].
+/// Maps `work` over the items in parallel and returns the results in order. The additional threads have low
+/// priority, as does the calling thread inside [`run`].
 ///
 /// ```
 /// let doubled = mesos_daemon::background::each(&[1, 2, 3], |number| number * 2);
@@ -37,7 +37,7 @@ pub fn run<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
 /// ```
 pub fn each<T: Sync, R: Send>(things: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
     let shares = SHARES_MAX.min(things.len() / SHARE_MIN);
-    // To ask the system takes longer than a few things do.
+    // Querying the number of cores costs more than processing a few items.
     let cores = if shares < 2 { 1 } else { thread::available_parallelism().map_or(1, NonZero::get) };
     each_on(cores.min(shares), things, work)
 }
@@ -59,7 +59,7 @@ fn each_on<T: Sync, R: Send>(cores: usize, things: &[T], work: impl Fn(&T) -> R 
         let mut shares = vec![share(0)];
         shares.extend(others.into_iter().map(|(first, other)| match other {
             Ok(other) => other.join().unwrap_or_else(|panic| resume_unwind(panic)),
-            // The machine gives no more threads.
+            // The thread could not be spawned, so do its share here.
             Err(_) => share(first),
         }));
         shares
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn results_come_in_order_whatever_the_number_of_cores() {
+    fn results_are_in_order_for_any_number_of_cores() {
         let things: Vec<usize> = (0..1001).collect();
         for cores in [0, 1, 2, 3, 7] {
             assert_eq!(each_on(cores, &things, |thing| thing + 1), (1..1002).collect::<Vec<_>>(), "{cores}");
@@ -81,7 +81,7 @@ mod tests {
     }
 
     #[test]
-    fn work_that_panics_has_no_result() {
+    fn panicking_work_returns_none() {
         assert_eq!(run(|| each_on(2, &[1, 2], |_| panic!("on purpose"))), None::<Vec<()>>);
     }
 }

@@ -1,8 +1,8 @@
-//! What a call has to say.
+//! Validation of API calls.
 
-/// Checks that a call has the part that its type needs; says what is missing else.
+/// Checks that a call has the field that its type requires, and names the missing field otherwise.
 ///
-/// Types that need none come first. Every type has to be named.
+/// List the types that require no field first. Every type must be listed.
 ///
 /// ```
 /// use mesos_api::v1::executor::Call;

@@ -1,4 +1,4 @@
-//! Who may read an endpoint.
+//! Authorization of HTTP endpoints.
 
 use std::sync::Arc;
 
@@ -9,15 +9,14 @@ use mesos_auth::{Authorizer, subject_of};
 
 use crate::requests::checked;
 
-/// The endpoint whose readers may read the metrics, in whatever form.
+/// The ACL path that controls access to the metrics in every format.
 pub const METRICS: &str = "/metrics/snapshot";
 
-/// Asks the authorizer whether the sender of a request may read the endpoint at `path`, such as
-/// `/metrics/snapshot`.
+/// Checks that the sender of a request may read the endpoint at `path`, such as `/metrics/snapshot`.
 ///
 /// # Errors
 ///
-/// The answer: 403 if not, 500 if the authorizer failed.
+/// Returns a 403 response if access is denied, or 500 if the authorizer fails.
 pub fn authorize<A: Authorizer + ?Sized>(
     authorizer: &A,
     request: &Request,
@@ -36,14 +35,14 @@ pub fn authorize<A: Authorizer + ?Sized>(
     }
 }
 
-/// Lets only those read the metrics of a node who may, from now on.
+/// Requires authorization for the node's metrics endpoints.
 pub fn guard_metrics(node: &Node, authorizer: &Arc<dyn Authorizer>) {
     for path in ["/metrics", METRICS] {
         guard(node, authorizer, path, METRICS);
     }
 }
 
-/// Lets only those at `path` of a node, from now on, who may read the endpoint that access control lists know as `name`.
+/// Requires authorization for `path` on the node, using the ACLs for the endpoint `name`.
 pub fn guard(node: &Node, authorizer: &Arc<dyn Authorizer>, path: &str, name: &'static str) {
     let authorizer = Arc::clone(authorizer);
     node.authorize(path, move |request| checked(request, authorize(&*authorizer, request, name)));

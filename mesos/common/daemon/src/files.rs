@@ -1,8 +1,8 @@
-//! Files of a daemon and of tasks, read over HTTP: `/files`.
+//! The `/files` endpoints, which serve daemon and task files over HTTP.
 //!
-//! A daemon attaches files and directories under virtual paths, such as its log under
-//! `/master/log`, and others read and browse what is below. Nothing outside can be reached, by
-//! `..` or by symbolic links, and each path may name who is allowed to read it.
+//! A daemon attaches files and directories at virtual paths, such as its log at `/master/log`, and clients
+//! read and browse them. Neither `..` nor symbolic links can escape an attached path, and each path can
+//! require authorization.
 //!
 //! ```
 //! use std::sync::Arc;
@@ -50,48 +50,48 @@ pub use listing::LISTING_MAX;
 
 use process::FilesProcess;
 
-/// What one must be allowed in order to read an attached path.
+/// The permission required to read an attached path.
 #[derive(Clone, Debug)]
 pub struct Access {
-    /// To do what.
+    /// The action to authorize.
     pub action: Action,
-    /// On what.
+    /// The object to authorize it on.
     pub object: Object,
 }
 
-/// The files that a daemon shows. Clones show the same.
+/// A handle to the files that a daemon serves. Clones share the same state.
 #[derive(Clone, Debug)]
 pub struct Files {
     pid: Pid<FilesProcess>,
 }
 
 impl Files {
-    /// Answers `/files` on the node.
+    /// Starts serving `/files` on the node.
     ///
     /// # Errors
     ///
-    /// The node answers it already.
+    /// Fails if the node already serves it.
     pub fn start(node: &Node, authorizer: Arc<dyn Authorizer>) -> Result<Files, SpawnError> {
         Ok(Files { pid: node.spawn_as("files", FilesProcess::new(authorizer))? })
     }
 
-    /// Shows the file or directory at `path`, which need not be there yet, under a virtual path,
-    /// in the place of what was shown there and below. Without `access`, that of the next attached path
-    /// above counts; where no path above has one either, everybody may read it.
+    /// Serves the file or directory at `path`, which need not exist yet, at a virtual path, replacing
+    /// anything attached at or below it. Without `access`, the permission of the nearest attached ancestor
+    /// applies; if there is none, no authorization is required.
     pub fn attach(&self, virtual_path: impl Into<String>, path: impl Into<PathBuf>, access: Option<Access>) {
         let (virtual_path, path) = (virtual_path.into(), path.into());
         self.pid.tell(move |process, _cx| process.attach(&virtual_path, path, access));
     }
 
-    /// Shows nothing at and below the virtual path any more.
+    /// Stops serving everything at and below the virtual path.
     pub fn detach(&self, virtual_path: impl Into<String>) {
         let virtual_path = virtual_path.into();
         self.pid.tell(move |process, _cx| process.detach(&virtual_path));
     }
 
-    /// What is in a directory, sorted by path; for a file, nothing.
+    /// Lists a directory, sorted by path. The listing of a file is empty.
     ///
-    /// The future fails only when the process is gone.
+    /// The future fails only if the process has terminated.
     pub fn browse(
         &self,
         path: impl Into<String>,
@@ -104,10 +104,9 @@ impl Files {
         })
     }
 
-    /// Reads a file from an offset on, as many bytes as it has, `length` says or
-    /// [`READ_BYTES_MAX`] allows.
+    /// Reads a file from `offset`, up to its end, `length` or [`READ_BYTES_MAX`], whichever comes first.
     ///
-    /// The future fails only when the process is gone.
+    /// The future fails only if the process has terminated.
     pub fn read(
         &self,
         path: impl Into<String>,

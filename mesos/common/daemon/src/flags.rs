@@ -1,4 +1,4 @@
-//! Flags that master and agent share.
+//! Flags shared by the master and the agent.
 
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -8,43 +8,42 @@ use serde::Deserialize;
 use stout::flags::one_of;
 
 stout::flags! {
-    /// What and where a daemon logs.
+    /// Logging flags.
     pub struct LoggingFlags {
         "Logging" {
-            /// The least severe messages to log: INFO, WARNING or ERROR.
+            /// Minimum severity of messages to log: INFO, WARNING or ERROR.
             #[flag(check(one_of(&["INFO", "WARNING", "ERROR"])))]
             logging_level: String = String::from("INFO"),
 
-            /// What a line of the log is: text, or json for an object with timestamp, level, target and fields.
+            /// Log format: text, or json for one object per line with timestamp, level, target and fields.
             #[flag(check(one_of(&["text", "json"])))]
             log_format: String = String::from("text"),
 
-            /// Log each HTTP request, with who has sent it and how it was answered.
+            /// Log every HTTP request, with its principal, client address and response status.
             log_requests: bool,
 
-            /// Directory to put log files in. Without it nothing is written to disk, only to the standard
-            /// error.
+            /// Directory to write log files to. If unset, messages are logged only to standard error.
             log_dir: Option<PathBuf>,
 
-            /// Accepted for the sake of existing configurations: messages are always written at once.
+            /// Ignored; accepted for compatibility with existing configurations. Messages are never buffered.
             logbufsecs: u32 = 0,
 
-            /// Log nothing to the standard error.
+            /// Disable logging to standard error.
             quiet: bool,
 
-            /// Accepted for the sake of existing configurations: it concerns frameworks' drivers, and not
-            /// daemons.
+            /// Ignored; accepted for compatibility with existing configurations. It applies to framework
+            /// drivers, not to daemons.
             initialize_driver_logging: bool = true,
 
-            /// A file that something else writes the log to. It is shown by the web UI and the HTTP API
-            /// in the place of the daemon's own log file.
+            /// Path of an externally managed log file, which the web UI and the HTTP API serve instead of the
+            /// daemon's own log file.
             external_log_file: Option<PathBuf>,
         }
     }
 }
 
 impl LoggingFlags {
-    /// Whether the log is for programs to read.
+    /// Returns whether the log format is JSON.
     #[must_use]
     pub fn is_json(&self) -> bool {
         self.log_format == "json"
@@ -52,59 +51,62 @@ impl LoggingFlags {
 }
 
 stout::flags! {
-    /// Where a daemon listens, and what it tells others about that. The port is the daemon's own flag,
-    /// since the default is.
+    /// Flags for a daemon's listen and advertised addresses. Each daemon declares `--port` itself, because
+    /// the defaults differ.
     pub struct NetworkFlags {
         "Network" {
-            /// IP address to listen on. Without it, the daemon listens on all.
+            /// IP address to listen on. Defaults to all interfaces.
             ip: Option<IpAddr>,
 
-            /// A program that prints the IP address to listen on. It excludes '--ip'.
+            /// Shell command that prints the IP address to listen on. Cannot be combined with '--ip'.
             ip_discovery_command: Option<String>,
 
-            /// IP address to tell others, where they reach the daemon at another one than it listens on.
+            /// IP address to advertise to peers, if it differs from the listen address.
             advertise_ip: Option<IpAddr>,
 
-            /// Port to tell others, where they reach the daemon at another one than it listens on.
+            /// Port to advertise to peers, if it differs from the listen port.
             advertise_port: Option<u16>,
 
-            /// Endpoints that answer nobody, as JSON: {"disabled_endpoints": {"paths": ["/files/browse"]}}.
+            /// HTTP endpoints to disable, as JSON: {"disabled_endpoints": {"paths": ["/files/browse"]}}.
             #[flag(check(|json| disabled_endpoints(json.as_ref()).map(drop)))]
             firewall_rules: Option<serde_json::Value>,
 
-            /// Name of the machine to tell others. Without it, it is looked up from the IP address.
+            /// Hostname to advertise to peers. If unset, it is looked up from the IP address.
             hostname: Option<String>,
 
-            /// Whether to look up the name of the machine if it is not given. Otherwise the IP address
-            /// stands in for it.
+            /// Look up the hostname if '--hostname' is not set. If disabled, the IP address is used as the
+            /// hostname.
             hostname_lookup: bool = true,
         }
     }
 }
 
 stout::flags! {
-    /// Who may ask a daemon for what over HTTP.
+    /// Flags for HTTP authentication and authorization.
     pub struct AccessFlags {
         "Access" {
-            /// Whether who reads over HTTP must show who he is. Health and version are for everybody.
+            /// Require authentication for read-only HTTP endpoints. The health and version endpoints remain
+            /// public.
             authenticate_http_readonly: bool,
 
-            /// Whether who may change something over HTTP must show who he is; the v1 API of operators is of that kind.
+            /// Require authentication for read-write HTTP endpoints, including the v1 operator API.
             #[flag(deprecated("authenticate_http"))]
             authenticate_http_readwrite: bool,
 
-            /// How he does: basic, by a name and a secret, or a module; several, separated by commas, are as good as each other.
+            /// Comma-separated HTTP authenticators: basic (principal and secret) or a module name. A request
+            /// is accepted if any of them accepts it.
             http_authenticators: String = String::from("basic"),
 
-            /// Who may do what, as JSON: the access control lists that Mesos has. Without them everybody may do
-            /// everything.
+            /// Access control lists (ACLs) for authorization, as JSON in the Apache Mesos format. If unset,
+            /// all actions are allowed.
             #[flag(file, check(acls))]
             acls: Option<serde_json::Value>,
         }
     }
 }
 
-/// The paths that `--firewall_rules` names. What is misspelt is refused, since it would leave them open.
+/// Returns the paths disabled by `--firewall_rules`. Unknown keys are rejected, since a typo would leave the
+/// endpoints open.
 pub(crate) fn disabled_endpoints(rules: Option<&serde_json::Value>) -> Result<Vec<String>, String> {
     #[derive(Default, Deserialize)]
     #[serde(default, deny_unknown_fields)]
@@ -118,7 +120,7 @@ pub(crate) fn disabled_endpoints(rules: Option<&serde_json::Value>) -> Result<Ve
     }
     let rules = rules.map(Rules::deserialize).transpose().map_err(|error| error.to_string())?;
     let paths = rules.unwrap_or_default().disabled_endpoints.paths;
-    // Several endpoints have an older name, too.
+    // Several endpoints also have a legacy `.json` alias.
     let names = paths.iter().map(|path| path.trim_end_matches('/').trim_end_matches(".json"));
     Ok(names.flat_map(|name| [name.to_owned(), format!("{name}.json")]).collect())
 }

@@ -1,4 +1,4 @@
-//! How some metrics were in the last hour, for those who look only now.
+//! One hour of history for selected metrics, so that clients that have just connected can see recent values.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -6,53 +6,53 @@ use std::time::Duration;
 use libprocess::{Context, Future, Node, Pid, Process};
 use stout::Time;
 
-/// The time between two looks at the metrics.
+/// Interval between samples.
 const INTERVAL: Duration = Duration::from_secs(10);
 
-/// How many looks are remembered: those of an hour.
+/// Number of samples kept: one hour's worth.
 const SAMPLES_MAX: usize = 360;
 
-/// Remembers some metrics of a node. Clones are the same.
+/// A handle to the recorded history of selected node metrics. Clones share the same history.
 #[derive(Clone, Debug)]
 pub struct History {
     pid: Pid<HistoryProcess>,
     names: &'static [&'static str],
 }
 
-/// The metrics at one time.
+/// The values of the metrics at one point in time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Sample {
-    /// When that was.
+    /// The time of the sample.
     pub at: Time,
-    /// The numbers, in the order of [`History::names`]; NaN for what was not there.
+    /// The values, in the order of [`History::names`]. A missing metric is NaN.
     pub values: Vec<f64>,
 }
 
 impl History {
-    /// Begins to remember the metrics with these names.
+    /// Starts recording the metrics with these names.
     #[must_use]
     pub fn start(node: &Node, names: &'static [&'static str]) -> Self {
         Self { pid: node.spawn(HistoryProcess { names, samples: VecDeque::new() }), names }
     }
 
-    /// What is remembered.
+    /// Returns the names of the recorded metrics.
     #[must_use]
     pub fn names(&self) -> &'static [&'static str] {
         self.names
     }
 
-    /// All that is remembered, oldest first. The future fails only when the process is gone.
+    /// Returns all samples, oldest first. The future fails only if the process has terminated.
     pub fn samples(&self) -> Future<Vec<Sample>> {
         self.pid.ask(|history, _cx| history.samples.iter().cloned().collect())
     }
 
-    /// Ends it.
+    /// Stops recording.
     pub fn stop(&self) {
         self.pid.terminate();
     }
 }
 
-/// The process that looks at the metrics.
+/// The actor that samples the metrics.
 #[derive(Debug)]
 pub struct HistoryProcess {
     names: &'static [&'static str],
@@ -88,7 +88,7 @@ mod tests {
     use libprocess::Clock;
 
     #[tokio::test]
-    async fn last_hour_is_remembered() {
+    async fn history_keeps_the_last_hour() {
         let clock = Clock::paused(Time::EPOCH);
         let node = Node::builder().clock(clock.clone()).start().await.unwrap();
         let gauge = node.metrics().gauge("load").unwrap();

@@ -1,19 +1,21 @@
-//! What master and agent share.
+//! Code shared by the master and agent daemons.
 //!
-//! - [`media`] reads the calls of the v1 APIs and writes their answers, [`streaming`] does so for the
-//!   agent's streams, [`stream`] keeps an answer open for events;
-//! - [`check_call!`] says what a call lacks;
-//! - [`model`] is the JSON of the older endpoints (`/state` and the like);
-//! - [`files`] serves logs and sandboxes at `/files`, [`version`] tells what runs;
-//! - [`logging`] sets the log up and lets operators turn it up for a while; [`requests`] says there who asks for what;
-//! - [`monitoring`] says what the metrics mean, and what Prometheus reads of them; [`history`] remembers some;
-//! - [`flags`] are those that both daemons have, [`network`] makes a node from them;
-//! - [`background`] does long work without holding anybody up;
-//! - [`access`] says who has to show who he is, and who decides what he may do; [`endpoint`] asks that whether he may
-//!   read an endpoint.
+//! - [`media`] decodes v1 API calls and encodes their responses, [`streaming`] does the same for the agent's
+//!   streaming calls, and [`stream`] keeps a response open for events;
+//! - [`check_call!`] checks that a call has its required field;
+//! - [`model`] renders the JSON of the v0 endpoints, such as `/state`;
+//! - [`files`] serves logs and sandboxes at `/files`, and [`version`] serves `/version`;
+//! - [`logging`] initializes logging and lets operators raise the level temporarily; [`requests`] writes the
+//!   request and audit logs;
+//! - [`monitoring`] describes the metrics and maps them to Prometheus names; [`history`] records recent
+//!   values;
+//! - [`flags`] declares the flags common to both daemons, and [`network`] builds a node from them;
+//! - [`background`] runs long work at low priority;
+//! - [`access`] configures authentication and authorization, and [`endpoint`] authorizes access to HTTP
+//!   endpoints.
 
 #![forbid(unsafe_code)]
-#![allow(clippy::result_large_err, reason = "what refuses a request is its answer, and requests are few")]
+#![allow(clippy::result_large_err, reason = "the error is the HTTP response, and requests are infrequent")]
 
 pub mod access;
 pub mod background;

@@ -1,8 +1,8 @@
-//! The log of a daemon, and turning it up for a while.
+//! Daemon logging, with temporary level changes at runtime.
 //!
-//! [`init`] sets the log up once for the whole program. [`serve`] answers `/logging/toggle`: an operator
-//! raises the level for some time, after which it goes back by itself. Level 0 is what the flags say, 1
-//! adds what helps to find out, 2 and more add everything. [`levels`] does so for single modules.
+//! [`init`] initializes logging once per process. [`serve`] handles `/logging/toggle`, which lets an operator
+//! raise the level for a limited time. Level 0 is the level set by the flags, 1 adds debug messages, and 2 or
+//! more adds trace messages. [`levels`] does the same for individual modules.
 
 mod file;
 mod filter;
@@ -28,7 +28,7 @@ use filter::Filter;
 
 const TOGGLE: &str = "/logging/toggle";
 
-/// The log of this program, once [`init`] has set it up.
+/// The process-wide logging state, set by [`init`].
 static LOG: OnceLock<Log> = OnceLock::new();
 
 struct Log {
@@ -41,43 +41,43 @@ impl Log {
         self.filter.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Changes what gets into it.
+    /// Modifies the filter and applies it.
     fn change<T>(&self, change: impl FnOnce(&mut Filter) -> T) -> T {
         let mut filter = self.filter();
         let changed = change(&mut filter);
-        // It fails only when the program's log is gone.
+        // Reloading fails only if the subscriber has been dropped.
         let _ = self.handle.reload(EnvFilter::new(filter.text()));
         changed
     }
 }
 
-/// Why the log cannot be set up.
+/// An error initializing logging.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum LoggingError {
-    /// The directory or file cannot be made.
+    /// The log directory or file cannot be created.
     #[error("failed to open the log file {}", path.display())]
     Open {
-        /// The file.
+        /// The path of the log file.
         path: PathBuf,
-        /// Why.
+        /// The underlying error.
         source: std::io::Error,
     },
 }
 
-/// Sets how much is logged; by default in the log that [`init`] has set up, if it has.
+/// A handle for setting the log verbosity. The default controls the logger installed by [`init`], if any.
 #[derive(Clone, Default)]
 pub struct Verbosity {
     set: Option<Arc<dyn Fn(u32) + Send + Sync>>,
 }
 
 impl Verbosity {
-    /// Something that is told each new level.
+    /// Creates a handle that calls `set` with each new level.
     pub fn new(set: impl Fn(u32) + Send + Sync + 'static) -> Verbosity {
         Verbosity { set: Some(Arc::new(set)) }
     }
 
-    /// Logs as much as level 0, 1, 2 and so on says.
+    /// Sets the verbosity level: 0, 1, 2 or higher.
     pub fn set(&self, level: u32) {
         if let Some(set) = &self.set {
             set(level);
@@ -93,11 +93,11 @@ impl std::fmt::Debug for Verbosity {
     }
 }
 
-/// Answers `/logging/toggle` on the node, to those who may read it.
+/// Serves `/logging/toggle` on the node, subject to authorization.
 ///
 /// # Errors
 ///
-/// The node answers it already, or is shutting down.
+/// Fails if the node already serves it or is shutting down.
 pub fn serve(
     node: &Node,
     verbosity: Verbosity,
@@ -119,12 +119,12 @@ fn may_toggle(
     let is_forged = level.is_some() && may_be_of_another_site(request);
     let allowed = endpoint::authorize(&**authorizer, request, TOGGLE);
     async move {
-        let text =
-            "a page of another site may be behind this request: from a browser the level is set by POST";
+        let text = "possible cross-site request: use POST to set the level from a browser";
         let allowed = if is_forged { Err(Response::forbidden(text)) } else { allowed.await };
         match (audit, allowed) {
             (Some(audit), Ok(())) => {
-                // The node answers by itself, and says what is wrong.
+                // The node sends the actual response, including any validation error. This one is only for
+                // the audit log.
                 let answer = if is_valid { Ok(()) } else { Err(Response::bad_request("")) };
                 let _ = audit.of(std::future::ready(answer)).await;
                 Ok(())
@@ -135,8 +135,9 @@ fn may_toggle(
     }
 }
 
-/// Mesos has the level set by GET, which any page can make a browser send, as for a picture. Without TLS a browser does
-/// not say whose page that is. Other methods the server has looked at.
+/// Detects possible cross-site request forgery. Mesos sets the level with GET, which any web page can
+/// trigger, for example with an image tag. Without TLS, browsers do not send `Sec-Fetch-Site`. The server
+/// already checks the other methods.
 fn may_be_of_another_site(request: &Request) -> bool {
     let is_browser = request.header("user-agent").is_some_and(|agent| agent.starts_with("Mozilla/"));
     let site = request.header("sec-fetch-site");
@@ -144,26 +145,26 @@ fn may_be_of_another_site(request: &Request) -> bool {
         && site.map_or(is_browser, |site| site != "same-origin" && site != "none")
 }
 
-/// Logs where a daemon listens, for a log in which no other lines may be.
+/// Logs a daemon's address, for when standard error must contain only log lines.
 pub fn listening(program: &str, address: std::net::SocketAddr) {
     tracing::info!(program, %address, "listening");
 }
 
-/// The file that the log of the program goes to, for [`files`](crate::files) to show.
+/// Returns the path of the log file that [`files`](crate::files) should serve.
 #[must_use]
 pub fn file_of(flags: &LoggingFlags, program: &str) -> Option<PathBuf> {
     let own = || Some(flags.log_dir.as_ref()?.join(format!("{program}.INFO")));
     flags.external_log_file.clone().or_else(own)
 }
 
-/// Sets up the log of this program as the flags say.
+/// Initializes process-wide logging from the flags.
 ///
-/// That can be done once: for a second daemon in the same program, and where something else set
-/// the log up, nothing changes. `RUST_LOG` in the environment replaces `--logging_level`.
+/// Has no effect if logging is already initialized, whether by another daemon in this process or by other
+/// code. The `RUST_LOG` environment variable overrides `--logging_level`.
 ///
 /// # Errors
 ///
-/// The log file cannot be opened.
+/// Fails if the log file cannot be opened.
 pub fn init(flags: &LoggingFlags, program: &str) -> Result<Verbosity, LoggingError> {
     if LOG.get().is_some() {
         return Ok(Verbosity::default());
@@ -183,7 +184,7 @@ pub fn init(flags: &LoggingFlags, program: &str) -> Result<Verbosity, LoggingErr
     let terminal = (!flags.quiet).then(|| format::layer(json, colour, std::io::stderr));
     let file = file.map(|file| format::layer(json, false, file));
     let layers: Vec<_> = terminal.into_iter().chain(file).collect();
-    // Else it is somebody else's log.
+    // This fails if other code has already installed a global subscriber.
     if tracing_subscriber::registry().with(layer).with(layers).try_init().is_ok() {
         LOG.get_or_init(|| Log { filter: Mutex::new(filter), handle });
     }
@@ -202,9 +203,9 @@ fn base_filter(level: &str) -> &'static str {
 mod tests {
     use super::*;
 
-    /// The only test that sets up the log of this program.
+    /// This must be the only test that initializes global logging.
     #[test]
-    fn log_goes_to_the_file_and_can_be_turned_up() {
+    fn log_is_written_to_file_and_verbosity_can_be_raised() {
         let dir = tempfile::tempdir().unwrap();
         let log_dir = Some(dir.path().join("logs"));
         let flags = LoggingFlags { log_dir, quiet: true, ..LoggingFlags::default() };
@@ -222,7 +223,7 @@ mod tests {
     }
 
     #[test]
-    fn external_log_file_is_shown_in_the_place_of_our_own() {
+    fn external_log_file_overrides_own_log_file() {
         let mut flags = LoggingFlags::default();
         assert_eq!(file_of(&flags, "mesos-master"), None);
         flags.log_dir = Some(PathBuf::from("/logs"));

@@ -1,18 +1,18 @@
-//! What media types a call comes in and its answer goes out in.
+//! Content negotiation for API calls and their responses.
 //!
-//! The checks of the v1 APIs of master and agent, each with the answer that refuses the request. The
-//! agent's streaming forms (`application/recordio`) are not among them.
+//! These are the checks of the master's and agent's v1 APIs. Each returns the response that rejects the
+//! request. The agent's streaming formats (`application/recordio`) are handled separately.
 
 use libprocess::http::{Request, Response};
 use mesos_api::Message;
 use mesos_api::media::{ContentType, JSON, PROTOBUF};
 
-/// Reads the call in the body of a request.
+/// Decodes the call in a request body.
 ///
 /// # Errors
 ///
-/// The answer: 400 without a Content-Type, 415 for one that is neither JSON nor protobuf, 400 for a
-/// body that is not what it says or lacks a required field, which the text names.
+/// Returns a 400 response if Content-Type is missing, 415 if it is neither JSON nor protobuf, and 400 if the
+/// body is malformed or lacks a required field, which the response names.
 pub fn decode_call<M: Message>(request: &Request) -> Result<M, Response> {
     let Some(name) = request.headers.get("Content-Type") else {
         return Err(Response::bad_request("Expecting 'Content-Type' to be present"));
@@ -29,11 +29,11 @@ pub fn decode_call<M: Message>(request: &Request) -> Result<M, Response> {
     })
 }
 
-/// The media type that the sender of a request wants to read: JSON if it takes both.
+/// Returns the response media type that the client accepts, preferring JSON.
 ///
 /// # Errors
 ///
-/// The answer: 406 if it takes neither.
+/// Returns a 406 response if the client accepts neither JSON nor protobuf.
 pub fn acceptable(request: &Request) -> Result<ContentType, Response> {
     [ContentType::Json, ContentType::Protobuf]
         .into_iter()
@@ -43,7 +43,7 @@ pub fn acceptable(request: &Request) -> Result<ContentType, Response> {
         })
 }
 
-/// 200 with a message.
+/// Builds a 200 response that contains a message.
 pub fn answer<M: Message>(content_type: ContentType, message: &M) -> Response {
     Response::ok().with_body(content_type.name(), content_type.encode(message))
 }
@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn content_type_decides_how_a_call_is_read() {
+    fn content_type_selects_the_decoder() {
         let check = |content_type, body, expected: Result<call::Type, u16>| {
             let decoded = decode_call::<Call>(&request(content_type, body));
             assert_eq!(

@@ -1,9 +1,9 @@
-//! The JSON of the endpoints that came before the v1 API, such as `/state`.
+//! JSON models for the v0 endpoints, such as `/state`.
 //!
-//! It is not the JSON of the messages: resources are one object of numbers and texts, attributes
-//! have their names as keys, a task's id is `id`. Each type here wraps a message and is written
-//! straight to where JSON is written to, so that a daemon can put large answers together without
-//! building them up in memory first.
+//! This differs from the JSON mapping of the protobuf messages: resources are a single object of numbers and
+//! strings, attributes are keyed by name, and a task's ID is `id`. Each type wraps a message and serializes
+//! it directly to the output, so that a daemon can produce large responses without first building them in
+//! memory.
 //!
 //! ```
 //! use mesos_api::v1::Task;

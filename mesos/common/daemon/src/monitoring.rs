@@ -1,8 +1,8 @@
-//! What the metrics of master and agent mean, and what Prometheus gets to read of them.
+//! Descriptions and Prometheus names of the master and agent metrics.
 
 use libprocess::metrics::Described;
 
-/// Mesos counts memory and disk in these.
+/// The unit in which Mesos measures memory and disk, in bytes.
 const MEGABYTE: f64 = 1048576.0;
 
 const fn counter(metric: &'static str, name: &'static str, help: &'static str) -> Described {
@@ -13,61 +13,60 @@ const fn gauge(metric: &'static str, name: &'static str, help: &'static str) -> 
     Described::gauge(metric, name, help)
 }
 
-const CPUS: &str = "CPUs that agents have (amount=total) and that are allocated (amount=used).";
-const GPUS: &str = "GPUs that agents have (amount=total) and that are allocated (amount=used).";
-const MEMORY: &str = "Memory that agents have (amount=total) and that is allocated (amount=used).";
-const DISK: &str = "Disk that agents have (amount=total) and that is allocated (amount=used).";
-const SHARE: &str = "What share of a resource is allocated, from 0 to 1.";
-const PRINCIPAL: &str =
-    "Messages of frameworks by their principal: those that came, and those that were worked off.";
+const CPUS: &str = "Number of CPUs on agents (amount=total) and allocated CPUs (amount=used).";
+const GPUS: &str = "Number of GPUs on agents (amount=total) and allocated GPUs (amount=used).";
+const MEMORY: &str = "Memory on agents (amount=total) and allocated memory (amount=used), in bytes.";
+const DISK: &str = "Disk space on agents (amount=total) and allocated disk space (amount=used), in bytes.";
+const SHARE: &str = "Fraction of a resource that is allocated, from 0 to 1.";
+const PRINCIPAL: &str = "Number of framework messages received and processed, by principal.";
 const VALIDITY: &str =
-    "Messages that were passed on (valid=yes), and that were dropped since they made no sense.";
+    "Number of valid messages forwarded (valid=yes) and invalid messages dropped (valid=no).";
 
-/// All metrics that have a meaning to operators. The first row that fits counts.
+/// Descriptions of all operator-facing metrics. The first matching row applies.
 pub const METRICS: &[Described] = &[
     // The master.
-    gauge("master/uptime_secs", "mesos_master_uptime_seconds", "How long this master has run."),
-    gauge("master/elected", "mesos_master_elected", "1 at the master that leads, 0 at others."),
+    gauge("master/uptime_secs", "mesos_master_uptime_seconds", "Uptime of the master, in seconds."),
+    gauge("master/elected", "mesos_master_elected", "1 if this master is the elected leader, 0 otherwise."),
     gauge(
         "master/slaves_{state}",
         "mesos_master_agents",
-        "Agents by state; those that are connected are also active or not.",
+        "Number of agents, by state. Connected agents are also counted as active or inactive.",
     ),
     gauge(
         "master/frameworks_{state}",
         "mesos_master_frameworks",
-        "Frameworks by state; those that are connected are also active or not.",
+        "Number of frameworks, by state. Connected frameworks are also counted as active or inactive.",
     ),
     gauge(
         "master/outstanding_offers",
         "mesos_master_outstanding_offers",
-        "Offers that no framework has answered yet.",
+        "Number of offers not yet accepted or declined.",
     ),
-    gauge("master/tasks_{state}", "mesos_master_tasks", "Tasks that are not over, by state."),
+    gauge("master/tasks_{state}", "mesos_master_tasks", "Number of non-terminal tasks, by state."),
     counter(
         "master/tasks_{state}",
         "mesos_master_tasks_ended_total",
-        "Tasks that are over, by their last state.",
+        "Number of terminated tasks, by terminal state.",
     ),
     counter(
         "master/task_{state}/source_{source}/reason_{reason}",
         "mesos_master_task_ends_total",
-        "Tasks that are over, by state, and by who said so and why.",
+        "Number of terminated tasks, by state, source and reason.",
     ),
     gauge(
         "master/event_queue_{kind}",
         "mesos_master_event_queue",
-        "What waits for the master's actor, by kind.",
+        "Number of events queued for the master actor, by kind.",
     ),
     gauge(
         "master/operator_event_stream_subscribers",
         "mesos_master_event_subscribers",
-        "Operators who hear of what happens (SUBSCRIBE).",
+        "Number of subscribers to the operator event stream (SUBSCRIBE).",
     ),
     counter(
         "master/operator_event_stream_subscribers_cut_off",
         "mesos_master_event_subscribers_cut_off_total",
-        "Operators who were cut off since they did not read what happens.",
+        "Number of event stream subscribers disconnected for reading too slowly.",
     ),
     gauge("master/{resource}_revocable_percent", "mesos_master_allocated_ratio{revocable=\"yes\"}", SHARE),
     gauge("master/{resource}_percent", "mesos_master_allocated_ratio{revocable=\"no\"}", SHARE),
@@ -84,159 +83,175 @@ pub const METRICS: &[Described] = &[
     counter(
         "master/dropped_messages",
         "mesos_master_dropped_messages_total",
-        "Messages that came from nobody who may send them.",
+        "Number of messages dropped because the sender was not allowed to send them.",
     ),
     counter(
         "master/messages_{type}",
         "mesos_master_messages_total",
-        "Messages and calls that came, by type.",
+        "Number of messages and calls received, by type.",
     ),
     counter("master/invalid_{type}", "mesos_master_checked_messages_total{valid=\"no\"}", VALIDITY),
     counter("master/valid_{type}", "mesos_master_checked_messages_total{valid=\"yes\"}", VALIDITY),
     counter(
         "master/slave_removals/reason_{reason}",
         "mesos_master_agent_removals_total",
-        "Agents that were removed, by reason.",
+        "Number of agents removed, by reason.",
     ),
-    // Their sum.
+    // Not exported: the sum of the above.
     counter("master/slave_removals", "", ""),
     counter(
         "master/recovery_slave_removals",
         "mesos_master_recovery_agent_removals_total",
-        "Agents that did not come back after a failover of the master.",
+        "Number of agents that did not reregister after a master failover.",
     ),
     counter(
         "master/slave_registrations",
         "mesos_master_agent_registrations_total{again=\"no\"}",
-        "Agents that registered, for the first time and again.",
+        "Number of agent registrations (again=no) and reregistrations (again=yes).",
     ),
     counter(
         "master/slave_reregistrations",
         "mesos_master_agent_registrations_total{again=\"yes\"}",
-        "Agents that registered, for the first time and again.",
+        "Number of agent registrations (again=no) and reregistrations (again=yes).",
     ),
     counter(
         "master/slave_unreachable_{step}",
         "mesos_master_agent_unreachable_total",
-        "Agents that were to be marked as unreachable (step=scheduled), and what became of that.",
+        "Number of agents scheduled to be marked unreachable (step=scheduled), and the outcomes.",
     ),
-    // Mesos keeps these at 0 for the sake of old readers.
+    // Not exported: Mesos keeps these at 0 for compatibility with old clients.
     counter("master/slave_shutdowns_{step}", "", ""),
     counter("frameworks/{principal}/messages_{step}", "mesos_framework_messages_total", PRINCIPAL),
     // The allocator.
-    counter("allocator/mesos/allocation_runs", "mesos_allocator_runs_total", "Allocation cycles."),
+    counter(
+        "allocator/mesos/allocation_runs",
+        "mesos_allocator_runs_total",
+        "Number of allocation cycles run.",
+    ),
     Described::timer(
         "allocator/mesos/allocation_run_ms",
         "mesos_allocator_run_seconds",
-        "How long an allocation cycle takes.",
+        "Duration of an allocation cycle, in seconds.",
     ),
     Described::timer(
         "allocator/mesos/allocation_run_latency_ms",
         "mesos_allocator_run_latency_seconds",
-        "How long a cycle waits for its turn.",
+        "Time an allocation cycle is queued before it starts, in seconds.",
     ),
     gauge(
         "allocator/mesos/event_queue_dispatches",
         "mesos_allocator_event_queue",
-        "What waits for the allocator's actor.",
+        "Number of events queued for the allocator actor.",
     ),
-    // Its old name.
+    // Not exported: the legacy name of the above.
     gauge("allocator/event_queue_dispatches", "", ""),
-    // The master tells the same of all agents, in better units.
+    // Not exported: the master reports the same cluster totals in base units.
     gauge("allocator/mesos/resources/{resource}/total", "", ""),
     gauge(
         "allocator/mesos/resources/cpus/offered_or_allocated",
         "mesos_allocator_taken_cpus",
-        "CPUs that are offered or allocated.",
+        "Number of CPUs offered or allocated.",
     ),
     gauge(
         "allocator/mesos/resources/mem/offered_or_allocated",
         "mesos_allocator_taken_memory_bytes",
-        "Memory that is offered or allocated.",
+        "Memory offered or allocated, in bytes.",
     )
     .times(MEGABYTE),
     gauge(
         "allocator/mesos/resources/disk/offered_or_allocated",
         "mesos_allocator_taken_disk_bytes",
-        "Disk that is offered or allocated.",
+        "Disk space offered or allocated, in bytes.",
     )
     .times(MEGABYTE),
     gauge(
         "allocator/mesos/roles/{role}/shares/dominant",
         "mesos_allocator_role_share_ratio",
-        "The largest share of a resource that a role has, from 0 to 1.",
+        "Dominant resource share of a role, from 0 to 1.",
     ),
     gauge(
         "allocator/mesos/offer_filters/roles/{role}/active",
         "mesos_allocator_offer_filters",
-        "Refusals of offers that still count, by role.",
+        "Number of active offer filters, by role.",
     ),
     gauge(
         "allocator/mesos/quota/roles/{role}/resources/{resource}/guarantee",
         "mesos_allocator_quota_guarantee",
-        "What a role is guaranteed; memory and disk in megabytes.",
+        "Quota guarantee of a role, by resource. Memory and disk are in megabytes.",
     ),
     gauge(
         "allocator/mesos/quota/roles/{role}/resources/{resource}/offered_or_allocated",
         "mesos_allocator_quota_taken",
-        "What counts against the quota of a role; memory and disk in megabytes.",
+        "Resources offered or allocated against the quota of a role. Memory and disk are in megabytes.",
     ),
     gauge(
         "allocator/mesos/frameworks/{framework}/since_last_offer_secs",
         "mesos_allocator_framework_wait_seconds",
-        "For how long a framework was offered nothing.",
+        "Time since a framework last received an offer, in seconds.",
     ),
     // The registry.
     gauge(
         "registrar/queued_operations",
         "mesos_registrar_queued_operations",
-        "Changes of the registry that wait to be written.",
+        "Number of registry operations waiting to be written.",
     ),
-    gauge("registrar/registry_size_bytes", "mesos_registrar_registry_bytes", "How large the registry is."),
+    gauge(
+        "registrar/registry_size_bytes",
+        "mesos_registrar_registry_bytes",
+        "Size of the registry, in bytes.",
+    ),
     gauge(
         "registrar/log/recovered",
         "mesos_registrar_log_recovered",
-        "1 once the replica of this master takes part in the replicated log.",
+        "1 once this master's replica of the replicated log has recovered, 0 before.",
     ),
     gauge(
         "registrar/log/ensemble_size",
         "mesos_registrar_log_replicas",
-        "How many replicas of the log are known.",
+        "Number of known replicas of the replicated log.",
     ),
     Described::timer(
         "registrar/state_fetch_ms",
         "mesos_registrar_fetch_seconds",
-        "How long reading the registry takes.",
+        "Registry read latency, in seconds.",
     ),
     Described::timer(
         "registrar/state_store_ms",
         "mesos_registrar_store_seconds",
-        "How long writing the registry takes.",
+        "Registry write latency, in seconds.",
     ),
     // The agent.
-    gauge("slave/uptime_secs", "mesos_agent_uptime_seconds", "How long this agent has run."),
-    gauge("slave/registered", "mesos_agent_registered", "1 while the agent is registered with a master."),
+    gauge("slave/uptime_secs", "mesos_agent_uptime_seconds", "Uptime of the agent, in seconds."),
+    gauge(
+        "slave/registered",
+        "mesos_agent_registered",
+        "1 if the agent is registered with a master, 0 otherwise.",
+    ),
     gauge(
         "slave/frameworks_active",
         "mesos_agent_frameworks",
-        "Frameworks that have something on this agent.",
+        "Number of frameworks with tasks or executors on this agent.",
     ),
-    gauge("slave/tasks_{state}", "mesos_agent_tasks", "Tasks of this agent that are not over, by state."),
+    gauge(
+        "slave/tasks_{state}",
+        "mesos_agent_tasks",
+        "Number of non-terminal tasks on this agent, by state.",
+    ),
     counter(
         "slave/tasks_{state}",
         "mesos_agent_tasks_ended_total",
-        "Tasks of this agent that are over, by their last state.",
+        "Number of terminated tasks on this agent, by terminal state.",
     ),
-    gauge("slave/executors_{state}", "mesos_agent_executors", "Executors of this agent, by state."),
+    gauge("slave/executors_{state}", "mesos_agent_executors", "Number of executors on this agent, by state."),
     counter(
         "slave/executors_{end}",
         "mesos_agent_executors_ended_total",
-        "Executors of this agent that have ended, by how.",
+        "Number of terminated executors on this agent, by cause.",
     ),
     gauge(
         "slave/executor_directory_max_allowed_age_secs",
         "mesos_agent_sandbox_age_max_seconds",
-        "After how long sandboxes are deleted, as much disk as is free now.",
+        "Age at which sandboxes are garbage collected, given the current disk usage, in seconds.",
     ),
     gauge("slave/{resource}_revocable_percent", "mesos_agent_allocated_ratio{revocable=\"yes\"}", SHARE),
     gauge("slave/{resource}_percent", "mesos_agent_allocated_ratio{revocable=\"no\"}", SHARE),
@@ -254,91 +269,111 @@ pub const METRICS: &[Described] = &[
     counter(
         "slave/container_launch_errors",
         "mesos_agent_container_launch_errors_total",
-        "Containers that could not be launched.",
+        "Number of containers that failed to launch.",
     ),
     counter(
         "slave/recovery_errors",
         "mesos_agent_recovery_errors_total",
-        "What could not be read when the agent last started.",
+        "Number of errors reading checkpointed state during the last agent recovery.",
     ),
-    gauge("gc/path_removals_pending", "mesos_agent_gc_pending", "Directories that will be deleted."),
+    gauge(
+        "gc/path_removals_pending",
+        "mesos_agent_gc_pending",
+        "Number of directories scheduled for garbage collection.",
+    ),
     counter(
         "gc/path_removals_{result}",
         "mesos_agent_gc_removals_total",
-        "Directories that were to be deleted, by result.",
+        "Number of directory removals attempted by garbage collection, by result.",
     ),
     // Containers.
     counter(
         "containerizer/mesos/container_destroy_errors",
         "mesos_containerizer_destroy_errors_total",
-        "Containers that could not be cleaned up.",
+        "Number of containers that could not be destroyed cleanly.",
     ),
     counter(
         "containerizer/fetcher/task_fetches_{result}",
         "mesos_fetcher_fetches_total",
-        "Fetches for tasks, by result.",
+        "Number of task fetches, by result.",
     ),
     gauge(
         "containerizer/fetcher/cache_size_{amount}_bytes",
         "mesos_fetcher_cache_bytes",
-        "Room in the cache of URIs: total, and used.",
+        "Fetcher cache capacity (amount=total) and usage (amount=used), in bytes.",
     ),
     // Images.
     gauge(
         "containerizer/mesos/filesystem/containers_new_rootfs",
         "mesos_images_containers",
-        "Containers that have a file system which is made of an image.",
+        "Number of containers with a root file system provisioned from an image.",
     ),
     counter(
         "containerizer/mesos/provisioner/remove_container_errors",
         "mesos_images_rootfs_removal_errors_total",
-        "Containers whose root file systems could not be removed.",
+        "Number of containers whose root file system could not be removed.",
     ),
-    // A part of these.
+    // Not exported: a subset of the above.
     counter("containerizer/mesos/provisioner/bind/remove_rootfs_errors", "", ""),
     Described::timer(
         "containerizer/mesos/provisioner/docker_store/image_pull_ms",
         "mesos_images_pull_seconds",
-        "How long it takes to pull an image.",
+        "Duration of an image pull, in seconds.",
     ),
-    gauge("containerizer/mesos/provisioner/images", "mesos_images_stored", "Images that the agent keeps."),
-    gauge("containerizer/mesos/provisioner/layers", "mesos_images_layers", "Layers that the agent keeps."),
+    gauge(
+        "containerizer/mesos/provisioner/images",
+        "mesos_images_stored",
+        "Number of images stored on the agent.",
+    ),
+    gauge(
+        "containerizer/mesos/provisioner/layers",
+        "mesos_images_layers",
+        "Number of image layers stored on the agent.",
+    ),
     gauge(
         "containerizer/mesos/provisioner/store_bytes",
         "mesos_images_store_bytes",
-        "Room that all layers take.",
+        "Disk space used by all image layers, in bytes.",
     ),
     counter(
         "containerizer/mesos/provisioner/gc_freed_bytes",
         "mesos_images_freed_bytes_total",
-        "Room that was made by removing images.",
+        "Disk space freed by removing images, in bytes.",
     ),
     counter(
         "containerizer/mesos/provisioner/gc_errors",
         "mesos_images_removal_errors_total",
-        "Removals of images that have failed.",
+        "Number of failed image removals.",
     ),
     // Storage.
     counter(
         "resource_providers/{provider}/csi_plugin/container_terminations",
         "mesos_csi_plugin_ends_total",
-        "How often the container of a provider's plugin has ended.",
+        "Number of times a resource provider's CSI plugin container has terminated.",
     ),
     gauge(
         "resource_providers/{provider}/csi_plugin/rpcs/{call}/pending",
         "mesos_csi_pending_calls",
-        "Calls to a provider's plugin that are under way.",
+        "Number of in-flight calls to a resource provider's CSI plugin.",
     ),
     counter(
         "resource_providers/{provider}/csi_plugin/rpcs/{call}/{result}",
         "mesos_csi_calls_total",
-        "Calls to a provider's plugin that are over, by result.",
+        "Number of completed calls to a resource provider's CSI plugin, by result.",
     ),
     // The machine.
-    gauge("system/cpus_total", "mesos_system_cpus", "Processors of the machine."),
-    gauge("system/load_{time}", "mesos_system_load", "Average load of the machine."),
-    gauge("system/mem_total_bytes", "mesos_system_memory_bytes{amount=\"total\"}", "Memory of the machine."),
-    gauge("system/mem_free_bytes", "mesos_system_memory_bytes{amount=\"free\"}", "Memory of the machine."),
+    gauge("system/cpus_total", "mesos_system_cpus", "Number of CPUs on the host."),
+    gauge("system/load_{time}", "mesos_system_load", "Load average of the host."),
+    gauge(
+        "system/mem_total_bytes",
+        "mesos_system_memory_bytes{amount=\"total\"}",
+        "Total and free memory of the host, in bytes.",
+    ),
+    gauge(
+        "system/mem_free_bytes",
+        "mesos_system_memory_bytes{amount=\"free\"}",
+        "Total and free memory of the host, in bytes.",
+    ),
 ];
 
 #[cfg(test)]

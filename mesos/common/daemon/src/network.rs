@@ -1,4 +1,4 @@
-//! A node from a daemon's flags.
+//! Builds a libprocess node from a daemon's network flags.
 
 use std::net::{IpAddr, Ipv4Addr, SocketAddr, ToSocketAddrs};
 
@@ -10,52 +10,54 @@ use tracing::info;
 use crate::flags::{NetworkFlags, disabled_endpoints};
 use crate::os;
 
-/// Refuses messages that do not come from the IP address that they name as their sender's.
+/// Environment variable that makes the node reject messages whose source IP differs from their claimed
+/// sender's.
 const IP_MATCH: &str = "LIBPROCESS_REQUIRE_PEER_ADDRESS_IP_MATCH";
 
-/// Why the network flags make no node.
+/// An invalid network configuration.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum NetworkError {
-    /// Two flags say where to listen.
+    /// Both `--ip` and `--ip_discovery_command` are set.
     #[error("only one of '--ip' and '--ip_discovery_command' may be given")]
     TwoAddresses,
-    /// The rules of the firewall make no sense.
+    /// The firewall rules are invalid.
     #[error("'--firewall_rules': {0}")]
     Firewall(String),
-    /// The `LIBPROCESS_SSL_*` variables make no sense.
+    /// The `LIBPROCESS_SSL_*` variables are invalid.
     #[error(transparent)]
     Tls(#[from] TlsError),
-    /// A variable is neither true nor false.
-    #[error("{IP_MATCH}: '{0}' is none of 1, true, 0 and false")]
+    /// A boolean environment variable has an invalid value.
+    #[error("{IP_MATCH}: invalid value '{0}': expected 1, true, 0 or false")]
     Variable(String),
-    /// The program that should print the IP address cannot be run.
-    #[error("failed to run '{command}', the '--ip_discovery_command'")]
+    /// The IP discovery command cannot be started.
+    #[error("failed to run --ip_discovery_command '{command}'")]
     Run {
-        /// The program.
+        /// The command.
         command: String,
-        /// Why.
+        /// The underlying error.
         source: std::io::Error,
     },
-    /// The program that should print the IP address does not.
-    #[error("'{command}', the '--ip_discovery_command', {problem}")]
+    /// The IP discovery command failed or did not print an IP address.
+    #[error("--ip_discovery_command '{command}' {problem}")]
     Output {
-        /// The program.
+        /// The command.
         command: String,
-        /// What is wrong with what it did.
+        /// A description of the failure.
         problem: String,
     },
 }
 
 impl NetworkFlags {
-    /// A node that listens on the port at the address of the flags, and tells others what they say. It speaks TLS as
-    /// the `LIBPROCESS_SSL_*` variables say, and heeds `LIBPROCESS_REQUIRE_PEER_ADDRESS_IP_MATCH`.
+    /// Returns a builder for a node that listens on `port`, with the listen and advertised addresses from the
+    /// flags. TLS is configured by the `LIBPROCESS_SSL_*` variables, and
+    /// `LIBPROCESS_REQUIRE_PEER_ADDRESS_IP_MATCH` is honored.
     ///
-    /// This may ask the name service and run a program: call it before there is anything to hold up.
+    /// This may block on a DNS lookup or an external command, so call it only during startup.
     ///
     /// # Errors
     ///
-    /// The flags contradict each other, or the program that finds the address out fails.
+    /// Fails if the flags conflict or the IP discovery command fails.
     pub fn node(&self, port: u16) -> Result<NodeBuilder, NetworkError> {
         let ip = self.listen_ip()?;
         let mut limits = Limits::default();
@@ -87,7 +89,7 @@ impl NetworkFlags {
         }
     }
 
-    /// The name of the machine, unless the IP address stands in for it.
+    /// Returns the hostname to advertise, or `None` to use the IP address.
     fn told_hostname(&self, ip: IpAddr) -> Option<String> {
         if self.hostname.is_some() || !self.hostname_lookup {
             return self.hostname.clone();
@@ -107,12 +109,12 @@ fn ip_match(variable: Option<String>) -> Result<bool, NetworkError> {
 }
 
 fn discover_ip(command: &str) -> Result<IpAddr, NetworkError> {
-    info!(command, "finding out the IP address");
+    info!(command, "running IP discovery command");
     let run = os::shell(command).output();
     let output = run.map_err(|source| NetworkError::Run { command: command.to_owned(), source })?;
     let failed = |problem: String| NetworkError::Output { command: command.to_owned(), problem };
     if !output.status.success() {
-        return Err(failed(format!("ended with {}", output.status)));
+        return Err(failed(format!("failed with {}", output.status)));
     }
     let text = String::from_utf8_lossy(&output.stdout);
     text.trim().parse().map_err(|_| failed(format!("printed '{}', not an IP address", text.trim())))
@@ -134,7 +136,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn endpoints_of_the_firewall_answer_nobody() {
+    async fn firewall_rules_disable_endpoints() {
         let node = |rules| {
             let ip = Some(Ipv4Addr::LOCALHOST.into());
             NetworkFlags { ip, firewall_rules: Some(rules), ..NetworkFlags::default() }.node(0)
@@ -151,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn program_tells_the_address() {
+    fn discovery_command_provides_the_address() {
         assert_eq!(discovering("echo 10.1.2.3").unwrap(), Ipv4Addr::new(10, 1, 2, 3));
         assert!(discovering("echo host").unwrap_err().to_string().contains("'host', not an IP address"));
         assert!(discovering("exit 3").unwrap_err().to_string().contains("exit status: 3"));
@@ -161,15 +163,15 @@ mod tests {
     }
 
     #[test]
-    fn variable_is_true_or_false_and_nothing_else() {
+    fn ip_match_variable_must_be_boolean() {
         let of = |value: &str| ip_match(Some(value.to_owned()));
         assert!(of("true").unwrap() && of("1").unwrap());
         assert!(!of("false").unwrap() && !ip_match(None).unwrap());
-        assert!(of("yes").unwrap_err().to_string().contains("MATCH: 'yes' is none of"));
+        assert!(of("yes").unwrap_err().to_string().contains("MATCH: invalid value 'yes'"));
     }
 
     #[test]
-    fn name_of_the_machine_is_looked_up_unless_given_or_unwanted() {
+    fn hostname_is_looked_up_unless_set_or_lookup_disabled() {
         let loopback = IpAddr::from(Ipv4Addr::LOCALHOST);
         let flags = NetworkFlags::default();
         assert!(flags.told_hostname(loopback).is_none_or(|name| name == "localhost"));
@@ -181,7 +183,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn node_tells_what_the_flags_say() {
+    async fn node_advertises_address_and_hostname_from_flags() {
         let flags = NetworkFlags {
             ip: Some(Ipv4Addr::LOCALHOST.into()),
             advertise_ip: Some(Ipv4Addr::new(10, 1, 2, 3).into()),

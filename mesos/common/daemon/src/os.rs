@@ -1,4 +1,4 @@
-//! What differs between operating systems.
+//! Platform-specific functions.
 
 #[cfg(not(unix))]
 mod other;
@@ -10,14 +10,14 @@ pub(crate) use other::*;
 #[cfg(unix)]
 pub(crate) use unix::*;
 
-/// What a file system says of a file beside its size and time.
+/// File metadata other than size and modification time.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Ownership {
-    /// Type and permissions, as `st_mode` has them.
+    /// File type and permissions, as in `st_mode`.
     pub(crate) mode: u32,
-    /// How many names the file has.
+    /// The number of hard links.
     pub(crate) links: u64,
-    /// The numbers of owner and group.
+    /// The numeric user and group IDs.
     pub(crate) uid: u32,
     pub(crate) gid: u32,
 }

@@ -1,5 +1,5 @@
-//! What the log says of those who ask: a line for each request, if that is wanted, and always one for each call of an
-//! operator that is to change something.
+//! The request and audit logs. Requests are logged if enabled; operator calls that change state are always
+//! logged.
 
 use std::net::SocketAddr;
 use std::time::Instant;
@@ -10,23 +10,24 @@ use libprocess::Failure;
 use libprocess::http::{Authentication, Authenticator, Method, Reply, Request, Response, StatusCode};
 use tracing::{Level, info};
 
-/// The target of the lines about requests.
+/// The log target of request lines.
 pub const REQUEST: &str = "request";
 
-/// The target of the lines about changes.
+/// The log target of audit lines.
 pub const AUDIT: &str = "audit";
 
-/// Whoever asks chooses how long his texts are; so much of each is logged.
+/// Maximum logged length of each client-controlled string.
 const TEXT_BYTES_MAX: usize = 1024;
 
-/// Has a handler answer a request, and logs that once the answer begins.
+/// Calls `handler` and logs the request once its response starts.
 pub fn logged(request: Request, handler: impl FnOnce(Request) -> Reply) -> Reply {
     let Some(entry) = Entry::of(&request) else { return handler(request) };
     let reply = handler(request);
     Reply::later(entry.answered(reply))
 }
 
-/// Logs a request that was checked for a page of the node itself, whose answer is not seen here.
+/// Logs a request to one of the node's built-in endpoints after its authorization check. The final response
+/// is not visible here.
 pub(crate) fn checked<F>(request: &Request, check: F) -> impl Future<Output = Result<(), Response>> + use<F>
 where
     F: Future<Output = Result<(), Response>>,
@@ -41,7 +42,8 @@ where
     }
 }
 
-/// The line of a request. It is written when this is dropped, so that who does not wait for the answer is in the log, too.
+/// A request log entry. It is written on drop, so that a request is logged even if the client disconnects
+/// early.
 struct Entry {
     method: Method,
     path: String,
@@ -51,7 +53,7 @@ struct Entry {
 }
 
 impl Entry {
-    /// None unless requests are logged.
+    /// Returns `None` if request logging is disabled.
     fn of(request: &Request) -> Option<Self> {
         if !tracing::enabled!(target: REQUEST, Level::INFO) {
             return None;
@@ -99,7 +101,7 @@ impl Sender {
     }
 }
 
-/// An authenticator whose refusals are in the log of requests: no handler sees those.
+/// An authenticator wrapper that logs rejected requests, which never reach a handler.
 pub(crate) struct Logged<A>(pub(crate) A);
 
 impl<A: Authenticator> Authenticator for Logged<A> {
@@ -123,10 +125,10 @@ impl<A: Authenticator> Authenticator for Logged<A> {
     }
 }
 
-/// The line of a call that is to change something. It is written when this is dropped: a change is carried out even
-/// if its sender does not wait for the answer.
+/// An audit log entry for a call that changes state. It is written on drop, because the change is applied
+/// even if the client does not wait for the response.
 #[derive(Debug)]
-#[must_use = "it says that nothing is known of the call unless it is told more"]
+#[must_use = "dropping it logs the call with an unknown outcome"]
 pub struct Audit {
     call: &'static str,
     object: String,
@@ -136,16 +138,17 @@ pub struct Audit {
 }
 
 impl Audit {
-    /// A call of a type, such as `TEARDOWN`, and what it is about. That must hold nothing secret.
+    /// Creates an entry for a call type, such as `TEARDOWN`, and the object it affects. `object` must not
+    /// contain secrets.
     pub fn new(request: &Request, call: &'static str, object: String) -> Self {
         Self { call, object: cut(object), sender: Sender::of(request), outcome: "unknown", refusal: None }
     }
 
-    /// Carries the call out, and writes the line with what came of it.
+    /// Awaits `work` and logs its outcome.
     ///
     /// # Errors
     ///
-    /// Those of `work`: the answer that refuses the call.
+    /// Returns the error response from `work`.
     pub async fn of<T>(mut self, work: impl Future<Output = Result<T, Response>>) -> Result<T, Response> {
         let done = work.await;
         self.refusal = done.as_ref().err().map(|refusal| refusal.status);
@@ -153,7 +156,7 @@ impl Audit {
         done
     }
 
-    /// Writes the line of a call that goes on for long, or whose end is not seen.
+    /// Logs a call that is long-running or whose completion is not observed.
     pub fn begun(mut self) {
         self.outcome = "begun";
     }
@@ -169,7 +172,7 @@ impl Drop for Audit {
             peer = %self.sender.peer,
             outcome = self.outcome,
             status = self.refusal.map(|status| status.as_u16()),
-            "call of an operator"
+            "operator call"
         );
     }
 }
@@ -190,7 +193,7 @@ mod tests {
     use crate::logging::format::tests::logged as log_of;
 
     #[test]
-    fn who_does_not_wait_for_the_answer_is_in_the_log_all_the_same() {
+    fn request_is_logged_when_client_disconnects_early() {
         let log = log_of(false, || {
             let mut request = Request::post("/teardown?a=b", "");
             request.principal = Some(Principal::new("ann"));

@@ -1,4 +1,4 @@
-//! An answer that stays open and carries events.
+//! A long-lived HTTP response that streams events.
 
 use bytes::Bytes;
 use libprocess::http::{Response, Writer, pipe};
@@ -7,7 +7,7 @@ use mesos_api::{Message, recordio};
 
 /// The writing end of an event stream.
 ///
-/// Every event is one record, every record one chunk: some clients parse chunks.
+/// Each event is one record, and each record is one HTTP chunk, because some clients parse by chunk.
 ///
 /// ```
 /// use mesos_api::ContentType;
@@ -26,63 +26,63 @@ pub struct EventStream {
 }
 
 impl EventStream {
-    /// A stream, and the answer whose body it is. A client that leaves more than so many bytes
-    /// unread is cut off.
+    /// Creates a stream and the response that carries it. A client that leaves more than `pending_bytes_max`
+    /// bytes unread is disconnected.
     pub fn open(content_type: ContentType, pending_bytes_max: usize) -> (Self, Response) {
         let (writer, reader) = pipe(pending_bytes_max);
         (Self { writer, content_type }, Response::stream(content_type.name(), reader))
     }
 
-    /// How events are written.
+    /// Returns the encoding of the events.
     #[must_use]
     pub fn content_type(&self) -> ContentType {
         self.content_type
     }
 
-    /// Sends one event. False when nobody reads any more, or not fast enough.
+    /// Sends one event. Returns `false` if the client has disconnected or is too slow.
     pub fn send<M: Message>(&self, event: &M) -> bool {
         self.send_record(record(self.content_type, event))
     }
 
-    /// Sends one event that is a record already.
+    /// Sends one event that is already encoded as a record.
     pub fn send_record(&self, record: Bytes) -> bool {
         self.writer.write(record)
     }
 
-    /// [Sends](Self::send_record) several records with one wake-up of the connection.
+    /// [Sends](Self::send_record) several records, waking the connection only once.
     pub fn send_records(&self, records: impl IntoIterator<Item = Bytes>) -> bool {
         self.writer.write_all(records)
     }
 
-    /// Whether the client has taken all that was sent, or is gone.
+    /// Returns whether the client has consumed everything sent so far, or has disconnected.
     #[must_use]
     pub fn is_drained(&self) -> bool {
         self.writer.is_drained()
     }
 
-    /// Waits until the client has taken all that was sent, or is gone: for what must go no faster than it
-    /// reads.
+    /// Waits until the client has consumed everything sent so far, or has disconnected. Use it to apply
+    /// backpressure.
     pub async fn drained(&self) {
         self.writer.drained().await;
     }
 
-    /// Ends the stream after what was sent.
+    /// Closes the stream after the events already sent.
     pub fn close(&self) {
         self.writer.close();
     }
 
-    /// Cuts the stream off.
+    /// Aborts the stream.
     pub fn fail(&self, reason: &str) {
         self.writer.fail(reason);
     }
 
-    /// Ready once the client is gone, was cut off, or the stream was closed.
+    /// Resolves once the client has disconnected, or the stream has been aborted or closed.
     pub fn closed(&self) -> impl Future<Output = ()> + Send + 'static {
         self.writer.closed()
     }
 }
 
-/// An event as a record.
+/// Encodes an event as a RecordIO record.
 #[must_use]
 pub fn record<M: Message>(content_type: ContentType, event: &M) -> Bytes {
     recordio::encode(&content_type.encode(event)).into()
@@ -112,7 +112,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn client_that_does_not_read_is_cut_off_at_the_bound() {
+    async fn slow_client_is_disconnected_at_the_buffer_limit() {
         let (stream, _response) = EventStream::open(ContentType::Json, 60);
         let sent = (0..100).take_while(|_| stream.send(&heartbeat())).count();
         assert_eq!(sent, 2);

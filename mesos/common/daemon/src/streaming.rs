@@ -1,8 +1,8 @@
-//! The media types of the agent's v1 API, where bodies may be streams of records.
+//! Content negotiation for the agent's v1 API, where bodies can be streams of records.
 //!
-//! A request whose Content-Type is `application/recordio` says in Message-Content-Type how its
-//! records are written; who accepts `application/recordio` says in Message-Accept how the
-//! answer's records shall be.
+//! A request with Content-Type `application/recordio` gives the encoding of its records in
+//! Message-Content-Type. A client that accepts `application/recordio` selects the encoding of the response's
+//! records with Message-Accept.
 
 use std::collections::VecDeque;
 
@@ -14,39 +14,42 @@ use mesos_api::{Message, recordio};
 const MESSAGE_CONTENT_TYPE: &str = "Message-Content-Type";
 const MESSAGE_ACCEPT: &str = "Message-Accept";
 
-/// How a body is written.
+/// The format of a body.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Form {
-    /// One message.
+    /// A single message.
     Message(ContentType),
-    /// Records of one message each, under the name `application/recordio`.
+    /// An `application/recordio` stream with one message per record.
     Records(ContentType),
 }
 
-/// How a request is written and how its answer shall be.
+/// The negotiated formats of a request and its response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Media {
-    /// The request.
+    /// The format of the request.
     pub request: Form,
-    /// The answer. One that streams has records in any case: the form says under which name.
+    /// The format of the response. A streaming response always consists of records; this selects only its
+    /// headers.
     pub answer: Form,
 }
 
 impl Media {
-    /// Reads the headers of a request, in the order in which Mesos checks them.
+    /// Negotiates the formats from the request headers, checking them in the same order as Mesos.
     ///
     /// # Errors
     ///
-    /// The answer: 400 or 415 for what the request is written in, 406 for what it accepts.
+    /// Returns a 400 or 415 response for an invalid request format, or 406 if no response format is
+    /// acceptable.
     pub fn negotiate(request: &Request) -> Result<Media, Response> {
         Ok(Media { request: request_form(request)?, answer: answer_form(request)? })
     }
 
-    /// Reads the call of a request: the body, or its first record. Then the other records are to come.
+    /// Decodes the call from the body or, for a streaming request, from its first record. In that case, also
+    /// returns the remaining records.
     ///
     /// # Errors
     ///
-    /// The answer: 400 for a body that is not what it says, or that ends before its first record.
+    /// Returns a 400 response if the body is malformed or ends before its first record.
     pub async fn read_call<M: Message>(&self, request: &Request) -> Result<(M, Option<Records>), Response> {
         match self.request {
             Form::Message(content_type) => Ok((decode(content_type, &request.body)?, None)),
@@ -59,11 +62,11 @@ impl Media {
         }
     }
 
-    /// Checks that a call is a stream exactly if it must be.
+    /// Checks that the request is streamed if and only if the call requires it.
     ///
     /// # Errors
     ///
-    /// The answer: 415 that names the call.
+    /// Returns a 415 response that names the call.
     pub fn check_call(&self, call: &str, must_stream: bool) -> Result<(), Response> {
         match self.request {
             Form::Records(_) if !must_stream => Err(Response::unsupported_media_type(format!(
@@ -78,7 +81,7 @@ impl Media {
 }
 
 impl Form {
-    /// How each message is written.
+    /// Returns the encoding of each message.
     #[must_use]
     pub fn message(self) -> ContentType {
         match self {
@@ -86,7 +89,7 @@ impl Form {
         }
     }
 
-    /// Gives a streamed answer the headers of this form.
+    /// Sets the headers for this format on a streaming response.
     pub fn label(self, response: Response) -> Response {
         match self {
             Form::Message(content_type) => response.with_header("Content-Type", content_type.name()),
@@ -154,19 +157,19 @@ fn decode<M: Message>(content_type: ContentType, message: &[u8]) -> Result<M, Re
     })
 }
 
-/// The records of a request, each as it comes where the route streams bodies.
+/// The records of a request. They are decoded as they arrive if the route streams request bodies.
 #[derive(Debug)]
 pub struct Records {
     content_type: ContentType,
     body: Option<BodyReader>,
     decoder: recordio::Decoder,
-    /// Bytes that have come with the head.
+    /// Body bytes that arrived with the request head.
     begun: Bytes,
     ready: VecDeque<Vec<u8>>,
 }
 
 impl Records {
-    /// No record of a request is anywhere near that long.
+    /// Maximum size of a record, far above that of any legitimate request.
     const RECORD_BYTES_MAX: usize = 4 << 20;
 
     fn new(request: &Request, content_type: ContentType) -> Self {
@@ -179,16 +182,15 @@ impl Records {
         }
     }
 
-    /// The next message, or `None` at the end.
+    /// Returns the next message, or `None` at the end of the stream.
     ///
     /// # Errors
     ///
-    /// The answer: 400 for what is no record, or no such message; 408 for a sender that is silent for too
-    /// long.
+    /// Returns a 400 response for a malformed record or message, or 408 if the client is idle for too long.
     ///
     /// # Cancel safety
     ///
-    /// Nothing is lost when the future is dropped.
+    /// No data is lost if the future is dropped.
     pub async fn next<M: Message>(&mut self) -> Result<Option<M>, Response> {
         loop {
             if let Some(record) = self.ready.pop_front() {
@@ -229,7 +231,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_request_is_written_in() {
+    fn request_format_follows_content_type_headers() {
         let check = |headers: &[(&'static str, &str)], expected: Result<Form, u16>| {
             let media = Media::negotiate(&request(headers));
             let form = media.map(|media| media.request).map_err(|refused| refused.status.as_u16());
@@ -246,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn what_an_answer_is_written_in() {
+    fn response_format_follows_accept_headers() {
         let check = |headers: &[(&'static str, &str)], expected: Result<Form, u16>| {
             let headers = [headers, &[("content-type", JSON)]].concat();
             let media = Media::negotiate(&request(&headers));
@@ -284,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn only_one_call_streams() {
+    fn request_must_stream_exactly_when_the_call_requires_it() {
         let media = |request| Media { request, answer: Message(Json) };
         assert!(media(Message(Json)).check_call("GET_HEALTH", false).is_ok());
         assert!(media(Records(Json)).check_call("ATTACH_CONTAINER_INPUT", true).is_ok());
@@ -293,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn streamed_answer_says_how_its_records_are_written() {
+    fn streaming_response_declares_its_record_encoding() {
         let labelled = Records(Protobuf).label(Response::ok());
         assert_eq!(labelled.headers["content-type"], RECORDIO);
         assert_eq!(labelled.headers["message-content-type"], PROTOBUF);

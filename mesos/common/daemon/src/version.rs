@@ -1,21 +1,21 @@
-//! What runs: `/version`.
+//! The `/version` endpoint.
 
 use libprocess::http::{Request, Response};
 use libprocess::{Context, Node, Pid, Process, SpawnError};
 use mesos_api::v1::VersionInfo;
 
-/// The version of Mesos whose protocols and behaviour this is, as peers and clients are told.
+/// The Apache Mesos version whose protocols and behavior are implemented, as reported to peers and clients.
 pub const MESOS_VERSION: &str = "1.5.3";
 
-/// When this was built, in seconds since the epoch.
+/// Build time, in seconds since the epoch.
 const BUILD_TIME: &str = env!("MESOS_BUILD_TIME");
 const BUILD_USER: &str = env!("MESOS_BUILD_USER");
-/// Set in the environment of a build that knows them.
+/// Git metadata, if it was set in the build environment.
 const GIT_SHA: Option<&str> = option_env!("MESOS_GIT_SHA");
 const GIT_BRANCH: Option<&str> = option_env!("MESOS_GIT_BRANCH");
 const GIT_TAG: Option<&str> = option_env!("MESOS_GIT_TAG");
 
-/// What runs, as GET_VERSION and `/version` tell it.
+/// Returns the version information reported by `GET_VERSION` and `/version`.
 #[must_use]
 pub fn version_info() -> VersionInfo {
     let secs: i64 = BUILD_TIME.parse().unwrap_or(0);
@@ -30,10 +30,10 @@ pub fn version_info() -> VersionInfo {
     }
 }
 
-/// Seconds since the epoch as `2018-02-08 01:02:03`, in UTC.
+/// Formats seconds since the epoch as `2018-02-08 01:02:03`, in UTC.
 fn date(secs: i64) -> String {
     let (days, time) = (secs.div_euclid(86_400), secs.rem_euclid(86_400));
-    // Years that begin in March, so that the leap day is the last; 400 of them have 146097 days.
+    // Count years from March, so that the leap day comes last. A 400-year era has 146097 days.
     let shifted = days + 719_468;
     let (era, day_of_era) = (shifted.div_euclid(146_097), shifted.rem_euclid(146_097));
     let year_of_era = (day_of_era - day_of_era / 1460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
@@ -46,22 +46,22 @@ fn date(secs: i64) -> String {
     format!("{year}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}")
 }
 
-/// Answers `/version` on the node; anybody may ask.
+/// Serves `/version` on the node, without authentication.
 ///
 /// # Errors
 ///
-/// The node answers it already.
+/// Fails if the node already serves it.
 pub fn serve(node: &Node) -> Result<Pid<VersionProcess>, SpawnError> {
     node.spawn_as("version", VersionProcess(()))
 }
 
-/// The process behind `/version`.
+/// The actor that serves `/version`.
 #[derive(Debug)]
 pub struct VersionProcess(());
 
 impl Process for VersionProcess {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.serve("", "What version runs here, as JSON.", |request: Request| {
+        cx.serve("", "Returns version and build information as JSON.", |request: Request| {
             Response::jsonp(mesos_api::json::to_vec(&version_info()), request.query.get("jsonp"))
         });
     }
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn dates_are_those_of_the_calendar() {
+    fn dates_follow_the_gregorian_calendar() {
         for (secs, text) in [
             (0, "1970-01-01 00:00:00"),
             (951_782_399, "2000-02-28 23:59:59"),
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn anybody_may_ask_what_runs() {
+    async fn version_endpoint_needs_no_authentication() {
         use libprocess::http::{Client, HeaderMap, Method};
 
         let node = Node::builder().start().await.unwrap();

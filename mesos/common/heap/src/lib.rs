@@ -1,9 +1,10 @@
-//! Where a program that may be a daemon has its memory from.
+//! A global allocator that uses mimalloc in daemons and the system allocator in all other processes.
 //!
-//! Master and agent free on one thread what another one has allocated, and a master grows by a gigabyte in a few seconds
-//! after a failover: mimalloc, with its large pages, does both far sooner than the system's allocator. But the same binary is
-//! the parent of each container, each executor, and the process that pulls an image within a bound on its memory. These are
-//! many, and are to reserve nothing.
+//! The master and agent often free memory on a different thread than the one that allocated it, and a master
+//! can grow by a gigabyte within seconds after a failover. mimalloc, with its large pages, handles both much
+//! faster than the system allocator. However, the same binary also runs as the parent of each container, as
+//! each executor, and as the memory-limited process that pulls an image. There are many of these processes,
+//! and they must not reserve extra memory.
 //!
 //! ```
 //! #[global_allocator]
@@ -20,11 +21,11 @@ use std::time::Duration;
 
 use mimalloc::MiMalloc;
 
-/// mimalloc in a program that was started as `PROGRAM master`, `PROGRAM agent`, or by one of Mesos' names for these; the
-/// system's allocator in any other, and where there is no `/proc` that tells.
+/// An allocator that uses mimalloc if the process was started as `PROGRAM master`, `PROGRAM agent`, or under
+/// the equivalent Mesos program names. It uses the system allocator otherwise, or if `/proc` is unavailable.
 #[derive(Debug, Default)]
 pub struct Heap {
-    /// Once it is [`SYSTEM`] or [`MIMALLOC`] it stays so, and nothing is allocated before.
+    /// Never changes once it is [`SYSTEM`] or [`MIMALLOC`], and nothing is allocated before then.
     choice: AtomicU8,
 }
 
@@ -33,11 +34,12 @@ const CHOOSING: u8 = 1;
 const SYSTEM: u8 = 2;
 const MIMALLOC: u8 = 3;
 
-/// `mi_option_purge_delay`, which the crate has no name for.
+/// `mi_option_purge_delay`, for which the crate has no constant.
 const PURGE_DELAY: c_int = 15;
 
-/// After so many milliseconds mimalloc gives back what is free, unless `MIMALLOC_PURGE_DELAY` says otherwise. With its own one
-/// second a master whose state is polled does so all the time, only to have the same pages cleared again.
+/// Delay in milliseconds before mimalloc returns free memory to the OS, unless `MIMALLOC_PURGE_DELAY`
+/// overrides it. With the default of one second, a master whose state is polled purges constantly, only to
+/// have the same pages zeroed again.
 const PURGE_DELAY_MILLIS: c_long = 60_000;
 
 unsafe extern "C" {
@@ -48,27 +50,27 @@ unsafe extern "C" {
 }
 
 impl Heap {
-    /// One that chooses when it is first asked for memory, which is before `main`.
+    /// Creates an allocator that makes its choice on the first allocation, which happens before `main`.
     #[must_use]
     pub const fn new() -> Self {
         Self { choice: AtomicU8::new(OPEN) }
     }
 
-    /// Starts a thread that gives free memory back to the system every 30 seconds, if this is a daemon.
+    /// In a daemon, starts a thread that returns free memory to the OS every 30 seconds.
     ///
-    /// Without it whichever thread allocates next does so, and stands still for 10 ms and more for each gigabyte; and a daemon
-    /// that has nothing to do keeps all of it.
+    /// Otherwise the next thread to allocate does the purging and stalls for 10 ms or more per gigabyte, and
+    /// an idle daemon never releases its memory.
     ///
     /// # Errors
     ///
-    /// The system gives no thread.
+    /// Fails if the thread cannot be spawned.
     pub fn purge_in_background(&self) -> io::Result<()> {
         let delay = if self.is_mimalloc() { mi_option_get(PURGE_DELAY) } else { 0 };
-        // Else it is to be done nearly at once, or never.
+        // A shorter delay means purging almost immediately, and a negative one means never.
         if let Ok(millis @ 1_000..) = u64::try_from(delay) {
             thread::Builder::new().name("heap".to_owned()).spawn(move || {
                 loop {
-                    // Before anybody else would.
+                    // Purge before the delay expires, so that no allocating thread has to.
                     thread::sleep(Duration::from_millis(millis) / 2);
                     purge();
                 }
@@ -86,7 +88,8 @@ impl Heap {
         }
     }
 
-    /// Should somebody need memory meanwhile, even to find out, it is the system's for all.
+    /// Selects the allocator. Any allocation during the selection, even by `is_daemon` itself, selects the
+    /// system allocator permanently.
     #[cold]
     fn choose(&self, is_daemon: impl FnOnce() -> bool) -> bool {
         let pass = |from, to| self.choice.compare_exchange(from, to, Ordering::Relaxed, Ordering::Relaxed);
@@ -96,19 +99,19 @@ impl Heap {
 }
 
 fn purge() {
-    // For a thread that it does not know it does nothing.
+    // `mi_collect` does nothing on a thread that mimalloc has not initialized.
     mi_thread_init();
     mi_collect(true);
 }
 
-/// Says whether the program is a daemon, and sets mimalloc up if so.
+/// Returns whether the process is a daemon, and configures mimalloc if so.
 fn prepare_for_daemon() -> bool {
-    // Not `std::env::args`, which needs memory.
+    // Avoid `std::env::args`, which allocates.
     let mut line = [0; 4096];
     let read = std::fs::File::open("/proc/self/cmdline").and_then(|mut file| file.read(&mut line));
     let is_daemon = read.is_ok_and(|length| names_daemon(&line[..length]));
     if is_daemon {
-        // SAFETY: it takes two numbers. Nobody uses mimalloc before this has returned.
+        // SAFETY: the function takes two integers, and nothing uses mimalloc until it has returned.
         unsafe { mi_option_set_default(PURGE_DELAY, PURGE_DELAY_MILLIS) };
     }
     is_daemon
@@ -117,23 +120,23 @@ fn prepare_for_daemon() -> bool {
 fn names_daemon(command_line: &[u8]) -> bool {
     let mut arguments = command_line.split(|byte| *byte == 0);
     let name = arguments.next().and_then(|program| program.rsplit(|byte| *byte == b'/').next());
-    // A helper has the name of the agent that has started it, and a command.
+    // A helper process has the program name of the agent that started it, followed by a subcommand.
     let command = arguments.next().filter(|first| !first.is_empty() && !first.starts_with(b"-"));
     let command = command.or_else(|| name?.strip_prefix(b"mesos-"));
     matches!(command, Some(b"master" | b"agent" | b"slave"))
 }
 
-// SAFETY: all calls go to one and the same allocator, unchanged.
+// SAFETY: every call is forwarded unchanged, and always to the same allocator.
 unsafe impl GlobalAlloc for Heap {
     #[inline]
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
-        // SAFETY: as the caller says.
+        // SAFETY: the caller upholds the `GlobalAlloc` contract.
         unsafe { if self.is_mimalloc() { MiMalloc.alloc(layout) } else { System.alloc(layout) } }
     }
 
     #[inline]
     unsafe fn alloc_zeroed(&self, layout: Layout) -> *mut u8 {
-        // SAFETY: as the caller says.
+        // SAFETY: the caller upholds the `GlobalAlloc` contract.
         unsafe {
             if self.is_mimalloc() { MiMalloc.alloc_zeroed(layout) } else { System.alloc_zeroed(layout) }
         }
@@ -141,7 +144,7 @@ unsafe impl GlobalAlloc for Heap {
 
     #[inline]
     unsafe fn realloc(&self, at: *mut u8, layout: Layout, size: usize) -> *mut u8 {
-        // SAFETY: as the caller says.
+        // SAFETY: the caller upholds the `GlobalAlloc` contract.
         unsafe {
             if self.is_mimalloc() {
                 MiMalloc.realloc(at, layout, size)
@@ -153,7 +156,7 @@ unsafe impl GlobalAlloc for Heap {
 
     #[inline]
     unsafe fn dealloc(&self, at: *mut u8, layout: Layout) {
-        // SAFETY: as the caller says.
+        // SAFETY: the caller upholds the `GlobalAlloc` contract.
         unsafe { if self.is_mimalloc() { MiMalloc.dealloc(at, layout) } else { System.dealloc(at, layout) } }
     }
 }
@@ -163,7 +166,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn daemon_is_known_by_its_command_line() {
+    fn daemon_is_detected_from_its_command_line() {
         for (line, is_daemon) in [
             ("/usr/bin/mesos\0master\0--port=1\0", true),
             ("/usr/sbin/mesos-master\0", true),
@@ -178,15 +181,15 @@ mod tests {
         }
     }
 
-    /// No other option has this default.
+    /// No other option has a default of 1000.
     #[test]
-    fn number_of_the_option_is_that_of_the_delay() {
+    fn purge_delay_constant_names_the_right_option() {
         assert_eq!(mi_option_get(PURGE_DELAY), 1000);
     }
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn what_one_thread_has_freed_is_given_back_by_another() {
+    fn purge_releases_memory_freed_by_another_thread() {
         const MIB: usize = 1 << 20;
         let held_mib = || {
             let status = std::fs::read_to_string("/proc/self/status").unwrap();
@@ -194,7 +197,8 @@ mod tests {
             line.trim().trim_end_matches(" kB").parse::<usize>().unwrap() >> 10
         };
         let layout = Layout::array::<u8>(64 * MIB).unwrap();
-        // SAFETY: the block is written within its size, and freed once, as it was allocated.
+        // SAFETY: the block is written within its bounds, and freed once with the layout it was allocated
+        // with.
         let full = unsafe {
             let block = MiMalloc.alloc(layout);
             assert!(!block.is_null());
@@ -208,7 +212,7 @@ mod tests {
     }
 
     #[test]
-    fn first_answer_stays() {
+    fn first_allocator_choice_is_final() {
         let heap = Heap::new();
         assert!(heap.choose(|| true) && heap.choose(|| false) && heap.is_mimalloc());
         let heap = Heap::new();

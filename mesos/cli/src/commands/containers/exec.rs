@@ -19,14 +19,14 @@ use crate::interrupt::Interrupts;
 use crate::output::note;
 use crate::terminal::Raw;
 
-/// The status after Ctrl-C, as a shell has it.
+/// Exit status after Ctrl-C, following shell conventions.
 const INTERRUPTED: u8 = 130;
 
-/// What became of a connection to a container.
+/// The reason that a session with a container ended.
 enum Outcome {
-    /// The container has ended.
+    /// The container terminated.
     Ended,
-    /// Whoever typed has left it.
+    /// The user detached.
     Left,
     Interrupted,
 }
@@ -37,7 +37,7 @@ pub(super) async fn exec(args: Exec) -> anyhow::Result<ExitCode> {
     let id = ContainerId { value: format!("exec-{}", Uuid::new_v4()), parent: Some(Box::new(parent)) };
     let mut variables = args.environment;
     if args.tty && !variables.iter().any(|(name, _)| name == "TERM") {
-        // Programs ask for it before they draw anything.
+        // Full-screen programs need `TERM` to draw anything.
         variables.extend(std::env::var("TERM").ok().map(|term| ("TERM".to_owned(), term)));
     }
     let launch = call::LaunchNestedContainerSession {
@@ -58,7 +58,7 @@ pub(super) async fn exec(args: Exec) -> anyhow::Result<ExitCode> {
     let input = args.interactive.then_some(Typing { terminal: args.tty, leaves: false });
     match connect(&agent, &id, output, input, &mut interrupts).await? {
         Outcome::Ended | Outcome::Left => {}
-        // The program ends with the connection.
+        // Closing the connection stops the program.
         Outcome::Interrupted => return Ok(ExitCode::from(INTERRUPTED)),
     }
     let ended = end.await??;
@@ -66,7 +66,7 @@ pub(super) async fn exec(args: Exec) -> anyhow::Result<ExitCode> {
         note(&super::describe(&ended));
     }
     if let Err(error) = remove_ended(&agent, id).await {
-        // The program is done, and has a status of its own.
+        // Only warn: the program has finished, and its exit status takes precedence.
         note(&format!("warning: {error:#}"));
     }
     Ok(exit_code(&ended))
@@ -88,21 +88,22 @@ pub(super) async fn attach(args: AttachContainer) -> anyhow::Result<ExitCode> {
     }
 }
 
-/// Waits for the end of a container from now on: when it comes with that of the container around it, nobody knows of
-/// it afterwards.
+/// Starts waiting for the container now. If it terminates together with its parent, its exit status is no
+/// longer available afterward.
 fn follow(agent: &Api, id: &ContainerId) -> JoinHandle<anyhow::Result<WaitContainer>> {
     let (agent, id) = (agent.clone(), id.clone());
     tokio::spawn(async move { ended(&agent, &id).await })
 }
 
-/// Who types into a container.
+/// Options for forwarding input to a container.
 struct Typing {
-    /// It has a terminal.
+    /// Whether the container has a terminal.
     terminal: bool,
     leaves: bool,
 }
 
-/// Connects this program with a container until one of the two ends. The terminal is as before then.
+/// Relays input and output until the container terminates or the user detaches or interrupts. Restores the
+/// terminal before returning.
 async fn connect(
     agent: &Api,
     id: &ContainerId,
@@ -119,12 +120,12 @@ async fn connect(
         let mut answer = std::pin::pin!(answer);
         let end = tokio::select! {
             end = input.relay() => end?,
-            // The agent takes no more.
+            // The agent stopped accepting input.
             answer = &mut answer => answer.map(|()| InputEnd::Over)?,
         };
         match end {
             InputEnd::Left => Ok(()),
-            // The output goes on to its own end.
+            // Keep printing output until that stream ends too.
             InputEnd::Over => std::future::pending().await,
         }
     };

@@ -1,4 +1,4 @@
-//! Which container is meant, and where its files are.
+//! Resolves container names and locates their sandboxes.
 
 use anyhow::{Context as _, bail};
 use mesos_api::v1::ContainerId;
@@ -10,7 +10,7 @@ use crate::api::Api;
 use crate::args::containers::ContainerName;
 use crate::sandbox::Sandbox;
 
-/// The id with those around it, as people type it.
+/// Formats a container ID with its parents, as `parent.child`.
 pub(super) fn name(id: &ContainerId) -> String {
     match &id.parent {
         Some(parent) => format!("{}.{}", name(parent), id.value),
@@ -18,7 +18,7 @@ pub(super) fn name(id: &ContainerId) -> String {
     }
 }
 
-/// All containers that live.
+/// Builds the call that lists all live containers, including nested and standalone ones.
 pub(super) fn all() -> Call {
     let get_containers = call::GetContainers { show_nested: Some(true), show_standalone: Some(true) };
     Call { get_containers: Some(get_containers), ..of(call::Type::GetContainers) }
@@ -28,13 +28,12 @@ pub(super) async fn living(agent: &Api) -> anyhow::Result<Vec<response::get_cont
     Ok(agent.call_agent(&all()).await?.get_containers.unwrap_or_default().containers)
 }
 
-/// The container whose id is, or alone begins with, what was typed. One that has ended is known by its
-/// whole id only.
+/// Resolves a full container ID or a unique prefix. A terminated container matches only by its full ID.
 pub(super) async fn find(agent: &Api, typed: &ContainerName) -> anyhow::Result<ContainerId> {
     let ids = living(agent).await?.into_iter().map(|container| container.container_id);
     let found: Vec<ContainerId> = ids.filter(|id| name(id).starts_with(&typed.0)).collect();
     let id = typed.id();
-    // The whole id of one that has ended can be what those of others begin with.
+    // The full ID of a terminated container may also be a prefix of live containers' IDs.
     if !found.is_empty() && !found.contains(&id) && agent.call_agent(&super::wait_call(&id)).await.is_ok() {
         return Ok(id);
     }
@@ -45,7 +44,7 @@ fn choose(mut found: Vec<ContainerId>, typed: &ContainerName) -> anyhow::Result<
     if found.iter().any(|id| name(id) == typed.0) {
         return Ok(typed.id());
     }
-    // A container begins like all that are in it.
+    // A prefix that matches a container also matches its nested containers; ignore those.
     let names: Vec<String> = found.iter().map(name).collect();
     let is_within =
         |inner: &str, outer: &str| inner.strip_prefix(outer).is_some_and(|rest| rest.starts_with('.'));
@@ -57,7 +56,7 @@ fn choose(mut found: Vec<ContainerId>, typed: &ContainerName) -> anyhow::Result<
             let names: Vec<String> = found.iter().take(5).map(name).collect();
             let more = if count > names.len() { ", ..." } else { "" };
             bail!(
-                "'{}' means {count} containers, so give more of the id: {}{more}",
+                "'{}' matches {count} containers; use a longer ID prefix: {}{more}",
                 typed.0,
                 names.join(", ")
             )
@@ -65,17 +64,17 @@ fn choose(mut found: Vec<ContainerId>, typed: &ContainerName) -> anyhow::Result<
     }
 }
 
-/// What the agent tells of the states of its containers; `None` if it is of an older Mesos.
+/// Returns the agent's debug information on container states, or `None` if the agent is an older Mesos.
 pub(super) async fn states(agent: &Api) -> Option<Vec<Value>> {
     let answer = agent.read(agent.get("/containerizer/debug").await.ok()?).await.ok()?;
     let answer: Value = serde_json::from_slice(&answer).ok()?;
     answer["containers"].as_array().cloned()
 }
 
-/// Where the files of a container are, be it that it has ended.
+/// Locates the sandbox of a container, even if it has terminated.
 pub(super) async fn sandbox(agent: &Api, id: &ContainerId) -> anyhow::Result<Sandbox> {
     let told =
-        states(agent).await.context("the agent does not tell where the files of its containers are")?;
+        states(agent).await.context("the agent does not report the sandbox paths of its containers")?;
     let mut rest = String::new();
     let mut next = Some(id);
     while let Some(outer) = next {
@@ -89,10 +88,10 @@ pub(super) async fn sandbox(agent: &Api, id: &ContainerId) -> anyhow::Result<San
         rest = format!("/containers/{}{rest}", outer.value);
         next = outer.parent.as_deref();
     }
-    // A standalone one that has ended.
+    // Fall back to the location of a terminated standalone container.
     let flags = agent.call_agent(&of(call::Type::GetFlags)).await?.get_flags.unwrap_or_default().flags;
     let work_dir = flags.into_iter().find(|flag| flag.name == "work_dir").and_then(|flag| flag.value);
-    let work_dir = work_dir.context("the agent does not tell its --work_dir")?;
+    let work_dir = work_dir.context("the agent does not report its --work_dir")?;
     Ok(Sandbox::at(agent.clone(), format!("{work_dir}{rest}")))
 }
 
@@ -101,7 +100,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn beginning_of_an_id_is_enough_if_there_is_one() {
+    fn unique_id_prefix_selects_container() {
         let typed = |text: &str| text.parse::<ContainerName>().unwrap();
         let ids = ["ab", "ab.x", "ac", "b.y.z"].map(|text| typed(text).id());
         let check = |text: &str| {

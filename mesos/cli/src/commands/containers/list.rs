@@ -36,7 +36,7 @@ pub(super) async fn list(args: &ListContainers) -> anyhow::Result<Vec<u8>> {
     Ok(table(["ID", "EXECUTOR", "PID", "STATE", "TIME IN STATES"], &rows).into_bytes())
 }
 
-/// The state of a container, and how long it was in each so far.
+/// Returns a container's current state and the time spent in each state so far.
 fn state_of(told: &[Value], id: &ContainerId) -> [String; 2] {
     let entry = told.iter().find(|entry| {
         let told = mesos_api::json::v0::from_value::<ContainerId>(&entry["container_id"]);

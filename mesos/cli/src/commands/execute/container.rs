@@ -1,4 +1,4 @@
-//! The container that the flags of `mesos execute` ask for.
+//! Builds a `ContainerInfo` from the flags of `mesos execute`.
 
 use anyhow::{Context as _, ensure};
 use mesos_api::v1::container_info::{DockerInfo, MesosInfo, Type, docker_info};
@@ -9,7 +9,7 @@ use serde_json::Value;
 use super::ExecuteFlags;
 use crate::commands::command_info::made_of;
 
-/// None if the flags say nothing of one.
+/// Returns the container described by the flags, or `None` if no container flag is set.
 pub(super) fn container(flags: &ExecuteFlags) -> anyhow::Result<Option<ContainerInfo>> {
     let names = flags.networks.iter().flat_map(|names| names.split(',')).map(str::trim);
     let network = |name: &str| NetworkInfo { name: Some(name.to_owned()), ..NetworkInfo::default() };
@@ -28,11 +28,14 @@ pub(super) fn container(flags: &ExecuteFlags) -> anyhow::Result<Option<Container
     };
     ensure!(
         flags.docker_image.is_none() || flags.appc_image.is_none(),
-        "--docker_image and --appc_image exclude each other"
+        "--docker_image and --appc_image are mutually exclusive"
     );
     if flags.containerizer == "docker" {
-        let image = flags.docker_image.clone().context("--containerizer=docker needs --docker_image")?;
-        ensure!(container.network_infos.len() <= 1, "--containerizer=docker takes only one of --networks");
+        let image = flags.docker_image.clone().context("--containerizer=docker requires --docker_image")?;
+        ensure!(
+            container.network_infos.len() <= 1,
+            "--containerizer=docker supports only one network in --networks"
+        );
         let network = container.network_infos.first().map(|_| docker_info::Network::User as i32);
         container.r#type = Type::Docker as i32;
         container.docker = Some(DockerInfo { image, network, ..DockerInfo::default() });
@@ -47,12 +50,12 @@ pub(super) fn container(flags: &ExecuteFlags) -> anyhow::Result<Option<Container
 }
 
 fn read<M: Message>(flag: &str, text: Option<&str>) -> anyhow::Result<Option<M>> {
-    text.map(json::from_str).transpose().with_context(|| format!("--{flag} cannot be read"))
+    text.map(json::from_str).transpose().with_context(|| format!("invalid --{flag}"))
 }
 
 fn volumes(text: &str) -> anyhow::Result<Vec<Volume>> {
     let all: Vec<Value> = serde_json::from_str(text).context("--volumes is not a JSON array")?;
-    all.iter().map(|one| json::from_value(one).context("--volumes holds what is no Volume")).collect()
+    all.iter().map(|one| json::from_value(one).context("--volumes contains an invalid Volume")).collect()
 }
 
 #[cfg(test)]
@@ -62,7 +65,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn container_has_what_the_flags_say() {
+    fn container_is_built_from_flags() {
         assert_eq!(container(&ExecuteFlags::default()).unwrap(), None);
         let volumes = json!([{ "mode": "RO", "container_path": "c", "host_path": "/h" }]);
         let capabilities = json!({ "capabilities": ["NET_RAW"] });
@@ -88,7 +91,7 @@ mod tests {
     }
 
     #[test]
-    fn docker_takes_one_network() {
+    fn docker_containerizer_accepts_only_one_network() {
         let flags = |networks: &str| ExecuteFlags {
             containerizer: "docker".into(),
             docker_image: Some("busybox".into()),

@@ -1,4 +1,4 @@
-//! What `mesos execute` can be told.
+//! Flags of `mesos execute`.
 
 use std::time::Duration;
 
@@ -10,108 +10,113 @@ stout::flags! {
     /// The flags of `mesos execute`.
     pub(crate) struct ExecuteFlags {
         "Cluster" {
-            /// Where a master listens, as host:port, or where masters settle which of them leads, as
-            /// zk://host:port,host:port/path.
+            /// Address of a master (host:port), or the ZooKeeper URL used for leader election
+            /// (zk://host:port,host:port/path).
             #[flag(required, check(|text: &String| text.parse::<Leader>().map(drop)))]
             master: String,
 
-            /// How long the master may take to answer; then it is asked again.
+            /// Maximum time to wait for a response from the master before retrying.
             timeout: Duration = Duration::from_secs(30),
 
-            /// Form in which calls and events travel: protobuf or json.
+            /// Encoding of scheduler API calls and events: protobuf or json.
             #[flag(check(flags::one_of(&["protobuf", "json"])))]
             content_type: String = "protobuf".to_owned(),
 
-            /// Role to register in.
+            /// Role to register the framework with.
             role: String = "*".to_owned(),
 
-            /// Principal to register with.
+            /// Principal to register the framework with.
             principal: Option<String>,
 
-            /// Secret of the principal, for a master that asks who this is. Others on this machine do not see it if it is in
-            /// the environment, as MESOS_SECRET.
+            /// Secret of the principal, if the master requires authentication. Prefer the MESOS_SECRET
+            /// environment variable, which other users on this machine cannot see.
             secret: Option<String>,
 
-            /// Capabilities of the framework, comma separated, beside those that it always has.
+            /// Comma-separated framework capabilities to enable in addition to the default ones.
             framework_capabilities: Option<String>,
 
-            /// Accepted for the sake of existing scripts: the framework is always PARTITION_AWARE.
+            /// Ignored; accepted for compatibility with existing scripts. The framework is always
+            /// PARTITION_AWARE.
             partition_aware: bool,
 
-            /// Whether tasks survive a restart of their agent.
+            /// Enable checkpointing, so that tasks survive an agent restart.
             checkpoint: bool,
         }
-        "What to launch" {
-            /// Task as JSON: a TaskInfo without agent. Instead of --name and --command.
+        "Task" {
+            /// Task to launch, as a JSON TaskInfo without an agent ID. Replaces --name and --command.
             #[flag(file)]
             task: Option<String>,
 
-            /// Task group as JSON: a TaskGroupInfo, run by the default executor. Instead of --name
-            /// and --command.
+            /// Task group to launch with the default executor, as a JSON TaskGroupInfo. Replaces --name and
+            /// --command.
             #[flag(file)]
             task_group: Option<String>,
 
-            /// Name of the task, and its id.
+            /// Name of the task, also used as its ID.
             name: Option<String>,
 
             /// Command to run.
             command: Option<String>,
 
-            /// Image that the task is made of. Without --command it runs what the image says.
+            /// Docker image for the task. Without --command, the image's default command runs.
             docker_image: Option<String>,
 
-            /// Who runs that image: mesos, or docker for the agent's Docker engine.
+            /// Containerizer that runs the image: mesos, or docker for the agent's Docker engine.
             #[flag(check(stout::flags::one_of(&["mesos", "docker"])))]
             containerizer: String = String::from("mesos"),
 
-            /// Whether the command is one for the shell; else a program, with arguments divided by
-            /// spaces.
+            /// Run the command in a shell. If disabled, the command is split on whitespace into a program and
+            /// its arguments.
             shell: bool = true,
 
-            /// Environment of the command, as a JSON object of strings.
+            /// Environment variables for the command, as a JSON object of strings.
             #[flag(file)]
             env: Option<String>,
 
-            /// Resources of the task.
+            /// Resources to request for the task, as name:value pairs separated by semicolons (mem and disk
+            /// in MB).
             resources: String = "cpus:1;mem:128".to_owned(),
 
-            /// Kill the tasks so long after they run.
+            /// Kill the tasks this long after they start running, such as 10secs.
             kill_after: Option<Duration>,
         }
-        "The container of --command" {
-            /// Image of the type APPC, instead of --docker_image. Only agents of Apache Mesos run these.
+        "Container (with --command)" {
+            /// Appc image for the task, instead of --docker_image. Only Apache Mesos agents support Appc
+            /// images.
             appc_image: Option<String>,
 
-            /// Names of the networks to join, comma separated.
+            /// Comma-separated names of the networks to join.
             networks: Option<String>,
 
-            /// Volumes, as a JSON array of Volume.
+            /// Volumes to mount, as a JSON array of Volume messages.
             #[flag(file)]
             volumes: Option<String>,
 
-            /// Capabilities that the command has, as JSON: {"capabilities": ["NET_RAW"]}.
+            /// Effective Linux capabilities of the command, as JSON: {"capabilities": ["NET_RAW"]}.
             #[flag(file)]
             effective_capabilities: Option<String>,
 
-            /// Capabilities that it can have at most, in the same form.
+            /// Bounding set of Linux capabilities, in the same format as --effective_capabilities.
             #[flag(file)]
             bounding_capabilities: Option<String>,
 
-            /// Limits, as JSON: {"rlimits": [{"type": "RLMT_NOFILE", "soft": 1024, "hard": 4096}]}.
+            /// POSIX resource limits, as JSON: {"rlimits": [{"type": "RLMT_NOFILE", "soft": 1024, "hard":
+            /// 4096}]}.
             #[flag(file)]
             rlimits: Option<String>,
         }
-        "A file for --command" {
-            /// File that is copied into HDFS, below the name of the user, and fetched from there into the sandbox.
+        "Package (with --command)" {
+            /// File to upload to HDFS, in a directory named after the current user, and fetch into the
+            /// sandbox.
             package: Option<String>,
 
-            /// Whether it replaces one that is there.
+            /// Overwrite the package if it already exists in HDFS.
             overwrite: bool,
 
-            /// Hadoop's client.
+            /// Path to the Hadoop client.
             hadoop: String = "hadoop".to_owned(),
 
-            /// Where the name node of HDFS listens.
+            /// Address of the HDFS NameNode, as host:port.
             hdfs: String = "localhost:9000".to_owned(),
         }
     }

@@ -1,4 +1,4 @@
-//! `--package`: a file that goes to the task by way of HDFS.
+//! `--package`: delivers a file to the task through HDFS.
 
 use std::process::{Output, Stdio};
 
@@ -9,12 +9,12 @@ use super::ExecuteFlags;
 use crate::commands::run::user;
 use crate::output::plain;
 
-/// Copies the package to where Mesos does, below the name of the user; gives the URI to fetch it from.
+/// Uploads the package to `/USER/` in HDFS, like Apache Mesos, and returns the URI to fetch it from.
 pub(super) async fn upload(flags: &ExecuteFlags, package: &str) -> anyhow::Result<String> {
     let path = format!("/{}/{}", user(), package.trim_start_matches('/'));
     let uri = format!("hdfs://{}{path}", flags.hdfs);
     if hadoop(flags, &["-test", "-e", &uri]).await?.status.success() {
-        ensure!(flags.overwrite, "--package is at {uri} already: --overwrite replaces it");
+        ensure!(flags.overwrite, "--package already exists at {uri}: use --overwrite to replace it");
         succeed(flags, &["-rm", &uri]).await?;
     }
     succeed(flags, &["-copyFromLocal", package, &uri]).await?;
@@ -24,12 +24,12 @@ pub(super) async fn upload(flags: &ExecuteFlags, package: &str) -> anyhow::Resul
 async fn succeed(flags: &ExecuteFlags, arguments: &[&str]) -> anyhow::Result<()> {
     let Output { status, stderr, .. } = hadoop(flags, arguments).await?;
     let said = plain(String::from_utf8_lossy(&stderr).trim());
-    ensure!(status.success(), "'{} fs {}' ended with {status}: {said}", flags.hadoop, arguments.join(" "));
+    ensure!(status.success(), "'{} fs {}' failed with {status}: {said}", flags.hadoop, arguments.join(" "));
     Ok(())
 }
 
 async fn hadoop(flags: &ExecuteFlags, arguments: &[&str]) -> anyhow::Result<Output> {
     let mut command = Command::new(&flags.hadoop);
     let ended = command.arg("fs").args(arguments).stdin(Stdio::null()).kill_on_drop(true).output().await;
-    ended.with_context(|| format!("cannot run '{}' (--hadoop), which --package needs", flags.hadoop))
+    ended.with_context(|| format!("cannot run '{}' (--hadoop), which --package requires", flags.hadoop))
 }

@@ -1,4 +1,4 @@
-//! What the flags of `mesos execute` mean to launch.
+//! Builds the tasks to launch from the flags of `mesos execute`.
 
 use anyhow::{Context as _, bail, ensure};
 use mesos_api::json;
@@ -11,26 +11,30 @@ use super::ExecuteFlags;
 use super::container::container;
 use crate::commands::launcher::Plan;
 
-/// What the default executor of a task group needs beside its tasks.
+/// Resources for the default executor of a task group, in addition to those of its tasks.
 const EXECUTOR_RESOURCES: &str = "cpus:0.1;mem:32;disk:32";
 
 pub(super) fn plan(flags: &ExecuteFlags) -> anyhow::Result<Plan> {
-    // Who asks for a limit must not get a task without it.
+    // Reject these flags rather than ignore them, so that a requested limit is never silently dropped.
     ensure!(
         flags.task.is_none() && flags.task_group.is_none()
             || container(flags)?.is_none() && flags.package.is_none(),
-        "--task and --task_group say all of their tasks: flags for an image, a container or a package go with --command"
+        "--task and --task_group fully describe their tasks: image, container and package flags apply \
+         only to --command"
     );
     match (&flags.task, &flags.task_group) {
-        (Some(_), Some(_)) => bail!("--task and --task_group exclude each other"),
+        (Some(_), Some(_)) => bail!("--task and --task_group are mutually exclusive"),
         (Some(text), None) => {
-            ensure!(flags.command.is_none() && flags.name.is_none(), "--task excludes --name and --command");
+            ensure!(
+                flags.command.is_none() && flags.name.is_none(),
+                "--task cannot be combined with --name or --command"
+            );
             Ok(Plan { tasks: vec![task(text)?], group: None })
         }
         (None, Some(text)) => {
             ensure!(
                 flags.command.is_none() && flags.name.is_none(),
-                "--task_group excludes --name and --command"
+                "--task_group cannot be combined with --name or --command"
             );
             group(text)
         }
@@ -38,10 +42,10 @@ pub(super) fn plan(flags: &ExecuteFlags) -> anyhow::Result<Plan> {
     }
 }
 
-/// Reads a TaskInfo; who writes one cannot know the agent, which is filled in later.
+/// Parses a `TaskInfo`. The user cannot know the agent ID, so it is filled in at launch.
 fn task(text: &str) -> anyhow::Result<TaskInfo> {
     let text = with_agent(text).context("--task is not JSON")?;
-    json::from_str(&text).context("--task is no TaskInfo")
+    json::from_str(&text).context("--task is not a valid TaskInfo")
 }
 
 fn with_agent(text: &str) -> anyhow::Result<String> {
@@ -62,7 +66,7 @@ fn group(text: &str) -> anyhow::Result<Plan> {
         tasks.iter_mut().for_each(fill_agent);
     }
     let group: TaskGroupInfo =
-        json::from_str(&value.to_string()).context("--task_group is no TaskGroupInfo")?;
+        json::from_str(&value.to_string()).context("--task_group is not a valid TaskGroupInfo")?;
     ensure!(!group.tasks.is_empty(), "--task_group has no tasks");
     let executor = ExecutorInfo {
         r#type: Some(executor_info::Type::Default as i32),
@@ -74,14 +78,14 @@ fn group(text: &str) -> anyhow::Result<Plan> {
 }
 
 fn command(flags: &ExecuteFlags) -> anyhow::Result<TaskInfo> {
-    let name = flags.name.as_ref().context("--name is missing (or --task, or --task_group)")?;
+    let name = flags.name.as_ref().context("--name is required unless --task or --task_group is given")?;
     let line = flags.command.as_ref();
     ensure!(
         line.is_some() || flags.docker_image.is_some() || flags.appc_image.is_some(),
-        "--command is missing"
+        "--command is required unless an image is given"
     );
     let by_docker = flags.containerizer == "docker";
-    // Only without a shell an image says what runs.
+    // An image's default command applies only if `shell` is false.
     let shell = flags.shell && line.is_some();
     let mut command = CommandInfo {
         shell: Some(shell),
@@ -93,14 +97,14 @@ fn command(flags: &ExecuteFlags) -> anyhow::Result<TaskInfo> {
         command.arguments = line.split_whitespace().map(str::to_owned).collect();
         command.value = command.arguments.first().cloned();
         if by_docker && command.value.is_some() {
-            // To Docker the name of the program is none of its arguments.
+            // With Docker, the arguments do not include the program name.
             command.arguments.remove(0);
         }
     }
     Ok(TaskInfo {
         name: name.clone(),
         task_id: TaskId { value: name.clone() },
-        resources: Resources::parse(&flags.resources, "*").context("--resources cannot be read")?.to_protos(),
+        resources: Resources::parse(&flags.resources, "*").context("invalid --resources")?.to_protos(),
         command: Some(command),
         container: container(flags)?,
         ..Default::default()
@@ -127,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn command_without_shell_is_divided_by_spaces() {
+    fn command_without_shell_is_split_on_whitespace() {
         let flags = ExecuteFlags {
             name: Some("n".into()),
             command: Some("ls -l /".into()),
@@ -143,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn image_says_what_runs_without_a_command() {
+    fn image_without_command_uses_its_default_command() {
         let flags = ExecuteFlags { name: Some("n".into()), docker_image: Some("busybox".into()), ..flags() };
         let task = plan(&flags).unwrap().tasks.remove(0);
         let command = task.command.unwrap();
@@ -161,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_missing_or_too_much_is_named() {
+    fn missing_and_conflicting_flags_are_reported() {
         let check = |flags: ExecuteFlags, part: &str| {
             let error = format!("{:#}", plan(&flags).err().unwrap());
             assert!(error.contains(part), "{error}");
@@ -170,10 +174,13 @@ mod tests {
         check(ExecuteFlags { name: Some("n".into()), ..flags() }, "--command");
         check(ExecuteFlags { task: Some("{".into()), ..flags() }, "--task is not JSON");
         check(ExecuteFlags { task: Some("{}".into()), ..flags() }, "name");
-        check(ExecuteFlags { task: Some("{}".into()), task_group: Some("{}".into()), ..flags() }, "exclude");
+        check(
+            ExecuteFlags { task: Some("{}".into()), task_group: Some("{}".into()), ..flags() },
+            "exclusive",
+        );
         check(
             ExecuteFlags { task: Some("{}".into()), networks: Some("a".into()), ..flags() },
-            "go with --command",
+            "apply only to --command",
         );
     }
 }

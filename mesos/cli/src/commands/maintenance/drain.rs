@@ -1,4 +1,4 @@
-//! `mesos maintenance drain`, `deactivate` and `reactivate`: agents that get nothing new, though they are there.
+//! `mesos maintenance drain`, `deactivate` and `reactivate`: control whether registered agents get new tasks.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -18,7 +18,7 @@ use crate::commands::agent_name::{agents, find};
 use crate::commands::list;
 use crate::output::print;
 
-/// How often a master is asked whether agents are empty.
+/// Interval at which `--wait` polls the master for the drain state.
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 
 pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
@@ -56,7 +56,7 @@ pub(super) async fn reactivate(args: Agents) -> anyhow::Result<()> {
     show(args).await
 }
 
-/// Makes a call about each agent; gives the master, and whom that was about.
+/// Sends a call for each agent. Returns the master client and the resolved agent IDs.
 async fn each(args: &Agents, call: impl Fn(AgentId) -> Call) -> anyhow::Result<(Api, Vec<AgentId>)> {
     let master = Api::master(&args.master).await?;
     let known = agents(&master).await?;
@@ -67,12 +67,12 @@ async fn each(args: &Agents, call: impl Fn(AgentId) -> Call) -> anyhow::Result<(
     Ok((master, meant))
 }
 
-/// All agents, as they are then.
+/// Prints the current list of all agents.
 async fn show(args: Agents) -> anyhow::Result<()> {
     print(&list::agents(&List { master: args.master, json: false }).await?)
 }
 
-/// Whether nothing is left on these agents.
+/// Returns whether all of the `drained` agents have finished draining.
 fn are_empty(agents: &[Agent], drained: &[AgentId], gone: bool) -> anyhow::Result<bool> {
     let states: BTreeMap<_, _> =
         agents.iter().map(|agent| (agent.agent_info.id.as_ref(), agent.drain_info)).collect();
@@ -80,9 +80,9 @@ fn are_empty(agents: &[Agent], drained: &[AgentId], gone: bool) -> anyhow::Resul
         match states.get(&Some(id)) {
             Some(Some(drain)) if drain.state() == DrainState::Drained => {}
             Some(Some(_)) => return Ok(false),
-            Some(None) => bail!("agent '{id}' is not drained any more: somebody has reactivated it"),
+            Some(None) => bail!("agent '{id}' is no longer draining: it was reactivated"),
             None if gone => {}
-            None => bail!("agent '{id}' is not registered: it goes on being drained when it is back"),
+            None => bail!("agent '{id}' is not registered: draining resumes when it reregisters"),
         }
     }
     Ok(true)
@@ -96,7 +96,7 @@ mod tests {
     use crate::commands::agent_name::tests::agent;
 
     #[test]
-    fn one_agent_is_found_or_an_id_is_taken_as_it_is() {
+    fn name_resolves_to_one_agent_or_is_used_as_id() {
         let two = [agent("id-S1", "A", "10.0.0.1:5051"), agent("id-S20", "b", "10.0.0.1:5052")];
         for (name, expected) in [("a", "id-S1"), ("id-S20", "id-S20"), ("id-S2", "id-S2")] {
             assert_eq!(find(name, &two).unwrap().value, expected);
@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn agents_are_empty_when_the_last_one_is() {
+    fn drain_completes_when_all_agents_are_drained() {
         use DrainState::{Drained, Draining};
         let check = |states: [Option<DrainState>; 2], gone: bool| {
             let mut agents = ["a", "b"].map(|id| agent(id, id, "10.0.0.1:5051"));

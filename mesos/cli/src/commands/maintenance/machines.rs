@@ -1,4 +1,4 @@
-//! Which machines are meant.
+//! Resolves machine names given on the command line.
 
 use anyhow::bail;
 use mesos_api::v1::MachineId;
@@ -7,8 +7,8 @@ use mesos_api::v1::master::response::get_agents::Agent;
 
 use crate::commands::agent_name::{ip, is_called};
 
-/// The machine with this host name or address, or with an agent that is called so, among those of registered agents and
-/// those that are planned to be away. One that is not known is named by both, as in `host/10.0.0.1`.
+/// Finds a machine by hostname, IP address or agent name, among the registered agents and the maintenance
+/// schedule. Any other machine must be given as `hostname/ip`, such as `host/10.0.0.1`.
 pub(super) fn find(name: &str, agents: &[Agent], planned: &Schedule) -> anyhow::Result<MachineId> {
     let registered = agents
         .iter()
@@ -29,12 +29,12 @@ pub(super) fn find(name: &str, agents: &[Agent], planned: &Schedule) -> anyhow::
             Ok(MachineId { hostname: Some(hostname.to_lowercase()), ip: Some(ip.to_owned()) })
         }
         ([], None) => bail!(
-            "no agent is at '{name}', and no such machine is planned: 'mesos agents' lists those that are \
-             registered, and others are named as HOSTNAME/IP"
+            "'{name}' matches no registered agent or scheduled machine: run 'mesos agents' to list \
+             agents, or specify the machine as HOSTNAME/IP"
         ),
         (several, _) => {
             let several = several.iter().map(|machine| format!("{}/{}", machine.hostname(), machine.ip()));
-            bail!("'{name}' means several machines: {}", several.collect::<Vec<_>>().join(", "))
+            bail!("'{name}' matches several machines: {}", several.collect::<Vec<_>>().join(", "))
         }
     }
 }
@@ -59,7 +59,7 @@ mod tests {
     }
 
     #[test]
-    fn machine_is_named_by_host_address_or_agent() {
+    fn machine_matches_by_hostname_address_or_agent() {
         let away = machine("c", "10.0.0.3");
         let agents = [
             agent("id-1", "A", "10.0.0.1:5051"),

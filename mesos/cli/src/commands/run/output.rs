@@ -1,4 +1,4 @@
-//! The output of the task, copied to ours.
+//! Copies the task's output to the standard output and error of this process.
 
 use std::time::Duration;
 
@@ -12,19 +12,19 @@ use crate::follow::{Follower, Piece};
 use crate::output::{Stream, note, write};
 use crate::sandbox::Sandbox;
 
-/// How long the executor may take to end after its task, until which there may be output.
+/// Maximum time to wait for the executor to exit after its task. Until then, more output may appear.
 const EXECUTOR_END_MAX: Duration = Duration::from_secs(5);
 
-/// What copies the output of a task to ours.
+/// A handle to the background task that copies the output.
 pub(super) struct Output {
     over: watch::Sender<bool>,
     sandbox: oneshot::Receiver<Sandbox>,
-    /// None once it has failed.
+    /// `None` after a failure.
     copying: Option<JoinHandle<anyhow::Result<OwnLines>>>,
 }
 
 impl Output {
-    /// Begins to copy, from the first byte on.
+    /// Starts copying from the first byte.
     pub(super) fn start(
         master: Api,
         agent: AgentId,
@@ -32,13 +32,13 @@ impl Output {
         task: &TaskId,
         mut own: OwnLines,
     ) -> Self {
-        // The executor of a command is called like its task.
+        // The executor of a command task has the task's ID.
         let executor = ExecutorId { value: task.value.clone() };
         let (over, told) = watch::channel(false);
         let (found, sandbox) = oneshot::channel();
         let copying = tokio::spawn(async move {
             let sandbox = Sandbox::of(&master, &agent, &framework, &executor).await?;
-            // Who drains the output asks for it, if that is still to come.
+            // `drain` receives this, unless the handle has been dropped.
             let _ = found.send(sandbox.clone());
             let out = copy(sandbox.clone(), "stdout", Stream::Out, told.clone(), |data| data);
             let err = copy(sandbox, "stderr", Stream::Err, told, |data| own.pass(data));
@@ -48,7 +48,7 @@ impl Output {
         Self { over, sandbox, copying: Some(copying) }
     }
 
-    /// Ends when the output cannot be copied any more although the task is not over, which is told once.
+    /// Resolves with the error if copying fails while the task is running. The error is returned only once.
     pub(super) async fn broken(&mut self) -> anyhow::Error {
         let Some(copying) = &mut self.copying else { return std::future::pending().await };
         let ended = copying.await;
@@ -60,7 +60,7 @@ impl Output {
         }
     }
 
-    /// Copies what is left of the output of a task that is over, of which this was told last.
+    /// Copies the remaining output of a terminated task. `message` is that of its terminal status update.
     pub(super) async fn drain(self, message: &str) -> anyhow::Result<()> {
         let Some(copying) = self.copying else { return Ok(()) };
         let ended = async {
@@ -69,7 +69,7 @@ impl Output {
                 Err(_) => Ok(()),
             }
         };
-        // If it cannot be asked, what was written until now is what there is.
+        // If the agent cannot be queried, copy only the output written so far.
         let _ = tokio::time::timeout(EXECUTOR_END_MAX, ended).await;
         self.over.send_replace(true);
         write(Stream::Err, copying.await??.finish(message)).await

@@ -1,40 +1,40 @@
-//! What the executor of a command writes into the `stderr` of its sandbox.
+//! Filters the command executor's own messages out of the sandbox's `stderr`.
 //!
-//! It is no output of the command, and `mesos run` tells all of it anyway. What it is follows from the task, but for
-//! the last line: a text like that counts as the executor's only if nothing comes after it, and the update on
-//! the end of the task says the same.
+//! They are not output of the command, and `mesos run` reports the same information itself. Their text is
+//! derived from the task, except for the final line: that is attributed to the executor only if nothing
+//! follows it and it matches the message of the terminal status update.
 
 use std::time::Duration;
 
 use mesos_api::v1::TaskId;
 
-/// How the last line begins.
+/// Prefixes of the executor's final line.
 const ENDS: [&str; 2] = ["Command exited with status ", "Command terminated with signal "];
 
-/// So much of the beginning of a line is enough to wait for the rest.
+/// Minimum length of a partial prefix match for the text to be held back until more arrives.
 const BEGIN_BYTES_MIN: usize = 12;
 
-/// What follows the known beginning of a line is no longer than this.
+/// Maximum length of a line after its known prefix.
 const REST_BYTES_MAX: usize = 4096; // a path
 
-/// Takes the executor's lines out of a text that comes in pieces.
+/// A streaming filter that removes the executor's lines.
 pub(super) struct OwnLines {
-    /// How lines begin that are the executor's wherever they are.
+    /// Prefixes of lines that are the executor's regardless of their position.
     lines: Vec<String>,
-    /// What may be one, or the beginning of one.
+    /// Text held back because it may be an executor line, or the start of one.
     held: Vec<u8>,
 }
 
 enum Fit {
     No,
-    /// As far as there is something.
+    /// The text matches so far, but is incomplete.
     Begins,
-    /// So many bytes are a whole line.
+    /// A complete line of this many bytes matches.
     Whole(usize),
 }
 
 impl OwnLines {
-    /// Of a task, for which these URIs are fetched.
+    /// Creates a filter for a task that fetches `uris`.
     pub(super) fn new(task: &TaskId, uris: &[String], grace_period: Duration) -> Self {
         let mut lines = vec![
             format!("Started task {task} as process "),
@@ -46,7 +46,7 @@ impl OwnLines {
         Self { lines, held: Vec::new() }
     }
 
-    /// The next piece, as far as it is not the executor's.
+    /// Returns the next chunk without the executor's lines.
     pub(super) fn pass(&mut self, piece: Vec<u8>) -> Vec<u8> {
         let mut text = std::mem::take(&mut self.held);
         text.extend(piece);
@@ -70,7 +70,7 @@ impl OwnLines {
         passed
     }
 
-    /// What is left at the end, unless it is how the executor tells the end of the task.
+    /// Returns the held-back text, unless it is the executor's termination message.
     pub(super) fn finish(self, message: &str) -> Vec<u8> {
         let line = self.held.strip_suffix(b"\n").unwrap_or(&self.held);
         if line == message.as_bytes() { Vec::new() } else { self.held }
@@ -87,7 +87,7 @@ impl OwnLines {
     }
 }
 
-/// Whether a text begins with a line that begins so.
+/// Matches the start of `text` against a line with the prefix `begin`.
 fn fit(begin: &str, text: &[u8]) -> Fit {
     let begin = begin.as_bytes();
     let Some(rest) = text.strip_prefix(begin) else {
@@ -107,7 +107,7 @@ mod tests {
 
     const END: &str = "Command exited with status 3";
 
-    /// What passes of pieces, one after the other, and at the end.
+    /// Checks the filter's output for each chunk, followed by its output at the end.
     fn check(pieces: &[&str], message: &str, expected: &[&str]) {
         let mut own = OwnLines::new(&"t-1".into(), &["file:///a".to_owned()], Duration::from_secs(3));
         let mut passed: Vec<_> = pieces.iter().map(|piece| own.pass(piece.as_bytes().to_vec())).collect();
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_of_the_executor_do_not_pass() {
+    fn executor_lines_are_removed() {
         check(
             &["Started task t-1 as process 12\nerr\n", "Command exited with status 3\n"],
             END,
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn lines_of_the_command_pass() {
+    fn command_lines_are_kept() {
         check(&["Fetching 'file:///b'\n"], END, &["Fetching 'file:///b'\n", ""]);
         check(&["Started task t-2 as process 12\n"], END, &["Started task t-2 as process 12\n", ""]);
         check(&["Command exited with status 3\nno\n"], END, &["Command exited with status 3\nno\n", ""]);

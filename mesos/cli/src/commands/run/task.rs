@@ -6,13 +6,13 @@ use mesos_api::v1::{DurationInfo, KillPolicy, TaskId, TaskInfo};
 use crate::args::Run;
 use crate::commands::command_info::{command_info, uris};
 
-/// The task that a command line asks for.
+/// Builds the task from the command line.
 pub(super) fn task(args: &Run) -> anyhow::Result<TaskInfo> {
     let nanoseconds = i64::try_from(args.grace_period.as_nanos()).context("--grace-period is too long")?;
     let shell = match (args.command.as_slice(), args.program.as_slice()) {
         ([line], []) => Some(line.clone()),
         ([], [_, ..]) => None,
-        _ => bail!("there is no command to run"),
+        _ => bail!("no command was given"),
     };
     let mut command = command_info(shell, args.program.clone(), args.environment.clone(), args.user.clone());
     command.uris = uris(args.uris.clone());

@@ -1,4 +1,4 @@
-//! What `mesos run` says of its task on the standard error.
+//! Progress messages of `mesos run`, printed to standard error.
 
 use std::io::IsTerminal;
 
@@ -9,7 +9,7 @@ use crate::output::{note, paint};
 pub(super) struct Voice {
     task_id: TaskId,
     quiet: bool,
-    /// What was said last of that which comes again and again.
+    /// The last deduplicated message.
     said: String,
 }
 
@@ -22,14 +22,14 @@ impl Voice {
         self.quiet
     }
 
-    /// Says something, unless this is to be quiet.
+    /// Prints a message unless `--quiet` is set.
     pub(super) fn say(&self, text: &str) {
         if !self.quiet {
             self.warn(text);
         }
     }
 
-    /// Says the same only once at a time.
+    /// Like `info`, but skips consecutive duplicates.
     pub(super) fn say_once(&mut self, text: String) {
         if text != self.said {
             self.say(&text);
@@ -37,7 +37,7 @@ impl Voice {
         }
     }
 
-    /// Says what this waits for, maybe without end: once even where it is to be quiet.
+    /// Reports a wait that may be indefinite. The first such message is printed even with `--quiet`.
     pub(super) fn say_at_length(&mut self, text: String) {
         if self.quiet && self.said.is_empty() {
             self.warn(&text);
@@ -47,7 +47,7 @@ impl Voice {
         }
     }
 
-    /// Says what must be known in any case.
+    /// Prints a message, even with `--quiet`.
     pub(super) fn warn(&self, text: &str) {
         note(&paint(std::io::stderr().is_terminal(), "2", &format!("[{}] {text}", self.task_id)));
     }

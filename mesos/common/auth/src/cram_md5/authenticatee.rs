@@ -1,4 +1,4 @@
-//! The side that wants to be known.
+//! The client side of CRAM-MD5.
 
 use libprocess::{Context, Future, Node, Process, Promise, Upid};
 use mesos_api::internal::{
@@ -10,10 +10,11 @@ use mesos_api::internal::{
 use super::{MECHANISM, digest};
 use crate::Credential;
 
-/// Shows a master who the process `client` is, in whose place this speaks. Tells whether the master believes it.
+/// Authenticates with a master on behalf of the process `client`. Resolves to whether the master accepted the
+/// credential.
 ///
-/// The future fails if the master cannot authenticate anybody, or is gone. How long it may take is up to the caller:
-/// discarding the future ends the dialogue.
+/// The future fails if the master reports an error or disconnects. The caller is responsible for the timeout:
+/// discarding the future cancels the exchange.
 #[must_use]
 pub fn authenticate(node: &Node, master: &Upid, client: &Upid, credential: Credential) -> Future<bool> {
     let (promise, future) = Promise::pair();
@@ -40,13 +41,17 @@ impl Process for Authenticatee {
             } else {
                 process.fail(
                     cx,
-                    format!("the master has no {MECHANISM}, but {}", message.mechanisms.join(", ")),
+                    format!(
+                        "the master does not support {MECHANISM}; it offers {}",
+                        message.mechanisms.join(", ")
+                    ),
                 );
             }
         });
         cx.install(|process, cx, from, message: AuthenticationStepMessage| {
             if from.address() != process.master.address() {
-                // Who has the answer to a challenge of the master could take our place.
+                // Ignore challenges from other nodes, which could relay the response to the master to
+                // impersonate this client.
                 return;
             }
             let Credential { principal, secret } = &process.credential;
@@ -72,7 +77,7 @@ impl Process for Authenticatee {
     }
 
     fn exited(&mut self, cx: &mut Context<Self>, _: &Upid) {
-        self.fail(cx, "the master is gone".to_owned());
+        self.fail(cx, "lost the connection to the master".to_owned());
     }
 }
 

@@ -1,4 +1,4 @@
-//! The side that wants to know.
+//! The server side of CRAM-MD5.
 
 use std::fmt::Write as _;
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use openssl::error::ErrorStack;
 
 use super::{MECHANISM, Verifier};
 
-/// Finds out who processes are, by names and secrets.
+/// Authenticates processes by principal and secret.
 #[derive(Clone, Debug)]
 pub struct CramMd5Authenticator {
     verifier: Arc<dyn Verifier>,
@@ -21,16 +21,18 @@ pub struct CramMd5Authenticator {
 }
 
 impl CramMd5Authenticator {
-    /// One that knows whom the verifier knows, and gives a client so long.
+    /// Creates an authenticator that checks responses with `verifier` and gives each client `timeout` to
+    /// finish.
     #[must_use]
     pub fn new(verifier: Arc<dyn Verifier>, timeout: Duration) -> Self {
         Self { verifier, timeout }
     }
 
-    /// Finds out who the sender of an `AuthenticateMessage` is. `None` is for who has no secret, or a wrong one.
+    /// Authenticates the sender of an `AuthenticateMessage`. Resolves to the principal, or to `None` if the
+    /// credential is invalid.
     ///
-    /// The future fails if the client says something else than it should, or nothing, or is gone. Discarding it ends
-    /// the dialogue.
+    /// The future fails if the client violates the protocol, times out or disconnects. Discarding it cancels
+    /// the exchange.
     #[must_use]
     pub fn authenticate(&self, node: &Node, client: &Upid) -> Future<Option<String>> {
         let (promise, future) = Promise::pair();
@@ -46,13 +48,13 @@ impl CramMd5Authenticator {
     }
 }
 
-/// A dialogue with one client.
+/// The exchange with one client.
 struct Session {
     client: Upid,
     authenticator: CramMd5Authenticator,
-    /// Whether the client has named a mechanism. It has one try.
+    /// Whether the client has selected a mechanism. It gets only one attempt.
     has_started: bool,
-    /// Until it is answered.
+    /// The outstanding challenge, until the client responds.
     challenge: Option<String>,
     outcome: Option<Promise<Option<String>>>,
 }
@@ -71,11 +73,13 @@ impl Process for Session {
         }
         cx.link(&self.client);
         cx.send(&self.client, &AuthenticationMechanismsMessage { mechanisms: vec![MECHANISM.to_owned()] });
-        cx.delay(self.authenticator.timeout, |session, cx| session.fail(cx, "the client says no more"));
+        cx.delay(self.authenticator.timeout, |session, cx| {
+            session.fail(cx, "the client did not complete authentication in time")
+        });
     }
 
     fn exited(&mut self, cx: &mut Context<Self>, _: &Upid) {
-        self.fail(cx, "the client is gone");
+        self.fail(cx, "lost the connection to the client");
     }
 }
 
@@ -113,8 +117,9 @@ impl Session {
         cx.run(valid, move |session, cx, valid| match valid {
             Ok(valid) => session.conclude(cx, valid.then_some(principal)),
             Err(error) => {
-                // After an error a client tries again; one that is told that it has failed gives up.
-                let told = Some("The secret cannot be checked now".to_owned());
+                // Send an error rather than a failure: clients retry after an error, but give up after a
+                // failure.
+                let told = Some("The secret cannot be verified at the moment".to_owned());
                 cx.send(&session.client, &AuthenticationErrorMessage { error: told });
                 session.fail(cx, &error.to_string());
             }
@@ -145,13 +150,13 @@ impl Session {
     }
 }
 
-/// What nobody can have been asked before.
+/// Generates a unique, unpredictable challenge.
 fn challenge(cx: &Context<Session>) -> Result<String, ErrorStack> {
     let mut random = [0; 16];
     openssl::rand::rand_bytes(&mut random)?;
     let number = u128::from_ne_bytes(random);
     let mut challenge = String::new();
-    // Writing to text cannot fail.
+    // Writing to a `String` cannot fail.
     let _ = write!(challenge, "<{number}.{}@{}>", cx.now().as_secs_f64() as u64, cx.node().hostname());
     Ok(challenge)
 }

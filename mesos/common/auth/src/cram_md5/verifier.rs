@@ -1,4 +1,4 @@
-//! Who knows the secrets.
+//! Verification of challenge responses.
 
 use std::fmt::Debug;
 
@@ -6,16 +6,18 @@ use libprocess::Future;
 
 use crate::Credentials;
 
-/// Says whether a challenge was answered right: a file of [`Credentials`] does, or a module.
+/// Verifies responses to challenges. Implemented by [`Credentials`] and by modules.
 pub trait Verifier: Debug + Send + Sync {
-    /// Whether `digest` is that of the challenge and the principal's secret. The future fails if that cannot be found out.
+    /// Resolves to whether `digest` matches the challenge and the principal's secret. Fails if it cannot be
+    /// verified.
     fn verify(&self, principal: &str, challenge: &str, digest: &str) -> Future<bool>;
 }
 
 impl Verifier for Credentials {
     fn verify(&self, principal: &str, challenge: &str, digest: &str) -> Future<bool> {
         let secret = self.secret(principal);
-        // An unknown name takes as long as a wrong secret.
+        // Compute a digest even for an unknown principal, so that timing does not reveal which principals
+        // exist.
         let is_same =
             super::digest(secret.unwrap_or("unknown"), challenge.as_bytes()).is_ok_and(|expected| {
                 expected.len() == digest.len() && openssl::memcmp::eq(expected.as_bytes(), digest.as_bytes())

@@ -1,4 +1,4 @@
-//! The bytes of a file.
+//! Reading file contents.
 
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom};
@@ -7,22 +7,22 @@ use super::FilesError;
 use super::table::Located;
 use crate::os;
 
-/// How many bytes are read at a time: 16 pages of 4 KB.
+/// Maximum size of one read: 16 pages of 4 KB.
 pub const READ_BYTES_MAX: u64 = 16 * 4096;
 
-/// A part of a file.
+/// A chunk of a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Chunk {
-    /// How many bytes the whole file has.
+    /// The size of the whole file in bytes.
     pub size: u64,
-    /// The part.
+    /// The bytes read.
     pub data: Vec<u8>,
 }
 
 impl Chunk {
-    /// The part as text; what is not UTF-8 in it is replaced.
+    /// Returns the chunk as text, replacing invalid UTF-8.
     ///
-    /// A character that the end of the part cuts in two is left for the next part.
+    /// A character that is split by the end of the chunk is left for the next chunk.
     #[must_use]
     pub fn text(&self) -> String {
         let cut = match std::str::from_utf8(&self.data) {
@@ -33,7 +33,7 @@ impl Chunk {
     }
 }
 
-/// A regular file that was opened, and its size.
+/// Opens a regular file and returns it with its size.
 pub(super) fn open(located: &Located, action: &str) -> Result<(File, u64), FilesError> {
     let file = open_any(located)?;
     let metadata = file.metadata().map_err(|error| failed(located, &error))?;
@@ -41,7 +41,7 @@ pub(super) fn open(located: &Located, action: &str) -> Result<(File, u64), Files
         return Err(FilesError::Invalid(format!("Cannot {action} a directory.\n")));
     }
     if !metadata.is_file() {
-        return Err(FilesError::Invalid(format!("Cannot {action} what is not a regular file.\n")));
+        return Err(FilesError::Invalid(format!("Cannot {action} a file that is not a regular file.\n")));
     }
     Ok((file, metadata.len()))
 }
@@ -73,12 +73,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn character_that_is_cut_in_two_is_left_for_the_next_part() {
+    fn split_character_is_left_for_the_next_chunk() {
         let text = |data: &[u8]| Chunk { size: 0, data: data.to_vec() }.text();
         assert_eq!(text("aä".as_bytes()), "aä");
         assert_eq!(text(&"aä".as_bytes()[..2]), "a");
         assert_eq!(text(b"a\xffb"), "a\u{fffd}b");
-        // It must not be left for ever.
+        // A chunk with only a partial character must still make progress.
         assert_eq!(text(b"\xc3"), "\u{fffd}");
         assert_eq!(text(b""), "");
     }

@@ -1,20 +1,20 @@
-//! Why a file is not shown.
+//! Errors of the `/files` endpoints.
 
 use libprocess::http::Response;
 
-/// Why a file is not shown.
+/// An error reading or listing a file.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FilesError {
-    /// The request makes no sense, such as to read a directory.
+    /// The request is invalid, such as a read of a directory.
     #[error("{0}")]
     Invalid(String),
-    /// There is no such file.
+    /// The file does not exist.
     #[error("no such file")]
     NotFound,
-    /// The subject may not read it.
+    /// The subject is not authorized to read the file.
     #[error("not authorized")]
     Forbidden,
-    /// It could not be read.
+    /// The file could not be read.
     #[error("{0}")]
     Failed(String),
 }
@@ -24,9 +24,9 @@ impl From<FilesError> for Response {
         match error {
             FilesError::Invalid(text) => Response::bad_request(text),
             FilesError::NotFound => {
-                Response::not_found().with_text("No file or directory is shown at this 'path'")
+                Response::not_found().with_text("No file or directory found at this 'path'")
             }
-            FilesError::Forbidden => Response::forbidden("Not authorized to read what is at this 'path'"),
+            FilesError::Forbidden => Response::forbidden("Not authorized to read this 'path'"),
             FilesError::Failed(text) => Response::internal_server_error(text),
         }
     }

@@ -1,4 +1,4 @@
-//! The endpoints below `/files`.
+//! HTTP handlers for `/files`.
 
 use std::fs::File;
 use std::io::Read;
@@ -19,13 +19,23 @@ use crate::{endpoint, requests};
 
 type Handler = fn(&mut FilesProcess, &mut Context<FilesProcess>, Request) -> Reply;
 
-/// Each endpoint has two names.
+/// Installs each endpoint under its name and its legacy `.json` alias.
 pub(super) fn install(cx: &mut Context<FilesProcess>) {
     let rows: [(&str, &str, &'static str, Handler); 4] = [
-        ("browse", "browse.json", "What is in the directory 'path', as JSON.", browse),
-        ("read", "read.json", "Up to 'length' bytes of the file 'path' from 'offset' on, as JSON.", read),
-        ("download", "download.json", "The file 'path'.", download),
-        ("debug", "debug.json", "Which paths can be read, and what they are.", debug_paths),
+        ("browse", "browse.json", "Lists the directory 'path' as JSON.", browse),
+        (
+            "read",
+            "read.json",
+            "Returns up to 'length' bytes of the file 'path', starting at 'offset', as JSON.",
+            read,
+        ),
+        ("download", "download.json", "Downloads the file 'path'.", download),
+        (
+            "debug",
+            "debug.json",
+            "Returns the attached virtual paths and their real paths as JSON.",
+            debug_paths,
+        ),
     ];
     for (path, old_path, help, handler) in rows {
         for path in [path, old_path] {
@@ -54,7 +64,7 @@ fn read(process: &mut FilesProcess, cx: &mut Context<FilesProcess>, request: Req
         (Ok(offset), Ok(length)) => (offset, length),
         (Err(refused), _) | (_, Err(refused)) => return refused.into(),
     };
-    // Who names no offset asks for the size.
+    // A request without an offset asks only for the file size.
     let length = if offset.is_none() { Some(0) } else { length };
     let subject = subject_of(request.principal.as_ref());
     let chunk = process.read(cx.node().clone(), path, offset.unwrap_or(0), length, subject);
@@ -110,7 +120,7 @@ fn no_path() -> Response {
     Response::bad_request("Expecting 'path=value' in query.\n")
 }
 
-/// A parameter of the query; -1 is as good as none.
+/// Parses a numeric query parameter. The value -1 is treated as absent.
 fn number(request: &Request, name: &str) -> Result<Option<u64>, Response> {
     let Some(text) = request.query.get(name) else { return Ok(None) };
     match text.parse::<i64>() {
@@ -148,7 +158,7 @@ fn attachment(node: &Node, file: File, size: u64, name: &str) -> Response {
         .with_header("Content-Disposition", format!("attachment; filename={name}"))
 }
 
-/// Writes as much of the file as it had when it was opened, no faster than it is read.
+/// Streams the first `size` bytes of the file (its size when opened), applying backpressure from the client.
 async fn copy(node: Node, mut file: File, size: u64, writer: Writer) {
     let mut left = size;
     while left > 0 {
@@ -165,8 +175,8 @@ async fn copy(node: Node, mut file: File, size: u64, writer: Writer) {
                     return;
                 }
             }
-            Ok(Err(error)) => return writer.fail(format!("the file cannot be read any further: {error}")),
-            Err(error) => return debug!(%error, "a download ends with the node"),
+            Ok(Err(error)) => return writer.fail(format!("failed to read the file: {error}")),
+            Err(error) => return debug!(%error, "download aborted: node is shutting down"),
         }
         writer.drained().await;
     }

@@ -1,4 +1,4 @@
-//! What is in a directory.
+//! Directory listings.
 
 use std::collections::HashMap;
 use std::fs::{self, Metadata};
@@ -13,10 +13,10 @@ use super::content::{failed, open_any};
 use super::table::Located;
 use crate::os;
 
-/// How many entries of a directory are listed; the rest are left out.
+/// Maximum number of entries in a listing. Further entries are omitted.
 pub const LISTING_MAX: usize = 100_000;
 
-/// The entries of a directory, under the virtual path that was asked for.
+/// Lists a directory, with entry paths under the requested virtual path.
 pub(super) fn list(located: &Located, virtual_path: &str) -> Result<Vec<FileInfo>, FilesError> {
     let directory = open_any(located)?;
     let metadata = directory.metadata().map_err(|error| failed(located, &error))?;
@@ -25,7 +25,7 @@ pub(super) fn list(located: &Located, virtual_path: &str) -> Result<Vec<FileInfo
     }
     let names = os::names(directory, LISTING_MAX).map_err(|error| failed(located, &error))?;
     if names.len() == LISTING_MAX {
-        warn!(path = %located.root.join(&located.relative).display(), "not all entries are listed");
+        warn!(path = %located.root.join(&located.relative).display(), "directory listing truncated: too many entries");
     }
     let mut owners = Owners::default();
     let virtual_path = virtual_path.trim_end_matches('/');
@@ -33,7 +33,7 @@ pub(super) fn list(located: &Located, virtual_path: &str) -> Result<Vec<FileInfo
         .iter()
         .filter_map(|name| {
             let relative = located.relative.join(name);
-            // It may be gone by now.
+            // The entry may have been removed in the meantime.
             let metadata = metadata_within(&located.root, &relative)?;
             Some(owners.info(format!("{virtual_path}/{}", name.to_string_lossy()), &metadata))
         })
@@ -42,8 +42,7 @@ pub(super) fn list(located: &Located, virtual_path: &str) -> Result<Vec<FileInfo
     Ok(infos)
 }
 
-/// What the file system says of a file; of a symbolic link only where it stays inside is told
-/// where it leads.
+/// Returns a file's metadata. A symbolic link is followed only if its target is inside `root`.
 fn metadata_within(root: &Path, relative: &Path) -> Option<Metadata> {
     let path = root.join(relative);
     let metadata = fs::symlink_metadata(&path).ok()?;
@@ -56,7 +55,7 @@ fn metadata_within(root: &Path, relative: &Path) -> Option<Metadata> {
     }
 }
 
-/// Names of owners that were looked up before.
+/// A cache of user and group names.
 #[derive(Default)]
 struct Owners {
     users: HashMap<u32, String>,
@@ -82,7 +81,7 @@ impl Owners {
     }
 }
 
-/// A mode as `ls -l` writes it.
+/// Formats a mode like `ls -l`.
 pub(super) fn mode_text(mode: u32) -> String {
     let kind = match mode & 0o170_000 {
         0o040_000 => 'd',
@@ -103,7 +102,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn modes_are_written_as_ls_does() {
+    fn modes_are_formatted_like_ls() {
         for (mode, text) in [
             (0o100_644, "-rw-r--r--"),
             (0o040_755, "drwxr-xr-x"),

@@ -1,4 +1,4 @@
-//! The process behind `/files`.
+//! The actor that serves `/files`.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -58,7 +58,7 @@ impl FilesProcess {
         self.with(node, path, subject, move |located| content::read(located, offset, length))
     }
 
-    /// Does something with a file that the subject may read, on a thread that may block.
+    /// Authorizes the subject for `path`, then runs `work` on the file in a blocking thread.
     pub(super) fn with<T: Send + 'static>(
         &self,
         node: Node,

@@ -1,4 +1,4 @@
-//! Which virtual path is which real one.
+//! The mapping from virtual paths to real paths.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use super::{Access, FilesError};
 
-/// What is attached where.
+/// The attached paths, by virtual path.
 #[derive(Debug, Default)]
 pub(super) struct Table {
     entries: BTreeMap<String, Entry>,
@@ -18,14 +18,14 @@ struct Entry {
     access: Option<Access>,
 }
 
-/// A path below an attached one, not looked up yet.
+/// An unresolved path below an attached path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Target {
     root: PathBuf,
     rest: PathBuf,
 }
 
-/// A file that is below the attached path, all symbolic links followed.
+/// A resolved path that is still inside the attached path after following all symbolic links.
 #[derive(Clone, Debug)]
 pub(super) struct Located {
     pub(super) root: PathBuf,
@@ -42,13 +42,13 @@ impl Table {
         let own = normal(virtual_path);
         let below = format!("{own}/");
         self.entries.remove(&own);
-        // What begins with a text stands together, from that text on.
+        // Keys with a common prefix are contiguous, starting at that prefix.
         let range = self.entries.range(below.clone()..).map(|(path, _)| path);
         let below: Vec<String> = range.take_while(|path| path.starts_with(&below)).cloned().collect();
         below.iter().for_each(|path| drop(self.entries.remove(path)));
     }
 
-    /// The entry with the longest path at or above the virtual path, and what is left of that.
+    /// Returns the longest attached path that is a prefix of the virtual path, with the remainder.
     pub(super) fn find(&self, virtual_path: &str) -> Option<Target> {
         let normal = normal(virtual_path);
         let (entry, rest) =
@@ -56,20 +56,20 @@ impl Table {
         Some(Target { root: entry.path.clone(), rest: PathBuf::from(rest) })
     }
 
-    /// What one must be allowed to read the virtual path.
+    /// Returns the permission required to read the virtual path.
     pub(super) fn access(&self, virtual_path: &str) -> Option<Access> {
         let normal = normal(virtual_path);
         prefixes(&normal).find_map(|(prefix, _)| self.entries.get(prefix)?.access.clone())
     }
 
-    /// Virtual and real paths.
+    /// Returns an iterator over the virtual paths and their real paths.
     pub(super) fn iter(&self) -> impl Iterator<Item = (&str, &Path)> {
         self.entries.iter().map(|(virtual_path, entry)| (virtual_path.as_str(), entry.path.as_path()))
     }
 }
 
 impl Target {
-    /// Looks the file up. What lies outside of the attached path is as if it were not there.
+    /// Resolves the path. Anything outside the attached path is reported as not found.
     pub(super) fn locate(&self) -> Result<Located, FilesError> {
         let root = canonical(&self.root)?;
         let path =
@@ -86,19 +86,18 @@ fn canonical(path: &Path) -> Result<PathBuf, FilesError> {
         io::ErrorKind::NotFound | io::ErrorKind::NotADirectory | io::ErrorKind::InvalidInput => {
             FilesError::NotFound
         }
-        _ => FilesError::Failed(format!("failed to find {}: {error}", path.display())),
+        _ => FilesError::Failed(format!("failed to resolve {}: {error}", path.display())),
     })
 }
 
-/// Without empty parts and those that say "here"; `..` is left to the file system. It begins with
-/// a slash if the path does.
+/// Removes empty and `.` components, keeping any leading slash. `..` is left for the file system to resolve.
 fn normal(path: &str) -> String {
     let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty() && *part != ".").collect();
     let slash = if path.starts_with('/') { "/" } else { "" };
     format!("{slash}{}", parts.join("/"))
 }
 
-/// A normal path and those above it, each with what is left of the path.
+/// Returns a normalized path and its ancestors, longest first, each with the remainder of the path.
 fn prefixes(path: &str) -> impl Iterator<Item = (&str, &str)> {
     let cuts = path.rmatch_indices('/').map(|(at, _)| (&path[..at], &path[at + 1..]));
     std::iter::once((path, "")).chain(cuts)
@@ -114,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn longest_attached_path_decides() {
+    fn longest_attached_prefix_wins() {
         let mut table = Table::default();
         table.attach("/a/", PathBuf::from("/real/a"), access("a"));
         table.attach("/a/b", PathBuf::from("/real/b"), None);
@@ -137,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_attached_below_goes_with_it() {
+    fn attach_and_detach_remove_nested_attachments() {
         let mut table = Table::default();
         for path in ["/run", "/run/data", "/run/data/deep", "/run-2", "/rum"] {
             table.attach(path, PathBuf::from("/real").join(path.trim_start_matches('/')), None);
@@ -151,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn what_lies_outside_is_as_if_it_were_not_there() {
+    fn paths_outside_the_root_are_not_found() {
         let dir = tempfile::tempdir().unwrap();
         std::fs::create_dir_all(dir.path().join("inside/deep")).unwrap();
         std::fs::create_dir(dir.path().join("inside-out")).unwrap();

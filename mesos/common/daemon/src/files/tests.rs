@@ -13,7 +13,7 @@ use tempfile::TempDir;
 
 use super::{Access, Files, FilesError, READ_BYTES_MAX};
 
-/// A node that shows a directory as `/sandbox`, and the directory.
+/// A node that serves a temporary directory as `/sandbox`.
 struct Fixture {
     node: Node,
     files: Files,
@@ -34,7 +34,7 @@ impl Fixture {
         fs::write(self.dir.path().join("root").join(name), content).unwrap();
     }
 
-    /// Status, headers and body of a GET.
+    /// Sends a GET request and returns the status, headers and body.
     async fn get(&self, target: &str) -> (u16, HeaderMap, Vec<u8>) {
         let url = format!("http://{}{target}", self.node.address());
         let response =
@@ -54,7 +54,7 @@ impl Fixture {
     }
 }
 
-/// Allows only what is called `mine`.
+/// Allows only the object named `mine`.
 struct OnlyMine;
 
 impl Authorizer for OnlyMine {
@@ -74,7 +74,7 @@ fn sandbox_of(name: &str) -> Option<Access> {
 }
 
 #[tokio::test]
-async fn entries_are_listed_by_path_as_clients_know_them() {
+async fn browse_lists_entries_under_their_virtual_paths() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
     fixture.write("stdout", "hello");
     fs::create_dir(fixture.dir.path().join("root/lib")).unwrap();
@@ -93,7 +93,7 @@ async fn entries_are_listed_by_path_as_clients_know_them() {
 }
 
 #[tokio::test]
-async fn parts_are_read_and_the_size_is_told() {
+async fn read_returns_requested_range_or_file_size() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
     fixture.write("stdout", "hello");
     for (query, offset, data) in [
@@ -115,7 +115,7 @@ async fn parts_are_read_and_the_size_is_told() {
 }
 
 #[tokio::test]
-async fn one_read_is_capped() {
+async fn read_size_is_capped() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
     fixture.write("big", vec![b'x'; 200_000]);
     let part = fixture.json("/files/read?path=/sandbox/big&offset=1&length=150000").await;
@@ -124,7 +124,7 @@ async fn one_read_is_capped() {
 }
 
 #[tokio::test]
-async fn bad_requests_are_refused() {
+async fn bad_requests_are_rejected() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
     fixture.write("stdout", "hello");
     for (target, status) in [
@@ -148,7 +148,7 @@ async fn bad_requests_are_refused() {
 }
 
 #[tokio::test]
-async fn nothing_outside_can_be_reached() {
+async fn paths_cannot_escape_the_attached_directory() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
     let (root, secret) = (fixture.dir.path().join("root"), fixture.dir.path().join("secret"));
     fs::write(&secret, "secret").unwrap();
@@ -160,7 +160,7 @@ async fn nothing_outside_can_be_reached() {
         assert_eq!(status, 404, "{path}: {}", String::from_utf8_lossy(&body));
     }
     assert_eq!(fixture.get("/files/browse?path=/sandbox/up").await.0, 404);
-    // What a link leads to outside is not told either.
+    // A listing must not reveal the metadata of a link's outside target either.
     let listing = fixture.json("/files/browse?path=/sandbox").await;
     for entry in listing.as_array().unwrap() {
         assert!(entry["mode"].as_str().unwrap().starts_with('l'), "{entry}");
@@ -178,7 +178,7 @@ async fn links_that_stay_inside_are_followed() {
     symlink(root.join("runs"), root.join("all")).unwrap();
     assert_eq!(fixture.read("/sandbox/runs/latest/stdout").await.unwrap(), b"one");
     assert_eq!(fixture.read("/sandbox/all/latest/stdout").await.unwrap(), b"one");
-    // An attached link shows whatever it leads to at the time.
+    // An attached link is resolved again on each request.
     fixture.files.attach("/latest", root.join("runs/latest"), None);
     assert_eq!(fixture.read("/latest/stdout").await.unwrap(), b"one");
     fs::create_dir(root.join("runs/2")).unwrap();
@@ -190,7 +190,7 @@ async fn links_that_stay_inside_are_followed() {
 }
 
 #[tokio::test]
-async fn what_is_no_regular_file_is_not_read() {
+async fn special_files_cannot_be_read() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
     let pipe = fixture.dir.path().join("root/pipe");
     nix::unistd::mkfifo(&pipe, nix::sys::stat::Mode::S_IRWXU).unwrap();
@@ -199,7 +199,7 @@ async fn what_is_no_regular_file_is_not_read() {
 }
 
 #[tokio::test]
-async fn downloads_are_whole_and_named() {
+async fn download_returns_whole_file_with_sanitized_name() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
     let content: Vec<u8> = (0..1_000_000u32).map(|number| number as u8).collect();
     fixture.write("data \"1\".json", &content);
@@ -212,7 +212,7 @@ async fn downloads_are_whole_and_named() {
 }
 
 #[tokio::test]
-async fn each_path_may_say_who_reads_it() {
+async fn attached_paths_are_authorized_individually() {
     let fixture = Fixture::new(OnlyMine).await;
     fixture.write("stdout", "hello");
     let root = fixture.dir.path().join("root");
@@ -229,7 +229,7 @@ async fn each_path_may_say_who_reads_it() {
 }
 
 #[tokio::test]
-async fn what_is_detached_is_gone() {
+async fn detached_path_is_not_found() {
     let fixture = Fixture::new(LocalAuthorizer::default()).await;
     fixture.write("stdout", "hello");
     assert!(fixture.json("/files/debug").await["/sandbox"].as_str().unwrap().ends_with("root"));
@@ -237,7 +237,7 @@ async fn what_is_detached_is_gone() {
     assert_eq!(fixture.read("/sandbox/stdout").await, Err(FilesError::NotFound));
     assert!(
         Files::start(&fixture.node, Arc::new(LocalAuthorizer::default())).is_err(),
-        "one process answers /files"
+        "only one process can serve /files"
     );
     assert!(!Path::new("/sandbox").exists());
     fixture.node.shutdown().await;

@@ -1,4 +1,4 @@
-//! A log file that does not grow for ever.
+//! A log file with size-based rotation.
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Write};
@@ -7,10 +7,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use tracing_subscriber::fmt::MakeWriter;
 
-/// How large a log file grows; then it is put aside as `NAME.1`, in the place of an older one.
+/// Size at which the log file is rotated to `NAME.1`, replacing the previous one.
 const SIZE_MAX: u64 = 1 << 30;
 
-/// Appends to a file that is put aside at a size. Clones write to the same one.
+/// An append-only file that is rotated at a size limit. Clones write to the same file.
 #[derive(Clone, Debug)]
 pub(super) struct LogFile {
     inner: Arc<Mutex<Inner>>,
@@ -25,7 +25,7 @@ struct Inner {
 }
 
 impl LogFile {
-    /// Opens the file, making its directory if need be.
+    /// Opens the file, creating its directory if necessary.
     pub(super) fn open(path: PathBuf) -> io::Result<LogFile> {
         LogFile::with_size_max(path, SIZE_MAX)
     }
@@ -47,7 +47,7 @@ fn append_to(path: &Path) -> io::Result<File> {
 impl Inner {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         if self.size >= self.size_max {
-            // Where that fails, the file grows on: better than to lose what is to be logged.
+            // If rotation fails, let the file keep growing rather than lose messages.
             let _ = self.put_aside();
         }
         self.file.write_all(line)?;
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn file_is_put_aside_at_its_size() {
+    fn file_is_rotated_at_size_limit() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("logs/test.INFO");
         let mut log = LogFile::with_size_max(path.clone(), 8).unwrap();
@@ -97,7 +97,7 @@ mod tests {
         }
         assert_eq!(fs::read_to_string(path.with_extension("INFO.1")).unwrap(), "first\nsecond\n");
         assert_eq!(fs::read_to_string(&path).unwrap(), "third\n");
-        // What was there before is kept.
+        // Reopening keeps the existing contents.
         LogFile::with_size_max(path.clone(), 8).unwrap().write_all(b"more\n").unwrap();
         assert_eq!(fs::read_to_string(&path).unwrap(), "third\nmore\n");
     }

@@ -1,4 +1,4 @@
-//! What gets into the log.
+//! The log filter.
 
 use std::collections::BTreeMap;
 
@@ -6,15 +6,15 @@ use tracing::level_filters::LevelFilter;
 
 use crate::requests::{AUDIT, REQUEST};
 
-/// What the flags say, and what operators have said since.
+/// The levels set by flags, combined with runtime overrides.
 #[derive(Debug)]
 pub(super) struct Filter {
-    /// In the words of `RUST_LOG`.
+    /// The base filter, in `RUST_LOG` syntax.
     base: String,
     requests: bool,
-    /// As `/logging/toggle` has set it.
+    /// The verbosity set through `/logging/toggle`.
     pub(super) level: u32,
-    /// Each with the number of the change that has set it.
+    /// Per-module levels, each with the ID of the change that set it.
     modules: BTreeMap<String, (LevelFilter, u64)>,
     changes: u64,
 }
@@ -24,12 +24,12 @@ impl Filter {
         Self { base, requests, level: 0, modules: BTreeMap::new(), changes: 0 }
     }
 
-    /// The modules that have a level of their own.
+    /// Returns the modules that have a level override.
     pub(super) fn modules(&self) -> impl Iterator<Item = (&str, LevelFilter)> {
         self.modules.iter().map(|(module, (level, _))| (module.as_str(), *level))
     }
 
-    /// Gives a module a level of its own, or takes that away. Gives what [`expire`](Self::expire) knows this by.
+    /// Sets or clears a module's level. Returns the change ID to pass to [`expire`](Self::expire).
     pub(super) fn set(&mut self, module: &str, level: Option<LevelFilter>) -> u64 {
         self.changes += 1;
         match level {
@@ -39,12 +39,13 @@ impl Filter {
         self.changes
     }
 
-    /// Takes a change back, unless a later one has taken its place.
+    /// Reverts a change, unless a later one has superseded it.
     pub(super) fn expire(&mut self, change: u64) {
         self.modules.retain(|_, (_, set_by)| *set_by != change);
     }
 
-    /// All of it in the words of `RUST_LOG`, where the longest name counts, and of equal ones the last.
+    /// Renders the filter in `RUST_LOG` syntax, where the longest matching target wins, and the last among
+    /// equals.
     pub(super) fn text(&self) -> String {
         let requests = if self.requests { "info" } else { "off" };
         let mut parts = vec![format!("{AUDIT}=info,{REQUEST}={requests}"), self.base.clone()];
@@ -65,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn higher_levels_add_what_our_crates_say() {
+    fn higher_verbosity_applies_to_workspace_crates() {
         let mut filter = Filter::new("warn".to_owned(), false);
         assert_eq!(filter.text(), "audit=info,request=off,warn");
         for (level, end) in
@@ -78,7 +79,7 @@ mod tests {
     }
 
     #[test]
-    fn level_of_a_module_outlasts_the_time_of_the_one_before() {
+    fn module_level_survives_expiry_of_earlier_change() {
         let mut filter = Filter::new("info".to_owned(), true);
         let first = filter.set("a", Some(LevelFilter::DEBUG));
         let second = filter.set("a", Some(LevelFilter::TRACE));

@@ -1,4 +1,4 @@
-//! What a line of the log looks like: text for people, or JSON for programs.
+//! Log line formats: human-readable text, or JSON.
 
 use std::fmt::{self, Write};
 
@@ -12,7 +12,7 @@ use tracing_subscriber::fmt::time::{FormatTime, SystemTime};
 use tracing_subscriber::fmt::{FmtContext, FormatEvent, FormatFields, MakeWriter};
 use tracing_subscriber::registry::LookupSpan;
 
-/// Writes each event as one line.
+/// Returns a layer that writes each event as one line.
 pub(super) fn layer<S, W>(json: bool, colour: bool, writer: W) -> Box<dyn Layer<S> + Send + Sync>
 where
     S: Subscriber + for<'a> LookupSpan<'a>,
@@ -22,8 +22,8 @@ where
     if json { layer.event_format(Json).boxed() } else { layer.fmt_fields(Plain).boxed() }
 }
 
-/// Fields as text. Much in them is from others, whose line breaks would forge lines, and whose escape codes would
-/// reach the terminal of who reads the log.
+/// Formats fields as text with control characters escaped. Many values are untrusted: a newline could forge a
+/// log line, and an escape code could reach the reader's terminal.
 struct Plain;
 
 impl<'a> FormatFields<'a> for Plain {
@@ -44,7 +44,7 @@ impl<W: Write> Write for Escaping<W> {
     }
 }
 
-/// An event as an object, in the form that `tracing` has made common.
+/// Formats an event as a JSON object, in the layout that is conventional for `tracing`.
 struct Json;
 
 impl<S, N> FormatEvent<S, N> for Json
@@ -115,7 +115,7 @@ pub(crate) mod tests {
     use super::*;
     use crate::logging::file::LogFile;
 
-    /// What is logged while something is done.
+    /// Runs `work` and returns its log output.
     pub(crate) fn logged(json: bool, work: impl FnOnce()) -> String {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("log");
@@ -130,14 +130,14 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn text_of_others_forges_no_line_and_reaches_no_terminal() {
+    fn text_format_escapes_newlines_and_control_codes() {
         let log = logged(false, say);
         assert!(!log.trim_end().contains(char::is_control), "{log:?}");
         assert!(log.ends_with("name=a\\n INFO audit: \"b\"\\u{1b}[2J\\u{9b} count=3 good=true\n"), "{log:?}");
     }
 
     #[test]
-    fn json_is_an_object_on_each_line_with_fields_of_their_own_types() {
+    fn json_format_is_one_object_per_line_with_typed_fields() {
         let log = logged(true, say);
         assert_eq!(log.lines().count(), 1, "{log}");
         let mut line: Value = serde_json::from_str(&log).unwrap();

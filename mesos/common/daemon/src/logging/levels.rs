@@ -1,4 +1,4 @@
-//! `/log-levels`: how much single modules log, for a while.
+//! `/log-levels`: temporary per-module log levels.
 
 use std::time::Duration;
 
@@ -13,28 +13,29 @@ use tracing::level_filters::LevelFilter;
 use super::{LOG, Log};
 use crate::requests::{AUDIT, Audit};
 
-/// What `/help` says of the endpoint.
-pub const HELP: &str = "The modules that have a level of their own in the log, as JSON; POST gives module the level \
-    (off, error, warn, info, debug, trace, or default) for duration.";
+/// The endpoint's description in `/help`.
+pub const HELP: &str = "Returns the per-module log levels as JSON. POST sets 'module' to 'level' (off, error, warn, info, \
+     debug, trace, or default) for 'duration'.";
 
-/// So many modules may have a level of their own: each line of the log is held against all of them.
+/// Maximum number of level overrides, since every log event is matched against all of them.
 const MODULES_MAX: usize = 100;
 
 const MODULE_BYTES_MAX: usize = 200;
 
-/// GET tells the levels, POST sets one and tells them then.
+/// Handles a request: GET returns the levels; POST sets one and then returns them.
 ///
 /// # Errors
 ///
-/// The answer to who may not do so, or asks for what cannot be.
+/// Returns the error response for an unauthorized or invalid request.
 pub async fn answer(
     node: &Node,
     authorizer: &dyn Authorizer,
     request: &Request,
 ) -> Result<Response, Response> {
     let log = LOG.get();
-    let log =
-        log.ok_or_else(|| Response::not_implemented("The program that runs this has a log of its own"))?;
+    let log = log.ok_or_else(|| {
+        Response::not_implemented("Logging is managed by the program that embeds this daemon")
+    })?;
     match request.method {
         Method::GET | Method::HEAD => {}
         Method::POST => {
@@ -72,13 +73,13 @@ async fn set(
     });
     let change = change.ok_or_else(|| {
         Response::conflict(format!(
-            "{MODULES_MAX} modules have a level already: give one the level 'default'"
+            "Limit of {MODULES_MAX} module levels reached: set one to 'default' first"
         ))
     })?;
     if let Some((_, duration)) = level {
         let over = node.clock().sleep(duration);
         node.run(async move {
-            // Also when the node ends first: the log may outlive it.
+            // Expire the change even if the node shuts down first, since the logger may outlive it.
             let _ = over.await;
             log.change(|filter| filter.expire(change));
         });
@@ -86,11 +87,11 @@ async fn set(
     Ok(())
 }
 
-/// What a request asks for.
+/// A requested level change.
 #[derive(Debug, PartialEq)]
 struct Change<'a> {
     module: &'a str,
-    /// And for how long. Without it the module is as the others are.
+    /// The level and its duration, or `None` to remove the override.
     level: Option<(LevelFilter, Duration)>,
 }
 
@@ -105,18 +106,19 @@ impl<'a> Change<'a> {
             && module.chars().all(|c| c.is_ascii_alphanumeric() || c == '_' || c == ':');
         if !is_name || module.len() > MODULE_BYTES_MAX || module.parse::<LevelFilter>().is_ok() {
             return Err(
-                "'module' is not the name of one, such as mesos_allocator or mesos_agent::gc".to_owned()
+                "Invalid 'module': expected a module path such as mesos_allocator or mesos_agent::gc"
+                    .to_owned(),
             );
         }
         if module == AUDIT {
-            return Err(format!("'module' cannot be {AUDIT}: these lines are always written"));
+            return Err(format!("'module' cannot be {AUDIT}: audit lines are always written"));
         }
         let level = match given("level")? {
             "default" => return Ok(Self { module, level: None }),
             level => level.parse(),
         };
         let level =
-            level.map_err(|_| "'level' is none of off, error, warn, info, debug, trace and default")?;
+            level.map_err(|_| "Invalid 'level': expected off, error, warn, info, debug, trace or default")?;
         let duration = duration::parse(given("duration")?).map_err(|error| format!("'duration': {error}"))?;
         Ok(Self { module, level: Some((level, duration)) })
     }
@@ -127,7 +129,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_wrong_with_a_change_is_named() {
+    fn invalid_change_names_the_bad_parameter() {
         let request = Request::post("/?module=mesos_agent::gc&level=DEBUG&duration=2secs", "");
         let level = Some((LevelFilter::DEBUG, Duration::from_secs(2)));
         assert_eq!(Change::of(&request), Ok(Change { module: "mesos_agent::gc", level }));

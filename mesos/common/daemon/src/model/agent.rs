@@ -1,4 +1,4 @@
-//! Agents, masters and where they are.
+//! JSON models of agents, masters and fault domains.
 
 use mesos_api::v1;
 use serde::ser::{Serialize, SerializeMap, Serializer};
@@ -6,8 +6,7 @@ use serde_json::json;
 
 use super::value::Attributes;
 
-/// What an agent says of itself, without its resources: `id`, `hostname`, `port`, `attributes`,
-/// `domain`.
+/// An `AgentInfo` without its resources: `id`, `hostname`, `port`, `attributes`, `domain`.
 #[derive(Clone, Copy, Debug)]
 pub struct AgentInfo<'a>(pub &'a v1::AgentInfo);
 
@@ -45,7 +44,7 @@ impl Serialize for MasterInfo<'_> {
     }
 }
 
-/// Where a machine is.
+/// A machine's fault domain.
 #[derive(Clone, Copy, Debug)]
 pub struct Domain<'a>(pub &'a v1::DomainInfo);
 
@@ -63,7 +62,7 @@ impl Serialize for Domain<'_> {
     }
 }
 
-/// The names of what an agent can do.
+/// An agent's capabilities, as a list of names.
 #[derive(Clone, Copy, Debug)]
 pub struct AgentCapabilities<'a>(pub &'a [v1::agent_info::Capability]);
 
@@ -73,7 +72,7 @@ impl Serialize for AgentCapabilities<'_> {
     }
 }
 
-/// The names of what a master can do.
+/// A master's capabilities, as a list of names.
 #[derive(Clone, Copy, Debug)]
 pub struct MasterCapabilities<'a>(pub &'a [v1::master_info::Capability]);
 

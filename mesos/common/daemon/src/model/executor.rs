@@ -1,4 +1,4 @@
-//! Executors and commands.
+//! JSON models of executors and commands.
 
 use mesos_api::v1;
 use serde::ser::{Serialize, SerializeMap, Serializer};
@@ -8,7 +8,7 @@ use super::resources::Resources;
 use super::task::role_of;
 use super::value::{Labels, Proto};
 
-/// An executor.
+/// The JSON model of an executor.
 #[derive(Clone, Copy, Debug)]
 pub struct ExecutorInfo<'a>(pub &'a v1::ExecutorInfo);
 
@@ -35,7 +35,7 @@ impl Serialize for ExecutorInfo<'_> {
     }
 }
 
-/// A command.
+/// The JSON model of a command.
 #[derive(Clone, Copy, Debug)]
 pub struct CommandInfo<'a>(pub &'a v1::CommandInfo);
 

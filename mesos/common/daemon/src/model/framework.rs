@@ -1,4 +1,4 @@
-//! What a framework says of itself, and what it is offered.
+//! JSON models of frameworks and offers.
 
 use mesos_api::v1;
 use mesos_api::v1::framework_info::capability::Type as Capability;
@@ -7,8 +7,8 @@ use serde::ser::{Serialize, SerializeMap, Serializer};
 use super::resources::Resources;
 use super::value::{Labels, Proto};
 
-/// A framework as `/state-summary` shows it, as far as its own description goes: `id`, `name`,
-/// `capabilities`, `hostname`, `webui_url`.
+/// The `FrameworkInfo` fields shown by `/state-summary`: `id`, `name`, `capabilities`, `hostname`,
+/// `webui_url`.
 #[derive(Clone, Copy, Debug)]
 pub struct FrameworkSummary<'a>(pub &'a v1::FrameworkInfo);
 
@@ -27,8 +27,8 @@ impl Serialize for FrameworkSummary<'_> {
     }
 }
 
-/// What `/state` shows beyond the [summary](FrameworkSummary) of the framework's own description:
-/// `user`, `failover_timeout`, `checkpoint`, `principal`, `role` or `roles`, `labels`.
+/// The `FrameworkInfo` fields that `/state` adds to the [summary](FrameworkSummary): `user`,
+/// `failover_timeout`, `checkpoint`, `principal`, `role` or `roles`, `labels`.
 #[derive(Clone, Copy, Debug)]
 pub struct FrameworkDetails<'a>(pub &'a v1::FrameworkInfo);
 
@@ -45,7 +45,7 @@ impl Serialize for FrameworkDetails<'_> {
         if info.capabilities.iter().any(|capability| capability.r#type() == Capability::MultiRole) {
             map.serialize_entry("roles", &info.roles)?;
         } else {
-            #[allow(deprecated)] // Frameworks without the capability have no other.
+            #[allow(deprecated)] // Frameworks without MULTI_ROLE have only this field.
             map.serialize_entry("role", info.role())?;
         }
         if let Some(labels) = &info.labels {
@@ -55,7 +55,7 @@ impl Serialize for FrameworkDetails<'_> {
     }
 }
 
-/// An offer.
+/// The JSON model of an offer.
 #[derive(Clone, Debug)]
 pub struct Offer(pub v1::Offer);
 

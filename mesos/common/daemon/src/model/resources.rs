@@ -1,4 +1,4 @@
-//! Resources as one object.
+//! JSON models of resources.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,11 +10,11 @@ use stout::interval::IntervalSet;
 
 use super::value::{Proto, interval_set, set_text};
 
-/// Scalars that are written even where there is nothing of them.
+/// Scalar resources that are always included, even if zero.
 const ALWAYS: [&str; 4] = ["cpus", "gpus", "mem", "disk"];
 
-/// Resources summed up by name: numbers for scalars, text for ranges and sets. What is revocable
-/// is counted apart, as `cpus_revocable` and the like.
+/// Resources summed by name: numbers for scalars, strings for ranges and sets. Revocable resources are summed
+/// separately, under names such as `cpus_revocable`.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Resources {
     /// In the order of [`ALWAYS`].
@@ -42,7 +42,7 @@ impl Resources {
             (Some(Amount::Scalar(sum)), Amount::Scalar(scalar)) => *sum += scalar,
             (Some(Amount::Ranges(sum)), Amount::Ranges(ranges)) => *sum = sum.union(&ranges),
             (Some(Amount::Set(sum)), Amount::Set(items)) => sum.extend(items),
-            // The same name with another kind of value is not valid: the first one stays.
+            // A name with two different value types is invalid; keep the first.
             (Some(_), _) => {}
             (None, amount) => {
                 self.others.insert(name, amount);
@@ -112,8 +112,8 @@ impl Serialize for Resources {
     }
 }
 
-/// Resources one by one, as `unreserved_resources_full` and the like have them: with the older
-/// form of a reservation beside the list of reservations, where it can say the same.
+/// A list of individual resources, as in `unreserved_resources_full`. Each has the legacy reservation format
+/// alongside `reservations`, if that format can express it.
 #[derive(Clone, Debug)]
 pub struct ResourcesFull(Vec<v1::Resource>);
 

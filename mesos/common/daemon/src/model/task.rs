@@ -1,4 +1,4 @@
-//! Tasks and their states.
+//! JSON models of tasks and their statuses.
 
 use mesos_api::v1;
 use mesos_api::v1::TaskState;
@@ -7,7 +7,7 @@ use serde::ser::{Serialize, SerializeMap, Serializer};
 use super::resources::Resources;
 use super::value::{Labels, Proto};
 
-/// A task that runs or ran.
+/// The JSON model of a running or completed task.
 #[derive(Clone, Copy, Debug)]
 pub struct Task<'a>(pub &'a v1::Task);
 
@@ -41,12 +41,12 @@ impl Serialize for Task<'_> {
     }
 }
 
-/// A task that a framework has launched and that is not with its agent yet: it is staging.
+/// A task that has been launched but has not reached its agent yet. It is shown as staging.
 #[derive(Clone, Copy, Debug)]
 pub struct PendingTask<'a> {
     /// The task.
     pub task: &'a v1::TaskInfo,
-    /// Whose it is.
+    /// The framework that launched the task.
     pub framework_id: &'a v1::FrameworkId,
 }
 
@@ -77,13 +77,14 @@ impl Serialize for PendingTask<'_> {
     }
 }
 
-/// The role that resources are allocated to: all of a task's or executor's are to the same.
+/// Returns the role that the resources are allocated to, which is the same for all resources of a task or
+/// executor.
 pub(super) fn role_of(resources: &[v1::Resource]) -> &str {
     let allocation = resources.first().and_then(|resource| resource.allocation_info.as_ref());
     allocation.map_or("*", |allocation| allocation.role())
 }
 
-/// One state that a task was in.
+/// The JSON model of a task status.
 #[derive(Clone, Copy, Debug)]
 pub struct TaskStatus<'a>(pub &'a v1::TaskStatus);
 
@@ -106,7 +107,7 @@ impl Serialize for TaskStatus<'_> {
     }
 }
 
-/// What is known of a running container.
+/// The JSON model of a running container's status.
 #[derive(Clone, Copy, Debug)]
 pub struct ContainerStatus<'a>(pub &'a v1::ContainerStatus);
 
@@ -128,7 +129,7 @@ impl Serialize for ContainerStatus<'_> {
     }
 }
 
-/// A container's place in a network.
+/// The JSON model of a container's network configuration.
 #[derive(Clone, Copy, Debug)]
 pub struct NetworkInfo<'a>(pub &'a v1::NetworkInfo);
 

@@ -18,7 +18,7 @@ fn parse(text: &str) -> mesos_resources::Resources {
 }
 
 #[test]
-fn resources_are_summed_by_name_with_four_always_there() {
+fn resources_are_summed_by_name_and_always_include_four_scalars() {
     let resources =
         parse("cpus:1.5;cpus(role):0.25;mem:512;ports:[31000-31001];ports(role):[31002-31005];zones:{b,a}");
     let expected = json!({
@@ -37,7 +37,7 @@ fn resources_are_summed_by_name_with_four_always_there() {
 }
 
 #[test]
-fn revocable_resources_are_counted_apart() {
+fn revocable_resources_are_summed_separately() {
     let mut protos = parse("cpus:1;gpus:1;ports:[1-2]").to_protos();
     protos.iter_mut().for_each(|proto| proto.revocable = Some(Default::default()));
     protos.extend(parse("cpus:2").to_protos());
@@ -51,7 +51,7 @@ fn revocable_resources_are_counted_apart() {
 }
 
 #[test]
-fn parts_of_resources_can_be_added() {
+fn resource_sums_can_be_combined() {
     let parts = ["cpus:1;ports:[1-2]", "cpus:2;disk:3;ports:[3-4]"].map(|text| Resources::from(&parse(text)));
     let whole = Resources::from(&parse("cpus:3;disk:3;ports:[1-4]"));
     assert_eq!(parts.into_iter().collect::<Resources>(), whole);
@@ -114,7 +114,7 @@ fn task_has_the_keys_that_clients_read() {
         "discovery": { "visibility": "CLUSTER", "name": "web" },
     });
     let mut json = json_of(Task(&task));
-    // The address of a container has a declared default, which is written.
+    // An IP address has a field with a protobuf default, which is also serialized.
     if let Some(address) =
         json["statuses"][0]["container_status"]["network_infos"][0]["ip_addresses"][0].as_object_mut()
     {
@@ -191,7 +191,7 @@ fn framework_has_one_role_or_several() {
 }
 
 #[test]
-fn attributes_have_their_names_as_keys() {
+fn attributes_are_keyed_by_name() {
     let attributes: Vec<v1::Attribute> = [
         json!({ "name": "rack", "type": "TEXT", "text": { "value": "r1" } }),
         json!({ "name": "level", "type": "SCALAR", "scalar": { "value": 4 } }),
@@ -206,7 +206,7 @@ fn attributes_have_their_names_as_keys() {
 }
 
 #[test]
-fn agent_and_master_tell_where_they_are() {
+fn agent_and_master_info_include_address_and_domain() {
     let domain = json!({ "fault_domain": { "region": { "name": "eu" }, "zone": { "name": "eu-1" } } });
     let agent: v1::AgentInfo =
         message(json!({ "hostname": "h", "id": { "value": "a" }, "domain": domain.clone() }));
@@ -222,7 +222,7 @@ fn agent_and_master_tell_where_they_are() {
 }
 
 #[test]
-fn offer_names_the_agent_as_slave() {
+fn offer_uses_slave_id_key() {
     let offer: v1::Offer = message(json!({
         "id": { "value": "o" },
         "framework_id": { "value": "f" },

@@ -1,11 +1,11 @@
-//! Attributes, labels, and messages as they are.
+//! JSON models of attributes, labels and arbitrary messages.
 
 use mesos_api::v1::value::Type;
 use mesos_api::v1::{self, value};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 use stout::interval::IntervalSet;
 
-/// A message by its fields, under the names they had before the v1 API.
+/// A message serialized field by field, with its v0 field names.
 #[derive(Clone, Copy, Debug)]
 pub struct Proto<'a, M>(pub &'a M);
 
@@ -25,7 +25,7 @@ impl Serialize for Labels<'_> {
     }
 }
 
-/// The attributes of an agent by their names. Of two with one name the last counts.
+/// An agent's attributes, keyed by name. If a name is repeated, the last one wins.
 #[derive(Clone, Copy, Debug)]
 pub struct Attributes<'a>(pub &'a [v1::Attribute]);
 
@@ -58,7 +58,7 @@ pub(super) fn interval_set(ranges: &value::Ranges) -> IntervalSet<u64> {
     ranges.range.iter().map(|range| range.begin..=range.end).collect()
 }
 
-/// `{a, b}`
+/// Formats a set as `{a, b}`.
 pub(super) fn set_text(items: impl IntoIterator<Item = impl AsRef<str>>) -> String {
     let mut text = String::from("{");
     for (at, item) in items.into_iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Systems that are not Unix.
+//! Implementations for non-Unix platforms.
 
 use std::ffi::OsString;
 use std::fs::{File, Metadata};
@@ -8,19 +8,19 @@ use std::process::Command;
 
 use super::Ownership;
 
-/// Opens a file below `root` for reading. Symbolic links need a privilege on these systems, so
-/// that tasks cannot plant them.
+/// Opens a file below `root` for reading. Creating symbolic links requires a privilege on these platforms, so
+/// tasks cannot plant them.
 pub(crate) fn open_beneath(root: &Path, relative: &Path) -> io::Result<File> {
     File::open(root.join(relative))
 }
 
-/// Names in a directory: a directory cannot be opened as a file here.
+/// Always fails, because a directory cannot be opened as a file on these platforms.
 pub(crate) fn names(_directory: File, _count_max: usize) -> io::Result<Vec<OsString>> {
     Err(io::ErrorKind::Unsupported.into())
 }
 
 pub(crate) fn ownership(metadata: &Metadata) -> Ownership {
-    // Directories and files as Unix tells them apart.
+    // Synthesize Unix mode bits that distinguish directories from files.
     let mode = if metadata.is_dir() { 0o040_755 } else { 0o100_644 };
     Ownership { mode, links: 1, uid: 0, gid: 0 }
 }

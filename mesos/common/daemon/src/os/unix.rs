@@ -1,4 +1,4 @@
-//! Unix.
+//! Implementations for Unix.
 
 use std::fs::{File, Metadata};
 use std::io;
@@ -12,8 +12,8 @@ use nix::unistd::{Gid, Group, Uid, User};
 
 use super::Ownership;
 
-/// Opens a file or directory below `root` for reading, following no symbolic link on the way, and
-/// not waiting for the other end of a pipe.
+/// Opens a file or directory below `root` for reading, without following symbolic links or blocking on a
+/// FIFO.
 pub(crate) fn open_beneath(root: &Path, relative: &Path) -> io::Result<File> {
     let flags = OFlag::O_RDONLY | OFlag::O_CLOEXEC | OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_NOCTTY;
     let mut opened = open(root, flags, Mode::empty())?;
@@ -26,7 +26,7 @@ pub(crate) fn open_beneath(root: &Path, relative: &Path) -> io::Result<File> {
     Ok(opened.into())
 }
 
-/// Names in a directory, at most so many, in the directory's own order.
+/// Returns up to `count_max` entry names, in directory order.
 pub(crate) fn names(directory: File, count_max: usize) -> io::Result<Vec<std::ffi::OsString>> {
     use std::os::unix::ffi::OsStringExt;
 
@@ -49,22 +49,22 @@ pub(crate) fn ownership(metadata: &Metadata) -> Ownership {
     Ownership { mode: metadata.mode(), links: metadata.nlink(), uid: metadata.uid(), gid: metadata.gid() }
 }
 
-/// The name of a user, if it has one.
+/// Returns the name of a user, if it has one.
 pub(crate) fn user_name(uid: u32) -> Option<String> {
     User::from_uid(Uid::from_raw(uid)).ok()?.map(|user| user.name)
 }
 
-/// The name of a group, if it has one.
+/// Returns the name of a group, if it has one.
 pub(crate) fn group_name(gid: u32) -> Option<String> {
     Group::from_gid(Gid::from_raw(gid)).ok()?.map(|group| group.name)
 }
 
-/// The name the machine has for itself.
+/// Returns the system's hostname.
 pub(crate) fn hostname() -> Option<String> {
     nix::unistd::gethostname().ok()?.into_string().ok().filter(|name| !name.is_empty())
 }
 
-/// A command line, to be run by the shell.
+/// Builds a `Command` that runs a command line in the shell.
 pub(crate) fn shell(command: &str) -> Command {
     let mut shell = Command::new("/bin/sh");
     shell.args(["-c", command]);
