@@ -18,10 +18,10 @@ use crate::address::Address;
 use crate::args::{Login, Master};
 
 /// Maximum size of a response body.
-const ANSWER_BYTES_MAX: usize = 1 << 30;
+const RESPONSE_BYTES_MAX: usize = 1 << 30;
 
 /// Minimum read timeout of an event stream. The master sends a heartbeat every 15 seconds, even when idle.
-const EVENT_WAIT_MAX: Duration = Duration::from_secs(60);
+const EVENT_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Maximum number of redirects to follow between masters.
 const REDIRECTS_MAX: usize = 3;
@@ -50,30 +50,35 @@ pub(crate) struct Api {
     /// The kind of daemon and the flag that selects it, for error messages.
     role: &'static str,
     flag: &'static str,
-    wait_max: Duration,
+    response_timeout: Duration,
 }
 
 impl Api {
     /// Creates a client for the master given on the command line.
     pub(crate) async fn master(master: &Master) -> anyhow::Result<Self> {
         let address = master.master.address(master.timeout).await?;
-        Ok(Self::new(MASTER, " (--master)", address, master.timeout).known_as(&master.login))
+        Ok(Self::new(MASTER, " (--master)", address, master.timeout).with_credentials(&master.login))
     }
 
     /// Creates a client with a request and read timeout. `flag` is appended to the address in error messages.
-    pub(crate) fn new(role: &'static str, flag: &'static str, address: Address, wait_max: Duration) -> Self {
+    pub(crate) fn new(
+        role: &'static str,
+        flag: &'static str,
+        address: Address,
+        response_timeout: Duration,
+    ) -> Self {
         Self {
             client: Client::builder().tls_of_environment().build(),
             authorization: None,
             address,
             role,
             flag,
-            wait_max,
+            response_timeout,
         }
     }
 
     /// Returns this client with the credentials from `login`.
-    pub(crate) fn known_as(self, login: &Login) -> Self {
+    pub(crate) fn with_credentials(self, login: &Login) -> Self {
         let authorization = login.credential().map(|one| basic_authorization(&one.principal, &one.secret));
         Self { authorization, ..self }
     }
@@ -89,13 +94,13 @@ impl Api {
     }
 
     /// Returns a copy with effectively no timeout, for calls that block until an event occurs.
-    pub(crate) fn patient(&self) -> Self {
-        Self { wait_max: Duration::from_secs(365 * 24 * 3600), ..self.clone() }
+    pub(crate) fn without_timeout(&self) -> Self {
+        Self { response_timeout: Duration::from_secs(365 * 24 * 3600), ..self.clone() }
     }
 
     /// Returns the request and read timeout.
-    pub(crate) fn wait_max(&self) -> Duration {
-        self.wait_max
+    pub(crate) fn response_timeout(&self) -> Duration {
+        self.response_timeout
     }
 
     /// Sends a master call that has no arguments.
@@ -120,8 +125,8 @@ impl Api {
 
     /// Sends a call to the master's extension API, which Apache Mesos does not have.
     pub(crate) async fn call_extension(&self, call: &ext::Call) -> anyhow::Result<ext::Response> {
-        let answer = self.raw_extension(call, ContentType::Protobuf).await?;
-        let decoded = ContentType::Protobuf.decode(&answer);
+        let body = self.raw_extension(call, ContentType::Protobuf).await?;
+        let decoded = ContentType::Protobuf.decode(&body);
         decoded.with_context(|| format!("{} returned an invalid response", self.name()))
     }
 
@@ -150,8 +155,8 @@ impl Api {
     }
 
     async fn call<C: Message, R: Message>(&self, call: &C) -> anyhow::Result<R> {
-        let answer = self.raw(call, ContentType::Protobuf).await?;
-        let decoded = ContentType::Protobuf.decode(&answer);
+        let body = self.raw(call, ContentType::Protobuf).await?;
+        let decoded = ContentType::Protobuf.decode(&body);
         decoded
             .with_context(|| format!("{} did not return a valid Mesos {} response", self.name(), self.role))
     }
@@ -172,7 +177,7 @@ impl Api {
         self.require_master().await?;
         let call = master::Call { r#type: Some(master::call::Type::Subscribe as i32), ..Default::default() };
         let (master, events) = self.post("/api/v1", &call, accept).await?;
-        Ok((Self { wait_max: master.wait_max.max(EVENT_WAIT_MAX), ..master }, events))
+        Ok((Self { response_timeout: master.response_timeout.max(EVENT_TIMEOUT), ..master }, events))
     }
 
     /// Posts a call, following redirects to the leading master. Returns the daemon that handled it and the
@@ -199,7 +204,7 @@ impl Api {
                 daemon.address = leader;
                 continue;
             }
-            let response = daemon.accepted(response).await?;
+            let response = daemon.check_status(response).await?;
             return Ok((daemon, response));
         }
         bail!("too many redirects between masters, starting from {}", self.name())
@@ -214,19 +219,19 @@ impl Api {
         headers.insert("message-accept", protobuf);
         let body = ContentType::Protobuf.encode(call);
         let response = self.request(Method::POST, "/api/v1", headers, body).await?;
-        self.accepted(response).await
+        self.check_status(response).await
     }
 
     /// Streams protobuf records to an agent until it responds.
-    pub(crate) async fn feed(&self, records: Reader) -> anyhow::Result<()> {
+    pub(crate) async fn send_stream(&self, records: Reader) -> anyhow::Result<()> {
         let mut headers = HeaderMap::new();
         headers.insert(header::CONTENT_TYPE, header::HeaderValue::from_static(RECORDIO));
         let protobuf = header::HeaderValue::from_static(ContentType::Protobuf.name());
         headers.insert("message-content-type", protobuf);
-        headers.extend(self.identity());
+        headers.extend(self.authorization_header());
         let url = self.address.url("/api/v1");
         match self.client.request(Method::POST, &url, headers, Body::Stream(records)).await {
-            Ok(response) => self.accepted(response).await.map(drop),
+            Ok(response) => self.check_status(response).await.map(drop),
             // The agent may have responded and closed the connection in mid-request. If it is down, other
             // requests report that.
             Err(_) => Ok(()),
@@ -236,19 +241,19 @@ impl Api {
     /// Sends a GET request and returns the streaming response.
     pub(crate) async fn get(&self, path: &str) -> anyhow::Result<ClientResponse> {
         let response = self.request(Method::GET, path, HeaderMap::new(), Vec::new()).await?;
-        self.accepted(response).await
+        self.check_status(response).await
     }
 
     /// Sends a request without a body and returns the complete response body.
     pub(crate) async fn endpoint(&self, method: Method, path: &str) -> anyhow::Result<Vec<u8>> {
         let response = self.request(method, path, HeaderMap::new(), Vec::new()).await?;
-        self.read(self.accepted(response).await?).await
+        self.read(self.check_status(response).await?).await
     }
 
     /// Returns the next chunk of a response body, or `None` at its end.
     pub(crate) async fn chunk(&self, response: &mut ClientResponse) -> anyhow::Result<Option<Vec<u8>>> {
-        let Ok(chunk) = timeout(self.wait_max, response.chunk()).await else {
-            bail!("{} stalled in mid-response for {}", self.name(), self.wait());
+        let Ok(chunk) = timeout(self.response_timeout, response.chunk()).await else {
+            bail!("{} stalled in mid-response for {}", self.name(), self.timeout_text());
         };
         let cut = || format!("{} returned a truncated response", self.name());
         Ok(chunk.transpose().map_err(cause).with_context(cut)?.map(Vec::from))
@@ -261,24 +266,24 @@ impl Api {
         mut headers: HeaderMap,
         body: Vec<u8>,
     ) -> anyhow::Result<ClientResponse> {
-        headers.extend(self.identity());
+        headers.extend(self.authorization_header());
         let url = self.address.url(path);
-        match timeout(self.wait_max, self.client.request(method, &url, headers, body)).await {
+        match timeout(self.response_timeout, self.client.request(method, &url, headers, body)).await {
             Ok(Ok(response)) => Ok(response),
             Ok(Err(error @ ClientError::Connect { .. })) => {
                 Err(cause(error).context(format!("cannot reach {}", self.name())))
             }
             Ok(Err(error)) => Err(cause(error).context(format!("{} did not respond", self.name()))),
-            Err(_) => bail!("{} did not respond within {} (--timeout)", self.name(), self.wait()),
+            Err(_) => bail!("{} did not respond within {} (--timeout)", self.name(), self.timeout_text()),
         }
     }
 
-    fn identity(&self) -> Option<(header::HeaderName, header::HeaderValue)> {
+    fn authorization_header(&self) -> Option<(header::HeaderName, header::HeaderValue)> {
         self.authorization.clone().map(|value| (header::AUTHORIZATION, value))
     }
 
     /// Converts an unsuccessful HTTP status into an error.
-    async fn accepted(&self, response: ClientResponse) -> anyhow::Result<ClientResponse> {
+    async fn check_status(&self, response: ClientResponse) -> anyhow::Result<ClientResponse> {
         let status = response.status;
         if status.is_success() {
             return Ok(response);
@@ -300,22 +305,22 @@ impl Api {
 
     /// Reads a complete response body.
     pub(crate) async fn read(&self, mut response: ClientResponse) -> anyhow::Result<Vec<u8>> {
-        let mut answer = Vec::new();
+        let mut body = Vec::new();
         while let Some(chunk) = self.chunk(&mut response).await? {
-            if answer.len() + chunk.len() > ANSWER_BYTES_MAX {
-                bail!("the response from {} exceeds {ANSWER_BYTES_MAX} bytes", self.name());
+            if body.len() + chunk.len() > RESPONSE_BYTES_MAX {
+                bail!("the response from {} exceeds {RESPONSE_BYTES_MAX} bytes", self.name());
             }
-            answer.extend(chunk);
+            body.extend(chunk);
         }
-        Ok(answer)
+        Ok(body)
     }
 
     fn name(&self) -> String {
         format!("the {} at {}{}", self.role, self.address, self.flag)
     }
 
-    fn wait(&self) -> String {
-        stout::duration::format(self.wait_max)
+    fn timeout_text(&self) -> String {
+        stout::duration::format(self.response_timeout)
     }
 }
 

@@ -2,14 +2,14 @@
 
 pub(crate) mod containers;
 pub(crate) mod csi;
+#[cfg(test)]
+mod example_tests;
 mod examples;
 mod images;
 pub(crate) mod log;
 mod login;
 pub(crate) mod maintenance;
 pub(crate) mod operations;
-#[cfg(test)]
-mod printed;
 mod program;
 mod quota;
 mod weights;
@@ -48,16 +48,16 @@ pub(crate) enum Command {
     Run(Run),
     /// Run a local cluster in this process until Ctrl-C
     #[command(disable_help_flag = true)]
-    Local(Rest),
+    Local(RawArgs),
     /// Run a master (see 'mesos master --help' for flags)
     #[command(disable_help_flag = true)]
-    Master(Rest),
+    Master(RawArgs),
     /// Run an agent (see 'mesos agent --help' for flags)
     #[command(disable_help_flag = true)]
-    Agent(Rest),
+    Agent(RawArgs),
     /// Launch and monitor a task or task group (see 'mesos execute --help' for flags)
     #[command(disable_help_flag = true)]
-    Execute(Rest),
+    Execute(RawArgs),
     /// List agents, or mark agents as gone
     #[command(after_help = examples::AGENTS)]
     Agents(operations::Agents),
@@ -140,7 +140,7 @@ pub(crate) enum Command {
 
 /// Unparsed arguments, for commands that have their own flag parser.
 #[derive(Debug, ClapArgs)]
-pub(crate) struct Rest {
+pub(crate) struct RawArgs {
     #[arg(trailing_var_arg = true, allow_hyphen_values = true, hide = true)]
     pub(crate) arguments: Vec<String>,
 }
@@ -165,11 +165,11 @@ pub(crate) struct Master {
 pub(crate) enum Explain {
     /// Show a role's quota, share, headroom and filters, and why it is not receiving offers
     #[command(after_help = examples::EXPLAIN)]
-    Role(Explained),
+    Role(ExplainArgs),
 }
 
 #[derive(Debug, ClapArgs)]
-pub(crate) struct Explained {
+pub(crate) struct ExplainArgs {
     /// Name of the role
     #[arg(value_name = "ROLE")]
     pub(crate) name: String,
@@ -250,10 +250,10 @@ impl Args {
 
     fn try_read(arguments: Vec<String>) -> Result<Self, clap::Error> {
         let mut command = Self::command();
-        let config = Config::of_user().map_err(|problem| {
+        let config = Config::load().map_err(|problem| {
             match command.try_get_matches_from_mut(&arguments) {
                 // --help and --version work even if the config file is invalid.
-                Err(told) if !told.use_stderr() => told,
+                Err(early_exit) if !early_exit.use_stderr() => early_exit,
                 _ => command.error(ErrorKind::ValueValidation, problem),
             }
         })?;
@@ -302,7 +302,7 @@ pub(crate) struct ListAll {
 
 /// Options that identify a task's sandbox.
 #[derive(Debug, ClapArgs)]
-pub(crate) struct Place {
+pub(crate) struct SandboxArgs {
     #[command(flatten)]
     pub(crate) master: Master,
     /// ID of the task's framework, if the task ID is not unique across frameworks
@@ -316,7 +316,7 @@ pub(crate) struct Place {
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Ls {
     #[command(flatten)]
-    pub(crate) place: Place,
+    pub(crate) place: SandboxArgs,
     /// Directory or file, relative to the sandbox
     #[arg(default_value = "")]
     pub(crate) path: String,
@@ -328,7 +328,7 @@ pub(crate) struct Ls {
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Cat {
     #[command(flatten)]
-    pub(crate) place: Place,
+    pub(crate) place: SandboxArgs,
     /// File to print, relative to the sandbox
     #[arg(default_value = "stdout")]
     pub(crate) path: String,
@@ -337,7 +337,7 @@ pub(crate) struct Cat {
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Tail {
     #[command(flatten)]
-    pub(crate) place: Place,
+    pub(crate) place: SandboxArgs,
     /// File to print, relative to the sandbox
     #[arg(default_value = "stdout")]
     pub(crate) path: String,

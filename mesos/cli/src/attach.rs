@@ -30,7 +30,7 @@ const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(30);
 const RECORD_BYTES_MAX: usize = 64 << 20;
 
 /// The key sequence that detaches from a container's terminal without stopping it: Ctrl-P Ctrl-Q.
-const LEAVE: [u8; 2] = [0x10, 0x11];
+const DETACH_KEYS: [u8; 2] = [0x10, 0x11];
 
 /// Prints a container's output until the stream ends.
 pub(crate) async fn print(mut response: ClientResponse) -> anyhow::Result<()> {
@@ -53,16 +53,16 @@ pub(crate) struct Input {
     /// Whether the container has a terminal.
     terminal: bool,
     /// Whether the detach keys are enabled.
-    leaves: bool,
+    detachable: bool,
 }
 
 /// The reason that input forwarding stopped.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum InputEnd {
     /// End of input, or the agent stopped accepting it.
-    Over,
+    Eof,
     /// The user pressed the detach keys.
-    Left,
+    Detached,
 }
 
 impl Input {
@@ -72,17 +72,17 @@ impl Input {
         agent: &Api,
         id: &ContainerId,
         terminal: bool,
-        leaves: bool,
+        detachable: bool,
     ) -> (Self, impl Future<Output = anyhow::Result<()>> + use<>) {
         let (writer, reader) = pipe(PENDING_BYTES_MAX);
-        let input = Self { writer, terminal, leaves };
+        let input = Self { writer, terminal, detachable };
         input.send(AttachContainerInput {
             r#type: Some(attach_container_input::Type::ContainerId as i32),
             container_id: Some(id.clone()),
             ..Default::default()
         });
         let agent = agent.clone();
-        (input, async move { agent.feed(reader).await })
+        (input, async move { agent.send_stream(reader).await })
     }
 
     fn send(&self, attach: AttachContainerInput) -> bool {
@@ -134,13 +134,13 @@ impl Input {
         if self.terminal {
             self.resize();
         }
-        let mut keys = Keys::default();
+        let mut keys = DetachKeys::default();
         loop {
             let taken = tokio::select! {
                 bytes = typed.recv() => match bytes {
-                    Some(bytes) if self.leaves => match keys.press(&bytes) {
+                    Some(bytes) if self.detachable => match keys.press(&bytes) {
                         Some(bytes) => bytes.is_empty() || self.data(&bytes),
-                        None => return Ok(InputEnd::Left),
+                        None => return Ok(InputEnd::Detached),
                     },
                     Some(bytes) => self.data(&bytes),
                     None => break,
@@ -156,7 +156,7 @@ impl Input {
         // An empty chunk signals EOF; a terminal takes Ctrl-D instead.
         self.data(if self.terminal { &[0x04] } else { &[] });
         self.writer.drained().await;
-        Ok(InputEnd::Over)
+        Ok(InputEnd::Eof)
     }
 }
 
@@ -184,22 +184,22 @@ fn stdin() -> mpsc::Receiver<Vec<u8>> {
 
 /// Detector for the detach key sequence.
 #[derive(Default)]
-struct Keys {
+struct DetachKeys {
     /// Whether the first key of the sequence was the last one pressed.
-    begun: bool,
+    first_pressed: bool,
 }
 
-impl Keys {
+impl DetachKeys {
     /// Returns the bytes to forward, or `None` if the detach sequence was completed.
     fn press(&mut self, bytes: &[u8]) -> Option<Vec<u8>> {
         let mut rest = Vec::with_capacity(bytes.len() + 1);
         for byte in bytes {
-            match (std::mem::take(&mut self.begun), *byte) {
-                (true, key) if key == LEAVE[1] => return None,
-                (begun, key) => {
-                    rest.extend(begun.then_some(LEAVE[0]));
-                    if key == LEAVE[0] {
-                        self.begun = true;
+            match (std::mem::take(&mut self.first_pressed), *byte) {
+                (true, key) if key == DETACH_KEYS[1] => return None,
+                (first_pressed, key) => {
+                    rest.extend(first_pressed.then_some(DETACH_KEYS[0]));
+                    if key == DETACH_KEYS[0] {
+                        self.first_pressed = true;
                     } else {
                         rest.push(key);
                     }
@@ -225,7 +225,7 @@ mod tests {
 
     #[test]
     fn detach_sequence_is_detected_and_single_keys_are_forwarded() {
-        let mut keys = Keys::default();
+        let mut keys = DetachKeys::default();
         assert_eq!(keys.press(b"a\x11b"), Some(b"a\x11b".to_vec()));
         assert_eq!(keys.press(b"c\x10"), Some(b"c".to_vec()));
         assert_eq!(keys.press(b"d"), Some(b"\x10d".to_vec()));

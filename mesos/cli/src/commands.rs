@@ -99,7 +99,7 @@ where
     let Some(interval) = interval else { return output::print(&now) };
     let mut interrupts = Interrupts::listen()?;
     loop {
-        output::renew(&now)?;
+        output::redraw(&now)?;
         let next = async {
             tokio::time::sleep(interval).await;
             // Keep watching after an error, so that the output resumes when the master is back.

@@ -26,7 +26,7 @@ pub(crate) struct Config {
 
 impl Config {
     /// Loads the current user's configuration. It is empty if the default file does not exist.
-    pub(crate) fn of_user() -> Result<Self, String> {
+    pub(crate) fn load() -> Result<Self, String> {
         let path = |name: &str| std::env::var_os(name).filter(|path| !path.is_empty()).map(PathBuf::from);
         let below = |directory: PathBuf| directory.join("mesos/config.toml");
         let usual = || path("XDG_CONFIG_HOME").or_else(|| Some(path("HOME")?.join(".config"))).map(below);
@@ -37,10 +37,10 @@ impl Config {
         }
     }
 
-    fn read(path: &Path, must_be_there: bool) -> Result<Self, String> {
+    fn read(path: &Path, must_exist: bool) -> Result<Self, String> {
         match std::fs::read_to_string(path) {
             Ok(text) => Self::parse(&text).map_err(|problem| format!("{}: {problem}", path.display())),
-            Err(error) if error.kind() == ErrorKind::NotFound && !must_be_there => Ok(Self::default()),
+            Err(error) if error.kind() == ErrorKind::NotFound && !must_exist => Ok(Self::default()),
             Err(error) => Err(format!("cannot read {}: {error}", path.display())),
         }
     }

@@ -154,14 +154,14 @@ async fn master(flags: mesos_master::Flags) -> anyhow::Result<ExitCode> {
     let components = Components::load(&node, &flags, verbosity).await?;
     let mut master = Master::start_with(&node, flags, components)?;
     announce("mesos master", node.address(), is_json);
-    let ended = tokio::select! {
+    let result = tokio::select! {
         () = interrupts.next() => Ok(()),
-        ended = master.wait() => ended,
+        result = master.wait() => result,
     };
     // Always stop cleanly, so that the next leader does not have to wait for the ZooKeeper session to expire.
     master.stop().await;
     node.shutdown().await;
-    ended.map_err(|reason| anyhow::anyhow!("the master stopped with a fatal error: {reason}"))?;
+    result.map_err(|reason| anyhow::anyhow!("the master stopped with a fatal error: {reason}"))?;
     Ok(ExitCode::SUCCESS)
 }
 
@@ -187,7 +187,7 @@ async fn agent(mut flags: AgentFlags) -> anyhow::Result<ExitCode> {
     tokio::select! {
         () = interrupts.next() => agent.stop().await,
         _ = leave.recv() => agent.leave().await,
-        ended = agent.finished() => ended.context("the agent stopped with a fatal error")?,
+        result = agent.finished() => result.context("the agent stopped with a fatal error")?,
     }
     node.shutdown().await;
     Ok(ExitCode::SUCCESS)

@@ -150,7 +150,7 @@ impl Follower {
                 Ok(step) => step,
                 Err(error) => {
                     let since = *self.failing.get_or_insert_with(Instant::now);
-                    if over || since.elapsed() >= self.sandbox.agent().wait_max() {
+                    if over || since.elapsed() >= self.sandbox.agent().response_timeout() {
                         return Err(error);
                     }
                     self.pause().await;
@@ -178,12 +178,12 @@ impl Follower {
 
     async fn pause(&mut self) {
         // If the sender has been dropped, the end is never signaled.
-        let told = async {
+        let signaled = async {
             if self.over.changed().await.is_err() {
                 std::future::pending::<()>().await;
             }
         };
-        let _ = tokio::time::timeout(READ_INTERVAL, told).await;
+        let _ = tokio::time::timeout(READ_INTERVAL, signaled).await;
     }
 
     async fn step(&mut self, over: bool) -> anyhow::Result<Step> {
@@ -210,7 +210,7 @@ impl Follower {
             self.view = self.watch.latest();
             return Ok(if self.view.generation == self.generation { Step::End } else { Step::Again });
         }
-        self.view = self.watch.look().await?;
+        self.view = self.watch.poll().await?;
         if self.view.generation != self.generation {
             return Ok(Step::Again);
         }
@@ -225,7 +225,7 @@ impl Follower {
     async fn step_renamed(&mut self) -> anyhow::Result<Step> {
         let begin = self.offset - self.overlap.len() as u64;
         let read = self.sandbox.read_ahead(&self.renamed, begin, READ_BYTES_MAX).await;
-        self.view = self.watch.look().await?;
+        self.view = self.watch.poll().await?;
         if self.view.generation != self.generation + 1 {
             return Ok(Step::Again);
         }
@@ -243,15 +243,15 @@ impl Follower {
 
     /// Starts reading the download of a rotated file, or reports a loss if there is none.
     async fn open_copy(&mut self) -> anyhow::Result<Step> {
-        let Some(full) = self.watch.take(self.generation).await? else { return Ok(self.lose(UNKNOWN)) };
-        if full.missed {
+        let Some(rotated) = self.watch.take(self.generation).await? else { return Ok(self.lose(UNKNOWN)) };
+        if rotated.missed {
             // This is a later file, none of which has been read.
             self.seek(0);
         }
-        let rest = Loss { bytes: full.size.saturating_sub(self.offset), more: full.missed };
-        let Some(response) = full.copy else { return Ok(self.lose(rest)) };
-        self.copy = Some(Copy { response, position: 0, size: full.size });
-        Ok(if full.missed { Step::Lost(UNKNOWN) } else { Step::Again })
+        let rest = Loss { bytes: rotated.size.saturating_sub(self.offset), more: rotated.missed };
+        let Some(response) = rotated.copy else { return Ok(self.lose(rest)) };
+        self.copy = Some(Copy { response, position: 0, size: rotated.size });
+        Ok(if rotated.missed { Step::Lost(UNKNOWN) } else { Step::Again })
     }
 
     async fn step_copy(&mut self) -> anyhow::Result<Step> {

@@ -19,13 +19,13 @@ pub(crate) enum Leader {
 
 impl Leader {
     /// Resolves the master's current address.
-    pub(crate) async fn address(&self, wait_max: Duration) -> anyhow::Result<Address> {
+    pub(crate) async fn address(&self, response_timeout: Duration) -> anyhow::Result<Address> {
         let url = match self {
             Self::At(address) => return Ok(address.clone()),
             Self::Elected(url) => url,
         };
         let node = Node::builder().start().await.context("cannot listen on the loopback address")?;
-        let found = mesos_coordination::find(&node, url, wait_max).await;
+        let found = mesos_coordination::find(&node, url, response_timeout).await;
         node.shutdown().await;
         found?.pid.address().to_string().parse().map_err(anyhow::Error::msg)
     }

@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 mod address;
+mod aliases;
 mod api;
 mod args;
 mod attach;
@@ -15,7 +16,6 @@ mod daemon;
 mod follow;
 mod interrupt;
 mod leader;
-mod names;
 mod output;
 mod sandbox;
 mod temporary;
@@ -26,7 +26,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 /// Maximum time to wait for blocking tasks when the runtime shuts down.
-const WORK_WAIT_MAX: Duration = Duration::from_secs(1);
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 #[global_allocator]
 static HEAP: mesos_heap::Heap = mesos_heap::Heap::new();
@@ -36,7 +36,7 @@ fn main() -> ExitCode {
         return code;
     }
     let arguments = std::env::args_os().map(|argument| argument.to_string_lossy().into_owned()).collect();
-    let arguments = names::meant(arguments);
+    let arguments = aliases::expand(arguments);
     if let Some(code) = daemon::dispatch(&arguments) {
         return code;
     }
@@ -46,8 +46,8 @@ fn main() -> ExitCode {
         let code = runtime.block_on(commands::perform(parsed.command, &mut directory));
         // A blocked write to the output must not prevent exit, but writes to the temporary directory must
         // finish before it is removed.
-        let wait_max = if directory.is_some() { WORK_WAIT_MAX } else { Duration::from_millis(100) };
-        runtime.shutdown_timeout(wait_max);
+        let timeout = if directory.is_some() { SHUTDOWN_TIMEOUT } else { Duration::from_millis(100) };
+        runtime.shutdown_timeout(timeout);
         code
     }) {
         Ok(code) => code,

@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use mesos_api::ext::v1::Amount;
 
 /// The exit status that a shell reports for a process terminated by SIGPIPE.
-pub(crate) const NOBODY_READS: u8 = 128 + 13;
+pub(crate) const BROKEN_PIPE: u8 = 128 + 13;
 
 /// Error for a closed output pipe. It is not printed, because the reader closed the pipe deliberately.
 #[derive(Debug)]
@@ -24,7 +24,7 @@ impl std::error::Error for Closed {}
 /// Prints the error of a failed command and returns its exit status.
 pub(crate) fn failure(failed: &anyhow::Error) -> ExitCode {
     if failed.is::<Closed>() {
-        return ExitCode::from(NOBODY_READS);
+        return ExitCode::from(BROKEN_PIPE);
     }
     error(failed);
     ExitCode::FAILURE
@@ -62,25 +62,25 @@ pub(crate) fn line(text: &(impl AsRef<[u8]> + ?Sized)) -> anyhow::Result<()> {
 ///
 /// Fails if the write fails, with [`Closed`] on a broken pipe.
 pub(crate) fn print(bytes: &[u8]) -> anyhow::Result<()> {
-    put(&mut io::stdout().lock(), &harmless(bytes))
+    put(&mut io::stdout().lock(), &escape_for_terminal(bytes))
 }
 
 /// Returns the bytes [escaped](escape_controls) if standard output is a terminal, otherwise unchanged.
-pub(crate) fn harmless(bytes: &[u8]) -> Cow<'_, [u8]> {
+pub(crate) fn escape_for_terminal(bytes: &[u8]) -> Cow<'_, [u8]> {
     let text = io::stdout().is_terminal().then(|| std::str::from_utf8(bytes).ok()).flatten();
-    text.map_or(bytes.into(), |text| spelled_out(text).into_bytes().into())
+    text.map_or(bytes.into(), |text| escape_controls(text).into_bytes().into())
 }
 
 /// Replaces non-ASCII control characters with `\uXXXX` escapes, which preserves the meaning of JSON text.
-fn spelled_out(text: &str) -> String {
-    let mut spelled = String::with_capacity(text.len());
+fn escape_controls(text: &str) -> String {
+    let mut escaped = String::with_capacity(text.len());
     for c in text.chars() {
-        match c.is_control() && !c.is_ascii() || rearranges(c) {
-            true => spelled.push_str(&format!("\\u{:04x}", u32::from(c))),
-            false => spelled.push(c),
+        match c.is_control() && !c.is_ascii() || affects_layout(c) {
+            true => escaped.push_str(&format!("\\u{:04x}", u32::from(c))),
+            false => escaped.push(c),
         }
     }
-    spelled
+    escaped
 }
 
 /// Prints bytes, clearing the screen first if standard output is a terminal.
@@ -88,7 +88,7 @@ fn spelled_out(text: &str) -> String {
 /// # Errors
 ///
 /// Fails if the write fails, with [`Closed`] on a broken pipe.
-pub(crate) fn renew(bytes: &[u8]) -> anyhow::Result<()> {
+pub(crate) fn redraw(bytes: &[u8]) -> anyhow::Result<()> {
     let clear: &[u8] = if io::stdout().is_terminal() { b"\x1b[H\x1b[2J" } else { b"" };
     print(&[clear, bytes].concat())
 }
@@ -128,10 +128,11 @@ impl Screen {
     ///
     /// Same as [`write()`].
     pub(crate) async fn write(&mut self, bytes: Vec<u8>) -> anyhow::Result<()> {
-        write(Stream::Out, if io::stdout().is_terminal() { self.harmless(&bytes) } else { bytes }).await
+        write(Stream::Out, if io::stdout().is_terminal() { self.escape_for_terminal(&bytes) } else { bytes })
+            .await
     }
 
-    fn harmless(&mut self, bytes: &[u8]) -> Vec<u8> {
+    fn escape_for_terminal(&mut self, bytes: &[u8]) -> Vec<u8> {
         let mut shown = Vec::with_capacity(bytes.len());
         for &byte in bytes {
             match (std::mem::replace(&mut self.last, byte), byte) {
@@ -214,12 +215,12 @@ pub(crate) const NONE: &str = "none";
 
 /// Sanitizes untrusted text so that it is safe to print on one line of a terminal.
 pub(crate) fn plain(text: &str) -> String {
-    text.chars().map(|c| if c.is_control() || rearranges(c) { '\u{fffd}' } else { c }).collect()
+    text.chars().map(|c| if c.is_control() || affects_layout(c) { '\u{fffd}' } else { c }).collect()
 }
 
 /// Returns whether a character affects the layout of others, by changing the text direction or breaking the
 /// line.
-fn rearranges(c: char) -> bool {
+fn affects_layout(c: char) -> bool {
     matches!(c, '\u{61c}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}' | '\u{feff}')
 }
 
@@ -253,7 +254,8 @@ mod tests {
         let text = "é\t\x1b]0;x\x07\u{9b}2J\r\n".as_bytes();
         for at in 0..text.len() {
             let mut screen = Screen::default();
-            let shown = [screen.harmless(&text[..at]), screen.harmless(&text[at..])].concat();
+            let shown =
+                [screen.escape_for_terminal(&text[..at]), screen.escape_for_terminal(&text[at..])].concat();
             assert_eq!(String::from_utf8_lossy(&shown), "é\t^[]0;x^G¿2J\r\n");
         }
     }
@@ -262,6 +264,6 @@ mod tests {
     fn untrusted_escape_codes_do_not_reach_the_terminal() {
         assert_eq!(plain("a\x1b[31mb\n"), "a\u{fffd}[31mb\u{fffd}");
         assert_eq!(plain("\u{202e}nimda é"), "\u{fffd}nimda é");
-        assert_eq!(spelled_out("\"\u{9b}31m\u{202e}é\"\n"), "\"\\u009b31m\\u202eé\"\n");
+        assert_eq!(escape_controls("\"\u{9b}31m\u{202e}é\"\n"), "\"\\u009b31m\\u202eé\"\n");
     }
 }

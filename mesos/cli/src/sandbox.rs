@@ -10,7 +10,7 @@ use mesos_api::v1::{AgentId, ExecutorId, FileInfo, FrameworkId, Task, agent, mas
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 
 use crate::api::Api;
-use crate::args::Place;
+use crate::args::SandboxArgs;
 
 /// Number of bytes requested per read, which is the most that an agent returns.
 const READ_BYTES: u64 = 64 << 10;
@@ -19,7 +19,7 @@ const READ_BYTES: u64 = 64 << 10;
 const READS_MAX: usize = 8;
 
 /// Interval between checks for whether an executor has exited.
-const END_INTERVAL: Duration = Duration::from_millis(10);
+const EXIT_POLL_INTERVAL: Duration = Duration::from_millis(10);
 
 /// A directory on an agent.
 #[derive(Clone)]
@@ -39,8 +39,8 @@ impl Sandbox {
         framework: &FrameworkId,
         executor: &ExecutorId,
     ) -> anyhow::Result<Self> {
-        let answer = master.call_master(master::call::Type::GetAgents).await?;
-        let mut agents = answer.get_agents.unwrap_or_default().agents.into_iter();
+        let response = master.call_master(master::call::Type::GetAgents).await?;
+        let mut agents = response.get_agents.unwrap_or_default().agents.into_iter();
         let row = agents.find(|row| row.agent_info.id.as_ref() == Some(agent));
         let row =
             row.with_context(|| format!("agent '{agent}' is not registered: its files cannot be read"))?;
@@ -59,7 +59,7 @@ impl Sandbox {
     }
 
     /// Locates the sandbox of the task given on the command line.
-    pub(crate) async fn find(place: &Place) -> anyhow::Result<Self> {
+    pub(crate) async fn find(place: &SandboxArgs) -> anyhow::Result<Self> {
         let master = Api::master(&place.master).await?;
         let task = find(&master, place).await?;
         let executor = task.executor_id.unwrap_or_else(|| ExecutorId { value: task.task_id.value.clone() });
@@ -83,8 +83,8 @@ impl Sandbox {
     }
 
     pub(crate) async fn list(&self, path: &str) -> anyhow::Result<Vec<FileInfo>> {
-        let answer = self.agent.call_agent(&self.list_call(path)).await?;
-        Ok(answer.list_files.unwrap_or_default().file_infos)
+        let response = self.agent.call_agent(&self.list_call(path)).await?;
+        Ok(response.list_files.unwrap_or_default().file_infos)
     }
 
     /// Returns the directory entry of a file, or `None` if the path is missing or a directory.
@@ -101,8 +101,8 @@ impl Sandbox {
     pub(crate) async fn read(&self, path: &str, offset: u64) -> anyhow::Result<(Vec<u8>, u64)> {
         let read_file = agent::call::ReadFile { path: self.join(path), offset, length: Some(READ_BYTES) };
         let call = agent::Call { read_file: Some(read_file), ..call(agent::call::Type::ReadFile) };
-        let answer = self.agent.call_agent(&call).await?.read_file.unwrap_or_default();
-        Ok((answer.data, answer.size))
+        let response = self.agent.call_agent(&call).await?.read_file.unwrap_or_default();
+        Ok((response.data, response.size))
     }
 
     /// Like [`Self::read`], but uses concurrent reads to return up to `bytes_max` bytes, rounded up to a
@@ -141,18 +141,18 @@ impl Sandbox {
     }
 
     /// Waits until the executor has exited, after which nothing more is written.
-    pub(crate) async fn ended(&self) -> anyhow::Result<()> {
+    pub(crate) async fn exited(&self) -> anyhow::Result<()> {
         let Some((framework, executor)) = &self.executor else { return Ok(()) };
         loop {
-            let answer = self.agent.call_agent(&call(agent::call::Type::GetExecutors)).await?;
-            let live = answer.get_executors.unwrap_or_default().executors;
+            let response = self.agent.call_agent(&call(agent::call::Type::GetExecutors)).await?;
+            let live = response.get_executors.unwrap_or_default().executors;
             if !live.iter().any(|live| {
                 live.executor_info.executor_id == *executor
                     && live.executor_info.framework_id.as_ref() == Some(framework)
             }) {
                 return Ok(());
             }
-            tokio::time::sleep(END_INTERVAL).await;
+            tokio::time::sleep(EXIT_POLL_INTERVAL).await;
         }
     }
 
@@ -171,7 +171,7 @@ fn call(kind: agent::call::Type) -> agent::Call {
     agent::Call { r#type: Some(kind as i32), ..Default::default() }
 }
 
-async fn find(master: &Api, place: &Place) -> anyhow::Result<Task> {
+async fn find(master: &Api, place: &SandboxArgs) -> anyhow::Result<Task> {
     let tasks = master.call_master(master::call::Type::GetTasks).await?.get_tasks.unwrap_or_default();
     let all = tasks.tasks.into_iter().chain(tasks.unreachable_tasks).chain(tasks.completed_tasks);
     let mut found: Vec<Task> = all

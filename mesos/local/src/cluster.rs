@@ -10,8 +10,8 @@ use libprocess::{Node, NodeBuilder};
 use mesos_agent::{Agent, AgentFlags};
 use mesos_master::{Flags, Master};
 
+use crate::capacity::{self, PORTS_BEGIN, PORTS_END};
 use crate::helpers;
-use crate::room::{self, PORTS_BEGIN, PORTS_END};
 
 /// Size of each agent's own port range. It is reduced if there are too many agents for the available ports.
 const PORTS_PER_AGENT: usize = 500;
@@ -117,7 +117,7 @@ impl Cluster {
     ///
     /// Fails if a daemon does not start. Daemons that were already started are stopped.
     pub async fn start_unless(options: Options, stop: impl Future<Output = ()>) -> Result<Self, StartError> {
-        room::check(options.agents)?;
+        capacity::check(options.agents)?;
         let mut stop = std::pin::pin!(stop);
         let master = listen(SocketAddr::new(options.ip, options.port), Master::prepare).await?;
         let mut flags = options.master.clone();
@@ -158,21 +158,21 @@ impl Cluster {
     ///
     /// Once shutdown has started, the cluster is unusable, but [`kill`](Self::kill) can finish stopping it.
     pub async fn shutdown(&self) {
-        let ends = self.agents.iter().map(|(node, agent)| async {
+        let stops = self.agents.iter().map(|(node, agent)| async {
             agent.leave().await;
             node.shutdown().await;
         });
-        join_all(ends).await;
+        join_all(stops).await;
         self.master.shutdown().await;
     }
 
     /// Stops everything immediately, killing tasks without a grace period.
     pub async fn kill(&self) {
-        let ends = self.agents.iter().map(|(node, agent)| async {
+        let stops = self.agents.iter().map(|(node, agent)| async {
             agent.kill().await;
             node.shutdown().await;
         });
-        join_all(ends).await;
+        join_all(stops).await;
         self.master.shutdown().await;
     }
 }

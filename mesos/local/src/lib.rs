@@ -23,8 +23,8 @@
 
 #![forbid(unsafe_code)]
 
+mod capacity;
 mod cluster;
 pub mod helpers;
-mod room;
 
 pub use cluster::{Cluster, Options, StartError};

@@ -44,7 +44,7 @@ pub(crate) enum Containers {
 
 /// Options for connecting to an agent.
 #[derive(Debug, ClapArgs)]
-pub(crate) struct OnAgent {
+pub(crate) struct AgentArgs {
     /// Address of the agent
     #[arg(long, env = "MESOS_AGENT", default_value = "127.0.0.1:5051", value_name = "HOST:PORT")]
     #[arg(hide_env_values = true)]
@@ -101,7 +101,7 @@ fn volume(text: &str) -> Result<Volume, &'static str> {
 #[derive(Debug, ClapArgs)]
 pub(crate) struct OneContainer {
     #[command(flatten)]
-    pub(crate) on: OnAgent,
+    pub(crate) on: AgentArgs,
     /// Container ID or a unique prefix of it
     #[arg(value_name = "CONTAINER")]
     pub(crate) container: ContainerName,
@@ -110,7 +110,7 @@ pub(crate) struct OneContainer {
 #[derive(Debug, ClapArgs)]
 pub(crate) struct LaunchContainer {
     #[command(flatten)]
-    pub(crate) on: OnAgent,
+    pub(crate) on: AgentArgs,
     /// ID of the new container. Defaults to a random UUID
     #[arg(long, value_name = "ID")]
     pub(crate) id: Option<ContainerName>,
@@ -146,7 +146,7 @@ pub(crate) struct LaunchContainer {
 #[derive(Debug, ClapArgs)]
 pub(crate) struct ListContainers {
     #[command(flatten)]
-    pub(crate) on: OnAgent,
+    pub(crate) on: AgentArgs,
     /// Print the agent's response as JSON
     #[arg(long)]
     pub(crate) json: bool,
@@ -173,7 +173,7 @@ pub(crate) struct KillContainer {
 #[derive(Debug, ClapArgs)]
 pub(crate) struct Exec {
     #[command(flatten)]
-    pub(crate) on: OnAgent,
+    pub(crate) on: AgentArgs,
     /// Forward standard input to the program
     #[arg(long, short)]
     pub(crate) interactive: bool,

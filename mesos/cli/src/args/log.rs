@@ -22,10 +22,10 @@ pub(crate) enum Log {
     Read(Read),
     /// Print a summary of a replica, even while it is running
     #[command(after_help = examples::LOG_STATUS)]
-    Status(Stored),
+    Status(ReplicaFiles),
     /// Check a replica's files for corruption
     #[command(after_help = examples::LOG_VERIFY)]
-    Verify(Stored),
+    Verify(ReplicaFiles),
     /// Run a replica until Ctrl-C
     #[command(after_help = examples::LOG_REPLICA)]
     Replica(Replica),
@@ -36,7 +36,7 @@ pub(crate) enum Log {
 
 /// Options for accessing a replica's files directly.
 #[derive(Debug, Args)]
-pub(crate) struct Stored {
+pub(crate) struct ReplicaFiles {
     /// Directory of the replica. For a master, this is 'replicated_log' in its work directory
     #[arg(long, value_name = "DIRECTORY")]
     pub(crate) path: PathBuf,
@@ -48,7 +48,7 @@ pub(crate) struct Stored {
 #[derive(Debug, Args)]
 pub(crate) struct Initialize {
     #[command(flatten)]
-    pub(crate) stored: Stored,
+    pub(crate) stored: ReplicaFiles,
     /// Maximum time to wait, such as 30secs. Defaults to no timeout
     #[arg(long, value_name = "DURATION", value_parser = duration::parse)]
     pub(crate) timeout: Option<Duration>,
@@ -57,7 +57,7 @@ pub(crate) struct Initialize {
 #[derive(Debug, Args)]
 pub(crate) struct Read {
     #[command(flatten)]
-    pub(crate) stored: Stored,
+    pub(crate) stored: ReplicaFiles,
     /// First position to print. Defaults to the beginning of the log
     #[arg(long, value_name = "POSITION")]
     pub(crate) from: Option<u64>,

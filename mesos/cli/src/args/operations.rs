@@ -54,14 +54,14 @@ pub(crate) struct Teardown {
 #[command(args_conflicts_with_subcommands = true)]
 pub(crate) struct Operations {
     #[command(subcommand)]
-    pub(crate) change: Option<Operate>,
+    pub(crate) change: Option<ResourceOperation>,
     #[command(flatten)]
     pub(crate) list: Watched<List>,
 }
 
 /// Operator-initiated operations on an agent's resources.
 #[derive(Debug, Subcommand)]
-pub(crate) enum Operate {
+pub(crate) enum ResourceOperation {
     /// Reserve resources on an agent for a role
     #[command(after_help = examples::OPERATIONS)]
     Reserve(Reservation),

@@ -14,7 +14,7 @@ pub(super) async fn agents(master: &Api) -> anyhow::Result<Vec<Agent>> {
 }
 
 /// Returns whether `name` is the agent's hostname, IP address, ID or a prefix of its ID.
-pub(super) fn is_called(agent: &Agent, name: &str) -> bool {
+pub(super) fn matches_name(agent: &Agent, name: &str) -> bool {
     let id = agent.agent_info.id.as_ref().map_or("", |id| &id.value);
     // Agent IDs end in a sequence number: `...-S1` is a full ID, not a prefix of `...-S10`.
     let is_whole = name.rsplit_once("-S").is_some_and(|(_, number)| number.parse::<u64>().is_ok());
@@ -26,7 +26,7 @@ pub(super) fn is_called(agent: &Agent, name: &str) -> bool {
 /// Returns the ID of the agent that matches `name`. If no registered agent matches, `name` is taken as a full
 /// ID.
 pub(super) fn find(name: &str, agents: &[Agent]) -> anyhow::Result<AgentId> {
-    let found = agents.iter().filter(|agent| is_called(agent, name));
+    let found = agents.iter().filter(|agent| matches_name(agent, name));
     let found: Vec<AgentId> = found.filter_map(|agent| agent.agent_info.id.clone()).collect();
     match found.as_slice() {
         [id] => Ok(id.clone()),
@@ -60,10 +60,10 @@ pub(super) mod tests {
     fn agent_matches_by_hostname_address_or_id() {
         let agent = agent("8a1f-S10", "Host", "[::1]:5051");
         for name in ["host", "::1", "8a", "8a1f-S", "8a1f-S10"] {
-            assert!(is_called(&agent, name), "{name}");
+            assert!(matches_name(&agent, name), "{name}");
         }
         for name in ["hos", "8a1f-S1", "8a1f-S100"] {
-            assert!(!is_called(&agent, name), "{name}");
+            assert!(!matches_name(&agent, name), "{name}");
         }
     }
 }

@@ -33,12 +33,12 @@ pub(super) async fn call(args: ApiCall) -> anyhow::Result<()> {
         }
         content => content.unwrap_or_default().to_owned(),
     };
-    let answer = match args.agent {
+    let response = match args.agent {
         Some(address) => {
             let known = names(|kind: agent::call::Type| kind.as_str_name());
             let call: agent::Call = read(&args.kind, &content, &known)?;
             let agent = Api::new("agent", " (--agent)", address, args.master.timeout);
-            let agent = agent.known_as(&args.master.login);
+            let agent = agent.with_credentials(&args.master.login);
             agent.raw(&call, ContentType::Json).await?
         }
         None => {
@@ -50,7 +50,7 @@ pub(super) async fn call(args: ApiCall) -> anyhow::Result<()> {
         }
     };
     // Some calls return only a status code.
-    if answer.is_empty() { Ok(()) } else { output::line(&answer) }
+    if response.is_empty() { Ok(()) } else { output::line(&response) }
 }
 
 /// Returns the names of all call types.
@@ -62,9 +62,10 @@ fn names<T: TryFrom<i32>>(name: impl Fn(T) -> &'static str) -> Vec<&'static str>
 fn read<C: Message>(kind: &str, content: &str, known: &[&'static str]) -> anyhow::Result<C> {
     let name = kind.to_uppercase().replace('-', "_");
     if !known.contains(&name.as_str()) {
-        let meant = nearest(&name, known.iter().copied());
-        let meant = meant.map_or_else(|| known.join(", "), |meant| format!("did you mean {meant}?"));
-        bail!("unknown call type {}: {meant}", output::plain(&name));
+        let suggestion = nearest(&name, known.iter().copied());
+        let suggestion =
+            suggestion.map_or_else(|| known.join(", "), |suggestion| format!("did you mean {suggestion}?"));
+        bail!("unknown call type {}: {suggestion}", output::plain(&name));
     }
     if name == "SUBSCRIBE" {
         bail!("SUBSCRIBE returns an endless stream: use 'mesos events --json' instead");

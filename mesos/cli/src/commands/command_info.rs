@@ -24,7 +24,7 @@ pub(super) fn command_info(
 }
 
 /// Builds a `MESOS` container that uses a Docker image.
-pub(super) fn made_of(image: &str) -> ContainerInfo {
+pub(super) fn image_container(image: &str) -> ContainerInfo {
     let docker = image::Docker { name: image.to_owned(), ..Default::default() };
     let image = Image { r#type: image::Type::Docker as i32, docker: Some(docker), ..Default::default() };
     ContainerInfo {

@@ -14,10 +14,10 @@ use uuid::Uuid;
 
 use crate::api::Api;
 use crate::args::containers::{
-    Containers, KillContainer, LaunchContainer, Logs, OnAgent, OneContainer, WaitContainer,
+    AgentArgs, Containers, KillContainer, LaunchContainer, Logs, OneContainer, WaitContainer,
 };
 use crate::attach::tty_info;
-use crate::commands::command_info::{command_info, made_of, uris};
+use crate::commands::command_info::{command_info, image_container, uris};
 use crate::output::{line, plain};
 
 pub(super) async fn containers(command: Containers) -> anyhow::Result<ExitCode> {
@@ -35,8 +35,8 @@ pub(super) async fn containers(command: Containers) -> anyhow::Result<ExitCode> 
 }
 
 /// Creates a client for the agent given on the command line.
-fn agent(on: &OnAgent) -> Api {
-    Api::new("agent", " (--agent)", on.agent.clone(), on.timeout).known_as(&on.login)
+fn agent(on: &AgentArgs) -> Api {
+    Api::new("agent", " (--agent)", on.agent.clone(), on.timeout).with_credentials(&on.login)
 }
 
 fn of(kind: call::Type) -> Call {
@@ -61,21 +61,21 @@ async fn launch(args: LaunchContainer) -> anyhow::Result<()> {
         r#type: container_info::Type::Mesos as i32,
         tty_info: args.tty.then(|| tty_info().unwrap_or_default()),
         volumes: args.volumes,
-        ..args.image.as_deref().map(made_of).unwrap_or_default()
+        ..args.image.as_deref().map(image_container).unwrap_or_default()
     });
     let resources = args.resources.map(|resources| resources.to_protos()).unwrap_or_default();
     let launch = call::LaunchContainer { container_id, command: Some(command), resources, container };
     let call = Call { launch_container: Some(launch), ..of(call::Type::LaunchContainer) };
     // The agent responds, with an empty body, only after fetching has finished or if the container already
     // exists.
-    agent(&args.on).patient().raw(&call, ContentType::Json).await?;
+    agent(&args.on).without_timeout().raw(&call, ContentType::Json).await?;
     line(&name)
 }
 
 /// Waits for a container to terminate and returns its termination.
-async fn ended(agent: &Api, id: &ContainerId) -> anyhow::Result<response::WaitContainer> {
-    let answer = agent.patient().call_agent(&wait_call(id)).await?;
-    answer.wait_container.context("the agent did not report how the container terminated")
+async fn termination(agent: &Api, id: &ContainerId) -> anyhow::Result<response::WaitContainer> {
+    let response = agent.without_timeout().call_agent(&wait_call(id)).await?;
+    response.wait_container.context("the agent did not report how the container terminated")
 }
 
 fn wait_call(id: &ContainerId) -> Call {
@@ -87,29 +87,29 @@ async fn wait(args: WaitContainer) -> anyhow::Result<ExitCode> {
     let agent = agent(&args.one.on);
     let id = find::find(&agent, &args.one.container).await?;
     if args.json {
-        line(&agent.patient().raw(&wait_call(&id), ContentType::Json).await?)?;
+        line(&agent.without_timeout().raw(&wait_call(&id), ContentType::Json).await?)?;
         return Ok(ExitCode::SUCCESS);
     }
-    let ended = ended(&agent, &id).await?;
-    line(&describe(&ended))?;
-    Ok(exit_code(&ended))
+    let termination = termination(&agent, &id).await?;
+    line(&describe(&termination))?;
+    Ok(exit_code(&termination))
 }
 
-fn describe(ended: &response::WaitContainer) -> String {
-    let how = match ended.exit_status {
+fn describe(termination: &response::WaitContainer) -> String {
+    let how = match termination.exit_status {
         Some(status) if status & 0x7f == 0 => format!("exited with status {}", (status >> 8) & 0xff),
         Some(status) => format!("was terminated by signal {}", status & 0x7f),
         None => "terminated with an unknown exit status".to_owned(),
     };
-    match ended.message.as_deref().filter(|message| !message.is_empty()) {
+    match termination.message.as_deref().filter(|message| !message.is_empty()) {
         Some(message) => format!("{how}: {}", plain(message)),
         None => how,
     }
 }
 
 /// Converts a termination to an exit code, following shell conventions.
-fn exit_code(ended: &response::WaitContainer) -> ExitCode {
-    let code = match ended.exit_status {
+fn exit_code(termination: &response::WaitContainer) -> ExitCode {
+    let code = match termination.exit_status {
         Some(status) if status & 0x7f == 0 => (status >> 8) & 0xff,
         Some(status) => 128 + (status & 0x7f),
         None => 1,
@@ -128,10 +128,10 @@ async fn kill(args: KillContainer) -> anyhow::Result<()> {
 async fn remove(args: OneContainer) -> anyhow::Result<()> {
     let agent = agent(&args.on);
     let id = find::find(&agent, &args.container).await?;
-    remove_ended(&agent, id).await
+    remove_terminated(&agent, id).await
 }
 
-async fn remove_ended(agent: &Api, container_id: ContainerId) -> anyhow::Result<()> {
+async fn remove_terminated(agent: &Api, container_id: ContainerId) -> anyhow::Result<()> {
     let remove = call::RemoveContainer { container_id };
     let call = Call { remove_container: Some(remove), ..of(call::Type::RemoveContainer) };
     agent.raw(&call, ContentType::Json).await.map(drop)
@@ -144,5 +144,5 @@ async fn logs(args: Logs) -> anyhow::Result<()> {
         let id = find::find(&agent, &args.one.container).await?;
         find::sandbox(&agent, &id).await
     };
-    super::files::end_of(sandbox, name, args.lines.unwrap_or(usize::MAX), args.follow).await
+    super::files::print_tail(sandbox, name, args.lines.unwrap_or(usize::MAX), args.follow).await
 }

@@ -11,7 +11,7 @@ use mesos_api::{ContentType, recordio};
 use crate::api::Api;
 use crate::args::List;
 use crate::interrupt::Interrupts;
-use crate::output::{Stream, harmless, plain, write};
+use crate::output::{Stream, escape_for_terminal, plain, write};
 
 /// Maximum size of an event. The first one contains the full cluster state.
 const EVENT_BYTES_MAX: usize = 1 << 30;
@@ -21,7 +21,7 @@ pub(super) async fn events(args: List) -> anyhow::Result<()> {
     let mut interrupts = Interrupts::listen()?;
     tokio::select! {
         () = interrupts.next() => Ok(()),
-        ended = follow(&args) => ended,
+        result = follow(&args) => result,
     }
 }
 
@@ -32,9 +32,9 @@ async fn follow(args: &List) -> anyhow::Result<()> {
     while let Some(chunk) = master.chunk(&mut stream).await? {
         for mut event in decoder.push(&chunk).context("the master sent a malformed event stream")? {
             if args.json {
-                event = [&harmless(&event)[..], b"\n"].concat();
+                event = [&escape_for_terminal(&event)[..], b"\n"].concat();
             } else {
-                let Some(text) = told(&form.decode(&event)?) else { continue };
+                let Some(text) = format_event(&form.decode(&event)?) else { continue };
                 event = format!("{} {text}\n", time_of_day(SystemTime::now())).into_bytes();
             }
             write(Stream::Out, event).await?;
@@ -51,7 +51,7 @@ fn time_of_day(time: SystemTime) -> String {
 
 /// Formats an event as one line with its type, subject and details. Returns `None` for heartbeats and unknown
 /// events.
-fn told(event: &Event) -> Option<String> {
+fn format_event(event: &Event) -> Option<String> {
     let about = match event.r#type() {
         Type::Subscribed => {
             let state = event.subscribed.as_ref()?.get_state.clone().unwrap_or_default();
@@ -111,8 +111,8 @@ mod tests {
             ..Default::default()
         };
         let line = "TASK_UPDATED      web-1 TASK_FAILED exited\u{fffd}\u{fffd}[2J";
-        assert_eq!(told(&event).as_deref(), Some(line));
-        assert_eq!(told(&Event { r#type: Some(Type::Heartbeat as i32), ..Default::default() }), None);
+        assert_eq!(format_event(&event).as_deref(), Some(line));
+        assert_eq!(format_event(&Event { r#type: Some(Type::Heartbeat as i32), ..Default::default() }), None);
     }
 
     #[test]

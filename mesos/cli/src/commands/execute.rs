@@ -17,7 +17,7 @@ use tokio::sync::mpsc;
 use tokio::time::Instant;
 
 use super::command_info::uris;
-use super::launcher::{KILL_INTERVAL, Launcher, News, goodbye, no_room};
+use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, describe_no_fit, teardown};
 use super::run::{framework, user};
 use super::status::{describe, is_terminal};
 use crate::daemon::USAGE;
@@ -27,7 +27,7 @@ use crate::output::{line, note};
 pub(crate) use flags::ExecuteFlags;
 
 /// Maximum time to wait for the master to accept the framework's teardown.
-const GOODBYE_MAX: Duration = Duration::from_secs(5);
+const TEARDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Launches the tasks given by the flags and prints each status update. Succeeds only if every task finishes.
 pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
@@ -50,7 +50,7 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
     }
     let mut open: Vec<TaskId> = plan.tasks.iter().map(|task| task.task_id.clone()).collect();
     let node = Node::builder().start().await.context("cannot listen on the loopback address")?;
-    let (launcher, news) = Launcher::new(plan);
+    let (launcher, events) = Launcher::new(plan);
     let mut config = Config::new(&flags.master, info(&flags)?);
     config.answer_wait_max = flags.timeout;
     if let (Some(principal), Some(secret)) = (flags.principal.clone(), flags.secret.clone()) {
@@ -62,8 +62,8 @@ pub(crate) async fn execute(flags: ExecuteFlags) -> anyhow::Result<ExitCode> {
     };
     let running = mesos_scheduler::start(&node, config, launcher);
     let mut launched = false;
-    let outcome = follow(&flags, &mut open, &mut launched, &running, news, &mut interrupts).await;
-    if let Err(reason) = goodbye(running, GOODBYE_MAX).await
+    let outcome = follow(&flags, &mut open, &mut launched, &running, events, &mut interrupts).await;
+    if let Err(reason) = teardown(running, TEARDOWN_TIMEOUT).await
         && launched
         && !open.is_empty()
     {
@@ -96,7 +96,7 @@ async fn follow(
     open: &mut Vec<TaskId>,
     launched: &mut bool,
     running: &Running,
-    mut news: mpsc::UnboundedReceiver<News>,
+    mut events: mpsc::UnboundedReceiver<LaunchEvent>,
     interrupts: &mut Interrupts,
 ) -> anyhow::Result<ExitCode> {
     let kill_all = |open: &[TaskId]| {
@@ -123,30 +123,30 @@ async fn follow(
                 kill_all(open);
                 kill_at = Some(Instant::now() + KILL_INTERVAL);
             }
-            item = news.recv() => match item {
-                Some(News::Unavailable(reason)) => {
+            item = events.recv() => match item {
+                Some(LaunchEvent::Unavailable(reason)) => {
                     // Every retry reports a reason; print it only when it changes.
                     if unavailable.as_ref() != Some(&reason) {
                         note(&format!("waiting for a master: {reason}"));
                     }
                     unavailable = Some(reason);
                 }
-                Some(News::Refused(text)) => note(&text),
-                Some(News::Error(text)) => bail!("the master reported an error: {text}"),
-                Some(News::Subscribed(id)) => {
+                Some(LaunchEvent::Rejected(text)) => note(&text),
+                Some(LaunchEvent::Error(text)) => bail!("the master reported an error: {text}"),
+                Some(LaunchEvent::Subscribed(id)) => {
                     unavailable = None;
                     line(&format!("Subscribed with ID {id}"))?;
                 }
-                Some(News::NoRoom { needed, offers }) => {
-                    line(&no_room(&needed, &offers))?;
+                Some(LaunchEvent::NoFit { needed, offers }) => {
+                    line(&describe_no_fit(&needed, &offers))?;
                 }
-                Some(News::Launched(agent)) => {
+                Some(LaunchEvent::Launched(agent)) => {
                     *launched = true;
                     for task in open.iter() {
                         line(&format!("Submitted task '{task}' to agent '{agent}'"))?;
                     }
                 }
-                Some(News::Update(status)) => {
+                Some(LaunchEvent::Update(status)) => {
                     line(&format!("Received status update {} for task '{}'", describe(&status), status.task_id))?;
                     let state = status.state();
                     if state == TaskState::TaskRunning && kill_at.is_none() {

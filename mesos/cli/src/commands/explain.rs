@@ -10,18 +10,18 @@ use mesos_api::ext::v1::{Call, RoleExplanation};
 use stout::duration::rough;
 
 use crate::api::Api;
-use crate::args::Explained;
+use crate::args::ExplainArgs;
 use crate::output::{self, NONE, amounts, plain, table};
 
-pub(super) async fn role(args: Explained) -> anyhow::Result<()> {
+pub(super) async fn role(args: ExplainArgs) -> anyhow::Result<()> {
     let explain_role = Some(ExplainRole { role: args.name });
     let call = Call { r#type: Some(Type::ExplainRole as i32), explain_role, ..Default::default() };
     let api = Api::master(&args.master).await?;
     if args.json {
         return output::line(&api.raw_extension(&call, ContentType::Json).await?);
     }
-    let answer = api.call_extension(&call).await?;
-    output::print(text(&answer.explain_role.unwrap_or_default()).as_bytes())
+    let response = api.call_extension(&call).await?;
+    output::print(text(&response.explain_role.unwrap_or_default()).as_bytes())
 }
 
 fn text(role: &RoleExplanation) -> String {
@@ -36,7 +36,7 @@ fn text(role: &RoleExplanation) -> String {
         framework.reasons.iter().map(|reason| format!("{}: {reason}", framework.id.value))
     });
     let reasons: Vec<String> =
-        role.reasons.iter().cloned().chain(of_frameworks).chain(left_out(role)).collect();
+        role.reasons.iter().cloned().chain(of_frameworks).chain(omissions(role)).collect();
     if !reasons.is_empty() {
         text.push('\n');
     }
@@ -76,14 +76,14 @@ fn numbers(role: &RoleExplanation) -> String {
 }
 
 /// Returns notes on the details that the master omitted.
-fn left_out(role: &RoleExplanation) -> Vec<String> {
+fn omissions(role: &RoleExplanation) -> Vec<String> {
     let mut notes = Vec::new();
     let more = |count: u64, shown: usize| count.saturating_sub(shown as u64);
     let frameworks = more(role.framework_count(), role.frameworks.len());
     if frameworks > 0 {
         notes.push(format!("{frameworks} more frameworks with shorter wait times are not shown"));
     }
-    if role.frameworks.iter().any(is_not_looked_at) {
+    if role.frameworks.iter().any(is_unchecked) {
         notes.push("agents were checked only for the frameworks that have waited longest".to_owned());
     }
     let below = more(role.below_count(), role.below.len());
@@ -93,7 +93,7 @@ fn left_out(role: &RoleExplanation) -> Vec<String> {
     notes
 }
 
-fn is_not_looked_at(framework: &Framework) -> bool {
+fn is_unchecked(framework: &Framework) -> bool {
     framework.state() == State::Active && framework.offerable_agents.is_none()
 }
 

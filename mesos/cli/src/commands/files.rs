@@ -21,7 +21,7 @@ pub(super) async fn ls(args: Ls) -> anyhow::Result<()> {
     let file = if files.is_empty() { sandbox.file(&args.path).await? } else { None };
     if args.json {
         return line(&match file {
-            Some(file) => ContentType::Json.encode(&list_answer(file)),
+            Some(file) => ContentType::Json.encode(&list_response(file)),
             None => sandbox.agent().raw(&sandbox.list_call(&args.path), ContentType::Json).await?,
         });
     }
@@ -41,7 +41,7 @@ pub(super) async fn ls(args: Ls) -> anyhow::Result<()> {
 }
 
 /// Builds a `LIST_FILES` response for a single file.
-fn list_answer(file: FileInfo) -> agent::Response {
+fn list_response(file: FileInfo) -> agent::Response {
     let list_files = agent::response::ListFiles { file_infos: vec![file] };
     agent::Response {
         r#type: Some(agent::response::Type::ListFiles as i32),
@@ -61,11 +61,11 @@ pub(super) async fn cat(args: Cat) -> anyhow::Result<()> {
 }
 
 pub(super) async fn tail(args: Tail) -> anyhow::Result<()> {
-    end_of(Sandbox::find(&args.place), &args.path, args.lines, args.follow).await
+    print_tail(Sandbox::find(&args.place), &args.path, args.lines, args.follow).await
 }
 
 /// Prints the last lines of a sandbox file and, if `follows` is set, everything appended to it.
-pub(super) async fn end_of(
+pub(super) async fn print_tail(
     sandbox: impl Future<Output = anyhow::Result<Sandbox>>,
     path: &str,
     lines: usize,
@@ -89,7 +89,7 @@ pub(super) async fn end_of(
     let mut interrupts = Interrupts::listen()?;
     tokio::select! {
         () = interrupts.next() => Ok(()),
-        ended = follow(sandbox, path, lines) => ended,
+        result = follow(sandbox, path, lines) => result,
     }
 }
 

@@ -12,21 +12,21 @@ use stout::duration::rough;
 
 use crate::api::Api;
 use crate::args::{self, ListImages};
-use crate::commands::agent_name::is_called;
+use crate::commands::agent_name::matches_name;
 use crate::output::{self, NONE, line, note, plain, size, table};
 
 /// The agents' responses by hostname, and an error if any agent failed to respond.
-struct Answers {
-    told: Vec<(String, AgentResponse)>,
+struct Responses {
+    responses: Vec<(String, AgentResponse)>,
     all: anyhow::Result<()>,
 }
 
 pub(super) async fn list(args: ListImages) -> anyhow::Result<()> {
     let call = AgentCall { r#type: Some(Type::ListImages as i32), ..Default::default() };
     let mut rows = Vec::new();
-    let Answers { told, all } = ask(&args, &call).await?;
-    for (agent, answer) in told {
-        for image in answer.list_images.unwrap_or_default().images {
+    let Responses { responses, all } = query_agents(&args, &call).await?;
+    for (agent, response) in responses {
+        for image in response.list_images.unwrap_or_default().images {
             let last_used = ago(image.last_used_secs());
             let containers = match image.containers.len() {
                 0 => NONE.to_owned(),
@@ -54,9 +54,9 @@ pub(super) async fn prune(args: args::PruneImages) -> anyhow::Result<()> {
     };
     let call = AgentCall { r#type: Some(Type::PruneImages as i32), prune_images: Some(prune_images) };
     let (mut rows, mut freed) = (Vec::new(), 0u64);
-    let Answers { told, all } = ask(&args.images, &call).await?;
-    for (agent, answer) in told {
-        let report = answer.prune_images.unwrap_or_default();
+    let Responses { responses, all } = query_agents(&args.images, &call).await?;
+    for (agent, response) in responses {
+        let report = response.prune_images.unwrap_or_default();
         freed = freed.saturating_add(report.freed_bytes());
         let removed = if args.dry_run { "would be removed" } else { "removed" };
         let mut row = |image: &StoredImage, what: String| {
@@ -82,40 +82,40 @@ pub(super) async fn prune(args: args::PruneImages) -> anyhow::Result<()> {
 
 /// Sends a call to each selected agent, printing the responses if `--json` is set. A failing agent does not
 /// prevent the other results from being reported.
-async fn ask(args: &ListImages, call: &AgentCall) -> anyhow::Result<Answers> {
-    let (mut told, mut silent) = (Vec::new(), 0);
+async fn query_agents(args: &ListImages, call: &AgentCall) -> anyhow::Result<Responses> {
+    let (mut responses, mut failures) = (Vec::new(), 0);
     let form = if args.list.json { ContentType::Json } else { ContentType::Protobuf };
     for (hostname, agent) in agents(args).await? {
         match agent.raw_agent_extension(call, form).await {
-            Ok(answer) if args.list.json => line(&answer)?,
-            Ok(answer) => {
-                let answer = form.decode(&answer);
-                let answer =
-                    answer.with_context(|| format!("agent {hostname} returned an invalid response"))?;
-                told.push((hostname, answer));
+            Ok(response) if args.list.json => line(&response)?,
+            Ok(response) => {
+                let response = form.decode(&response);
+                let response =
+                    response.with_context(|| format!("agent {hostname} returned an invalid response"))?;
+                responses.push((hostname, response));
             }
             Err(error) => {
                 note(&format!("warning: {error:#}"));
-                silent += 1;
+                failures += 1;
             }
         }
     }
-    let all = if silent == 0 { Ok(()) } else { Err(anyhow!("{silent} agent(s) did not respond")) };
-    Ok(Answers { told, all })
+    let all = if failures == 0 { Ok(()) } else { Err(anyhow!("{failures} agent(s) did not respond")) };
+    Ok(Responses { responses, all })
 }
 
 /// Returns the hostname and a client for each selected agent.
 async fn agents(args: &ListImages) -> anyhow::Result<Vec<(String, Api)>> {
     let master = Api::master(&args.list.master).await?;
-    let answer = master.call_master(master::call::Type::GetAgents).await?;
-    let known = answer.get_agents.unwrap_or_default().agents;
-    if let Some(name) = args.agents.iter().find(|name| !known.iter().any(|agent| is_called(agent, name))) {
+    let response = master.call_master(master::call::Type::GetAgents).await?;
+    let known = response.get_agents.unwrap_or_default().agents;
+    if let Some(name) = args.agents.iter().find(|name| !known.iter().any(|agent| matches_name(agent, name))) {
         bail!("unknown agent '{name}': run 'mesos agents' to list agents");
     }
-    let is_meant =
-        |agent: &&_| args.agents.is_empty() || args.agents.iter().any(|name| is_called(agent, name));
-    let meant = known.iter().filter(is_meant);
-    meant.map(|agent| Ok((agent.agent_info.hostname.clone(), master.agent(agent)?))).collect()
+    let is_selected =
+        |agent: &&_| args.agents.is_empty() || args.agents.iter().any(|name| matches_name(agent, name));
+    let selected = known.iter().filter(is_selected);
+    selected.map(|agent| Ok((agent.agent_info.hostname.clone(), master.agent(agent)?))).collect()
 }
 
 /// Formats the time elapsed since a Unix timestamp in seconds.

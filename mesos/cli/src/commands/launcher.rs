@@ -26,14 +26,14 @@ pub(super) struct Plan {
 }
 
 /// A progress event from the scheduler.
-pub(super) enum News {
+pub(super) enum LaunchEvent {
     /// No master is accepting the subscription, for the given reason.
     Unavailable(String),
     Subscribed(FrameworkId),
     /// A call was rejected. This is not necessarily fatal.
-    Refused(String),
+    Rejected(String),
     /// None of the offers fits: the required resources and those of each offer.
-    NoRoom {
+    NoFit {
         needed: String,
         offers: Vec<String>,
     },
@@ -45,24 +45,24 @@ pub(super) enum News {
 
 pub(super) struct Launcher {
     plan: Option<Plan>,
-    news: mpsc::UnboundedSender<News>,
+    events: mpsc::UnboundedSender<LaunchEvent>,
 }
 
 impl Launcher {
-    pub(super) fn new(plan: Plan) -> (Self, mpsc::UnboundedReceiver<News>) {
-        let (news, receiver) = mpsc::unbounded_channel();
-        (Self { plan: Some(plan), news }, receiver)
+    pub(super) fn new(plan: Plan) -> (Self, mpsc::UnboundedReceiver<LaunchEvent>) {
+        let (events, receiver) = mpsc::unbounded_channel();
+        (Self { plan: Some(plan), events }, receiver)
     }
 
-    fn tell(&self, news: News) {
+    fn emit(&self, events: LaunchEvent) {
         // The receiver may already have been dropped.
-        let _ = self.news.send(news);
+        let _ = self.events.send(events);
     }
 }
 
 impl Scheduler for Launcher {
     fn subscribed(&mut self, _driver: &Driver, subscribed: Subscribed) {
-        self.tell(News::Subscribed(subscribed.framework_id));
+        self.emit(LaunchEvent::Subscribed(subscribed.framework_id));
     }
 
     fn offers(&mut self, driver: &Driver, offers: Vec<Offer>) {
@@ -72,23 +72,23 @@ impl Scheduler for Launcher {
         };
         let needed = plan.resources();
         let on_offer = offers.iter().map(|offer| text(&offer.resources)).collect();
-        let (mut room, mut rest) = (None, Vec::new());
+        let (mut chosen, mut rest) = (None, Vec::new());
         for offer in offers {
-            match &room {
-                None if plan.fits(&offer) => room = Some(offer),
+            match &chosen {
+                None if plan.fits(&offer) => chosen = Some(offer),
                 _ => rest.push(offer.id),
             }
         }
-        match room {
+        match chosen {
             Some(offer) => {
                 let agent = offer.agent_id.clone();
                 let operation = plan.operation(&offer);
                 driver.accept([offer.id], vec![operation], forever());
                 driver.suppress(Vec::new());
-                self.tell(News::Launched(agent));
+                self.emit(LaunchEvent::Launched(agent));
             }
             None => {
-                self.tell(News::NoRoom { needed, offers: on_offer });
+                self.emit(LaunchEvent::NoFit { needed, offers: on_offer });
                 self.plan = Some(plan);
             }
         }
@@ -98,25 +98,25 @@ impl Scheduler for Launcher {
     }
 
     fn update(&mut self, _driver: &Driver, status: TaskStatus) {
-        self.tell(News::Update(Box::new(status)));
+        self.emit(LaunchEvent::Update(Box::new(status)));
     }
 
     fn unavailable(&mut self, _driver: &Driver, reason: String) {
-        self.tell(News::Unavailable(plain(&reason)));
+        self.emit(LaunchEvent::Unavailable(plain(&reason)));
     }
 
     fn refused(&mut self, _driver: &Driver, kind: call::Type, text: String) {
         // If the launch is rejected, there is nothing to wait for. Other calls are retried, or their events
         // are redelivered.
         let text = plain(&text);
-        self.tell(match kind {
-            call::Type::Accept => News::Error(text),
-            _ => News::Refused(format!("{}: {text}", kind.as_str_name())),
+        self.emit(match kind {
+            call::Type::Accept => LaunchEvent::Error(text),
+            _ => LaunchEvent::Rejected(format!("{}: {text}", kind.as_str_name())),
         });
     }
 
     fn error(&mut self, _driver: &Driver, text: String) {
-        self.tell(News::Error(plain(&text)));
+        self.emit(LaunchEvent::Error(plain(&text)));
     }
 }
 
@@ -124,12 +124,12 @@ impl Scheduler for Launcher {
 const OFFERS_MAX: usize = 3;
 
 /// Describes the required resources and the offers that were too small.
-pub(super) fn no_room(needed: &str, offers: &[String]) -> String {
-    let told = offers.get(..OFFERS_MAX).unwrap_or(offers).join(", or ");
+pub(super) fn describe_no_fit(needed: &str, offers: &[String]) -> String {
+    let listed = offers.get(..OFFERS_MAX).unwrap_or(offers).join(", or ");
     match offers.len() {
-        1 => format!("the offer cannot fit {needed}: it has {told}"),
-        count @ 2..=OFFERS_MAX => format!("none of {count} offers can fit {needed}: they have {told}"),
-        count => format!("none of {count} offers can fit {needed}: they have {told}, ..."),
+        1 => format!("the offer cannot fit {needed}: it has {listed}"),
+        count @ 2..=OFFERS_MAX => format!("none of {count} offers can fit {needed}: they have {listed}"),
+        count => format!("none of {count} offers can fit {needed}: they have {listed}, ..."),
     }
 }
 
@@ -138,10 +138,10 @@ pub(super) fn no_room(needed: &str, offers: &[String]) -> String {
 /// # Errors
 ///
 /// Returns the reason if the master did not confirm the teardown.
-pub(super) async fn goodbye(running: Running, wait_max: Duration) -> Result<(), String> {
+pub(super) async fn teardown(running: Running, timeout: Duration) -> Result<(), String> {
     running.driver().teardown();
-    match tokio::time::timeout(wait_max, running.wait()).await {
-        Ok(ended) => ended.map(drop).map_err(|error| plain(&error.to_string())),
+    match tokio::time::timeout(timeout, running.wait()).await {
+        Ok(result) => result.map(drop).map_err(|error| plain(&error.to_string())),
         Err(_) => Err("the master did not respond".to_owned()),
     }
 }

@@ -14,9 +14,9 @@ async fn raw(args: &Master, kind: master::call::Type) -> anyhow::Result<Vec<u8>>
     let call = master::Call { r#type: Some(kind as i32), ..Default::default() };
     let api = Api::master(args).await?;
     api.require_master().await?;
-    let mut answer = api.raw(&call, ContentType::Json).await?;
-    answer.push(b'\n');
-    Ok(answer)
+    let mut response = api.raw(&call, ContentType::Json).await?;
+    response.push(b'\n');
+    Ok(response)
 }
 
 /// Renders a listing: the master's response verbatim with `--json`, otherwise a table built by `rows`.
@@ -29,8 +29,8 @@ pub(super) async fn list<const N: usize>(
     if args.json {
         return raw(&args.master, kind).await;
     }
-    let answer = Api::master(&args.master).await?.call_master(kind).await?;
-    Ok(table(header, &rows(answer)).into_bytes())
+    let response = Api::master(&args.master).await?.call_master(kind).await?;
+    Ok(table(header, &rows(response)).into_bytes())
 }
 
 fn text(resources: Vec<Resource>) -> String {
@@ -57,8 +57,8 @@ fn activity(agent: &Agent) -> &'static str {
 
 pub(super) async fn agents(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["ID", "HOSTNAME", "ACTIVE", "RESOURCES"];
-    list(args, master::call::Type::GetAgents, header, |answer| {
-        let agents = answer.get_agents.unwrap_or_default().agents.into_iter();
+    list(args, master::call::Type::GetAgents, header, |response| {
+        let agents = response.get_agents.unwrap_or_default().agents.into_iter();
         agents
             .map(|agent| {
                 let activity = activity(&agent);
@@ -76,15 +76,15 @@ pub(super) async fn agents(args: &List) -> anyhow::Result<Vec<u8>> {
 
 pub(super) async fn frameworks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
     let header = ["ID", "NAME", "USER", "STATE", "RESOURCES"];
-    list(&args.list, master::call::Type::GetFrameworks, header, |answer| {
-        let answer = answer.get_frameworks.unwrap_or_default();
-        let over = if args.all { answer.completed_frameworks } else { Vec::new() };
+    list(&args.list, master::call::Type::GetFrameworks, header, |response| {
+        let response = response.get_frameworks.unwrap_or_default();
+        let over = if args.all { response.completed_frameworks } else { Vec::new() };
         let state = |framework: &master::response::get_frameworks::Framework| match framework {
             framework if framework.active => "active",
             framework if framework.connected => "inactive",
             _ => "disconnected",
         };
-        let live = answer.frameworks.into_iter().map(|framework| (state(&framework), framework));
+        let live = response.frameworks.into_iter().map(|framework| (state(&framework), framework));
         let over = over.into_iter().map(|framework| ("completed", framework));
         live.chain(over)
             .map(|(state, framework)| {
@@ -104,11 +104,12 @@ pub(super) async fn frameworks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
 
 pub(super) async fn tasks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
     let header = ["ID", "NAME", "STATE", "FRAMEWORK", "AGENT"];
-    list(&args.list, master::call::Type::GetTasks, header, |answer| {
-        let answer = answer.get_tasks.unwrap_or_default();
-        let mut tasks: Vec<Task> = [answer.pending_tasks, answer.tasks, answer.unreachable_tasks].concat();
+    list(&args.list, master::call::Type::GetTasks, header, |response| {
+        let response = response.get_tasks.unwrap_or_default();
+        let mut tasks: Vec<Task> =
+            [response.pending_tasks, response.tasks, response.unreachable_tasks].concat();
         if args.all {
-            tasks.extend(answer.completed_tasks);
+            tasks.extend(response.completed_tasks);
         }
         let row = |task: Task| {
             [
@@ -126,8 +127,8 @@ pub(super) async fn tasks(args: &ListAll) -> anyhow::Result<Vec<u8>> {
 
 pub(super) async fn roles(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["ROLE", "WEIGHT", "FRAMEWORKS", "RESOURCES"];
-    list(args, master::call::Type::GetRoles, header, |answer| {
-        let roles = answer.get_roles.unwrap_or_default().roles.into_iter();
+    list(args, master::call::Type::GetRoles, header, |response| {
+        let roles = response.get_roles.unwrap_or_default().roles.into_iter();
         roles
             .map(|role| {
                 let frameworks = role.frameworks.len().to_string();

@@ -15,14 +15,14 @@ use mesos_log::{Log, Network, Options, Reader, Status};
 use serde_json::json;
 use stout::{Bytes, duration};
 
-use crate::args::log::{self, Benchmark, Contents, Group, Read, Replica, Stored};
+use crate::args::log::{self, Benchmark, Contents, Group, Read, Replica, ReplicaFiles};
 use crate::interrupt::Interrupts;
 use crate::output::{line, note, table};
 
 pub(super) async fn log(command: log::Log) -> anyhow::Result<()> {
     match command {
-        log::Log::Initialize(args) => within(args.timeout, move || initialize(&args.stored)).await,
-        log::Log::Read(args) => within(args.timeout, move || read(&args)).await,
+        log::Log::Initialize(args) => with_timeout(args.timeout, move || initialize(&args.stored)).await,
+        log::Log::Read(args) => with_timeout(args.timeout, move || read(&args)).await,
         log::Log::Status(args) => {
             must_exist(&args.path)?;
             show(&args, offline::summarize(&args.path)?)
@@ -34,16 +34,16 @@ pub(super) async fn log(command: log::Log) -> anyhow::Result<()> {
 }
 
 /// Runs `work` with a timeout. It runs on a detached thread, because disk I/O can block forever.
-async fn within(
+async fn with_timeout(
     timeout: Option<Duration>,
     work: impl FnOnce() -> anyhow::Result<()> + Send + 'static,
 ) -> anyhow::Result<()> {
     let Some(timeout) = timeout else { return work() };
     let (done, outcome) = tokio::sync::oneshot::channel();
     std::thread::Builder::new().spawn(move || done.send(work())).context("cannot start a thread")?;
-    let late =
+    let timed_out =
         || format!("the operation on the replica timed out after {} (--timeout)", duration::format(timeout));
-    tokio::time::timeout(timeout, outcome).await.with_context(late)??
+    tokio::time::timeout(timeout, outcome).await.with_context(timed_out)??
 }
 
 /// Checks that the directory exists, so that a typo does not create a new log.
@@ -52,7 +52,7 @@ fn must_exist(path: &Path) -> anyhow::Result<()> {
     Ok(())
 }
 
-fn initialize(args: &Stored) -> anyhow::Result<()> {
+fn initialize(args: &ReplicaFiles) -> anyhow::Result<()> {
     let changed = offline::initialize(&args.path)?;
     if args.json {
         return line(&json!({ "initialized": changed }).to_string());
@@ -69,7 +69,7 @@ fn status_name(status: Status) -> &'static str {
     }
 }
 
-fn show(args: &Stored, summary: Summary) -> anyhow::Result<()> {
+fn show(args: &ReplicaFiles, summary: Summary) -> anyhow::Result<()> {
     let Summary { status, promised, begin, end, missing, bytes, .. } = summary;
     let status = status_name(status);
     if args.json {
@@ -87,7 +87,7 @@ fn size(bytes: u64) -> String {
     Bytes(bytes).to_string()
 }
 
-fn verify(args: &Stored) -> anyhow::Result<()> {
+fn verify(args: &ReplicaFiles) -> anyhow::Result<()> {
     must_exist(&args.path)?;
     let mut positions = 0_u64;
     offline::visit(&args.path, None, None, |_action| {
@@ -158,8 +158,8 @@ async fn until_recovered(group: &Group, log: &Log) -> anyhow::Result<()> {
     let recovered = async { log.recovered().await.context("the replica failed to recover") };
     let Some(timeout) = group.timeout else { return recovered.await.map(drop) };
     let outcome = tokio::time::timeout(timeout, recovered).await;
-    let late = || format!("the replica did not recover within {}", duration::format(timeout));
-    outcome.with_context(late)?.map(drop)
+    let timed_out = || format!("the replica did not recover within {}", duration::format(timeout));
+    outcome.with_context(timed_out)?.map(drop)
 }
 
 /// Starts a replica and connects it to its peers.
@@ -172,18 +172,18 @@ async fn start(group: &Group) -> anyhow::Result<(Node, Log)> {
     let node = node.with_context(|| format!("cannot listen on {address}"))?;
     let network = Network::default();
     network.set(group.replicas.iter().cloned());
-    let meeting = match (&group.servers, &group.znode) {
+    let zookeeper = match (&group.servers, &group.znode) {
         (Some(servers), Some(znode)) => Some(format!("zk://{servers}{znode}").parse::<ZooKeeperUrl>()?),
         _ => None,
     };
     let options = Options {
         quorum: group.quorum as usize,
         auto_initialize: group.initialize,
-        identity: meeting.as_ref().map(|url| url.path().to_owned()),
+        identity: zookeeper.as_ref().map(|url| url.path().to_owned()),
         ..Options::default()
     };
     let log = Log::start(&node, &group.path, network.clone(), options);
-    if let Some(url) = meeting {
+    if let Some(url) = zookeeper {
         let others = mesos_coordination::Group::start(&node, url, SESSION_TIMEOUT);
         others.meet(log.upid(), move |replicas| network.set(replicas));
     }
@@ -203,18 +203,18 @@ async fn replica(args: Replica) -> anyhow::Result<()> {
     let (node, log) = start(&args.group).await?;
     tokio::select! {
         () = interrupts.next() => {}
-        ended = take_part(&args, &log) => ended?,
+        result = participate(&args, &log) => result?,
     }
     stop(node, &log).await;
     Ok(())
 }
 
-async fn take_part(args: &Replica, log: &Log) -> anyhow::Result<()> {
+async fn participate(args: &Replica, log: &Log) -> anyhow::Result<()> {
     until_recovered(&args.group, log).await?;
     line("ready")?;
     tokio::select! {
         reason = log.failed() => Err(anyhow::Error::msg(reason?)),
-        ended = follow(log.reader()), if args.follow => ended,
+        result = follow(log.reader()), if args.follow => result,
     }
 }
 

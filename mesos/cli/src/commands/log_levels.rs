@@ -14,7 +14,9 @@ const PATH: &str = "/log-levels";
 pub(super) async fn log_levels(args: LogLevels) -> anyhow::Result<()> {
     let master = &args.list.master;
     let daemon = match args.agent {
-        Some(address) => Api::new("agent", " (--agent)", address, master.timeout).known_as(&master.login),
+        Some(address) => {
+            Api::new("agent", " (--agent)", address, master.timeout).with_credentials(&master.login)
+        }
         None => Api::master(master).await?,
     };
     for (module, level) in &args.levels {
@@ -22,13 +24,13 @@ pub(super) async fn log_levels(args: LogLevels) -> anyhow::Result<()> {
         let path = format!("{PATH}?module={module}&level={level}&duration={}ms", args.lasts.as_millis());
         daemon.endpoint(Method::POST, &path).await?;
     }
-    let answer = daemon.endpoint(Method::GET, PATH).await?;
+    let response = daemon.endpoint(Method::GET, PATH).await?;
     if args.list.json {
-        return line(&answer);
+        return line(&response);
     }
-    let answer: Value =
-        serde_json::from_slice(&answer).with_context(|| format!("{PATH} returned invalid JSON"))?;
-    let modules = answer["modules"].as_object().into_iter().flatten();
+    let response: Value =
+        serde_json::from_slice(&response).with_context(|| format!("{PATH} returned invalid JSON"))?;
+    let modules = response["modules"].as_object().into_iter().flatten();
     let rows: Vec<_> =
         modules.map(|(module, level)| [plain(module), plain(level.as_str().unwrap_or_default())]).collect();
     print(table(["MODULE", "LEVEL"], &rows).as_bytes())

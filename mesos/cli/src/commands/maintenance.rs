@@ -48,19 +48,23 @@ pub(super) async fn maintenance(command: Maintenance) -> anyhow::Result<()> {
 
 async fn status(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["HOSTNAME", "IP", "STATE", "FRAMEWORKS"];
-    let text = list(args, Type::GetMaintenanceStatus, header, |answer: Response| {
-        let status = answer.get_maintenance_status.unwrap_or_default().status;
+    let text = list(args, Type::GetMaintenanceStatus, header, |response: Response| {
+        let status = response.get_maintenance_status.unwrap_or_default().status;
         let row = |machine: &MachineId, state: &str, frameworks| {
             [plain(machine.hostname()), plain(machine.ip()), state.to_owned(), frameworks]
         };
         let draining = status.draining_machines.iter().map(|one| {
-            let said = one.statuses.iter().map(|one| match one.status() {
+            let responses = one.statuses.iter().map(|one| match one.status() {
                 Status::Accept => format!("{} accepted", one.framework_id),
                 Status::Decline => format!("{} declined", one.framework_id),
                 Status::Unknown => format!("{} has not responded", one.framework_id),
             });
-            let said: Vec<String> = said.collect();
-            row(&one.id, "draining", if said.is_empty() { NONE.to_owned() } else { plain(&said.join(", ")) })
+            let responses: Vec<String> = responses.collect();
+            row(
+                &one.id,
+                "draining",
+                if responses.is_empty() { NONE.to_owned() } else { plain(&responses.join(", ")) },
+            )
         });
         let down = status.down_machines.iter().map(|machine| row(machine, "down", NONE.to_owned()));
         draining.chain(down).collect()
@@ -70,8 +74,8 @@ async fn status(args: &List) -> anyhow::Result<Vec<u8>> {
 
 async fn schedule(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["HOSTNAME", "IP", "BEGINS", "FOR"];
-    let text = list(args, Type::GetMaintenanceSchedule, header, |answer: Response| {
-        let windows = answer.get_maintenance_schedule.unwrap_or_default().schedule.windows;
+    let text = list(args, Type::GetMaintenanceSchedule, header, |response: Response| {
+        let windows = response.get_maintenance_schedule.unwrap_or_default().schedule.windows;
         let rows = windows.iter().flat_map(|window| {
             let begins = when(window.unavailability.start.nanoseconds, now());
             let length = window.unavailability.duration.as_ref().map(|length| length.nanoseconds);
@@ -97,7 +101,7 @@ async fn plan(args: Plan) -> anyhow::Result<()> {
 /// modified concurrently and this client may not see all of it.
 async fn replan(args: Machines, unavailability: Option<Unavailability>) -> anyhow::Result<()> {
     let (master, planned) = planned(&args.master).await?;
-    let machine_ids = meant(&master, &args.machines, &planned).await?;
+    let machine_ids = resolve_machines(&master, &args.machines, &planned).await?;
     let plan_maintenance = Some(ext::call::PlanMaintenance { machine_ids, unavailability });
     let kind = Some(ext::call::Type::PlanMaintenance as i32);
     let call = ext::Call { r#type: kind, plan_maintenance, ..Default::default() };
@@ -108,11 +112,15 @@ async fn replan(args: Machines, unavailability: Option<Unavailability>) -> anyho
 /// Returns a client for the master and its maintenance schedule.
 async fn planned(args: &Master) -> anyhow::Result<(Api, Schedule)> {
     let master = Api::master(args).await?;
-    let answer = master.call_master(Type::GetMaintenanceSchedule).await?;
-    Ok((master, answer.get_maintenance_schedule.unwrap_or_default().schedule))
+    let response = master.call_master(Type::GetMaintenanceSchedule).await?;
+    Ok((master, response.get_maintenance_schedule.unwrap_or_default().schedule))
 }
 
-async fn meant(master: &Api, names: &[String], planned: &Schedule) -> anyhow::Result<Vec<MachineId>> {
+async fn resolve_machines(
+    master: &Api,
+    names: &[String],
+    planned: &Schedule,
+) -> anyhow::Result<Vec<MachineId>> {
     let agents = master.call_master(Type::GetAgents).await?.get_agents.unwrap_or_default().agents;
     names.iter().map(|name| find(name, &agents, planned)).collect()
 }
@@ -121,12 +129,12 @@ async fn meant(master: &Api, names: &[String], planned: &Schedule) -> anyhow::Re
 async fn change(
     args: Machines,
     kind: Type,
-    say: impl FnOnce(Vec<MachineId>, &mut Call),
+    fill_call: impl FnOnce(Vec<MachineId>, &mut Call),
 ) -> anyhow::Result<()> {
     let (master, planned) = planned(&args.master).await?;
-    let machines = meant(&master, &args.machines, &planned).await?;
+    let machines = resolve_machines(&master, &args.machines, &planned).await?;
     let mut call = Call { r#type: Some(kind as i32), ..Default::default() };
-    say(machines, &mut call);
+    fill_call(machines, &mut call);
     master.raw(&call, ContentType::Protobuf).await?;
     print(&status(&List { master: args.master, json: false }).await?)
 }
@@ -143,8 +151,8 @@ fn nanoseconds(duration: Duration) -> i64 {
 
 /// Formats a time relative to `now`.
 fn when(time: i64, now: i64) -> String {
-    let distance = rough(Duration::from_nanos(time.abs_diff(now)));
-    if time > now { format!("in {distance}") } else { format!("{distance} ago") }
+    let difference = rough(Duration::from_nanos(time.abs_diff(now)));
+    if time > now { format!("in {difference}") } else { format!("{difference} ago") }
 }
 
 #[cfg(test)]

@@ -9,7 +9,7 @@ use crate::args::{Args, Completion, Man};
 use crate::output::print;
 
 /// Returns the full command tree, including the flags of commands that have their own parser.
-fn whole() -> Command {
+fn full_command() -> Command {
     Args::command()
         .mut_subcommand("master", with::<mesos_master::Flags>)
         .mut_subcommand("agent", with::<mesos_agent::AgentFlags>)
@@ -30,12 +30,12 @@ fn with<F: Flags>(command: Command) -> Command {
 
 pub(super) fn completion(args: Completion) -> anyhow::Result<()> {
     let mut script = Vec::new();
-    clap_complete::generate(args.shell, &mut whole(), "mesos", &mut script);
+    clap_complete::generate(args.shell, &mut full_command(), "mesos", &mut script);
     print(&script)
 }
 
 pub(super) fn man(args: Man) -> anyhow::Result<()> {
     let written = std::fs::create_dir_all(&args.directory)
-        .and_then(|()| clap_mangen::generate_to(whole(), &args.directory));
+        .and_then(|()| clap_mangen::generate_to(full_command(), &args.directory));
     written.with_context(|| format!("cannot write to {}", args.directory.display()))
 }

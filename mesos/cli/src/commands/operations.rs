@@ -16,13 +16,13 @@ use super::list::list as listed;
 use crate::api::Api;
 use crate::args::List;
 use crate::args::maintenance::Agents;
-use crate::args::operations::{self, CreateVolume, Operate, Owner, Reservation};
+use crate::args::operations::{self, CreateVolume, Owner, Reservation, ResourceOperation};
 use crate::output::{line, plain};
 
 pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
     let header = ["UUID", "ID", "TYPE", "STATE", "FRAMEWORK", "AGENT", "MESSAGE"];
-    listed(args, Type::GetOperations, header, |answer| {
-        answer.get_operations.unwrap_or_default().operations.iter().map(row).collect()
+    listed(args, Type::GetOperations, header, |response| {
+        response.get_operations.unwrap_or_default().operations.iter().map(row).collect()
     })
     .await
 }
@@ -50,8 +50,9 @@ pub(super) async fn teardown(args: operations::Teardown) -> anyhow::Result<()> {
 pub(super) async fn gone(args: Agents) -> anyhow::Result<()> {
     let master = Api::master(&args.master).await?;
     let known = agents(&master).await?;
-    let meant: Vec<AgentId> = args.agents.iter().map(|name| find(name, &known)).collect::<Result<_, _>>()?;
-    for agent_id in meant {
+    let selected: Vec<AgentId> =
+        args.agents.iter().map(|name| find(name, &known)).collect::<Result<_, _>>()?;
+    for agent_id in selected {
         let call = Call { mark_agent_gone: Some(MarkAgentGone { agent_id }), ..of(Type::MarkAgentGone) };
         master.raw(&call, ContentType::Protobuf).await?;
     }
@@ -59,11 +60,11 @@ pub(super) async fn gone(args: Agents) -> anyhow::Result<()> {
 }
 
 /// Applies an operation, then prints the agent's total resources.
-pub(super) async fn operate(command: Operate) -> anyhow::Result<()> {
+pub(super) async fn operate(command: ResourceOperation) -> anyhow::Result<()> {
     let owner = match &command {
-        Operate::Reserve(args) | Operate::Unreserve(args) => &args.owner,
-        Operate::CreateVolume(args) => &args.volume.owner,
-        Operate::DestroyVolume(args) => &args.owner,
+        ResourceOperation::Reserve(args) | ResourceOperation::Unreserve(args) => &args.owner,
+        ResourceOperation::CreateVolume(args) => &args.volume.owner,
+        ResourceOperation::DestroyVolume(args) => &args.owner,
     };
     let master = Api::master(&owner.master).await?;
     let (agent_id, had) = resources_of(&master, &owner.agent).await?;
@@ -73,21 +74,21 @@ pub(super) async fn operate(command: Operate) -> anyhow::Result<()> {
         .collect();
     let id = agent_id.value.clone();
     let call = match &command {
-        Operate::Reserve(args) => {
+        ResourceOperation::Reserve(args) => {
             let reserve_resources = Some(ReserveResources { agent_id, resources: to_reserve(args) });
             Call { reserve_resources, ..of(Type::ReserveResources) }
         }
-        Operate::Unreserve(args) => {
+        ResourceOperation::Unreserve(args) => {
             let wanted = args.resources.to_protos().into_iter();
             let resources = wanted.map(|one| part_of(&reserved, one, owner)).collect::<Result<_, _>>()?;
             let unreserve_resources = Some(UnreserveResources { agent_id, resources });
             Call { unreserve_resources, ..of(Type::UnreserveResources) }
         }
-        Operate::CreateVolume(args) => {
+        ResourceOperation::CreateVolume(args) => {
             let create_volumes = Some(CreateVolumes { agent_id, volumes: vec![to_create(args, &reserved)?] });
             Call { create_volumes, ..of(Type::CreateVolumes) }
         }
-        Operate::DestroyVolume(args) => {
+        ResourceOperation::DestroyVolume(args) => {
             let found = reserved.iter().find(|one| volume_id(one) == Some(args.id.as_str())).cloned();
             let found = found.with_context(|| {
                 format!("role '{}' has no volume '{}' on this agent", owner.role, args.id)

@@ -77,17 +77,17 @@ pub(super) async fn ps(args: &List) -> anyhow::Result<Vec<u8>> {
 
 /// Collects resource usage from the agents, skipping those that do not respond.
 async fn used<'a>(master: &Api, agents: impl Iterator<Item = &'a Agent>) -> Used {
-    let answers = stream::iter(agents).map(|agent| async move {
+    let responses = stream::iter(agents).map(|agent| async move {
         let call = agent::Call {
             r#type: Some(agent::call::Type::GetContainers as i32),
             get_containers: Some(GetContainers::default()),
             ..Default::default()
         };
-        let answer = master.agent(agent).ok()?.call_agent(&call).await.ok()?;
-        Some(answer.get_containers.unwrap_or_default().containers)
+        let response = master.agent(agent).ok()?.call_agent(&call).await.ok()?;
+        Some(response.get_containers.unwrap_or_default().containers)
     });
-    let answers: Vec<_> = answers.buffer_unordered(AGENTS_MAX).collect().await;
-    let containers = answers.into_iter().flatten().flatten();
+    let responses: Vec<_> = responses.buffer_unordered(AGENTS_MAX).collect().await;
+    let containers = responses.into_iter().flatten().flatten();
     containers
         .filter_map(|one| Some(((one.framework_id?.value, one.executor_id?.value), one.resource_statistics?)))
         .collect()

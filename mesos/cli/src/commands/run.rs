@@ -1,9 +1,9 @@
 //! `mesos run`.
 
+mod executor_filter;
 mod output;
-mod own_lines;
+mod progress;
 mod task;
-mod voice;
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -16,25 +16,25 @@ use mesos_local::{Cluster, StartError};
 use mesos_scheduler::{Config, Running};
 use tokio::sync::mpsc;
 
-use super::launcher::{KILL_INTERVAL, Launcher, News, Plan, goodbye, no_room};
-use super::status::{describe, exit_status, is_of_command, is_terminal};
+use super::launcher::{KILL_INTERVAL, LaunchEvent, Launcher, Plan, describe_no_fit, teardown};
+use super::status::{describe, exit_status, is_command_exit, is_terminal};
 use crate::address::Address;
 use crate::api::Api;
 use crate::args::Run;
 use crate::interrupt::Interrupts;
 use crate::leader::Leader;
-use crate::output::{Closed, NOBODY_READS, note};
+use crate::output::{BROKEN_PIPE, Closed, note};
 use crate::temporary::Temporary;
+use executor_filter::ExecutorFilter;
 use output::Output;
-use own_lines::OwnLines;
-use voice::Voice;
+use progress::Progress;
 
 /// Time without progress after which a "waiting for" message is printed.
-const PATIENCE: Duration = Duration::from_secs(10);
+const WAIT_NOTICE_DELAY: Duration = Duration::from_secs(10);
 
 /// Maximum time to wait for the master to accept the teardown: normally, and when the user forces an exit.
-const GOODBYE_MAX: Duration = Duration::from_secs(5);
-const GOODBYE_MAX_AT_ONCE: Duration = Duration::from_secs(1);
+const TEARDOWN_TIMEOUT: Duration = Duration::from_secs(5);
+const FORCED_TEARDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Time that the master waits for this framework to reconnect before it kills the task.
 const FAILOVER_TIMEOUT: Duration = Duration::from_secs(10);
@@ -57,9 +57,9 @@ pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow:
     };
     let outcome = match format!("http://{}", cluster.master()).parse().map(Leader::At) {
         Ok(master) => follow(&args, &master, task, &mut interrupts).await,
-        Err(problem) => Outcome { status: Err(anyhow::Error::msg(problem)), at_once: true },
+        Err(problem) => Outcome { status: Err(anyhow::Error::msg(problem)), forced: true },
     };
-    match outcome.at_once {
+    match outcome.forced {
         true => cluster.kill().await,
         false => super::local::end(&cluster, &mut interrupts).await,
     }
@@ -70,7 +70,7 @@ pub(super) async fn run(args: Run, directory: &mut Option<Temporary>) -> anyhow:
 struct Outcome {
     status: anyhow::Result<ExitCode>,
     /// Whether the user asked to exit without waiting.
-    at_once: bool,
+    forced: bool,
 }
 
 /// Builds the `FrameworkInfo` that `mesos run` and `mesos execute` subscribe with.
@@ -100,19 +100,19 @@ pub(super) fn user() -> String {
 async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut Interrupts) -> Outcome {
     let found = tokio::select! {
         found = leader.address(args.timeout) => found,
-        () = interrupts.next() => return Outcome { status: Ok(ExitCode::from(INTERRUPTED)), at_once: true },
+        () = interrupts.next() => return Outcome { status: Ok(ExitCode::from(INTERRUPTED)), forced: true },
     };
     let master = match found {
         Ok(master) => master,
-        Err(error) => return Outcome { status: Err(error), at_once: false },
+        Err(error) => return Outcome { status: Err(error), forced: false },
     };
     let node = match Node::builder().start().await.context("cannot listen on the loopback address") {
         Ok(node) => node,
-        Err(error) => return Outcome { status: Err(error), at_once: false },
+        Err(error) => return Outcome { status: Err(error), forced: false },
     };
     let task_id = task.task_id.clone();
     let uris = task.command.iter().flat_map(|command| &command.uris).map(|uri| uri.value.clone()).collect();
-    let (launcher, news) = Launcher::new(Plan { tasks: vec![task], group: None });
+    let (launcher, events) = Launcher::new(Plan { tasks: vec![task], group: None });
     let mut info = framework("mesos run", &args.role, &user());
     info.failover_timeout = Some(FAILOVER_TIMEOUT.as_secs_f64());
     let mut config = Config::new(leader.for_scheduler(), info);
@@ -120,11 +120,11 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
     config.credential = args.login.credential();
     let running = mesos_scheduler::start(&node, config, launcher);
     let mut follower = Follower {
-        voice: Voice::new(task_id.clone(), args.quiet),
+        progress: Progress::new(task_id.clone(), args.quiet),
         own_cluster: args.master.is_none(),
         timeout: args.timeout,
         grace_period: args.grace_period,
-        api: Api::new("master", " (--master)", master.clone(), args.timeout).known_as(&args.login),
+        api: Api::new("master", " (--master)", master.clone(), args.timeout).with_credentials(&args.login),
         master,
         task_id,
         uris,
@@ -134,23 +134,23 @@ async fn follow(args: &Run, leader: &Leader, task: TaskInfo, interrupts: &mut In
         end: None,
         unavailable: None,
         over: None,
-        at_once: false,
+        forced: false,
     };
-    let mut status = follower.follow(&running, news, interrupts).await;
+    let mut status = follower.follow(&running, events, interrupts).await;
     match follower.drain(interrupts).await {
         Some(code) if status.is_ok() => status = Ok(code),
         _ => {}
     }
     // A temporary cluster that is about to be killed needs no teardown.
-    if !(follower.own_cluster && follower.at_once) {
-        follower.goodbye(running).await;
+    if !(follower.own_cluster && follower.forced) {
+        follower.teardown(running).await;
     }
     node.shutdown().await;
-    Outcome { status, at_once: follower.at_once }
+    Outcome { status, forced: follower.forced }
 }
 
 struct Follower {
-    voice: Voice,
+    progress: Progress,
     /// Whether the cluster was started for this command.
     own_cluster: bool,
     timeout: Duration,
@@ -170,7 +170,7 @@ struct Follower {
     /// The task's terminal message, or the framework error that ended monitoring.
     over: Option<String>,
     /// Whether the user asked to exit without waiting.
-    at_once: bool,
+    forced: bool,
 }
 
 impl Follower {
@@ -178,7 +178,7 @@ impl Follower {
     async fn follow(
         &mut self,
         running: &Running,
-        mut news: mpsc::UnboundedReceiver<News>,
+        mut events: mpsc::UnboundedReceiver<LaunchEvent>,
         interrupts: &mut Interrupts,
     ) -> anyhow::Result<ExitCode> {
         let subscribed_by = tokio::time::Instant::now() + self.timeout;
@@ -188,11 +188,11 @@ impl Follower {
                     if self.end.is_some() || self.agent.is_none() {
                         // Discard any remaining output.
                         self.output = None;
-                        self.at_once = true;
+                        self.forced = true;
                         return Ok(ExitCode::from(INTERRUPTED));
                     }
                     self.kill(running, INTERRUPTED, "killing the task; press Ctrl-C again to exit immediately");
-                    self.tell_if_away();
+                    self.warn_if_unavailable();
                 }
                 () = tokio::time::sleep(KILL_INTERVAL), if self.end.is_some() => {
                     running.driver().kill(self.task_id.clone(), self.agent.clone(), None);
@@ -207,12 +207,12 @@ impl Follower {
                         self.master
                     );
                 }
-                () = tokio::time::sleep(PATIENCE), if self.agent.is_none() => match &self.framework {
-                    Some(_) => self.voice.say_at_length("waiting for an offer that fits the task".to_owned()),
-                    None => self.voice.say(&format!("waiting for the master at {}", self.master)),
+                () = tokio::time::sleep(WAIT_NOTICE_DELAY), if self.agent.is_none() => match &self.framework {
+                    Some(_) => self.progress.waiting("waiting for an offer that fits the task".to_owned()),
+                    None => self.progress.info(&format!("waiting for the master at {}", self.master)),
                 },
-                item = news.recv() => match item {
-                    Some(item) => if let Some(code) = self.hear(item)? {
+                item = events.recv() => match item {
+                    Some(item) => if let Some(code) = self.handle_event(item)? {
                         return Ok(code);
                     },
                     None => bail!("the connection to the master was closed"),
@@ -222,31 +222,31 @@ impl Follower {
     }
 
     /// Handles a scheduler event. Returns the exit status once the task has terminated.
-    fn hear(&mut self, news: News) -> anyhow::Result<Option<ExitCode>> {
-        match news {
-            News::Unavailable(reason) => {
-                self.voice.say_once(format!("waiting for a master: {reason}"));
+    fn handle_event(&mut self, events: LaunchEvent) -> anyhow::Result<Option<ExitCode>> {
+        match events {
+            LaunchEvent::Unavailable(reason) => {
+                self.progress.info_once(format!("waiting for a master: {reason}"));
                 let before = self.unavailable.replace(reason);
                 if self.end.is_some() && before.is_none() {
-                    self.tell_if_away();
+                    self.warn_if_unavailable();
                 }
             }
-            News::Refused(text) => self.voice.say(&text),
-            News::Error(text) => {
+            LaunchEvent::Rejected(text) => self.progress.info(&text),
+            LaunchEvent::Error(text) => {
                 self.over = Some(text.clone());
                 bail!("the master reported an error: {text}");
             }
-            News::Subscribed(id) => {
+            LaunchEvent::Subscribed(id) => {
                 self.framework = Some(id);
                 self.unavailable = None;
             }
-            News::NoRoom { needed, offers } if self.own_cluster => bail!(
+            LaunchEvent::NoFit { needed, offers } if self.own_cluster => bail!(
                 "the task needs {needed} (--resources), but a local cluster on this machine has {}",
                 offers.join(", or ")
             ),
-            News::NoRoom { needed, offers } => self.voice.say_at_length(no_room(&needed, &offers)),
-            News::Launched(agent) => self.agent = Some(agent),
-            News::Update(status) => return Ok(self.update(&status)),
+            LaunchEvent::NoFit { needed, offers } => self.progress.waiting(describe_no_fit(&needed, &offers)),
+            LaunchEvent::Launched(agent) => self.agent = Some(agent),
+            LaunchEvent::Update(status) => return Ok(self.update(&status)),
         }
         Ok(None)
     }
@@ -254,14 +254,14 @@ impl Follower {
     /// Kills the task and records `status` as the exit status of this command.
     fn kill(&mut self, running: &Running, status: u8, why: &str) {
         self.end = Some(status);
-        self.voice.say(why);
+        self.progress.info(why);
         running.driver().kill(self.task_id.clone(), self.agent.clone(), None);
     }
 
     /// Warns that a requested kill is delayed, if the master is unavailable.
-    fn tell_if_away(&self) {
+    fn warn_if_unavailable(&self) {
         if let Some(reason) = &self.unavailable {
-            self.voice.warn(&format!(
+            self.progress.warn(&format!(
                 "the master at {} is unavailable ({reason}): the task will be killed once it is back; \
                  press Ctrl-C again to exit and leave the task running",
                 self.master
@@ -276,8 +276,8 @@ impl Follower {
             Some(status) if self.end.is_none() => {
                 let why = format!("{error:#}: killing the task");
                 // By convention, a broken pipe is not reported.
-                if status != NOBODY_READS && self.voice.is_quiet() {
-                    self.voice.warn(&why);
+                if status != BROKEN_PIPE && self.progress.is_quiet() {
+                    self.progress.warn(&why);
                 }
                 self.kill(running, status, &why);
             }
@@ -291,24 +291,24 @@ impl Follower {
         if status.task_id != self.task_id {
             return None;
         }
-        self.voice.say(&describe(status));
+        self.progress.info(&describe(status));
         if self.output.is_none() && status.agent_id.is_some() {
             let (framework, agent) = (self.framework.clone()?, self.agent.clone()?);
-            let own = OwnLines::new(&self.task_id, &self.uris, self.grace_period);
-            self.output = Some(Output::start(self.api.clone(), agent, framework, &self.task_id, own));
+            let filter = ExecutorFilter::new(&self.task_id, &self.uris, self.grace_period);
+            self.output = Some(Output::start(self.api.clone(), agent, framework, &self.task_id, filter));
         }
         if !is_terminal(status.state()) {
             return None;
         }
-        if self.voice.is_quiet() && self.end.is_none() && !is_of_command(status) {
-            self.voice.warn(&describe(status));
+        if self.progress.is_quiet() && self.end.is_none() && !is_command_exit(status) {
+            self.progress.warn(&describe(status));
         }
         self.over = Some(status.message().to_owned());
         let code = exit_status(status);
         // A command that handles the interrupt and exits by itself keeps its own status; one whose output was
         // lost does not.
-        let told = self.end.filter(|end| *end != INTERRUPTED || code == 1 || code > 128);
-        Some(ExitCode::from(told.unwrap_or(code)))
+        let kill_status = self.end.filter(|end| *end != INTERRUPTED || code == 1 || code > 128);
+        Some(ExitCode::from(kill_status.unwrap_or(code)))
     }
 
     /// Waits for the remaining output of a terminated task. Returns an exit status if not all of it was
@@ -324,21 +324,21 @@ impl Follower {
                 Some(ExitCode::from(unwritable(&error).unwrap_or(1)))
             }
             () = interrupts.next() => {
-                self.at_once = true;
+                self.forced = true;
                 Some(ExitCode::from(INTERRUPTED))
             }
         }
     }
 
     /// Tears down the framework, and warns if the task is left running.
-    async fn goodbye(&self, running: Running) {
-        let wait_max = if self.at_once { GOODBYE_MAX_AT_ONCE } else { GOODBYE_MAX };
-        let Err(reason) = goodbye(running, wait_max).await else { return };
+    async fn teardown(&self, running: Running) {
+        let timeout = if self.forced { FORCED_TEARDOWN_TIMEOUT } else { TEARDOWN_TIMEOUT };
+        let Err(reason) = teardown(running, timeout).await else { return };
         if self.over.is_some() || self.agent.is_none() {
             return;
         }
         let framework = self.framework.as_ref().map(ToString::to_string).unwrap_or_default();
-        self.voice.warn(&format!(
+        self.progress.warn(&format!(
             "the task is left running because the framework could not be torn down ({reason}). If the \
              master only lost the connection, it kills the task after {}; if it has restarted, it never \
              does. To kill the task once the master is back: curl -d frameworkId={framework} {}",
@@ -351,7 +351,7 @@ impl Follower {
 /// Returns the exit status for an error writing the output, or `None` for any other error.
 fn unwritable(error: &anyhow::Error) -> Option<u8> {
     match error {
-        error if error.is::<Closed>() => Some(NOBODY_READS),
+        error if error.is::<Closed>() => Some(BROKEN_PIPE),
         error if error.is::<std::io::Error>() => Some(1),
         _ => None,
     }

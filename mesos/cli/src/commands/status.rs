@@ -58,7 +58,7 @@ fn signal_number(name: &str) -> Option<u8> {
 }
 
 /// Returns whether the update reports the command's own exit, rather than a failure to run it.
-pub(super) fn is_of_command(status: &TaskStatus) -> bool {
+pub(super) fn is_command_exit(status: &TaskStatus) -> bool {
     status.state() == TaskState::TaskFinished || command_status(status.message()).is_some()
 }
 

@@ -18,10 +18,10 @@ pub(super) async fn version(args: Version) -> anyhow::Result<()> {
     };
     let version = match daemon {
         Some(daemon) => {
-            let daemon = daemon.known_as(&args.login);
+            let daemon = daemon.with_credentials(&args.login);
             // Master and agent use the same protobuf numbers for this call and its response.
-            let answer = daemon.call_master(master::call::Type::GetVersion).await?;
-            answer.get_version.map(|answer| answer.version_info.version).unwrap_or_default()
+            let response = daemon.call_master(master::call::Type::GetVersion).await?;
+            response.get_version.map(|response| response.version_info.version).unwrap_or_default()
         }
         None => env!("CARGO_PKG_VERSION").to_owned(),
     };

@@ -10,8 +10,8 @@ use crate::args::{List, SetWeights};
 use crate::output::{plain, print};
 
 pub(super) async fn list(args: &List) -> anyhow::Result<Vec<u8>> {
-    let text = listed(args, Type::GetWeights, ["ROLE", "WEIGHT"], |answer| {
-        let weights = answer.get_weights.unwrap_or_default().weight_infos;
+    let text = listed(args, Type::GetWeights, ["ROLE", "WEIGHT"], |response| {
+        let weights = response.get_weights.unwrap_or_default().weight_infos;
         weights.iter().map(|one| [plain(one.role()), one.weight.to_string()]).collect()
     });
     text.await

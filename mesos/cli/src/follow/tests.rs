@@ -6,7 +6,7 @@ use libprocess::http::{Reply, Request, Response};
 use libprocess::{Context, Node, Process};
 use mesos_access::Subject;
 use mesos_api::ContentType;
-use mesos_api::v1::agent::{Call, Response as Answer, call, response};
+use mesos_api::v1::agent::{Call, Response as AgentResponse, call, response};
 use mesos_auth::LocalAuthorizer;
 use mesos_daemon::files::Files;
 use tempfile::TempDir;
@@ -19,50 +19,50 @@ struct Agent(Files);
 
 impl Process for Agent {
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.route("v1", "Takes calls.", |agent, _cx, request| agent.answer(&request));
+        cx.route("v1", "Takes calls.", |agent, _cx, request| agent.handle(&request));
     }
 }
 
 impl Agent {
-    fn answer(&mut self, request: &Request) -> Reply {
+    fn handle(&mut self, request: &Request) -> Reply {
         let call: Call = ContentType::Protobuf.decode(&request.body).unwrap();
         let files = self.0.clone();
         Reply::later(async move {
-            let answer = match call.r#type() {
+            let reply = match call.r#type() {
                 call::Type::ReadFile => {
                     let call = call.read_file.unwrap();
                     let read = files.read(call.path, call.offset, call.length, Subject::unknown());
-                    read.await.unwrap().map(|chunk| Answer {
+                    read.await.unwrap().map(|chunk| AgentResponse {
                         read_file: Some(response::ReadFile { size: chunk.size, data: chunk.data }),
-                        ..Answer::default()
+                        ..AgentResponse::default()
                     })
                 }
                 call::Type::ListFiles => {
                     let listed = files.browse(call.list_files.unwrap().path, Subject::unknown());
-                    listed.await.unwrap().map(|file_infos| Answer {
+                    listed.await.unwrap().map(|file_infos| AgentResponse {
                         list_files: Some(response::ListFiles { file_infos }),
-                        ..Answer::default()
+                        ..AgentResponse::default()
                     })
                 }
                 kind => panic!("{kind:?}"),
             };
             let protobuf = ContentType::Protobuf;
-            answer.map_or_else(Response::from, |answer| {
-                Response::ok().with_body(protobuf.name(), protobuf.encode(&answer))
+            reply.map_or_else(Response::from, |reply| {
+                Response::ok().with_body(protobuf.name(), protobuf.encode(&reply))
             })
         })
     }
 }
 
 /// A sandbox with a file that is written and rotated the way an agent does it.
-struct Stage {
+struct Fixture {
     node: Node,
     directory: TempDir,
     follower: Follower,
     over: signal::Sender<bool>,
 }
 
-impl Stage {
+impl Fixture {
     async fn new(files: &[(&str, &str)]) -> Self {
         let node = Node::builder().start().await.unwrap();
         let files_of_node = Files::start(&node, Arc::new(LocalAuthorizer::default())).unwrap();
@@ -75,8 +75,8 @@ impl Stage {
         let address = node.address().to_string().parse().unwrap();
         let api = Api::new("agent", "", address, Duration::from_secs(30));
         let sandbox = Sandbox::new(api, &"f".into(), &"e".into());
-        let (over, told) = signal::channel(false);
-        let follower = Follower::start(sandbox, "stdout", true, told).await.unwrap();
+        let (over, over_receiver) = signal::channel(false);
+        let follower = Follower::start(sandbox, "stdout", true, over_receiver).await.unwrap();
         Self { node, directory, follower, over }
     }
 
@@ -119,53 +119,53 @@ fn text(number: usize) -> String {
 
 #[tokio::test]
 async fn growing_file_is_read_to_its_end() {
-    let mut stage = Stage::new(&[("stdout", "one ")]).await;
-    assert_eq!(stage.data().await, "one ");
-    fs::write(stage.path("stdout"), "one two").unwrap();
-    assert_eq!(stage.data().await, "two");
-    assert_eq!(stage.rest().await, (String::new(), Vec::new()));
+    let mut fixture = Fixture::new(&[("stdout", "one ")]).await;
+    assert_eq!(fixture.data().await, "one ");
+    fs::write(fixture.path("stdout"), "one two").unwrap();
+    assert_eq!(fixture.data().await, "two");
+    assert_eq!(fixture.rest().await, (String::new(), Vec::new()));
 }
 
 #[tokio::test]
 async fn missing_file_reads_as_empty() {
-    assert_eq!(Stage::new(&[]).await.rest().await, (String::new(), Vec::new()));
+    assert_eq!(Fixture::new(&[]).await.rest().await, (String::new(), Vec::new()));
 }
 
 #[tokio::test]
 async fn file_rotated_before_first_poll_is_read_first() {
-    let stage = Stage::new(&[("stdout.1", "old "), ("stdout", "new")]).await;
-    assert_eq!(stage.rest().await, ("old new".to_owned(), Vec::new()));
+    let fixture = Fixture::new(&[("stdout.1", "old "), ("stdout", "new")]).await;
+    assert_eq!(fixture.rest().await, ("old new".to_owned(), Vec::new()));
 }
 
 #[tokio::test]
 async fn remainder_of_rotated_file_is_read_under_its_new_name() {
-    let mut stage = Stage::new(&[("stdout", "one ")]).await;
-    assert_eq!(stage.data().await, "one ");
-    fs::write(stage.path("stdout"), "one two ").unwrap();
+    let mut fixture = Fixture::new(&[("stdout", "one ")]).await;
+    assert_eq!(fixture.data().await, "one ");
+    fs::write(fixture.path("stdout"), "one two ").unwrap();
     // The new file is longer than the current offset, so its size does not reveal the rotation.
-    stage.rename("three four five");
-    assert_eq!(stage.rest().await, ("two three four five".to_owned(), Vec::new()));
+    fixture.rename("three four five");
+    assert_eq!(fixture.rest().await, ("two three four five".to_owned(), Vec::new()));
 }
 
 #[tokio::test]
 async fn files_rotated_away_before_being_read_are_not_lost() {
-    let mut stage = Stage::new(&[("stdout", &text(0))]).await;
-    assert_eq!(stage.data().await, text(0));
+    let mut fixture = Fixture::new(&[("stdout", &text(0))]).await;
+    assert_eq!(fixture.data().await, text(0));
     for number in 1..10 {
-        stage.rename(&text(number));
-        stage.follower.watch.look().await.unwrap();
+        fixture.rename(&text(number));
+        fixture.follower.watch.poll().await.unwrap();
     }
-    assert_eq!(stage.rest().await, ((1..10).map(text).collect(), Vec::new()));
+    assert_eq!(fixture.rest().await, ((1..10).map(text).collect(), Vec::new()));
 }
 
 #[tokio::test]
 async fn consecutive_losses_are_reported_once_with_their_size() {
-    let stage = Stage::new(&[("stdout", &text(0))]).await;
+    let fixture = Fixture::new(&[("stdout", &text(0))]).await;
     for number in 1..=watch::COPIES_MAX + 3 {
-        stage.rename(&text(number));
-        stage.follower.watch.look().await.unwrap();
+        fixture.rename(&text(number));
+        fixture.follower.watch.poll().await.unwrap();
     }
-    let (read, lost) = stage.rest().await;
+    let (read, lost) = fixture.rest().await;
     let lost_files = 3;
     let expected: String = (0..watch::COPIES_MAX).chain([watch::COPIES_MAX + lost_files]).map(text).collect();
     assert_eq!(read, expected);
@@ -176,17 +176,17 @@ async fn consecutive_losses_are_reported_once_with_their_size() {
 
 #[tokio::test]
 async fn rotations_missed_between_polls_are_reported() {
-    let mut stage = Stage::new(&[("stdout", &text(0))]).await;
-    assert_eq!(stage.data().await, text(0));
+    let mut fixture = Fixture::new(&[("stdout", &text(0))]).await;
+    assert_eq!(fixture.data().await, text(0));
     // Only the first bytes of the rotated file reveal that it is not the one that was being read.
     for number in 1..4 {
-        let next = stage.path("next");
+        let next = fixture.path("next");
         fs::write(&next, text(number)).unwrap();
-        fs::rename(stage.path("stdout"), stage.path("gone")).unwrap();
-        fs::rename(next, stage.path("stdout")).unwrap();
+        fs::rename(fixture.path("stdout"), fixture.path("gone")).unwrap();
+        fs::rename(next, fixture.path("stdout")).unwrap();
     }
-    stage.rename("end");
-    let (read, lost) = stage.rest().await;
+    fixture.rename("end");
+    let (read, lost) = fixture.rest().await;
     assert!(read.ends_with("end") && read.contains(&text(3)), "{read}");
     assert_eq!(lost, [UNKNOWN]);
     assert!(lost[0].warning("stdout").contains("an unknown number of bytes"));
@@ -194,8 +194,8 @@ async fn rotations_missed_between_polls_are_reported() {
 
 #[tokio::test]
 async fn truncated_file_is_read_from_its_beginning() {
-    let mut stage = Stage::new(&[("stdout", "one two ")]).await;
-    assert_eq!(stage.data().await, "one two ");
-    fs::write(stage.path("stdout"), "three").unwrap();
-    assert_eq!(stage.rest().await, ("three".to_owned(), vec![UNKNOWN]));
+    let mut fixture = Fixture::new(&[("stdout", "one two ")]).await;
+    assert_eq!(fixture.data().await, "one two ");
+    fs::write(fixture.path("stdout"), "three").unwrap();
+    assert_eq!(fixture.rest().await, ("three".to_owned(), vec![UNKNOWN]));
 }

@@ -14,15 +14,15 @@ use crate::sandbox::Sandbox;
 
 /// Poll intervals while the file grows fast, and otherwise. With rotation at 100 MB, this keeps up with 2
 /// GB/s.
-const LOOK_INTERVAL_FAST: Duration = Duration::from_millis(5);
-const LOOK_INTERVAL: Duration = Duration::from_millis(50);
+const POLL_INTERVAL_FAST: Duration = Duration::from_millis(5);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Growth between two polls at which a file counts as growing fast.
 const FAST_BYTES: u64 = 1 << 20;
 
 /// While the file grows slowly, the pause between polls is at least this multiple of a poll's duration, so
 /// that polling does not monopolize the agent.
-const REST_FACTOR: u32 = 4;
+const THROTTLE_FACTOR: u32 = 4;
 
 /// Maximum number of rotated files kept readable through open downloads. They use disk space on the agent.
 pub(super) const COPIES_MAX: usize = 16;
@@ -31,7 +31,7 @@ pub(super) const COPIES_MAX: usize = 16;
 const HEAD_BYTES: usize = 256;
 
 /// Maximum number of rotated files tracked, so that the size of a loss can be reported.
-const FULL_MAX: usize = 10_000;
+const ROTATED_MAX: usize = 10_000;
 
 /// The result of a poll.
 #[derive(Clone, Copy, Debug)]
@@ -41,7 +41,7 @@ pub(super) struct View {
 }
 
 /// A rotated file.
-pub(super) struct Full {
+pub(super) struct RotatedFile {
     pub(super) size: u64,
     /// A download of the whole file, or `None` if it was lost.
     pub(super) copy: Option<ClientResponse>,
@@ -56,8 +56,8 @@ pub(super) struct Watch {
 }
 
 enum Request {
-    Look(oneshot::Sender<anyhow::Result<View>>),
-    Take(u64, oneshot::Sender<Option<Full>>),
+    Poll(oneshot::Sender<anyhow::Result<View>>),
+    Take(u64, oneshot::Sender<Option<RotatedFile>>),
     ReadThrough(u64),
 }
 
@@ -70,7 +70,7 @@ impl Watch {
         from_beginning: bool,
     ) -> anyhow::Result<(Self, View)> {
         let (requests, received) = mpsc::unbounded_channel();
-        let (told, latest) = signal::channel(View { generation: 0 });
+        let (sender, latest) = signal::channel(View { generation: 0 });
         let (directory, name) = name.rsplit_once('/').unwrap_or(("", name));
         let mut watcher = Watcher {
             sandbox,
@@ -80,14 +80,14 @@ impl Watch {
             renamed: None,
             size: 0,
             fast: false,
-            full: VecDeque::new(),
+            rotated: VecDeque::new(),
             head: Vec::new(),
-            latest: told,
+            latest: sender,
         };
         if !from_beginning {
             watcher.renamed = watcher.list().await?.renamed;
         }
-        watcher.look().await?;
+        watcher.poll().await?;
         let view = View { generation: watcher.generation };
         tokio::spawn(watcher.run(received));
         Ok((Self { requests, latest }, view))
@@ -99,13 +99,13 @@ impl Watch {
     }
 
     /// Polls immediately.
-    pub(super) async fn look(&self) -> anyhow::Result<View> {
-        self.ask(Request::Look).await?
+    pub(super) async fn poll(&self) -> anyhow::Result<View> {
+        self.ask(Request::Poll).await?
     }
 
     /// Removes and returns the rotated file of a generation.
-    pub(super) async fn take(&self, generation: u64) -> anyhow::Result<Option<Full>> {
-        self.ask(|answer| Request::Take(generation, answer)).await
+    pub(super) async fn take(&self, generation: u64) -> anyhow::Result<Option<RotatedFile>> {
+        self.ask(|reply| Request::Take(generation, reply)).await
     }
 
     /// Releases the files older than `generation`.
@@ -115,9 +115,9 @@ impl Watch {
     }
 
     async fn ask<T>(&self, request: impl FnOnce(oneshot::Sender<T>) -> Request) -> anyhow::Result<T> {
-        let (answer, answered) = oneshot::channel();
-        let _ = self.requests.send(request(answer));
-        answered.await.context("the file watcher has stopped")
+        let (reply, received_reply) = oneshot::channel();
+        let _ = self.requests.send(request(reply));
+        received_reply.await.context("the file watcher has stopped")
     }
 }
 
@@ -142,7 +142,7 @@ struct Watcher {
     size: u64,
     fast: bool,
     /// The rotated files with their generations, oldest first.
-    full: VecDeque<(u64, Full)>,
+    rotated: VecDeque<(u64, RotatedFile)>,
     /// The first bytes of the current file, once known, used to recognize it after rotation.
     head: Vec<u8>,
     latest: signal::Sender<View>,
@@ -150,57 +150,58 @@ struct Watcher {
 
 impl Watcher {
     async fn run(mut self, mut requests: mpsc::UnboundedReceiver<Request>) {
-        let mut rest = LOOK_INTERVAL_FAST;
+        let mut pause = POLL_INTERVAL_FAST;
         loop {
-            let request = tokio::time::timeout(rest, requests.recv()).await;
-            let answer = match request {
+            let request = tokio::time::timeout(pause, requests.recv()).await;
+            let reply = match request {
                 Ok(None) => return,
-                Ok(Some(Request::Look(answer))) => Some(answer),
-                Ok(Some(Request::Take(generation, answer))) => {
-                    let _ = answer.send(self.take(generation));
+                Ok(Some(Request::Poll(reply))) => Some(reply),
+                Ok(Some(Request::Take(generation, reply))) => {
+                    let _ = reply.send(self.take(generation));
                     continue;
                 }
                 Ok(Some(Request::ReadThrough(generation))) => {
-                    self.full.retain(|(number, _)| *number >= generation);
+                    self.rotated.retain(|(number, _)| *number >= generation);
                     continue;
                 }
                 Err(_) => None,
             };
             let start = Instant::now();
-            let looked = self.look().await;
-            let usual = if self.fast { LOOK_INTERVAL_FAST } else { LOOK_INTERVAL };
-            rest = if self.fast { usual } else { usual.max(start.elapsed() * REST_FACTOR) };
+            let polled = self.poll().await;
+            let usual = if self.fast { POLL_INTERVAL_FAST } else { POLL_INTERVAL };
+            pause = if self.fast { usual } else { usual.max(start.elapsed() * THROTTLE_FACTOR) };
             // A failed background poll is simply retried.
-            if let Some(answer) = answer {
-                let _ = answer.send(looked.map(|()| View { generation: self.generation }));
+            if let Some(reply) = reply {
+                let _ = reply.send(polled.map(|()| View { generation: self.generation }));
             }
         }
     }
 
-    fn take(&mut self, generation: u64) -> Option<Full> {
-        let at = self.full.iter().position(|(number, _)| *number == generation)?;
-        self.full.remove(at).map(|(_, full)| full)
+    fn take(&mut self, generation: u64) -> Option<RotatedFile> {
+        let at = self.rotated.iter().position(|(number, _)| *number == generation)?;
+        self.rotated.remove(at).map(|(_, rotated)| rotated)
     }
 
-    async fn look(&mut self) -> anyhow::Result<()> {
+    async fn poll(&mut self) -> anyhow::Result<()> {
         let mut seen = self.list().await?;
-        while let Some(full) = seen.renamed.filter(|renamed| Some(*renamed) != self.renamed) {
-            let copies = self.full.iter().filter(|(_, full)| full.copy.is_some()).count();
+        while let Some(rotated) = seen.renamed.filter(|renamed| Some(*renamed) != self.renamed) {
+            let copies = self.rotated.iter().filter(|(_, rotated)| rotated.copy.is_some()).count();
             let copy = match copies < COPIES_MAX {
                 true => self.sandbox.download(&self.path(&format!("{}.1", self.name))).await.ok(),
                 false => None,
             };
-            let begins = self.begins_as_before().await;
+            let begins = self.head_matches().await;
             // The download is valid only if no further rotation has happened since.
             seen = self.list().await?;
-            let copy = copy.filter(|_| seen.renamed == Some(full));
-            if self.full.len() < FULL_MAX {
-                let full = Full { size: full.size, copy, missed: begins.is_some_and(|same| !same) };
-                self.full.push_back((self.generation, full));
+            let copy = copy.filter(|_| seen.renamed == Some(rotated));
+            if self.rotated.len() < ROTATED_MAX {
+                let rotated =
+                    RotatedFile { size: rotated.size, copy, missed: begins.is_some_and(|same| !same) };
+                self.rotated.push_back((self.generation, rotated));
             }
             self.head.clear();
             self.generation += 1;
-            self.renamed = Some(full);
+            self.renamed = Some(rotated);
         }
         self.remember_head(&seen).await;
         self.fast = seen.size.abs_diff(self.size) >= FAST_BYTES;
@@ -222,7 +223,7 @@ impl Watcher {
     }
 
     /// Returns whether the rotated file is the previously current one, or `None` if that is unknown.
-    async fn begins_as_before(&self) -> Option<bool> {
+    async fn head_matches(&self) -> Option<bool> {
         if self.head.is_empty() {
             return None;
         }

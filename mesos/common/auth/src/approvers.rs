@@ -26,11 +26,11 @@ impl Approvers {
         subject: &Subject,
         actions: &[Action],
     ) -> impl std::future::Future<Output = Result<Approvers, FutureError>> + Send + use<A> {
-        let questions: Vec<(Action, Future<Arc<dyn Approver>>)> =
+        let pending: Vec<(Action, Future<Arc<dyn Approver>>)> =
             actions.iter().map(|action| (*action, authorizer.approver(subject, *action))).collect();
         async move {
             let mut approvers = BTreeMap::new();
-            for (action, approver) in questions {
+            for (action, approver) in pending {
                 approvers.insert(action, approver.await?);
             }
             Ok(Approvers { approvers })

@@ -98,9 +98,9 @@ mod tests {
     }
 
     /// A client that sends a step message out of order.
-    struct Confused(Upid, mpsc::UnboundedSender<String>);
+    struct OutOfOrderClient(Upid, mpsc::UnboundedSender<String>);
 
-    impl Process for Confused {
+    impl Process for OutOfOrderClient {
         fn initialize(&mut self, cx: &mut Context<Self>) {
             cx.send(&self.0, &AuthenticateMessage { pid: cx.upid().to_string() });
             cx.install(|_, cx, from, _: AuthenticationMechanismsMessage| {
@@ -116,7 +116,7 @@ mod tests {
     async fn out_of_order_message_gets_an_error() {
         let mut world = world(Clock::system()).await;
         let (sender, mut errors) = mpsc::unbounded_channel();
-        world.node.spawn(Confused(world.master.clone(), sender));
+        world.node.spawn(OutOfOrderClient(world.master.clone(), sender));
         assert_eq!(errors.recv().await.unwrap(), "Unexpected authentication 'step' received");
         assert!(matches!(world.found.recv().await, Some(Err(FutureError::Failed(_)))));
         world.node.shutdown().await;

@@ -89,7 +89,7 @@ impl Credentials {
         if !text.trim_start().starts_with('{') {
             let lines = text.lines().enumerate().filter(|(_, line)| !line.trim().is_empty());
             return lines
-                .map(|(index, line)| Credential::of_line(index + 1, line))
+                .map(|(index, line)| Credential::parse_line(index + 1, line))
                 .collect::<Result<_, _>>()
                 .map(Self);
         }
@@ -117,7 +117,7 @@ impl Credentials {
 }
 
 impl Credential {
-    fn of_line(number: usize, line: &str) -> Result<Self, String> {
+    fn parse_line(number: usize, line: &str) -> Result<Self, String> {
         let mut words = line.split_whitespace();
         match (words.next(), words.next(), words.next()) {
             (Some(principal), Some(secret), None) => {

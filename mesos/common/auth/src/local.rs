@@ -11,7 +11,7 @@ use parking_lot::RwLock;
 use crate::{Approver, Authorizer};
 
 /// Maximum number of cached approvers. Principals come from configuration, so there are normally few.
-const KEPT_MAX: usize = 10_000;
+const CACHE_MAX: usize = 10_000;
 
 /// An authorizer that uses access control lists, like Apache Mesos' local authorizer. The default has no ACLs
 /// and allows everything.
@@ -20,17 +20,17 @@ pub struct LocalAuthorizer {
     acls: Acls,
     /// Repeated requests get the same approver, so that callers can detect identical permissions by pointer
     /// equality.
-    kept: RwLock<BTreeMap<Question, Arc<dyn Approver>>>,
+    cache: RwLock<BTreeMap<CacheKey, Arc<dyn Approver>>>,
 }
 
 /// A principal and an action.
-type Question = (Option<String>, Action);
+type CacheKey = (Option<String>, Action);
 
 impl LocalAuthorizer {
     /// Creates an authorizer that enforces `acls`.
     #[must_use]
     pub fn new(acls: Acls) -> Self {
-        Self { acls, kept: RwLock::default() }
+        Self { acls, cache: RwLock::default() }
     }
 }
 
@@ -40,14 +40,14 @@ impl Authorizer for LocalAuthorizer {
             return Future::ready(Arc::new(self.acls.approver(subject, action)));
         }
         let key = (subject.principal.clone(), action);
-        if let Some(approver) = self.kept.read().get(&key) {
+        if let Some(approver) = self.cache.read().get(&key) {
             return Future::ready(Arc::clone(approver));
         }
-        let mut kept = self.kept.write();
-        if kept.len() >= KEPT_MAX {
-            kept.clear();
+        let mut cache = self.cache.write();
+        if cache.len() >= CACHE_MAX {
+            cache.clear();
         }
-        let approver = kept.entry(key).or_insert_with(|| Arc::new(self.acls.approver(subject, action)));
+        let approver = cache.entry(key).or_insert_with(|| Arc::new(self.acls.approver(subject, action)));
         Future::ready(Arc::clone(approver))
     }
 }

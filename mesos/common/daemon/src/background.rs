@@ -35,18 +35,18 @@ pub fn run<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
 /// let doubled = mesos_daemon::background::each(&[1, 2, 3], |number| number * 2);
 /// assert_eq!(doubled, [2, 4, 6]);
 /// ```
-pub fn each<T: Sync, R: Send>(things: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
-    let shares = SHARES_MAX.min(things.len() / SHARE_MIN);
+pub fn each<T: Sync, R: Send>(items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    let shares = SHARES_MAX.min(items.len() / SHARE_MIN);
     // Querying the number of cores costs more than processing a few items.
     let cores = if shares < 2 { 1 } else { thread::available_parallelism().map_or(1, NonZero::get) };
-    each_on(cores.min(shares), things, work)
+    each_on(cores.min(shares), items, work)
 }
 
-fn each_on<T: Sync, R: Send>(cores: usize, things: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
+fn each_on<T: Sync, R: Send>(cores: usize, items: &[T], work: impl Fn(&T) -> R + Sync) -> Vec<R> {
     if cores < 2 {
-        return things.iter().map(work).collect();
+        return items.iter().map(work).collect();
     }
-    let share = |first: usize| things.iter().skip(first).step_by(cores).map(&work).collect::<Vec<R>>();
+    let share = |first: usize| items.iter().skip(first).step_by(cores).map(&work).collect::<Vec<R>>();
     let shares = thread::scope(|scope| {
         let share = &share;
         let start = |first| {
@@ -65,7 +65,7 @@ fn each_on<T: Sync, R: Send>(cores: usize, things: &[T], work: impl Fn(&T) -> R 
         shares
     });
     let mut shares: Vec<_> = shares.into_iter().map(Vec::into_iter).collect();
-    (0..things.len()).filter_map(|at| shares[at % cores].next()).collect()
+    (0..items.len()).filter_map(|at| shares[at % cores].next()).collect()
 }
 
 #[cfg(test)]
@@ -74,9 +74,9 @@ mod tests {
 
     #[test]
     fn results_are_in_order_for_any_number_of_cores() {
-        let things: Vec<usize> = (0..1001).collect();
+        let items: Vec<usize> = (0..1001).collect();
         for cores in [0, 1, 2, 3, 7] {
-            assert_eq!(each_on(cores, &things, |thing| thing + 1), (1..1002).collect::<Vec<_>>(), "{cores}");
+            assert_eq!(each_on(cores, &items, |item| item + 1), (1..1002).collect::<Vec<_>>(), "{cores}");
         }
     }
 

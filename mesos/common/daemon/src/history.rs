@@ -60,7 +60,7 @@ pub struct HistoryProcess {
 }
 
 impl HistoryProcess {
-    fn look(&mut self, cx: &mut Context<Self>) {
+    fn sample(&mut self, cx: &mut Context<Self>) {
         let (metrics, names) = (cx.node().metrics().clone(), self.names);
         cx.run(async move { metrics.snapshot_of(names, Some(INTERVAL)).await }, |history, cx, snapshot| {
             let value = |name: &&str| snapshot.get(*name).copied().unwrap_or(f64::NAN);
@@ -69,7 +69,7 @@ impl HistoryProcess {
             if history.samples.len() > SAMPLES_MAX {
                 history.samples.pop_front();
             }
-            cx.delay(INTERVAL, Self::look);
+            cx.delay(INTERVAL, Self::sample);
         });
     }
 }
@@ -78,7 +78,7 @@ impl Process for HistoryProcess {
     const ID_PREFIX: &'static str = "history";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        cx.delay(INTERVAL, Self::look);
+        cx.delay(INTERVAL, Self::sample);
     }
 }
 

@@ -116,7 +116,7 @@ fn may_toggle(
     let audit = level.map(|level| Audit::new(request, "SET_LOGGING_LEVEL", format!("level {level}")));
     let duration = request.query.get("duration").map(stout::duration::parse);
     let is_valid = level.is_some_and(|level| level.parse::<u32>().is_ok()) && matches!(duration, Some(Ok(_)));
-    let is_forged = level.is_some() && may_be_of_another_site(request);
+    let is_forged = level.is_some() && may_be_cross_site(request);
     let allowed = endpoint::authorize(&**authorizer, request, TOGGLE);
     async move {
         let text = "possible cross-site request: use POST to set the level from a browser";
@@ -125,8 +125,8 @@ fn may_toggle(
             (Some(audit), Ok(())) => {
                 // The node sends the actual response, including any validation error. This one is only for
                 // the audit log.
-                let answer = if is_valid { Ok(()) } else { Err(Response::bad_request("")) };
-                let _ = audit.of(std::future::ready(answer)).await;
+                let response = if is_valid { Ok(()) } else { Err(Response::bad_request("")) };
+                let _ = audit.of(std::future::ready(response)).await;
                 Ok(())
             }
             (Some(audit), refused) => audit.of(std::future::ready(refused)).await,
@@ -138,7 +138,7 @@ fn may_toggle(
 /// Detects possible cross-site request forgery. Mesos sets the level with GET, which any web page can
 /// trigger, for example with an image tag. Without TLS, browsers do not send `Sec-Fetch-Site`. The server
 /// already checks the other methods.
-fn may_be_of_another_site(request: &Request) -> bool {
+fn may_be_cross_site(request: &Request) -> bool {
     let is_browser = request.header("user-agent").is_some_and(|agent| agent.starts_with("Mozilla/"));
     let site = request.header("sec-fetch-site");
     matches!(request.method, Method::GET | Method::HEAD | Method::OPTIONS)
@@ -180,8 +180,8 @@ pub fn init(flags: &LoggingFlags, program: &str) -> Result<Verbosity, LoggingErr
     let base = std::env::var("RUST_LOG").unwrap_or_else(|_| base_filter(&flags.logging_level).to_owned());
     let filter = Filter::new(base, flags.log_requests);
     let (layer, handle) = reload::Layer::<EnvFilter, Registry>::new(EnvFilter::new(filter.text()));
-    let (json, colour) = (flags.is_json(), std::io::stderr().is_terminal());
-    let terminal = (!flags.quiet).then(|| format::layer(json, colour, std::io::stderr));
+    let (json, color) = (flags.is_json(), std::io::stderr().is_terminal());
+    let terminal = (!flags.quiet).then(|| format::layer(json, color, std::io::stderr));
     let file = file.map(|file| format::layer(json, false, file));
     let layers: Vec<_> = terminal.into_iter().chain(file).collect();
     // This fails if other code has already installed a global subscriber.
@@ -210,12 +210,12 @@ mod tests {
         let log_dir = Some(dir.path().join("logs"));
         let flags = LoggingFlags { log_dir, quiet: true, ..LoggingFlags::default() };
         let verbosity = init(&flags, "test").unwrap();
-        let say = |level| {
+        let emit = |level| {
             verbosity.set(level);
             tracing::info!("important at {level}");
             tracing::debug!("detail at {level}");
         };
-        [0, 1, 0].into_iter().for_each(say);
+        [0, 1, 0].into_iter().for_each(emit);
         let log = std::fs::read_to_string(file_of(&flags, "test").unwrap()).unwrap();
         let count = |text: &str| log.matches(text).count();
         assert_eq!((count("important at 0"), count("detail at 0"), count("detail at 1")), (2, 0, 1), "{log}");

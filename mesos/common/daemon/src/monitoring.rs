@@ -388,8 +388,8 @@ mod tests {
         let mut known: BTreeMap<&str, (DescribedKind, &str)> = BTreeMap::new();
         for row in METRICS.iter().filter(|row| !row.name.is_empty()) {
             let name = row.name.split('{').next().unwrap_or_default();
-            let told = (row.kind, row.help);
-            assert_eq!(*known.entry(name).or_insert(told), told, "{name}");
+            let described = (row.kind, row.help);
+            assert_eq!(*known.entry(name).or_insert(described), described, "{name}");
             assert!(name.starts_with("mesos_") && !row.help.is_empty(), "{name}");
             assert_eq!(name.ends_with("_total"), row.kind == DescribedKind::Counter, "{name}");
             assert_eq!(

@@ -74,7 +74,7 @@ impl NetworkFlags {
         if let Some(port) = self.advertise_port {
             node = node.advertise_port(port);
         }
-        if let Some(hostname) = self.told_hostname(ip) {
+        if let Some(hostname) = self.advertised_hostname(ip) {
             node = node.hostname(hostname);
         }
         Ok(node)
@@ -90,7 +90,7 @@ impl NetworkFlags {
     }
 
     /// Returns the hostname to advertise, or `None` to use the IP address.
-    fn told_hostname(&self, ip: IpAddr) -> Option<String> {
+    fn advertised_hostname(&self, ip: IpAddr) -> Option<String> {
         if self.hostname.is_some() || !self.hostname_lookup {
             return self.hostname.clone();
         }
@@ -146,8 +146,8 @@ mod tests {
         let node = node(json!({"disabled_endpoints": {"paths": ["/help"]}})).unwrap().start().await.unwrap();
         for (path, status) in [("help", 403), ("help.json", 403), ("metrics/snapshot", 200)] {
             let url = format!("http://{}/{path}", node.address());
-            let answer = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await.unwrap();
-            assert_eq!(answer.status, status, "{path}");
+            let response = Client::new().request(Method::GET, &url, HeaderMap::new(), "").await.unwrap();
+            assert_eq!(response.status, status, "{path}");
         }
         node.shutdown().await;
     }
@@ -174,12 +174,12 @@ mod tests {
     fn hostname_is_looked_up_unless_set_or_lookup_disabled() {
         let loopback = IpAddr::from(Ipv4Addr::LOCALHOST);
         let flags = NetworkFlags::default();
-        assert!(flags.told_hostname(loopback).is_none_or(|name| name == "localhost"));
-        assert_eq!(flags.told_hostname(Ipv4Addr::new(192, 0, 2, 7).into()), None);
+        assert!(flags.advertised_hostname(loopback).is_none_or(|name| name == "localhost"));
+        assert_eq!(flags.advertised_hostname(Ipv4Addr::new(192, 0, 2, 7).into()), None);
         let given = NetworkFlags { hostname: Some("h".to_owned()), ..NetworkFlags::default() };
-        assert_eq!(given.told_hostname(loopback).as_deref(), Some("h"));
+        assert_eq!(given.advertised_hostname(loopback).as_deref(), Some("h"));
         let unwanted = NetworkFlags { hostname_lookup: false, ..NetworkFlags::default() };
-        assert_eq!(unwanted.told_hostname(loopback), None);
+        assert_eq!(unwanted.advertised_hostname(loopback), None);
     }
 
     #[tokio::test]

@@ -23,7 +23,7 @@ const TEXT_BYTES_MAX: usize = 1024;
 pub fn logged(request: Request, handler: impl FnOnce(Request) -> Reply) -> Reply {
     let Some(entry) = Entry::of(&request) else { return handler(request) };
     let reply = handler(request);
-    Reply::later(entry.answered(reply))
+    Reply::later(entry.await_response(reply))
 }
 
 /// Logs a request to one of the node's built-in endpoints after its authorization check. The final response
@@ -63,10 +63,10 @@ impl Entry {
             path.extend([if number == 0 { "?" } else { "&" }, name, "=", value]);
         }
         let (method, sender) = (request.method.clone(), Sender::of(request));
-        Some(Self { method, path: cut(path), sender, begun: Instant::now(), status: None })
+        Some(Self { method, path: truncate(path), sender, begun: Instant::now(), status: None })
     }
 
-    async fn answered(mut self, reply: Reply) -> Response {
+    async fn await_response(mut self, reply: Reply) -> Response {
         let response = reply.response().await;
         self.status = Some(response.status);
         response
@@ -96,7 +96,7 @@ struct Sender {
 
 impl Sender {
     fn of(request: &Request) -> Self {
-        let principal = request.principal.as_ref().map(|principal| cut(principal.to_string()));
+        let principal = request.principal.as_ref().map(|principal| truncate(principal.to_string()));
         Self { principal, peer: request.peer }
     }
 }
@@ -141,7 +141,13 @@ impl Audit {
     /// Creates an entry for a call type, such as `TEARDOWN`, and the object it affects. `object` must not
     /// contain secrets.
     pub fn new(request: &Request, call: &'static str, object: String) -> Self {
-        Self { call, object: cut(object), sender: Sender::of(request), outcome: "unknown", refusal: None }
+        Self {
+            call,
+            object: truncate(object),
+            sender: Sender::of(request),
+            outcome: "unknown",
+            refusal: None,
+        }
     }
 
     /// Awaits `work` and logs its outcome.
@@ -177,7 +183,7 @@ impl Drop for Audit {
     }
 }
 
-fn cut(mut text: String) -> String {
+fn truncate(mut text: String) -> String {
     if text.len() > TEXT_BYTES_MAX {
         text.truncate(text.floor_char_boundary(TEXT_BYTES_MAX));
         text.push_str("...");
@@ -198,9 +204,9 @@ mod tests {
             let mut request = Request::post("/teardown?a=b", "");
             request.principal = Some(Principal::new("ann"));
             let audit = Audit::new(&request, "TEARDOWN", "é".repeat(TEXT_BYTES_MAX));
-            let answer = audit.of(std::future::pending::<Result<Response, Response>>());
+            let response = audit.of(std::future::pending::<Result<Response, Response>>());
             let reply =
-                logged(request, |_| Reply::later(answer.map(|it| it.unwrap_or_else(|refusal| refusal))));
+                logged(request, |_| Reply::later(response.map(|it| it.unwrap_or_else(|refusal| refusal))));
             assert!(reply.response().now_or_never().is_none());
         });
         for part in [r#"é..." principal="ann" peer=127.0.0.1:0 outcome="unknown""#, r#"path="/teardown?a=b""#]

@@ -41,7 +41,7 @@ impl Media {
     /// Returns a 400 or 415 response for an invalid request format, or 406 if no response format is
     /// acceptable.
     pub fn negotiate(request: &Request) -> Result<Media, Response> {
-        Ok(Media { request: request_form(request)?, answer: answer_form(request)? })
+        Ok(Media { request: request_form(request)?, answer: response_form(request)? })
     }
 
     /// Decodes the call from the body or, for a streaming request, from its first record. In that case, also
@@ -128,7 +128,7 @@ fn request_form(request: &Request) -> Result<Form, Response> {
     })
 }
 
-fn answer_form(request: &Request) -> Result<Form, Response> {
+fn response_form(request: &Request) -> Result<Form, Response> {
     let accepted = |header: &str| {
         let types = [ContentType::Json, ContentType::Protobuf];
         types.into_iter().find(|content_type| accepts_in(&request.headers, header, content_type.name()))
@@ -164,7 +164,7 @@ pub struct Records {
     body: Option<BodyReader>,
     decoder: recordio::Decoder,
     /// Body bytes that arrived with the request head.
-    begun: Bytes,
+    initial: Bytes,
     ready: VecDeque<Vec<u8>>,
 }
 
@@ -177,7 +177,7 @@ impl Records {
             content_type,
             body: request.take_body(),
             decoder: recordio::Decoder::new(Self::RECORD_BYTES_MAX),
-            begun: request.body.clone(),
+            initial: request.body.clone(),
             ready: VecDeque::new(),
         }
     }
@@ -197,7 +197,7 @@ impl Records {
                 return decode(self.content_type, &record).map(Some);
             }
             let bytes = match &mut self.body {
-                _ if !self.begun.is_empty() => std::mem::take(&mut self.begun),
+                _ if !self.initial.is_empty() => std::mem::take(&mut self.initial),
                 Some(body) => match body.read().await {
                     Some(bytes) => bytes?,
                     None => return self.end(),

@@ -29,7 +29,7 @@ pub struct Heap {
     choice: AtomicU8,
 }
 
-const OPEN: u8 = 0;
+const UNDECIDED: u8 = 0;
 const CHOOSING: u8 = 1;
 const SYSTEM: u8 = 2;
 const MIMALLOC: u8 = 3;
@@ -53,7 +53,7 @@ impl Heap {
     /// Creates an allocator that makes its choice on the first allocation, which happens before `main`.
     #[must_use]
     pub const fn new() -> Self {
-        Self { choice: AtomicU8::new(OPEN) }
+        Self { choice: AtomicU8::new(UNDECIDED) }
     }
 
     /// In a daemon, starts a thread that returns free memory to the OS every 30 seconds.
@@ -93,7 +93,7 @@ impl Heap {
     #[cold]
     fn choose(&self, is_daemon: impl FnOnce() -> bool) -> bool {
         let pass = |from, to| self.choice.compare_exchange(from, to, Ordering::Relaxed, Ordering::Relaxed);
-        let choice = if pass(OPEN, CHOOSING).is_ok() && is_daemon() { MIMALLOC } else { SYSTEM };
+        let choice = if pass(UNDECIDED, CHOOSING).is_ok() && is_daemon() { MIMALLOC } else { SYSTEM };
         pass(CHOOSING, choice).err().unwrap_or(choice) == MIMALLOC
     }
 }
@@ -109,7 +109,7 @@ fn prepare_for_daemon() -> bool {
     // Avoid `std::env::args`, which allocates.
     let mut line = [0; 4096];
     let read = std::fs::File::open("/proc/self/cmdline").and_then(|mut file| file.read(&mut line));
-    let is_daemon = read.is_ok_and(|length| names_daemon(&line[..length]));
+    let is_daemon = read.is_ok_and(|length| is_daemon_command(&line[..length]));
     if is_daemon {
         // SAFETY: the function takes two integers, and nothing uses mimalloc until it has returned.
         unsafe { mi_option_set_default(PURGE_DELAY, PURGE_DELAY_MILLIS) };
@@ -117,7 +117,7 @@ fn prepare_for_daemon() -> bool {
     is_daemon
 }
 
-fn names_daemon(command_line: &[u8]) -> bool {
+fn is_daemon_command(command_line: &[u8]) -> bool {
     let mut arguments = command_line.split(|byte| *byte == 0);
     let name = arguments.next().and_then(|program| program.rsplit(|byte| *byte == b'/').next());
     // A helper process has the program name of the agent that started it, followed by a subcommand.
@@ -177,7 +177,7 @@ mod tests {
             ("mesos\0--master\0", false),
             ("", false),
         ] {
-            assert_eq!(names_daemon(line.as_bytes()), is_daemon, "{line:?}");
+            assert_eq!(is_daemon_command(line.as_bytes()), is_daemon, "{line:?}");
         }
     }
 

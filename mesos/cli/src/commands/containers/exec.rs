@@ -10,7 +10,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinHandle;
 use uuid::Uuid;
 
-use super::{agent, ended, exit_code, find, of, remove_ended};
+use super::{agent, exit_code, find, of, remove_terminated, termination};
 use crate::api::Api;
 use crate::args::containers::{AttachContainer, Exec};
 use crate::attach::{self, Input, InputEnd};
@@ -25,9 +25,9 @@ const INTERRUPTED: u8 = 130;
 /// The reason that a session with a container ended.
 enum Outcome {
     /// The container terminated.
-    Ended,
+    Terminated,
     /// The user detached.
-    Left,
+    Detached,
     Interrupted,
 }
 
@@ -55,21 +55,21 @@ pub(super) async fn exec(args: Exec) -> anyhow::Result<ExitCode> {
         () = interrupts.next() => return Ok(ExitCode::from(INTERRUPTED)),
     };
     let end = follow(&agent, &id);
-    let input = args.interactive.then_some(Typing { terminal: args.tty, leaves: false });
+    let input = args.interactive.then_some(InputOptions { terminal: args.tty, detachable: false });
     match connect(&agent, &id, output, input, &mut interrupts).await? {
-        Outcome::Ended | Outcome::Left => {}
+        Outcome::Terminated | Outcome::Detached => {}
         // Closing the connection stops the program.
         Outcome::Interrupted => return Ok(ExitCode::from(INTERRUPTED)),
     }
-    let ended = end.await??;
-    if ended.exit_status.is_none() {
-        note(&super::describe(&ended));
+    let termination = end.await??;
+    if termination.exit_status.is_none() {
+        note(&super::describe(&termination));
     }
-    if let Err(error) = remove_ended(&agent, id).await {
+    if let Err(error) = remove_terminated(&agent, id).await {
         // Only warn: the program has finished, and its exit status takes precedence.
         note(&format!("warning: {error:#}"));
     }
-    Ok(exit_code(&ended))
+    Ok(exit_code(&termination))
 }
 
 pub(super) async fn attach(args: AttachContainer) -> anyhow::Result<ExitCode> {
@@ -80,10 +80,10 @@ pub(super) async fn attach(args: AttachContainer) -> anyhow::Result<ExitCode> {
     let mut interrupts = Interrupts::listen()?;
     let output = agent.stream(&call).await?;
     let end = follow(&agent, &id);
-    let input = (!args.no_stdin).then_some(Typing { terminal: true, leaves: true });
+    let input = (!args.no_stdin).then_some(InputOptions { terminal: true, detachable: true });
     match connect(&agent, &id, output, input, &mut interrupts).await? {
-        Outcome::Ended => Ok(exit_code(&end.await??)),
-        Outcome::Left => Ok(ExitCode::SUCCESS),
+        Outcome::Terminated => Ok(exit_code(&end.await??)),
+        Outcome::Detached => Ok(ExitCode::SUCCESS),
         Outcome::Interrupted => Ok(ExitCode::from(INTERRUPTED)),
     }
 }
@@ -92,14 +92,14 @@ pub(super) async fn attach(args: AttachContainer) -> anyhow::Result<ExitCode> {
 /// longer available afterward.
 fn follow(agent: &Api, id: &ContainerId) -> JoinHandle<anyhow::Result<WaitContainer>> {
     let (agent, id) = (agent.clone(), id.clone());
-    tokio::spawn(async move { ended(&agent, &id).await })
+    tokio::spawn(async move { termination(&agent, &id).await })
 }
 
 /// Options for forwarding input to a container.
-struct Typing {
+struct InputOptions {
     /// Whether the container has a terminal.
     terminal: bool,
-    leaves: bool,
+    detachable: bool,
 }
 
 /// Relays input and output until the container terminates or the user detaches or interrupts. Restores the
@@ -108,30 +108,32 @@ async fn connect(
     agent: &Api,
     id: &ContainerId,
     output: libprocess::http::ClientResponse,
-    typing: Option<Typing>,
+    input_options: Option<InputOptions>,
     interrupts: &mut Interrupts,
 ) -> anyhow::Result<Outcome> {
     let mut quit = signal(SignalKind::quit()).context("cannot listen for SIGQUIT")?;
-    let raw = typing.as_ref().is_some_and(|typing| typing.terminal);
+    let raw = input_options.as_ref().is_some_and(|input_options| input_options.terminal);
     let _raw = if raw { Raw::enter().context("cannot set up the terminal")? } else { None };
     let input = async {
-        let Some(Typing { terminal, leaves }) = typing else { return std::future::pending().await };
-        let (input, answer) = Input::open(agent, id, terminal, leaves);
-        let mut answer = std::pin::pin!(answer);
+        let Some(InputOptions { terminal, detachable }) = input_options else {
+            return std::future::pending().await;
+        };
+        let (input, response) = Input::open(agent, id, terminal, detachable);
+        let mut response = std::pin::pin!(response);
         let end = tokio::select! {
             end = input.relay() => end?,
             // The agent stopped accepting input.
-            answer = &mut answer => answer.map(|()| InputEnd::Over)?,
+            response = &mut response => response.map(|()| InputEnd::Eof)?,
         };
         match end {
-            InputEnd::Left => Ok(()),
+            InputEnd::Detached => Ok(()),
             // Keep printing output until that stream ends too.
-            InputEnd::Over => std::future::pending().await,
+            InputEnd::Eof => std::future::pending().await,
         }
     };
     tokio::select! {
-        printed = attach::print(output) => printed.map(|()| Outcome::Ended),
-        left = input => left.map(|()| Outcome::Left),
+        printed = attach::print(output) => printed.map(|()| Outcome::Terminated),
+        left = input => left.map(|()| Outcome::Detached),
         () = interrupts.next() => Ok(Outcome::Interrupted),
         _ = quit.recv() => Ok(Outcome::Interrupted),
     }

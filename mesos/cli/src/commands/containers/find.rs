@@ -24,13 +24,13 @@ pub(super) fn all() -> Call {
     Call { get_containers: Some(get_containers), ..of(call::Type::GetContainers) }
 }
 
-pub(super) async fn living(agent: &Api) -> anyhow::Result<Vec<response::get_containers::Container>> {
+pub(super) async fn live_containers(agent: &Api) -> anyhow::Result<Vec<response::get_containers::Container>> {
     Ok(agent.call_agent(&all()).await?.get_containers.unwrap_or_default().containers)
 }
 
 /// Resolves a full container ID or a unique prefix. A terminated container matches only by its full ID.
 pub(super) async fn find(agent: &Api, typed: &ContainerName) -> anyhow::Result<ContainerId> {
-    let ids = living(agent).await?.into_iter().map(|container| container.container_id);
+    let ids = live_containers(agent).await?.into_iter().map(|container| container.container_id);
     let found: Vec<ContainerId> = ids.filter(|id| name(id).starts_with(&typed.0)).collect();
     let id = typed.id();
     // The full ID of a terminated container may also be a prefix of live containers' IDs.
@@ -66,19 +66,19 @@ fn choose(mut found: Vec<ContainerId>, typed: &ContainerName) -> anyhow::Result<
 
 /// Returns the agent's debug information on container states, or `None` if the agent is an older Mesos.
 pub(super) async fn states(agent: &Api) -> Option<Vec<Value>> {
-    let answer = agent.read(agent.get("/containerizer/debug").await.ok()?).await.ok()?;
-    let answer: Value = serde_json::from_slice(&answer).ok()?;
-    answer["containers"].as_array().cloned()
+    let body = agent.read(agent.get("/containerizer/debug").await.ok()?).await.ok()?;
+    let body: Value = serde_json::from_slice(&body).ok()?;
+    body["containers"].as_array().cloned()
 }
 
 /// Locates the sandbox of a container, even if it has terminated.
 pub(super) async fn sandbox(agent: &Api, id: &ContainerId) -> anyhow::Result<Sandbox> {
-    let told =
+    let reported =
         states(agent).await.context("the agent does not report the sandbox paths of its containers")?;
     let mut rest = String::new();
     let mut next = Some(id);
     while let Some(outer) = next {
-        let entry = told.iter().find(|entry| {
+        let entry = reported.iter().find(|entry| {
             let id = mesos_api::json::v0::from_value::<ContainerId>(&entry["container_id"]);
             id.is_ok_and(|id| id == *outer)
         });

@@ -7,7 +7,7 @@ use mesos_api::v1::ContainerId;
 use serde_json::Value;
 use stout::duration::rough;
 
-use super::find::{all, living, name, states};
+use super::find::{all, live_containers, name, states};
 use crate::args::containers::ListContainers;
 use crate::output::{plain, table};
 
@@ -16,14 +16,14 @@ pub(super) async fn list(args: &ListContainers) -> anyhow::Result<Vec<u8>> {
     if args.json {
         return Ok([agent.raw(&all(), ContentType::Json).await?, b"\n".to_vec()].concat());
     }
-    let (containers, told) = (living(&agent).await?, states(&agent).await.unwrap_or_default());
+    let (containers, reported) = (live_containers(&agent).await?, states(&agent).await.unwrap_or_default());
     let rows: Vec<_> = containers
         .into_iter()
         .map(|container| {
             let id = container.container_id;
             let executor = container.executor_id.map(|id| plain(&id.value));
             let pid = container.container_status.and_then(|status| status.executor_pid);
-            let [state, spent] = state_of(&told, &id);
+            let [state, spent] = state_of(&reported, &id);
             [
                 plain(&name(&id)),
                 executor.unwrap_or_else(|| "-".to_owned()),
@@ -37,10 +37,10 @@ pub(super) async fn list(args: &ListContainers) -> anyhow::Result<Vec<u8>> {
 }
 
 /// Returns a container's current state and the time spent in each state so far.
-fn state_of(told: &[Value], id: &ContainerId) -> [String; 2] {
-    let entry = told.iter().find(|entry| {
-        let told = mesos_api::json::v0::from_value::<ContainerId>(&entry["container_id"]);
-        told.is_ok_and(|told| told == *id)
+fn state_of(reported: &[Value], id: &ContainerId) -> [String; 2] {
+    let entry = reported.iter().find(|entry| {
+        let reported = mesos_api::json::v0::from_value::<ContainerId>(&entry["container_id"]);
+        reported.is_ok_and(|reported| reported == *id)
     });
     let Some(entry) = entry else { return ["-", "-"].map(str::to_owned) };
     let states = entry["states"].as_array().into_iter().flatten();

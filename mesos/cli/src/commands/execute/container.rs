@@ -7,7 +7,7 @@ use mesos_api::{Message, json};
 use serde_json::Value;
 
 use super::ExecuteFlags;
-use crate::commands::command_info::made_of;
+use crate::commands::command_info::image_container;
 
 /// Returns the container described by the flags, or `None` if no container flag is set.
 pub(super) fn container(flags: &ExecuteFlags) -> anyhow::Result<Option<ContainerInfo>> {
@@ -40,7 +40,7 @@ pub(super) fn container(flags: &ExecuteFlags) -> anyhow::Result<Option<Container
         container.r#type = Type::Docker as i32;
         container.docker = Some(DockerInfo { image, network, ..DockerInfo::default() });
     } else if let Some(name) = &flags.docker_image {
-        container.mesos = made_of(name).mesos;
+        container.mesos = image_container(name).mesos;
     } else if let Some(name) = &flags.appc_image {
         let appc = Some(image::Appc { name: name.clone(), ..Default::default() });
         let image = Some(Image { r#type: image::Type::Appc as i32, appc, ..Image::default() });

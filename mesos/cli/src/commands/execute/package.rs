@@ -23,13 +23,18 @@ pub(super) async fn upload(flags: &ExecuteFlags, package: &str) -> anyhow::Resul
 
 async fn succeed(flags: &ExecuteFlags, arguments: &[&str]) -> anyhow::Result<()> {
     let Output { status, stderr, .. } = hadoop(flags, arguments).await?;
-    let said = plain(String::from_utf8_lossy(&stderr).trim());
-    ensure!(status.success(), "'{} fs {}' failed with {status}: {said}", flags.hadoop, arguments.join(" "));
+    let stderr_text = plain(String::from_utf8_lossy(&stderr).trim());
+    ensure!(
+        status.success(),
+        "'{} fs {}' failed with {status}: {stderr_text}",
+        flags.hadoop,
+        arguments.join(" ")
+    );
     Ok(())
 }
 
 async fn hadoop(flags: &ExecuteFlags, arguments: &[&str]) -> anyhow::Result<Output> {
     let mut command = Command::new(&flags.hadoop);
-    let ended = command.arg("fs").args(arguments).stdin(Stdio::null()).kill_on_drop(true).output().await;
-    ended.with_context(|| format!("cannot run '{}' (--hadoop), which --package requires", flags.hadoop))
+    let result = command.arg("fs").args(arguments).stdin(Stdio::null()).kill_on_drop(true).output().await;
+    result.with_context(|| format!("cannot run '{}' (--hadoop), which --package requires", flags.hadoop))
 }

@@ -19,7 +19,7 @@ use crate::commands::list;
 use crate::output::print;
 
 /// Interval at which `--wait` polls the master for the drain state.
-const LOOK_INTERVAL: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
     let max_grace_period = args.grace_period.map(|it| DurationInfo { nanoseconds: nanoseconds(it) });
@@ -30,8 +30,8 @@ pub(super) async fn drain(args: Drain) -> anyhow::Result<()> {
         ..Default::default()
     })
     .await?;
-    while args.wait && !are_empty(&agents(&master).await?, &drained, args.gone)? {
-        tokio::time::sleep(LOOK_INTERVAL).await;
+    while args.wait && !are_drained(&agents(&master).await?, &drained, args.gone)? {
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     show(args.what).await
 }
@@ -60,11 +60,12 @@ pub(super) async fn reactivate(args: Agents) -> anyhow::Result<()> {
 async fn each(args: &Agents, call: impl Fn(AgentId) -> Call) -> anyhow::Result<(Api, Vec<AgentId>)> {
     let master = Api::master(&args.master).await?;
     let known = agents(&master).await?;
-    let meant: Vec<AgentId> = args.agents.iter().map(|name| find(name, &known)).collect::<Result<_, _>>()?;
-    for id in &meant {
+    let selected: Vec<AgentId> =
+        args.agents.iter().map(|name| find(name, &known)).collect::<Result<_, _>>()?;
+    for id in &selected {
         master.raw(&call(id.clone()), ContentType::Protobuf).await?;
     }
-    Ok((master, meant))
+    Ok((master, selected))
 }
 
 /// Prints the current list of all agents.
@@ -73,7 +74,7 @@ async fn show(args: Agents) -> anyhow::Result<()> {
 }
 
 /// Returns whether all of the `drained` agents have finished draining.
-fn are_empty(agents: &[Agent], drained: &[AgentId], gone: bool) -> anyhow::Result<bool> {
+fn are_drained(agents: &[Agent], drained: &[AgentId], gone: bool) -> anyhow::Result<bool> {
     let states: BTreeMap<_, _> =
         agents.iter().map(|agent| (agent.agent_info.id.as_ref(), agent.drain_info)).collect();
     for id in drained {
@@ -114,12 +115,12 @@ mod tests {
                 let config = DrainConfig::default();
                 agent.drain_info = state.map(|state| DrainInfo { state: state as i32, config });
             }
-            are_empty(&agents, &["a".into(), "b".into()], gone).ok()
+            are_drained(&agents, &["a".into(), "b".into()], gone).ok()
         };
         assert_eq!(check([Some(Drained), Some(Drained)], false), Some(true));
         assert_eq!(check([Some(Drained), Some(Draining)], false), Some(false));
         assert_eq!(check([Some(Drained), None], false), None);
-        assert_eq!(are_empty(&[], &["a".into()], true).ok(), Some(true));
-        assert_eq!(are_empty(&[], &["a".into()], false).ok(), None);
+        assert_eq!(are_drained(&[], &["a".into()], true).ok(), Some(true));
+        assert_eq!(are_drained(&[], &["a".into()], false).ok(), None);
     }
 }

@@ -5,18 +5,18 @@ use mesos_api::v1::MachineId;
 use mesos_api::v1::maintenance::Schedule;
 use mesos_api::v1::master::response::get_agents::Agent;
 
-use crate::commands::agent_name::{ip, is_called};
+use crate::commands::agent_name::{ip, matches_name};
 
 /// Finds a machine by hostname, IP address or agent name, among the registered agents and the maintenance
 /// schedule. Any other machine must be given as `hostname/ip`, such as `host/10.0.0.1`.
 pub(super) fn find(name: &str, agents: &[Agent], planned: &Schedule) -> anyhow::Result<MachineId> {
     let registered = agents
         .iter()
-        .filter(|agent| is_called(agent, name))
+        .filter(|agent| matches_name(agent, name))
         .map(|agent| MachineId { hostname: Some(agent.agent_info.hostname.to_lowercase()), ip: ip(agent) });
-    let is_meant =
+    let is_selected =
         |machine: &&MachineId| machine.hostname().eq_ignore_ascii_case(name) || machine.ip() == name;
-    let planned = planned.windows.iter().flat_map(|window| &window.machine_ids).filter(is_meant).cloned();
+    let planned = planned.windows.iter().flat_map(|window| &window.machine_ids).filter(is_selected).cloned();
     let mut found: Vec<MachineId> = Vec::new();
     for machine in registered.chain(planned) {
         if !found.contains(&machine) {

@@ -6,21 +6,21 @@ use mesos_api::v1::{AgentId, ExecutorId, FrameworkId, TaskId};
 use tokio::sync::{oneshot, watch};
 use tokio::task::JoinHandle;
 
-use super::own_lines::OwnLines;
+use super::executor_filter::ExecutorFilter;
 use crate::api::Api;
 use crate::follow::{Follower, Piece};
 use crate::output::{Stream, note, write};
 use crate::sandbox::Sandbox;
 
 /// Maximum time to wait for the executor to exit after its task. Until then, more output may appear.
-const EXECUTOR_END_MAX: Duration = Duration::from_secs(5);
+const EXECUTOR_EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A handle to the background task that copies the output.
 pub(super) struct Output {
     over: watch::Sender<bool>,
     sandbox: oneshot::Receiver<Sandbox>,
     /// `None` after a failure.
-    copying: Option<JoinHandle<anyhow::Result<OwnLines>>>,
+    copying: Option<JoinHandle<anyhow::Result<ExecutorFilter>>>,
 }
 
 impl Output {
@@ -30,20 +30,20 @@ impl Output {
         agent: AgentId,
         framework: FrameworkId,
         task: &TaskId,
-        mut own: OwnLines,
+        mut filter: ExecutorFilter,
     ) -> Self {
         // The executor of a command task has the task's ID.
         let executor = ExecutorId { value: task.value.clone() };
-        let (over, told) = watch::channel(false);
+        let (over, over_receiver) = watch::channel(false);
         let (found, sandbox) = oneshot::channel();
         let copying = tokio::spawn(async move {
             let sandbox = Sandbox::of(&master, &agent, &framework, &executor).await?;
             // `drain` receives this, unless the handle has been dropped.
             let _ = found.send(sandbox.clone());
-            let out = copy(sandbox.clone(), "stdout", Stream::Out, told.clone(), |data| data);
-            let err = copy(sandbox, "stderr", Stream::Err, told, |data| own.pass(data));
+            let out = copy(sandbox.clone(), "stdout", Stream::Out, over_receiver.clone(), |data| data);
+            let err = copy(sandbox, "stderr", Stream::Err, over_receiver, |data| filter.pass(data));
             tokio::try_join!(out, err)?;
-            Ok(own)
+            Ok(filter)
         });
         Self { over, sandbox, copying: Some(copying) }
     }
@@ -51,9 +51,9 @@ impl Output {
     /// Resolves with the error if copying fails while the task is running. The error is returned only once.
     pub(super) async fn broken(&mut self) -> anyhow::Error {
         let Some(copying) = &mut self.copying else { return std::future::pending().await };
-        let ended = copying.await;
+        let exited = copying.await;
         self.copying = None;
-        match ended {
+        match exited {
             Ok(Ok(_)) => std::future::pending().await,
             Ok(Err(error)) => error,
             Err(error) => error.into(),
@@ -63,14 +63,14 @@ impl Output {
     /// Copies the remaining output of a terminated task. `message` is that of its terminal status update.
     pub(super) async fn drain(self, message: &str) -> anyhow::Result<()> {
         let Some(copying) = self.copying else { return Ok(()) };
-        let ended = async {
+        let exited = async {
             match self.sandbox.await {
-                Ok(sandbox) => sandbox.ended().await,
+                Ok(sandbox) => sandbox.exited().await,
                 Err(_) => Ok(()),
             }
         };
         // If the agent cannot be queried, copy only the output written so far.
-        let _ = tokio::time::timeout(EXECUTOR_END_MAX, ended).await;
+        let _ = tokio::time::timeout(EXECUTOR_EXIT_TIMEOUT, exited).await;
         self.over.send_replace(true);
         write(Stream::Err, copying.await??.finish(message)).await
     }

@@ -82,9 +82,9 @@ impl Process for Authenticatee {
 }
 
 impl Authenticatee {
-    fn end(&mut self, cx: &mut Context<Self>, known: bool) {
+    fn end(&mut self, cx: &mut Context<Self>, authenticated: bool) {
         if let Some(outcome) = self.outcome.take() {
-            outcome.set(known);
+            outcome.set(authenticated);
         }
         cx.terminate();
     }

@@ -89,16 +89,16 @@ impl Session {
             return;
         }
         if std::mem::replace(&mut self.has_started, true) {
-            self.refuse(cx, "Unexpected authentication 'start' received");
+            self.reject(cx, "Unexpected authentication 'start' received");
         } else if message.mechanism != MECHANISM {
-            self.refuse(cx, &format!("Unsupported mechanism '{}'", message.mechanism));
+            self.reject(cx, &format!("Unsupported mechanism '{}'", message.mechanism));
         } else {
             match challenge(cx) {
                 Ok(challenge) => {
                     cx.send(from, &AuthenticationStepMessage { data: challenge.clone().into_bytes() });
                     self.challenge = Some(challenge);
                 }
-                Err(error) => self.refuse(cx, &error.to_string()),
+                Err(error) => self.reject(cx, &error.to_string()),
             }
         }
     }
@@ -108,10 +108,10 @@ impl Session {
             return;
         }
         let Some(challenge) = self.challenge.take() else {
-            return self.refuse(cx, "Unexpected authentication 'step' received");
+            return self.reject(cx, "Unexpected authentication 'step' received");
         };
-        let answer = std::str::from_utf8(&message.data).ok().and_then(|text| text.rsplit_once(' '));
-        let Some((principal, digest)) = answer else { return self.conclude(cx, None) };
+        let response = std::str::from_utf8(&message.data).ok().and_then(|text| text.rsplit_once(' '));
+        let Some((principal, digest)) = response else { return self.conclude(cx, None) };
         let (valid, principal) =
             (self.authenticator.verifier.verify(principal, &challenge, digest), principal.to_owned());
         cx.run(valid, move |session, cx, valid| match valid {
@@ -119,8 +119,8 @@ impl Session {
             Err(error) => {
                 // Send an error rather than a failure: clients retry after an error, but give up after a
                 // failure.
-                let told = Some("The secret cannot be verified at the moment".to_owned());
-                cx.send(&session.client, &AuthenticationErrorMessage { error: told });
+                let message = Some("The secret cannot be verified at the moment".to_owned());
+                cx.send(&session.client, &AuthenticationErrorMessage { error: message });
                 session.fail(cx, &error.to_string());
             }
         });
@@ -137,7 +137,7 @@ impl Session {
         cx.terminate();
     }
 
-    fn refuse(&mut self, cx: &mut Context<Self>, error: &str) {
+    fn reject(&mut self, cx: &mut Context<Self>, error: &str) {
         cx.send(&self.client, &AuthenticationErrorMessage { error: Some(error.to_owned()) });
         self.fail(cx, error);
     }

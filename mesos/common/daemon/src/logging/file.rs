@@ -48,17 +48,17 @@ impl Inner {
     fn write(&mut self, line: &[u8]) -> io::Result<usize> {
         if self.size >= self.size_max {
             // If rotation fails, let the file keep growing rather than lose messages.
-            let _ = self.put_aside();
+            let _ = self.rotate();
         }
         self.file.write_all(line)?;
         self.size += line.len() as u64;
         Ok(line.len())
     }
 
-    fn put_aside(&mut self) -> io::Result<()> {
-        let mut aside = self.path.clone().into_os_string();
-        aside.push(".1");
-        fs::rename(&self.path, aside)?;
+    fn rotate(&mut self) -> io::Result<()> {
+        let mut rotated = self.path.clone().into_os_string();
+        rotated.push(".1");
+        fs::rename(&self.path, rotated)?;
         self.file = append_to(&self.path)?;
         self.size = 0;
         Ok(())

@@ -13,12 +13,12 @@ use tracing_subscriber::fmt::{FmtContext, FormatEvent, FormatFields, MakeWriter}
 use tracing_subscriber::registry::LookupSpan;
 
 /// Returns a layer that writes each event as one line.
-pub(super) fn layer<S, W>(json: bool, colour: bool, writer: W) -> Box<dyn Layer<S> + Send + Sync>
+pub(super) fn layer<S, W>(json: bool, color: bool, writer: W) -> Box<dyn Layer<S> + Send + Sync>
 where
     S: Subscriber + for<'a> LookupSpan<'a>,
     W: for<'a> MakeWriter<'a> + Send + Sync + 'static,
 {
-    let layer = tracing_subscriber::fmt::layer().with_ansi(colour && !json).with_writer(writer);
+    let layer = tracing_subscriber::fmt::layer().with_ansi(color && !json).with_writer(writer);
     if json { layer.event_format(Json).boxed() } else { layer.fmt_fields(Plain).boxed() }
 }
 
@@ -124,21 +124,21 @@ pub(crate) mod tests {
         std::fs::read_to_string(path).unwrap()
     }
 
-    fn say() {
+    fn emit() {
         let name = "a\n INFO audit: \"b\"\x1b[2J\u{9b}";
         tracing::warn!(target: "here", %name, count = 3, good = true, "of {name}");
     }
 
     #[test]
     fn text_format_escapes_newlines_and_control_codes() {
-        let log = logged(false, say);
+        let log = logged(false, emit);
         assert!(!log.trim_end().contains(char::is_control), "{log:?}");
         assert!(log.ends_with("name=a\\n INFO audit: \"b\"\\u{1b}[2J\\u{9b} count=3 good=true\n"), "{log:?}");
     }
 
     #[test]
     fn json_format_is_one_object_per_line_with_typed_fields() {
-        let log = logged(true, say);
+        let log = logged(true, emit);
         assert_eq!(log.lines().count(), 1, "{log}");
         let mut line: Value = serde_json::from_str(&log).unwrap();
         assert!(line["timestamp"].take().as_str().is_some_and(|time| time.ends_with('Z')), "{log}");

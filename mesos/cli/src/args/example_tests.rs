@@ -8,8 +8,8 @@ use mesos_agent::AgentFlags;
 use stout::flags::{Flags, Parsed, Parser};
 
 use super::Args;
+use crate::aliases::expand;
 use crate::commands::{ExecuteFlags, LocalFlags};
-use crate::names::meant;
 
 /// Splits a command into words, stopping at a pipe, a redirection, a comment or the next command.
 fn words(line: &str) -> Vec<String> {
@@ -37,11 +37,11 @@ fn words(line: &str) -> Vec<String> {
 /// after three spaces is a description and is dropped.
 fn commands<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<String> {
     let mut whole: Vec<String> = Vec::new();
-    let goes_on = |line: &String| {
+    let is_continued = |line: &String| {
         line.starts_with("mesos ") && (line.ends_with('\\') || line.matches('\'').count() % 2 == 1)
     };
     for line in lines.map(str::trim) {
-        match whole.last_mut().filter(|last| goes_on(last)) {
+        match whole.last_mut().filter(|last| is_continued(last)) {
             Some(last) => *last = format!("{}{line}", last.trim_end_matches('\\')),
             None => whole.push(line.to_owned()),
         }
@@ -51,7 +51,7 @@ fn commands<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<String> {
 }
 
 /// Returns the commands in the fenced and indented code blocks of a Markdown page.
-fn of_page(page: &str) -> Vec<String> {
+fn commands_in_page(page: &str) -> Vec<String> {
     let mut within = false;
     commands(page.lines().filter(|line| {
         let fence = line.trim_start().starts_with("```");
@@ -61,10 +61,10 @@ fn of_page(page: &str) -> Vec<String> {
 }
 
 /// Collects the examples in the help of a command and its subcommands.
-fn of_help(command: &clap::Command, all: &mut Vec<String>) {
+fn collect_help_commands(command: &clap::Command, all: &mut Vec<String>) {
     let help = command.get_after_help().map(ToString::to_string).unwrap_or_default();
     all.extend(commands(help.lines()));
-    command.get_subcommands().for_each(|command| of_help(command, all));
+    command.get_subcommands().for_each(|command| collect_help_commands(command, all));
 }
 
 fn flags<F: Flags>(arguments: &[String]) -> Result<(), String> {
@@ -80,7 +80,7 @@ fn flags<F: Flags>(arguments: &[String]) -> Result<(), String> {
 }
 
 fn check(command: &str) -> Result<(), String> {
-    let arguments = meant(words(command));
+    let arguments = expand(words(command));
     match arguments.get(1).map_or("", String::as_str) {
         "master" => flags::<mesos_master::Flags>(&arguments[2..]),
         "agent" => flags::<AgentFlags>(&arguments[2..]),
@@ -99,9 +99,9 @@ fn commands_in_documentation_and_help_parse() {
     let docs = fs::read_dir(root.join("mesos/docs")).unwrap().map(|entry| entry.unwrap().path());
     let pages = docs.filter(|path| path.extension().is_some_and(|end| end == "md"));
     let mut all = Vec::new();
-    of_help(&Args::command(), &mut all);
+    collect_help_commands(&Args::command(), &mut all);
     for page in pages.chain([root.join("README.md")]) {
-        all.extend(of_page(&fs::read_to_string(page).unwrap()));
+        all.extend(commands_in_page(&fs::read_to_string(page).unwrap()));
     }
     let faults = all.iter().filter_map(|command| Some(format!("{command}\n{}", check(command).err()?)));
     let faults: Vec<String> = faults.collect();
@@ -112,7 +112,7 @@ fn commands_in_documentation_and_help_parse() {
 #[test]
 fn invalid_example_commands_are_detected() {
     let page = "Type:\n\n```sh\nmesos tasks --al | wc -l   # all\nmesos agent --mastr=m:1 \\\n    --work_dir='a b'\n```\n\nmesos is\n";
-    let found = of_page(page);
+    let found = commands_in_page(page);
     assert_eq!(found, ["mesos tasks --al | wc -l", "mesos agent --mastr=m:1 --work_dir='a b'"]);
     assert_eq!(words(&found[1]), ["mesos", "agent", "--mastr=m:1", "--work_dir=a b"]);
     assert!(check(&found[0]).unwrap_err().contains("--al"));

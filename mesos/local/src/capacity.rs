@@ -10,7 +10,7 @@ pub(crate) const PORTS_END: usize = 65_536;
 const FILES_PER_AGENT: u64 = 8;
 
 /// File descriptors used by the rest of the process.
-const FILES_OF_PROCESS: u64 = 64;
+const FILES_RESERVED: u64 = 64;
 
 /// Upper bound on the memory used by an idle agent.
 const BYTES_PER_AGENT: u64 = 2 << 20;
@@ -20,14 +20,14 @@ pub(crate) fn check(agents: usize) -> Result<(), StartError> {
     let mut limits = vec![(PORTS_END - PORTS_BEGIN, format!("the ports from {PORTS_BEGIN} upward"))];
     if let Ok((files, _)) = nix::sys::resource::getrlimit(nix::sys::resource::Resource::RLIMIT_NOFILE) {
         let text = format!("a limit of {files} open files (ulimit -n)");
-        limits.push((count(files.saturating_sub(FILES_OF_PROCESS), FILES_PER_AGENT), text));
+        limits.push((count(files.saturating_sub(FILES_RESERVED), FILES_PER_AGENT), text));
     }
     let memory = std::fs::read_to_string("/proc/meminfo").unwrap_or_default();
     if let Some(bytes) = available(&memory) {
         let text = format!("{} MB of available memory", bytes >> 20);
         limits.push((count(bytes, BYTES_PER_AGENT), text));
     }
-    within(agents, limits)
+    check_limits(agents, limits)
 }
 
 fn count(all: u64, each: u64) -> usize {
@@ -41,7 +41,7 @@ fn available(meminfo: &str) -> Option<u64> {
     kilobytes.checked_mul(1024)
 }
 
-fn within(agents: usize, limits: Vec<(usize, String)>) -> Result<(), StartError> {
+fn check_limits(agents: usize, limits: Vec<(usize, String)>) -> Result<(), StartError> {
     match limits.into_iter().min_by_key(|(most, _)| *most) {
         // These are only estimates, so always allow one agent.
         Some((most, limit)) if agents > most.max(1) => {
@@ -59,7 +59,7 @@ mod tests {
     fn error_names_the_tightest_limit() {
         let check = |agents, expected: Option<&str>| {
             let limits = vec![(20, "the files".to_owned()), (10, "the megabytes".to_owned())];
-            let problem = within(agents, limits).err().map(|error| error.to_string());
+            let problem = check_limits(agents, limits).err().map(|error| error.to_string());
             assert_eq!(problem.as_deref(), expected, "{agents}");
         };
         check(10, None);
@@ -68,7 +68,7 @@ mod tests {
 
     #[test]
     fn one_agent_is_always_allowed() {
-        assert!(within(1, vec![(0, "nothing".to_owned())]).is_ok());
+        assert!(check_limits(1, vec![(0, "nothing".to_owned())]).is_ok());
         assert!(check(1).is_ok() && check(1_000_000).is_err());
     }
 

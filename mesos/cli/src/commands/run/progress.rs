@@ -6,16 +6,16 @@ use mesos_api::v1::TaskId;
 
 use crate::output::{note, paint};
 
-pub(super) struct Voice {
+pub(super) struct Progress {
     task_id: TaskId,
     quiet: bool,
     /// The last deduplicated message.
-    said: String,
+    last_message: String,
 }
 
-impl Voice {
+impl Progress {
     pub(super) fn new(task_id: TaskId, quiet: bool) -> Self {
-        Self { task_id, quiet, said: String::new() }
+        Self { task_id, quiet, last_message: String::new() }
     }
 
     pub(super) fn is_quiet(&self) -> bool {
@@ -23,27 +23,27 @@ impl Voice {
     }
 
     /// Prints a message unless `--quiet` is set.
-    pub(super) fn say(&self, text: &str) {
+    pub(super) fn info(&self, text: &str) {
         if !self.quiet {
             self.warn(text);
         }
     }
 
     /// Like `info`, but skips consecutive duplicates.
-    pub(super) fn say_once(&mut self, text: String) {
-        if text != self.said {
-            self.say(&text);
-            self.said = text;
+    pub(super) fn info_once(&mut self, text: String) {
+        if text != self.last_message {
+            self.info(&text);
+            self.last_message = text;
         }
     }
 
     /// Reports a wait that may be indefinite. The first such message is printed even with `--quiet`.
-    pub(super) fn say_at_length(&mut self, text: String) {
-        if self.quiet && self.said.is_empty() {
+    pub(super) fn waiting(&mut self, text: String) {
+        if self.quiet && self.last_message.is_empty() {
             self.warn(&text);
-            self.said = text;
+            self.last_message = text;
         } else {
-            self.say_once(text);
+            self.info_once(text);
         }
     }
 

@@ -18,7 +18,7 @@ const BEGIN_BYTES_MIN: usize = 12;
 const REST_BYTES_MAX: usize = 4096; // a path
 
 /// A streaming filter that removes the executor's lines.
-pub(super) struct OwnLines {
+pub(super) struct ExecutorFilter {
     /// Prefixes of lines that are the executor's regardless of their position.
     lines: Vec<String>,
     /// Text held back because it may be an executor line, or the start of one.
@@ -33,7 +33,7 @@ enum Fit {
     Whole(usize),
 }
 
-impl OwnLines {
+impl ExecutorFilter {
     /// Creates a filter for a task that fetches `uris`.
     pub(super) fn new(task: &TaskId, uris: &[String], grace_period: Duration) -> Self {
         let mut lines = vec![
@@ -109,9 +109,10 @@ mod tests {
 
     /// Checks the filter's output for each chunk, followed by its output at the end.
     fn check(pieces: &[&str], message: &str, expected: &[&str]) {
-        let mut own = OwnLines::new(&"t-1".into(), &["file:///a".to_owned()], Duration::from_secs(3));
-        let mut passed: Vec<_> = pieces.iter().map(|piece| own.pass(piece.as_bytes().to_vec())).collect();
-        passed.push(own.finish(message));
+        let mut filter =
+            ExecutorFilter::new(&"t-1".into(), &["file:///a".to_owned()], Duration::from_secs(3));
+        let mut passed: Vec<_> = pieces.iter().map(|piece| filter.pass(piece.as_bytes().to_vec())).collect();
+        passed.push(filter.finish(message));
         let passed: Vec<_> = passed.into_iter().map(|bytes| String::from_utf8(bytes).unwrap()).collect();
         assert_eq!(passed, expected, "{pieces:?}");
     }

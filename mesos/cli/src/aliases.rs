@@ -1,7 +1,7 @@
 //! Command aliases: the names of Apache Mesos' programs, and forms such as `mesos agent list`.
 
 /// Rewrites the arguments to the equivalent `mesos` command line.
-pub(crate) fn meant(mut arguments: Vec<String>) -> Vec<String> {
+pub(crate) fn expand(mut arguments: Vec<String>) -> Vec<String> {
     let name = arguments.first().and_then(|path| path.rsplit('/').next()).unwrap_or_default();
     let command = match name {
         "mesos-master" => "master",
@@ -9,11 +9,13 @@ pub(crate) fn meant(mut arguments: Vec<String>) -> Vec<String> {
         "mesos-local" => "local",
         "mesos-execute" => "execute",
         "mesos-log" => "log",
-        "mesos-ps" => return of_a_script(arguments, &["ps"]),
+        "mesos-ps" => return rewrite_script(arguments, &["ps"]),
         "mesos-resolve" => "resolve",
-        "mesos-cat" => return of_a_script(of_a_file(arguments), &["cat"]),
+        "mesos-cat" => return rewrite_script(rewrite_file_options(arguments), &["cat"]),
         // The original prints the file from its first byte and follows it forever.
-        "mesos-tail" => return of_a_script(of_a_file(arguments), &["tail", "--follow", "--lines", ALL]),
+        "mesos-tail" => {
+            return rewrite_script(rewrite_file_options(arguments), &["tail", "--follow", "--lines", ALL]);
+        }
         _ => return list(arguments),
     };
     arguments.insert(1, command.to_owned());
@@ -40,23 +42,23 @@ fn list(mut arguments: Vec<String>) -> Vec<String> {
 }
 
 /// Rewrites the arguments of an Apache Mesos script, whose `--timeout` is a plain number of seconds.
-fn of_a_script(arguments: Vec<String>, command: &[&str]) -> Vec<String> {
-    let mut meant: Vec<String> = ["mesos"].iter().chain(command).map(|word| (*word).to_owned()).collect();
+fn rewrite_script(arguments: Vec<String>, command: &[&str]) -> Vec<String> {
+    let mut rewritten: Vec<String> = ["mesos"].iter().chain(command).map(|word| (*word).to_owned()).collect();
     for mut argument in arguments.into_iter().skip(1) {
-        let follows = meant.last().is_some_and(|before| before == "--timeout");
+        let follows = rewritten.last().is_some_and(|before| before == "--timeout");
         let timeout = if follows { Some(argument.as_str()) } else { argument.strip_prefix("--timeout=") };
         if timeout.is_some_and(|timeout| timeout.parse::<f64>().is_ok()) {
             argument.push_str("secs");
         }
-        meant.push(argument);
+        rewritten.push(argument);
     }
-    meant
+    rewritten
 }
 
 /// Converts the `--task` and `--file` options of Apache Mesos' scripts to trailing positional arguments.
-fn of_a_file(arguments: Vec<String>) -> Vec<String> {
+fn rewrite_file_options(arguments: Vec<String>) -> Vec<String> {
     let mut arguments = arguments.into_iter();
-    let mut meant: Vec<String> = arguments.next().into_iter().collect();
+    let mut rewritten: Vec<String> = arguments.next().into_iter().collect();
     let (mut task, mut file) = (None, None);
     while let Some(argument) = arguments.next() {
         let (name, value) = match argument.split_once('=') {
@@ -67,15 +69,15 @@ fn of_a_file(arguments: Vec<String>) -> Vec<String> {
             "--task" => &mut task,
             "--file" => &mut file,
             _ => {
-                meant.push(argument);
+                rewritten.push(argument);
                 continue;
             }
         };
         *place = value.or_else(|| arguments.next());
     }
-    meant.extend(task);
-    meant.extend(file);
-    meant
+    rewritten.extend(task);
+    rewritten.extend(file);
+    rewritten
 }
 
 #[cfg(test)]
@@ -83,7 +85,7 @@ mod tests {
     use super::*;
 
     fn check(typed: &str, expected: &str) {
-        let arguments = meant(typed.split(' ').map(str::to_owned).collect());
+        let arguments = expand(typed.split(' ').map(str::to_owned).collect());
         assert_eq!(arguments[1..].join(" "), expected, "{typed}");
     }
 
