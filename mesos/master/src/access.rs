@@ -1,4 +1,4 @@
-//! Who must show who he is, and how.
+//! Authentication setup: HTTP realms and the v0 authenticator.
 
 use libprocess::{Node, NodeBuilder};
 use mesos_auth::cram_md5::CramMd5Authenticator;
@@ -8,25 +8,25 @@ use mesos_modules::{Catalogue, MasterExtensions, MasterFlags, ModuleError};
 use crate::flags::Flags;
 use crate::process::MASTER_ID;
 
-/// What of the HTTP API only tells something.
+/// The realm of read-only HTTP endpoints.
 pub(crate) const READONLY: &str = "mesos-master-readonly";
-/// What of it may change something.
+/// The realm of HTTP endpoints that can modify state.
 pub(crate) const READWRITE: &str = "mesos-master-readwrite";
-/// The API of schedulers.
+/// The realm of the scheduler API.
 pub(crate) const SCHEDULER: &str = "mesos-master-scheduler";
 
-/// The flag that says who is known.
+/// The flag that names the credentials file.
 const CREDENTIALS: &str = "credentials";
 
-/// How agents and drivers show who they are without a module.
+/// The built-in authenticator for agents and scheduler drivers.
 pub(crate) const CRAM_MD5: &str = "crammd5";
 
-/// What a node needs to be that of a master.
+/// Configures a node to host a master.
 pub(crate) fn prepare(node: NodeBuilder) -> NodeBuilder {
     node.delegate(MASTER_ID).pages_realm(READONLY).settings_realm(READWRITE)
 }
 
-/// The realms that the flags want closed.
+/// Returns the realms for which the flags require authentication.
 fn wanted(flags: &Flags) -> impl Iterator<Item = Wanted<'_>> {
     let ways = flags.access.http_authenticators.as_str();
     let all = [
@@ -43,7 +43,7 @@ fn wanted(flags: &Flags) -> impl Iterator<Item = Wanted<'_>> {
     all.map(|(_, realm, flag, ways)| Wanted { realm, flag, ways, needs: CREDENTIALS })
 }
 
-/// The modules that the flags name. Until they answer, nobody is let in.
+/// Loads the modules named by the flags. Realms that require authentication reject all requests until then.
 pub(crate) async fn modules(node: &Node, flags: &Flags) -> Result<MasterExtensions, ModuleError> {
     wanted(flags).for_each(|wanted| access::close(node, wanted.realm));
     let catalogue = Catalogue::read(&flags.modules, &[])?;
@@ -56,7 +56,8 @@ pub(crate) async fn modules(node: &Node, flags: &Flags) -> Result<MasterExtensio
     MasterExtensions::load(node, named, &catalogue).await
 }
 
-/// Closes those realms that the flags want closed. Gives who finds out who drivers and agents are, if anybody can.
+/// Installs authenticators for the realms that require them. Returns the authenticator for drivers and
+/// agents, if one is configured.
 pub(crate) fn guard(
     node: &Node,
     flags: &Flags,

@@ -1,4 +1,4 @@
-//! Who may do and see what.
+//! Authorization of actions and filtering of visible state.
 
 use std::future::Future;
 
@@ -10,11 +10,12 @@ use mesos_resources::format::HasResources;
 use std::sync::Arc;
 use tracing::warn;
 
-/// What one must be allowed to see for the state of the cluster. What one may not see is left out.
+/// The actions that govern viewing the cluster state. Entities that a client may not view are omitted.
 pub(crate) const VIEW: &[Action] =
     &[Action::ViewFramework, Action::ViewTask, Action::ViewExecutor, Action::ViewRole];
 
-/// The answers to the model's questions, in their order. An authorizer that fails allows nothing.
+/// Authorizes the cluster model's requests and returns the decisions in order. If the authorizer fails, all
+/// of them are denied.
 pub(crate) fn answer(
     authorizer: &dyn Authorizer,
     subject: &Subject,
@@ -30,70 +31,71 @@ pub(crate) fn answer(
                 questions.into_iter().map(|(action, object)| approvers.allow(action, || object)).collect()
             }
             Err(error) => {
-                warn!(%error, "the authorizer failed: refusing");
+                warn!(%error, "authorizer failed; denying the request");
                 vec![false; questions.len()]
             }
         }
     }
 }
 
-/// What the sender of one request may see.
+/// The entities that the client of one request may view.
 #[derive(Clone, Debug)]
 pub(crate) struct Visibility(Approvers);
 
 impl Visibility {
-    /// From approvers that were asked for [`VIEW`], or those of its actions that matter.
+    /// Wraps approvers that were obtained for [`VIEW`], or for the relevant subset of it.
     pub(crate) fn new(approvers: Approvers) -> Self {
         Self(approvers)
     }
 
-    /// Whether all there is may be seen.
+    /// Returns whether everything is visible.
     pub(crate) fn is_everything(&self) -> bool {
         VIEW.iter().all(|action| self.0.allow_all(*action))
     }
 
-    /// Whether one may surely see the same as another: what cannot be told counts as not.
+    /// Returns whether `other` is known to see the same entities. Returns `false` if that cannot be
+    /// determined.
     pub(crate) fn is_surely(&self, other: &Self) -> bool {
         self.0.are_surely(&other.0)
     }
 
-    /// Whether a framework may be seen.
+    /// Returns whether the framework is visible.
     pub(crate) fn framework(&self, framework: &Arc<FrameworkInfo>) -> bool {
         self.0.allow(Action::ViewFramework, || Object::any().with_framework(Arc::clone(framework)))
     }
 
-    /// Whether a task may be seen.
+    /// Returns whether the task is visible.
     pub(crate) fn task(&self, task: &Task, framework: &Arc<FrameworkInfo>) -> bool {
         self.0.allow(Action::ViewTask, || {
             Object::any().with_task(task.info().into_owned()).with_framework(Arc::clone(framework))
         })
     }
 
-    /// Whether a task that waits to be launched may be seen.
+    /// Returns whether the pending task is visible.
     pub(crate) fn pending_task(&self, task: &Arc<TaskInfo>, framework: &Arc<FrameworkInfo>) -> bool {
         self.0.allow(Action::ViewTask, || {
             Object::any().with_task_info(Arc::clone(task)).with_framework(Arc::clone(framework))
         })
     }
 
-    /// Whether an executor may be seen.
+    /// Returns whether the executor is visible.
     pub(crate) fn executor(&self, executor: &Arc<ExecutorInfo>, framework: &Arc<FrameworkInfo>) -> bool {
         self.0.allow(Action::ViewExecutor, || {
             Object::any().with_executor(Arc::clone(executor)).with_framework(Arc::clone(framework))
         })
     }
 
-    /// Whether a role may be seen.
+    /// Returns whether the role is visible.
     pub(crate) fn role(&self, role: &str) -> bool {
         self.0.allow(Action::ViewRole, || Object::of_value(role))
     }
 
-    /// Whether every role may be seen.
+    /// Returns whether every role is visible.
     pub(crate) fn every_role(&self) -> bool {
         self.0.allow_all(Action::ViewRole)
     }
 
-    /// Whether an operation may be seen: every resource that it is about must be.
+    /// Returns whether the operation is visible, which requires all of its resources to be visible.
     pub(crate) fn operation(&self, operation: &Operation) -> bool {
         if self.every_role() {
             return true;
@@ -104,13 +106,13 @@ impl Visibility {
         visible
     }
 
-    /// Whether a resource may be seen: every role that it names must be.
+    /// Returns whether the resource is visible, which requires every role that it names to be visible.
     pub(crate) fn resource(&self, resource: &Resource) -> bool {
         if self.every_role() {
             return true;
         }
         let allocated = resource.allocation_info.as_ref().and_then(|info| info.role.as_deref());
-        // The old form has its only role beside the reservation.
+        // The pre-refinement format keeps the role outside the reservation.
         let old = resource.role.as_deref().filter(|role| *role != "*");
         let reserved = resource.reservations.iter().filter_map(|reservation| reservation.role.as_deref());
         allocated.into_iter().chain(old).chain(reserved).all(|role| self.role(role))

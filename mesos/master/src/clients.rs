@@ -1,4 +1,4 @@
-//! Who the drivers and agents are that send messages.
+//! Authentication of scheduler drivers and agents.
 
 use std::collections::HashMap;
 
@@ -9,24 +9,25 @@ use tracing::{info, warn};
 
 use crate::process::MasterProcess;
 
-/// So many words of one client wait until it is known who it is. It says others again.
+/// The maximum number of messages queued per client while it authenticates. Further messages are dropped, and
+/// the client retries them.
 const WAITING_MAX: usize = 10;
 
-/// Something that a client wants, and that waits until it is known who it is.
+/// A client's message handler, deferred until its authentication completes.
 type Wish = Box<dyn FnOnce(&mut MasterProcess, &mut Context<MasterProcess>) + Send>;
 
-/// What is known of clients.
+/// The authentication state of all clients.
 pub(crate) struct Clients {
-    /// None where nobody can show who he is.
+    /// `None` if authentication is not configured.
     authenticator: Option<CramMd5Authenticator>,
     principals: HashMap<Upid, String>,
     asked: HashMap<Upid, Dialogue>,
     next_dialogue: u64,
 }
 
-/// A client is being asked who it is.
+/// An authentication in progress.
 struct Dialogue {
-    /// A later one takes the place of this one.
+    /// Identifies the attempt. A later attempt supersedes this one.
     number: u64,
     waiting: Vec<Wish>,
 }
@@ -36,12 +37,12 @@ impl Clients {
         Self { authenticator, principals: HashMap::new(), asked: HashMap::new(), next_dialogue: 0 }
     }
 
-    /// The principal of a client that has shown who it is.
+    /// Returns the principal of an authenticated client.
     pub(crate) fn principal(&self, client: &Upid) -> Option<String> {
         self.principals.get(client).cloned()
     }
 
-    /// Who comes from there next may be somebody else.
+    /// Clears a client's authentication, because a different process may later use the same PID.
     pub(crate) fn forget(&mut self, client: &Upid) {
         self.principals.remove(client);
         self.asked.remove(client);
@@ -49,7 +50,7 @@ impl Clients {
 }
 
 impl MasterProcess {
-    /// Somebody wants to show who `message.pid` is, which is a process beside him.
+    /// Starts authenticating `message.pid`, which must be a process on the same node as the sender.
     pub(crate) fn authenticate(
         &mut self,
         cx: &mut Context<Self>,
@@ -59,12 +60,14 @@ impl MasterProcess {
         self.metrics.authentication_requested();
         let client = match message.pid.parse::<Upid>() {
             Ok(client) if client.address() == from.address() => client,
-            Ok(client) => return warn!(%from, %client, "nobody can show who a process of another node is"),
-            Err(error) => return warn!(%from, %error, "dropping a request to authenticate"),
+            Ok(client) => {
+                return warn!(%from, %client, "rejecting request to authenticate a process on another node");
+            }
+            Err(error) => return warn!(%from, %error, "dropping malformed authentication request"),
         };
         let Some(authenticator) = &self.clients.authenticator else {
-            // Who is not told is kept waiting; he goes on without, as with Mesos.
-            info!(%client, "refusing to authenticate: there are no credentials");
+            // Reply so that the client does not keep waiting. It then continues unauthenticated, as in Mesos.
+            info!(%client, "rejecting authentication request: no credentials are configured");
             let error = Some("No authenticator loaded".to_owned());
             cx.send(from, &AuthenticationErrorMessage { error });
             return;
@@ -95,13 +98,13 @@ impl MasterProcess {
                 info!(%client, principal, "authenticated");
                 self.clients.principals.insert(client, principal);
             }
-            Ok(None) => warn!(%client, "it has no credentials, or wrong ones"),
+            Ok(None) => warn!(%client, "authentication failed: missing or invalid credentials"),
             Err(error) => warn!(%client, %error, "failed to authenticate"),
         }
         waiting.into_iter().flatten().for_each(|wish| wish(self, cx));
     }
 
-    /// Does what a client wants, as soon as it is known who it is if that is being found out.
+    /// Runs `handler` now, or after the client's authentication completes if one is in progress.
     pub(crate) fn once_known(
         &mut self,
         cx: &mut Context<Self>,

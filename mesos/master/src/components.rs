@@ -1,4 +1,4 @@
-//! What a master is put together from.
+//! The replaceable components of a master.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -21,58 +21,60 @@ use crate::flags::Flags;
 use crate::offer_review::Reviewed;
 use crate::{StartError, registry};
 
-/// What Mesos calls the allocator that there is without a module.
+/// The Mesos name of the built-in allocator.
 pub(crate) const HIERARCHICAL_DRF: &str = "HierarchicalDRF";
 
-/// Starts an allocator on a node; what it decides goes into the sink.
+/// A function that starts an allocator on a node. The allocator sends its decisions to the sink.
 pub type StartAllocator =
     Box<dyn FnOnce(&Node, mesos_allocation::Options, Sink) -> Arc<dyn Allocator> + Send>;
 
-/// The parts of a master, for those who want other ones than the flags say.
+/// The components of a master. Replace individual fields to override the choices made by the flags.
 pub struct Components {
-    /// Decides who may do what.
+    /// The authorizer for all actions.
     pub authorizer: Arc<dyn Authorizer>,
-    /// Finds out who drivers and agents are. Without it nobody can show that.
+    /// The authenticator for scheduler drivers and agents. If `None`, they cannot authenticate.
     pub authenticator: Option<CramMd5Authenticator>,
-    /// Decides who is offered what.
+    /// Starts the allocator, which decides which resources to offer to which framework.
     pub allocator: StartAllocator,
-    /// Settles which master leads.
+    /// The leader election mechanism.
     pub election: Election,
-    /// Keeps the registry. It is read when this master leads, and not before.
+    /// The registrar. The registry is not read until this master is elected.
     pub registrar: Registrar,
-    /// Tells why the replica of the log that the registry is in, if any, has failed. The master ends then.
+    /// Resolves with the reason if the registry's log replica, if any, fails. The master then exits.
     pub replica_failed: Option<libprocess::Future<String>>,
-    /// Shows files. A node has one of these.
+    /// The `/files` service. There is one per node.
     pub files: Files,
-    /// Sets how much is logged. A node has one of these.
+    /// The log level service. There is one per node.
     pub logging: Logging,
-    /// The id of this one master, with which those of its frameworks and agents begin: a random UUID.
+    /// The master's ID, a random UUID. It is the prefix of the framework and agent IDs that this master
+    /// assigns.
     pub id: String,
-    /// What it draws other ids from, and the order in which agents are offered. Random, too.
+    /// The random seed for other IDs and for the order in which agents are offered.
     pub seed: u64,
-    /// How many bytes of events wait for one client at most: one that does not read is cut off there.
+    /// The maximum number of event bytes buffered for one client. A client that exceeds it is disconnected.
     pub stream_bytes_max: usize,
-    /// How many bytes of what was written for readers are kept for the next ones at most. Nothing is kept for longer than
-    /// a minute that nobody asks for.
+    /// The maximum size in bytes of the cache of rendered responses. Entries that are unused for a minute are
+    /// evicted.
     pub written_bytes_max: usize,
 }
 
 impl Components {
-    /// The parts that the flags ask for. With them the node gets the endpoints that every daemon
-    /// has: `/files`, `/logging/toggle` and `/version`; and what the flags want closed is closed.
+    /// Creates the components selected by the flags. Also installs the endpoints common to all daemons
+    /// (`/files`, `/logging/toggle` and `/version`) and enables the configured HTTP authentication.
     ///
     /// # Errors
     ///
-    /// The node has them already, or is shutting down; or nobody can be let in as the flags say.
+    /// Fails if the node already has these endpoints or is shutting down, or if authentication cannot be set
+    /// up as configured.
     pub fn new(node: &Node, flags: &Flags, verbosity: Verbosity) -> Result<Self, StartError> {
         Self::with_modules(node, flags, verbosity, MasterExtensions::default())
     }
 
-    /// The same with the modules that the flags name, which are started, and asked who they are.
+    /// Like [`Components::new`], but first starts and identifies the modules named by the flags.
     ///
     /// # Errors
     ///
-    /// As [`Components::new`], and when a module makes no sense or does not answer.
+    /// Fails like [`Components::new`], and also if a module is invalid or does not respond.
     pub async fn load(node: &Node, flags: &Flags, verbosity: Verbosity) -> Result<Self, StartError> {
         let modules = crate::access::modules(node, flags).await?;
         Self::with_modules(node, flags, verbosity, modules)
@@ -130,7 +132,7 @@ fn allocator(
     }
 }
 
-/// The allocator of one master, which ends with it.
+/// An allocator that is terminated when its master drops it.
 struct EndsWithMaster(HierarchicalAllocator);
 
 impl Allocator for EndsWithMaster {
@@ -149,10 +151,10 @@ impl Drop for EndsWithMaster {
     }
 }
 
-/// A full round of offers of a very large cluster fits in.
+/// Large enough for a full round of offers in a very large cluster.
 const STREAM_BYTES_MAX: usize = 64 << 20;
 
-/// The state of a very large cluster in all of its forms.
+/// Large enough for the state of a very large cluster in every format.
 const WRITTEN_BYTES_MAX: usize = 1 << 30;
 
 impl fmt::Debug for Components {

@@ -1,9 +1,10 @@
-//! Documents that are mostly the same as the last one.
+//! Incremental rendering of large documents.
 //!
-//! Of a large cluster only a little changes between two readers. So the entities in a [`Draft`] are written in pieces, and
-//! a piece that was written for the last reader is taken from the [`Shelf`] instead. It is known by the very entities in
-//! it, which never change while they are shared: what is on a shelf therefore fits only who sees exactly these entities,
-//! and is written by a function that knows nothing else, least of all who reads.
+//! Little of a large cluster changes between two requests. A [`DocumentBuilder`] therefore serializes
+//! entities in fragments, and reuses fragments of the previous response from a [`FragmentCache`]. A fragment
+//! is keyed by the identity of its entities, which are immutable while shared. A cached fragment thus matches
+//! only a client that sees exactly those entities, and the function that serializes it has no other input, in
+//! particular not the client's identity.
 
 mod gzip;
 mod piece;
@@ -20,30 +21,31 @@ use mesos_daemon::background;
 pub(crate) use piece::{Form, Item};
 use piece::{Group, Piece, Unwritten};
 
-/// Shorter documents are sent in one part, which the server packs by itself.
+/// Smaller documents are sent as a single buffer, which the HTTP server compresses itself.
 const LONG_BYTES_MIN: usize = 64 << 10;
 
-/// What a document will be made of.
+/// A builder that collects the parts of a document before they are serialized.
 #[derive(Default)]
 pub(crate) struct Draft<'a> {
     parts: Vec<Part<'a>>,
-    /// The text after those.
+    /// The text that follows the last part.
     text: Vec<u8>,
 }
 
 enum Part<'a> {
     Text(Vec<u8>),
-    /// Neighbours in a list, and whether these are the first ones.
+    /// Consecutive list items, and whether they start the list.
     Group(Box<dyn Unwritten + 'a>, bool),
-    /// What follows is the message in this field of protobuf, up to where that closes.
+    /// The start of a nested protobuf message with this field number. It extends to the matching
+    /// `MessageEnd`.
     Opens(u32),
     Closes,
 }
 
-/// A part that is written.
+/// A serialized part.
 enum Section {
     Text(Bytes),
-    /// A piece, and whether it is the first one of its list.
+    /// A fragment, and whether it starts its list.
     Piece(Arc<Piece>, bool),
 }
 
@@ -57,7 +59,7 @@ impl Section {
 }
 
 impl<'a> Draft<'a> {
-    /// The text at the end of what there is, to go on with.
+    /// Returns the buffer for appending text to the document.
     pub(crate) fn text(&mut self) -> &mut Vec<u8> {
         &mut self.text
     }
@@ -69,7 +71,7 @@ impl<'a> Draft<'a> {
         self.parts.push(part);
     }
 
-    /// Adds things of a list, in a form that separates them where that must be.
+    /// Appends list items, with separators if the format has them.
     pub(crate) fn items<I: Item + 'a>(&mut self, items: impl Iterator<Item = I>, form: Form<I>) {
         let mut first = self.text.last() == Some(&b'[');
         let mut group = Group::new(form);
@@ -85,15 +87,15 @@ impl<'a> Draft<'a> {
         }
     }
 
-    /// Adds a message of protobuf, of which `fill` adds what is in it.
+    /// Appends a nested protobuf message whose contents are added by `fill`.
     pub(crate) fn message(&mut self, number: u32, fill: impl FnOnce(&mut Self)) {
         self.push(Part::Opens(number));
         fill(self);
         self.push(Part::Closes);
     }
 
-    /// Writes the document with what is on the shelf, and gives what is to be on it for the next one. A long document is
-    /// packed for who wants that.
+    /// Serializes the document, reusing fragments from `cache`, and returns it with the cache for the next
+    /// document. A large document is gzip-compressed if `compressed` is set.
     pub(crate) fn write(mut self, shelf: &Shelf, packed: bool) -> (Document, Shelf) {
         if !self.text.is_empty() {
             self.parts.push(Part::Text(std::mem::take(&mut self.text)));
@@ -119,17 +121,17 @@ impl<'a> Draft<'a> {
     }
 }
 
-/// Puts the parts in their places. The length of a message stands before it, so this goes from the end to the beginning.
+/// Assembles the parts into sections. Works backward, because a message's length precedes its contents.
 fn assemble(parts: Vec<Part<'_>>, mut pieces: Vec<Arc<Piece>>) -> Vec<Section> {
     let mut sections = Vec::with_capacity(parts.len());
-    // How long the messages are so far whose beginning is still to come, the innermost last.
+    // The lengths so far of the messages whose start has not been reached, innermost last.
     let mut lengths = Vec::new();
     for part in parts.into_iter().rev() {
         let section = match part {
             Part::Text(text) => Section::Text(text.into()),
             Part::Group(_, first) => match pieces.pop() {
                 Some(piece) => Section::Piece(piece, first),
-                None => continue, // There is one for each.
+                None => continue, // Unreachable: every group has a fragment.
             },
             Part::Closes => {
                 lengths.push(0);
@@ -141,7 +143,7 @@ fn assemble(parts: Vec<Part<'_>>, mut pieces: Vec<Arc<Piece>>) -> Vec<Section> {
                 Section::Text(head.into())
             }
         };
-        // What is in a message is in those around it, too.
+        // A section counts toward the length of every enclosing message.
         lengths.iter_mut().for_each(|length| *length += section.len());
         sections.push(section);
     }
@@ -149,7 +151,7 @@ fn assemble(parts: Vec<Part<'_>>, mut pieces: Vec<Arc<Piece>>) -> Vec<Section> {
     sections
 }
 
-/// The pieces of the last document of a kind.
+/// The fragments of the most recent document of one kind.
 #[derive(Default)]
 pub(crate) struct Shelf {
     pieces: HashMap<u64, Arc<Piece>>,
@@ -157,7 +159,7 @@ pub(crate) struct Shelf {
 }
 
 impl Shelf {
-    /// How much text there is.
+    /// Returns the total size of the cached text in bytes.
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
@@ -178,7 +180,7 @@ impl FromIterator<Arc<Piece>> for Shelf {
     }
 }
 
-/// A document, written. Clones share it.
+/// A serialized document. Clones share its buffers.
 #[derive(Clone, Debug)]
 pub(crate) struct Document {
     parts: Arc<[Bytes]>,
@@ -203,19 +205,19 @@ impl Document {
         Self { parts: [Bytes::from(whole)].into(), packed: false }
     }
 
-    /// Its bytes, in parts that follow one another.
+    /// Returns the document's bytes as consecutive buffers.
     pub(crate) fn parts(&self) -> &Arc<[Bytes]> {
         &self.parts
     }
 
-    /// 200 with the document.
+    /// Returns a `200 OK` response with the document as its body.
     pub(crate) fn response(&self, content_type: &str) -> Response {
         if let [whole] = &*self.parts {
             return Response::ok().with_body(content_type, whole.clone());
         }
         let mut response = Response::ok().with_body(content_type, Bytes::new());
         response.body = Body::Parts(Parts::from(Arc::clone(&self.parts)));
-        // Another client gets it in another form.
+        // Other clients may receive a different encoding.
         response = response.with_header(VARY, "Accept-Encoding");
         if self.packed { response.with_header(CONTENT_ENCODING, "gzip") } else { response }
     }
@@ -253,7 +255,7 @@ mod tests {
     }
 
     #[test]
-    fn pieces_make_one_list_whatever_their_number() {
+    fn any_number_of_fragments_forms_one_list() {
         for count in [0, 1, 2, 1000] {
             let texts = texts(count);
             let (document, _) = draft(&texts).write(&Shelf::default(), false);
@@ -262,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_changed_is_written_again() {
+    fn only_changed_fragments_are_serialized_again() {
         let mut texts = texts(5000);
         let (_, shelf) = draft(&texts).write(&Shelf::default(), false);
         *Arc::make_mut(&mut texts[2500]) = "\"another\"".to_owned();
@@ -273,13 +275,13 @@ mod tests {
             .values()
             .filter(|piece| shelf.pieces.get(&piece.key()).is_some_and(|before| Arc::ptr_eq(before, piece)));
         let (kept, all) = (kept.count(), next.pieces.len());
-        // Around the changed one pieces may end elsewhere now.
+        // Fragment boundaries near the changed item may have moved.
         assert!(kept < all && kept > all / 2, "{kept} of {all}");
     }
 
-    /// A reader that sees less gets nothing from the shelf of one that sees more.
+    /// A client with restricted visibility must not receive fragments cached for a client that sees more.
     #[test]
-    fn piece_with_more_in_it_does_not_fit() {
+    fn cached_fragment_with_extra_items_is_not_reused() {
         let texts = texts(1000);
         let (_, shelf) = draft(&texts).write(&Shelf::default(), false);
         let fewer: Vec<Arc<String>> = texts.iter().step_by(2).cloned().collect();
@@ -288,13 +290,13 @@ mod tests {
     }
 
     #[test]
-    fn packed_document_unpacks_to_the_same() {
+    fn compressed_document_decompresses_to_the_original() {
         let texts = texts(2000);
         let (_, shelf) = draft(&texts).write(&Shelf::default(), false);
         let (document, _) = draft(&texts).write(&shelf, true);
         let packed = whole(&document);
         let mut unpacked = String::new();
-        // One member, as many clients read no more.
+        // The output must be a single gzip member, because many clients read only the first.
         flate2::read::GzDecoder::new(&packed[..]).read_to_string(&mut unpacked).unwrap();
         assert_eq!(unpacked, expected(&texts));
         assert!(packed.len() < unpacked.len() / 4, "{} of {}", packed.len(), unpacked.len());
@@ -303,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn messages_know_their_length() {
+    fn nested_messages_have_correct_length_prefixes() {
         fn write_field(text: &Arc<String>, number: u32, out: &mut Vec<u8>) {
             put_head(out, number, text.len());
             out.extend_from_slice(text.as_bytes());

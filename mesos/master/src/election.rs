@@ -1,4 +1,4 @@
-//! Leading, and what a master does when it does not.
+//! Leader election and the handling of leadership changes.
 
 use std::sync::Arc;
 
@@ -13,17 +13,17 @@ use tracing::{info, warn};
 use crate::flags::Flags;
 use crate::process::MasterProcess;
 
-/// How masters settle which of them leads.
+/// The mechanism by which masters elect a leader.
 #[derive(Clone)]
 pub struct Election {
-    /// Takes part in it.
+    /// Enters this master in the election.
     pub contender: Arc<dyn MasterContender>,
-    /// Tells who has won.
+    /// Reports the current leader.
     pub detector: Arc<dyn MasterDetector>,
 }
 
 impl Election {
-    /// The one that the flags ask for: with others in ZooKeeper, or none.
+    /// Creates a ZooKeeper election if `--zk` is set, and a standalone one otherwise.
     pub(crate) fn new(node: &Node, flags: &Flags) -> Self {
         let Some(url) = &flags.zk else { return Self::standalone() };
         let group = Group::start(node, url.clone(), flags.zk_session_timeout);
@@ -40,7 +40,7 @@ impl Election {
 }
 
 impl MasterProcess {
-    /// Enters the election, and follows it.
+    /// Enters the election and watches for leader changes.
     pub(crate) fn contend(&mut self, cx: &mut Context<Self>) {
         let master = cx.pid();
         let tell = move |detected| master.tell(|master, cx| master.detected(cx, detected));
@@ -50,21 +50,23 @@ impl MasterProcess {
         self.election.contender.contend(self.identity.info.clone(), Box::new(tell));
     }
 
-    /// Whether this master leads.
+    /// Returns whether this master is the leader.
     fn leads(&self) -> bool {
         self.leader.as_ref().is_some_and(|leader| leader.id == self.identity.info.id)
     }
 
     fn candidacy(&mut self, cx: &mut Context<Self>, candidacy: Candidacy) {
         match candidacy {
-            Candidacy::Entered => info!("this master is a candidate"),
+            Candidacy::Entered => info!("joined the leader election"),
             Candidacy::Lost(reason) if self.leads() => {
-                self.exit(cx, format!("it leads no more, and others may: {reason}"));
+                self.exit(cx, format!("lost leadership; another master may be elected: {reason}"));
             }
             Candidacy::Lost(reason) => {
-                warn!(reason, "this master is no candidate until it has entered again")
+                warn!(reason, "lost candidacy; waiting to rejoin the leader election")
             }
-            Candidacy::Failed(reason) => self.exit(cx, format!("it cannot be elected: {reason}")),
+            Candidacy::Failed(reason) => {
+                self.exit(cx, format!("failed to join the leader election: {reason}"))
+            }
         }
     }
 
@@ -73,29 +75,30 @@ impl MasterProcess {
             Ok(leader) => leader.and_then(|leader| leader.info),
             Err(error) => return self.exit(cx, error.to_string()),
         };
-        // ZooKeeper keeps a master that has crashed until its session ends. To send clients there is to send them in a circle.
+        // ZooKeeper lists a crashed master until its session expires. If that was a previous run at this
+        // address, redirecting clients to it would create a loop.
         let own = &self.identity.info;
         let leader = leader.filter(|leader| leader.id == own.id || leader.pid != own.pid);
         let led = self.leads();
         self.leader = leader.map(Arc::new);
         self.view = None;
         match (&self.leader, led, self.leads()) {
-            // What it holds is of the past: only a new start makes it a candidate that knows nothing.
+            // The in-memory state is now stale. The master must restart to contend again with clean state.
             (Some(leader), true, false) => {
-                let reason = format!("it leads no more: {} does", leader.pid());
+                let reason = format!("lost leadership to {}", leader.pid());
                 self.exit(cx, reason);
             }
-            (None, true, _) => self.exit(cx, "it leads no more, and nobody does".to_owned()),
+            (None, true, _) => self.exit(cx, "lost leadership; no master is currently elected".to_owned()),
             (_, false, true) => self.lead(cx),
-            (Some(leader), false, false) => info!(leader = leader.pid(), "another master leads"),
-            (None, false, _) => info!("no master leads"),
+            (Some(leader), false, false) => info!(leader = leader.pid(), "another master is the leader"),
+            (None, false, _) => info!("no master is currently elected"),
             (Some(_), true, true) => {}
         }
     }
 
-    /// Takes the registry over.
+    /// Recovers the registry after this master is elected.
     fn lead(&mut self, cx: &mut Context<Self>) {
-        info!("this master is elected");
+        info!("elected as the leading master");
         let recovery = self.registrar.recover(self.identity.info.clone());
         cx.run(recovery, |master, cx, recovered| match recovered {
             Ok(registry) => master.recovered(cx, registry),

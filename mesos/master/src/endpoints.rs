@@ -1,4 +1,4 @@
-//! The endpoints that came before the v1 API.
+//! The HTTP endpoints that predate the v1 API.
 
 pub(crate) mod changes;
 pub(crate) mod roles;
@@ -17,7 +17,7 @@ use crate::scribe::Page;
 use crate::state_json::{self, Agents, Order, Roles, Selection, Tasks};
 use crate::view::View;
 
-/// How many tasks `/tasks` gives unless it is told.
+/// The default limit on the number of tasks returned by `/tasks`.
 const TASKS_MAX: usize = 100;
 
 pub(crate) async fn state(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
@@ -65,19 +65,19 @@ pub(crate) async fn roles(master: Pid<MasterProcess>, request: Request) -> Resul
     show(master, request, |_, view, visibility| state_json::to_vec(&Roles::new(view, visibility))).await
 }
 
-/// Answers with a document that many ask for.
+/// Responds with a frequently requested, cacheable document.
 async fn page(master: Pid<MasterProcess>, request: Request, page: Page) -> Result<Response, Refused> {
     let Reader { view, visibility, tag } = Reader::admit(&master, &request, Some(page)).await?;
     let document = gate::page(&request, view, visibility, page).await?;
     let response = match request.query.get("jsonp") {
         None => document.response(JSON),
-        // Text around it makes it another one, which is not kept.
+        // The JSONP wrapper makes this a different document, which is not cached.
         callback => Response::jsonp(document.parts().concat(), callback),
     };
     Ok(tagged(response, tag))
 }
 
-/// Answers with a document that is put together for this request.
+/// Responds with a document rendered for this request only.
 async fn show(
     master: Pid<MasterProcess>,
     request: Request,
@@ -92,16 +92,17 @@ async fn show(
     Ok(tagged(gate::work(&scribe, work).await?, tag))
 }
 
-/// Who reads, and what.
+/// An admitted read request: the view and the client's visibility.
 struct Reader {
     view: Arc<View>,
     visibility: Visibility,
-    /// Names what the reader gets to see of the view, which is for all the same who may see everything.
+    /// The `ETag` of the view. It is set only for clients that may view everything, which all get the same
+    /// content.
     tag: Option<String>,
 }
 
 impl Reader {
-    /// Lets somebody read, unless that would be what they have already.
+    /// Admits a read request, or fails with `304 Not Modified` if the client's copy is current.
     async fn admit(
         master: &Pid<MasterProcess>,
         request: &Request,
@@ -122,18 +123,18 @@ impl Reader {
     }
 }
 
-/// Whether the sender of a request has the answer with this tag.
+/// Returns whether the request's `If-None-Match` header matches `tag`.
 fn knows(request: &Request, tag: Option<&str>) -> bool {
     let Some(tag) = tag else { return false };
     let known = request.headers.get_all(header::IF_NONE_MATCH).iter().filter_map(|tags| tags.to_str().ok());
-    // Whether a tag is weak does not count here: RFC 9110, 13.1.2.
+    // `If-None-Match` uses weak comparison (RFC 9110, 13.1.2).
     let is_same = |known: &str| known.trim_start_matches("W/") == tag.trim_start_matches("W/");
     known.flat_map(|tags| tags.split(',')).map(str::trim).any(|known| known == "*" || is_same(known))
 }
 
 fn tagged(response: Response, tag: Option<String>) -> Response {
     match tag {
-        // Asked for each time: the next change makes it another one.
+        // Clients must revalidate every time, because any change invalidates the document.
         Some(tag) if !response.status.is_client_error() => {
             response.with_header(header::ETAG, tag).with_header(header::CACHE_CONTROL, "no-cache")
         }
@@ -141,7 +142,7 @@ fn tagged(response: Response, tag: Option<String>) -> Response {
     }
 }
 
-/// Every master tells its own flags.
+/// Returns this master's own flags, without redirecting to the leader.
 pub(crate) async fn flags(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     if request.method != libprocess::http::Method::GET {
         return Err(Response::method_not_allowed(&["GET"], &request.method));
@@ -156,22 +157,22 @@ pub(crate) async fn flags(master: Pid<MasterProcess>, request: Request) -> Resul
     Ok(Response::jsonp(json, request.query.get("jsonp")))
 }
 
-/// Every master has a log of its own.
+/// Reads or sets this master's own log levels, without redirecting to the leader.
 pub(crate) async fn log_levels(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     let (node, authorizer) =
         gate::ask(&master, |master, cx| (cx.node().clone(), Arc::clone(&master.authorizer))).await?;
     mesos_daemon::logging::levels::answer(&node, &*authorizer, &request).await
 }
 
-/// A master that answers is healthy.
+/// Returns `200 OK`: a master that responds is healthy.
 pub(crate) async fn health(_master: Pid<MasterProcess>, _request: Request) -> Result<Response, Refused> {
     Ok(Response::ok())
 }
 
-/// The way to the leader. It has no scheme: the client's own is the right one.
+/// Redirects to the leader. The URL has no scheme, so the client keeps its own.
 pub(crate) async fn redirect(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     let path = if request.process == MASTER_ID { request.rest.as_str() } else { request.path.as_str() };
-    // A client that was redirected here and follows would go round in circles.
+    // Redirecting a subpath would send a client that follows redirects into a loop.
     if path != "/redirect" {
         return Err(Response::not_found());
     }

@@ -1,4 +1,4 @@
-//! What the master answers beyond Mesos, at `/api/ext/v1`.
+//! The extension API at `/api/ext/v1`, which provides calls that Apache Mesos does not have.
 
 mod agents;
 pub(crate) mod explanation;
@@ -18,7 +18,7 @@ use crate::gate::{self, Refused};
 use crate::process::MasterProcess;
 use crate::{operate, quotas};
 
-/// Answers a call: the first check that fails gives the answer.
+/// Handles a call. The first check that fails determines the error response.
 pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     let view = gate::enter(&master, &request).await?;
     let call: Call = media::decode_call(&request)?;
@@ -26,7 +26,7 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
     let content_type = media::acceptable(&request)?;
     let response = match call.r#type() {
         Type::Unknown if call.r#type.is_none() => return Err(invalid("Expecting 'type' to be present")),
-        Type::Unknown => return Err(Response::not_implemented("The call type UNKNOWN means nothing")),
+        Type::Unknown => return Err(Response::not_implemented("Unsupported call type UNKNOWN")),
         Type::ExplainRole => {
             let wanted = call.explain_role;
             let wanted = wanted.ok_or_else(|| invalid("Expecting 'explain_role' to be present"))?;

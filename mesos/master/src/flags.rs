@@ -1,4 +1,4 @@
-//! The flags of a master.
+//! The master's command-line flags.
 
 mod parse;
 
@@ -14,7 +14,7 @@ use mesos_modules::ListedFlags;
 use stout::flags::{at_least, within};
 
 stout::flags! {
-    /// What a master can be told.
+    /// The master's configuration.
     pub struct Flags {
         use logging: LoggingFlags;
         use network: NetworkFlags;
@@ -25,170 +25,181 @@ stout::flags! {
             /// Port to listen on.
             port: u16 = 5050,
 
-            /// A name for the cluster, shown in the web UI.
+            /// Human-readable name of the cluster, shown in the web UI.
             cluster: Option<String>,
 
-            /// Directory for what the master keeps.
+            /// Directory in which the master stores its persistent state. Required unless
+            /// `--registry=in_memory` is set.
             work_dir: Option<PathBuf>,
 
-            /// Where masters settle which of them leads: `zk://host:port,host:port/path`, with
-            /// `user:password@` before the hosts if need be. Without it this master is alone, and leads.
+            /// ZooKeeper URL for leader election: `zk://host:port,host:port/path`, optionally with
+            /// `user:password@` before the hosts. If unset, this master runs standalone and is always the
+            /// leader.
             zk: Option<ZooKeeperUrl>,
 
-            /// How long ZooKeeper and this master may hear nothing of each other, before the one takes the other for
-            /// dead and the next master leads.
+            /// ZooKeeper session timeout. If the leading master and ZooKeeper lose contact for this long, the
+            /// session expires and another master is elected.
             #[flag(check(at_least(Duration::from_secs(1))))]
             zk_session_timeout: Duration = Duration::from_secs(10),
 
-            /// How many masters must have a change of the registry before it counts: more than half of them, so 2 of 3.
-            /// A registry in memory has no use for it.
+            /// Number of masters that must store a registry change before it is committed. Must be a majority
+            /// of the masters, such as 2 of 3. Ignored with `--registry=in_memory`.
             #[flag(check(at_least(Some(1))))]
             quorum: Option<u32>,
 
-            /// Where the registry is kept: `replicated_log`, in the work directory, as it is if there is one; or
-            /// `in_memory`, where it is lost when the master ends.
+            /// Storage backend for the registry: `replicated_log`, stored in the work directory (the default
+            /// when `--work_dir` is set), or `in_memory`, which is lost when the master exits.
             #[flag(check(|text| parse::given(text.as_deref(), parse::registry)))]
             registry: Option<String>,
 
-            /// Whether a replicated log begins by itself when none of its replicas has anything. Else each has to be
-            /// told by `mesos log initialize`.
+            /// Initialize the replicated log automatically when all of its replicas are empty. If false,
+            /// initialize each replica with `mesos log initialize`.
             log_auto_initialize: bool = true,
 
-            /// How long reading the registry may take.
+            /// Timeout for reading the registry.
             registry_fetch_timeout: Duration = Duration::from_mins(1),
 
-            /// How long writing the registry may take.
+            /// Timeout for writing the registry.
             registry_store_timeout: Duration = Duration::from_secs(20),
 
-            /// How often agents that were unreachable or gone for too long are removed from the registry.
+            /// Interval at which old entries for unreachable and gone agents are removed from the registry.
             #[flag(check(parse::positive))]
             registry_gc_interval: Duration = Duration::from_mins(15),
 
-            /// How long the registry remembers agents that are unreachable or gone.
+            /// Maximum time for which the registry retains an unreachable or gone agent.
             registry_max_agent_age: Duration = Duration::from_hours(14 * 24),
 
-            /// How many agents that are unreachable or gone the registry remembers.
+            /// Maximum number of unreachable or gone agents that the registry retains.
             registry_max_agent_count: usize = 102_400,
         }
         "Agents" {
-            /// How long an agent may take to register again, after its connection broke and after a
-            /// failover of the master, before it counts as unreachable.
+            /// Time allowed for an agent to reregister after a disconnection or a master failover before it
+            /// is marked unreachable.
             #[flag(deprecated("slave_reregister_timeout"), check(at_least(Duration::from_mins(10))))]
             agent_reregister_timeout: Duration = Duration::from_mins(10),
 
-            /// What share of the agents may fail to come back after a failover. If more are missing, the
-            /// master ends rather than give all of them up.
+            /// Maximum percentage of agents that may fail to reregister after a master failover. If more are
+            /// missing, the master exits instead of marking them unreachable.
             #[flag(deprecated("recovery_slave_removal_limit"), check(|text| parse::percentage(text).map(drop)))]
             recovery_agent_removal_limit: String = String::from("100%"),
 
-            /// At what rate agents may become unreachable, e.g. `1/10mins`: so many in such a time.
+            /// Maximum rate at which agents are marked unreachable, as a count per duration. For example,
+            /// `1/10mins` allows one agent every 10 minutes.
             #[flag(deprecated("slave_removal_rate_limit"), check(|text| parse::given(text.as_deref(), parse::rate)))]
             agent_removal_rate_limit: Option<String>,
 
-            /// How long an agent may take to answer a ping, and the time between two pings.
+            /// Time allowed for an agent to respond to a ping. This is also the interval between pings.
             #[flag(
                 deprecated("slave_ping_timeout"),
                 check(within(Duration::from_secs(1)..=Duration::from_mins(15)))
             )]
             agent_ping_timeout: Duration = Duration::from_secs(15),
 
-            /// After so many pings in a row without an answer an agent counts as unreachable.
+            /// Number of consecutive missed pings after which an agent is marked unreachable.
             #[flag(deprecated("max_slave_ping_timeouts"), check(at_least(1)))]
             max_agent_ping_timeouts: u32 = 5,
 
-            /// The fault domain that the master is in, as JSON.
+            /// Fault domain of the master, as JSON.
             #[flag(check(|json| parse::given(json.as_ref(), parse::domain)))]
             domain: Option<serde_json::Value>,
 
-            /// Whether only agents that have a fault domain may register.
+            /// Reject agents that do not have a fault domain.
             require_agent_domain: bool,
         }
         "Allocation" {
-            /// Who decides what is offered: HierarchicalDRF, or a module that sees its offers first and may withhold them.
+            /// Resource allocator: `HierarchicalDRF`, or the name of a module that reviews its offers and may
+            /// withhold them.
             allocator: String = String::from(crate::components::HIERARCHICAL_DRF),
 
-            /// The time between two allocations of the whole cluster.
+            /// Interval between allocation runs over the whole cluster.
             #[flag(check(parse::positive))]
             allocation_interval: Duration = Duration::from_secs(1),
 
-            /// Resources that do not count when shares are compared.
+            /// Comma-separated names of resources to exclude from fair share calculations.
             fair_sharing_excluded_resource_names: Vec<String>,
 
-            /// Whether agents with GPUs are offered only to frameworks that can use GPUs.
+            /// Offer agents with GPUs only to frameworks that have the GPU_RESOURCES capability.
             filter_gpu_resources: bool = true,
 
-            /// What is worth offering, e.g. `cpus:0.01|mem:32`: any of the alternatives.
+            /// Minimum resources that an offer must contain, as alternatives separated by `|`. For example,
+            /// `cpus:0.01|mem:32` requires either 0.01 CPUs or 32 MB of memory.
             #[flag(check(|text| parse::min_allocatable(text).map(drop)))]
             min_allocatable_resources: String = String::from("cpus:0.01|mem:32"),
 
-            /// After how long an offer that was not answered is taken back.
+            /// Time after which an offer that was neither accepted nor declined is rescinded. If unset,
+            /// offers do not expire.
             #[flag(check(|time| parse::given(time.as_ref(), parse::positive)))]
             offer_timeout: Option<Duration>,
 
-            /// File with the names of the hosts whose agents are offered, one a line. It is read again every
-            /// five seconds. Without it all are offered.
+            /// Path to a file of hostnames, one per line. Only agents on these hosts are offered to
+            /// frameworks. The file is reloaded every five seconds. If unset, all agents are offered.
             whitelist: Option<PathBuf>,
 
-            /// The only roles that frameworks may have. Without it they may have any.
+            /// Comma-separated roles that frameworks may use. If unset, any role is allowed.
             #[flag(check(|names| parse::role_names(names)))]
             roles: Vec<String>,
 
-            /// The weights of roles, e.g. `dev=2,ops=1.5`, for a registry that has none.
+            /// Initial role weights, such as `dev=2,ops=1.5`. Used only if the registry contains no weights.
             #[flag(check(|text| parse::given(text.as_deref(), parse::weights)))]
             weights: Option<String>,
         }
         "Clients" {
-            /// File with names and secrets of all who can show who they are: JSON, or a name and a secret on each line.
+            /// Path to a file with the credentials that clients authenticate with, either as JSON or with one
+            /// principal and secret per line.
             credentials: Option<PathBuf>,
 
-            /// Whether drivers of frameworks must show who they are.
+            /// Require authentication for frameworks that use a scheduler driver (v0 API).
             #[flag(deprecated("authenticate"))]
             authenticate_frameworks: bool,
 
-            /// Whether agents must show who they are.
+            /// Require authentication for agents.
             #[flag(deprecated("authenticate_slaves"))]
             authenticate_agents: bool,
 
-            /// How drivers and agents do: crammd5, or a module that knows their secrets.
+            /// Authenticator for scheduler drivers and agents: `crammd5`, or the name of a module that holds
+            /// their secrets.
             authenticators: String = String::from(crate::access::CRAM_MD5),
 
-            /// How long that may take.
+            /// Timeout for authenticating a scheduler driver or an agent.
             #[flag(check(parse::positive))]
             authentication_v0_timeout: Duration = Duration::from_secs(15),
 
-            /// Whether frameworks that speak HTTP must show who they are.
+            /// Require authentication for frameworks that use the HTTP scheduler API.
             authenticate_http_frameworks: bool,
 
-            /// How they do: basic, by a name and a secret, or a module; several, separated by commas, are as good as each other.
+            /// Comma-separated authenticators for HTTP frameworks: `basic` or a module name. A request is
+            /// accepted if any of them accepts it.
             http_framework_authenticators: String = String::from("basic"),
 
-            /// Who decides what may be done: local, by --acls, or a module.
+            /// Authorizer: `local`, which enforces `--acls`, or the name of a module.
             authorizers: String = String::from("local"),
 
-            /// How many messages of drivers are looked at, as JSON: {"limits": [{"principal": "p", "qps": 100, "capacity":
-            /// 1000}], "aggregate_default_qps": 500}. More of them wait; beyond the capacity they are dropped, and the
-            /// framework is told.
+            /// Rate limits for messages from scheduler drivers, as JSON: {"limits": [{"principal": "p",
+            /// "qps": 100, "capacity": 1000}], "aggregate_default_qps": 500}. Messages above the rate are
+            /// queued. Once the queue reaches its capacity, further messages are dropped and the framework is
+            /// notified.
             #[flag(check(|json| parse::given(json.as_ref(), parse::rate_limits)))]
             rate_limits: Option<serde_json::Value>,
         }
         "Frameworks" {
-            /// Whether frameworks may run as root.
+            /// Allow frameworks to run as root.
             root_submissions: bool = true,
 
-            /// How many completed frameworks are remembered.
+            /// Maximum number of completed frameworks to keep in memory.
             max_completed_frameworks: usize = 50,
 
-            /// How many completed tasks of each framework are remembered.
+            /// Maximum number of completed tasks to keep in memory per framework.
             max_completed_tasks_per_framework: usize = 1000,
 
-            /// How many unreachable tasks of each framework are remembered.
+            /// Maximum number of unreachable tasks to keep in memory per framework.
             max_unreachable_tasks_per_framework: usize = 1000,
         }
     }
 }
 
 impl Flags {
-    /// What of this concerns the model. Values that were not checked and make no sense count as unset.
+    /// Returns the options of the cluster model. Invalid values that bypassed validation are treated as
+    /// unset.
     pub(crate) fn options(&self, master_info: MasterInfo, seed: u64) -> Options {
         Options {
             seed,
@@ -220,7 +231,7 @@ impl Flags {
         }
     }
 
-    /// What of this concerns the allocation.
+    /// Returns the options of the allocator.
     pub(crate) fn allocation(&self, seed: u64) -> mesos_allocation::Options {
         mesos_allocation::Options {
             allocation_interval: self.allocation_interval,
@@ -237,33 +248,35 @@ impl Flags {
         }
     }
 
-    /// Where the replicated log of the registry is; `None` for a registry in memory.
+    /// Returns the directory of the registry's replicated log, or `None` for an in-memory registry.
     pub(crate) fn log_directory(&self) -> Option<PathBuf> {
         let directory = self.work_dir.as_ref().filter(|_| self.registry.as_deref() != Some("in_memory"));
         directory.map(|directory| directory.join("replicated_log"))
     }
 
-    /// Says what is missing for a registry that outlives the master.
+    /// Checks that the flags required for a persistent registry are set.
     ///
     /// # Errors
     ///
-    /// When there is no work directory, or no quorum for several masters, and nobody said that the registry may get lost.
+    /// Unless `--registry=in_memory` is set, fails if `--work_dir` is missing, or if `--zk` is set without
+    /// `--quorum`.
     pub fn check_registry(&self) -> Result<(), &'static str> {
         if self.work_dir.is_none() && self.registry.as_deref() != Some("in_memory") {
             return Err(
-                "--work_dir is missing: the registry is kept there. With --registry=in_memory it is lost when \
-                        the master ends",
+                "--work_dir is required to store the registry; alternatively, set --registry=in_memory, \
+                 which loses the registry when the master exits",
             );
         }
         if self.zk.is_some() && self.quorum.is_none() && self.registry.as_deref() != Some("in_memory") {
             return Err(
-                "--quorum is missing: masters that elect a leader share the registry. It is 2 for three masters",
+                "--quorum is required with --zk because the masters replicate the registry; set it to a \
+                 majority of the masters, such as 2 for three masters",
             );
         }
         Ok(())
     }
 
-    /// The roles that frameworks may have; `None` for any.
+    /// Returns the roles that frameworks may use, or `None` if any role is allowed.
     pub(crate) fn role_whitelist(&self) -> Option<BTreeSet<String>> {
         if self.roles.is_empty() {
             return None;
@@ -272,17 +285,17 @@ impl Flags {
         Some(self.roles.iter().cloned().chain(["*".to_owned()]).collect())
     }
 
-    /// The weights of roles.
+    /// Returns the role weights.
     pub(crate) fn weights(&self) -> BTreeMap<String, f64> {
         self.weights.as_deref().and_then(|weights| parse::weights(weights).ok()).unwrap_or_default()
     }
 
-    /// How many messages of drivers are looked at, if that has a limit.
+    /// Returns the rate limits for driver messages, if any.
     pub(crate) fn rate_limits(&self) -> Option<RateLimits> {
         self.rate_limits.as_ref().and_then(|limits| parse::rate_limits(limits).ok())
     }
 
-    /// The fault domain.
+    /// Returns the fault domain.
     pub(crate) fn domain(&self) -> Option<DomainInfo> {
         self.domain.as_ref().and_then(|domain| parse::domain(domain).ok())
     }
@@ -303,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn defaults_are_those_of_mesos() {
+    fn defaults_match_mesos() {
         let flags = Flags::default();
         let expected = Options::new(MasterInfo::default());
         assert_eq!(flags.options(MasterInfo::default(), 0), expected);
@@ -311,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn values_that_make_no_sense_are_refused() {
+    fn invalid_values_are_rejected() {
         for (argument, part) in [
             ("--offer_timeout=0secs", "greater than zero"),
             ("--agent_reregister_timeout=5mins", "less than 10mins"),
@@ -329,12 +342,15 @@ mod tests {
             ("--domain={}", "fault_domain"),
             ("--min_allocatable_resources=cpus", "cpus"),
             ("--allocation_interval=0ns", "greater than zero"),
-            ("--acls={\"run_task\":[]}", "'run_task' is no access control list"),
+            ("--acls={\"run_task\":[]}", "'run_task' is not a known access control list"),
             (
                 "--rate_limits={\"limits\":[{\"principal\":\"p\",\"qps\":0}]}",
                 "'qps' must be greater than zero",
             ),
-            ("--rate_limits={\"limits\":[{\"principal\":\"p\"},{\"principal\":\"p\"}]}", "two limits"),
+            (
+                "--rate_limits={\"limits\":[{\"principal\":\"p\"},{\"principal\":\"p\"}]}",
+                "more than one limit",
+            ),
         ] {
             let error = parse(&[argument]).expect_err(argument);
             assert!(error.contains(part), "{argument}: {error}");
@@ -342,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn model_gets_what_was_given() {
+    fn flags_are_passed_to_the_cluster_model() {
         let flags = parse(&[
             "--offer_timeout=2secs",
             "--roles=dev,ops",

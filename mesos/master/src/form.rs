@@ -1,4 +1,4 @@
-//! Bodies of HTML forms.
+//! URL-encoded form bodies.
 
 use std::collections::BTreeMap;
 
@@ -6,29 +6,29 @@ use libprocess::http::{Request, Response};
 
 use crate::gate::Refused;
 
-/// The fields of a form, as the older endpoints take them in the body of a POST.
+/// The fields of a form, which the pre-v1 endpoints accept in the body of a `POST`.
 #[derive(Debug)]
 pub(crate) struct Form(BTreeMap<String, String>);
 
-/// Reads a form.
+/// Decodes a form.
 ///
 /// # Errors
 ///
-/// The answer: 400 for what is no form.
+/// Returns a `400 Bad Request` response if the body is not valid UTF-8.
 pub(crate) fn decode(body: &[u8]) -> Result<Form, Refused> {
     let text = std::str::from_utf8(body)
-        .map_err(|_| Response::bad_request("Unable to decode the form in the body: it is not UTF-8"))?;
-    // A form is written like a query.
+        .map_err(|_| Response::bad_request("Unable to decode the form in the body: invalid UTF-8"))?;
+    // A form has the same syntax as a query string.
     let request = Request::get(&format!("/?{}", text.trim_end()));
     Ok(Form(request.query.iter().map(|(name, value)| (name.to_owned(), value.to_owned())).collect()))
 }
 
 impl Form {
-    /// A field that must be there.
+    /// Removes and returns a required field.
     ///
     /// # Errors
     ///
-    /// The answer: 400 with its name.
+    /// Returns a `400 Bad Request` response that names the missing field.
     pub(crate) fn take(&mut self, name: &str) -> Result<String, Refused> {
         let missing =
             || Response::bad_request(format!("Missing '{name}' query parameter in the request body"));
@@ -41,7 +41,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_are_decoded_and_missing_ones_named() {
+    fn fields_are_decoded_and_missing_fields_are_reported() {
         let mut form = decode(b"frameworkId=a%2Fb&resources=%5B%5D").unwrap();
         assert_eq!(form.take("frameworkId").unwrap(), "a/b");
         assert_eq!(form.take("resources").unwrap(), "[]");

@@ -1,4 +1,4 @@
-//! What every request passes before anybody looks at what it wants.
+//! Checks and helpers shared by all HTTP handlers.
 
 use std::sync::Arc;
 
@@ -15,10 +15,10 @@ use crate::process::{MASTER_ID, MasterProcess, NOT_RECOVERED};
 use crate::scribe::{Order, Page, Scribe};
 use crate::view::View;
 
-/// What a handler gives up with.
+/// The response with which a handler rejects a request.
 pub(crate) type Refused = Response;
 
-/// Runs `f` in the master's process. Without one there is nobody to answer.
+/// Runs `f` in the master actor. Fails with `503 Service Unavailable` if the actor has terminated.
 pub(crate) async fn ask<T: Send + 'static>(
     master: &Pid<MasterProcess>,
     f: impl FnOnce(&mut MasterProcess, &mut Context<MasterProcess>) -> T + Send + 'static,
@@ -30,20 +30,20 @@ fn shutting_down() -> Response {
     Response::service_unavailable("The master is shutting down")
 }
 
-/// The master as it is now.
+/// Returns the current view of the master.
 pub(crate) async fn view(master: &Pid<MasterProcess>) -> Result<Arc<View>, Refused> {
     ask(master, |master, _cx| master.view()).await
 }
 
-/// The first checks of the v1 APIs, in Mesos' order: the principal has a name, this master leads
-/// and has recovered, and it is a POST.
+/// Runs the initial checks of the v1 APIs in the same order as Mesos: the principal has a name, this master
+/// is the leader and has recovered, and the method is `POST`.
 pub(crate) async fn enter(master: &Pid<MasterProcess>, request: &Request) -> Result<Arc<View>, Refused> {
     let view = enter_by_any_method(master, request).await?;
     is_post(request)?;
     Ok(view)
 }
 
-/// The same but the last, for endpoints that tell by the method what is wanted.
+/// Like [`enter`], but without the method check, for endpoints that dispatch on the method.
 pub(crate) async fn enter_by_any_method(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -53,14 +53,14 @@ pub(crate) async fn enter_by_any_method(
     Ok(view)
 }
 
-/// The same for who has a view already.
+/// Runs the checks of [`enter_by_any_method`] against an existing view.
 pub(crate) fn admits(view: &View, request: &Request) -> Result<(), Refused> {
     has_named_principal(request)?;
     leads(view, request)?;
     is_recovered(view)
 }
 
-/// Principals that only carry claims mean nothing to a master.
+/// Rejects principals that have only claims, which the master does not support.
 pub(crate) fn has_named_principal(request: &Request) -> Result<(), Refused> {
     if request.principal.as_ref().is_none_or(|principal| principal.value.is_some()) {
         return Ok(());
@@ -71,7 +71,7 @@ pub(crate) fn has_named_principal(request: &Request) -> Result<(), Refused> {
     ))
 }
 
-/// Who does not lead sends the client to the leader.
+/// Redirects the client to the leader unless this master is the leader.
 pub(crate) fn leads(view: &View, request: &Request) -> Result<(), Refused> {
     match view.leader() {
         Some(_) if view.leads() => Ok(()),
@@ -80,12 +80,12 @@ pub(crate) fn leads(view: &View, request: &Request) -> Result<(), Refused> {
     }
 }
 
-/// The registry was read.
+/// Rejects the request until the registry has been recovered.
 pub(crate) fn is_recovered(view: &View) -> Result<(), Refused> {
     if view.is_recovered() { Ok(()) } else { Err(Response::service_unavailable(NOT_RECOVERED)) }
 }
 
-/// Calls are posted.
+/// Rejects any method other than `POST`.
 pub(crate) fn is_post(request: &Request) -> Result<(), Refused> {
     if request.method == Method::POST {
         return Ok(());
@@ -93,7 +93,7 @@ pub(crate) fn is_post(request: &Request) -> Result<(), Refused> {
     Err(Response::method_not_allowed(&["POST"], &request.method))
 }
 
-/// What only tells something is asked for by GET, or by HEAD.
+/// Rejects any method other than `GET` and `HEAD`.
 pub(crate) fn is_get(request: &Request) -> Result<(), Refused> {
     if matches!(request.method, Method::GET | Method::HEAD) {
         return Ok(());
@@ -101,7 +101,7 @@ pub(crate) fn is_get(request: &Request) -> Result<(), Refused> {
     Err(Response::method_not_allowed(&["GET", "HEAD"], &request.method))
 }
 
-/// What the sender of a request may do.
+/// Returns the client's approvers for `actions`.
 pub(crate) async fn approvers(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -115,13 +115,13 @@ pub(crate) async fn approvers(
         .map_err(|error| Response::internal_server_error(format!("failed to authorize the request: {error}")))
 }
 
-/// Whether the sender of a request may read the metrics.
+/// Checks that the client may read the metrics.
 pub(crate) async fn may_read_metrics(master: &Pid<MasterProcess>, request: &Request) -> Result<(), Refused> {
     let authorizer = ask(master, |master, _cx| Arc::clone(&master.authorizer)).await?;
     endpoint::authorize(&*authorizer, request, endpoint::METRICS).await
 }
 
-/// What the sender of a request may see.
+/// Returns the client's visibility.
 pub(crate) async fn visibility(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -129,14 +129,14 @@ pub(crate) async fn visibility(
     Ok(Visibility::new(approvers(master, request, VIEW).await?))
 }
 
-/// A document that many ask for, as its reader may see it.
+/// Renders a cacheable document, filtered by the client's visibility.
 pub(crate) async fn page(
     request: &Request,
     view: Arc<View>,
     visibility: Visibility,
     page: Page,
 ) -> Result<Document, Refused> {
-    // Who wants a script around it needs the text.
+    // A JSONP response needs the uncompressed text.
     let packed = request.method != Method::HEAD
         && request.query.get("jsonp").is_none()
         && accepts_encoding(&request.headers, "gzip");
@@ -149,7 +149,7 @@ pub(crate) async fn page(
     })
 }
 
-/// What is not put together any more when who waits for it has gone.
+/// A future that is discarded on drop, which cancels rendering when the client disconnects.
 struct Wanted<T>(Future<T>);
 
 impl<T> Drop for Wanted<T> {
@@ -158,26 +158,27 @@ impl<T> Drop for Wanted<T> {
     }
 }
 
-/// Does work that takes a while, such as looking through all tasks of a large cluster, when others need no processor.
+/// Runs slow work, such as a scan of all tasks in a large cluster, at low CPU priority.
 pub(crate) async fn work(
     scribe: &Pid<Scribe>,
     work: impl FnOnce() -> Response + Send + 'static,
 ) -> Result<Response, Refused> {
     let done = crate::scribe::work(scribe, crate::scribe::Turn::Last, work);
-    done.await.map_err(|_| Response::internal_server_error("the answer could not be put together"))
+    done.await.map_err(|_| Response::internal_server_error("failed to build the response"))
 }
 
-/// Who asks.
+/// Returns the subject that sent the request.
 pub(crate) fn subject(request: &Request) -> Subject {
     subject_of(request.principal.as_ref())
 }
 
-/// The way to the same place on the leader. The scheme is left to the client.
+/// Returns a redirect to the same path and query on the leader. The URL has no scheme, so the client keeps
+/// its own.
 pub(crate) fn redirect(leader: &MasterInfo, request: &Request) -> Response {
     let path = if request.process == MASTER_ID {
         request.path.clone()
     } else {
-        // The path after the delegate was put in front.
+        // The node delegated this path to the master, so add the master's prefix.
         format!("/{MASTER_ID}{}", request.path)
     };
     let mut location = format!("{}{path}", base(leader));
@@ -192,7 +193,7 @@ pub(crate) fn redirect(leader: &MasterInfo, request: &Request) -> Response {
     Response::temporary_redirect(&location)
 }
 
-/// `//host:port` of a master.
+/// Returns the `//host:port` prefix of a master's URLs.
 pub(crate) fn base(leader: &MasterInfo) -> String {
     let host = leader
         .hostname
@@ -201,12 +202,12 @@ pub(crate) fn base(leader: &MasterInfo) -> String {
     format!("//{host}:{}", leader.port)
 }
 
-/// No master leads, as far as this one knows.
+/// Returns the response for when this master knows of no leader.
 pub(crate) fn no_leader() -> Response {
     Response::service_unavailable("No leader elected")
 }
 
-/// Percent-encodes a part of a path or a query.
+/// Percent-encodes a path segment or query component.
 pub(crate) fn encode(text: &str) -> String {
     let mut encoded = String::with_capacity(text.len());
     for byte in text.bytes() {
@@ -253,7 +254,7 @@ mod tests {
     }
 
     #[test]
-    fn calls_are_posted() {
+    fn calls_require_post() {
         assert!(is_post(&Request::post("/api/v1", "")).is_ok());
         let refused = is_post(&Request::get("/api/v1")).unwrap_err();
         assert_eq!((refused.status.as_u16(), refused.headers["allow"].to_str().unwrap()), (405, "POST"));

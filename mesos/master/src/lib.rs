@@ -1,8 +1,8 @@
 //! The master daemon as a library.
 //!
-//! A [`Master`] is an actor around the model of `mesos-cluster`: the model decides, the actor tells
-//! it what happens (messages of drivers and agents, HTTP calls, broken links, timers, answers of
-//! allocator, registrar and authorizer) and does what it says.
+//! A [`Master`] is an actor that wraps the cluster model of `mesos-cluster`. The model makes all decisions.
+//! The actor feeds it inputs (messages from drivers and agents, HTTP calls, broken links, timers, and results
+//! from the allocator, registrar and authorizer) and performs the effects that it returns.
 //!
 //! ```
 //! use libprocess::Node;
@@ -18,19 +18,22 @@
 //! # }
 //! ```
 //!
-//! # Tour
+//! # Modules
 //!
-//! - `process` is the actor, `perform` what it does for the model, `peers` who is at the other end
-//!   of the model's connections, `observer` the process that pings one agent.
-//! - `election` settles whether the master leads; until it does, all that it does is to send clients to
-//!   the one that does.
-//! - `access` says who must show who he is; `clients` knows it of drivers and agents, and `throttle` how much they may say.
-//! - `v0` takes the messages of drivers and agents, `reports` the long ones of agents that come back; `scheduler_api` and `operator_api` are the v1
-//!   APIs, `endpoints` with `state_json` what came before them; `gate` is what every request passes.
-//! - `view` is the master at one moment: whoever reads works on one, on another thread. `scribe` has what they want written
-//!   out, and `draft` keeps what was written for the last one; `subscribers` tells what happens.
-//! - `webui` serves the web page, and passes on what that reads of agents.
-//! - `metrics` are the numbers under `master/`, [`Flags`] what a master can be told.
+//! - `process` is the actor, and `effects` performs the model's effects. `peers` maps the model's connection
+//!   IDs to their remote ends, and `observer` is the actor that pings one agent.
+//! - `election` handles leader election. A master that is not the leader only redirects clients to the
+//!   leader.
+//! - `access` configures authentication, `clients` authenticates drivers and agents, and `throttle`
+//!   rate-limits their messages.
+//! - `v0` handles messages from drivers and agents, and `reregistration` decodes the large messages of
+//!   reregistering agents. `scheduler_api` and `operator_api` are the v1 APIs, and `endpoints` and
+//!   `state_json` are the older endpoints. `gate` holds the checks that all requests share.
+//! - `view` is an immutable snapshot of the master, from which read requests are served on other threads.
+//!   `renderer` schedules the rendering of responses, `document` caches their fragments, and `subscribers`
+//!   streams events.
+//! - `webui` serves the web UI and proxies its requests to agents.
+//! - `metrics` provides the metrics under `master/`, and [`Flags`] is the configuration.
 
 #![forbid(unsafe_code)]
 

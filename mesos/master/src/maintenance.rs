@@ -1,4 +1,4 @@
-//! What the endpoints show of maintenance.
+//! Read access to the maintenance schedule and status.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,13 +17,13 @@ use crate::gate::{self, Refused};
 use crate::process::{AllocatorSlot, MasterProcess};
 use crate::view::View;
 
-/// What frameworks answered to inverse offers, by agent.
+/// Frameworks' responses to inverse offers, by agent.
 pub(crate) type Statuses = BTreeMap<AgentId, BTreeMap<FrameworkId, InverseOfferStatus>>;
 
-/// How long the allocator may take to tell them.
+/// The timeout for the allocator to return inverse offer statuses.
 const STATUSES_WAIT_MAX: Duration = Duration::from_secs(5);
 
-/// The schedule, without the machines that one may not see.
+/// Returns the schedule, omitting machines that the client may not view.
 pub(crate) async fn schedule(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -42,7 +42,7 @@ pub(crate) async fn schedule(
     Ok(Schedule { windows })
 }
 
-/// Which machines are draining or down, without those that one may not see.
+/// Returns the draining and down machines that the client may view.
 pub(crate) async fn status(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -74,7 +74,8 @@ fn is_visible(approvers: &Approvers, action: Action, machine: &MachineId) -> boo
     approvers.allow(action, || Object::any().with_machine(machine.clone()))
 }
 
-/// Asks the allocator. One that does not know, or is slow, leaves the answers out.
+/// Requests the inverse offer statuses from the allocator. Returns no statuses if the request fails or times
+/// out.
 async fn statuses(master: &Pid<MasterProcess>) -> Result<Statuses, Refused> {
     let statuses = gate::ask(master, MasterProcess::inverse_offer_statuses).await?;
     let in_time = master.node().clock().timeout(STATUSES_WAIT_MAX, statuses).await;
@@ -88,7 +89,7 @@ impl MasterProcess {
         let promise = Promise::new();
         let future = promise.future();
         if let AllocatorSlot::Started(allocator) = &self.allocator {
-            // Nobody waits for those any more.
+            // Drop canceled requests.
             self.status_requests.retain(|_, waiting: &mut Promise<Statuses>| !waiting.discard_requested());
             self.status_requests.insert(token, promise);
             allocator.apply(Input::GetInverseOfferStatuses { token });

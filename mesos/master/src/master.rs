@@ -1,4 +1,4 @@
-//! The handle on a running master.
+//! The handle to a running master.
 
 use std::collections::{HashMap, VecDeque};
 use std::fmt;
@@ -32,8 +32,8 @@ use crate::view::Identity;
 
 /// A running master.
 ///
-/// Dropping the handle changes nothing; the master ends with [`Master::stop`], with its node, or
-/// when its cluster cannot go on.
+/// Dropping the handle does not stop the master. It terminates on [`Master::stop`], when its node shuts down,
+/// or on a fatal error.
 pub struct Master {
     pid: Pid<MasterProcess>,
     info: MasterInfo,
@@ -41,30 +41,30 @@ pub struct Master {
     ended: Future<()>,
 }
 
-/// Why a master could not be started.
+/// An error that prevents a master from starting.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum StartError {
-    /// There is one on the node, or the node is shutting down.
+    /// The node already has a master or is shutting down.
     #[error("failed to start a master at {address}")]
     #[non_exhaustive]
     Spawn {
         /// The node's address.
         address: std::net::SocketAddr,
-        /// What is in the way.
+        /// The underlying error.
         source: libprocess::SpawnError,
     },
-    /// Nobody can be let in as the flags say.
+    /// Authentication or authorization cannot be set up as configured.
     #[error(transparent)]
     Access(#[from] AccessError),
-    /// A module cannot be had.
+    /// A module failed to load.
     #[error("invalid flag --modules: {0}")]
     Module(#[from] ModuleError),
 }
 
 impl Master {
-    /// A node that is to have a master: the master answers paths that name no process, and who must show who he is to
-    /// read of the master, or to change something, must do so for the node's own pages, too.
+    /// Configures a node to host a master. The master then serves paths that name no process, and the node's
+    /// built-in endpoints require the same authentication as the master's read-only and read-write endpoints.
     pub fn prepare(node: NodeBuilder) -> NodeBuilder {
         crate::access::prepare(node)
     }
@@ -73,17 +73,18 @@ impl Master {
     ///
     /// # Errors
     ///
-    /// The node has a master, or is shutting down; or nobody can be let in as the flags say.
+    /// Fails if the node already has a master or is shutting down, or if authentication cannot be set up as
+    /// configured.
     pub fn start(node: &Node, flags: Flags) -> Result<Self, StartError> {
         let components = Components::new(node, &flags, Verbosity::default())?;
         Self::start_with(node, flags, components)
     }
 
-    /// Starts a master from parts of one's own.
+    /// Starts a master with custom components.
     ///
     /// # Errors
     ///
-    /// As [`Master::start`].
+    /// Fails like [`Master::start`].
     pub fn start_with(node: &Node, flags: Flags, components: Components) -> Result<Self, StartError> {
         let Components {
             authorizer,
@@ -164,48 +165,49 @@ impl Master {
         Ok(Self { pid, info, contender, ended })
     }
 
-    /// Who the master is, as it tells schedulers and agents.
+    /// Returns the `MasterInfo` that the master sends to schedulers and agents.
     #[must_use]
     pub fn info(&self) -> &MasterInfo {
         &self.info
     }
 
-    /// The address of its process.
+    /// Returns the address of the master actor.
     #[must_use]
     pub fn upid(&self) -> &Upid {
         self.pid.upid()
     }
 
-    /// What the master knows at this moment.
+    /// Returns a snapshot of the current cluster state.
     ///
-    /// The future fails if the master has ended.
+    /// The future fails if the master has terminated.
     #[must_use]
     pub fn snapshot(&self) -> Future<Arc<Snapshot>> {
         self.pid.ask(|master, _cx| master.cluster.snapshot())
     }
 
-    /// Waits until the master has ended.
+    /// Waits for the master to terminate.
     ///
     /// # Errors
     ///
-    /// Says why, when it could not go on.
+    /// Returns the reason if the master terminated because of a fatal error.
     ///
     /// # Cancel safety
     ///
-    /// Nothing is lost when the future is dropped.
+    /// This method is cancel safe.
     pub async fn wait(&mut self) -> Result<(), String> {
         match (&mut self.ended).await {
             Err(FutureError::Failed(reason)) => Err(reason.to_string()),
-            // It ended as it was told to, or that was said before.
+            // The master was stopped on request, or its error was already returned.
             Ok(()) | Err(_) => Ok(()),
         }
     }
 
-    /// Ends the master, and then leaves the election, so that another one leads at once. Agents and schedulers find
-    /// their links broken.
+    /// Stops the master and then withdraws from the election, so that another master takes over immediately.
+    /// Agents and schedulers see their links break.
     pub async fn stop(&self) {
         self.pid.terminate();
-        // Whatever has ended it, it is gone; and who cannot leave is out when its session ends.
+        // Errors are harmless: the actor has terminated either way, and a candidacy that cannot be withdrawn
+        // expires with its session.
         let _ = self.pid.wait().await;
         let _ = self.contender.withdraw().await;
     }
@@ -217,7 +219,7 @@ impl fmt::Debug for Master {
     }
 }
 
-/// What a master says about itself.
+/// Builds this master's `MasterInfo`.
 fn describe(node: &Node, pid: &Upid, flags: &Flags, id: String) -> MasterInfo {
     let address = node.address();
     let hostname = node.hostname().to_owned();
@@ -240,8 +242,8 @@ fn describe(node: &Node, pid: &Upid, flags: &Flags, id: String) -> MasterInfo {
     }
 }
 
-/// The IPv4 address in network order read as a little-endian number: 127.0.0.1 is 16777343. There
-/// is no such number for IPv6.
+/// Returns the network-order IPv4 address interpreted as a little-endian number, so 127.0.0.1 is 16777343.
+/// Returns 0 for an IPv6 address that is not IPv4-mapped.
 fn ip_as_number(ip: IpAddr) -> u32 {
     match ip {
         IpAddr::V4(ip) => u32::from_le_bytes(ip.octets()),
@@ -254,7 +256,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn address_is_the_number_that_mesos_tells() {
+    fn ip_number_matches_mesos() {
         assert_eq!(ip_as_number([127, 0, 0, 1].into()), 16_777_343);
     }
 }

@@ -1,4 +1,4 @@
-//! The metrics of a master.
+//! The master's metrics.
 
 mod principals;
 mod totals;
@@ -20,10 +20,10 @@ pub(crate) use principals::Received;
 pub(crate) use totals::Totals;
 use totals::{Amounts, SUMMED};
 
-/// What the master counts and measures.
+/// The master's counters and gauges.
 ///
-/// The counters are the model's; they are copied to the node's registry after each step. The
-/// gauges are worked out from a [`View`] when somebody looks.
+/// The cluster model owns the counters, which are copied to the node's registry after each step. Gauges are
+/// computed from a [`View`] on demand.
 #[derive(Debug, Default)]
 pub(crate) struct Metrics {
     registry: Option<Registry>,
@@ -35,7 +35,7 @@ pub(crate) struct Metrics {
     gauges: Vec<PullGauge>,
 }
 
-/// A counter that follows another one.
+/// A counter that mirrors one of the model's counters.
 #[derive(Debug)]
 struct Copied {
     counter: Option<Counter>,
@@ -47,7 +47,7 @@ impl Copied {
         Self { counter: counter(registry, path), counted: 0 }
     }
 
-    /// Catches up with the other one; says whether that had gone on.
+    /// Advances the counter to `now` and returns whether it changed.
     fn follow(&mut self, now: u64) -> bool {
         let more = now.saturating_sub(self.counted);
         if more == 0 {
@@ -62,7 +62,7 @@ impl Copied {
 }
 
 impl Metrics {
-    /// Registers everything, for as long as this lives.
+    /// Registers all metrics. They are unregistered when `self` is dropped.
     pub(crate) fn start(&mut self, cx: &Context<MasterProcess>) {
         let registry = cx.node().metrics().clone();
         registry.describe(mesos_daemon::monitoring::METRICS);
@@ -73,38 +73,39 @@ impl Metrics {
         self.registry = Some(registry);
     }
 
-    /// Counts a request to authenticate, which is no concern of the model.
+    /// Counts an authentication request, which the model never sees.
     pub(crate) fn authentication_requested(&self) {
         if let Some(counter) = &self.authentications {
             counter.inc();
         }
     }
 
-    /// What drivers send, by principal.
+    /// Returns the per-principal counters of driver messages.
     pub(crate) fn principals(&self) -> &Principals {
         &self.principals
     }
 
-    /// A framework subscribed: a driver, or over HTTP.
+    /// Registers the counters of a subscribed framework's principal. `driver` is `None` for an HTTP
+    /// framework.
     pub(crate) fn subscribed(&mut self, principal: &str, driver: Option<&Upid>) {
         if let Some(registry) = &self.registry {
             self.principals.subscribed(registry, principal, driver);
         }
     }
 
-    /// No framework has the principal any more.
+    /// Removes the counters of a principal that no longer has any frameworks.
     pub(crate) fn forget_principal(&mut self, principal: &str) {
         self.principals.forget(principal);
     }
 
-    /// Brings the counters up to date.
+    /// Copies the model's counters to the registry.
     pub(crate) fn count(&mut self, counters: &Counters) {
         let Some(registry) = &self.registry else { return };
         let mut went_on = false;
         for (copied, (_, now)) in self.fixed.iter_mut().zip(counters.iter()) {
             went_on |= copied.follow(now);
         }
-        // No task ends without one of the fixed counters.
+        // A task that terminates always increments one of the fixed counters too.
         if went_on {
             for (end, now) in &counters.task_ends {
                 self.ends.entry(*end).or_insert_with(|| Copied::new(registry, &end.path())).follow(*now);
@@ -114,10 +115,10 @@ impl Metrics {
 }
 
 fn counter(registry: &Registry, path: &str) -> Option<Counter> {
-    registry.counter(path).inspect_err(|error| warn!(%error, "leaving out a metric")).ok()
+    registry.counter(path).inspect_err(|error| warn!(%error, "failed to register metric")).ok()
 }
 
-/// What is remembered for an hour, for charts.
+/// The metrics whose samples are retained for an hour, for charts.
 pub(crate) const REMEMBERED: &[&str] = &[
     "master/cpus_used",
     "master/cpus_total",
@@ -136,7 +137,7 @@ pub(crate) const REMEMBERED: &[&str] = &[
     "allocator/mesos/allocation_run_ms",
 ];
 
-/// What a gauge shows of a view.
+/// A function that computes a gauge from a view.
 type Reading = fn(&View) -> f64;
 
 /// The gauges with their paths.
@@ -161,7 +162,7 @@ const GAUGES: &[(&str, Reading)] = &[
     ("master/tasks_killing", |view| tasks(view, TaskState::TaskKilling)),
 ];
 
-/// How many agents a gauge counts.
+/// A function that selects an agent count.
 type Agents = fn(&Totals) -> usize;
 
 /// The gauges that count agents, with their paths.
@@ -172,10 +173,10 @@ const AGENTS: &[(&str, Agents)] = &[
     ("master/slaves_inactive", |totals| totals.agents - totals.agents_active),
 ];
 
-/// What a gauge shows of one resource.
+/// A function that computes a gauge from the amounts of one resource.
 type Share = fn(Amounts) -> f64;
 
-/// The kinds of sums over agents, with the ends of their paths.
+/// The gauges that sum a resource over all agents, with their path suffixes.
 const SUMS: &[(&str, Share)] = &[
     ("total", |amounts| amounts.total),
     ("used", |amounts| amounts.used),
@@ -206,7 +207,7 @@ fn gauges(registry: &Registry, master: &Pid<MasterProcess>) -> Vec<PullGauge> {
     gauges
 }
 
-/// A gauge that is worked out from the view of the moment.
+/// Registers a gauge that is computed from the current view.
 fn gauge<F: Future<Output = Option<f64>> + Send + 'static>(
     registry: &Registry,
     master: &Pid<MasterProcess>,
@@ -218,10 +219,10 @@ fn gauge<F: Future<Output = Option<f64>> + Send + 'static>(
         let (view, reading) = (master.ask(|master, _cx| master.view()), reading.clone());
         async move { reading(view.await.ok()?).await }
     });
-    gauge.inspect_err(|error| warn!(%error, "leaving out a metric")).ok()
+    gauge.inspect_err(|error| warn!(%error, "failed to register metric")).ok()
 }
 
-/// How much waits for the master itself, which it need not be asked for.
+/// Registers gauges for the master's mailbox. Reading them does not involve the master actor.
 fn queues(registry: &Registry, master: &Pid<MasterProcess>) -> Vec<PullGauge> {
     type Queue = fn(&Pid<MasterProcess>) -> usize;
     let queues: [(&str, Queue); 3] = [
@@ -233,7 +234,9 @@ fn queues(registry: &Registry, master: &Pid<MasterProcess>) -> Vec<PullGauge> {
         let master = master.clone();
         registry.pull(path, move || count(queued(&master)))
     });
-    gauges.filter_map(|gauge| gauge.inspect_err(|error| warn!(%error, "leaving out a metric")).ok()).collect()
+    gauges
+        .filter_map(|gauge| gauge.inspect_err(|error| warn!(%error, "failed to register metric")).ok())
+        .collect()
 }
 
 fn frameworks(view: &View, of_kind: fn(&mesos_cluster::Framework) -> bool) -> f64 {

@@ -1,4 +1,4 @@
-//! Finds out whether an agent is alive.
+//! Agent health checks.
 
 use std::time::Duration;
 
@@ -10,65 +10,64 @@ use stout::Time;
 
 use crate::process::MasterProcess;
 
-/// How agents are pinged.
+/// The settings for pinging agents.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Pinging {
-    /// How long an agent has to answer, and the time between two pings.
+    /// The time an agent has to respond, which is also the ping interval.
     pub(crate) timeout: Duration,
-    /// After so many pings in a row without an answer the agent counts as unreachable.
+    /// The number of consecutive missed pings after which the agent is unreachable.
     pub(crate) timeouts_max: u32,
 }
 
-/// Agents are pinged together, at so many beats from one ping of an agent to its next: to wake the threads for one alone
-/// takes far longer than the ping.
+/// The number of ticks per ping interval. Pings are aligned to ticks and sent in batches, because waking the
+/// threads for a single ping costs far more than the ping itself.
 const BEATS: u32 = 15;
 
-/// So many agents are pinged in one go at most, as long as the [`SLOTS`] last. All come at once after a failover, and to ping
-/// them as they came would hold up everything else for a long moment, again and again.
+/// The maximum number of agents pinged in one batch, until all [`SLOTS`] are in use. After a failover all
+/// agents reregister at once, and keeping that timing would stall the master in every ping interval.
 const TOGETHER: usize = 16;
 
-/// Into so many parts the time between two pings is cut for that.
+/// The number of slots per ping interval across which the batches are spread.
 const SLOTS: u32 = 1500;
 
 impl Pinging {
-    /// How much sooner than its beat an agent is pinged that comes when so many are watched.
+    /// Returns how far ahead of its tick a new agent is pinged, given the number of agents already watched.
     pub(crate) fn lead(self, watched: usize) -> Duration {
         self.timeout / SLOTS * (watched / TOGETHER % SLOTS as usize) as u32
     }
 
-    /// When the answer is due to a ping that is sent now, and was due then: at a beat.
+    /// Returns the tick-aligned deadline for a ping that was scheduled for `due` and is sent at `now`.
     fn next(self, due: Option<Time>, now: Time) -> Time {
         let beat = (self.timeout / BEATS).max(Duration::from_nanos(1));
         if let Some(due) = due.filter(|due| now < *due + beat) {
             return due + self.timeout;
         }
-        // The first one, or the master has stood still: the agent has all of its time.
+        // This is the first ping, or the master stalled. Give the agent the full timeout.
         let past_beat = (now - Time::EPOCH).as_nanos() % beat.as_nanos();
         let to_beat = (beat.as_nanos() - past_beat) % beat.as_nanos();
         now + self.timeout + Duration::from_nanos_u128(to_beat)
     }
 }
 
-/// Pings one agent, and tells the master when it is silent for too long.
+/// An actor that pings one agent and notifies the master when the agent stops responding.
 ///
-/// It goes on pinging then: an agent that answers late enough to be noticed, but
-/// early enough, is still saved from becoming unreachable.
+/// Pinging continues after that, so that a late response can still prevent the agent from being marked
+/// unreachable.
 pub(crate) struct Observer {
     agent: AgentId,
     pid: Upid,
     master: Pid<MasterProcess>,
     pinging: Pinging,
-    /// By how much its pings are still to be moved forward.
+    /// The offset by which the ping schedule has yet to be advanced.
     lead: Duration,
-    /// Whether the master takes the agent for connected. An agent that hears
-    /// otherwise registers again.
+    /// Whether the master considers the agent connected. An agent that receives `false` reregisters.
     connected: bool,
-    /// Whether the last ping was not answered yet.
+    /// Whether the last ping is still unanswered.
     waiting: bool,
-    /// When the next ping is sent.
+    /// The time of the next ping.
     due: Option<Time>,
     timeouts: u32,
-    /// Whether the master knows that the agent is silent.
+    /// Whether the master has been notified that the agent is unresponsive.
     reported: bool,
 }
 
@@ -94,7 +93,7 @@ impl Observer {
         }
     }
 
-    /// Notes what to tell the agent in the next ping.
+    /// Sets the `connected` field of subsequent pings.
     pub(crate) fn set_connected(&mut self, connected: bool) {
         self.connected = connected;
     }
@@ -111,7 +110,7 @@ impl Observer {
         }
     }
 
-    /// Only an agent that has answered is pinged sooner: no other has less time for it.
+    /// Advances the ping schedule, but only if the agent has responded, so that no timeout is cut short.
     fn move_forward(&mut self, cx: &mut Context<Self>) {
         if self.waiting {
             let left = self.due.and_then(|due| due.checked_duration_since(cx.now()));
@@ -162,14 +161,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn many_agents_are_spread_over_the_time_between_two_pings() {
+    fn pings_of_many_agents_are_spread_across_the_interval() {
         let pinging = Pinging { timeout: Duration::from_secs(15), timeouts_max: 5 };
         let leads = [0, 15, 16, 23_999, 24_000].map(|watched| pinging.lead(watched).as_millis());
         assert_eq!(leads, [0, 0, 10, 14_990, 0]);
     }
 
     #[test]
-    fn pings_come_at_beats_and_leave_an_agent_its_time() {
+    fn pings_align_to_ticks_and_allow_the_full_timeout() {
         let pinging = Pinging { timeout: Duration::from_secs(15), timeouts_max: 5 };
         let at = |millis| Time::EPOCH + Duration::from_millis(millis);
         for (due, now, next) in [

@@ -1,6 +1,7 @@
-//! An allocator whose offers a module sees first.
+//! An allocator whose offers are reviewed by a module before they are sent.
 //!
-//! The module can only withhold what the built-in allocator has chosen: whatever it says, nothing is offered twice.
+//! The module can only withhold offers that the built-in allocator has chosen, so no response can cause
+//! resources to be offered twice.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,12 +13,12 @@ use mesos_modules::{Extension, Request};
 use mesos_resources::Resources;
 use tracing::warn;
 
-/// So many offers are in one question at most: servers of gRPC take a few megabytes.
+/// The maximum number of offers per request. gRPC servers accept messages of only a few megabytes.
 const OFFERS_MAX: usize = 256;
 
 type Module = Extension<dyn mesos_modules::Allocator>;
 
-/// The allocator, which ends when this is dropped.
+/// The reviewed allocator. Dropping it terminates its actors.
 pub(crate) struct Reviewed {
     allocator: HierarchicalAllocator,
     review: Pid<Review>,
@@ -54,20 +55,20 @@ impl Drop for Reviewed {
     }
 }
 
-/// Stands between the master and its allocator.
+/// The actor between the master and its allocator.
 struct Review {
     module: Module,
     sink: Sink,
-    /// There before the first input.
+    /// Set before the first input arrives.
     allocator: Option<HierarchicalAllocator>,
     frameworks: BTreeMap<FrameworkId, FrameworkInfo>,
     agents: BTreeMap<AgentId, AgentInfo>,
-    /// What the module has not answered, by number.
+    /// The reviews in flight, by request number.
     questions: BTreeMap<u64, (FrameworkId, Vec<Held>)>,
     asked: u64,
 }
 
-/// An offer that waits for the module.
+/// An offer awaiting the module's review.
 struct Held {
     place: u32,
     role: String,
@@ -111,7 +112,8 @@ impl Review {
         }
     }
 
-    /// The master cannot rescind offers that it does not have yet.
+    /// Returns stale offers under review to the allocator. The master cannot rescind offers that it has not
+    /// yet received.
     fn take_back(&mut self, is_stale: impl Fn(&FrameworkId, &AgentId) -> bool) {
         let mut questions = std::mem::take(&mut self.questions);
         for (framework, held) in questions.values_mut() {
@@ -158,7 +160,7 @@ impl Review {
         let answer = match answer {
             Ok(answer) => answer,
             Err(reason) => {
-                warn!(%framework, reason, "offers are not made");
+                warn!(%framework, reason, "offer review failed; withholding the offers");
                 return self.give_back(&framework, held, Some(Filters::default()));
             }
         };

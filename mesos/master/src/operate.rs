@@ -1,4 +1,4 @@
-//! Operators' changes, from whichever API they come.
+//! Execution of operator actions, shared by all APIs.
 
 use libprocess::Pid;
 use libprocess::http::{Request, Response, StatusCode};
@@ -11,7 +11,7 @@ use mesos_resources::Resources;
 use crate::gate::{self, Refused};
 use crate::process::MasterProcess;
 
-/// Has the model carry out an action for the sender of a request.
+/// Runs an action in the cluster model on behalf of the client, and records it in the audit log.
 pub(crate) async fn run(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -35,7 +35,7 @@ async fn carry_out(
     }
 }
 
-/// The answer that tells why an action was not carried out.
+/// Converts the error of a failed action to a response.
 fn refusal(error: &OperatorError) -> Refused {
     let status = match error {
         OperatorError::Invalid(_) => StatusCode::BAD_REQUEST,
@@ -47,7 +47,7 @@ fn refusal(error: &OperatorError) -> Refused {
     Response::new(status).with_text(error.to_string())
 }
 
-/// The call of the v1 API that an action is, and what it is about.
+/// Returns the name of the action's v1 API call and a description of its target.
 fn describe(action: &OperatorAction) -> (&'static str, String) {
     use OperatorAction as Action;
     match action {
@@ -86,7 +86,7 @@ fn on_agent(agent: &AgentId, resources: &[Resource]) -> String {
     format!("agent {agent}: {}", some(resources, resource))
 }
 
-/// It was not checked yet.
+/// Formats a resource that has not been validated yet.
 fn resource(resource: &Resource) -> String {
     Resources::from_protos(vec![resource.clone()]).map_or_else(|_| resource.name.clone(), |it| it.to_string())
 }
@@ -95,7 +95,7 @@ fn machines(ids: &[MachineId]) -> String {
     some(ids, |id| format!("{}/{}", id.hostname(), id.ip()))
 }
 
-/// The first ones of a list: a line of the log has no room for more.
+/// Formats the first items of a list, to keep the log line short.
 fn some<T>(all: &[T], text: impl Fn(&T) -> String) -> String {
     const NAMED_MAX: usize = 20;
     let mut named: Vec<String> = all.iter().take(NAMED_MAX).map(text).collect();

@@ -1,4 +1,4 @@
-//! The v1 API of operators.
+//! The v1 operator API.
 
 mod events;
 mod reads;
@@ -22,18 +22,18 @@ use crate::gate::{self, Refused};
 use crate::process::MasterProcess;
 use crate::view::View;
 
-/// A call on its way to its handler.
+/// The context passed to a call's handler.
 pub(crate) struct Incoming {
     pub(crate) master: Pid<MasterProcess>,
-    /// Its headers, and who sent it.
+    /// The HTTP request, for its headers and principal.
     pub(crate) request: Request,
-    /// How its sender wants the answer.
+    /// The content type of the response.
     pub(crate) content_type: ContentType,
-    /// The master when the call came in.
+    /// The view of the master when the call arrived.
     pub(crate) view: Arc<View>,
 }
 
-/// Answers a call of an operator: the first check that fails gives the answer.
+/// Handles an operator call. The first check that fails determines the error response.
 pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     let view = gate::enter(&master, &request).await?;
     let call: Call = mesos_daemon::media::decode_call(&request)?;
@@ -45,7 +45,7 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
 
 async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
     match call.r#type() {
-        Type::Unknown => Err(Response::not_implemented("The call type UNKNOWN means nothing")),
+        Type::Unknown => Err(Response::not_implemented("Unsupported call type UNKNOWN")),
         Type::GetHealth => Ok(reads::health(&incoming)),
         Type::GetFlags => reads::flags(incoming).await,
         Type::GetVersion => Ok(reads::version(&incoming)),

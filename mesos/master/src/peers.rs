@@ -1,4 +1,4 @@
-//! Who is at the other end of the model's connections.
+//! The remote ends of the cluster model's connections.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -7,42 +7,43 @@ use mesos_api::v1::AgentId;
 use mesos_cluster::ConnectionId;
 use mesos_daemon::stream::EventStream;
 
-/// The number that no connection has: what comes from it is from nobody the model knows.
+/// An ID that no connection has. It stands for a sender that the model does not know.
 pub(crate) const NOBODY: ConnectionId = ConnectionId(0);
 
 /// A scheduler that subscribed over HTTP.
 #[derive(Debug)]
 pub(crate) struct Subscription {
-    /// Its events.
+    /// The scheduler's event stream.
     pub(crate) stream: EventStream,
-    /// What it must say in its calls.
+    /// The stream ID that the scheduler must include in its calls.
     pub(crate) stream_id: String,
 }
 
-/// One end of a connection.
+/// The remote end of a connection.
 #[derive(Debug)]
 pub(crate) enum Peer {
     /// An event stream.
     Stream(Subscription),
-    /// A process: a driver or an agent.
+    /// A libprocess peer: a scheduler driver or an agent.
     Process {
-        /// Its address.
+        /// The peer's address.
         pid: Upid,
-        /// Whether it subscribed. The model keeps the number of a driver that is away.
+        /// Whether the peer has subscribed as a driver. The model keeps the connection ID of a disconnected
+        /// driver.
         driver: bool,
-        /// The agents that are watched there: one, but for moments.
+        /// The agents watched on this connection. There is more than one only briefly.
         watched: BTreeSet<AgentId>,
     },
 }
 
-/// The connections by number and by PID.
+/// The connections, indexed by ID and by PID.
 #[derive(Debug)]
 pub(crate) struct Peers {
     by_id: BTreeMap<ConnectionId, Peer>,
     by_pid: HashMap<Upid, ConnectionId>,
     next: u64,
-    /// Connections that the model let go of in this step. One that it takes up
-    /// again in the same step keeps its number.
+    /// The connections that the model released in this step. One that it reuses in the same step keeps its
+    /// ID.
     released: Vec<ConnectionId>,
 }
 
@@ -51,14 +52,14 @@ impl Peers {
         Self { by_id: BTreeMap::new(), by_pid: HashMap::new(), next: NOBODY.0 + 1, released: Vec::new() }
     }
 
-    /// Numbers a new event stream.
+    /// Adds an event stream and returns its ID.
     pub(crate) fn add_stream(&mut self, subscription: Subscription) -> ConnectionId {
         let id = self.number();
         self.by_id.insert(id, Peer::Stream(subscription));
         id
     }
 
-    /// The number of a process, a new one if it has none.
+    /// Returns the connection ID of a process, assigning one if necessary.
     pub(crate) fn of_process(&mut self, pid: &Upid) -> ConnectionId {
         if let Some(id) = self.by_pid.get(pid) {
             return *id;
@@ -68,7 +69,7 @@ impl Peers {
         id
     }
 
-    /// Notes that a process is a driver that subscribed, and gives its PID; none for a stream.
+    /// Marks a process as a subscribed driver and returns its PID. Returns `None` for a stream.
     pub(crate) fn watch_driver(&mut self, id: ConnectionId) -> Option<Upid> {
         match self.by_id.get_mut(&id)? {
             Peer::Process { pid, driver, .. } => {
@@ -79,7 +80,7 @@ impl Peers {
         }
     }
 
-    /// Lets go of a process that has exited, unless the model may still name it.
+    /// Releases a process that has exited, unless the model may still refer to it.
     pub(crate) fn exited(&mut self, id: ConnectionId, is_registering: impl Fn(ConnectionId) -> bool) {
         if matches!(self.by_id.get(&id), Some(Peer::Process { driver: false, watched, .. }) if watched.is_empty())
         {
@@ -88,13 +89,13 @@ impl Peers {
         }
     }
 
-    /// The number of a process, if it has one.
+    /// Returns the connection ID of a process, if it has one.
     pub(crate) fn find(&self, pid: &Upid) -> Option<ConnectionId> {
         self.by_pid.get(pid).copied()
     }
 
-    /// Notes that an agent is watched over this connection. `pid` is where the model
-    /// has the agent: it counts if the number was given up meanwhile.
+    /// Records that an agent is watched on this connection. `pid` returns the agent's address in the model,
+    /// and is used if the connection ID was released in the meantime.
     pub(crate) fn watch(
         &mut self,
         id: ConnectionId,
@@ -113,7 +114,7 @@ impl Peers {
         }
     }
 
-    /// Notes that an agent is not watched any more.
+    /// Records that an agent is no longer watched.
     pub(crate) fn unwatch(&mut self, id: ConnectionId, agent: &AgentId) {
         if let Some(Peer::Process { watched, .. }) = self.by_id.get_mut(&id) {
             watched.remove(agent);
@@ -121,13 +122,13 @@ impl Peers {
         self.released.push(id);
     }
 
-    /// Notes that the model does not need this connection any more.
+    /// Records that the model no longer needs this connection.
     pub(crate) fn release(&mut self, id: ConnectionId) {
         self.released.push(id);
     }
 
-    /// Forgets what was released and not taken up again. An agent that is being admitted keeps its number until that is
-    /// over: under another one, the registration that it repeats would be that of a second agent.
+    /// Removes connections that were released and not reused. An agent keeps its ID while it is being
+    /// admitted, because a retried registration under a new ID would look like a second agent.
     pub(crate) fn forget_released(&mut self, is_registering: impl Fn(ConnectionId) -> bool) {
         for id in self.released.extract_if(.., |id| !is_registering(*id)) {
             if matches!(self.by_id.get(&id), Some(Peer::Process { watched, .. }) if !watched.is_empty()) {
@@ -139,7 +140,7 @@ impl Peers {
         }
     }
 
-    /// The agents that are watched over this connection.
+    /// Returns the agents watched on this connection.
     pub(crate) fn watched(&self, id: ConnectionId) -> impl Iterator<Item = &AgentId> {
         match self.by_id.get(&id) {
             Some(Peer::Process { watched, .. }) => Some(watched.iter()),
@@ -149,12 +150,12 @@ impl Peers {
         .flatten()
     }
 
-    /// The other end.
+    /// Returns the remote end of a connection.
     pub(crate) fn get(&self, id: ConnectionId) -> Option<&Peer> {
         self.by_id.get(&id)
     }
 
-    /// The event stream with this number.
+    /// Returns the HTTP subscription with this connection ID.
     pub(crate) fn subscription(&self, id: ConnectionId) -> Option<&Subscription> {
         match self.by_id.get(&id)? {
             Peer::Stream(subscription) => Some(subscription),
@@ -183,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn process_keeps_its_number_until_it_is_released() {
+    fn process_keeps_its_id_until_it_is_released() {
         let mut peers = Peers::new();
         let agent = pid("slave(1)@127.0.0.1:1");
         let id = peers.of_process(&agent);
@@ -197,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn connection_taken_up_again_in_the_same_step_stays() {
+    fn connection_reused_in_the_same_step_is_kept() {
         let mut peers = Peers::new();
         let agent = pid("slave(1)@127.0.0.1:1");
         let (old, new) = (AgentId::from("old"), AgentId::from("new"));
@@ -214,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_process_that_is_nothing_to_the_model_is_forgotten_when_it_exits() {
+    fn exited_process_is_removed_only_if_the_model_does_not_use_it() {
         let mut peers = Peers::new();
         let (driver, agent, other) = (pid("d@127.0.0.1:1"), pid("a@127.0.0.1:2"), pid("o@127.0.0.1:3"));
         let ids = [peers.of_process(&driver), peers.of_process(&agent), peers.of_process(&other)];
@@ -228,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn agent_keeps_its_number_while_it_is_admitted_in_the_place_of_another() {
+    fn agent_keeps_its_id_while_it_is_admitted_to_replace_another() {
         let mut peers = Peers::new();
         let (agent, old) = (pid("slave(1)@127.0.0.1:1"), AgentId::from("old"));
         let id = peers.of_process(&agent);
@@ -237,13 +238,13 @@ mod tests {
         peers.forget_released(|_| true);
         peers.exited(id, |_| true);
         assert_eq!(peers.of_process(&agent), id);
-        // It is refused.
+        // The registration is rejected.
         peers.forget_released(|_| false);
         assert_eq!(peers.find(&agent), None);
     }
 
     #[test]
-    fn watched_agent_brings_a_forgotten_number_back() {
+    fn watching_an_agent_restores_a_released_id() {
         let mut peers = Peers::new();
         let pid = pid("slave(1)@127.0.0.1:1");
         let agent = AgentId::from("a");

@@ -1,4 +1,4 @@
-//! Doing what the model says.
+//! Execution of the cluster model's effects.
 
 use std::time::Duration;
 
@@ -19,11 +19,11 @@ use crate::observer::Observer;
 use crate::peers::Peer;
 use crate::process::{AllocatorSlot, MasterProcess, Watched};
 
-/// The time between two heartbeats of a stream.
+/// The interval between heartbeats on an event stream.
 pub(crate) const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(HEARTBEAT_INTERVAL_SECONDS as u64);
 
 impl MasterProcess {
-    /// Does one thing that the model decided.
+    /// Performs one of the model's effects.
     pub(crate) fn perform(&mut self, cx: &mut Context<Self>, effect: Effect) {
         match effect {
             Effect::Scheduler { to, event } => self.tell_scheduler(cx, to, *event),
@@ -68,14 +68,15 @@ impl MasterProcess {
                     promise.set(result);
                 }
             }
-            // Names that frameworks and agents give themselves are in it: none may look like a line of its own.
+            // The text includes names chosen by frameworks and agents. Replace control characters to prevent
+            // log injection.
             Effect::Log(Level::Info, text) => info!("{}", text.replace(char::is_control, "\u{fffd}")),
             Effect::Log(Level::Warning, text) => warn!("{}", text.replace(char::is_control, "\u{fffd}")),
             Effect::Exit(reason) => self.exit(cx, reason),
         }
     }
 
-    /// Asks the authorizer. One that need not think has its answer here.
+    /// Queries the authorizer. A result that is ready immediately is applied in the current step.
     fn authorize(
         &mut self,
         cx: &mut Context<Self>,
@@ -96,7 +97,7 @@ impl MasterProcess {
         match self.peers.get(to) {
             Some(Peer::Stream(subscription)) => {
                 let begins = matches!(event, SchedulerEvent::Subscribed { .. });
-                // A stream that takes nothing more says so by closing.
+                // Ignore the result: a stream that cannot accept more events closes itself.
                 match subscription.stream.content_type() {
                     ContentType::Json => subscription.stream.send(&event.into_event()),
                     ContentType::Protobuf => subscription.stream.send_record(event.into_protobuf_record()),
@@ -113,7 +114,7 @@ impl MasterProcess {
         }
     }
 
-    /// Sends a heartbeat, now and again after the interval, for as long as the stream is there.
+    /// Sends a heartbeat now and then at every interval, until the stream closes.
     fn beat(&mut self, cx: &mut Context<Self>, to: ConnectionId) {
         let Some(subscription) = self.peers.subscription(to) else { return };
         let heartbeat = Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() };
@@ -137,7 +138,7 @@ impl MasterProcess {
         }
     }
 
-    /// The last framework of a principal takes its counters with it.
+    /// Removes a principal's counters when its last framework is removed.
     fn forget_principal(&mut self, removed: &FrameworkInfo) {
         let Some(principal) = &removed.principal else { return };
         let mut others = self.cluster.state().frameworks.values();
@@ -169,7 +170,7 @@ impl MasterProcess {
                 watched.observer.tell(|observer, _cx| observer.set_connected(true));
                 return;
             }
-            // It came back at another address.
+            // The agent reregistered from a different address.
             watched.observer.terminate();
             let old = watched.connection;
             self.peers.unwatch(old, &agent);

@@ -1,4 +1,4 @@
-//! The actor around the model.
+//! The actor that wraps the cluster model.
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
@@ -32,13 +32,13 @@ use crate::throttle::Throttle;
 use crate::view::{Identity, View};
 use crate::whitelist::Whitelist;
 
-/// The id of the master's process on its node.
+/// The process ID of the master actor.
 pub(crate) const MASTER_ID: &str = "master";
 
-/// For so many effects there is room from one step to the next.
+/// The capacity of the effect buffer that is retained between steps.
 const EFFECTS_KEPT: usize = 256;
 
-/// The master's process: it holds the model, tells it what happens, and does what it says.
+/// The master actor. It owns the cluster model, feeds it inputs and performs its effects.
 pub(crate) struct MasterProcess {
     pub(crate) identity: Arc<Identity>,
     pub(crate) cluster: Cluster,
@@ -46,56 +46,56 @@ pub(crate) struct MasterProcess {
     pub(crate) clients: Clients,
     pub(crate) throttle: Throttle,
     pub(crate) subscribers: Subscribers,
-    /// Who pings each agent, and over which of our connections.
+    /// The observer and the connection of each agent.
     pub(crate) observers: HashMap<AgentId, Watched>,
     pub(crate) pinging: Pinging,
     pub(crate) allocator: AllocatorSlot,
-    /// They read what agents say when they come back.
+    /// The actors that decode agents' reregistration messages.
     pub(crate) readers: Readers,
-    /// Reads the whitelist, if there is one.
+    /// The actor that reloads the whitelist, if one is configured.
     pub(crate) whitelist: Option<Pid<Whitelist>>,
     pub(crate) election: Election,
-    /// The master that leads, as far as is known.
+    /// The current leader, if known.
     pub(crate) leader: Option<Arc<MasterInfo>>,
     pub(crate) registrar: Registrar,
     pub(crate) authorizer: Arc<dyn Authorizer>,
     pub(crate) files: Files,
     pub(crate) logging: Logging,
-    /// For what is read of agents.
+    /// The HTTP client for requests proxied to agents.
     pub(crate) client: Client,
     pub(crate) metrics: Metrics,
-    /// How the metrics were; there once the master has started.
+    /// The metrics history. Set once the master has started.
     pub(crate) history: Option<History>,
-    /// Operators that wait for the end of what they asked for.
+    /// The operator requests in flight.
     pub(crate) requests: HashMap<RequestId, Promise<Result<(), OperatorError>>>,
-    /// Who waits for the allocator to tell what frameworks answered to inverse offers.
+    /// The requests waiting for inverse offer statuses from the allocator.
     pub(crate) status_requests: HashMap<u64, Promise<Statuses>>,
     pub(crate) next_request: u64,
     pub(crate) elected_time: Option<Time>,
     pub(crate) stream_bytes_max: usize,
-    /// What readers get, until the next change.
+    /// The cached view for read requests. Any change invalidates it.
     pub(crate) view: Option<Arc<View>>,
-    /// The number of the last one.
+    /// The version of the most recent view.
     pub(crate) view_version: u64,
-    /// What happened while effects were performed.
+    /// The inputs that were queued while effects were being performed.
     pub(crate) happened: VecDeque<Input>,
-    /// Empty between steps, which share its memory.
+    /// A buffer that is reused across steps and empty between them.
     pub(crate) effects: Vec<Effect>,
     pub(crate) stepping: bool,
-    /// For whoever waits for the end.
+    /// Completed when the master terminates.
     pub(crate) ended: Option<Promise<()>>,
 }
 
-/// The allocator, which is started by the process that it answers to.
+/// The allocator's startup state. It is started by the master actor, which receives its output.
 pub(crate) enum AllocatorSlot {
-    /// With its seed.
+    /// Not started yet. Holds the start function and the random seed.
     Waiting(StartAllocator, u64),
     Started(Arc<dyn Allocator>),
-    /// For the moment in which it is started.
+    /// A placeholder used while the allocator starts.
     Empty,
 }
 
-/// An agent that is watched.
+/// A watched agent.
 pub(crate) struct Watched {
     pub(crate) observer: Pid<Observer>,
     pub(crate) connection: ConnectionId,
@@ -105,7 +105,7 @@ impl Process for MasterProcess {
     const ID_PREFIX: &'static str = MASTER_ID;
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        // First, so that a master that is alone leads before anybody asks.
+        // Contend first, so that a standalone master is the leader before the first request arrives.
         self.contend(cx);
         crate::v0::install(cx);
         crate::routes::install(cx);
@@ -114,14 +114,14 @@ impl Process for MasterProcess {
         self.metrics.start(cx);
         self.subscribers.start(cx, self.stream_bytes_max);
         self.history = Some(History::start(cx.node(), REMEMBERED));
-        info!(id = %self.identity.info.id, pid = %cx.upid(), "the master started");
+        info!(id = %self.identity.info.id, pid = %cx.upid(), "master started");
     }
 
     fn exited(&mut self, cx: &mut Context<Self>, pid: &Upid) {
         self.clients.forget(pid);
         self.throttle.forget(pid);
         let Some(connection) = self.peers.find(pid) else { return };
-        // The model knows which of the two it is, if any.
+        // The model determines whether the peer was a scheduler, an agent or neither.
         self.step(cx, Input::SchedulerDisconnected(connection));
         self.step(cx, Input::AgentDisconnected(connection));
         self.tell_observers(connection);
@@ -129,7 +129,7 @@ impl Process for MasterProcess {
     }
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
-        // In an order that does not depend on the hash, so that a simulation takes the same course each time.
+        // Sort instead of using hash order, to keep simulations deterministic.
         let mut observers: Vec<_> = self.observers.iter().collect();
         observers.sort_unstable_by_key(|(agent, _)| *agent);
         for (_, watched) in observers {
@@ -147,7 +147,7 @@ impl Process for MasterProcess {
         }
         if let Some(ended) = self.ended.take() {
             if self.stepping {
-                ended.fail("it failed in the middle of a step: the log says where");
+                ended.fail("failed while processing an event; see the log for details");
             } else {
                 ended.set(());
             }
@@ -156,9 +156,9 @@ impl Process for MasterProcess {
 }
 
 impl MasterProcess {
-    /// Tells the model what happened and does what it says.
+    /// Applies an input to the model and performs the resulting effects.
     ///
-    /// What happens meanwhile, because an effect had its result at once, comes after.
+    /// If an effect completes synchronously, the input that it produces is queued and applied afterward.
     pub(crate) fn step(&mut self, cx: &mut Context<Self>, input: Input) {
         self.happened.push_back(input);
         if std::mem::replace(&mut self.stepping, true) {
@@ -207,7 +207,7 @@ impl MasterProcess {
         }
     }
 
-    /// What there is now.
+    /// Returns the current view, creating it if necessary.
     pub(crate) fn view(&mut self) -> Arc<View> {
         let view = self.view.take().unwrap_or_else(|| {
             self.view_version += 1;
@@ -219,7 +219,7 @@ impl MasterProcess {
         view
     }
 
-    /// Has the model carry out what an operator asks for.
+    /// Submits an operator action to the model.
     pub(crate) fn operate(
         &mut self,
         cx: &mut Context<Self>,
@@ -238,7 +238,7 @@ impl MasterProcess {
         future
     }
 
-    /// Ends the master, and tells its owner why.
+    /// Terminates the master and reports `reason` to its owner.
     pub(crate) fn exit(&mut self, cx: &mut Context<Self>, reason: String) {
         if let Some(ended) = self.ended.take() {
             ended.fail(reason.clone());
@@ -248,11 +248,11 @@ impl MasterProcess {
 
     pub(crate) fn recovered(&mut self, cx: &mut Context<Self>, registry: Registry) {
         self.elected_time = Some(cx.now());
-        info!("the registry is recovered; this master leads");
+        info!("recovered the registry; serving as the leading master");
         self.step(cx, Input::Recovered(Box::new(registry)));
     }
 
-    /// Tells the observers of a connection whether their agent is still connected.
+    /// Notifies the observers of a connection whether their agent is still connected.
     fn tell_observers(&self, connection: ConnectionId) {
         for agent in self.peers.watched(connection) {
             let Some(watched) = self.observers.get(agent) else { continue };
@@ -262,5 +262,5 @@ impl MasterProcess {
     }
 }
 
-/// What everybody is told who asks too early.
+/// The error for requests that arrive before recovery completes.
 pub(crate) const NOT_RECOVERED: &str = "Master has not finished recovery";

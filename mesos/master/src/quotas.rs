@@ -1,4 +1,4 @@
-//! What the endpoints show of quotas and weights, and what a request for a quota becomes.
+//! Read access to quotas and weights, and conversion of quota requests.
 
 use libprocess::Pid;
 use libprocess::http::Request;
@@ -14,7 +14,7 @@ use crate::gate::{self, Refused};
 use crate::process::MasterProcess;
 use crate::view::View;
 
-/// The quotas that one may see, as Mesos tells them.
+/// Returns the quotas that the client may view, in the Mesos format.
 pub(crate) async fn status(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -24,7 +24,7 @@ pub(crate) async fn status(
     Ok(QuotaStatus { infos: visible(&approvers, view).map(|quota| (*quota.info).clone()).collect() })
 }
 
-/// The quotas that one may see, with their limits.
+/// Returns the quotas that the client may view, including their limits.
 pub(crate) async fn configs(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -38,7 +38,7 @@ fn visible<'a>(approvers: &'a Approvers, view: &'a View) -> impl Iterator<Item =
     view.snapshot.quotas.values().filter(|quota| is_visible(approvers, &quota.info))
 }
 
-/// The roles with a quota that one may not see.
+/// Returns the roles whose quota the client may not view.
 pub(crate) async fn hidden<'a>(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -53,7 +53,7 @@ fn is_visible(approvers: &Approvers, info: &Arc<QuotaInfo>) -> bool {
     approvers.allow(Action::GetQuota, || Object::of_value(info.role()).with_quota(Arc::clone(info)))
 }
 
-/// The weights that one may see.
+/// Returns the weights that the client may view.
 pub(crate) async fn weights(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -68,7 +68,7 @@ pub(crate) async fn weights(
     Ok(all.filter(may_see).collect())
 }
 
-/// What a request for a quota asks of the model, whoever sends it.
+/// Converts a quota request to an operator action, independently of its sender.
 pub(crate) fn set(request: QuotaRequest) -> OperatorAction {
     let force = request.force();
     OperatorAction::SetQuota { info: validation::quota::requested(request), force }

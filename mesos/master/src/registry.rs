@@ -1,4 +1,4 @@
-//! Where the registry is kept.
+//! Setup of the registry's storage.
 
 use std::path::Path;
 
@@ -11,14 +11,15 @@ use mesos_state::{LogStorage, State};
 use crate::flags::Flags;
 use crate::process::MasterProcess;
 
-/// Where the replicas of masters find each other, below the place of their election.
+/// The ZooKeeper node, under the election path, where log replicas discover each other.
 const REPLICAS: &str = "log_replicas";
 
-/// The file, beside a replica, that tells its cluster from others which have the same path in another ZooKeeper.
+/// The file in the replica's directory that distinguishes its cluster from clusters that use the same path in
+/// another ZooKeeper ensemble.
 const CLUSTER_ID: &str = "cluster_id";
 
-/// Starts the registrar that the flags ask for. Unless it is in memory, masters that elect a leader share it, and a future
-/// tells why this one's replica has failed.
+/// Starts the registrar selected by the flags. Unless the registry is in memory, it is replicated among the
+/// masters, and the returned future resolves with the reason if the local replica fails.
 pub(crate) fn start(node: &Node, flags: &Flags) -> (Registrar, Option<Future<String>>) {
     let options = mesos_registrar::Options {
         fetch_timeout: flags.registry_fetch_timeout,
@@ -31,7 +32,7 @@ pub(crate) fn start(node: &Node, flags: &Flags) -> (Registrar, Option<Future<Str
         quorum: flags.quorum.map_or(1, |quorum| quorum as usize),
         auto_initialize: flags.log_auto_initialize,
         metrics_prefix: "registrar/".to_owned(),
-        // Not the servers: those are replaced in the life of a cluster.
+        // Use only the path, because ZooKeeper servers get replaced during the life of a cluster.
         identity: flags.zk.as_ref().map(|url| url.child(REPLICAS).path().to_owned()),
     };
     let network = Network::default();
@@ -46,7 +47,8 @@ pub(crate) fn start(node: &Node, flags: &Flags) -> (Registrar, Option<Future<Str
     (Registrar::start(node, storage, options), Some(failed))
 }
 
-/// Has a replica meet the others, unless it is of another cluster: its entries would take the place of theirs.
+/// Joins the replica to its peers. Fails if it belongs to another cluster, because its entries would
+/// overwrite theirs.
 async fn join(
     node: &Node,
     log: &Log,
@@ -64,8 +66,9 @@ async fn join(
         let theirs = agree(own.clone()).await?;
         if theirs != *own {
             return Err(format!(
-                "its log is of the cluster {own}, and --zk leads to the cluster {}. If the log is another cluster's, move \
-                 its directory away; if all masters here have got it, as from a backup, remove {} on each",
+                "the local log belongs to cluster {own}, but --zk points to cluster {}; if the log is \
+                 from another cluster, move its directory away; if all masters have this log, for example \
+                 from a backup, remove {} on each of them",
                 theirs.escape_debug(),
                 file.display()
             ));
@@ -74,7 +77,8 @@ async fn join(
     if let Some(group) = &group {
         group.meet(log.upid(), move |replicas| network.set(replicas));
     }
-    // Not before it votes: by then those who have an id have told it to a ZooKeeper that has lost it.
+    // Wait until the replica is voting. By then, peers that have an ID have restored it to a ZooKeeper
+    // ensemble that lost it.
     if own.is_none() && log.recovered().await.is_ok() {
         let id = agree(uuid::Uuid::new_v4().to_string()).await?;
         on_disk(node, file, move |file| stout::fs::write_atomic(file, id.as_bytes())).await?;
@@ -92,12 +96,13 @@ async fn on_disk<T: Send + 'static>(
     done.map_err(|error| error.to_string())?.map_err(|error| error.to_string())
 }
 
-/// Ends a master when its replica fails: it could not lead, and nobody would notice that the log has one less.
+/// Terminates the master if its replica fails. It could not become the leader, and the loss of a replica
+/// would otherwise go unnoticed.
 pub(crate) fn watch(failed: Future<String>, master: &Pid<MasterProcess>) {
     master.tell(|_master, cx| {
         cx.run(failed, |master, cx, failed| {
             if let Ok(reason) = failed {
-                master.exit(cx, format!("it cannot keep the registry: {reason}"));
+                master.exit(cx, format!("registry storage failed: {reason}"));
             }
         });
     });

@@ -1,4 +1,4 @@
-//! Reading what agents say when they come back, beside the master's process.
+//! Decoding of agent reregistration messages outside the master actor.
 
 use std::collections::VecDeque;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -10,15 +10,15 @@ use mesos_cluster::{Input, ReportReader};
 
 use crate::process::MasterProcess;
 
-/// How many read at a time, if there are as many cores. It does not depend on the machine, so that a simulation takes
-/// the same course everywhere.
+/// The number of decoder actors. It is independent of the CPU count, so that simulations behave the same on
+/// every machine.
 const READERS: usize = 16;
 
-/// So many reports are read ahead of the master at most. Readers that ran on would take the cores from it, and leave
-/// it alone with its part in the end.
+/// The maximum number of reports that are decoded ahead of the master. Without a limit, the decoders would
+/// starve the master of CPU and leave all of its serial work for the end.
 const AHEAD_MAX: usize = 1024;
 
-/// Reads reports of agents.
+/// An actor that decodes agents' reports.
 #[derive(Default)]
 pub(crate) struct Reader(ReportReader);
 
@@ -26,11 +26,11 @@ impl Process for Reader {
     const ID_PREFIX: &'static str = "report-reader";
 }
 
-/// All that read.
+/// The pool of decoders.
 #[derive(Default)]
 pub(crate) struct Readers {
     pids: Vec<Pid<Reader>>,
-    /// How many reports they were given that have not come back.
+    /// The number of reports dispatched to decoders and not yet returned.
     ahead: usize,
     waiting: VecDeque<(Upid, Bytes)>,
 }
@@ -44,14 +44,15 @@ impl Readers {
         self.pids.iter().for_each(Pid::terminate);
     }
 
-    /// The one for this agent, always the same: what it says last counts, and comes last.
+    /// Returns the decoder for an agent. It is always the same one, so that the agent's latest report is
+    /// applied last.
     fn of(&self, agent: &Upid) -> Option<&Pid<Reader>> {
         let mut hasher = DefaultHasher::new();
         agent.hash(&mut hasher);
         self.pids.get(hasher.finish() as usize % READERS)
     }
 
-    /// Hands out what waits, once there is room for so much that it is worth to wake the readers.
+    /// Dispatches queued reports, but only once there is enough capacity to justify waking the decoders.
     fn hand_out(&mut self, cx: &Context<MasterProcess>) {
         if self.ahead > AHEAD_MAX / 2 {
             return;
@@ -69,9 +70,10 @@ impl Readers {
 
 impl Reader {
     fn read(&mut self, from: Upid, message: Bytes, master: &Pid<MasterProcess>) {
-        // A reader that ended would keep its place among those ahead, and all other agents would wait for it.
+        // Catch panics: a terminated decoder would never free its in-flight slots, which would block all
+        // other agents.
         let report = catch_unwind(AssertUnwindSafe(|| self.0.read(&message).map(Box::new)));
-        let report = report.unwrap_or_else(|_| Err("the master has failed to read it".to_owned()));
+        let report = report.unwrap_or_else(|_| Err("internal error while decoding the message".to_owned()));
         drop(message);
         master.tell(move |master, cx| {
             master.readers.ahead -= 1;
@@ -86,7 +88,7 @@ impl Reader {
 }
 
 impl MasterProcess {
-    /// Has a report read, and tells the model what it says.
+    /// Queues a reregistration message to be decoded and passed to the model.
     pub(crate) fn agent_reports(&mut self, cx: &mut Context<Self>, from: &Upid, message: &Bytes) {
         self.readers.waiting.push_back((from.clone(), message.clone()));
         self.readers.hand_out(cx);

@@ -1,4 +1,4 @@
-//! The roles that the endpoints show.
+//! Role information for the endpoints.
 
 use std::collections::BTreeSet;
 
@@ -9,20 +9,20 @@ use mesos_resources::Resources;
 use crate::authorization::Visibility;
 use crate::view::View;
 
-/// A role and what its frameworks hold.
+/// A role and the resources of its frameworks.
 #[derive(Clone, Debug)]
 pub(crate) struct Role<'a> {
     pub(crate) name: &'a str,
     pub(crate) weight: f64,
-    /// The frameworks that subscribe to it or hold resources of it.
+    /// The frameworks that are subscribed to the role or hold resources allocated to it.
     pub(crate) frameworks: Vec<&'a FrameworkId>,
-    /// What these use and are offered, of this role.
+    /// The resources that those frameworks use or are offered in this role.
     pub(crate) resources: Resources,
     pub(crate) quota: Option<&'a RoleQuota>,
 }
 
-/// The roles that one may see, by name: those of `--roles`, or else every role that has a framework,
-/// a weight or a quota.
+/// Returns the visible roles, sorted by name: those in `--roles` if it is set, and otherwise every role that
+/// has a framework, a weight or a quota.
 pub(crate) fn visible<'a>(view: &'a View, visibility: &Visibility) -> Vec<Role<'a>> {
     let whitelist = &view.identity.role_whitelist;
     let names: BTreeSet<&str> = match whitelist {

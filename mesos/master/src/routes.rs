@@ -14,90 +14,115 @@ use crate::gate::Refused;
 use crate::process::MasterProcess;
 use crate::{endpoints, extension, operator_api, scheduler_api, webui};
 
-/// In no realm: for everybody.
+/// No realm: the route does not require authentication.
 const OPEN: &str = "";
 
-/// Sets all routes up. None of them needs a turn of the master for longer than it takes to hand
-/// over a call or a view.
+/// Installs all routes. Handlers occupy the master actor only long enough to submit a call or take a view.
 pub(crate) fn install(cx: &mut Context<MasterProcess>) {
-    add(cx, OPEN, &[""], "The web page.", webui::index);
-    add(cx, OPEN, &["static"], "What the web page is made of.", webui::asset);
+    add(cx, OPEN, &[""], "Serves the web UI.", webui::index);
+    add(cx, OPEN, &["static"], "Serves the static assets of the web UI.", webui::asset);
     add(
         cx,
         READONLY,
         &["agents"],
-        "What the agent AGENT answers to GET of agents/AGENT/..., such as .../state and .../files/read.",
+        "Proxies GET requests for agents/AGENT/... to the agent with ID AGENT, for example .../state and \
+         .../files/read.",
         webui::through,
     );
-    add(cx, READWRITE, &["api/v1"], "Calls of operators (POST).", operator_api::call);
-    add(cx, READWRITE, &["api/ext/v1"], "Calls beyond those of Mesos (POST).", extension::call);
-    add(cx, SCHEDULER, &["api/v1/scheduler"], "Calls of schedulers (POST).", scheduler_api::call);
-    add(cx, READONLY, &["state", "state.json"], "All there is, as JSON.", endpoints::state);
+    add(cx, READWRITE, &["api/v1"], "Handles calls to the v1 operator API (POST).", operator_api::call);
+    add(
+        cx,
+        READWRITE,
+        &["api/ext/v1"],
+        "Handles calls to the extension API, which is not part of Apache Mesos (POST).",
+        extension::call,
+    );
+    add(
+        cx,
+        SCHEDULER,
+        &["api/v1/scheduler"],
+        "Handles calls to the v1 scheduler API (POST).",
+        scheduler_api::call,
+    );
+    add(cx, READONLY, &["state", "state.json"], "Returns the full cluster state as JSON.", endpoints::state);
     add(
         cx,
         READONLY,
         &["state-summary"],
-        "Agents and frameworks with numbers of tasks, as JSON.",
+        "Returns a summary of agents and frameworks, with task counts, as JSON.",
         endpoints::summary,
     );
     add(
         cx,
         READONLY,
         &["slaves"],
-        "The agents, as JSON; slave_id, limit, offset and fields select.",
+        "Returns the agents as JSON. Query parameters: slave_id, limit, offset, fields.",
         endpoints::agents,
     );
     add(
         cx,
         READONLY,
         &["frameworks"],
-        "The frameworks, as JSON; framework_id, limit, offset and fields select.",
+        "Returns the frameworks as JSON. Query parameters: framework_id, limit, offset, fields.",
         endpoints::frameworks,
     );
     add(
         cx,
         READONLY,
         &["tasks", "tasks.json"],
-        "Tasks by time, as JSON; limit, offset, fields, order=asc, framework_id and task_id select.",
+        "Returns tasks as JSON, newest first. Query parameters: framework_id, task_id, limit, offset, \
+         fields, order=asc.",
         endpoints::tasks,
     );
-    add(cx, READONLY, &["roles", "roles.json"], "The roles, as JSON.", endpoints::roles);
+    add(cx, READONLY, &["roles", "roles.json"], "Returns the roles as JSON.", endpoints::roles);
     add(
         cx,
         READONLY,
         &["roles/explain"],
-        "Why a role gets nothing now, as JSON; role names it.",
+        "Explains why a role is not receiving offers, as JSON. Required query parameter: role.",
         explanation::endpoint,
     );
-    add(cx, READONLY, &["flags"], "The flags of this master, as JSON.", endpoints::flags);
-    add(cx, OPEN, &["health"], "200 if the master is healthy.", endpoints::health);
+    add(cx, READONLY, &["flags"], "Returns this master's flags as JSON.", endpoints::flags);
+    add(cx, OPEN, &["health"], "Returns 200 OK if the master is healthy.", endpoints::health);
     add(cx, OPEN, &["redirect"], "Redirects to the leading master.", endpoints::redirect);
     install_changes(cx);
 }
 
 fn install_changes(cx: &mut Context<MasterProcess>) {
     add(cx, READWRITE, &["log-levels"], levels::HELP, endpoints::log_levels);
-    add(cx, READWRITE, &["teardown"], "Tears the framework frameworkId down (POST).", changes::teardown);
-    add(cx, READWRITE, &["reserve"], "Reserves resources of the agent slaveId (POST).", changes::reserve);
+    add(
+        cx,
+        READWRITE,
+        &["teardown"],
+        "Tears down the framework given by frameworkId (POST).",
+        changes::teardown,
+    );
+    add(
+        cx,
+        READWRITE,
+        &["reserve"],
+        "Reserves resources on the agent given by slaveId (POST).",
+        changes::reserve,
+    );
     add(
         cx,
         READWRITE,
         &["unreserve"],
-        "Takes reservations on the agent slaveId back (POST).",
+        "Unreserves resources on the agent given by slaveId (POST).",
         changes::unreserve,
     );
     add(
         cx,
         READWRITE,
         &["create-volumes"],
-        "Creates volumes on the agent slaveId (POST).",
+        "Creates persistent volumes on the agent given by slaveId (POST).",
         changes::create_volumes,
     );
     add(
         cx,
         READWRITE,
         &["destroy-volumes"],
-        "Destroys volumes on the agent slaveId (POST).",
+        "Destroys persistent volumes on the agent given by slaveId (POST).",
         changes::destroy_volumes,
     );
     add(
@@ -107,38 +132,46 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
         "Takes machines down for maintenance (POST).",
         changes::machine_down,
     );
-    add(cx, READWRITE, &["machine/up"], "Brings machines up after maintenance (POST).", changes::machine_up);
+    add(
+        cx,
+        READWRITE,
+        &["machine/up"],
+        "Brings machines back up after maintenance (POST).",
+        changes::machine_up,
+    );
     add(
         cx,
         READWRITE,
         &["maintenance/schedule"],
-        "The maintenance schedule, as JSON; POST replaces it.",
+        "Returns the maintenance schedule as JSON (GET), or replaces it (POST).",
         changes::maintenance_schedule,
     );
     add(
         cx,
         READONLY,
         &["maintenance/status"],
-        "The machines that are draining or down, as JSON.",
+        "Returns the machines that are draining or down as JSON.",
         changes::maintenance_status,
     );
     add(
         cx,
         READWRITE,
         &["quota"],
-        "Quotas, or that of quota/ROLE, as JSON; POST sets one, DELETE of quota/ROLE removes it.",
+        "Returns all quotas as JSON (GET), or sets a role's quota (POST). Use quota/ROLE to read (GET) or \
+         remove (DELETE) the quota of one role.",
         endpoints::roles::quota,
     );
     add(
         cx,
         READWRITE,
         &["weights"],
-        "Weights of roles, or that of weights/ROLE, as JSON; PUT sets some.",
+        "Returns all role weights as JSON (GET), or updates the weights of the given roles (PUT). Use \
+         weights/ROLE to read the weight of one role.",
         endpoints::roles::weights,
     );
 }
 
-/// Answers requests to the paths, to those who may get at the realm, with what a future gives.
+/// Serves `paths` with an asynchronous handler, subject to the authentication of `realm`.
 fn add<H, F>(cx: &mut Context<MasterProcess>, realm: &str, paths: &[&str], help: &'static str, handler: H)
 where
     H: Fn(Pid<MasterProcess>, Request) -> F + Copy + Send + Sync + 'static,

@@ -1,4 +1,4 @@
-//! The v1 API of schedulers.
+//! The v1 scheduler API.
 
 use libprocess::http::{Request, Response};
 use libprocess::{Context, Pid};
@@ -18,10 +18,10 @@ use crate::process::MasterProcess;
 /// The header that ties the calls of a scheduler to its event stream.
 const STREAM_ID: &str = "Mesos-Stream-Id";
 
-/// Answers a call of a scheduler: the first check that fails gives the answer.
+/// Handles a scheduler call. The first check that fails determines the error response.
 pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
-    // Read before the master's turn, of which there is one: it takes no time from others. What is wrong with the
-    // call matters only to a master that leads.
+    // Decode outside the master actor to avoid delaying its other work. A decoding error is reported only
+    // after the leadership checks.
     let call = read(&request);
     gate::ask(&master, move |master, cx| {
         gate::admits(&master.view(), &request)?;
@@ -73,8 +73,8 @@ impl MasterProcess {
         }
     }
 
-    /// Opens an event stream and subscribes its scheduler. Whether the subscription stands is
-    /// told by the stream.
+    /// Opens an event stream and subscribes the scheduler. The outcome of the subscription is reported on the
+    /// stream.
     fn subscribe(
         &mut self,
         cx: &mut Context<Self>,
@@ -84,7 +84,7 @@ impl MasterProcess {
     ) -> Response {
         let info = &mut subscribe.framework_info;
         if let (Some(principal), None) = (&principal, &info.principal) {
-            warn!(%principal, framework = %info.name, "the framework does not name the principal it authenticated as");
+            warn!(%principal, framework = %info.name, "FrameworkInfo has no principal; using the authenticated principal");
             info.principal = Some(principal.clone());
         }
         let (stream, response) = EventStream::open(content_type, self.stream_bytes_max);
@@ -93,7 +93,7 @@ impl MasterProcess {
         let closed = stream.closed();
         let connection = self.peers.add_stream(Subscription { stream, stream_id });
         cx.run(closed, move |master, cx, ()| {
-            // Not if the model closed it.
+            // Skip this if the model closed the stream.
             if master.peers.subscription(connection).is_some() {
                 master.step(cx, Input::SchedulerDisconnected(connection));
                 master.peers.release(connection);
@@ -108,7 +108,8 @@ impl MasterProcess {
         response
     }
 
-    /// Takes any other call in, if it comes from the framework's present scheduler.
+    /// Handles any call other than `SUBSCRIBE`, provided that it comes from the framework's current
+    /// scheduler.
     fn scheduler_call(
         &mut self,
         cx: &mut Context<Self>,
@@ -151,9 +152,10 @@ impl MasterProcess {
             )));
         }
         match call.r#type() {
-            call::Type::Unknown => Err(Response::not_implemented("The call type UNKNOWN means nothing")),
+            call::Type::Unknown => Err(Response::not_implemented("Unsupported call type UNKNOWN")),
             call::Type::ReconcileOperations => {
-                // Mesos 1.6 and 1.7 answer here, later versions by events: frameworks may count on either.
+                // Mesos 1.6 and 1.7 return the statuses in the response, and later versions send events. Do
+                // both, because frameworks may rely on either.
                 let content_type = mesos_daemon::media::acceptable(request)?;
                 let asked = call.reconcile_operations.as_ref().map_or(&[][..], |it| &it.operations);
                 let answer =

@@ -1,9 +1,9 @@
-//! Writes out what readers ask for, beside the master and behind everything else that wants a processor.
+//! Renders responses to read requests outside the master actor, at low CPU priority.
 //!
-//! However many read, there is only so much work at a time. Who asks for what is being written of the same moment gets the
-//! same; who comes while others wait for their turn waits with them, and all get the newest moment that one of them has
-//! asked about. The pieces of
-//! the last document of each kind stay on a shelf for the next one, for a while and up to a bound.
+//! Concurrency is limited regardless of the number of clients. A request shares a render in progress if that
+//! covers its view. Equivalent queued requests are coalesced and all receive the newest view that any of them
+//! asked for. The fragments of the last document of each kind are cached for the next render, subject to a
+//! time limit and a size limit.
 
 mod flights;
 
@@ -23,28 +23,28 @@ use crate::state_json::{self, Summary};
 use crate::view::View;
 use flights::{Flights, Request};
 
-/// How many pages are written at a time, and how much other work is done.
+/// The limits on concurrent document renders and on other concurrent jobs.
 const PAGES_MAX: usize = 2;
 const WORKS_MAX: usize = 2;
 
-/// For how long the pieces of a page are kept that nobody asks for any more.
+/// The time after which an unused document is evicted from the cache.
 const KEPT_FOR: Duration = Duration::from_secs(60);
 
-/// A document that many want, and want again.
+/// A kind of document that is requested often enough to be cached.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Page {
     /// `/state`.
     State { with_flags: bool },
     /// `/state-summary`.
     Summary,
-    /// The answer to a call of the v1 API.
+    /// The response to a v1 API call.
     Call(Part, ContentType),
-    /// The first event of SUBSCRIBE.
+    /// The first event of a `SUBSCRIBE` call.
     Subscribed(ContentType),
 }
 
 impl Page {
-    /// Another page that has the same pieces in it.
+    /// Returns another kind of document that contains the same fragments.
     fn kin(self) -> Option<Self> {
         match self {
             Self::Subscribed(form) => Some(Self::Call(Part::State, form)),
@@ -68,20 +68,20 @@ impl Page {
     }
 }
 
-/// What somebody wants to read.
+/// A request to render a document.
 #[derive(Clone, Debug)]
 pub(crate) struct Order {
     pub(crate) page: Page,
-    /// Whether the reader takes it packed.
+    /// Whether the client accepts gzip.
     pub(crate) packed: bool,
-    /// The moment that it is asked about. It may tell of a later one.
+    /// The view to render. The response may reflect a later one.
     pub(crate) view: Arc<View>,
     pub(crate) visibility: Visibility,
 }
 
 impl Request for Order {
     fn is_like(&self, other: &Self) -> bool {
-        // A subscriber hears of what comes after just this moment.
+        // A subscriber's events start right after this view, so its state must match the view exactly.
         let exact = matches!(self.page, Page::Subscribed(_));
         self.page == other.page
             && self.packed == other.packed
@@ -94,7 +94,7 @@ impl Request for Order {
     }
 }
 
-/// What was written last of a page, for those who may see everything.
+/// The last rendering of a document for clients that may view everything.
 struct Kept {
     shelf: Arc<Shelf>,
     version: u64,
@@ -105,16 +105,16 @@ struct Kept {
 
 type Work = Box<dyn FnOnce() + Send>;
 
-/// The process that has all this done.
+/// The actor that schedules rendering and owns the cache.
 pub(crate) struct Scribe {
-    /// How much text is kept at most.
+    /// The maximum size of the cached text in bytes.
     bytes_max: usize,
     kept: HashMap<Page, Kept>,
     pages: Flights<Order, Promise<Document>>,
     writing: usize,
     works: VecDeque<Work>,
     working: usize,
-    /// Whether it will look for what nobody has asked for.
+    /// Whether an eviction pass is scheduled.
     tidies: bool,
 }
 
@@ -135,7 +135,7 @@ impl Scribe {
         })
     }
 
-    /// Writes a page.
+    /// Renders a document.
     pub(crate) fn write(&mut self, cx: &mut Context<Self>, order: Order) -> Future<Document> {
         if let Some(document) = self.written(&order, cx.now()) {
             return Future::ready(document);
@@ -146,7 +146,7 @@ impl Scribe {
         document
     }
 
-    /// What was written before, if nothing has changed since.
+    /// Returns the cached document if it is still current.
     fn written(&mut self, order: &Order, now: Time) -> Option<Document> {
         let kept = self.kept.get_mut(&order.page)?;
         kept.asked_for = now;
@@ -176,11 +176,11 @@ impl Scribe {
     fn deliver(&mut self, cx: &mut Context<Self>, number: u64, written: Option<(Document, Shelf)>) {
         let Some((order, waiting)) = self.pages.end(number) else { return };
         let Some((document, shelf)) = written else {
-            waiting.into_iter().for_each(|promise| promise.fail("the answer could not be put together"));
+            waiting.into_iter().for_each(|promise| promise.fail("failed to build the response"));
             return;
         };
         waiting.into_iter().for_each(|promise| promise.set(document.clone()));
-        // Who sees less may use what is on the shelf, as far as that fits, but leaves nothing there.
+        // Clients with restricted visibility reuse matching fragments but never populate the cache.
         if !order.visibility.is_everything() {
             return;
         }
@@ -217,7 +217,7 @@ impl Scribe {
             let Some(work) = self.works.pop_front() else { return };
             self.working += 1;
             let work = move || {
-                // Whoever waits for work that panics finds its promise broken.
+                // If the job panics, its promise is abandoned, which notifies the caller.
                 let _ = background::run(work);
             };
             cx.run_blocking(work, |scribe, cx, ()| {
@@ -228,15 +228,15 @@ impl Scribe {
     }
 }
 
-/// Where work begins to wait.
+/// The position at which a job joins the queue.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Turn {
-    /// Before what waits already.
+    /// Ahead of the jobs that are already queued.
     Next,
     Last,
 }
 
-/// Has other work done that takes a while, when its turn has come. The future is abandoned if it panics.
+/// Queues a slow job to run at low CPU priority. The future is abandoned if the job panics.
 pub(crate) fn work<T: Send + 'static>(
     scribe: &Pid<Scribe>,
     turn: Turn,
@@ -254,7 +254,7 @@ pub(crate) fn work<T: Send + 'static>(
     done
 }
 
-/// Drops things that have so many parts that it may take a while.
+/// Drops a large value on a background thread, because freeing it may be slow.
 fn throw_away(cx: &Context<Scribe>, old: impl Send + 'static) {
     cx.run_blocking(|| background::run(|| drop(old)), |_, _, _| {});
 }

@@ -1,7 +1,8 @@
-//! The JSON documents of the endpoints that came before the v1 API.
+//! The JSON documents of the pre-v1 endpoints.
 //!
-//! Each is written from a [`View`](crate::view::View), without what its reader may not see. `/state` is a
-//! [`Draft`](crate::draft::Draft), as is what it shares with `/frameworks`; the others are written in one go.
+//! Each is rendered from a [`View`](crate::view::View), omitting entities that the client may not view.
+//! `/state`, and the part that it shares with `/frameworks`, use a
+//! [`DocumentBuilder`](crate::document::DocumentBuilder). The others are serialized in one pass.
 
 mod agent;
 mod framework;
@@ -24,8 +25,8 @@ pub(crate) use tasks::{Order, Tasks};
 
 use serde::Serialize;
 
-/// A document as bytes.
+/// Serializes a document to JSON.
 pub(crate) fn to_vec(document: &impl Serialize) -> Vec<u8> {
-    // Writing into memory cannot fail, and every key is a text.
+    // Cannot fail: the output is in memory and all keys are strings.
     serde_json::to_vec(document).unwrap_or_default()
 }

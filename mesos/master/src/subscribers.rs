@@ -1,8 +1,9 @@
-//! The subscribers of the operator API.
+//! Event streaming for subscribers of the operator API.
 //!
-//! The master only hands on what happens; everything else is done by a process beside it, the [`Herald`]. An event is
-//! written once for all who see the same in the same form, and all of them read it from one tape. So one who does not
-//! read costs nothing but a place on the tape, and when that is full, the connection.
+//! The master only forwards changes, and a separate actor, the [`EventBroadcaster`], does the rest. Each
+//! event is serialized once for all subscribers with the same visibility and content type, and they all read
+//! it from one shared buffer. A stalled subscriber therefore costs only buffer space, and is disconnected
+//! when the buffer is full.
 
 mod herald;
 mod subscriber;
@@ -18,12 +19,12 @@ use crate::authorization::Visibility;
 use crate::process::MasterProcess;
 use herald::Herald;
 
-/// What the master knows of them.
+/// The master's handle to its subscribers.
 #[derive(Default)]
 pub(crate) struct Subscribers {
-    /// There once the master has started.
+    /// Set once the master has started.
     herald: Option<Pid<Herald>>,
-    /// How many there are.
+    /// The number of open subscriptions.
     open: usize,
 }
 
@@ -39,32 +40,32 @@ impl Subscribers {
         }
     }
 
-    /// Tells everybody who may know.
+    /// Publishes a change to all subscribers that may view it.
     pub(crate) fn observe(&self, observation: Observation) {
         if let Some(herald) = self.herald.as_ref().filter(|_| self.open > 0) {
             herald.tell(move |herald, cx| herald.observe(cx, &observation));
         }
     }
 
-    /// One of them is gone.
+    /// Records that a subscriber has disconnected.
     fn left(&mut self) {
         self.open = self.open.saturating_sub(1);
     }
 }
 
 impl MasterProcess {
-    /// Opens a stream on which an operator hears of the cluster: first all of it, then what changes.
+    /// Opens an event stream that sends the full cluster state, followed by each change.
     pub(crate) fn subscribe_operator(
         &mut self,
         content_type: ContentType,
         visibility: Visibility,
     ) -> Response {
-        // The herald gives it no more than it takes.
+        // The stream needs no limit of its own, because the broadcaster applies backpressure.
         let (stream, response) = EventStream::open(content_type, usize::MAX);
         let view = self.view();
         if let Some(herald) = &self.subscribers.herald {
             self.subscribers.open += 1;
-            // Behind what happened before, which is in the view.
+            // This is queued behind earlier changes, which the view already includes.
             herald.tell(move |herald, cx| herald.subscribe(cx, stream, visibility, view));
         }
         response

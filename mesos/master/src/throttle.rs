@@ -1,4 +1,4 @@
-//! How many messages of drivers are looked at.
+//! Rate limiting of messages from scheduler drivers.
 
 use std::collections::{HashMap, VecDeque};
 use std::time::Duration;
@@ -9,19 +9,19 @@ use mesos_api::v1::RateLimits;
 
 use crate::process::MasterProcess;
 
-/// A message that waits to be looked at.
+/// A message waiting for a permit.
 type Message = Box<dyn FnOnce(&mut MasterProcess, &mut Context<MasterProcess>) + Send>;
 
-/// Holds the drivers of frameworks to the limits of their principals. Agents, and drivers that have not subscribed, have
-/// none.
+/// Applies each principal's rate limit to the drivers of its frameworks. Agents and drivers that have not
+/// subscribed are not limited.
 pub(crate) struct Throttle {
     limiter: Option<Limiter<String>>,
-    /// The drivers that have subscribed.
+    /// The subscribed drivers.
     drivers: HashMap<Upid, Driver>,
 }
 
 struct Driver {
-    /// Empty for who has none.
+    /// Empty if the framework has no principal.
     principal: String,
     waiting: VecDeque<Message>,
 }
@@ -44,7 +44,7 @@ impl Throttle {
         Self { limiter, drivers: HashMap::new() }
     }
 
-    /// A driver has subscribed a framework of this principal, if it has one.
+    /// Records that a driver has subscribed, and its framework's principal, if any.
     pub(crate) fn subscribed(&mut self, driver: &Upid, principal: Option<&str>) {
         if self.limiter.is_some() {
             let driver = self.drivers.entry(driver.clone());
@@ -54,12 +54,13 @@ impl Throttle {
         }
     }
 
-    /// What a driver that is gone still wants counts for nothing.
+    /// Removes a disconnected driver and drops its queued messages.
     pub(crate) fn forget(&mut self, driver: &Upid) {
         self.drivers.remove(driver);
     }
 
-    /// Ready when the next message of this process may be looked at. `None` for who has no limit.
+    /// Returns a future that completes when the sender's next message may be processed, or `None` if the
+    /// sender is not rate limited.
     pub(crate) fn permit(&self, from: &Upid) -> Result<Option<Future<()>>, OverCapacity> {
         let (Some(limiter), Some(driver)) = (&self.limiter, self.drivers.get(from)) else { return Ok(None) };
         limiter.acquire(driver.principal.as_str()).map(Some)
@@ -67,7 +68,7 @@ impl Throttle {
 }
 
 impl MasterProcess {
-    /// Looks at a message when there is a permit, after those that the driver sent before.
+    /// Processes a message once `permit` is granted, after the driver's earlier messages.
     pub(crate) fn once_permitted(
         &mut self,
         cx: &mut Context<Self>,
@@ -87,7 +88,7 @@ impl MasterProcess {
     }
 }
 
-/// Without a rate there is no limit.
+/// Builds a limit, or returns `None` (unlimited) if no rate is given.
 fn limit(per_second: Option<f64>, capacity: Option<u64>) -> Option<Limit> {
     let interval = Duration::try_from_secs_f64(1.0 / per_second?).unwrap_or(Duration::MAX);
     let limit = Limit::new(Rate::new(1, interval));

@@ -1,4 +1,4 @@
-//! The messages of drivers and agents.
+//! Handlers for the v0 messages of scheduler drivers and agents.
 
 use std::sync::Arc;
 
@@ -20,7 +20,7 @@ use crate::metrics::Received;
 use crate::peers::NOBODY;
 use crate::process::MasterProcess;
 
-/// Installs the handlers of all messages that a master understands.
+/// Installs the handlers for all messages that the master accepts.
 pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, call: Call| master.receive(cx, from, call));
     on(cx, |master, cx, from, message: RegisterFrameworkMessage| {
@@ -101,8 +101,8 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     });
 }
 
-/// Installs a handler, and counts what comes and what was worked off. A master that does not lead, or not yet, says
-/// nothing: who sent it finds the one that does.
+/// Installs a handler that counts received and processed messages. A master that is not the recovered leader
+/// drops messages without replying, and the sender discovers the leader on its own.
 fn on<M: WireMessage>(
     cx: &mut Context<MasterProcess>,
     handler: impl Fn(&mut MasterProcess, &mut Context<MasterProcess>, &Upid, M) + Send + Sync + 'static,
@@ -135,7 +135,7 @@ fn on<M: WireMessage>(
 }
 
 impl MasterProcess {
-    /// Whether a message that has come is looked at. One that is not is counted.
+    /// Returns whether incoming messages are processed. If not, counts the message as dropped.
     fn takes_messages(&mut self) -> bool {
         let recovered = self.cluster.is_recovered();
         if !recovered {
@@ -145,10 +145,10 @@ impl MasterProcess {
         recovered
     }
 
-    /// A call of a driver.
+    /// Handles a call from a driver.
     fn receive(&mut self, cx: &mut Context<Self>, from: &Upid, call: Call) {
         if let Err(error) = validation::call::call(&call, None) {
-            warn!(%from, %error, "dropping a call");
+            warn!(%from, %error, "dropping invalid scheduler call");
             return;
         }
         match (call.r#type(), call.subscribe) {
@@ -163,7 +163,7 @@ impl MasterProcess {
         }
     }
 
-    /// An old message that means the same as a call.
+    /// Handles a legacy message by converting it to the equivalent call.
     fn call(
         &mut self,
         cx: &mut Context<Self>,
@@ -224,7 +224,7 @@ impl MasterProcess {
         });
     }
 
-    /// Without tasks this declines the offers.
+    /// Launches tasks, or declines the offers if there are no tasks.
     fn launch_tasks(&mut self, cx: &mut Context<Self>, from: &Upid, message: LaunchTasksMessage) {
         let LaunchTasksMessage { framework_id, tasks, filters, offer_ids } = message;
         let filters = Some(filters);
@@ -257,7 +257,7 @@ impl MasterProcess {
         self.step(cx, Input::Agent { from, message: Box::new(message) });
     }
 
-    /// An agent wants to be one of this master, or to be it again.
+    /// Handles an agent's registration or reregistration.
     pub(crate) fn agent_joins(
         &mut self,
         cx: &mut Context<Self>,
@@ -269,7 +269,7 @@ impl MasterProcess {
             let Some(peer) = master.agent_peer(cx, &agent) else { return };
             let principal = master.clients.principal(&agent);
             if principal.is_none() && master.identity.flags.authenticate_agents {
-                warn!(%agent, "refusing an agent that has not shown who it is");
+                warn!(%agent, "rejecting unauthenticated agent");
                 cx.send(&agent, &ShutdownMessage { message: Some("Agent is not authenticated".to_owned()) });
                 return;
             }
@@ -277,12 +277,13 @@ impl MasterProcess {
         });
     }
 
-    /// How to reach an agent that registers. One that cannot be reached cannot register.
+    /// Returns the connection details of a registering agent, or `None` if it has no address and so cannot
+    /// register.
     fn agent_peer(&mut self, cx: &mut Context<Self>, from: &Upid) -> Option<AgentPeer> {
         if from.is_nobody() {
             return None;
         }
-        // So that its end is noticed even if it is not let in.
+        // Link now, so that the agent's exit is detected even if it is not admitted.
         cx.link(from);
         let connection = self.peers.of_process(from);
         Some(AgentPeer { connection, pid: from.to_string(), ip: from.address().ip().to_string() })
@@ -294,6 +295,6 @@ fn has_id(info: &FrameworkInfo) -> bool {
 }
 
 fn refuse(cx: &Context<MasterProcess>, from: &Upid, reason: &str) {
-    info!(%from, reason, "refusing to register a framework");
+    info!(%from, reason, "rejecting framework registration");
     cx.send(from, &FrameworkErrorMessage { message: reason.to_owned() });
 }

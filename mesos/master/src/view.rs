@@ -1,4 +1,4 @@
-//! The master at one moment, for those who only read.
+//! An immutable snapshot of the master for read requests.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -13,34 +13,34 @@ use crate::flags::Flags;
 use crate::metrics::Totals;
 use crate::scribe::Scribe;
 
-/// What a master is from its start to its end.
+/// The properties of a master that never change while it runs.
 #[derive(Debug)]
 pub(crate) struct Identity {
-    /// Who it is.
+    /// The master's ID and address.
     pub(crate) info: MasterInfo,
-    /// When it started.
+    /// The time at which the master started.
     pub(crate) start_time: Time,
-    /// Its flags.
+    /// The master's flags.
     pub(crate) flags: Flags,
-    /// The roles that frameworks may have; `None` for any.
+    /// The roles that frameworks may use, or `None` if any role is allowed.
     pub(crate) role_whitelist: Option<BTreeSet<String>>,
-    /// Writes out what is read of it.
+    /// The actor that renders read responses.
     pub(crate) scribe: Pid<Scribe>,
 }
 
-/// Everything that endpoints show. It does not change any more: the next change
-/// of the cluster makes another one.
+/// All the state that endpoints expose. A view is immutable, and each change to the cluster produces a new
+/// one.
 ///
-/// Taking a view costs the master next to nothing, whatever the size of the cluster,
-/// and whoever has one works on it without the master. A reader asks the master
-/// for it, behind what came before: so it sees what it was told of.
+/// Taking a view is cheap regardless of cluster size, and using it does not involve the master actor. The
+/// request for a view is queued behind earlier events, so a client sees every change that it has been
+/// notified of.
 #[derive(Debug)]
 pub(crate) struct View {
     pub(crate) identity: Arc<Identity>,
-    /// Counts the views of one master: a later one has a higher number.
+    /// A number that increases with each view of this master.
     pub(crate) version: u64,
     leader: Option<Arc<MasterInfo>>,
-    /// Since when this master leads; `None` until its registry is read.
+    /// The time at which this master became the leader, or `None` until its registry is recovered.
     pub(crate) elected_time: Option<Time>,
     pub(crate) snapshot: Arc<Snapshot>,
     pub(crate) totals: OnceCell<Totals>,
@@ -57,17 +57,17 @@ impl View {
         Self { identity, version, leader, elected_time, snapshot, totals: OnceCell::new() }
     }
 
-    /// Whether the registry was read.
+    /// Returns whether the registry has been recovered.
     pub(crate) fn is_recovered(&self) -> bool {
         self.elected_time.is_some()
     }
 
-    /// The master that leads, as far as is known.
+    /// Returns the current leader, if known.
     pub(crate) fn leader(&self) -> Option<&MasterInfo> {
         self.leader.as_deref()
     }
 
-    /// Whether that is this one.
+    /// Returns whether this master is the leader.
     pub(crate) fn leads(&self) -> bool {
         self.leader().is_some_and(|leader| leader.id == self.identity.info.id)
     }

@@ -1,4 +1,4 @@
-//! The web page, and what it needs of agents.
+//! The web UI and its proxy to agents.
 
 use std::error::Error;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -15,18 +15,18 @@ use mesos_webui::{Asset, SECURITY_POLICY};
 use crate::gate::{self, Refused};
 use crate::process::{MASTER_ID, MasterProcess};
 
-/// Answers `/`: the page itself. Every master has it, whether it leads or not.
+/// Serves the index page at `/`. Every master serves it, not only the leader.
 pub(crate) async fn index(_master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     file(&request, "index.html")
 }
 
-/// Answers `/static/...`: what the page is made of.
+/// Serves the assets under `/static/`.
 pub(crate) async fn asset(_master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     let path = within_master(&request).strip_prefix("/static/").ok_or_else(Response::not_found)?;
     file(&request, path)
 }
 
-/// The path without the name of the master's process, which may be left out.
+/// Returns the path without the optional `/master` prefix.
 fn within_master(request: &Request) -> &str {
     if request.process == MASTER_ID { &request.rest } else { &request.path }
 }
@@ -41,7 +41,7 @@ fn file(request: &Request, path: &str) -> Result<Response, Refused> {
     } else {
         Response::ok().with_body(asset.media_type, asset.bytes)
     };
-    // Asked for each time, as the next version of the master has others; a tag is cheap.
+    // Clients must revalidate every time, because an upgrade changes the assets. The `ETag` makes that cheap.
     let response = response.with_header(header::CACHE_CONTROL, "no-cache").with_header(header::ETAG, tag);
     Ok(response
         .with_header(header::CONTENT_SECURITY_POLICY, SECURITY_POLICY)
@@ -56,7 +56,7 @@ fn entity_tag(asset: &Asset) -> String {
     format!("\"{:016x}\"", hasher.finish())
 }
 
-/// What may be read of an agent through the master. Nothing of it changes anything.
+/// The agent endpoints that can be proxied through the master. All are read-only.
 const READABLE: [&str; 8] = [
     "state",
     "flags",
@@ -68,14 +68,14 @@ const READABLE: [&str; 8] = [
     "files/download",
 ];
 
-/// How long an agent may take to begin its answer.
+/// The timeout for an agent to start its response.
 const ANSWER_WAIT_MAX: Duration = Duration::from_secs(20);
 
-/// How much of an answer of an agent waits for the client at most.
+/// The maximum number of bytes of an agent's response that are buffered for the client.
 const PENDING_BYTES_MAX: usize = 256 << 10;
 
-/// Answers `/agents/AGENT/...` with what the agent answers to the rest of the path, for those who reach only the
-/// master. The credentials of the request go along: the agent decides by itself what it shows to whom.
+/// Proxies `/agents/AGENT/...` to the agent, for clients that can reach only the master. The request's
+/// credentials are forwarded, so the agent does its own authorization.
 pub(crate) async fn through(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     gate::is_get(&request)?;
     let view = gate::view(&master).await?;
@@ -84,29 +84,32 @@ pub(crate) async fn through(master: Pid<MasterProcess>, request: Request) -> Res
     let (agent, path) =
         below.ok_or_else(|| Response::bad_request("Expecting a path such as /agents/AGENT_ID/state"))?;
     if !READABLE.contains(&path) {
-        let text =
-            format!("'{path}' of an agent is not read through the master: one of {}", READABLE.join(", "));
+        let text = format!(
+            "Agent endpoint '{path}' is not available through the master: expected one of {}",
+            READABLE.join(", ")
+        );
         return Err(Response::not_found().with_text(text));
     }
     let found = view.snapshot.agent(&agent.into()).map(|agent| agent.peer.pid.clone());
     let pid = found.ok_or_else(|| {
         Response::not_found().with_text(format!("No agent '{agent}' is registered with this master"))
     })?;
-    // Agents are as the master is; where both take connections without TLS, those will do.
+    // Assume that agents have the same TLS settings as the master. Use plain HTTP if downgrade is allowed.
     let secure = master.node().tls().is_some_and(|tls| !tls.settings().support_downgrade);
     let url = url(if secure { "https" } else { "http" }, &pid, path, &request);
     let client = gate::ask(&master, |master, _cx| master.client.clone()).await?;
     fetch(master.node(), &client, &url, &request).await
 }
 
-/// Where an agent with this PID answers. Files and metrics are of its whole node.
+/// Returns the URL of an agent endpoint. File and metrics endpoints belong to the node rather than to the
+/// agent process.
 fn url(scheme: &str, pid: &str, path: &str, request: &Request) -> String {
     let (id, address) = pid.split_once('@').unwrap_or(("slave(1)", pid));
     let of_node = path.starts_with("files/") || path.starts_with("metrics/");
     let process = if of_node { String::new() } else { format!("{}/", gate::encode(id)) };
     let mut url = format!("{scheme}://{address}/{process}{path}");
     let mut separator = '?';
-    // A script from here would count as one of the master's.
+    // Drop `jsonp`: a proxied script would run with the master's origin.
     for (name, value) in request.query.iter().filter(|(name, _)| *name != "jsonp") {
         url.push(separator);
         url.push_str(&gate::encode(name));
@@ -124,10 +127,12 @@ async fn fetch(node: &Node, client: &Client, url: &str, request: &Request) -> Re
     }
     let asked = client.request(Method::GET, url, headers, "");
     let answer = node.clock().timeout(ANSWER_WAIT_MAX, asked).await.ok_or_else(|| {
-        Response::gateway_timeout(format!("The agent did not answer the master within {ANSWER_WAIT_MAX:?}"))
+        Response::gateway_timeout(format!(
+            "The agent did not respond to the master within {ANSWER_WAIT_MAX:?}"
+        ))
     })?;
     let answer = answer.map_err(|error| {
-        let text = format!("The agent does not answer the master: {}", with_causes(&error));
+        let text = format!("The master failed to reach the agent: {}", with_causes(&error));
         Response::new(StatusCode::BAD_GATEWAY).with_text(text)
     })?;
     let (writer, reader) = pipe(PENDING_BYTES_MAX);
@@ -138,22 +143,22 @@ async fn fetch(node: &Node, client: &Client, url: &str, request: &Request) -> Re
         }
     }
     if response.headers.contains_key(header::CONTENT_DISPOSITION) {
-        // Whatever a task has written, it is no script that a page of the master could run.
+        // Prevent a file written by a task from being run as a script by the master's pages.
         response = response.with_header(header::CONTENT_TYPE, "application/octet-stream");
     }
     response.body = Body::Stream(reader);
     let gone = writer.closed();
-    // An agent may be silent for ever: who waits for the rest of its answer need not.
+    // The agent may stall indefinitely, so stop forwarding when the client disconnects.
     node.run(async move {
         select(pin!(gone), pin!(pass_on(answer, writer))).await;
     });
-    // Nor is it a page of the master.
+    // Prevent the response from being treated as one of the master's own pages.
     Ok(response
         .with_header(header::CONTENT_SECURITY_POLICY, "sandbox; default-src 'none'")
         .with_header(header::X_CONTENT_TYPE_OPTIONS, "nosniff"))
 }
 
-/// Passes the body of an answer on, no faster than it is read.
+/// Forwards a response body with backpressure.
 async fn pass_on(mut answer: ClientResponse, writer: Writer) {
     while let Some(chunk) = answer.chunk().await {
         match chunk {
@@ -185,7 +190,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_query_is_taken_over_and_no_script() {
+    fn proxy_url_keeps_the_query_except_jsonp() {
         let request = Request::get("/agents/A/files/read?path=/a%20b%26c&offset=1&jsonp=f");
         assert_eq!(
             url("http", "slave(1)@10.0.0.1:5051", "files/read", &request),
@@ -198,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn files_are_told_with_a_tag_and_not_again_for_it() {
+    fn assets_have_an_etag_and_honor_if_none_match() {
         let first = file(&Request::get("/"), "index.html").unwrap();
         assert_eq!(first.headers["content-security-policy"].to_str().unwrap(), SECURITY_POLICY);
         let mut again = Request::get("/");

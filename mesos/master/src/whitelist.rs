@@ -1,4 +1,4 @@
-//! The agents that are offered, from a file that operators change.
+//! The agent whitelist, reloaded from a file that operators edit.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -9,13 +9,13 @@ use libprocess::{Context, Process};
 use mesos_allocator::{Allocator, Input};
 use tracing::{info, warn};
 
-/// The time between two looks at the file.
+/// The interval between reloads.
 const INTERVAL: Duration = Duration::from_secs(5);
 
-/// A longer list is not one.
+/// The maximum file size. A larger file is unlikely to be a whitelist.
 const BYTES_MAX: u64 = 64 << 20;
 
-/// Reads the file again and again, and tells the allocator when it says something else.
+/// An actor that reloads the file periodically and notifies the allocator of changes.
 pub(crate) struct Whitelist {
     path: PathBuf,
     allocator: Arc<dyn Allocator>,
@@ -34,7 +34,7 @@ impl Whitelist {
             |whitelist, cx, hosts| {
                 match hosts {
                     Ok(hosts) => whitelist.tell(hosts),
-                    // What was told before stays.
+                    // The previous whitelist stays in effect.
                     Err(error) => {
                         warn!(path = %whitelist.path.display(), %error, "failed to read the whitelist");
                     }
@@ -46,17 +46,17 @@ impl Whitelist {
 
     fn tell(&mut self, hosts: BTreeSet<String>) {
         if self.told.as_ref() != Some(&hosts) {
-            info!(hosts = hosts.len(), "the whitelist has changed");
+            info!(hosts = hosts.len(), "whitelist updated");
             self.allocator.apply(Input::UpdateWhitelist(Some(hosts.clone())));
             self.told = Some(hosts);
         }
     }
 }
 
-/// The names in the file, one a line.
+/// Reads the hostnames in the file, one per line.
 fn read(path: &std::path::Path) -> std::io::Result<BTreeSet<String>> {
     if std::fs::metadata(path)?.len() > BYTES_MAX {
-        return Err(std::io::Error::other(format!("it is longer than {BYTES_MAX} bytes")));
+        return Err(std::io::Error::other(format!("file is larger than {BYTES_MAX} bytes")));
     }
     let text = std::fs::read_to_string(path)?;
     Ok(text.lines().map(str::trim).filter(|host| !host.is_empty()).map(str::to_owned).collect())
@@ -86,7 +86,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn allocator_is_told_when_the_file_changes() {
+    async fn allocator_is_notified_when_the_file_changes() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("hosts");
         let node = Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();

@@ -1,4 +1,4 @@
-//! Access control lists, as operators write them.
+//! Access control lists (ACLs) and their JSON format.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use serde_json::{Map, Value};
 use crate::approver::{Judge, List, ObjectApprover};
 use crate::{Action, Rule, Subject};
 
-/// What `get_endpoints` can name. Other endpoints have actions of their own.
+/// The paths that `get_endpoints` accepts. Other endpoints have dedicated actions.
 const PATHS: [&str; 9] = [
     "/containerizer/debug",
     "/containers",
@@ -20,10 +20,11 @@ const PATHS: [&str; 9] = [
     "/registrar(1)/registry",
 ];
 
-/// Who may do what: the value of `--acls`.
+/// The access control lists given by `--acls`.
 ///
-/// There is a list for each [`Action`], or several. The first entry of a list that concerns both the subject and the
-/// object decides, also when it forbids. Where none does, `permissive` decides, which is true unless it is said.
+/// Each [`Action`] has one or more lists. The first entry of a list that matches both the subject and the
+/// object decides, whether it allows or denies. If no entry matches, `permissive` decides; it defaults to
+/// true.
 ///
 /// ```
 /// use mesos_access::{Acls, Action, Object, Subject};
@@ -51,24 +52,24 @@ struct Acl {
     objects: Entity,
 }
 
-/// Whom or what an entry concerns.
+/// The principals or objects that an entry matches.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Entity {
-    /// All, and allows them.
+    /// Matches everything and allows it.
     Any,
-    /// All, and forbids them.
+    /// Matches everything and denies it.
     None,
-    /// Those that it names.
+    /// Matches the listed names.
     Some(Vec<String>),
 }
 
-/// Why something is no set of access control lists.
+/// An error in the ACL configuration.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("'{field}' {problem}")]
 pub struct InvalidAcls {
     /// The field, such as `run_tasks[0].users`.
     pub field: String,
-    /// What is wrong with it.
+    /// A description of the problem.
     pub problem: String,
 }
 
@@ -78,7 +79,7 @@ impl InvalidAcls {
     }
 }
 
-/// Nothing is forbidden.
+/// Allows everything.
 impl Default for Acls {
     fn default() -> Self {
         Self { permissive: true, lists: BTreeMap::new() }
@@ -86,11 +87,12 @@ impl Default for Acls {
 }
 
 impl Acls {
-    /// Reads them in the form that Mesos has.
+    /// Parses ACLs in the Mesos JSON format.
     ///
     /// # Errors
     ///
-    /// Something is not as it must be, or is not known: a misspelled list would protect nothing.
+    /// Fails if a field is invalid or unknown. Unknown fields are rejected because a misspelled list would
+    /// protect nothing.
     pub fn from_json(json: &Value) -> Result<Self, InvalidAcls> {
         let mut acls = Self::default();
         for (name, value) in object("acls", json)? {
@@ -101,7 +103,7 @@ impl Acls {
             }
             let mut rules = Action::ALL.iter().flat_map(|action| action.rules());
             let rule = rules.find(|rule| rule.field == name);
-            let rule = rule.ok_or_else(|| InvalidAcls::new(name, "is no access control list"))?;
+            let rule = rule.ok_or_else(|| InvalidAcls::new(name, "is not a known access control list"))?;
             let entries = value.as_array().ok_or_else(|| InvalidAcls::new(name, "must be an array"))?;
             let entries = entries.iter().enumerate();
             let list = entries.map(|(index, entry)| Acl::read(rule, &format!("{name}[{index}]"), entry));
@@ -110,7 +112,7 @@ impl Acls {
         Ok(acls)
     }
 
-    /// Who judges the objects of this subject's action.
+    /// Returns the approver for `subject` performing `action`.
     #[must_use]
     pub fn approver(&self, subject: &Subject, action: Action) -> ObjectApprover {
         let judge = match Judge::of_bearer(subject, action) {
@@ -123,7 +125,7 @@ impl Acls {
         ObjectApprover { judge }
     }
 
-    /// What of a list concerns a principal, or somebody of whom nothing is known.
+    /// Returns the entries of a list that match `principal`. `None` is an anonymous subject.
     fn list(&self, principal: Option<&str>, rule: Rule) -> List {
         let entries = self.lists.get(rule.field).into_iter().flatten();
         let entries = entries.filter(|acl| acl.principals.concerns(principal));
@@ -138,7 +140,7 @@ impl Acl {
         if let Some(unknown) =
             fields.keys().find(|name| !["principals", rule.objects].contains(&name.as_str()))
         {
-            return Err(InvalidAcls::new(&format!("{path}.{unknown}"), "is not known"));
+            return Err(InvalidAcls::new(&format!("{path}.{unknown}"), "is not a known field"));
         }
         let read = |name: &str| {
             let path = format!("{path}.{name}");
@@ -150,13 +152,14 @@ impl Acl {
             if !rule.tells_apart() {
                 return Err(InvalidAcls::new(
                     &path,
-                    "must have the type ANY or NONE: one is as good as another",
+                    "must have the type ANY or NONE: this list cannot name individual objects",
                 ));
             }
             if rule.objects == "paths"
                 && let Some(unknown) = values.iter().find(|value| !PATHS.contains(&value.as_str()))
             {
-                let problem = format!("has '{unknown}', which is none of {}", PATHS.join(", "));
+                let problem =
+                    format!("contains unsupported path '{unknown}': expected one of {}", PATHS.join(", "));
                 return Err(InvalidAcls::new(&path, problem));
             }
         }
@@ -168,7 +171,7 @@ impl Entity {
     fn read(path: &str, json: &Value) -> Result<Self, InvalidAcls> {
         let fields = object(path, json)?;
         if let Some(unknown) = fields.keys().find(|name| !["type", "values"].contains(&name.as_str())) {
-            return Err(InvalidAcls::new(&format!("{path}.{unknown}"), "is not known"));
+            return Err(InvalidAcls::new(&format!("{path}.{unknown}"), "is not a known field"));
         }
         let wrong = || InvalidAcls::new(&format!("{path}.values"), "must be an array of strings");
         let values = match fields.get("values") {
@@ -188,7 +191,7 @@ impl Entity {
         }
     }
 
-    /// Whether it says something of this one; without a name it is one of which nothing is known.
+    /// Returns whether the entity matches `name`. `None` is an unknown principal or object.
     pub(crate) fn concerns(&self, name: Option<&str>) -> bool {
         match (self, name) {
             (Self::Any | Self::None, _) => true,
@@ -209,17 +212,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_wrong_is_named() {
+    fn error_names_the_invalid_field() {
         let entity = json!({ "values": ["a"] });
         for (acls, expected) in [
             (json!([]), "'acls' must be a JSON object"),
             (json!({ "permissive": 1 }), "'permissive' must be true or false"),
-            (json!({ "run_task": [] }), "'run_task' is no access control list"),
+            (json!({ "run_task": [] }), "'run_task' is not a known access control list"),
             (json!({ "run_tasks": {} }), "'run_tasks' must be an array"),
             (json!({ "run_tasks": [{ "principals": entity }] }), "'run_tasks[0].users' is missing"),
             (
                 json!({ "run_tasks": [{ "principals": entity, "users": entity, "roles": entity }] }),
-                "'run_tasks[0].roles' is not known",
+                "'run_tasks[0].roles' is not a known field",
             ),
             (
                 json!({ "run_tasks": [{ "principals": { "values": "a" }, "users": entity }] }),
@@ -231,17 +234,24 @@ mod tests {
             ),
             (
                 json!({ "view_flags": [{ "principals": entity, "flags": entity }] }),
-                "'view_flags[0].flags' must have the type ANY or NONE: one is as good as another",
+                "'view_flags[0].flags' must have the type ANY or NONE: this list cannot name individual \
+                 objects",
             ),
             (
                 json!({ "kill_standalone_containers": [{ "principals": entity, "users": entity }] }),
-                "'kill_standalone_containers[0].users' must have the type ANY or NONE: one is as good as another",
+                "'kill_standalone_containers[0].users' must have the type ANY or NONE: this list cannot \
+                 name individual objects",
             ),
         ] {
             assert_eq!(Acls::from_json(&acls).unwrap_err().to_string(), expected);
         }
         let path = json!({ "get_endpoints": [{ "principals": entity, "paths": { "values": ["/state"] } }] });
         let error = Acls::from_json(&path).unwrap_err().to_string();
-        assert!(error.starts_with("'get_endpoints[0].paths' has '/state', which is none of /con"), "{error}");
+        assert!(
+            error.starts_with(
+                "'get_endpoints[0].paths' contains unsupported path '/state': expected one of /con"
+            ),
+            "{error}"
+        );
     }
 }

@@ -3,39 +3,39 @@
 use std::fmt;
 use std::str::FromStr;
 
-/// What in the access control lists rules an action.
+/// An access control list that governs an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rule {
-    /// The list, e.g. `register_frameworks`.
+    /// The name of the list, such as `register_frameworks`.
     pub field: &'static str,
-    /// What its entries name beside principals, e.g. `roles`.
+    /// The field that holds an entry's objects, such as `roles`.
     pub objects: &'static str,
 }
 
 impl Rule {
-    /// Whether its entries can name single objects. Of others an entry means all or none.
+    /// Returns whether entries can name individual objects. Otherwise an entry must be `ANY` or `NONE`.
     #[must_use]
     pub fn tells_apart(&self) -> bool {
         const ALIKE: [&str; 7] =
             ["logs", "flags", "level", "agents", "machines", "resource_providers", "images"];
-        // The agent knows no user of a container that belongs to no framework.
+        // The agent does not know the user of a standalone container.
         !ALIKE.contains(&self.objects) && !self.field.ends_with("_standalone_containers")
     }
 }
 
-/// A name that is no action.
+/// The error for an unknown action name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("'{0}' is not an action")]
 pub struct UnknownAction(String);
 
-/// Declares the actions: number and name on the wire, and for each list of rules its name and
-/// what its entries name. An action is allowed when all its lists allow it.
+/// Declares each action with its wire number, its wire name, and the name and object field of each of its
+/// access control lists. An action is allowed only if all of its lists allow it.
 macro_rules! actions {
     ($(
         $(#[doc = $doc:literal])+
         $action:ident = $number:literal $name:literal { $( $field:ident: $objects:ident ),+ }
     )*) => {
-        /// Something that a subject may or may not do.
+        /// An action that requires authorization.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         pub enum Action {
             $( $(#[doc = $doc])+ $action = $number, )*
@@ -45,7 +45,7 @@ macro_rules! actions {
             /// Every action, in order of declaration.
             pub const ALL: &'static [Action] = &[$( Action::$action ),*];
 
-            /// The name on the wire.
+            /// Returns the wire name.
             #[must_use]
             pub fn name(self) -> &'static str {
                 match self {
@@ -53,7 +53,7 @@ macro_rules! actions {
                 }
             }
 
-            /// What the subject wants to do, as a sentence.
+            /// Returns a one-sentence description of the action.
             #[must_use]
             pub fn description(self) -> &'static str {
                 match self {
@@ -61,7 +61,7 @@ macro_rules! actions {
                 }
             }
 
-            /// The access control lists that rule the action.
+            /// Returns the access control lists that govern the action.
             #[must_use]
             pub fn rules(self) -> &'static [Rule] {
                 match self {
@@ -79,7 +79,7 @@ actions! {
     RegisterFramework = 1 "REGISTER_FRAMEWORK" { register_frameworks: roles }
     /// Launch a task as its user.
     RunTask = 2 "RUN_TASK" { run_tasks: users }
-    /// Tear a framework down.
+    /// Tear down a framework.
     TeardownFramework = 3 "TEARDOWN_FRAMEWORK" { teardown_frameworks: framework_principals }
     /// Reserve resources for a role.
     ReserveResources = 4 "RESERVE_RESOURCES" { reserve_resources: roles }
@@ -91,36 +91,36 @@ actions! {
     DestroyVolume = 7 "DESTROY_VOLUME" { destroy_volumes: creator_principals }
     /// Read an endpoint of a daemon.
     GetEndpointWithPath = 8 "GET_ENDPOINT_WITH_PATH" { get_endpoints: paths }
-    /// See a role.
+    /// View a role.
     ViewRole = 9 "VIEW_ROLE" { view_roles: roles }
     /// Change the weight of a role.
     UpdateWeight = 10 "UPDATE_WEIGHT" { update_weights: roles }
-    /// See the quota of a role.
+    /// View the quota of a role.
     GetQuota = 11 "GET_QUOTA" { get_quotas: roles }
     /// Set or remove the quota of a role.
     UpdateQuota = 12 "UPDATE_QUOTA" { update_quotas: roles }
-    /// See a framework.
+    /// View a framework.
     ViewFramework = 13 "VIEW_FRAMEWORK" { view_frameworks: users }
-    /// See a task.
+    /// View a task.
     ViewTask = 14 "VIEW_TASK" { view_tasks: users }
-    /// See an executor.
+    /// View an executor.
     ViewExecutor = 15 "VIEW_EXECUTOR" { view_executors: users }
     /// Read files in a sandbox.
     AccessSandbox = 16 "ACCESS_SANDBOX" { access_sandboxes: users }
     /// Read the log of a daemon.
     AccessMesosLog = 17 "ACCESS_MESOS_LOG" { access_mesos_logs: logs }
-    /// See the flags of a daemon.
+    /// View the flags of a daemon.
     ViewFlags = 18 "VIEW_FLAGS" { view_flags: flags }
-    /// Launch a container inside another one.
+    /// Launch a nested container.
     LaunchNestedContainer = 19 "LAUNCH_NESTED_CONTAINER" {
         launch_nested_containers_as_user: users,
         launch_nested_containers_under_parent_with_user: users
     }
-    /// Kill a container inside another one.
+    /// Kill a nested container.
     KillNestedContainer = 20 "KILL_NESTED_CONTAINER" { kill_nested_containers: users }
-    /// Wait for the end of a container inside another one.
+    /// Wait for a nested container to exit.
     WaitNestedContainer = 21 "WAIT_NESTED_CONTAINER" { wait_nested_containers: users }
-    /// Launch a container inside another one that lives as long as the connection.
+    /// Launch a nested container whose lifetime is tied to the connection.
     LaunchNestedContainerSession = 22 "LAUNCH_NESTED_CONTAINER_SESSION" {
         launch_nested_container_sessions_as_user: users,
         launch_nested_container_sessions_under_parent_with_user: users
@@ -129,58 +129,58 @@ actions! {
     AttachContainerInput = 23 "ATTACH_CONTAINER_INPUT" { attach_containers_input: users }
     /// Read the output of a container.
     AttachContainerOutput = 24 "ATTACH_CONTAINER_OUTPUT" { attach_containers_output: users }
-    /// See a container.
+    /// View a container.
     ViewContainer = 25 "VIEW_CONTAINER" { view_containers: users }
-    /// Change how much a daemon logs.
+    /// Change the log level of a daemon.
     SetLogLevel = 26 "SET_LOG_LEVEL" { set_log_level: level }
-    /// Remove what is left of a container inside another one.
+    /// Remove the artifacts of a terminated nested container.
     RemoveNestedContainer = 27 "REMOVE_NESTED_CONTAINER" { remove_nested_containers: users }
     /// Register an agent.
     RegisterAgent = 28 "REGISTER_AGENT" { register_agents: agents }
     /// Change the maintenance schedule.
     UpdateMaintenanceSchedule = 29 "UPDATE_MAINTENANCE_SCHEDULE" { update_maintenance_schedules: machines }
-    /// See the maintenance schedule.
+    /// View the maintenance schedule.
     GetMaintenanceSchedule = 30 "GET_MAINTENANCE_SCHEDULE" { get_maintenance_schedules: machines }
     /// Take a machine down.
     StartMaintenance = 31 "START_MAINTENANCE" { start_maintenances: machines }
     /// Bring a machine up.
     StopMaintenance = 32 "STOP_MAINTENANCE" { stop_maintenances: machines }
-    /// See which machines are draining or down.
+    /// View which machines are draining or down.
     GetMaintenanceStatus = 33 "GET_MAINTENANCE_STATUS" { get_maintenance_statuses: machines }
-    /// Say that an agent will never come back.
+    /// Mark an agent as permanently gone.
     MarkAgentGone = 34 "MARK_AGENT_GONE" { mark_agents_gone: agents }
-    /// Launch a container of no framework.
+    /// Launch a standalone container.
     LaunchStandaloneContainer = 35 "LAUNCH_STANDALONE_CONTAINER" { launch_standalone_containers: users }
-    /// Kill a container of no framework.
+    /// Kill a standalone container.
     KillStandaloneContainer = 36 "KILL_STANDALONE_CONTAINER" { kill_standalone_containers: users }
-    /// Wait for the end of a container of no framework.
+    /// Wait for a standalone container to exit.
     WaitStandaloneContainer = 37 "WAIT_STANDALONE_CONTAINER" { wait_standalone_containers: users }
-    /// Remove what is left of a container of no framework.
+    /// Remove the artifacts of a terminated standalone container.
     RemoveStandaloneContainer = 38 "REMOVE_STANDALONE_CONTAINER" { remove_standalone_containers: users }
     /// Add, change or remove the configuration of a resource provider.
     ModifyResourceProviderConfig = 39 "MODIFY_RESOURCE_PROVIDER_CONFIG" {
         modify_resource_provider_configs: resource_providers
     }
-    /// See a container of no framework.
+    /// View a standalone container.
     ViewStandaloneContainer = 40 "VIEW_STANDALONE_CONTAINER" { view_standalone_containers: users }
-    /// Remove container images that are not in use.
+    /// Remove unused container images.
     PruneImages = 41 "PRUNE_IMAGES" { prune_images: images }
-    /// End all that runs on an agent.
+    /// Drain an agent by killing all of its tasks.
     DrainAgent = 51 "DRAIN_AGENT" { drain_agents: agents }
-    /// Keep new tasks from an agent.
+    /// Stop scheduling new tasks on an agent.
     DeactivateAgent = 52 "DEACTIVATE_AGENT" { deactivate_agents: agents }
-    /// Have new tasks on an agent again.
+    /// Resume scheduling new tasks on an agent.
     ReactivateAgent = 53 "REACTIVATE_AGENT" { reactivate_agents: agents }
 }
 
 impl Action {
-    /// The number on the wire.
+    /// Returns the wire number.
     #[must_use]
     pub fn number(self) -> i32 {
         self as i32
     }
 
-    /// The action with that number on the wire.
+    /// Returns the action with the given wire number.
     #[must_use]
     pub fn from_number(number: i32) -> Option<Action> {
         Action::ALL.iter().copied().find(|action| action.number() == number)
@@ -209,13 +209,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_and_numbers_round_trip_and_no_number_of_mesos_is_left_out() {
+    fn names_and_numbers_round_trip_and_cover_all_mesos_actions() {
         for action in Action::ALL {
             assert_eq!(action.name().parse(), Ok(*action));
             assert_eq!(Action::from_number(action.number()), Some(*action));
         }
         let numbers: BTreeSet<i32> = Action::ALL.iter().map(|action| action.number()).collect();
-        // Those of Mesos 1.5, and those of 1.9 that are here.
+        // All actions of Mesos 1.5, plus the supported actions of Mesos 1.9.
         assert_eq!(numbers, (1..=41).chain(51..=53).collect());
         assert_eq!(Action::from_number(0), None);
     }

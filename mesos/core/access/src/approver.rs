@@ -1,11 +1,11 @@
-//! Judging objects by access control lists.
+//! Evaluation of access control lists against objects.
 
 use mesos_resources::roles;
 
 use crate::acls::Entity;
 use crate::{Action, Object, Rule, Subject};
 
-/// Judges the objects of one subject's action, as [`Acls`](crate::Acls) say.
+/// Decides on which objects a subject may perform an action, according to the [`Acls`](crate::Acls).
 #[derive(Clone, Debug, PartialEq)]
 pub struct ObjectApprover {
     pub(crate) judge: Judge,
@@ -13,27 +13,28 @@ pub struct ObjectApprover {
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Judge {
-    /// All of them must allow it.
+    /// Every list must allow the object.
     Lists(Vec<List>),
-    /// What an executor may do is not written down: the containers in its own one are its.
+    /// Implicit authorization of an executor: it may act on the containers nested under its own.
     Within(String),
-    /// Nor what a resource provider may: the containers that begin with its name are its.
+    /// Implicit authorization of a resource provider: it may act on containers whose ID starts with its
+    /// prefix.
     Prefixed(String),
     Nothing,
 }
 
-/// What of one access control list concerns a subject.
+/// The entries of one access control list that match a subject.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct List {
     pub(crate) rule: Rule,
-    /// Objects, and whether the entry allows the subject anything.
+    /// The objects of each entry, and whether its principals are allowed (not `NONE`).
     pub(crate) entries: Vec<(Entity, bool)>,
-    /// What counts for other objects.
+    /// The decision if no entry matches.
     pub(crate) otherwise: bool,
 }
 
 impl ObjectApprover {
-    /// Whether the action is allowed on this object.
+    /// Returns whether the action is allowed on `object`.
     #[must_use]
     pub fn approved(&self, object: &Object) -> bool {
         let container = object.container.as_deref();
@@ -51,7 +52,7 @@ impl ObjectApprover {
         }
     }
 
-    /// Whether the action is surely allowed on every object.
+    /// Returns whether the action is known to be allowed on every object.
     #[must_use]
     pub fn approves_all(&self) -> bool {
         matches!(&self.judge, Judge::Lists(lists) if lists.iter().all(List::approves_all))
@@ -59,7 +60,8 @@ impl ObjectApprover {
 }
 
 impl Judge {
-    /// What the bearer of claims may do, which no list says. `None` for others.
+    /// Returns the implicit policy for a subject that has claims but no principal, or `None` for any other
+    /// subject.
     pub(crate) fn of_bearer(subject: &Subject, action: Action) -> Option<Self> {
         if subject.principal.is_some() || subject.claims.is_empty() {
             return None;
@@ -88,7 +90,7 @@ impl List {
         let allows = |name| self.allows(name);
         match self.rule.objects {
             "roles" => match &object.framework {
-                // It must be allowed to have each of them.
+                // Every role of the framework must be allowed.
                 Some(framework) if self.rule.field == "register_frameworks" => {
                     let mut roles = roles::of_framework(framework).peekable();
                     if roles.peek().is_none() { allows(None) } else { roles.all(|role| allows(Some(role))) }
@@ -97,7 +99,7 @@ impl List {
             },
             "users" if !self.rule.tells_apart() => allows(None),
             "users" if self.rule.field.ends_with("_as_user") => {
-                // Who attaches to what is there runs nothing as anybody.
+                // Attaching to an existing container runs no command, so there is no user to check.
                 object.command.as_ref().is_none_or(|command| allows(command.user.as_deref()))
             }
             "users" if self.rule.field == "run_tasks" => {
@@ -111,7 +113,7 @@ impl List {
         }
     }
 
-    /// Without a name it is about an object of which nothing is known.
+    /// Returns whether the list allows `name`. `None` is an unknown object.
     fn allows(&self, name: Option<&str>) -> bool {
         let concerns = |objects: &Entity| match (objects, name) {
             (Entity::Some(values), Some(name)) if self.rule.objects == "roles" => {
@@ -135,7 +137,7 @@ impl List {
     }
 }
 
-/// Whether what is written of roles means this one: `a/%` is all below `a`, and not `a`.
+/// Returns whether a role pattern matches `role`. `a/%` matches all descendants of `a`, but not `a` itself.
 fn has_role(written: &str, role: &str) -> bool {
     match written.strip_suffix('%').filter(|above| above.ends_with('/')) {
         Some(above) => role.starts_with(above),
@@ -143,14 +145,14 @@ fn has_role(written: &str, role: &str) -> bool {
     }
 }
 
-/// As whom something runs, or is to run.
+/// Returns the user that the object runs, or will run, as.
 fn user_of(object: &Object) -> Option<&str> {
     let task = object.task.as_ref().and_then(|task| task.user.as_deref());
     let command = || object.task_info.as_ref()?.command.as_ref()?.user.as_deref();
     task.or_else(command).or_else(|| executor_user(object))
 }
 
-/// As whom an executor runs, or is to run: that of a task, if there is one.
+/// Returns the user that the executor runs, or will run, as. The task's executor takes precedence.
 fn executor_user(object: &Object) -> Option<&str> {
     let of_task = || object.task_info.as_ref()?.executor.as_ref()?.command.as_ref()?.user.as_deref();
     let executor = || object.executor.as_ref()?.command.as_ref()?.user.as_deref();
@@ -158,8 +160,7 @@ fn executor_user(object: &Object) -> Option<&str> {
     of_task().or_else(executor).or_else(framework)
 }
 
-/// As whom else something runs for a task that is to be launched: its executor, if that is a program of its framework,
-/// and its checks.
+/// Returns the other users that launching a task involves: those of its custom executor and of its checks.
 fn others_of(object: &Object) -> impl Iterator<Item = Option<&str>> {
     let task = object.task_info.as_ref();
     let executor = task.and_then(|task| task.executor.as_ref()?.command.as_ref());
@@ -182,7 +183,7 @@ mod tests {
         Acls::from_json(&acls).unwrap().approver(subject, action)
     }
 
-    /// Whether `principal` may run tasks as `user`, which may be unknown.
+    /// Returns whether `principal` may run tasks as `user`. Either may be unknown.
     fn runs(acls: &Value, principal: Option<&str>, user: Option<&str>) -> bool {
         let approver = approver(acls.clone(), &Subject::maybe_named(principal), Action::RunTask);
         let object = match user {
@@ -197,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn first_entry_that_concerns_both_decides() {
+    fn first_entry_matching_subject_and_object_decides() {
         let (any, none) = (json!({ "type": "ANY" }), json!({ "type": "NONE" }));
         let some = |name: &str| json!({ "values": [name] });
         let acls = |entries: &[(&Value, &Value)], permissive: bool| {
@@ -216,11 +217,11 @@ mod tests {
             (&[(&some("ann"), &none)], true, ann, root, false),
             (&[(&none, &some("root"))], true, ann, root, false),
             (&[(&none, &some("root"))], true, ann, Some("nobody"), true),
-            // What comes later does not matter.
+            // Later entries are ignored.
             (&[(&some("ann"), &none), (&some("ann"), &any)], true, ann, root, false),
             (&[(&some("ann"), &some("root")), (&any, &none)], true, ann, root, true),
             (&[(&some("ann"), &some("root")), (&any, &none)], true, ann, Some("nobody"), false),
-            // Nobody is concerned by what is said of somebody.
+            // An entry with specific names does not match an unknown principal or user.
             (&[(&some("ann"), &none)], true, None, root, true),
             (&[(&any, &some("root"))], false, None, root, true),
             (&[(&any, &some("root"))], false, ann, None, false),
@@ -235,14 +236,14 @@ mod tests {
     }
 
     #[test]
-    fn every_list_is_asked_by_its_action() {
+    fn every_list_is_consulted_for_its_action() {
         for action in Action::ALL {
             for rule in action.rules() {
                 let entry =
                     json!({ "principals": { "values": ["ann"] }, (rule.objects): { "type": "NONE" } });
                 let acls = json!({ (rule.field): [entry] });
                 let (ann, bob) = (Subject::named("ann"), Subject::named("bob"));
-                // One that runs nothing cannot run it as anybody.
+                // The `_as_user` lists only apply to objects with a command.
                 let object = Object::any().with_command(CommandInfo::default());
                 assert!(!approver(acls.clone(), &ann, *action).approved(&object), "{action} {rule:?}");
                 assert!(approver(acls, &bob, *action).approves_all(), "{action} {rule:?}");
@@ -275,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn user_is_that_of_the_command_and_else_of_who_is_around_it() {
+    fn user_falls_back_from_task_to_executor_to_framework() {
         let command = |user: &str| Some(CommandInfo { user: Some(user.into()), ..Default::default() });
         let framework = FrameworkInfo { user: "framework".into(), ..Default::default() };
         let executor = ExecutorInfo { command: command("executor"), ..Default::default() };
@@ -293,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn group_needs_leave_for_the_user_of_its_executor_too() {
+    fn task_group_requires_permission_for_executor_user() {
         let entry = json!({ "principals": { "type": "ANY" }, "users": { "values": ["web"] } });
         let acls = json!({ "permissive": false, "run_tasks": [entry] });
         let approver = approver(acls, &Subject::named("ann"), Action::RunTask);
@@ -307,11 +308,11 @@ mod tests {
         };
         assert!(approved(Some(command(Some("web")))));
         assert!(!approved(Some(command(Some("root")))) && !approved(Some(command(None))));
-        assert!(approved(None), "the default executor is not the framework's program");
+        assert!(approved(None), "the user of the default executor is not checked");
     }
 
     #[test]
-    fn task_needs_leave_for_the_users_of_its_checks_too() {
+    fn task_requires_permission_for_check_users() {
         let entry = json!({ "principals": { "type": "ANY" }, "users": { "values": ["web"] } });
         let acls = json!({ "permissive": false, "run_tasks": [entry] });
         let approver = approver(acls, &Subject::named("ann"), Action::RunTask);
@@ -334,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn nested_container_needs_leave_for_its_user_and_for_the_one_around_it() {
+    fn nested_container_requires_permission_for_own_and_parent_user() {
         let list = |user: &str| json!([{ "principals": { "type": "ANY" }, "users": { "values": [user] } }]);
         let acls = json!({
             "permissive": false,
@@ -356,7 +357,7 @@ mod tests {
     }
 
     #[test]
-    fn bearer_of_claims_has_its_own_containers_only() {
+    fn token_bearer_can_only_access_its_own_containers() {
         let id = |value: &str, parent: Option<ContainerId>| ContainerId {
             value: value.into(),
             parent: parent.map(Box::new),

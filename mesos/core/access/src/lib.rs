@@ -1,7 +1,7 @@
-//! Who may do what: actions and their objects.
+//! Authorization: subjects, actions, objects and access control lists.
 //!
-//! A [`Subject`] asks for an [`Action`] on an [`Object`]. The table of actions in `action.rs` is
-//! the only place that lists them, with the field of the access control lists, [`Acls`], that rules each.
+//! A [`Subject`] requests an [`Action`] on an [`Object`]. The table in `action.rs` is the only list of
+//! actions, and maps each one to the [`Acls`] fields that govern it.
 //!
 //! ```
 //! use mesos_access::{Action, Object, Subject};

@@ -1,4 +1,4 @@
-//! What an action is done to.
+//! The object of an authorization request.
 
 use std::fmt;
 use std::sync::Arc;
@@ -8,10 +8,10 @@ use mesos_api::v1::{
     CommandInfo, ContainerId, ExecutorInfo, FrameworkInfo, MachineId, Resource, Task, TaskInfo, WeightInfo,
 };
 
-/// What an action is done to; the empty object stands for any.
+/// The target of an action. The empty object means any object.
 ///
-/// An object may have several parts, such as a task and its framework, from which an authorizer
-/// takes what it needs. The parts are shared, so that making an object costs no copy of them.
+/// An object can have several parts, such as a task and its framework, and an authorizer uses those that it
+/// needs. The parts are reference counted, so building an object does not copy them.
 ///
 /// ```
 /// use mesos_access::Object;
@@ -28,7 +28,7 @@ pub struct Object {
     pub value: Option<Arc<str>>,
     /// A framework.
     pub framework: Option<Arc<FrameworkInfo>>,
-    /// A task that runs or ran.
+    /// A running or completed task.
     pub task: Option<Arc<Task>>,
     /// A task to be launched.
     pub task_info: Option<Arc<TaskInfo>>,
@@ -48,12 +48,12 @@ pub struct Object {
     pub machine: Option<Arc<MachineId>>,
 }
 
-/// A method for each part.
+/// Generates a builder method for each part.
 macro_rules! parts {
     ($( $method:ident $field:ident: $part:ty, $what:literal; )*) => {
         impl Object {
             $(
-                #[doc = concat!("The object with ", $what, ".")]
+                #[doc = concat!("Returns the object with ", $what, ".")]
                 #[must_use]
                 pub fn $method(mut self, part: impl Into<Arc<$part>>) -> Object {
                     self.$field = Some(part.into());
@@ -66,7 +66,7 @@ macro_rules! parts {
 
 parts! {
     with_framework framework: FrameworkInfo, "a framework";
-    with_task task: Task, "a task that runs or ran";
+    with_task task: Task, "a running or completed task";
     with_task_info task_info: TaskInfo, "a task to be launched";
     with_executor executor: ExecutorInfo, "an executor";
     with_quota quota: QuotaInfo, "the quota of a role";
@@ -78,26 +78,26 @@ parts! {
 }
 
 impl Object {
-    /// Any object.
+    /// Returns the empty object, which means any object.
     #[must_use]
     pub fn any() -> Object {
         Object::default()
     }
 
-    /// An object that is told by its name.
+    /// Returns an object identified by a name.
     #[must_use]
     pub fn of_value(value: impl Into<Arc<str>>) -> Object {
         Object { value: Some(value.into()), ..Object::default() }
     }
 
-    /// Whether the object stands for any.
+    /// Returns whether this is the empty object, which means any object.
     #[must_use]
     pub fn is_any(&self) -> bool {
         *self == Object::default()
     }
 }
 
-/// Short, for messages: the first part that can be named.
+/// A short form for messages: the first part that has a name.
 impl fmt::Display for Object {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let named: [Option<(&str, &str)>; 8] = [
@@ -123,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_part_that_names_the_object_best_is_shown() {
+    fn display_shows_the_most_specific_part() {
         let framework =
             Object::any().with_framework(FrameworkInfo { name: "f".to_owned(), ..Default::default() });
         assert_eq!(framework.to_string(), "framework 'f'");

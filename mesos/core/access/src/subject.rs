@@ -1,37 +1,37 @@
-//! Who wants to do something.
+//! The subject of an authorization request.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// Who wants to do something: nobody known, a named principal, or the bearer of claims.
+/// The identity that requests an action: anonymous, a named principal, or the bearer of a token with claims.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Subject {
-    /// The name, as authenticated.
+    /// The authenticated principal.
     pub principal: Option<String>,
-    /// What a token says about its bearer.
+    /// The claims of the subject's token.
     pub claims: BTreeMap<String, String>,
 }
 
 impl Subject {
-    /// Whoever it is: nobody was asked to authenticate.
+    /// Returns the anonymous subject, used when authentication is not required.
     #[must_use]
     pub fn unknown() -> Subject {
         Subject::default()
     }
 
-    /// A principal with a name.
+    /// Returns the subject for a named principal.
     #[must_use]
     pub fn named(principal: impl Into<String>) -> Subject {
         Subject { principal: Some(principal.into()), claims: BTreeMap::new() }
     }
 
-    /// A principal with that name, or nobody known.
+    /// Returns the subject for `principal`, or the anonymous subject for `None`.
     #[must_use]
     pub fn maybe_named(principal: Option<impl Into<String>>) -> Subject {
         Subject { principal: principal.map(Into::into), claims: BTreeMap::new() }
     }
 
-    /// Whether nothing is known.
+    /// Returns whether the subject is anonymous.
     #[must_use]
     pub fn is_unknown(&self) -> bool {
         self.principal.is_none() && self.claims.is_empty()

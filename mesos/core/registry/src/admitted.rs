@@ -1,4 +1,4 @@
-//! The admitted agents, each as it is stored: most writes change one of many.
+//! The admitted agents. Each is kept in encoded form, because most writes change only one of many.
 
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
@@ -8,10 +8,10 @@ use mesos_api::v1::{AgentId, AgentInfo};
 use mesos_api::{internal, protobuf};
 use stout::WireMessage;
 
-/// The number of the list of agents in [`internal::Registry`].
+/// The field number of the agent list in [`internal::Registry`].
 const SLAVES: u32 = 2;
 
-/// Finding an agent takes no longer when there are many.
+/// The admitted agents, with constant-time lookup by ID.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Admitted {
     positions: HashMap<AgentId, usize>,
@@ -21,8 +21,8 @@ pub(crate) struct Admitted {
 #[derive(Clone, Debug)]
 struct Admission {
     id: AgentId,
-    /// A list with this agent alone; the encoding of several such lists, one after the other, is that
-    /// of one list.
+    /// An encoded list that contains only this agent. Concatenating such lists yields the encoding of the
+    /// combined list.
     bytes: Vec<u8>,
 }
 
@@ -39,7 +39,7 @@ impl Admitted {
         self.positions.contains_key(id)
     }
 
-    /// Adds an agent, and says whether it was not there.
+    /// Adds an agent. Returns `false` if it was already present.
     pub(crate) fn insert(&mut self, id: AgentId, info: AgentInfo) -> bool {
         let Entry::Vacant(position) = self.positions.entry(id.clone()) else { return false };
         position.insert(self.agents.len());
@@ -47,14 +47,14 @@ impl Admitted {
         true
     }
 
-    /// Says whether the description is another one than before; nothing if the agent is not there.
+    /// Replaces the agent's info and returns whether it changed, or `None` if the agent is not admitted.
     pub(crate) fn update(&mut self, id: &AgentId, info: AgentInfo) -> Option<bool> {
         let admission = self.agents.get_mut(*self.positions.get(id)?)?;
         let before = std::mem::replace(&mut admission.bytes, encode(info));
         Some(admission.bytes != before)
     }
 
-    /// Takes an agent off, whose place the last one takes, and says whether it was there.
+    /// Removes an agent by swapping in the last one. Returns whether it was present.
     pub(crate) fn remove(&mut self, id: &AgentId) -> bool {
         let Some(position) = self.positions.remove(id) else { return false };
         self.agents.swap_remove(position);
@@ -64,7 +64,7 @@ impl Admitted {
         true
     }
 
-    /// Appends the list to the encoding of a registry that has none.
+    /// Appends the list to an encoded registry that has no agent list.
     pub(crate) fn encode_into(&self, registry: &mut Vec<u8>) {
         if !self.agents.is_empty() {
             let parts = self.agents.iter().map(|admission| &admission.bytes[..]);
@@ -75,7 +75,7 @@ impl Admitted {
     pub(crate) fn to_proto(&self) -> Option<Slaves> {
         let mut bytes = Vec::new();
         self.encode_into(&mut bytes);
-        // It was encoded here.
+        // Decoding cannot fail: the bytes were just encoded.
         internal::Registry::decode_wire(&bytes).unwrap_or_default().slaves
     }
 }

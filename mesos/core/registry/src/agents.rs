@@ -1,4 +1,4 @@
-//! Agents come, change and go.
+//! Registry operations that add, update and remove agents.
 
 use mesos_api::v1::{AgentId, AgentInfo};
 use stout::Time;
@@ -26,7 +26,8 @@ impl Registry {
         Ok(true)
     }
 
-    /// An agent in neither list was lost for so long that it was forgotten: it may return.
+    /// Also admits an agent that is in neither list, because it may have been pruned from the unreachable
+    /// list.
     pub(crate) fn mark_reachable(&mut self, info: AgentInfo) -> Result<bool, OperationError> {
         let id = id_of(&info)?;
         if self.is_admitted(&id) {
@@ -64,8 +65,8 @@ fn id_of(info: &AgentInfo) -> Result<AgentId, OperationError> {
     info.id.clone().ok_or_else(|| OperationError::MissingId(info.hostname.clone()))
 }
 
-/// As older masters read it, too. A resource with several reservations cannot be said in their
-/// form and keeps its own.
+/// Converts resources to the format that older masters can read. A resource with refined reservations has no
+/// such form and is left unchanged.
 fn stored(mut info: AgentInfo) -> AgentInfo {
     for resource in &mut info.resources {
         let _ = mesos_resources::format::downgrade(resource);

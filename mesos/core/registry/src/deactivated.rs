@@ -1,4 +1,4 @@
-//! Agents that operators have deactivated: nothing new may run there.
+//! Agents that an operator has deactivated, so that no new tasks run on them.
 
 use mesos_api::ext::v1::DeactivatedAgent;
 use mesos_api::v1::{AgentId, DrainInfo, DrainState};
@@ -6,7 +6,7 @@ use mesos_api::v1::{AgentId, DrainInfo, DrainState};
 use crate::{OperationError, Registry};
 
 impl Registry {
-    /// The agents that are deactivated.
+    /// Returns the deactivated agents.
     #[must_use]
     pub fn deactivated_agents(&self) -> &[DeactivatedAgent] {
         &self.own.deactivated_agents
@@ -23,7 +23,7 @@ impl Registry {
         let new = DeactivatedAgent { agent_id, drain_info };
         let known = self.own.deactivated_agents.iter_mut().find(|one| one.agent_id == new.agent_id);
         match known {
-            // One that is being drained goes on with that.
+            // Deactivating does not cancel a drain in progress.
             Some(_) if new.drain_info.is_none() => Ok(false),
             Some(known) => {
                 let before = std::mem::replace(known, new);
@@ -36,7 +36,8 @@ impl Registry {
         }
     }
 
-    /// Says whether the agent was being drained: an operator may have thought better of it.
+    /// Marks the agent as drained. Returns `false` if it is not draining, for example because an operator
+    /// reactivated it.
     pub(crate) fn mark_drained(&mut self, id: &AgentId) -> bool {
         let mut agents = self.own.deactivated_agents.iter_mut().filter(|one| one.agent_id == *id);
         let drain = agents.next().and_then(|one| one.drain_info.as_mut());
@@ -44,14 +45,14 @@ impl Registry {
         draining.map(|drain| drain.state = DrainState::Drained as i32).is_some()
     }
 
-    /// Says whether the agent was deactivated.
+    /// Reactivates the agent and returns whether it was deactivated.
     pub(crate) fn reactivate_agent(&mut self, id: &AgentId) -> bool {
         let count = self.own.deactivated_agents.len();
         self.own.deactivated_agents.retain(|one| one.agent_id != *id);
         self.own.deactivated_agents.len() != count
     }
 
-    /// Forgets those that will not come back.
+    /// Drops the entries of agents that are neither admitted nor unreachable.
     pub(crate) fn forget_deactivated(&mut self) {
         let mut agents = std::mem::take(&mut self.own.deactivated_agents);
         agents.retain(|one| self.is_there(&one.agent_id));

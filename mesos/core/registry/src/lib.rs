@@ -1,8 +1,8 @@
-//! The registry of agents and the operations on it.
+//! The master's registry and the operations on it.
 //!
-//! The registry is the part of a master's state that must survive it: which agents there are,
-//! which were lost, the operators' quotas, weights and maintenance. [`Registry`] holds it and
-//! [`Operation`] lists what can be done to it. Where it is stored is not known here.
+//! The registry is the master state that must survive a failover: admitted, unreachable and gone agents,
+//! quotas, weights and maintenance. [`Registry`] holds the state and [`Operation`] lists the possible
+//! changes. This crate is independent of how the registry is stored.
 //!
 //! ```
 //! use mesos_api::v1::{AgentId, AgentInfo};
@@ -22,11 +22,12 @@
 //! # Ok::<(), String>(())
 //! ```
 //!
-//! # Tour
+//! # Modules
 //!
-//! - `registry` is the contents and how they become bytes; `roll` the lists of lost agents.
-//! - `operation` lists the operations; `agents`, `deactivated`, `maintenance`, `quota` and `settings` carry them
-//!   out.
+//! - `registry` holds the contents and their encoding; `agent_list` holds the lists of unreachable and gone
+//!   agents.
+//! - `operation` defines the operations; `agents`, `deactivated`, `maintenance`, `quota` and `settings`
+//!   implement them.
 
 #![forbid(unsafe_code)]
 

@@ -9,7 +9,7 @@ use mesos_api::v1::{MachineId, MachineInfo};
 
 use crate::Registry;
 
-/// What makes two machine ids the same machine: host names are the same in any case.
+/// The identity of a machine. Hostnames are compared case-insensitively.
 type Key = (String, String);
 
 fn key(id: &MachineId) -> Key {

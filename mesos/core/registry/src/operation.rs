@@ -1,4 +1,4 @@
-//! What can be done to a registry.
+//! Operations on the registry.
 
 use std::sync::Arc;
 
@@ -11,78 +11,78 @@ use crate::{Registry, RoleQuota};
 /// One change to the registry.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Operation {
-    /// A master was elected.
+    /// Records the newly elected master.
     SetMaster(Box<MasterInfo>),
-    /// A new agent joins.
+    /// Admits a new agent.
     AdmitAgent(Arc<AgentInfo>),
-    /// An admitted agent comes back with another description.
+    /// Updates the info of an admitted agent that reregistered.
     UpdateAgent(Arc<AgentInfo>),
-    /// An admitted agent is lost.
+    /// Marks an admitted agent as unreachable.
     MarkUnreachable {
-        /// Which.
+        /// The agent.
         id: AgentId,
-        /// When it was lost.
+        /// The time at which it became unreachable.
         at: Time,
     },
-    /// An agent is back: a lost one, or one that was forgotten.
+    /// Readmits an agent that was unreachable or has been pruned.
     MarkReachable(Arc<AgentInfo>),
-    /// An admitted agent leaves for good.
+    /// Permanently removes an admitted agent.
     RemoveAgent(AgentId),
-    /// An operator says that an admitted or lost agent will never come back.
+    /// Marks an admitted or unreachable agent as permanently gone, at an operator's request.
     MarkGone {
-        /// Which.
+        /// The agent.
         id: AgentId,
-        /// When the operator said so.
+        /// The time of the request.
         at: Time,
     },
-    /// Nothing new may run on an admitted or lost agent, until it is reactivated.
+    /// Blocks new tasks on an admitted or unreachable agent until it is reactivated.
     DeactivateAgent {
-        /// Which.
+        /// The agent.
         id: AgentId,
-        /// How what runs there is ended, if it is.
+        /// The drain settings, if the agent is also to be drained.
         drain: Option<DrainInfo>,
     },
-    /// Nothing is left on an agent that is being drained. Skipped if it is not, any more.
+    /// Records that a draining agent has no tasks left. Skipped if the agent is no longer draining.
     MarkDrained(AgentId),
-    /// An agent is as good as any other again.
+    /// Reactivates a deactivated agent.
     ReactivateAgent(AgentId),
-    /// Forget agents. Those that are not in the list named are skipped: they may have come back
-    /// meanwhile.
+    /// Removes agents from the unreachable and gone lists. Agents that are not in the list are skipped,
+    /// because they may have reregistered in the meantime.
     Prune {
-        /// Lost agents to forget.
+        /// The unreachable agents to remove.
         unreachable: Vec<AgentId>,
-        /// Gone agents to forget.
+        /// The gone agents to remove.
         gone: Vec<AgentId>,
     },
-    /// Set the quotas of roles; those of other roles stay. One that is none is removed.
+    /// Sets the quotas of the given roles and leaves other roles unchanged. An empty quota is removed.
     UpdateQuotas(Vec<RoleQuota>),
-    /// Remove the quota of a role.
+    /// Removes the quota of a role.
     RemoveQuota(String),
-    /// Set the weights of roles; those of other roles stay.
+    /// Sets the weights of the given roles and leaves other roles unchanged.
     UpdateWeights(Vec<WeightInfo>),
-    /// Replace the maintenance schedule: machines that are new in it begin to drain, those that
-    /// are no longer in it are up.
+    /// Replaces the maintenance schedule. Newly scheduled machines start draining, and machines that are no
+    /// longer scheduled are up.
     UpdateSchedule(Schedule),
-    /// These machines go down.
+    /// Marks the machines as down.
     StartMaintenance(Vec<MachineId>),
-    /// These machines are up again and leave the schedule.
+    /// Marks the machines as up and removes them from the schedule.
     StopMaintenance(Vec<MachineId>),
 }
 
-/// Why an operation does not fit the registry.
+/// The reason an operation cannot be applied to the registry.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum OperationError {
-    /// The description of an agent lacks its id.
+    /// The agent's info has no ID.
     #[error("the agent on host '{0}' has no id")]
     MissingId(String),
-    /// The agent is admitted already.
+    /// The agent is already admitted.
     #[error("agent '{}' is already admitted", .0.value)]
     AlreadyAdmitted(AgentId),
     /// The agent is not admitted.
     #[error("agent '{}' is not admitted", .0.value)]
     NotAdmitted(AgentId),
-    /// The agent was marked gone before.
+    /// The agent is already marked as gone.
     #[error("agent '{}' is already marked as gone", .0.value)]
     AlreadyGone(AgentId),
     /// The agent is neither admitted nor unreachable.
@@ -91,11 +91,11 @@ pub enum OperationError {
 }
 
 impl Registry {
-    /// Does the operation and says whether that changed anything.
+    /// Applies the operation and returns whether the registry changed.
     ///
     /// # Errors
     ///
-    /// The operation does not fit what is there; nothing was changed.
+    /// Fails if the operation conflicts with the current contents. The registry is then unchanged.
     pub fn apply(&mut self, operation: Operation) -> Result<bool, OperationError> {
         match operation {
             Operation::SetMaster(info) => Ok(self.set_master(*info)),

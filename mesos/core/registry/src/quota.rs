@@ -1,7 +1,7 @@
-//! Quotas with limits, and where they are kept.
+//! Storage of quotas with limits.
 //!
-//! Mesos' part of a registry has room for guarantees only. What else there is stands behind it, in a message of
-//! our own; where a master of Mesos changed a quota since, what it says counts.
+//! The Mesos registry format holds only guarantees. Limits are stored in an extension message appended to it.
+//! If an Apache Mesos master has changed a quota since then, its value takes precedence.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -17,11 +17,12 @@ use crate::Registry;
 /// The quota of a role.
 #[derive(Clone, Debug, PartialEq)]
 pub struct RoleQuota {
-    /// What the role is guaranteed, and who said so.
+    /// The role's guarantee and the principal that set it.
     pub info: Arc<QuotaInfo>,
-    /// The most that the role and those below it may have, by name; other names have no limit.
+    /// The limits for the role and its descendants, by resource name. Resources that are not listed are
+    /// unlimited.
     ///
-    /// `None` is a quota of Mesos 1.5: the role gets what it is guaranteed and nothing beyond.
+    /// `None` is a Mesos 1.5 quota, whose guarantee is also its limit.
     pub limits: Option<BTreeMap<Name, Scalar>>,
 }
 
@@ -32,7 +33,7 @@ impl From<QuotaInfo> for RoleQuota {
 }
 
 impl RoleQuota {
-    /// What a call or the registry says.
+    /// Converts from the form used in API calls and in the registry.
     #[must_use]
     pub fn from_config(config: &QuotaConfig) -> RoleQuota {
         let guarantee = config.guarantees.iter().map(|Amount { name, value }| Resource {
@@ -51,7 +52,7 @@ impl RoleQuota {
         RoleQuota { info: Arc::new(info), limits: (!config.guarantee_is_limit()).then(|| limits.collect()) }
     }
 
-    /// The same as calls and the registry have it.
+    /// Converts to the form used in API calls and in the registry.
     #[must_use]
     pub fn to_config(&self) -> QuotaConfig {
         let amount =
@@ -65,32 +66,32 @@ impl RoleQuota {
         }
     }
 
-    /// The role.
+    /// Returns the role.
     #[must_use]
     pub fn role(&self) -> &str {
         self.info.role()
     }
 
-    /// What the role is guaranteed.
+    /// Returns the guaranteed quantities.
     #[must_use]
     pub fn guarantee(&self) -> Quantities {
         guarantee(&self.info)
     }
 
-    /// Whether it neither guarantees nor limits anything: as good as none.
+    /// Returns whether the quota has neither guarantees nor limits, which is equivalent to no quota.
     #[must_use]
     pub fn is_none(&self) -> bool {
         self.limits.as_ref().is_some_and(BTreeMap::is_empty) && self.guarantee().is_empty()
     }
 }
 
-/// What a role is guaranteed.
+/// Returns the quantities that `info` guarantees.
 fn guarantee(info: &QuotaInfo) -> Quantities {
     Resources::from_protos(info.guarantee.iter().cloned()).unwrap_or_default().quantities()
 }
 
 impl Registry {
-    /// The quotas of all roles.
+    /// Returns the quotas of all roles.
     #[must_use]
     pub fn quotas(&self) -> Vec<RoleQuota> {
         let ours = self.own.quota_configs.iter().map(RoleQuota::from_config);
@@ -99,7 +100,7 @@ impl Registry {
         ours.chain(of_mesos.map(|quota| quota.info.clone().into())).collect()
     }
 
-    /// Sets the quotas of some roles, and removes those that are none.
+    /// Sets the given quotas, and removes those that are empty.
     pub(crate) fn update_quotas(&mut self, quotas: &[RoleQuota]) -> bool {
         let mut changed = false;
         for quota in quotas {
@@ -119,7 +120,7 @@ impl Registry {
         if quota.is_none() {
             return self.remove_quota(quota.role());
         }
-        // A master of Mesos knows no quota of nothing but limits, and none of a role below others.
+        // An Apache Mesos master supports neither limit-only quotas nor quotas on nested roles.
         let told =
             quota.limits.is_none() || !(quota.guarantee().is_empty() || roles::is_hierarchical(quota.role()));
         let of_mesos = told.then(|| Quota { info: (*quota.info).clone() });
@@ -132,7 +133,7 @@ impl Registry {
         self.own.quota_configs.iter().find(|config| config.role == role)
     }
 
-    /// Forgets what we say of a quota that a master of Mesos has changed since.
+    /// Drops the extension entry of each quota that an Apache Mesos master has changed since it was written.
     pub(crate) fn forget_outdated_quotas(&mut self) {
         let of_mesos: BTreeMap<&str, Quantities> =
             self.contents.quotas.iter().map(|quota| (quota.info.role(), guarantee(&quota.info))).collect();
@@ -146,8 +147,8 @@ impl Registry {
     }
 }
 
-/// Puts an element in the place of the one that `is_old`, or takes that out, and says whether that changed
-/// anything.
+/// Replaces the element that matches `is_old` with `new`, or removes it if `new` is `None`. Returns whether
+/// anything changed.
 fn replace<T: PartialEq>(all: &mut Vec<T>, new: Option<T>, is_old: impl Fn(&T) -> bool) -> bool {
     let Some(new) = new else {
         let count = all.len();
@@ -192,12 +193,12 @@ mod tests {
     }
 
     #[test]
-    fn limits_survive_and_masters_of_mesos_read_the_guarantees_that_they_can_serve() {
+    fn limits_round_trip_and_mesos_masters_see_only_supported_guarantees() {
         let both = quota("a", &[("cpus", 1.5)], &[("cpus", 4.0), ("mem", 0.0)]);
         let nested = quota("a/b", &[], &[("cpus", 2.0)]);
         let mut registry = Registry::new();
         assert!(update(&mut registry, vec![both.clone(), nested.clone()]));
-        assert!(!update(&mut registry, vec![nested.clone(), both.clone()]), "nothing is new");
+        assert!(!update(&mut registry, vec![nested.clone(), both.clone()]), "the quotas are unchanged");
         assert_eq!(stored_and_read(&registry).quotas(), [both, nested]);
         let of_mesos = mesos_api::internal::Registry::decode_wire(&registry.encode()).unwrap().quotas;
         let roles: Vec<_> =
@@ -208,11 +209,11 @@ mod tests {
     }
 
     #[test]
-    fn what_a_master_of_mesos_has_changed_since_counts() {
+    fn later_changes_by_a_mesos_master_take_precedence() {
         let mut registry = Registry::new();
         let names = ["kept", "changed", "removed"];
         update(&mut registry, names.map(|role| quota(role, &[("cpus", 1.0)], &[("cpus", 2.0)])).into());
-        // It keeps the fields that it does not know.
+        // Simulate an Apache Mesos master, which preserves unknown fields.
         registry.contents.quotas.retain(|quota| quota.info.role() != "removed");
         let changed = quota("changed", &[("cpus", 7.0)], &[]).info;
         registry.contents.quotas[1].info = (*changed).clone();
@@ -223,18 +224,18 @@ mod tests {
     }
 
     #[test]
-    fn a_quota_of_mesos_takes_the_place_of_one_with_limits() {
+    fn mesos_quota_replaces_a_quota_with_limits() {
         let mut registry = Registry::new();
         update(&mut registry, vec![quota("a", &[], &[("cpus", 2.0)])]);
         let zero = RoleQuota { limits: None, ..quota("a", &[], &[]) };
         assert!(update(&mut registry, vec![zero.clone()]));
-        assert_eq!(stored_and_read(&registry).quotas(), [zero], "a guarantee of nothing is a quota");
+        assert_eq!(stored_and_read(&registry).quotas(), [zero], "a zero guarantee is still a quota");
         assert_eq!(registry.apply(Operation::RemoveQuota("a".to_owned())), Ok(true));
         assert!(registry.quotas().is_empty());
     }
 
     #[test]
-    fn fields_of_later_versions_are_written_again() {
+    fn unknown_fields_are_preserved() {
         let mut bytes = Registry::new().encode();
         let later = [0x52, 2, 0x0a, 0]; // field 10, a message
         bytes.extend(later);

@@ -1,4 +1,4 @@
-//! The contents of a registry, and their bytes.
+//! The registry's contents and their encoding.
 
 use std::ops::RangeInclusive;
 
@@ -14,36 +14,37 @@ use stout::{Time, WireMessage};
 use crate::admitted::Admitted;
 use crate::roll::Roll;
 
-/// The numbers of the fields of [`ext::Registry`].
+/// The field numbers of [`ext::Registry`].
 const OWN_FIELDS: RangeInclusive<u32> = 50_001..=50_002;
 
 /// The registry of one cluster.
 #[derive(Clone, Debug, Default)]
 pub struct Registry {
-    /// Everything but the agents, as it is stored.
+    /// Everything except the agents, in stored form.
     pub(crate) contents: internal::Registry,
-    /// What Mesos has no place for.
+    /// The extension fields that the Mesos format lacks.
     pub(crate) own: ext::Registry,
-    /// Fields that neither of both has, from later versions of Mesos.
+    /// Encoded fields from later Mesos versions that neither message defines.
     unknown: Vec<u8>,
-    /// Resources are in the form that masters without reservation refinement read, where it can say them.
+    /// Resources are stored, where possible, in the format that masters without reservation refinement can
+    /// read.
     pub(crate) admitted: Admitted,
     pub(crate) unreachable: Roll,
     pub(crate) gone: Roll,
 }
 
 impl Registry {
-    /// An empty registry.
+    /// Creates an empty registry.
     #[must_use]
     pub fn new() -> Registry {
         Registry::default()
     }
 
-    /// Takes over what was stored.
+    /// Builds a registry from its stored protobuf message.
     ///
     /// # Errors
     ///
-    /// An agent has no id, or is there twice.
+    /// Fails if an agent has no ID or appears twice.
     pub fn from_proto(mut contents: internal::Registry) -> Result<Registry, String> {
         let unreachable = contents.unreachable.take().unwrap_or_default();
         let gone = contents.gone.take().unwrap_or_default();
@@ -52,7 +53,7 @@ impl Registry {
             let id =
                 info.id.clone().ok_or_else(|| format!("the agent on host '{}' has no id", info.hostname))?;
             if !admitted.insert(id.clone(), info) {
-                return Err(format!("two agents have the id '{}'", id.value));
+                return Err(format!("duplicate agent id '{}'", id.value));
             }
         }
         Ok(Registry {
@@ -65,11 +66,11 @@ impl Registry {
         })
     }
 
-    /// Reads what [`encode`](Self::encode) wrote; no bytes at all are an empty registry.
+    /// Decodes the output of [`encode`](Self::encode). Empty input yields an empty registry.
     ///
     /// # Errors
     ///
-    /// The bytes are no registry.
+    /// Fails if the bytes are not a valid registry.
     pub fn decode(bytes: &[u8]) -> Result<Registry, String> {
         let mut registry = Registry::from_proto(internal::Registry::decode_wire(bytes)?)?;
         registry.own = protobuf::decode(bytes).map_err(|error| error.to_string())?;
@@ -81,10 +82,10 @@ impl Registry {
         Ok(registry)
     }
 
-    /// The bytes to store.
+    /// Encodes the registry for storage.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
-        // The encoding of two parts of a message, one after the other, is that of the whole.
+        // Concatenating the encoded parts of a protobuf message yields the encoding of the whole.
         let mut bytes = self.contents.encode_wire();
         self.admitted.encode_into(&mut bytes);
         bytes.extend(self.lost().encode_wire());
@@ -93,7 +94,7 @@ impl Registry {
         bytes
     }
 
-    /// The contents as they are stored.
+    /// Returns the contents in stored form.
     #[must_use]
     pub fn to_proto(&self) -> internal::Registry {
         let lost = self.lost();
@@ -105,8 +106,8 @@ impl Registry {
         }
     }
 
-    /// The contents as the rest of a master uses them: all resources with their list of
-    /// reservations.
+    /// Returns the contents with all resources upgraded to the reservation refinement format, which the rest
+    /// of the master uses.
     #[must_use]
     pub fn to_upgraded_proto(&self) -> internal::Registry {
         let mut contents = self.to_proto();
@@ -116,31 +117,31 @@ impl Registry {
         contents
     }
 
-    /// The master that was elected last.
+    /// Returns the most recently elected master.
     #[must_use]
     pub fn master(&self) -> Option<&MasterInfo> {
         self.contents.master.as_ref().map(|master| &master.info)
     }
 
-    /// How many agents are admitted.
+    /// Returns the number of admitted agents.
     #[must_use]
     pub fn agent_count(&self) -> usize {
         self.admitted.len()
     }
 
-    /// Whether the agent is admitted.
+    /// Returns whether the agent is admitted.
     #[must_use]
     pub fn is_admitted(&self, id: &AgentId) -> bool {
         self.admitted.contains(id)
     }
 
-    /// Whether the agent is unreachable.
+    /// Returns whether the agent is unreachable.
     #[must_use]
     pub fn is_unreachable(&self, id: &AgentId) -> bool {
         self.unreachable.contains(id)
     }
 
-    /// Whether the agent is gone.
+    /// Returns whether the agent is marked as gone.
     #[must_use]
     pub fn is_gone(&self, id: &AgentId) -> bool {
         self.gone.contains(id)
@@ -148,11 +149,11 @@ impl Registry {
 
     pub(crate) fn set_master(&mut self, info: MasterInfo) -> bool {
         self.contents.master = Some(Master { info });
-        // Always written: only who can write leads.
+        // Always force a write: a master may lead only if it can write the registry.
         true
     }
 
-    /// The lost agents as a part of the contents.
+    /// Returns a partial registry that holds only the unreachable and gone agents.
     fn lost(&self) -> internal::Registry {
         let unreachable = self.unreachable.iter().cloned();
         let gone = self.gone.iter().cloned();

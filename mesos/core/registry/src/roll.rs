@@ -1,11 +1,10 @@
-//! Agents in the order in which they were entered.
+//! A list of agents in insertion order.
 
 use std::collections::{BTreeMap, HashMap};
 
 use mesos_api::v1::{AgentId, TimeInfo};
 
-/// Agents with the time each was entered, oldest entry first, found and removed by id in
-/// logarithmic time.
+/// Agents and their timestamps, oldest entry first, with lookup and removal by ID in logarithmic time.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Roll {
     entries: BTreeMap<u64, (AgentId, TimeInfo)>,
@@ -18,7 +17,7 @@ impl Roll {
         self.positions.contains_key(id)
     }
 
-    /// Enters the agent at the end; one that is there already moves.
+    /// Appends the agent, or moves it to the end if it is already present.
     pub(crate) fn push(&mut self, id: AgentId, time: TimeInfo) {
         self.remove(&id);
         self.positions.insert(id.clone(), self.next);
@@ -26,7 +25,7 @@ impl Roll {
         self.next += 1;
     }
 
-    /// Whether the agent was there.
+    /// Removes the agent and returns whether it was present.
     pub(crate) fn remove(&mut self, id: &AgentId) -> bool {
         let position = self.positions.remove(id);
         position.is_some_and(|position| self.entries.remove(&position).is_some())

@@ -10,7 +10,7 @@ use crate::Registry;
 impl Registry {
     pub(crate) fn update_weights(&mut self, infos: Vec<WeightInfo>) -> bool {
         let weights = &mut self.contents.weights;
-        // Of several for one role the last counts.
+        // If a role appears more than once, the last entry wins.
         let mut new: BTreeMap<String, (usize, WeightInfo)> = BTreeMap::new();
         for (place, info) in infos.into_iter().enumerate() {
             new.insert(info.role().to_owned(), (place, info));

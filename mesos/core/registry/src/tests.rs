@@ -30,7 +30,7 @@ fn gone(name: &str) -> Operation {
     Operation::MarkGone { id: id(name), at: Time::EPOCH }
 }
 
-/// A registry after operations that all change it.
+/// Builds a registry from operations, asserting that each one changes it.
 fn registry(operations: impl IntoIterator<Item = Operation>) -> Registry {
     let mut registry = Registry::new();
     for operation in operations {
@@ -39,10 +39,10 @@ fn registry(operations: impl IntoIterator<Item = Operation>) -> Registry {
     registry
 }
 
-/// The error of an operation that must not change anything.
+/// Applies an operation that must fail without changing the registry, and returns its error.
 fn refused(registry: &mut Registry, operation: Operation) -> OperationError {
     let before = registry.to_proto();
-    let error = registry.apply(operation).expect_err("the operation does not fit");
+    let error = registry.apply(operation).expect_err("the operation should be rejected");
     assert_eq!(registry.to_proto(), before);
     error
 }
@@ -57,7 +57,7 @@ fn an_agent_is_admitted_once() {
 }
 
 #[test]
-fn an_update_that_says_the_same_is_no_change() {
+fn identical_agent_update_is_not_a_change() {
     let mut registry = registry([Operation::AdmitAgent(agent("a"))]);
     assert_eq!(registry.apply(Operation::UpdateAgent(agent("a"))), Ok(false));
     let mut other = agent("a");
@@ -71,7 +71,7 @@ fn an_update_that_says_the_same_is_no_change() {
 }
 
 #[test]
-fn resources_are_stored_as_older_masters_read_them() {
+fn resources_are_stored_in_the_format_of_older_masters() {
     let resources = mesos_resources::Resources::parse("cpus(role):2;mem:512", "*").unwrap();
     let mut info = agent("a");
     Arc::make_mut(&mut info).resources = resources.to_protos();
@@ -84,7 +84,7 @@ fn resources_are_stored_as_older_masters_read_them() {
 }
 
 #[test]
-fn only_an_admitted_agent_becomes_unreachable_and_the_oldest_loss_is_first() {
+fn only_admitted_agents_become_unreachable_and_are_listed_oldest_first() {
     let names = ["c", "a", "b"];
     let mut registry = registry(names.map(|name| Operation::AdmitAgent(agent(name))));
     for (secs, name) in names.into_iter().enumerate() {
@@ -99,14 +99,14 @@ fn only_an_admitted_agent_becomes_unreachable_and_the_oldest_loss_is_first() {
 }
 
 #[test]
-fn an_unknown_agent_may_come_back() {
+fn unknown_agent_can_be_marked_reachable() {
     let mut registry = registry([Operation::MarkReachable(agent("a"))]);
     assert!(registry.is_admitted(&id("a")));
     assert_eq!(registry.apply(Operation::MarkReachable(agent("a"))), Ok(false));
 }
 
 #[test]
-fn an_agent_is_gone_from_either_list_and_only_once() {
+fn admitted_or_unreachable_agent_can_be_marked_gone_once() {
     let mut registry = registry([
         Operation::AdmitAgent(agent("a")),
         Operation::AdmitAgent(agent("b")),
@@ -120,7 +120,7 @@ fn an_agent_is_gone_from_either_list_and_only_once() {
 }
 
 #[test]
-fn pruning_forgets_and_skips_who_is_no_longer_there() {
+fn pruning_removes_listed_agents_and_skips_others() {
     let mut registry = registry([
         Operation::AdmitAgent(agent("a")),
         unreachable("a", 1),
@@ -138,7 +138,7 @@ fn pruning_forgets_and_skips_who_is_no_longer_there() {
 }
 
 #[test]
-fn quotas_and_weights_are_one_a_role() {
+fn each_role_has_at_most_one_quota_and_weight() {
     let quota = |principal: &str| {
         let (role, principal) = (Some("r".to_owned()), Some(principal.to_owned()));
         Operation::UpdateQuotas(vec![QuotaInfo { role, principal, ..Default::default() }.into()])
@@ -152,7 +152,7 @@ fn quotas_and_weights_are_one_a_role() {
         registry([quota("p"), quota("q"), weights(&[("a", 1.0), ("b", 2.0)]), weights(&[("b", 3.0)])]);
     assert_eq!(registry.apply(quota("q")), Ok(false));
     assert_eq!(registry.apply(weights(&[("a", 1.0)])), Ok(false));
-    assert_eq!(registry.apply(weights(&[("a", 9.0), ("a", 1.0)])), Ok(false), "the last one counts");
+    assert_eq!(registry.apply(weights(&[("a", 9.0), ("a", 1.0)])), Ok(false), "the last entry wins");
     let contents = registry.to_proto();
     assert_eq!((contents.quotas.len(), contents.weights.len()), (1, 2));
     assert_eq!(contents.weights[1].info.weight, 3.0);
@@ -236,7 +236,7 @@ fn agent_stays_deactivated_until_it_is_reactivated_or_gone() {
 }
 
 #[test]
-fn broken_contents_are_refused() {
+fn invalid_contents_are_rejected() {
     let twice = internal::registry::Slaves { slaves: vec![Slave { info: (*agent("a")).clone() }; 2] };
     assert!(Registry::from_proto(internal::Registry { slaves: Some(twice), ..Default::default() }).is_err());
     let nameless = internal::registry::Slaves { slaves: vec![Slave::default()] };
@@ -269,7 +269,8 @@ fn agent_operation() -> impl Strategy<Value = Operation> {
     })
 }
 
-/// What each agent may become; a gone one may return only by an admission that the caller refuses.
+/// Applies an operation to the reference model and returns the expected result. The registry can readmit a
+/// gone agent; rejecting that is up to the caller.
 fn expect(states: &mut BTreeMap<AgentId, Vec<State>>, operation: &Operation) -> Option<bool> {
     let (Operation::AdmitAgent(info) | Operation::UpdateAgent(info) | Operation::MarkReachable(info)) =
         operation
@@ -293,7 +294,7 @@ fn expect(states: &mut BTreeMap<AgentId, Vec<State>>, operation: &Operation) -> 
                 list.retain(|state| *state == State::Admitted);
                 Some(list.len() != count)
             }
-            _ => unreachable!("only operations on agents are made"),
+            _ => unreachable!("only agent operations are generated"),
         };
     };
     let list = states.entry(info.id.clone()?).or_default();
@@ -327,9 +328,9 @@ fn swap(
 }
 
 proptest! {
-    /// Any sequence of operations behaves as on a plain map, and survives being stored.
+    /// Any sequence of operations matches a simple map-based model and survives an encoding round trip.
     #[test]
-    fn agents_are_where_a_plain_map_has_them(operations in prop::collection::vec(agent_operation(), 0..60)) {
+    fn agent_states_match_a_reference_model(operations in prop::collection::vec(agent_operation(), 0..60)) {
         let mut registry = Registry::new();
         let mut states = BTreeMap::new();
         for operation in operations {

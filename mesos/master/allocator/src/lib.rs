@@ -1,10 +1,10 @@
 //! The allocator actor.
 //!
-//! It holds the pure core of `mesos-allocation`, tells it what happens and what time it is, and hands its
-//! decisions to whoever started it. Nothing about fairness is decided here.
+//! The actor wraps the pure core in `mesos-allocation`. It passes inputs and the current time to the core,
+//! and forwards the core's decisions to a sink. This crate contains no fairness logic.
 //!
-//! What a master uses is the trait [`Allocator`]: [`HierarchicalAllocator`] is the one that comes with the
-//! system.
+//! The master depends only on the [`Allocator`] trait. [`HierarchicalAllocator`] is the built-in
+//! implementation.
 //!
 //! ```
 //! use libprocess::Node;
@@ -33,21 +33,21 @@ use mesos_api::v1::FrameworkId;
 
 use crate::process::AllocatorProcess;
 
-/// Where an allocator's decisions go. It is called on the allocator's turn and must not block.
+/// A callback that receives an allocator's decisions. It runs in the allocator actor and must not block.
 pub type Sink = Box<dyn Fn(Output) + Send>;
 
-/// Something that decides who is offered what.
+/// An allocator, which decides which resources are offered to which framework.
 ///
-/// Inputs are worked off in the order in which one caller gives them. Outputs come through the sink that
-/// the allocator was started with.
+/// Inputs from one caller are processed in order. Outputs are sent to the sink that the allocator was started
+/// with.
 pub trait Allocator: Send + Sync {
-    /// Tells it what happened.
+    /// Submits an input to the allocator.
     fn apply(&self, input: Input);
 
-    /// Tells how a role stands and why it gets nothing now, if the allocator can. Of its frameworks only these
-    /// are told of.
+    /// Returns the status of a role and the reasons it is not receiving offers, or `None` if the allocator
+    /// does not support this. Only the given frameworks are included.
     ///
-    /// The future fails if the allocator has ended.
+    /// The future fails if the allocator has terminated.
     fn explain(&self, role: &str, frameworks: BTreeSet<FrameworkId>) -> Option<Future<Explanation>> {
         let _ = (role, frameworks);
         None
@@ -56,8 +56,8 @@ pub trait Allocator: Send + Sync {
 
 /// The hierarchical allocator: dominant resource fairness over a tree of roles, with quotas.
 ///
-/// Inputs that wait are taken in before the next allocation is run, so that a burst of them costs one run.
-/// Clones are handles on the same allocator.
+/// Queued inputs are processed before the next allocation run, so a burst of inputs causes only one run.
+/// Clones are handles to the same allocator.
 #[derive(Clone, Debug)]
 pub struct HierarchicalAllocator {
     pid: Pid<AllocatorProcess>,
@@ -69,19 +69,19 @@ impl HierarchicalAllocator {
         Self { pid: node.spawn(AllocatorProcess::new(options, sink)) }
     }
 
-    /// Reads something of what it knows at this moment.
+    /// Runs `read` on the allocator's current state.
     ///
-    /// The future fails if the allocator has ended.
+    /// The future fails if the allocator has terminated.
     pub fn read<T: Send + 'static>(&self, read: impl FnOnce(&Allocation) -> T + Send + 'static) -> Future<T> {
         self.pid.ask(|process, _cx| read(&process.allocation))
     }
 
-    /// Ends the allocator; what waits is dropped.
+    /// Terminates the allocator and drops any queued inputs.
     pub fn terminate(&self) {
         self.pid.terminate();
     }
 
-    /// A future that is ready once the allocator has ended.
+    /// Returns a future that completes when the allocator has terminated.
     pub fn wait(&self) -> Future<()> {
         self.pid.wait()
     }

@@ -1,4 +1,4 @@
-//! What the allocator shows of itself.
+//! The allocator's metrics.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -11,9 +11,9 @@ use mesos_resources::Name;
 
 use crate::process::AllocatorProcess;
 
-/// For how long the statistics of runs look back.
+/// The time window of the allocation run statistics.
 const RUN_WINDOW: Duration = Duration::from_secs(60 * 60);
-/// The resources that are told one by one.
+/// The resources that have their own gauges.
 const RESOURCES: [Name; 3] = [Name::CPUS, Name::MEM, Name::DISK];
 
 /// The allocator's metrics.
@@ -24,9 +24,9 @@ pub(crate) struct Metrics {
     _dispatches: [PullGauge; 2],
     resources: Vec<Amounts>,
     roles: BTreeMap<String, [PullGauge; 2]>,
-    /// By role and resource.
+    /// The quota gauges, by role and resource.
     quotas: BTreeMap<(String, Name), [PullGauge; 2]>,
-    /// For how long each framework was offered nothing.
+    /// The time since each framework last received an offer.
     waiting: BTreeMap<FrameworkId, PullGauge>,
 }
 
@@ -38,7 +38,7 @@ struct Amounts {
 }
 
 impl Metrics {
-    /// Registers what is there from the start.
+    /// Registers the metrics that always exist.
     pub(crate) fn register(cx: &Context<AllocatorProcess>) -> Result<Self, DuplicateMetric> {
         let metrics = cx.node().metrics();
         let dispatches = |name: &str| {
@@ -69,7 +69,7 @@ impl Metrics {
         })
     }
 
-    /// Brings the metrics in step with the allocation.
+    /// Updates the metrics from the current allocation.
     pub(crate) fn update(
         &mut self,
         cx: &Context<AllocatorProcess>,
@@ -86,7 +86,7 @@ impl Metrics {
         }
     }
 
-    /// Shows for how long a framework was offered nothing.
+    /// Registers the gauge for the time since a framework's last offer.
     pub(crate) fn add_framework(&mut self, cx: &Context<AllocatorProcess>, id: &FrameworkId) {
         let path = format!("allocator/mesos/frameworks/{}/since_last_offer_secs", id.value);
         let (pid, framework) = (cx.pid(), id.clone());
@@ -95,7 +95,7 @@ impl Metrics {
             let answer = pid.ask(move |process, cx| process.allocation.waiting_of(&framework, cx.now()));
             async move { answer.await.ok().flatten().map(|waiting| waiting.as_secs_f64()) }
         });
-        // One that is added again has its gauge already.
+        // Registration fails for a framework that is added again, which already has its gauge.
         if let Ok(gauge) = gauge {
             self.waiting.insert(id.clone(), gauge);
         }
@@ -127,7 +127,7 @@ impl Metrics {
     }
 
     fn update_quotas(&mut self, cx: &Context<AllocatorProcess>, allocation: &Allocation) {
-        // Their guarantees may differ, so all are made anew.
+        // Any guarantee may have changed, so recreate all gauges.
         self.quotas.clear();
         for (role, quota, _) in allocation.quotas() {
             for (name, amount) in quota.guarantee.iter() {
@@ -168,7 +168,7 @@ fn quota_gauge(
     })
 }
 
-/// A gauge whose value is asked of the process.
+/// Registers a gauge that queries the allocator actor for its value.
 fn ask_gauge(
     cx: &Context<AllocatorProcess>,
     path: String,

@@ -1,4 +1,4 @@
-//! The actor around the core.
+//! The actor that wraps the allocation core.
 
 use std::time::Duration;
 
@@ -11,21 +11,21 @@ use tracing::{debug, info, warn};
 use crate::Sink;
 use crate::metrics::Metrics;
 
-/// A longer refusal is cut to this by the core.
+/// The maximum refusal duration. The core clamps longer ones to this.
 const REFUSE_MAX: Duration = Duration::from_secs(365 * 24 * 60 * 60);
 
-/// The allocator's process.
+/// The allocator actor.
 pub(crate) struct AllocatorProcess {
     pub(crate) allocation: Allocation,
     interval: Duration,
     sink: Sink,
     out: Vec<Output>,
-    /// Since when a run waits behind other inputs.
+    /// The allocation run that is queued behind other inputs, if any.
     queued: Option<Queued>,
     metrics: Option<Metrics>,
 }
 
-/// That a run is on its way through the mailbox.
+/// An allocation run that is waiting in the mailbox.
 struct Queued {
     latency: Option<Started>,
 }
@@ -36,8 +36,8 @@ impl Process for AllocatorProcess {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         match Metrics::register(cx) {
             Ok(metrics) => self.metrics = Some(metrics),
-            // A second master on the node: the first one has the names.
-            Err(error) => warn!(%error, "the allocator runs without metrics"),
+            // Another master on this node has already registered these metric names.
+            Err(error) => warn!(%error, "failed to register allocator metrics; continuing without them"),
         }
         self.schedule_tick(cx);
     }
@@ -55,7 +55,7 @@ impl AllocatorProcess {
         }
     }
 
-    /// Takes an input in, and has a run follow once what waits is taken in too.
+    /// Applies an input and, if a run is due, queues one behind the inputs already in the mailbox.
     pub(crate) fn accept(&mut self, cx: &mut Context<Self>, input: Input) {
         log(&input);
         let quotas_change =
@@ -81,14 +81,14 @@ impl AllocatorProcess {
         if let Some(latency) = self.queued.take().and_then(|queued| queued.latency) {
             latency.stop();
         }
-        // A periodic run may have been quicker.
+        // A periodic run may have happened in the meantime.
         if !self.allocation.is_run_due() {
             return;
         }
         let took = self.metrics.as_ref().map(|metrics| metrics.allocation_run.start());
         self.allocation.run(cx.now(), &mut self.out);
         let took = took.map(Started::stop);
-        debug!(?took, outputs = self.out.len(), "ran an allocation");
+        debug!(?took, outputs = self.out.len(), "completed allocation run");
         self.deliver();
         if let Some(metrics) = &mut self.metrics {
             metrics.allocation_runs.inc();
@@ -103,13 +103,13 @@ impl AllocatorProcess {
     fn schedule_tick(&self, cx: &Context<Self>) {
         cx.delay(self.interval, |process, cx| {
             process.accept(cx, Input::Tick);
-            // The next interval begins now, however long the run takes.
+            // The next interval starts now, regardless of how long the run takes.
             process.schedule_tick(cx);
         });
     }
 }
 
-/// Tells what an operator looks for when offers do not come.
+/// Logs the inputs that help an operator diagnose missing offers.
 fn log(input: &Input) {
     match input {
         Input::AddFramework { id, .. } => info!(framework = %id.value, "added a framework"),
@@ -123,9 +123,9 @@ fn log(input: &Input) {
         Input::ActivateAgent(id) => info!(agent = %id.value, "activated an agent"),
         Input::DeactivateAgent(id) => info!(agent = %id.value, "deactivated an agent"),
         Input::UpdateWhitelist(Some(hosts)) if hosts.is_empty() => {
-            warn!("the whitelist is empty, no offers will be made");
+            warn!("the whitelist is empty; no offers will be made");
         }
-        Input::UpdateWhitelist(Some(hosts)) => info!(?hosts, "offering the agents of the whitelist only"),
+        Input::UpdateWhitelist(Some(hosts)) => info!(?hosts, "restricting offers to whitelisted agents"),
         Input::RequestResources { framework, .. } => {
             info!(framework = %framework.value, "ignoring a request for resources");
         }
@@ -138,7 +138,7 @@ fn log(input: &Input) {
         }
         Input::RemoveQuota(role) => info!(role, "removed a quota"),
         Input::Recover { expected_agents, quotas } => {
-            info!(expected_agents, quotas = quotas.len(), "recovering");
+            info!(expected_agents, quotas = quotas.len(), "recovering allocator state");
         }
         Input::RecoverResources { framework, resources, filters } => {
             for (agent, resources) in resources {
@@ -154,8 +154,8 @@ fn log(input: &Input) {
 fn warn_of(filters: Option<&Filters>, framework: &str) {
     let Some(seconds) = filters.and_then(|filters| filters.refuse_seconds) else { return };
     if seconds > REFUSE_MAX.as_secs_f64() {
-        warn!(framework, seconds, "refusing for 365 days, as 'refuse_seconds' is larger");
+        warn!(framework, seconds, "'refuse_seconds' exceeds the maximum; using 365 days");
     } else if seconds.is_nan() || seconds < 0.0 {
-        warn!(framework, seconds, "refusing for the default time, as 'refuse_seconds' is not a time");
+        warn!(framework, seconds, "'refuse_seconds' is negative or not a number; using the default");
     }
 }

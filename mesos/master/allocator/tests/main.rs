@@ -1,4 +1,4 @@
-//! The allocator on a node with a clock that stands still.
+//! Tests of the allocator on a node with a paused clock.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::mpsc;
@@ -55,7 +55,7 @@ impl Fixture {
         self.clock.settle().await;
     }
 
-    /// What was offered since the last call: framework, agent, resources.
+    /// Returns the offers since the last call as (framework, agent, resources).
     fn offers(&self) -> Vec<(String, String, Resources)> {
         let mut all = Vec::new();
         for output in self.outputs.try_iter() {
@@ -73,11 +73,11 @@ impl Fixture {
 }
 
 #[tokio::test]
-async fn an_agent_is_offered_when_it_comes_and_a_declined_one_after_an_interval() {
+async fn new_agent_is_offered_immediately_and_declined_resources_after_an_interval() {
     let cluster = start().await;
     cluster.apply(framework("f")).await;
     cluster.apply(agent("a")).await;
-    let [(framework, agent, resources)] = &cluster.offers()[..] else { panic!("not one offer") };
+    let [(framework, agent, resources)] = &cluster.offers()[..] else { panic!("expected exactly one offer") };
     assert_eq!((framework.as_str(), agent.as_str()), ("f", "a"));
     let declined = Input::RecoverResources {
         framework: FrameworkId { value: framework.clone() },
@@ -93,7 +93,7 @@ async fn an_agent_is_offered_when_it_comes_and_a_declined_one_after_an_interval(
 }
 
 #[tokio::test]
-async fn a_refusal_of_five_seconds_counts_for_five_seconds() {
+async fn default_decline_filter_lasts_five_seconds() {
     let cluster = start().await;
     cluster.apply(framework("f")).await;
     cluster.apply(agent("a")).await;
@@ -115,11 +115,11 @@ async fn a_refusal_of_five_seconds_counts_for_five_seconds() {
 }
 
 #[tokio::test]
-async fn a_burst_of_inputs_costs_one_run() {
+async fn burst_of_inputs_is_batched() {
     let cluster = start().await;
     cluster.apply(framework("f")).await;
     let before = cluster.metric("allocator/mesos/allocation_runs").await.unwrap();
-    // The sink blocks nobody here, so whether inputs pile up depends on the threads: this test has one.
+    // The sink never blocks, so whether inputs accumulate depends on threading. This test is single-threaded.
     for number in 0..100 {
         cluster.allocator.apply(agent(&format!("a{number}")));
     }
@@ -175,7 +175,7 @@ async fn metrics_follow_the_allocation() {
 }
 
 #[tokio::test]
-async fn a_role_is_explained_as_of_the_nodes_time() {
+async fn role_explanation_uses_the_node_clock() {
     let cluster = start().await;
     cluster.apply(framework("f")).await;
     cluster.clock.advance(INTERVAL * 4).await;
@@ -187,7 +187,7 @@ async fn a_role_is_explained_as_of_the_nodes_time() {
 }
 
 #[test]
-fn metrics_hear_only_of_roles_that_came_or_went() {
+fn only_added_or_removed_roles_are_reported_as_changed() {
     let mut allocation = mesos_allocation::Allocation::new(Options::default());
     let mut changes = |inputs: Vec<Input>| {
         for input in inputs {

@@ -1,7 +1,7 @@
-//! Packed documents whose pieces were packed one by one.
+//! Gzip documents assembled from individually compressed fragments.
 //!
-//! Each piece is a row of deflate blocks that refer to nothing before them and end with a byte, so that they can be put
-//! together in any order; the checksum of the whole follows from theirs.
+//! Each fragment is a byte-aligned sequence of deflate blocks with no references to earlier data, so
+//! fragments can be concatenated in any order. The document's checksum is combined from theirs.
 
 use bytes::Bytes;
 use flate2::{Compress, Compression, Crc, FlushCompress};
@@ -9,16 +9,16 @@ use mesos_daemon::background;
 
 use super::Section;
 
-/// No name, no time, packed quickly, on an unknown system.
+/// The gzip header: no file name, no timestamp, fastest compression, unknown operating system.
 const HEAD: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff];
 
-/// An empty block, which is the last one.
+/// An empty final block.
 const END: [u8; 5] = [1, 0, 0, 0xff, 0xff];
 
-/// A shorter text is copied into a block as it is.
+/// Shorter text is stored uncompressed.
 const PACKED_BYTES_MIN: usize = 256;
 
-/// A text, packed.
+/// Deflate-compressed text with its checksum.
 pub(super) struct Packed {
     blocks: Bytes,
     checksum: Crc,
@@ -33,7 +33,7 @@ impl Packed {
     }
 }
 
-/// The whole as one member of gzip: many clients read no second one.
+/// Compresses the sections into a single gzip member, because many clients read only the first.
 pub(super) fn pack(sections: &[Section]) -> Vec<Bytes> {
     background::each(sections, |section| {
         if let Section::Piece(piece, _) = section {
@@ -41,7 +41,7 @@ pub(super) fn pack(sections: &[Section]) -> Vec<Bytes> {
         }
     });
     let mut whole = Whole { parts: vec![Bytes::from_static(&HEAD)], checksum: Crc::new() };
-    // What is between two pieces, which is short.
+    // The short text between two fragments.
     let mut between = Vec::new();
     for section in sections {
         match section {
@@ -80,7 +80,7 @@ impl Whole {
     }
 }
 
-/// A block that is not packed, or none for no text.
+/// Returns a stored (uncompressed) block, or nothing if `text` is empty.
 fn copied(text: &[u8]) -> Vec<u8> {
     let Ok(length @ 1..) = u16::try_from(text.len()) else { return Vec::new() };
     let mut block = vec![0];
@@ -92,12 +92,12 @@ fn copied(text: &[u8]) -> Vec<u8> {
 
 fn deflated(text: &[u8]) -> Vec<u8> {
     let mut blocks = Vec::with_capacity(text.len() / 4 + 64);
-    // The quickest level whose codes are fitted to the text.
+    // The fastest level that uses dynamic Huffman codes.
     let mut deflate = Compress::new(Compression::new(2), false);
     loop {
         let rest =
             usize::try_from(deflate.total_in()).ok().and_then(|read| text.get(read..)).unwrap_or_default();
-        // Memory that can be written to is all that it could want.
+        // Compression only needs output space, so it is not expected to fail.
         let went_on = deflate.compress_vec(rest, &mut blocks, FlushCompress::Full).is_ok();
         if !went_on || (deflate.total_in() == text.len() as u64 && blocks.len() < blocks.capacity()) {
             return blocks;

@@ -1,4 +1,4 @@
-//! Entities that are written together.
+//! Groups of entities that are serialized and cached together.
 
 use std::sync::{Arc, OnceLock, Weak};
 
@@ -6,15 +6,16 @@ use bytes::Bytes;
 
 use super::gzip::Packed;
 
-/// How many things are in a piece at most; on average it is half of it.
+/// The maximum number of items in a fragment. The average is about half of this.
 const ITEMS_MAX: usize = 128;
 
-/// A thing in a list that is the same for everybody who may see it, because an entity that never changes says all of it.
+/// A list item whose serialization depends only on an immutable entity, and is therefore the same for every
+/// client that may view it.
 pub(crate) trait Item: Copy + Send + Sync {
-    /// What that is.
+    /// The type of the entity.
     type Entity: Send + Sync + 'static;
 
-    /// The entity, which no other thing of the list has.
+    /// Returns the entity, which must be unique within the list.
     fn entity(&self) -> &Arc<Self::Entity>;
 }
 
@@ -26,7 +27,7 @@ impl<T: Send + Sync + 'static> Item for &Arc<T> {
     }
 }
 
-/// An entity and where it is.
+/// An entity with its key.
 impl<K: Sync, T: Send + Sync + 'static> Item for (&K, &Arc<T>) {
     type Entity = T;
 
@@ -35,22 +36,23 @@ impl<K: Sync, T: Send + Sync + 'static> Item for (&K, &Arc<T>) {
     }
 }
 
-/// How the things of a list are written. In one kind of document there is one way to write an entity in a field.
+/// The serialization format of list items. Within one kind of document, an entity in a given field must
+/// always use the same format.
 pub(crate) struct Form<I> {
     separator: &'static [u8],
-    /// The field of protobuf that they are in.
+    /// The protobuf field number of the items.
     number: u32,
-    /// A function alone: it cannot know who reads.
+    /// A function pointer rather than a closure, so that the output cannot depend on the client.
     write: fn(I, u32, &mut Vec<u8>),
 }
 
 impl<I> Form<I> {
-    /// With commas between them.
+    /// Returns a format that separates items with commas.
     pub(crate) fn json(write: fn(I, u32, &mut Vec<u8>)) -> Self {
         Self { separator: b",", number: 0, write }
     }
 
-    /// Each as this field.
+    /// Returns a format that writes each item as field `number`.
     pub(crate) fn protobuf(number: u32, write: fn(I, u32, &mut Vec<u8>)) -> Self {
         Self { separator: b"", number, write }
     }
@@ -64,7 +66,7 @@ impl<I> Clone for Form<I> {
 
 impl<I> Copy for Form<I> {}
 
-/// Neighbours in a list.
+/// Consecutive list items.
 pub(super) struct Group<I> {
     form: Form<I>,
     items: Vec<I>,
@@ -80,8 +82,8 @@ impl<I: Item> Group<I> {
         self.items.is_empty()
     }
 
-    /// Adds the next one; says whether it is the last of this group. Where groups end depends on what is in them, not on
-    /// how many things come before: so a thing that comes or goes changes the group around it, and no other.
+    /// Adds an item and returns whether it ends the group. Boundaries depend on the items rather than on
+    /// their positions, so inserting or removing an item changes only the group around it.
     pub(super) fn push(&mut self, item: I) -> bool {
         let address = Arc::as_ptr(item.entity()).addr();
         self.items.push(item);
@@ -91,12 +93,12 @@ impl<I: Item> Group<I> {
     }
 }
 
-/// A group of things, whatever they are.
+/// A type-erased group of items that has not been serialized yet.
 pub(super) trait Unwritten: Send + Sync {
-    /// Where a piece with these things would be on a shelf.
+    /// Returns the cache key of the fragment for these items.
     fn key(&self) -> u64;
 
-    /// Whether a piece has just these things in it.
+    /// Returns whether `fragment` contains exactly these items.
     fn is_written_in(&self, piece: &Piece) -> bool;
 
     fn write(&self) -> Piece;
@@ -135,8 +137,8 @@ impl<I: Item> Unwritten for Group<I> {
     }
 }
 
-/// The places of entities. As long as these are held nothing else can be there, and who changes such an entity has to
-/// move it.
+/// Weak references that pin the addresses of entities. While they are held, no other entity can reuse an
+/// address, and modifying an entity moves it to a new one.
 trait Places: Send + Sync {
     fn are_at(&self, addresses: &[usize]) -> bool;
 }
@@ -148,12 +150,12 @@ impl<T: Send + Sync> Places for Vec<Weak<T>> {
     }
 }
 
-/// Things that are written.
+/// A serialized group of items.
 pub(super) struct Piece {
     key: u64,
     number: u32,
     entities: Box<dyn Places>,
-    /// With a separator before each.
+    /// The serialized items, each preceded by a separator.
     text: Bytes,
     separator: usize,
     packed: OnceLock<Packed>,
@@ -164,18 +166,18 @@ impl Piece {
         self.key
     }
 
-    /// The text. Before the first thing of a list there is no separator.
+    /// Returns the text, without the leading separator if the fragment is the `first` of its list.
     pub(super) fn text(&self, first: bool) -> Bytes {
         let begin = if first { self.separator } else { 0 };
         self.text.slice(begin..)
     }
 
-    /// What stands between this and the piece before it.
+    /// Returns the separator between this fragment and the previous one.
     pub(super) fn separator(&self) -> &[u8] {
         &self.text[..self.separator]
     }
 
-    /// The text without the separator before it, packed; worked out once.
+    /// Returns the compressed text without the leading separator. The result is cached.
     pub(super) fn packed(&self) -> &Packed {
         self.packed.get_or_init(|| Packed::new(&self.text[self.separator..]))
     }

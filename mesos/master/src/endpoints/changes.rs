@@ -1,4 +1,4 @@
-//! The older endpoints that change something.
+//! The pre-v1 endpoints that modify state.
 
 use libprocess::Pid;
 use libprocess::http::{Method, Request, Response};
@@ -19,7 +19,7 @@ pub(crate) async fn teardown(master: Pid<MasterProcess>, request: Request) -> Re
     Ok(Response::ok())
 }
 
-/// What is done to resources of an agent.
+/// A constructor for an action on an agent's resources.
 type OnAgent = fn(AgentId, Vec<Resource>) -> OperatorAction;
 
 pub(crate) async fn reserve(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
@@ -48,7 +48,7 @@ pub(crate) async fn destroy_volumes(
         .await
 }
 
-/// A form with the agent's id and a JSON array of resources.
+/// Handles a form that contains an agent ID and a JSON array of resources.
 async fn on_agent(
     master: Pid<MasterProcess>,
     request: Request,
@@ -84,7 +84,7 @@ async fn on_machines(
     Ok(Response::ok())
 }
 
-/// GET tells the schedule, POST replaces it.
+/// `GET` returns the schedule and `POST` replaces it.
 pub(crate) async fn maintenance_schedule(
     master: Pid<MasterProcess>,
     request: Request,
@@ -118,10 +118,9 @@ pub(crate) async fn maintenance_status(
     Ok(Response::jsonp(json::v0::to_vec(&status), request.query.get("jsonp")))
 }
 
-/// An array of messages.
+/// Parses a JSON array of messages.
 pub(super) fn array<M: Message>(bytes: &[u8]) -> Result<Vec<M>, String> {
-    let values: Value =
-        serde_json::from_slice(bytes).map_err(|error| format!("it is not valid JSON: {error}"))?;
-    let Value::Array(values) = values else { return Err("it is not a JSON array".to_owned()) };
+    let values: Value = serde_json::from_slice(bytes).map_err(|error| format!("invalid JSON: {error}"))?;
+    let Value::Array(values) = values else { return Err("expected a JSON array".to_owned()) };
     values.iter().map(|value| json::v0::from_value(value).map_err(|error| error.to_string())).collect()
 }

@@ -12,7 +12,8 @@ use crate::gate::{self, Refused};
 use crate::process::MasterProcess;
 use crate::{operate, quotas};
 
-/// GET tells the quotas, or that of `/quota/ROLE`, POST sets the one of a role, DELETE of `/quota/ROLE` removes it.
+/// `GET` returns all quotas, or one for `/quota/ROLE`. `POST` sets a role's quota. `DELETE /quota/ROLE`
+/// removes it.
 pub(crate) async fn quota(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     match request.method {
@@ -30,8 +31,7 @@ pub(crate) async fn quota(master: Pid<MasterProcess>, request: Request) -> Resul
         Method::DELETE => {
             let role = named(&request, "quota/").ok_or_else(|| {
                 let path = &request.path;
-                let text =
-                    format!("Failed to parse remove quota request for path '{path}': it names no role");
+                let text = format!("Failed to parse remove quota request for path '{path}': missing role");
                 Response::bad_request(text)
             })?;
             operate::run(&master, &request, OperatorAction::RemoveQuota(role)).await?;
@@ -41,7 +41,7 @@ pub(crate) async fn quota(master: Pid<MasterProcess>, request: Request) -> Resul
     }
 }
 
-/// GET tells the weights, or that of `/weights/ROLE`, PUT sets those of some roles.
+/// `GET` returns all weights, or one for `/weights/ROLE`. `PUT` sets the weights of the given roles.
 pub(crate) async fn weights(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     match request.method {
@@ -70,14 +70,14 @@ fn parse(request: &Request) -> Result<QuotaRequest, Refused> {
         .map_err(|error| Response::bad_request(format!("Failed to parse set quota request JSON: {error}")))
 }
 
-/// The role that the path names behind an endpoint. It may have slashes.
+/// Returns the role that follows `endpoint` in the path. The role may contain slashes.
 fn named(request: &Request, endpoint: &str) -> Option<String> {
     let path = request.path.trim_start_matches('/');
     let role = path.split_once(endpoint).map(|(_, role)| role.trim_matches('/')).unwrap_or_default();
     if role.is_empty() {
         return None;
     }
-    // Each part of it as the first part of a path, which is decoded.
+    // Percent-decode each segment by parsing it as the first segment of a path.
     let parts: Vec<String> = role.split('/').map(|part| Request::get(part).process).collect();
     Some(parts.join("/"))
 }

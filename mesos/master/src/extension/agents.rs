@@ -1,4 +1,4 @@
-//! The agents that are not registered.
+//! The `LIST_ABSENT_AGENTS` call.
 
 use mesos_api::ext::v1::response::ListAbsentAgents;
 use mesos_api::ext::v1::response::list_absent_agents::Agent;
@@ -7,7 +7,7 @@ use mesos_api::v1::AgentId;
 use mesos_cluster::Snapshot;
 use stout::Time;
 
-/// All agents that the master knows, but does not hear of.
+/// Returns all agents that the master knows of but that are not currently registered.
 pub(super) fn absent(snapshot: &Snapshot) -> ListAbsentAgents {
     let agent = |id: &AgentId, state: State, since: Option<&Time>| Agent {
         agent_id: id.clone(),

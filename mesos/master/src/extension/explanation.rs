@@ -1,4 +1,4 @@
-//! Why a role gets nothing now.
+//! The `EXPLAIN_ROLE` call, which reports why a role is not receiving offers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -19,20 +19,21 @@ use crate::process::{AllocatorSlot, MasterProcess};
 use crate::quotas;
 use crate::view::View;
 
-/// How long the allocator may take to explain a role.
+/// The timeout for the allocator to explain a role.
 const EXPLANATION_WAIT_MAX: Duration = Duration::from_secs(30);
 
-/// Answers a GET: the same as JSON, for pages.
+/// Serves the explanation as JSON over `GET`, for use by web pages.
 pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     gate::is_get(&request)?;
     let role = request.query.get("role").map(str::to_owned);
-    let role = role.ok_or_else(|| Response::bad_request("The query has no 'role', as in ?role=web"))?;
+    let role =
+        role.ok_or_else(|| Response::bad_request("Missing 'role' query parameter (for example, ?role=web)"))?;
     let explained = explain(&master, &request, &view, role).await?;
     Ok(Response::jsonp(mesos_api::json::to_vec(&explained), request.query.get("jsonp")))
 }
 
-/// Asks the allocator why a role gets nothing, and tells what the sender of the request may know.
+/// Asks the allocator why a role is not receiving offers, and returns the parts that the client may view.
 pub(super) async fn explain(
     master: &Pid<MasterProcess>,
     request: &Request,
@@ -40,10 +41,10 @@ pub(super) async fn explain(
     role: String,
 ) -> Result<RoleExplanation, Refused> {
     roles::validate(&role)
-        .map_err(|error| Response::bad_request(format!("'explain_role.role' is no role: {error}")))?;
+        .map_err(|error| Response::bad_request(format!("Invalid 'explain_role.role': {error}")))?;
     let whitelist = view.identity.role_whitelist.as_ref();
     if whitelist.is_some_and(|known| !known.contains(&role)) {
-        return Err(Response::bad_request(format!("Unknown role '{role}': it is not among --roles")));
+        return Err(Response::bad_request(format!("Unknown role '{role}': not listed in --roles")));
     }
     let hidden = quotas::hidden(master, request, view).await?;
     let visibility = gate::visibility(master, request).await?;
@@ -60,13 +61,13 @@ pub(super) async fn explain(
         _ => None,
     });
     let asked = asked.await?.ok_or_else(|| {
-        Response::not_implemented("the allocator of this master does not explain what it does")
+        Response::not_implemented("this master's allocator does not support role explanations")
     })?;
     let clock = master.node().clock();
     let explained = clock.timeout(EXPLANATION_WAIT_MAX, asked).await.and_then(Result::ok);
     let mut explained =
-        explained.ok_or_else(|| Response::service_unavailable("the allocator does not answer"))?;
-    // Of a quota that the allocator alone has just now, nobody was asked whether it may be seen.
+        explained.ok_or_else(|| Response::service_unavailable("the allocator did not respond"))?;
+    // If the allocator has a quota that is not in the snapshot, access to it has not been authorized.
     let is_unasked = explained.quota.is_some() && !view.snapshot.quotas.contains_key(&explained.role);
     if is_unasked || !hidden.is_empty() {
         let own = is_unasked || hidden.contains(&explained.role.as_str());
@@ -76,7 +77,8 @@ pub(super) async fn explain(
     Ok(shown(explained, view, &visibility, clock.now()))
 }
 
-/// Takes out what quotas could be worked out from: the sum of all, and if so told the role's `own` and those `above` it.
+/// Redacts values from which quotas could be inferred: always the total of all quotas, and optionally the
+/// role's `own` quota and those `above` it.
 fn conceal(explained: &mut Explanation, own: bool, above: bool) {
     explained.headroom_required = Quantities::new();
     let reasons = explained.frameworks.iter_mut().flat_map(|framework| &mut framework.reasons);
@@ -90,18 +92,18 @@ fn conceal(explained: &mut Explanation, own: bool, above: bool) {
     if own || above {
         explained.room.clear();
         for reason in explained.reasons.iter_mut().filter(|reason| has_amount(reason)) {
-            "a quota is reached; 'get_quotas' does not allow to tell more".clone_into(reason);
+            "a quota has been reached; details are hidden by the 'get_quotas' ACL".clone_into(reason);
         }
         explained.reasons.dedup();
     }
 }
 
-/// Whether a reason tells something like `cpus:2`, which only those about quotas do.
+/// Returns whether a reason contains an amount such as `cpus:2`. Only quota-related reasons do.
 fn has_amount(reason: &str) -> bool {
     reason.split(':').skip(1).any(|rest| rest.starts_with(|first: char| first.is_ascii_digit()))
 }
 
-/// As it goes over the wire. Of the roles around it, those that one may not see are left out.
+/// Converts an explanation to its wire form, omitting related roles that the client may not view.
 fn shown(explained: Explanation, view: &View, visibility: &Visibility, now: Time) -> RoleExplanation {
     let frameworks = explained.frameworks.into_iter().map(|framework| Framework {
         name: view.snapshot.framework(&framework.id).map(|framework| framework.info.name.clone()),

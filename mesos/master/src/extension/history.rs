@@ -1,4 +1,4 @@
-//! How the numbers of the master were.
+//! The `GET_HISTORY` call, which returns past samples of the master's metrics.
 
 use libprocess::Pid;
 use mesos_api::ext::v1::response::GetHistory;
@@ -7,11 +7,11 @@ use mesos_api::ext::v1::response::get_history::Sample;
 use crate::gate::{self, Refused};
 use crate::process::MasterProcess;
 
-/// All that the master remembers of its metrics.
+/// Returns all retained metric samples.
 pub(super) async fn told(master: &Pid<MasterProcess>) -> Result<GetHistory, Refused> {
     let history = gate::ask(master, |master, _cx| master.history.clone()).await?;
     let Some(history) = history else { return Ok(GetHistory::default()) };
-    // One that has just ended remembers nothing.
+    // If the history actor has just terminated, return no samples.
     let samples = history.samples().await.unwrap_or_default();
     let samples =
         samples.into_iter().map(|sample| Sample { at: sample.at.as_secs_f64(), values: sample.values });

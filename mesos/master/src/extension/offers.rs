@@ -1,4 +1,4 @@
-//! Parts of the list of outstanding offers.
+//! The `LIST_OFFERS` call, which paginates outstanding offers.
 
 use mesos_api::ext::v1::call::ListOffers;
 use mesos_api::ext::v1::response;
@@ -7,7 +7,7 @@ use mesos_cluster::{Offer, Snapshot};
 use super::tasks::{as_count, names};
 use crate::authorization::Visibility;
 
-/// The part that is asked for, of the offers to frameworks that one may see.
+/// Returns the requested page of the offers to frameworks that the client may view.
 pub(super) fn list(
     snapshot: &Snapshot,
     visibility: &Visibility,

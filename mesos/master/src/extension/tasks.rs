@@ -1,4 +1,4 @@
-//! Parts of the list of tasks, for those who cannot take in all of them.
+//! The `LIST_TASKS` call, which filters and paginates tasks for clients that cannot load them all.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +10,7 @@ use mesos_cluster::{Framework, Snapshot};
 
 use crate::authorization::Visibility;
 
-/// The part that is asked for, of the tasks that one may see.
+/// Returns the requested page of the tasks that the client may view.
 pub(super) fn list(snapshot: &Snapshot, visibility: &Visibility, wanted: &ListTasks) -> response::ListTasks {
     let mut counts: BTreeMap<i32, u64> = BTreeMap::new();
     let mut listed: Vec<(f64, Cow<'_, Task>)> = Vec::new();
@@ -50,7 +50,7 @@ pub(super) fn list(snapshot: &Snapshot, visibility: &Visibility, wanted: &ListTa
     }
 }
 
-/// The names of frameworks, each once.
+/// Returns the names of the given frameworks, without duplicates.
 pub(super) fn names<'a>(snapshot: &Snapshot, ids: impl Iterator<Item = &'a FrameworkId>) -> Vec<Name> {
     let ids: BTreeSet<&FrameworkId> = ids.collect();
     let name = |id: &FrameworkId| {
@@ -60,7 +60,7 @@ pub(super) fn names<'a>(snapshot: &Snapshot, ids: impl Iterator<Item = &'a Frame
     ids.into_iter().filter_map(name).collect()
 }
 
-/// All tasks of a framework that one may see, whatever has become of them.
+/// Returns the framework's visible tasks in any state.
 fn tasks<'a>(
     framework: &'a Framework,
     visibility: &'a Visibility,
@@ -74,7 +74,7 @@ fn tasks<'a>(
     pending.map(|(_, task)| Cow::Owned(task)).chain(launched.map(|task| task.info()))
 }
 
-/// Whether all that is asked for holds of a task, but for its state.
+/// Returns whether a task matches every filter except the state filter.
 fn fits(task: &Task, wanted: &ListTasks) -> bool {
     wanted.agent_id.as_ref().is_none_or(|id| *id == task.agent_id)
         && wanted.task_id.as_ref().is_none_or(|id| *id == task.task_id)
@@ -83,17 +83,17 @@ fn fits(task: &Task, wanted: &ListTasks) -> bool {
         })
 }
 
-/// Whether a text contains another one, whatever the case of the letters of ASCII.
+/// Returns whether `text` contains `part`, ignoring ASCII case.
 fn contains(text: &str, part: &[u8]) -> bool {
     part.is_empty() || text.as_bytes().windows(part.len()).any(|window| window.eq_ignore_ascii_case(part))
 }
 
-/// When a task was first heard of. One that has no status yet is newer than any other.
+/// Returns the time of a task's first status. A task without a status sorts as the newest.
 fn begun(task: &Task) -> f64 {
     task.statuses.first().and_then(|status| status.timestamp).unwrap_or(f64::INFINITY)
 }
 
-/// What is more than there can be is all.
+/// Converts to `usize`, saturating on overflow.
 pub(super) fn as_count(number: u64) -> usize {
     usize::try_from(number).unwrap_or(usize::MAX)
 }
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parts_of_texts_are_found_in_any_case() {
+    fn substring_search_ignores_ascii_case() {
         for (text, part, found) in [
             ("Web.42", "web", true),
             ("Web.42", "B.4", true),

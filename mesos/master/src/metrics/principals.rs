@@ -1,4 +1,4 @@
-//! What drivers send, by the principal of their framework.
+//! Counters of driver messages, by framework principal.
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -6,8 +6,7 @@ use std::sync::Arc;
 use libprocess::Upid;
 use libprocess::metrics::{Counter, Metrics as Registry};
 
-/// The counters under `frameworks/<principal>/`. They are there for as long as a framework has the
-/// principal.
+/// The counters under `frameworks/<principal>/`. They exist as long as some framework has the principal.
 #[derive(Debug, Default)]
 pub(crate) struct Principals {
     by_principal: HashMap<String, Arc<Messages>>,
@@ -21,7 +20,8 @@ struct Messages {
 }
 
 impl Principals {
-    /// A framework subscribed: a driver, or over HTTP.
+    /// Registers the counters of a subscribed framework's principal. `driver` is `None` for an HTTP
+    /// framework.
     pub(crate) fn subscribed(&mut self, registry: &Registry, principal: &str, driver: Option<&Upid>) {
         let messages = self.by_principal.entry(principal.to_owned()).or_insert_with(|| {
             let counter = |what| super::counter(registry, &format!("frameworks/{principal}/messages_{what}"));
@@ -32,14 +32,14 @@ impl Principals {
         }
     }
 
-    /// No framework has the principal any more.
+    /// Removes the counters of a principal that no longer has any frameworks.
     pub(crate) fn forget(&mut self, principal: &str) {
         if let Some(forgotten) = self.by_principal.remove(principal) {
             self.by_pid.retain(|_, messages| !Arc::ptr_eq(messages, &forgotten));
         }
     }
 
-    /// Counts a message that came from a driver that has subscribed before.
+    /// Counts a received message if the sender is a subscribed driver.
     pub(crate) fn received(&self, from: &Upid) -> Option<Received> {
         let messages = self.by_pid.get(from)?;
         if let Some(counter) = &messages.received {
@@ -49,12 +49,12 @@ impl Principals {
     }
 }
 
-/// A message that is being worked off.
+/// A message that was received but not yet processed.
 #[derive(Debug)]
 pub(crate) struct Received(Arc<Messages>);
 
 impl Received {
-    /// Counts it as worked off.
+    /// Counts the message as processed.
     pub(crate) fn processed(self) {
         if let Some(counter) = &self.0.processed {
             counter.inc();

@@ -1,4 +1,4 @@
-//! What all agents have together.
+//! Totals over all agents.
 
 use std::sync::Arc;
 
@@ -8,13 +8,13 @@ use mesos_resources::Resources;
 use crate::scribe::{self, Turn};
 use crate::view::View;
 
-/// So many are summed up sooner than a thread is started.
+/// Summing up to this many agents inline is faster than starting a thread.
 const AGENTS_AT_ONCE_MAX: usize = 64;
 
-/// The names of the resources that are summed up.
+/// The names of the resources that are summed.
 pub(super) const SUMMED: [&str; 4] = ["cpus", "gpus", "mem", "disk"];
 
-/// What the agents have and what of it is in use, of one resource.
+/// The total and used amounts of one resource.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) struct Amounts {
     pub(super) total: f64,
@@ -34,14 +34,15 @@ pub(crate) struct Totals {
 }
 
 impl Totals {
-    /// Those of a view, worked out once; `None` if that has failed. For many agents it takes long, and is left to the scribe.
+    /// Returns the totals of a view, computing them on first use, or `None` if that fails. For large clusters
+    /// the work is slow and runs on the renderer.
     pub(super) async fn of(view: &Arc<View>) -> Option<&Self> {
         let summed = || async {
             if view.snapshot.agents.len() <= AGENTS_AT_ONCE_MAX {
                 return Ok(Self::sum(&view.snapshot));
             }
             let snapshot = Arc::clone(&view.snapshot);
-            // Metrics are wanted most when many read.
+            // Skip the queue: metrics matter most when the read load is high.
             scribe::work(&view.identity.scribe, Turn::Next, move || Self::sum(&snapshot)).await
         };
         view.totals.get_or_try_init(summed).await.ok()
@@ -66,7 +67,7 @@ impl Totals {
     }
 }
 
-/// How much there is of a resource for good, and how much that may be revoked.
+/// Returns the non-revocable and the revocable amount of a resource.
 fn scalar(resources: &Resources, name: &str) -> (f64, f64) {
     let mut amounts = (0.0, 0.0);
     for resource in resources.iter().filter(|resource| resource.name().as_str() == name) {

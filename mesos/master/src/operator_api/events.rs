@@ -1,4 +1,4 @@
-//! What subscribers of the operator API get to see of a change.
+//! Filtering of events for subscribers of the operator API.
 
 use mesos_api::v1::master::Event;
 use mesos_cluster::Observation;
@@ -6,7 +6,7 @@ use mesos_cluster::Observation;
 use super::state;
 use crate::authorization::Visibility;
 
-/// Whether somebody may hear of a change.
+/// Returns whether a subscriber with this visibility may receive the change.
 pub(crate) fn is_visible(observation: &Observation, visibility: &Visibility) -> bool {
     match observation {
         Observation::TaskAdded { task, framework } | Observation::TaskUpdated { task, framework, .. } => {
@@ -20,7 +20,7 @@ pub(crate) fn is_visible(observation: &Observation, visibility: &Visibility) -> 
     }
 }
 
-/// The event that tells of a change, without what one may not see.
+/// Returns the event for a change, omitting resources that the subscriber may not view.
 pub(crate) fn event(observation: &Observation, visibility: &Visibility) -> Event {
     let mut event = observation.to_event();
     if let Some(added) = &mut event.agent_added {

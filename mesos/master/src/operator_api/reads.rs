@@ -1,4 +1,4 @@
-//! The calls that show the master itself.
+//! Read-only calls about the master itself.
 
 use std::time::Duration;
 
@@ -26,7 +26,7 @@ fn answer(incoming: &Incoming, response: &master::Response) -> Response {
     media::answer(incoming.content_type, response)
 }
 
-/// A master that answers is healthy.
+/// Handles `GET_HEALTH`: a master that responds is healthy.
 pub(super) fn health(incoming: &Incoming) -> Response {
     let response = master::Response { get_health: Some(GetHealth { healthy: true }), ..of(Type::GetHealth) };
     answer(incoming, &response)
@@ -45,13 +45,13 @@ pub(super) async fn flags(incoming: Incoming) -> Result<Response, Refused> {
     Ok(answer(&incoming, &response))
 }
 
-/// All metrics of the process. Those that are not there within the timeout are left out.
+/// Returns all metrics of the node, omitting those that are not available within the timeout.
 pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Response, Refused> {
     gate::may_read_metrics(&incoming.master, &incoming.request).await?;
     let timeout = match call.timeout.map(|timeout| u64::try_from(timeout.nanoseconds)) {
         None => None,
         Some(Ok(nanoseconds)) => Some(Duration::from_nanos(nanoseconds)),
-        Some(Err(_)) => return Err(Response::bad_request("'get_metrics.timeout' is negative")),
+        Some(Err(_)) => return Err(Response::bad_request("'get_metrics.timeout' must not be negative")),
     };
     let snapshot = incoming.master.node().metrics().snapshot(timeout).await;
     let metrics = snapshot.into_iter().map(|(name, value)| Metric { name, value: Some(value) });

@@ -1,4 +1,4 @@
-//! Messages of the v1 API that are written in pieces, in either form.
+//! Incremental serialization of v1 API messages as JSON or protobuf.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -12,11 +12,11 @@ use mesos_cluster::{Agent, Framework, Task};
 
 use crate::draft::{Draft, Form, Item};
 
-/// A field by its name in JSON and its number in protobuf.
+/// A field's JSON name and protobuf number.
 #[derive(Clone, Copy)]
 pub(super) struct Field(pub(super) &'static str, pub(super) u32);
 
-/// A message that is being put together.
+/// A builder for one message.
 pub(super) struct Sheet<'a> {
     form: ContentType,
     draft: Draft<'a>,
@@ -31,7 +31,7 @@ impl<'a> Sheet<'a> {
         sheet
     }
 
-    /// Adds the fields that are set in a message of the same type.
+    /// Appends the fields that are set in `message`, which must have the type of the message being built.
     pub(super) fn fields<M: Message>(&mut self, message: &M) {
         let bytes = self.form.encode(message);
         let text = self.draft.text();
@@ -47,7 +47,7 @@ impl<'a> Sheet<'a> {
         }
     }
 
-    /// Adds a field with a message, of which `fill` adds the fields.
+    /// Appends a nested message whose fields are added by `fill`.
     pub(super) fn message(&mut self, field: Field, fill: impl FnOnce(&mut Self)) {
         match self.form {
             ContentType::Protobuf => {
@@ -68,7 +68,7 @@ impl<'a> Sheet<'a> {
         }
     }
 
-    /// Adds a list, unless there is nothing in it.
+    /// Appends a repeated field, unless it is empty.
     pub(super) fn list<I: Shown + 'a>(&mut self, field: Field, items: impl Iterator<Item = I>) {
         let mut items = items.peekable();
         if items.peek().is_none() {
@@ -85,7 +85,7 @@ impl<'a> Sheet<'a> {
         }
     }
 
-    /// All of it.
+    /// Closes the message and returns the document.
     pub(super) fn finish(mut self) -> Draft<'a> {
         if self.form == ContentType::Json {
             self.close();
@@ -100,7 +100,7 @@ impl<'a> Sheet<'a> {
         text.extend_from_slice(b"\":");
     }
 
-    /// Each member leaves a comma behind itself; the bracket takes the place of the last one.
+    /// Closes a JSON object. Every member is followed by a comma, so the brace replaces the last one.
     fn close(&mut self) {
         let text = self.draft.text();
         text.pop_if(|last| *last == b',');
@@ -116,7 +116,7 @@ fn write_protobuf<I: Shown>(item: I, number: u32, bytes: &mut Vec<u8>) {
     protobuf::put(bytes, number, &*item.message());
 }
 
-/// What the v1 API shows in lists.
+/// An item of a repeated field in the v1 API.
 pub(super) trait Shown: Item {
     type Message: Message;
 
@@ -147,7 +147,7 @@ impl Shown for &Arc<Agent> {
     }
 }
 
-/// An agent that has not come back yet.
+/// A recovered agent that has not reregistered yet.
 impl Shown for &Arc<AgentInfo> {
     type Message = AgentInfo;
 

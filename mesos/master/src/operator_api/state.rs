@@ -1,4 +1,4 @@
-//! The calls that show the cluster.
+//! Calls that return the cluster state.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ use crate::roles;
 use crate::scribe::Page;
 use crate::view::View;
 
-/// What a call shows of the cluster.
+/// The part of the cluster state that a call returns.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) enum Part {
     State,
@@ -29,7 +29,7 @@ pub(crate) enum Part {
     Tasks,
 }
 
-/// Answers with a part of the cluster.
+/// Responds with a part of the cluster state.
 pub(super) async fn answer(incoming: Incoming, part: Part) -> Result<Response, Refused> {
     let Incoming { master, request, content_type, view } = incoming;
     let visibility = gate::visibility(&master, &request).await?;
@@ -37,7 +37,7 @@ pub(super) async fn answer(incoming: Incoming, part: Part) -> Result<Response, R
     Ok(gate::page(&request, view, visibility, page).await?.response(content_type.name()))
 }
 
-/// Answers with the roles, of which there are few.
+/// Responds with the roles. There are few, so the response is not cached.
 pub(super) async fn roles(incoming: Incoming) -> Result<Response, Refused> {
     let get_roles = |view: &View, visibility: &Visibility| {
         let roles = roles::visible(view, visibility).into_iter().map(|role| Role {
@@ -51,7 +51,7 @@ pub(super) async fn roles(incoming: Incoming) -> Result<Response, Refused> {
     small(incoming, get_roles).await
 }
 
-/// Answers with the operations whose ends are not acknowledged yet.
+/// Responds with the operations whose terminal status has not been acknowledged yet.
 pub(super) async fn operations(incoming: Incoming) -> Result<Response, Refused> {
     let get_operations = |view: &View, visibility: &Visibility| {
         let all = view.snapshot.agents.values().flat_map(|agent| agent.operations.values());
@@ -62,7 +62,7 @@ pub(super) async fn operations(incoming: Incoming) -> Result<Response, Refused> 
     small(incoming, get_operations).await
 }
 
-/// Answers with what is not worth keeping for the next reader.
+/// Responds with a message that is not worth caching.
 async fn small(
     incoming: Incoming,
     response: impl FnOnce(&View, &Visibility) -> master::Response + Send + 'static,
@@ -78,7 +78,7 @@ fn of(r#type: Type) -> master::Response {
     master::Response { r#type: Some(r#type as i32), ..master::Response::default() }
 }
 
-/// The answer to a call.
+/// Builds the response to a call.
 pub(crate) fn response<'a>(
     part: Part,
     form: ContentType,
@@ -104,7 +104,7 @@ pub(crate) fn response<'a>(
     sheet.finish()
 }
 
-/// The first event of a subscriber.
+/// Builds the `SUBSCRIBED` event, the first event of a subscription.
 pub(crate) fn subscribed<'a>(
     form: ContentType,
     snapshot: &'a Snapshot,
@@ -120,7 +120,7 @@ pub(crate) fn subscribed<'a>(
     sheet.finish()
 }
 
-/// The whole state.
+/// Appends the fields of `GetState`.
 fn state<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
     sheet.message(Field("get_tasks", 1), |sheet| tasks(sheet, snapshot, visibility));
     sheet.message(Field("get_executors", 2), |sheet| executors(sheet, snapshot, visibility));
@@ -128,7 +128,7 @@ fn state<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibil
     sheet.message(Field("get_agents", 4), |sheet| agents(sheet, snapshot, visibility));
 }
 
-/// All frameworks that may be seen, completed ones last.
+/// Returns all visible frameworks, completed ones last.
 fn visible<'a>(snapshot: &'a Snapshot, visibility: &Visibility) -> impl Iterator<Item = &'a Framework> {
     let all = snapshot.frameworks.values().chain(snapshot.completed_frameworks.values());
     all.map(|framework| &**framework).filter(|framework| visibility.framework(&framework.info))
@@ -176,7 +176,7 @@ fn agents<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibi
         sheet.list(Field("recovered_agents", 2), snapshot.recovered_agents.values());
         return;
     }
-    // With parts left out they are written for this reader alone.
+    // Filtered agents are specific to this client, so they bypass the fragment cache.
     let agents = snapshot.agents.values().map(|agent| {
         let mut agent = agent.to_response();
         hide_resources(&mut agent, visibility);
@@ -193,7 +193,7 @@ fn agents<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibi
     });
 }
 
-/// Leaves out the resources of roles that one may not see.
+/// Removes the resources of roles that the client may not view.
 pub(super) fn hide_resources(agent: &mut get_agents::Agent, visibility: &Visibility) {
     if visibility.every_role() {
         return;
@@ -216,9 +216,9 @@ mod tests {
         response.body.full().unwrap()
     }
 
-    /// Names and numbers of the fields are those of the messages.
+    /// The hard-coded field names and numbers match the protobuf definitions.
     #[test]
-    fn fields_stand_where_the_messages_have_them() {
+    fn built_fields_match_the_message_definitions() {
         let info = Arc::new(AgentInfo { hostname: "h".into(), port: Some(5051), ..AgentInfo::default() });
         let check = |form: ContentType| {
             let mut sheet = Sheet::new(form);

@@ -1,9 +1,9 @@
-//! The syntax of operator calls, before anything is looked up.
+//! Stateless validation of operator calls.
 
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::Type;
 
-/// Checks that a call has what its type asks for.
+/// Checks that a call has the field that its type requires.
 pub(super) fn call(call: &Call) -> Result<(), String> {
     mesos_daemon::check_call!(call, Type,
         none: Unknown GetHealth GetFlags GetVersion GetLoggingLevel GetState GetAgents GetFrameworks
@@ -36,7 +36,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn content_that_the_type_asks_for_must_be_there() {
+    fn call_must_have_the_field_required_by_its_type() {
         assert_eq!(super::call(&Call::default()), Err("Expecting 'type' to be present".to_owned()));
         let of = |r#type: Type| Call { r#type: Some(r#type as i32), ..Call::default() };
         assert_eq!(super::call(&of(Type::GetState)), Ok(()));

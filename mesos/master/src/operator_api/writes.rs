@@ -1,4 +1,4 @@
-//! The calls that change something.
+//! Calls that modify state.
 
 use std::time::Duration;
 
@@ -15,16 +15,18 @@ use crate::gate::{self, Refused};
 use crate::operate;
 use crate::quotas;
 
-/// Has the model carry out what a call asks for.
+/// Runs the call's action in the cluster model.
 pub(super) async fn operate(incoming: Incoming, call: Call) -> Result<Response, Refused> {
     let Some((action, done)) = action(call) else {
-        return Err(Response::bad_request("Failed to validate master::Call: its content is missing"));
+        return Err(Response::bad_request(
+            "Failed to validate master::Call: the field required by its type is missing",
+        ));
     };
     operate::run(&incoming.master, &incoming.request, action).await?;
     Ok(done())
 }
 
-/// What a call asks for, and the answer when it is done.
+/// Returns the call's action and the response to send on success.
 fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
     let Call {
         reserve_resources,
@@ -44,7 +46,7 @@ fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
         update_weights,
         ..
     } = call;
-    // Only one of them is of the call's type: the validation has made sure of that one.
+    // Only the field that matches the call's type is used. Validation has checked that it is set.
     use mesos_api::v1::master::call::Type;
     let r#type = Type::try_from(call.r#type?).ok()?;
     Some(match r#type {
@@ -97,7 +99,7 @@ fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
     })
 }
 
-/// Turns the log up for a while.
+/// Raises the log level temporarily.
 pub(super) async fn set_logging_level(
     incoming: Incoming,
     call: SetLoggingLevel,
@@ -112,7 +114,7 @@ async fn turn_up(incoming: Incoming, call: SetLoggingLevel) -> Result<Response, 
         return Err(Response::forbidden("Not authorized to set the logging level"));
     }
     let Ok(nanoseconds) = u64::try_from(call.duration.nanoseconds) else {
-        return Err(Response::bad_request("'set_logging_level.duration' is negative"));
+        return Err(Response::bad_request("'set_logging_level.duration' must not be negative"));
     };
     let logging = gate::ask(&incoming.master, |master, _cx| master.logging.clone()).await?;
     let set = logging.set_level(call.level, Duration::from_nanos(nanoseconds)).await;

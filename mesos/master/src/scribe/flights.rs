@@ -1,15 +1,15 @@
-//! Who waits for what.
+//! Coalescing of equivalent requests.
 
-/// What can be asked for by several at a time.
+/// A request whose response can be shared by several clients.
 pub(super) trait Request: Clone {
-    /// Whether the answer to one is an answer to the other, but for the moment that it tells of.
+    /// Returns whether the two requests are equivalent except for their version.
     fn is_like(&self, other: &Self) -> bool;
 
-    /// A number for that moment; later ones have higher ones.
+    /// Returns the requested state version. Later versions are higher.
     fn moment(&self) -> u64;
 }
 
-/// Requests that are worked on or wait for that, each with all who wait for its answer.
+/// The queued and running requests, each with the clients waiting for its response.
 pub(super) struct Flights<R, W> {
     flights: Vec<Flight<R, W>>,
     last_number: u64,
@@ -27,8 +27,8 @@ impl<R: Request, W> Flights<R, W> {
         Self { flights: Vec::new(), last_number: 0 }
     }
 
-    /// Adds a request. It goes with another one that is not worked on yet, which is then about the later moment, or that is
-    /// about this moment or a later one anyway.
+    /// Adds a request. It joins an equivalent request that is still queued, which then uses the newer of the
+    /// two versions, or one that is running with the same or a newer version.
     pub(super) fn add(&mut self, request: R, waits: W) {
         let moment = request.moment();
         let fits = |flight: &&mut Flight<R, W>| {
@@ -49,8 +49,8 @@ impl<R: Request, W> Flights<R, W> {
         }
     }
 
-    /// What to work on next: the oldest request, but nothing of a kind that is worked on already, so that more can go
-    /// with it. Requests whose senders are gone are dropped.
+    /// Starts the oldest queued request that has no equivalent running, which lets later requests coalesce.
+    /// Drops requests whose clients have disconnected.
     pub(super) fn begin(&mut self, is_there: impl Fn(&W) -> bool) -> Option<(u64, R)> {
         self.flights.retain_mut(|flight| {
             flight.waiting.retain(&is_there);
@@ -65,7 +65,7 @@ impl<R: Request, W> Flights<R, W> {
         Some((flight.number, flight.request.clone()))
     }
 
-    /// Ends the work on a request; gives it back with all who wait for the answer.
+    /// Completes a request and returns it with its waiting clients.
     pub(super) fn end(&mut self, number: u64) -> Option<(R, Vec<W>)> {
         let at = self.flights.iter().position(|flight| flight.number == number)?;
         let Flight { request, waiting, .. } = self.flights.remove(at);
@@ -77,7 +77,7 @@ impl<R: Request, W> Flights<R, W> {
 mod tests {
     use super::*;
 
-    /// A page and a moment.
+    /// A document kind and a version.
     impl Request for (char, u64) {
         fn is_like(&self, other: &Self) -> bool {
             self.0 == other.0
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn who_waits_with_others_gets_the_latest_moment_of_all() {
+    fn coalesced_requests_get_the_newest_version() {
         let mut flights = Names::new();
         flights.add(('a', 2), "one");
         flights.add(('b', 1), "other");
@@ -109,21 +109,21 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_already_serves_who_asks_for_nothing_later() {
+    fn running_request_is_shared_unless_a_newer_version_is_needed() {
         let mut flights = Names::new();
         flights.add(('a', 2), "one");
         let (first, _) = begin(&mut flights).unwrap();
         flights.add(('a', 2), "same");
         flights.add(('a', 3), "later");
         flights.add(('a', 4), "even later");
-        assert_eq!(begin(&mut flights), None, "one of a kind at a time");
+        assert_eq!(begin(&mut flights), None, "equivalent requests must not run concurrently");
         assert_eq!(flights.end(first), Some((('a', 2), vec!["one", "same"])));
         assert_eq!(begin(&mut flights), Some((2, ('a', 4))));
         assert_eq!(flights.end(2), Some((('a', 4), vec!["later", "even later"])));
     }
 
     #[test]
-    fn nothing_is_written_for_nobody() {
+    fn request_without_clients_is_dropped() {
         let mut flights = Names::new();
         flights.add(('a', 1), "gone");
         flights.add(('b', 1), "here");

@@ -1,4 +1,4 @@
-//! Agents.
+//! The JSON representation of agents.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,13 +15,13 @@ use super::text;
 use crate::authorization::Visibility;
 use crate::view::View;
 
-/// `/slaves`: the agents, with all that is known of their resources.
+/// The `/slaves` document: agents with the full details of their resources.
 pub(crate) struct Agents<'a> {
     pub(crate) view: &'a View,
     pub(crate) visibility: &'a Visibility,
-    /// Only this agent.
+    /// If set, the ID of the only agent to return.
     pub(crate) only: Option<&'a str>,
-    /// What of the registered ones.
+    /// The page and fields to return of the registered agents.
     pub(crate) selection: Selection<'a>,
 }
 
@@ -44,12 +44,12 @@ impl Serialize for Agents<'_> {
     }
 }
 
-/// Writes an agent with its resources by amount.
+/// Serializes an agent with its resources summarized by quantity.
 pub(super) fn write(agent: &Arc<Agent>, _number: u32, out: &mut Vec<u8>) {
     text::write(out, &Brief::new(agent, |_| true));
 }
 
-/// An agent with its resources by amount.
+/// An agent with its resources summarized by quantity.
 #[derive(Serialize)]
 pub(super) struct Brief<'a> {
     #[serde(flatten)]
@@ -64,7 +64,7 @@ pub(super) struct Brief<'a> {
     reserved_resources: BTreeMap<String, Resources>,
     unreserved_resources: Resources,
     active: bool,
-    /// Whether nothing new may run there: not said of all others, as Mesos 1.5 does not know of it.
+    /// Whether the agent is deactivated. Omitted when false, because Mesos 1.5 does not have this field.
     #[serde(skip_serializing_if = "Option::is_none")]
     deactivated: Option<bool>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -75,7 +75,7 @@ pub(super) struct Brief<'a> {
 }
 
 impl<'a> Brief<'a> {
-    /// `shows` says which roles may be seen.
+    /// Creates the summary, including only reservations of roles for which `shows` returns true.
     pub(super) fn new(agent: &'a Agent, shows: impl Fn(&str) -> bool) -> Self {
         let reserved = reservations(agent, shows).into_iter();
         Self {
@@ -104,7 +104,7 @@ fn capabilities<S: Serializer>(
     AgentCapabilities(&capabilities.to_proto()).serialize(serializer)
 }
 
-/// An agent with its resources in full: operators need them to unreserve them.
+/// An agent with the full details of its resources, which operators need to unreserve them.
 #[derive(Serialize)]
 struct Full<'a> {
     #[serde(flatten)]
@@ -129,7 +129,7 @@ impl<'a> Full<'a> {
     }
 }
 
-/// What is reserved, by the roles that may be seen.
+/// Returns the agent's reservations for each visible role.
 fn reservations(agent: &Agent, shows: impl Fn(&str) -> bool) -> BTreeMap<String, mesos_resources::Resources> {
     let mut reservations = agent.total.reservations();
     reservations.retain(|role, _| shows(role));

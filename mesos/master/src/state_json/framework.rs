@@ -1,4 +1,4 @@
-//! Frameworks, with their tasks, offers and executors.
+//! The JSON representation of frameworks, with their tasks, offers and executors.
 
 use std::iter;
 use std::sync::Arc;
@@ -15,7 +15,7 @@ use crate::authorization::Visibility;
 use crate::draft::{Draft, Form, Shelf};
 use crate::view::View;
 
-/// `/frameworks`: all that may be seen, or one of them.
+/// Renders `/frameworks` with all visible frameworks, or only the one with ID `only`.
 pub(crate) fn frameworks_alone(
     view: &View,
     visibility: &Visibility,
@@ -25,14 +25,14 @@ pub(crate) fn frameworks_alone(
     let mut draft = Draft::default();
     draft.text().push(b'{');
     frameworks(&mut draft, &view.snapshot, visibility, only, selection);
-    // Long gone, but clients look for it.
+    // Obsolete and always empty, but clients expect it.
     list(&mut draft, "unregistered_frameworks", |_| {});
     close(draft.text());
     draft.write(&Shelf::default(), false).0.parts().concat()
 }
 
-/// Adds the members `frameworks` and `completed_frameworks`, which `/frameworks` has and `/state`: all that may be seen, or
-/// one of them.
+/// Appends the `frameworks` and `completed_frameworks` members shared by `/frameworks` and `/state`. They
+/// list all visible frameworks, or only the one with ID `only`.
 pub(super) fn frameworks<'a>(
     draft: &mut Draft<'a>,
     snapshot: &'a Snapshot,
@@ -53,7 +53,7 @@ pub(super) fn frameworks<'a>(
     });
 }
 
-/// Adds a framework with all that it has, list by list.
+/// Appends a framework with its tasks, offers and executors.
 fn whole<'a>(
     draft: &mut Draft<'a>,
     framework: &'a Arc<Framework>,
@@ -96,7 +96,7 @@ fn whole<'a>(
     close(draft.text());
 }
 
-/// Writes what is no list of a framework, and leaves its object open.
+/// Serializes a framework without its task, offer and executor lists, leaving the object open.
 fn write_details(framework: &Arc<Framework>, _number: u32, text: &mut Vec<u8>) {
     open(text, &Details::new(framework));
 }
@@ -145,7 +145,7 @@ fn sum<'a>(parts: impl Iterator<Item = &'a Amounts>) -> Resources {
     parts.map(Resources::from).collect()
 }
 
-/// What of a framework is no list.
+/// The fields of a framework other than its task, offer and executor lists.
 #[derive(Serialize)]
 struct Details<'a> {
     #[serde(flatten)]
@@ -173,7 +173,7 @@ impl<'a> Details<'a> {
     }
 }
 
-/// A task, which may have to be unpacked to be written.
+/// A task that is decoded lazily when it is serialized.
 pub(super) struct Shown<'a>(pub(super) &'a Task);
 
 impl Serialize for Shown<'_> {

@@ -1,4 +1,4 @@
-//! Which framework has tasks on which agent, and in which states.
+//! Task counts by framework, agent and state.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -6,21 +6,21 @@ use std::sync::Arc;
 use mesos_api::v1::{AgentId, FrameworkId, TaskState};
 use mesos_cluster::Framework;
 
-/// The tasks of some frameworks, counted from both sides.
+/// The tasks of a set of frameworks, counted per agent and per framework.
 #[derive(Default)]
 pub(super) struct Mapping<'a> {
     by_agent: BTreeMap<&'a str, Side<'a>>,
     by_framework: BTreeMap<&'a str, Side<'a>>,
 }
 
-/// What one side has of the other.
+/// The task counts of one agent or framework, and the frameworks or agents that those tasks involve.
 #[derive(Default)]
 struct Side<'a> {
     states: BTreeMap<TaskState, u64>,
     others: BTreeSet<&'a str>,
 }
 
-/// The states that are shown.
+/// The states for which counts are reported.
 const SHOWN: [TaskState; 10] = [
     TaskState::TaskStaging,
     TaskState::TaskStarting,
@@ -78,7 +78,7 @@ impl<'a> Side<'a> {
     }
 }
 
-/// How many tasks there are in each state.
+/// Returns the number of tasks in each state.
 fn states(side: Option<&Side<'_>>) -> BTreeMap<&'static str, u64> {
     let count = |state: TaskState| side.and_then(|side| side.states.get(&state)).copied().unwrap_or(0);
     SHOWN.into_iter().map(|state| (state.as_str_name(), count(state))).collect()

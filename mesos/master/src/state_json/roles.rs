@@ -1,4 +1,4 @@
-//! `/roles`.
+//! The `/roles` document.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::authorization::Visibility;
 use crate::roles::visible;
 use crate::view::View;
 
-/// The roles, with their frameworks and what these hold.
+/// The roles, with their frameworks and resources.
 #[derive(Serialize)]
 pub(crate) struct Roles<'a> {
     roles: Vec<Role<'a>>,
@@ -32,7 +32,7 @@ struct Quota<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     principal: Option<&'a str>,
     guarantee: Resources,
-    /// Only where there are any: Mesos 1.5 has none.
+    /// Omitted when empty, because Mesos 1.5 has no quota limits.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     limits: BTreeMap<&'a str, f64>,
 }

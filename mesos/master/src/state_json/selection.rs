@@ -1,22 +1,23 @@
-//! Parts of long lists.
+//! Pagination and field selection for long lists.
 
 use std::num::IntErrorKind;
 
 use libprocess::http::Query;
 use serde::ser::{Error, Serialize, SerializeMap, Serializer};
 
-/// Which part of a list is asked for, and which fields of what is in it. By default all, as Mesos answers.
+/// The requested page of a list and the requested fields of its items. The default is everything, as in
+/// Mesos.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Selection<'a> {
     offset: usize,
     limit: Option<usize>,
-    /// None for all.
+    /// `None` selects all fields.
     fields: Option<Vec<&'a str>>,
 }
 
 impl<'a> Selection<'a> {
-    /// What the query parameters `offset`, `limit` and `fields` say. A number that is none counts as not given, a
-    /// negative limit as none.
+    /// Parses the `offset`, `limit` and `fields` query parameters. An invalid number is ignored, and a
+    /// negative limit means unlimited.
     pub(crate) fn of(query: &'a Query, default_limit: Option<usize>) -> Self {
         let number = |name| match query.get(name)?.parse::<isize>() {
             Err(error) if *error.kind() == IntErrorKind::PosOverflow => Some(isize::MAX),
@@ -29,28 +30,28 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// The part of the list.
+    /// Returns the requested page of `list`.
     pub(super) fn page<T>(&self, list: impl Iterator<Item = T>) -> impl Iterator<Item = T> {
         list.skip(self.offset).take(self.limit.unwrap_or(usize::MAX))
     }
 
-    /// Whether all fields are asked for.
+    /// Returns whether all fields are requested.
     pub(super) fn is_whole(&self) -> bool {
         self.fields.is_none()
     }
 
-    /// Whether this field is.
+    /// Returns whether the field is requested.
     pub(super) fn has(&self, name: &str) -> bool {
         self.fields.as_ref().is_none_or(|fields| fields.contains(&name))
     }
 
-    /// The fields of an object that are asked for.
+    /// Wraps an object so that only the requested fields are serialized.
     pub(super) fn pick<T: Serialize>(&self, object: T) -> Picked<'_, T> {
         Picked { selection: self, object }
     }
 }
 
-/// An object without the fields that nobody wants.
+/// An object restricted to the requested fields.
 pub(super) struct Picked<'a, T> {
     selection: &'a Selection<'a>,
     object: T,
@@ -80,7 +81,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parts_are_as_the_query_says() {
+    fn query_selects_page_and_fields() {
         let check = |query: &str, page: &[u32], object: serde_json::Value| {
             let request = Request::get(&format!("/slaves{query}"));
             let selection = Selection::of(&request.query, Some(3));

@@ -1,8 +1,8 @@
-//! Arrays that are written while they are worked out.
+//! Streaming serialization of arrays.
 
 use serde::ser::{Serialize, Serializer};
 
-/// An array of what the iterators yield that a closure makes.
+/// An array that is serialized from the iterator returned by a closure.
 pub(super) struct Seq<F>(pub(super) F);
 
 impl<F, I> Serialize for Seq<F>

@@ -1,4 +1,4 @@
-//! `/state`.
+//! The `/state` document.
 
 use mesos_daemon::model::{AgentInfo, Domain, MasterCapabilities, MasterInfo};
 use mesos_daemon::version::version_info;
@@ -12,7 +12,7 @@ use crate::authorization::Visibility;
 use crate::draft::{Draft, Form};
 use crate::view::View;
 
-/// Everything there is.
+/// Builds the document with the full cluster state.
 pub(crate) fn state<'a>(view: &'a View, visibility: &Visibility, with_flags: bool) -> Draft<'a> {
     let snapshot = &view.snapshot;
     let mut draft = Draft::default();
@@ -30,17 +30,17 @@ pub(crate) fn state<'a>(view: &'a View, visibility: &Visibility, with_flags: boo
         snapshot.recovered_agents.values().for_each(|info| element(draft.text(), &AgentInfo(info)));
     });
     frameworks(&mut draft, snapshot, visibility, None, &Selection::default());
-    // Long gone, but clients look for them.
+    // Obsolete and always empty, but clients expect them.
     list(&mut draft, "orphan_tasks", |_| {});
     list(&mut draft, "unregistered_frameworks", |_| {});
     close(draft.text());
     draft
 }
 
-/// What is known of the master itself.
+/// The fields that describe the master itself.
 struct Head<'a> {
     view: &'a View,
-    /// Whether the flags may be seen.
+    /// Whether the client may view the flags.
     with_flags: bool,
 }
 
@@ -87,7 +87,7 @@ impl Head<'_> {
         map.serialize_entry("capabilities", &MasterCapabilities(&info.capabilities))?;
         let agents = view.snapshot.agents.len();
         let active = view.snapshot.agents.values().filter(|agent| agent.is_active()).count();
-        // Numbers with a point, as Mesos writes them.
+        // Mesos writes these counts as floating-point numbers.
         map.serialize_entry("activated_slaves", &(active as f64))?;
         map.serialize_entry("deactivated_slaves", &(agents.saturating_sub(active) as f64))?;
         map.serialize_entry("unreachable_slaves", &(view.snapshot.unreachable_agents.len() as f64))?;

@@ -1,4 +1,4 @@
-//! `/state-summary`.
+//! The `/state-summary` document.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use super::{agent, framework};
 use crate::authorization::Visibility;
 use crate::view::View;
 
-/// Agents and frameworks with numbers of tasks instead of the tasks.
+/// Agents and frameworks with task counts instead of tasks.
 pub(crate) struct Summary<'a> {
     pub(crate) view: &'a View,
     pub(crate) visibility: &'a Visibility,

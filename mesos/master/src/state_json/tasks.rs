@@ -1,4 +1,4 @@
-//! `/tasks`.
+//! The `/tasks` document.
 
 use std::sync::Arc;
 
@@ -11,14 +11,14 @@ use super::seq::Seq;
 use crate::authorization::Visibility;
 use crate::view::View;
 
-/// Whether the oldest tasks come first, or the newest.
+/// The sort order: oldest or newest tasks first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Order {
     Ascending,
     Descending,
 }
 
-/// The tasks of all frameworks by the time of their first status, page by page.
+/// A page of the tasks of all frameworks, sorted by the time of their first status.
 pub(crate) struct Tasks<'a> {
     pub(crate) view: &'a View,
     pub(crate) visibility: &'a Visibility,
@@ -28,7 +28,7 @@ pub(crate) struct Tasks<'a> {
     pub(crate) selection: Selection<'a>,
 }
 
-/// A task, and when its first status is of.
+/// A task and the time of its first status.
 struct Dated<'a> {
     time: Option<f64>,
     task: &'a Task,
@@ -41,7 +41,7 @@ impl<'a> Dated<'a> {
 }
 
 impl<'a> Tasks<'a> {
-    /// All tasks that are asked for and may be seen, sorted.
+    /// Returns all requested and visible tasks, sorted.
     fn sorted(&self) -> Vec<&'a Task> {
         let snapshot = &self.view.snapshot;
         let mut tasks: Vec<Dated<'a>> = Vec::new();
@@ -52,7 +52,7 @@ impl<'a> Tasks<'a> {
                 self.add(framework, &mut tasks);
             }
         }
-        // A task without a status is older than any.
+        // A task without a status sorts as the oldest.
         let compare = |a: &Dated<'_>, b: &Dated<'_>| match (a.time, b.time) {
             (Some(a), Some(b)) => a.total_cmp(&b),
             (a, b) => a.is_some().cmp(&b.is_some()),

@@ -1,19 +1,19 @@
-//! JSON that is written bit by bit.
+//! Helpers for writing JSON incrementally.
 //!
-//! A member leaves a comma behind itself, and the end of its object takes the place of the last one; an element of a list
-//! puts one before itself, unless it is the first.
+//! An object member is followed by a comma, and the closing brace replaces the last one. An array element is
+//! preceded by a comma unless it is the first.
 
 use serde::Serialize;
 
 use crate::draft::Draft;
 
-/// Adds a value.
+/// Appends a value.
 pub(super) fn write(text: &mut Vec<u8>, value: &impl Serialize) {
-    // Writing into memory cannot fail, and every key is a text.
+    // Cannot fail: the output is in memory and all keys are strings.
     let _ = serde_json::to_writer(text, value);
 }
 
-/// Begins an object with the members of another one.
+/// Opens an object that starts with the members of `object`.
 pub(super) fn open(text: &mut Vec<u8>, object: &impl Serialize) {
     write(text, object);
     if text.pop_if(|last| *last == b'}').is_some() && text.last() != Some(&b'{') {
@@ -21,13 +21,13 @@ pub(super) fn open(text: &mut Vec<u8>, object: &impl Serialize) {
     }
 }
 
-/// Ends an object.
+/// Closes an object.
 pub(super) fn close(text: &mut Vec<u8>) {
     text.pop_if(|last| *last == b',');
     text.push(b'}');
 }
 
-/// A member that is a list, of which `fill` adds the elements.
+/// Appends an array member whose elements are added by `fill`.
 pub(super) fn list<'a>(draft: &mut Draft<'a>, name: &str, fill: impl FnOnce(&mut Draft<'a>)) {
     let text = draft.text();
     write(text, &name);
@@ -36,14 +36,14 @@ pub(super) fn list<'a>(draft: &mut Draft<'a>, name: &str, fill: impl FnOnce(&mut
     draft.text().extend_from_slice(b"],");
 }
 
-/// Makes room for the next element of a list.
+/// Appends a comma unless the next element is the first of its array.
 pub(super) fn separate(text: &mut Vec<u8>) {
     if text.last() != Some(&b'[') {
         text.push(b',');
     }
 }
 
-/// Adds an element of a list.
+/// Appends an array element.
 pub(super) fn element(text: &mut Vec<u8>, value: &impl Serialize) {
     separate(text);
     write(text, value);
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn objects_and_lists_have_their_commas() {
+    fn commas_are_placed_correctly() {
         let mut draft = Draft::default();
         open(draft.text(), &json!({"a": {"b": {}}}));
         list(&mut draft, "none", |_| {});

@@ -1,4 +1,4 @@
-//! The process that tells subscribers what happens.
+//! The actor that broadcasts events to subscribers.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -26,11 +26,11 @@ use crate::view::View;
 const UNBATCHED_SUBSCRIBERS_MAX: usize = 16;
 const FLUSH_DELAY: Duration = Duration::from_millis(10);
 
-/// Tells subscribers what happens.
+/// The actor that sends events to subscribers.
 pub(super) struct Herald {
     master: Pid<MasterProcess>,
     channels: Vec<Channel>,
-    /// How many bytes of events are kept for those who have not read them yet.
+    /// The maximum number of event bytes buffered for subscribers that have not read them yet.
     bytes_max: usize,
     last_id: u64,
     flush_scheduled: bool,
@@ -38,7 +38,7 @@ pub(super) struct Herald {
     cut_off: Option<Counter>,
 }
 
-/// Those who see the same in the same form.
+/// The subscribers that share a visibility and a content type.
 struct Channel {
     content_type: ContentType,
     visibility: Visibility,
@@ -52,7 +52,7 @@ impl Process for Herald {
     fn finalize(&mut self, _cx: &mut Context<Self>) {
         for Channel { tape, subscribers, .. } in &mut self.channels {
             for subscriber in subscribers.values_mut() {
-                // No flush follows.
+                // No further flush will run, so send the remaining events now.
                 subscriber.feed(tape);
                 subscriber.stream.close();
             }
@@ -70,12 +70,12 @@ impl Herald {
             bytes_max,
             last_id: 0,
             flush_scheduled: false,
-            subscribed: subscribed.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
-            cut_off: cut_off.inspect_err(|error| warn!(%error, "leaving out a metric")).ok(),
+            subscribed: subscribed.inspect_err(|error| warn!(%error, "failed to register metric")).ok(),
+            cut_off: cut_off.inspect_err(|error| warn!(%error, "failed to register metric")).ok(),
         }
     }
 
-    /// Somebody wants to hear of everything, beginning with the state in `view`.
+    /// Adds a subscriber, which first receives the state in `view`.
     pub(super) fn subscribe(
         &mut self,
         cx: &mut Context<Self>,
@@ -85,7 +85,7 @@ impl Herald {
     ) {
         self.last_id += 1;
         let (id, content_type) = (self.last_id, stream.content_type());
-        info!(subscriber = id, "an operator subscribed");
+        info!(subscriber = id, "event subscriber connected");
         cx.run(stream.closed(), move |herald, _cx, ()| herald.left(id));
         let channel = self.channel(content_type, &visibility);
         channel.subscribers.insert(id, Subscriber::new(stream, channel.tape.end()));
@@ -96,7 +96,7 @@ impl Herald {
         cx.run(state, move |herald, cx, state| herald.begin(cx, id, state));
     }
 
-    /// The channel for those who see just this.
+    /// Returns the channel for a content type and visibility, creating it if necessary.
     fn channel(&mut self, content_type: ContentType, visibility: &Visibility) -> &mut Channel {
         let fits = |channel: &Channel| {
             channel.content_type == content_type && channel.visibility.is_surely(visibility)
@@ -117,13 +117,13 @@ impl Herald {
         let Some((_, subscriber)) = self.find(id) else { return };
         match state {
             Ok(state) => subscriber.begin(state),
-            Err(error) => return subscriber.stream.fail(&format!("failed to write out the state: {error}")),
+            Err(error) => return subscriber.stream.fail(&format!("failed to serialize the state: {error}")),
         }
         self.feed(cx, id);
         cx.delay(HEARTBEAT_INTERVAL, move |herald, cx| herald.beat(cx, id));
     }
 
-    /// Sends one of them what there is for it, now and each time that it has taken that.
+    /// Sends pending data to a subscriber, and continues each time its stream drains.
     fn feed(&mut self, cx: &mut Context<Self>, id: u64) {
         let Some((tape, subscriber)) = self.find(id) else { return };
         subscriber.behind = subscriber.feed(tape);
@@ -132,7 +132,7 @@ impl Herald {
         }
     }
 
-    /// A heartbeat, now or when it has taken what it was sent.
+    /// Sends a heartbeat now, or once the subscriber's stream has drained.
     fn beat(&mut self, cx: &mut Context<Self>, id: u64) {
         let Some((_, subscriber)) = self.find(id) else { return };
         subscriber.is_owed_heartbeat = true;
@@ -145,7 +145,7 @@ impl Herald {
     fn left(&mut self, id: u64) {
         for channel in &mut self.channels {
             if channel.subscribers.remove(&id).is_some() {
-                info!(subscriber = id, "an operator's stream ended");
+                info!(subscriber = id, "event subscriber disconnected");
                 self.master.tell(|master, _cx| master.subscribers.left());
             }
         }
@@ -163,7 +163,7 @@ impl Herald {
         }
     }
 
-    /// Something has happened.
+    /// Buffers the event for a change and schedules a flush.
     pub(super) fn observe(&mut self, cx: &mut Context<Self>, observation: &Observation) {
         let mut cut_off = 0;
         for channel in &mut self.channels {
@@ -209,12 +209,13 @@ impl Herald {
 }
 
 impl Channel {
-    /// Cuts off those who have not read what is not on the tape any more; says how many that are.
+    /// Disconnects the subscribers whose unread events were evicted from the buffer, and returns their
+    /// number.
     fn cut_off_the_late(&mut self) -> u64 {
         let mut late = 0;
         for (id, subscriber) in &mut self.subscribers {
             if !self.tape.reaches(subscriber.next) {
-                warn!(subscriber = id, "cutting off an operator who does not read what happens");
+                warn!(subscriber = id, "disconnecting slow event subscriber: buffer full");
                 subscriber.cut_off();
                 late += 1;
             }
@@ -223,7 +224,7 @@ impl Channel {
     }
 }
 
-/// Goes on with a subscriber when it has taken what it was sent.
+/// Resumes sending to a subscriber when its stream has drained.
 fn wait_for(cx: &Context<Herald>, id: u64, stream: &Arc<EventStream>) {
     let stream = Arc::clone(stream);
     cx.run(async move { stream.drained().await }, move |herald, cx, ()| herald.feed(cx, id));

@@ -1,4 +1,4 @@
-//! One subscriber, and what it is still to hear.
+//! The delivery state of one subscriber.
 
 use std::sync::Arc;
 
@@ -13,32 +13,33 @@ use serde_json::json;
 use super::tape::Tape;
 use crate::draft::Document;
 
-/// A connection is given about so much at a time, and then more once it has taken that.
+/// The approximate amount written to a connection at once. More is written after it drains.
 const PORTION_BYTES: usize = 1 << 20;
 
-/// Why one is cut off.
+/// The reason sent to a subscriber that is disconnected for being too slow.
 const TOO_SLOW: &str =
-    "more has happened than the master keeps for a subscriber that has not read it: subscribe again";
+    "event buffer overflowed because the subscriber is reading too slowly; subscribe again";
 
-/// The field of protobuf that says so. Mesos has no event for that, and its own numbers are far below.
+/// The protobuf field that carries the reason. Mesos has no such event, and its own field numbers are far
+/// lower.
 const CUT_OFF_FIELD: u32 = 10_000;
 
 pub(super) struct Subscriber {
     pub(super) stream: Arc<EventStream>,
     beginning: Beginning,
-    /// Its place on the tape.
+    /// The subscriber's position in the event buffer.
     pub(super) next: u64,
-    /// Whether more is there for it than it has taken yet; it tells when it wants to go on.
+    /// Whether the subscriber is waiting for its stream to drain, at which point sending resumes.
     pub(super) behind: bool,
-    /// Whether a heartbeat goes before the next events.
+    /// Whether a heartbeat is due before the next events.
     pub(super) is_owed_heartbeat: bool,
 }
 
-/// What comes before the events on the tape.
+/// The progress of the initial state, which precedes the buffered events.
 enum Beginning {
-    /// The state is being written out.
+    /// The state is being rendered.
     Awaited,
-    /// The record of the state, from this part on, and then a heartbeat.
+    /// The state record is being sent, starting at part `next`. A heartbeat follows it.
     Sent {
         head: Option<Bytes>,
         state: Document,
@@ -49,7 +50,8 @@ enum Beginning {
 
 impl Beginning {
     fn new(state: Document) -> Self {
-        // A record is one chunk of HTTP, on which some clients depend; one that large clusters have is many.
+        // Some clients expect each record in a single HTTP chunk. Only the state of a large cluster is split
+        // into several.
         if let [whole] = &**state.parts() {
             let head = Some(recordio::encode(whole).into());
             return Self::Sent { head, next: 1, state };
@@ -73,18 +75,18 @@ impl Beginning {
 }
 
 impl Subscriber {
-    /// One that hears of what is on the tape from this place on, once it has the state.
+    /// Creates a subscriber that receives the initial state and then the events from position `next`.
     pub(super) fn new(stream: EventStream, next: u64) -> Self {
         let (stream, beginning) = (Arc::new(stream), Beginning::Awaited);
         Self { stream, beginning, next, behind: false, is_owed_heartbeat: false }
     }
 
-    /// The state is written out.
+    /// Supplies the rendered initial state.
     pub(super) fn begin(&mut self, state: Document) {
         self.beginning = Beginning::new(state);
     }
 
-    /// Sends what there is, as far as it takes that. Says whether there may be more for it.
+    /// Sends the next batch of records if the stream has drained. Returns whether more may be pending.
     pub(super) fn feed(&mut self, tape: &Tape) -> bool {
         if !self.stream.is_drained() {
             return true;
@@ -102,14 +104,14 @@ impl Subscriber {
             bytes += record.len();
             Some(record)
         });
-        // That it is gone is noticed elsewhere.
+        // A closed stream is detected elsewhere.
         stream.send_records(portion) && bytes >= PORTION_BYTES
     }
 
-    /// Ends its stream with the reason, behind what it was given already. In the middle of the state nothing can be said: there
-    /// the connection breaks.
+    /// Closes the stream with a final record that gives the reason. No record can be inserted in the middle
+    /// of the initial state, so the connection is aborted in that case.
     pub(super) fn cut_off(&mut self) {
-        // So that it is not late again.
+        // Prevents the subscriber from being counted as lagging again.
         self.next = u64::MAX;
         if matches!(self.beginning, Beginning::Sent { .. }) {
             return self.stream.fail(TOO_SLOW);
@@ -123,7 +125,8 @@ fn heartbeat(content_type: ContentType) -> Bytes {
     record(content_type, &Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() })
 }
 
-/// To who knows only the events of Mesos it is one of a later version, which clients pass over.
+/// Returns the final record for a slow subscriber. Mesos clients treat it as an event from a later version
+/// and ignore it.
 fn farewell(content_type: ContentType) -> Bytes {
     let event = match content_type {
         ContentType::Json => json!({"type": "UNKNOWN", "cut_off": TOO_SLOW}).to_string().into_bytes(),
@@ -151,11 +154,11 @@ mod tests {
     }
 
     fn next(reader: &mut Reader) -> Option<Bytes> {
-        reader.read().now_or_never().expect("something to read").map(Result::unwrap)
+        reader.read().now_or_never().expect("data should be available").map(Result::unwrap)
     }
 
     #[test]
-    fn heartbeat_that_finds_the_connection_busy_comes_later() {
+    fn heartbeat_is_deferred_while_the_connection_is_busy() {
         let (mut subscriber, mut reader) = subscriber(ContentType::Json, Beginning::Over);
         let mut tape = Tape::new(1_000);
         tape.push(Bytes::from("event"));
@@ -169,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn reason_is_the_last_record_and_an_event_of_no_known_type() {
+    fn disconnect_reason_is_sent_as_a_final_unknown_event() {
         for form in [ContentType::Json, ContentType::Protobuf] {
             let (mut subscriber, mut reader) = subscriber(form, Beginning::Over);
             subscriber.cut_off();
@@ -181,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn stream_breaks_in_the_middle_of_the_state() {
+    fn disconnect_during_the_initial_state_aborts_the_stream() {
         let (state, _) = crate::draft::Draft::default().write(&crate::draft::Shelf::default(), false);
         let (mut subscriber, mut reader) = subscriber(ContentType::Json, Beginning::new(state));
         subscriber.cut_off();

@@ -1,14 +1,14 @@
-//! Events that several readers read, each at its own pace.
+//! An event buffer shared by several readers that advance independently.
 
 use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-/// The newest events, as records. Who reads remembers a place on it.
+/// The most recent events, as encoded records. Each reader tracks its own position.
 #[derive(Debug)]
 pub(super) struct Tape {
     records: VecDeque<Bytes>,
-    /// The place of the first one.
+    /// The position of the first record.
     first: u64,
     bytes: usize,
     bytes_max: usize,
@@ -19,11 +19,11 @@ impl Tape {
         Self { records: VecDeque::new(), first: 0, bytes: 0, bytes_max }
     }
 
-    /// What a record takes, beside its bytes.
+    /// The per-record overhead in bytes.
     const PLACE_BYTES: usize = size_of::<Bytes>();
 
-    /// Adds a record. When there are too many the oldest ones go, whether they were read or not; says whether that
-    /// happened.
+    /// Appends a record. If the buffer exceeds its limit, evicts the oldest records, read or not. Returns
+    /// whether any were evicted.
     pub(super) fn push(&mut self, record: Bytes) -> bool {
         self.bytes += record.len() + Self::PLACE_BYTES;
         self.records.push_back(record);
@@ -41,22 +41,22 @@ impl Tape {
         }
     }
 
-    /// The place of the next record that will come.
+    /// Returns the position of the next record to be appended.
     pub(super) fn end(&self) -> u64 {
         self.first + self.records.len() as u64
     }
 
-    /// Whether what comes after a place is all there.
+    /// Returns whether all records from `position` onward are still buffered.
     pub(super) fn reaches(&self, place: u64) -> bool {
         place >= self.first
     }
 
-    /// The record at a place, if there is one yet.
+    /// Returns the record at `position`, if there is one.
     pub(super) fn at(&self, place: u64) -> Option<&Bytes> {
         self.records.get(usize::try_from(place.checked_sub(self.first)?).ok()?)
     }
 
-    /// Drops what stands before a place: everybody has read it.
+    /// Drops the records before `position`, which all readers have consumed.
     pub(super) fn forget_before(&mut self, place: u64) {
         while self.first < place && !self.records.is_empty() {
             self.drop_first();
@@ -73,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn readers_keep_their_places_while_others_read() {
+    fn positions_stay_valid_when_older_records_are_dropped() {
         let mut tape = Tape::new(10_000);
         assert_eq!((tape.end(), tape.at(0)), (0, None));
         for length in 1..=3 {
@@ -87,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn oldest_go_at_the_bound_and_the_newest_stays_however_long_it_is() {
+    fn limit_evicts_oldest_records_but_never_the_newest() {
         let mut tape = Tape::new(2 * (100 + Tape::PLACE_BYTES));
         assert!(!tape.push(record(100)) && !tape.push(record(100)));
         assert!(tape.push(record(100)));

@@ -1,4 +1,4 @@
-//! Who must show who he is, and what he may do and see then.
+//! Tests of authentication, authorization and rate limiting.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ use crate::rig::{Answer, JSON, Rig};
 const ANN: (&str, &str) = ("Authorization", "Basic YW5uOmh1bnRlcjI=");
 const BOB: (&str, &str) = ("Authorization", "Basic Ym9iOng=");
 
-/// A master that knows `ann` and `bob`.
+/// Starts a master with credentials for `ann` and `bob`.
 async fn guarded(change: impl FnOnce(&mut Flags)) -> Rig {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(file.path(), "ann hunter2\nbob x\n").unwrap();
@@ -32,7 +32,7 @@ async fn get(rig: &Rig, path: &str, who: Option<(&str, &str)>) -> Answer {
 }
 
 #[tokio::test]
-async fn closed_realms_are_for_those_who_show_who_they_are() {
+async fn protected_realms_require_authentication() {
     let rig = guarded(|flags| {
         flags.access.authenticate_http_readonly = true;
         flags.authenticate_http_frameworks = true;
@@ -61,7 +61,7 @@ async fn closed_realms_are_for_those_who_show_who_they_are() {
 }
 
 #[tokio::test]
-async fn one_sees_and_does_what_the_lists_say() {
+async fn acls_restrict_visibility_and_actions() {
     let only = |name: &str| json!({"values": [name]});
     let (any, none) = (json!({"type": "ANY"}), json!({"type": "NONE"}));
     let acls = json!({
@@ -104,14 +104,14 @@ fn framework(principal: Option<&str>) -> RegisterFrameworkMessage {
     RegisterFrameworkMessage { framework }
 }
 
-/// Begins to show who a peer is.
+/// Starts authenticating a peer.
 fn introduce(rig: &Rig, peer: &Peer, principal: &str, secret: &str) -> libprocess::Future<bool> {
     let credential = Credential { principal: principal.into(), secret: secret.into() };
     cram_md5::authenticate(&peer.node, rig.master.upid(), peer.upid(), credential)
 }
 
 #[tokio::test]
-async fn drivers_and_agents_show_who_they_are_before_they_are_let_in() {
+async fn drivers_and_agents_must_authenticate_before_registering() {
     let rig = guarded(|flags| {
         flags.authenticate_frameworks = true;
         flags.authenticate_agents = true;
@@ -130,7 +130,7 @@ async fn drivers_and_agents_show_who_they_are_before_they_are_let_in() {
     assert!(refused.message.contains("'bob' does not match authenticated principal 'ann'"), "{refused:?}");
     driver.send(framework(None));
     let _: FrameworkRegisteredMessage = driver.expect().await;
-    // Nobody can take away what a process of another node has shown.
+    // A process on another node cannot invalidate the driver's authentication.
     let mut other = Peer::start(&rig, "other").await;
     let credential = Credential { principal: "ann".into(), secret: "wrong".into() };
     let forged = cram_md5::authenticate(&other.node, rig.master.upid(), driver.upid(), credential);
@@ -151,7 +151,7 @@ async fn drivers_and_agents_show_who_they_are_before_they_are_let_in() {
 }
 
 #[tokio::test]
-async fn messages_of_a_principal_beyond_its_rate_wait_and_then_are_dropped() {
+async fn messages_over_the_rate_limit_are_queued_and_then_dropped() {
     let limits = json!({"limits": [{"principal": "ann", "qps": 1.0, "capacity": 2}]});
     let rig = Rig::paused(Flags { rate_limits: Some(limits), ..Flags::default() }).await;
     let mut driver = Peer::start(&rig, "scheduler-1").await;
@@ -173,7 +173,7 @@ async fn messages_of_a_principal_beyond_its_rate_wait_and_then_are_dropped() {
 }
 
 #[tokio::test]
-async fn master_that_could_let_nobody_in_does_not_start() {
+async fn master_with_unusable_authentication_settings_fails_to_start() {
     let node = Master::prepare(libprocess::Node::builder()).start().await.unwrap();
     let refused = |change: fn(&mut Flags)| {
         let mut flags = Flags::default();
@@ -190,7 +190,7 @@ async fn master_that_could_let_nobody_in_does_not_start() {
 }
 
 #[tokio::test]
-async fn explanation_tells_no_amounts_of_quotas_that_one_may_not_see() {
+async fn role_explanation_hides_amounts_of_unauthorized_quotas() {
     let acls = json!({"get_quotas": [{"principals": {"values": ["bob"]}, "roles": {"type": "NONE"}}]});
     let rig = guarded(|flags| {
         flags.access.authenticate_http_readonly = true;

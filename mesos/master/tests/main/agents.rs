@@ -1,4 +1,4 @@
-//! Agents that register, answer pings, go away and come back.
+//! Tests of agent registration, pings, disconnection and reregistration.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ use crate::rig::{PATIENCE, Rig};
 const PING_TIMEOUT: Duration = Duration::from_secs(15);
 
 async fn ping(agent: &mut Peer) -> bool {
-    tokio::time::timeout(PATIENCE, agent.pings.recv()).await.expect("a ping in time").unwrap()
+    tokio::time::timeout(PATIENCE, agent.pings.recv()).await.expect("timed out waiting for a ping").unwrap()
 }
 
 async fn agents(rig: &Rig) -> Value {
@@ -23,7 +23,7 @@ async fn agents(rig: &Rig) -> Value {
 }
 
 #[tokio::test]
-async fn agent_is_told_its_id_and_how_long_to_wait_for_pings() {
+async fn registering_agent_receives_its_id_and_the_ping_timeout() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut agent = Peer::start(&rig, "slave(1)").await;
@@ -31,7 +31,7 @@ async fn agent_is_told_its_id_and_how_long_to_wait_for_pings() {
     let registered: SlaveRegisteredMessage = agent.expect().await;
     assert_eq!(registered.slave_id.value, format!("{}-S0", rig.master.info().id));
     assert_eq!(registered.connection.unwrap().total_ping_timeout_seconds, Some(75.0));
-    // It did not hear that, and asks again.
+    // The agent retries as if the response had been lost.
     agent.send(register("cpus:2;mem:512"));
     let again: SlaveRegisteredMessage = agent.expect().await;
     assert_eq!(again.slave_id, registered.slave_id);
@@ -47,7 +47,7 @@ async fn silent_agent_becomes_unreachable_after_five_pings() {
     let rig = Rig::paused(Flags::default()).await;
     let (mut agent, id) = Peer::agent(&rig, "cpus:2;mem:512").await;
     assert!(ping(&mut agent).await);
-    // The first ping is answered.
+    // Let the agent respond to the first ping.
     agent.round_trip(&rig).await;
     agent.ignore_pings();
     for _ in 0..5 {
@@ -64,12 +64,12 @@ async fn silent_agent_becomes_unreachable_after_five_pings() {
 }
 
 #[tokio::test]
-async fn agent_that_answers_stays() {
+async fn agent_that_responds_to_pings_stays_registered() {
     let rig = Rig::paused(Flags::default()).await;
     let (mut agent, id) = Peer::agent(&rig, "cpus:2;mem:512").await;
     for _ in 0..20 {
         assert!(ping(&mut agent).await);
-        // A round trip over the same connection: the pong is there.
+        // A round trip on the same connection guarantees that the pong has arrived.
         agent.round_trip(&rig).await;
         rig.node.clock().advance(PING_TIMEOUT).await;
     }
@@ -78,7 +78,7 @@ async fn agent_that_answers_stays() {
 }
 
 #[tokio::test]
-async fn of_many_agents_one_that_answers_is_pinged_sooner_and_a_silent_one_keeps_its_time() {
+async fn ping_spreading_advances_only_agents_that_have_responded() {
     const LEAD: Duration = Duration::from_millis(10);
     let rig = Rig::paused(Flags::default()).await;
     let mut first = Vec::new();
@@ -102,7 +102,7 @@ async fn of_many_agents_one_that_answers_is_pinged_sooner_and_a_silent_one_keeps
 }
 
 #[tokio::test]
-async fn agent_whose_connection_broke_is_inactive_until_it_comes_back() {
+async fn disconnected_agent_is_inactive_until_it_reregisters() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (agent, id) = Peer::agent(&rig, "cpus:2;mem:512").await;
@@ -133,7 +133,7 @@ async fn agent_whose_connection_broke_is_inactive_until_it_comes_back() {
 }
 
 #[tokio::test]
-async fn agents_of_a_framework_hear_where_its_scheduler_is() {
+async fn agents_are_notified_when_a_scheduler_fails_over() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (mut agent, _) = Peer::agent(&rig, "cpus:2;mem:512").await;

@@ -1,4 +1,4 @@
-//! Agents of Mesos 1.4 and 1.5, played in bytes that are made from the tables of the wire.
+//! Tests with simulated Mesos 1.4 and 1.5 agents, whose messages are encoded from the wire format tables.
 
 use serde_json::{Value, json};
 
@@ -7,7 +7,7 @@ use crate::rig::{Rig, Scheduler};
 
 pub(crate) const VERSIONS: [&str; 2] = ["1.4.1", "1.5.0"];
 
-/// A resource in the form of before refinement, which agents use where they can.
+/// Returns a resource in the pre-refinement format, which agents use where possible.
 fn scalar(name: &str, value: f64) -> Value {
     json!({"name": name, "type": "SCALAR", "scalar": {"value": value}, "role": "*"})
 }
@@ -29,7 +29,7 @@ fn registration(version: &str) -> Value {
     })
 }
 
-/// What an agent says that comes back with a task of framework `F` on one CPU.
+/// Returns the reregistration message of an agent that runs a one-CPU task of framework `F`.
 pub(crate) fn report(version: &str, agent: &str, task: &str) -> Value {
     let mut cpus = scalar("cpus", 1.0);
     cpus["allocation_info"] = json!({"role": "*"});
@@ -45,7 +45,8 @@ pub(crate) fn framework() -> Value {
     json!({"user": "u", "name": "old", "id": {"value": "F"}, "checkpoint": true})
 }
 
-/// An update of task `t` goes to its scheduler, and the acknowledgement back.
+/// Sends a status update for task `t` to its scheduler, and checks that the acknowledgement reaches the
+/// agent.
 async fn update(rig: &Rig, scheduler: &mut Scheduler, agent: &mut Peer, id: &Value, state: &str) {
     let (uuid, task, framework) =
         (format!("{state:16}"), json!({"value": "t"}), scheduler.framework_id.clone());
@@ -72,7 +73,7 @@ async fn shown(rig: &Rig) -> Value {
 }
 
 #[tokio::test]
-async fn agent_of_mesos_registers_and_runs_a_task() {
+async fn mesos_agent_registers_and_runs_a_task() {
     for version in VERSIONS {
         let rig = Rig::start().await;
         let mut agent = Peer::start(&rig, "slave(1)").await;
@@ -87,7 +88,7 @@ async fn agent_of_mesos_registers_and_runs_a_task() {
         assert_eq!((&run["framework"]["id"], &run["task"]["agent_id"]), (&scheduler.framework_id, id));
         assert_eq!(run["task"]["command"]["value"], "sleep 1");
         assert_eq!(run["task"]["resources"][0]["allocation_info"]["role"], "*");
-        // With any other version than its own, an agent of 1.5 drops the task.
+        // A 1.5 agent drops the task if the resource version differs from its own.
         for told in run["resource_version_uuids"].as_array().into_iter().flatten() {
             assert_eq!(told["uuid"], registration(version)["resource_version_uuid"]);
         }
@@ -100,7 +101,7 @@ async fn agent_of_mesos_registers_and_runs_a_task() {
 }
 
 #[tokio::test]
-async fn agent_of_mesos_comes_back_with_its_task_and_its_reservation() {
+async fn mesos_agent_reregisters_with_its_task_and_reservation() {
     for version in VERSIONS {
         let rig = Rig::start().await;
         let mut agent = Peer::start(&rig, "slave(1)").await;
@@ -120,7 +121,7 @@ async fn agent_of_mesos_comes_back_with_its_task_and_its_reservation() {
 }
 
 #[tokio::test]
-async fn agent_of_1_4_lends_resources_without_the_flag_of_1_5() {
+async fn version_1_4_agent_reports_revocable_resources_without_the_1_5_flag() {
     let rig = Rig::start().await;
     let mut agent = Peer::start(&rig, "slave(1)").await;
     agent.say("RegisterSlave", &registration("1.4.1"));
@@ -134,7 +135,7 @@ async fn agent_of_1_4_lends_resources_without_the_flag_of_1_5() {
 }
 
 #[tokio::test]
-async fn reservations_are_told_in_the_form_that_the_capabilities_ask_for() {
+async fn reservation_format_follows_the_agent_capabilities() {
     let rig = Rig::start().await;
     let mut agent = Peer::start(&rig, "slave(1)").await;
     let mut report = report("1.4.1", "S7", "t");
@@ -150,7 +151,7 @@ async fn reservations_are_told_in_the_form_that_the_capabilities_ask_for() {
 }
 
 #[tokio::test]
-async fn agent_of_before_1_0_or_of_no_version_is_ignored() {
+async fn agent_older_than_1_0_or_without_a_valid_version_is_ignored() {
     let rig = Rig::start().await;
     let mut agent = Peer::start(&rig, "slave(1)").await;
     for (number, version) in ["0.28.2", "", "new", "1.4.1"].into_iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The status table of the scheduler API.
+//! Tests of the scheduler API's calls and status codes.
 
 use libprocess::http::Method;
 use serde_json::{Value, json};
@@ -13,7 +13,7 @@ fn subscribe(framework_info: Value) -> Value {
 }
 
 #[tokio::test]
-async fn request_is_refused_by_the_first_check_that_fails() {
+async fn request_is_rejected_by_the_first_failing_check() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let info = json!({"user": "u", "name": "n"});
@@ -47,7 +47,7 @@ async fn request_is_refused_by_the_first_check_that_fails() {
 }
 
 #[tokio::test]
-async fn call_of_a_framework_needs_its_present_stream() {
+async fn call_requires_the_current_stream_id() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut first = rig.framework().await;
@@ -72,7 +72,7 @@ async fn call_of_a_framework_needs_its_present_stream() {
 }
 
 #[tokio::test]
-async fn call_that_means_nothing_is_told_so() {
+async fn unknown_call_type_is_not_implemented() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let scheduler = rig.framework().await;
@@ -80,9 +80,9 @@ async fn call_that_means_nothing_is_told_so() {
     rig.node.shutdown().await;
 }
 
-/// Some schedulers read the answer, others wait for events.
+/// Some schedulers read the response, and others wait for events.
 #[tokio::test]
-async fn what_is_known_of_operations_is_answered_and_told() {
+async fn reconciled_operations_are_sent_in_the_response_and_as_events() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut scheduler = rig.framework().await;
@@ -96,7 +96,7 @@ async fn what_is_known_of_operations_is_answered_and_told() {
     assert_eq!(answer.json(), expected);
     let event = scheduler.events.expect("UPDATE_OPERATION_STATUS").await;
     assert_eq!(event["update_operation_status"]["status"], status);
-    // What nobody knows is none of the scheduler's business, and no error.
+    // Acknowledging an unknown operation is not an error.
     let acknowledge = json!({"type": "ACKNOWLEDGE_OPERATION_STATUS",
         "acknowledge_operation_status": {"operation_id": {"value": "o"}, "uuid": "AAAAAAAAAAAAAAAAAAAAAA=="}});
     rig.call(&scheduler, acknowledge).await;
@@ -104,14 +104,14 @@ async fn what_is_known_of_operations_is_answered_and_told() {
 }
 
 #[tokio::test]
-async fn framework_without_a_stream_is_forbidden_to_call() {
+async fn calls_of_a_disconnected_framework_are_forbidden() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n", "failover_timeout": 3600.0})).await;
     scheduler.welcomed().await;
     let (id, stream_id) = (scheduler.framework_id.clone(), scheduler.stream_id.clone());
     drop(scheduler.events);
-    // The master hears of it when the connection breaks.
+    // Poll until the master notices that the connection closed.
     let revive = json!({"type": "REVIVE", "framework_id": id}).to_string().into_bytes();
     let headers = [JSON[0], ("Mesos-Stream-Id", stream_id.as_str())];
     loop {
@@ -126,7 +126,7 @@ async fn framework_without_a_stream_is_forbidden_to_call() {
 }
 
 #[tokio::test]
-async fn refused_subscription_is_a_stream_with_one_error() {
+async fn rejected_subscription_is_a_stream_with_one_error() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n", "role": "a//b"})).await;
@@ -137,7 +137,7 @@ async fn refused_subscription_is_a_stream_with_one_error() {
 }
 
 #[tokio::test]
-async fn task_goes_to_its_agent_and_its_updates_come_back() {
+async fn task_reaches_the_agent_and_its_updates_reach_the_scheduler() {
     use mesos_api::internal::{RunTaskMessage, StatusUpdateAcknowledgementMessage};
 
     let rig = Rig::start().await;

@@ -1,4 +1,4 @@
-//! A master that does not lead.
+//! Tests of a master that is not the leader.
 
 use std::sync::Arc;
 
@@ -10,13 +10,13 @@ use mesos_master::Flags;
 use crate::rig::Rig;
 
 #[tokio::test]
-async fn master_sends_nobody_to_the_one_that_had_its_address_before() {
+async fn master_does_not_redirect_to_a_former_leader_at_its_own_address() {
     let detector = Arc::new(StandaloneDetector::default());
     let rig = Rig::with(Clock::system(), Flags::default(), |components| {
         components.election.detector = detector.clone();
     })
     .await;
-    // It watches the election once it answers.
+    // Once the master responds, it is watching the election.
     rig.master.snapshot().await.unwrap();
     let former = MasterInfo { id: "former".to_owned(), ..rig.master.info().clone() };
     let other = MasterInfo { pid: Some("master@127.0.0.1:1".to_owned()), ..former.clone() };

@@ -1,4 +1,4 @@
-//! The endpoints that came before the v1 API.
+//! Tests of the pre-v1 endpoints.
 
 use libprocess::Future;
 use libprocess::http::Method;
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use crate::peer::{Peer, task, update};
 use crate::rig::Rig;
 
-/// A storage that never answers.
+/// A storage that never responds.
 struct Silent;
 
 impl Storage for Silent {
@@ -25,7 +25,7 @@ impl Storage for Silent {
 }
 
 #[tokio::test]
-async fn calls_wait_for_the_registry_and_plain_reads_do_not() {
+async fn calls_are_unavailable_until_recovery_but_reads_are_served() {
     let silent =
         |node: &libprocess::Node| Registrar::start(node, Silent, mesos_registrar::Options::default());
     let rig = Rig::with_registrar(silent).await;
@@ -48,7 +48,7 @@ async fn calls_wait_for_the_registry_and_plain_reads_do_not() {
 }
 
 #[tokio::test]
-async fn master_that_cannot_read_its_registry_ends_and_says_why() {
+async fn master_exits_with_the_reason_if_the_registry_is_unreadable() {
     struct Broken;
     impl Storage for Broken {
         fn fetch(&self) -> Future<bytes::Bytes> {
@@ -68,7 +68,7 @@ async fn master_that_cannot_read_its_registry_ends_and_says_why() {
 }
 
 #[tokio::test]
-async fn paths_work_with_and_without_the_name_and_the_ending() {
+async fn master_prefix_and_json_suffix_are_optional() {
     let rig = Rig::start().await;
     rig.recovered().await;
     for path in [
@@ -150,7 +150,7 @@ async fn state_of_an_empty_master_has_all_keys() {
     rig.node.shutdown().await;
 }
 
-/// Runs two tasks to their end and leaves a third running.
+/// Launches three tasks. Task `a` finishes and the other two keep running.
 async fn with_tasks(rig: &Rig) -> (Peer, crate::rig::Scheduler) {
     use mesos_api::v1::TaskState;
     let (agent, agent_id) = Peer::agent(rig, "cpus:4;mem:4096;disk:1024;ports:[31000-31005]").await;
@@ -183,7 +183,7 @@ async fn with_tasks(rig: &Rig) -> (Peer, crate::rig::Scheduler) {
 }
 
 #[tokio::test]
-async fn framework_is_shown_with_its_tasks() {
+async fn state_includes_frameworks_with_their_tasks() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (agent, scheduler) = with_tasks(&rig).await;
@@ -268,7 +268,7 @@ async fn tasks_are_paged_by_the_time_of_their_first_status() {
 }
 
 #[tokio::test]
-async fn framework_is_torn_down_by_a_form() {
+async fn teardown_form_removes_the_framework() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let scheduler = rig.framework().await;
@@ -284,9 +284,9 @@ async fn framework_is_torn_down_by_a_form() {
     rig.node.shutdown().await;
 }
 
-/// Who reads does so from one moment of the cluster, whatever happens meanwhile.
+/// Each read sees a consistent snapshot of the cluster, regardless of concurrent changes.
 #[tokio::test]
-async fn reads_during_changes_see_one_moment_each() {
+async fn reads_during_changes_see_consistent_snapshots() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let read = async {
@@ -302,7 +302,7 @@ async fn reads_during_changes_see_one_moment_each() {
         let mut schedulers = Vec::new();
         for count in 1..=30 {
             schedulers.push(rig.framework().await);
-            // It was told that it is subscribed: everybody sees it.
+            // Once the scheduler has received `SUBSCRIBED`, every read must include the framework.
             let state = rig.get("/state").await.json();
             assert_eq!(state["frameworks"].as_array().unwrap().len(), count);
         }

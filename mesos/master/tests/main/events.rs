@@ -1,4 +1,4 @@
-//! Event streams of schedulers and operators.
+//! Tests of the event streams of schedulers and operators.
 
 use std::time::Duration;
 
@@ -24,7 +24,7 @@ async fn operator_events(rig: &Rig) -> Events {
 }
 
 #[tokio::test]
-async fn heartbeats_come_at_once_and_then_every_fifteen_seconds() {
+async fn heartbeats_are_sent_immediately_and_then_every_fifteen_seconds() {
     let rig = Rig::paused(Flags::default()).await;
     let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n"})).await;
     let subscribed = scheduler.events.next().await;
@@ -43,9 +43,9 @@ async fn heartbeats_come_at_once_and_then_every_fifteen_seconds() {
     rig.node.shutdown().await;
 }
 
-/// Clients that take each chunk for a record depend on it.
+/// Some clients treat each HTTP chunk as one record.
 #[tokio::test]
-async fn each_record_is_one_chunk_of_http() {
+async fn each_record_is_one_http_chunk() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut stream = TcpStream::connect(rig.node.address()).await.unwrap();
@@ -85,7 +85,7 @@ async fn each_record_is_one_chunk_of_http() {
 }
 
 #[tokio::test]
-async fn scheduler_that_does_not_read_is_cut_off() {
+async fn stalled_scheduler_is_disconnected() {
     let rig = Rig::with(Clock::system(), Flags::default(), |components| {
         components.stream_bytes_max = 1 << 20;
     })
@@ -103,7 +103,7 @@ async fn scheduler_that_does_not_read_is_cut_off() {
             data: vec![0; 1 << 19],
         });
     }
-    // It still holds the connection open, and reads nothing.
+    // The scheduler keeps the connection open without reading.
     loop {
         let frameworks = rig.get("/frameworks").await.json();
         if frameworks["frameworks"][0]["connected"] == json!(false) {
@@ -116,7 +116,7 @@ async fn scheduler_that_does_not_read_is_cut_off() {
         match scheduler.events.chunk().await {
             Some(Ok(chunk)) => read += chunk.len(),
             Some(Err(error)) => break error,
-            None => panic!("the stream ended well after {read} bytes"),
+            None => panic!("the stream closed without an error after {read} bytes"),
         }
     };
     assert!(!error.is_empty() && read < 40 << 19);
@@ -124,7 +124,7 @@ async fn scheduler_that_does_not_read_is_cut_off() {
 }
 
 #[tokio::test]
-async fn operator_hears_of_the_whole_state_and_then_of_every_change() {
+async fn operator_receives_the_full_state_and_then_every_change() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (mut agent, agent_id) = Peer::agent(&rig, "cpus:2;mem:1024;disk:1024").await;
@@ -172,7 +172,7 @@ async fn operator_hears_of_the_whole_state_and_then_of_every_change() {
 }
 
 #[tokio::test]
-async fn protobuf_stream_says_the_same() {
+async fn protobuf_stream_has_the_same_events() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let call = json!({"type": "SUBSCRIBE"}).to_string().into_bytes();
@@ -193,7 +193,7 @@ async fn protobuf_stream_says_the_same() {
 }
 
 #[tokio::test]
-async fn end_of_an_executor_is_a_failure_with_its_status() {
+async fn executor_exit_is_reported_as_a_failure_with_its_status() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (mut agent, agent_id) = Peer::agent(&rig, "cpus:2;mem:1024;disk:1024").await;
@@ -217,7 +217,7 @@ async fn end_of_an_executor_is_a_failure_with_its_status() {
 }
 
 #[tokio::test]
-async fn offer_that_is_not_answered_in_time_is_rescinded() {
+async fn offer_is_rescinded_after_the_offer_timeout() {
     let rig = Rig::paused(Flags { offer_timeout: Some(Duration::from_secs(2)), ..Flags::default() }).await;
     let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
     let mut scheduler = rig.framework().await;
@@ -230,7 +230,7 @@ async fn offer_that_is_not_answered_in_time_is_rescinded() {
 }
 
 #[tokio::test]
-async fn framework_has_its_failover_timeout_to_come_back() {
+async fn framework_can_resubscribe_only_within_its_failover_timeout() {
     let rig = Rig::paused(Flags::default()).await;
     let info = json!({"user": "u", "name": "n", "failover_timeout": 60.0});
     let mut scheduler = rig.subscribe(info.clone()).await;
@@ -256,7 +256,7 @@ async fn framework_has_its_failover_timeout_to_come_back() {
     rig.node.clock().advance(Duration::from_secs(60)).await;
     rig.node.clock().settle().await;
     assert_eq!(rig.get("/frameworks").await.json()["completed_frameworks"][0]["id"], id["value"]);
-    // Its id is spent.
+    // The ID cannot be reused.
     let mut late = rig.subscribe(json!({"user": "u", "name": "n", "id": id})).await;
     let error = late.events.next().await;
     assert_eq!(error["error"]["message"], "Framework has been removed");

@@ -1,4 +1,4 @@
-//! The older endpoints that change something.
+//! Tests of the pre-v1 endpoints that modify state.
 
 use libprocess::http::Method;
 use serde_json::{Value, json};
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use crate::peer::Peer;
 use crate::rig::Rig;
 
-/// Posts a body without a type, as old clients do.
+/// Posts a body without a `Content-Type`, as old clients do.
 async fn post(rig: &Rig, path: &str, body: &str) -> (u16, String) {
     let answer = rig.ask(Method::POST, path, &[], body.as_bytes().to_vec()).await;
     (answer.status, answer.text().to_owned())
@@ -22,7 +22,7 @@ fn disk(with: &Value) -> Value {
 }
 
 #[tokio::test]
-async fn forms_change_what_they_say() {
+async fn forms_manage_reservations_and_volumes() {
     let rig = Rig::start().await;
     let (_agent, id) = Peer::agent(&rig, "cpus:2;mem:1024;disk:1024").await;
     let volume =
@@ -35,7 +35,7 @@ async fn forms_change_what_they_say() {
         assert_eq!(post(&rig, path, &body).await, (202, String::new()), "{path}");
     }
     assert_eq!(reserved().await["web"][0]["disk"]["persistence"]["id"], "v");
-    // It is not free while there is a volume on it.
+    // The disk cannot be unreserved while it holds a volume.
     assert_eq!(post(&rig, "/unreserve", &form("resources", &disk(&json!({})))).await.0, 409);
     for (path, body) in [
         ("/destroy-volumes", form("volumes", &volume)),
@@ -48,7 +48,7 @@ async fn forms_change_what_they_say() {
 }
 
 #[tokio::test]
-async fn forms_that_lack_something_are_refused_with_its_name() {
+async fn invalid_forms_are_rejected_with_the_field_name() {
     let rig = Rig::start().await;
     let (_agent, id) = Peer::agent(&rig, "cpus:2;mem:1024").await;
     let of = |rest: &str| format!("slaveId={id}{rest}");
@@ -80,7 +80,7 @@ async fn forms_that_lack_something_are_refused_with_its_name() {
 }
 
 #[tokio::test]
-async fn framework_is_torn_down_by_a_call() {
+async fn teardown_call_removes_the_framework() {
     let rig = Rig::start().await;
     let scheduler = rig.framework().await;
     let call = |id: &Value| json!({"type": "TEARDOWN", "teardown": {"framework_id": id}});

@@ -1,4 +1,4 @@
-//! A master over its public face: HTTP and the messages of drivers and agents.
+//! Tests of a master through its public interfaces: HTTP and the messages of drivers and agents.
 
 mod access;
 mod agents;

@@ -1,4 +1,4 @@
-//! The numbers under `master/`.
+//! Tests of the metrics under `master/`.
 
 use mesos_api::internal::{FrameworkRegisteredMessage, RegisterFrameworkMessage, UnregisterFrameworkMessage};
 use mesos_api::v1::FrameworkInfo;
@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::peer::{Peer, task};
 use crate::rig::Rig;
 
-/// Everything that Mesos has there, whatever happened.
+/// The metrics that always exist, regardless of activity.
 const FIXED: &str = "\
 uptime_secs elected slaves_connected slaves_disconnected slaves_active slaves_inactive slaves_unreachable \
 frameworks_connected frameworks_disconnected frameworks_active frameworks_inactive outstanding_offers \
@@ -46,7 +46,7 @@ async fn fresh_master_has_every_fixed_metric_and_no_other() {
 }
 
 #[tokio::test]
-async fn numbers_follow_what_happens() {
+async fn metrics_reflect_cluster_activity() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (_agent, _) = Peer::agent(&rig, "cpus:4;mem:1024;disk:1024").await;
@@ -78,9 +78,9 @@ async fn numbers_follow_what_happens() {
     rig.node.shutdown().await;
 }
 
-/// More than are summed up on the spot.
+/// Uses more agents than are summed inline.
 #[tokio::test]
-async fn resources_of_many_agents_are_summed_up() {
+async fn resources_of_many_agents_are_summed() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut agents = Vec::new();
@@ -119,9 +119,9 @@ async fn messages_of_a_principal_are_counted_while_it_has_a_framework() {
     rig.node.shutdown().await;
 }
 
-/// What `/metrics` tells has a name, a unit and an explanation: nothing is left to guessing.
+/// Every metric in `/metrics` has an explicit name, unit and description, rather than a generated fallback.
 #[tokio::test]
-async fn prometheus_accepts_all_that_it_reads() {
+async fn metrics_page_passes_promtool() {
     let rig = Rig::start().await;
     let (_agent, _) = Peer::agent(&rig, "cpus:8;mem:4096").await;
     let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n", "principal": "p\"\\/q"})).await;
@@ -143,7 +143,7 @@ async fn prometheus_accepts_all_that_it_reads() {
     let check = check.args(["check", "metrics"]).stdin(std::process::Stdio::piped());
     let check = check.stdout(std::process::Stdio::piped()).stderr(std::process::Stdio::piped()).spawn();
     let Ok(mut check) = check else {
-        return mesos_testing::skip("there is no promtool (Debian: prometheus)");
+        return mesos_testing::skip("promtool is not installed (Debian package: prometheus)");
     };
     std::io::Write::write_all(&mut check.stdin.take().unwrap(), page.as_bytes()).unwrap();
     let checked = check.wait_with_output().unwrap();

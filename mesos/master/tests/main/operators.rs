@@ -1,4 +1,4 @@
-//! The v1 API of operators.
+//! Tests of the v1 operator API.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ fn call(r#type: &str) -> Value {
 }
 
 #[tokio::test]
-async fn request_is_refused_by_the_first_check_that_fails() {
+async fn request_is_rejected_by_the_first_failing_check() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let check = async |headers: &[(&str, &str)], body: &str, status: u16, part: &str| {
@@ -33,14 +33,14 @@ async fn request_is_refused_by_the_first_check_that_fails() {
     check(JSON, "garbage", 400, "").await;
     check(JSON, r#"{"type":"UNKNOWN"}"#, 501, "UNKNOWN").await;
     check(JSON, r#"{"type":"TEARDOWN"}"#, 400, "'teardown'").await;
-    // The longest prefix that is routed answers.
+    // The route with the longest matching prefix handles the request.
     assert_eq!(rig.post("/api/v1/operator", &call("GET_HEALTH")).await.status, 200);
     assert_eq!(rig.post("/master/api/v1?x=y", &call("GET_HEALTH")).await.status, 200);
     rig.node.shutdown().await;
 }
 
 #[tokio::test]
-async fn what_the_master_says_of_itself() {
+async fn master_reports_its_health_version_info_flags_and_metrics() {
     let flags = Flags { cluster: Some("c".into()), ..Flags::default() };
     let rig = Rig::with(libprocess::Clock::system(), flags, |_| {}).await;
     rig.recovered().await;
@@ -59,7 +59,7 @@ async fn what_the_master_says_of_itself() {
 }
 
 #[tokio::test]
-async fn log_is_turned_up_for_a_while() {
+async fn log_level_is_raised_temporarily() {
     let rig = Rig::paused(Flags::default()).await;
     let set = json!({"type": "SET_LOGGING_LEVEL",
         "set_logging_level": {"level": 2, "duration": {"nanoseconds": 5_000_000_000_u64}}});
@@ -89,9 +89,9 @@ async fn files_are_listed_and_read() {
     rig.node.shutdown().await;
 }
 
-/// Everything that shows the cluster, in both forms.
+/// Covers the calls that return cluster state, in both encodings.
 #[tokio::test]
-async fn protobuf_and_json_say_the_same() {
+async fn protobuf_and_json_responses_are_equivalent() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024;disk(web):1024;ports:[31000-31005]").await;
@@ -134,7 +134,7 @@ async fn protobuf_and_json_say_the_same() {
 }
 
 #[tokio::test]
-async fn agent_is_marked_gone_once_and_for_all() {
+async fn marking_an_agent_gone_is_permanent_and_idempotent() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (mut agent, id) = Peer::agent(&rig, "cpus:2;mem:1024").await;
@@ -156,7 +156,7 @@ async fn agent_is_marked_gone_once_and_for_all() {
 }
 
 #[tokio::test]
-async fn resources_are_reserved_where_they_are_free() {
+async fn only_available_resources_can_be_reserved() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (mut agent, id) = Peer::agent(&rig, "cpus:2;mem:1024").await;
@@ -210,7 +210,7 @@ async fn machines_go_down_for_maintenance_and_come_up_again() {
     rig.node.shutdown().await;
 }
 
-/// Lets everybody do everything but see tasks, launch as root and tear frameworks down.
+/// An authorizer that allows everything except viewing tasks, viewing flags and tearing down frameworks.
 struct NoTasks;
 
 impl mesos_auth::Authorizer for NoTasks {
@@ -234,7 +234,7 @@ impl mesos_auth::Approver for Always {
 }
 
 #[tokio::test]
-async fn what_one_may_not_see_is_left_out_everywhere() {
+async fn unauthorized_entities_are_omitted_from_all_responses() {
     let rig = Rig::with(libprocess::Clock::system(), Flags::default(), |components| {
         components.authorizer = std::sync::Arc::new(NoTasks);
     })

@@ -1,4 +1,4 @@
-//! An agent or a driver: a process on a node of its own that collects the messages it gets.
+//! A mock agent or driver: a process on its own node that collects the messages it receives.
 
 use libprocess::{Clock, Context, Node, Pid, Process, Upid, WireMessage};
 use mesos_api::internal::{
@@ -13,7 +13,7 @@ use tokio::sync::mpsc;
 
 use crate::rig::{PATIENCE, Rig};
 
-/// The messages that agents and drivers get.
+/// The messages that agents and drivers receive.
 const MESSAGES: [&str; 21] = [
     "mesos.internal.SlaveRegisteredMessage",
     "mesos.internal.SlaveReregisteredMessage",
@@ -60,7 +60,7 @@ impl Process for PeerProcess {
     }
 }
 
-/// The test's side of it.
+/// The test's handle to a mock agent or driver.
 pub(crate) struct Peer {
     pub(crate) node: Node,
     pid: Pid<PeerProcess>,
@@ -79,7 +79,7 @@ impl Peer {
         Self { node, pid, master: rig.master.upid().clone(), messages: received, pings: pinged }
     }
 
-    /// An agent that has registered.
+    /// Starts an agent and registers it.
     pub(crate) async fn agent(rig: &Rig, resources: &str) -> (Self, String) {
         let mut agent = Self::start(rig, "slave(1)").await;
         agent.send(register(resources));
@@ -91,7 +91,7 @@ impl Peer {
         self.pid.upid()
     }
 
-    /// Sends the master a message.
+    /// Sends a message to the master.
     pub(crate) fn send<M: WireMessage>(&self, message: M) {
         let master = self.master.clone();
         self.pid.tell(move |_, cx| {
@@ -100,7 +100,7 @@ impl Peer {
         });
     }
 
-    /// Sends the master a message in the bytes that the tables of the wire give.
+    /// Sends a message to the master, encoded from the wire format tables.
     pub(crate) fn say(&self, name: &str, message: &Value) {
         let (master, name) = (self.master.clone(), format!("mesos.internal.{name}Message"));
         let body = wire::encode(&name, message);
@@ -110,11 +110,12 @@ impl Peer {
         });
     }
 
-    /// The next message of this name, read by the tables. Those before it must be readable, and no order to end.
+    /// Returns the next message with this name, decoded with the wire format tables. Skipped messages must be
+    /// decodable and must not be shutdown or kill messages.
     pub(crate) async fn hear(&mut self, wanted: &str) -> Value {
         loop {
             let message = tokio::time::timeout(PATIENCE, self.messages.recv()).await;
-            let (name, body) = message.unwrap_or_else(|_| panic!("no {wanted} in time")).unwrap();
+            let (name, body) = message.unwrap_or_else(|_| panic!("timed out waiting for {wanted}")).unwrap();
             let message = wire::decode(name, &body);
             if name == format!("mesos.internal.{wanted}Message") {
                 return message;
@@ -127,22 +128,24 @@ impl Peer {
         self.pid.tell(|peer, _| peer.answers_pings = false);
     }
 
-    /// Sends the master something and waits for its answer: what was sent before has arrived then.
+    /// Sends a request to the master and waits for the response, which guarantees that earlier messages have
+    /// arrived.
     pub(crate) async fn round_trip(&mut self, _rig: &Rig) {
         self.send(SubmitSchedulerRequest { name: String::new() });
         let _: SubmitSchedulerResponse = self.expect().await;
     }
 
-    /// The next message, which must be of this type.
+    /// Returns the next message, which must have type `M`.
     pub(crate) async fn expect<M: WireMessage>(&mut self) -> M {
         let message = tokio::time::timeout(PATIENCE, self.messages.recv()).await;
-        let (name, body) = message.unwrap_or_else(|_| panic!("no {} in time", M::wire_name())).unwrap();
+        let (name, body) =
+            message.unwrap_or_else(|_| panic!("timed out waiting for {}", M::wire_name())).unwrap();
         assert_eq!(name, M::wire_name());
         M::decode_wire(&body).unwrap()
     }
 }
 
-/// What a new agent with these resources says.
+/// Returns the registration message of a new agent with these resources.
 pub(crate) fn register(resources: &str) -> RegisterSlaveMessage {
     use agent_info::capability::Type;
     let resources = Resources::parse(resources, "*").unwrap();
@@ -161,7 +164,7 @@ pub(crate) fn register(resources: &str) -> RegisterSlaveMessage {
     }
 }
 
-/// A command task for the agent of an offer.
+/// Returns a command task for the offer's agent.
 pub(crate) fn task(id: &str, offer: &Value, cpus: f64) -> Value {
     json!({
         "name": id,
@@ -175,12 +178,12 @@ pub(crate) fn task(id: &str, offer: &Value, cpus: f64) -> Value {
     })
 }
 
-/// What an agent says of a task that runs.
+/// Returns a `TASK_RUNNING` status update from an agent.
 pub(crate) fn running(agent: &Peer, agent_id: &str, framework: &str, task: &str) -> StatusUpdateMessage {
     update(agent, agent_id, framework, task, TaskState::TaskRunning)
 }
 
-/// What an agent says of a task in some state.
+/// Returns a status update with the given state from an agent.
 pub(crate) fn update(
     agent: &Peer,
     agent_id: &str,

@@ -1,4 +1,4 @@
-//! Quotas and weights, by the v1 API and the older endpoints.
+//! Tests of quotas and weights through the v1 API and the older endpoints.
 
 use libprocess::http::Method;
 use serde_json::{Value, json};
@@ -15,7 +15,7 @@ async fn send(rig: &Rig, method: Method, path: &str, body: &str) -> Answer {
 }
 
 #[tokio::test]
-async fn quota_is_set_shown_and_removed() {
+async fn quota_can_be_set_read_and_removed() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
@@ -42,7 +42,7 @@ async fn quota_is_set_shown_and_removed() {
 }
 
 #[tokio::test]
-async fn quota_endpoint_takes_the_older_form() {
+async fn quota_endpoint_accepts_the_v0_format() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
@@ -67,7 +67,7 @@ async fn quota_endpoint_takes_the_older_form() {
 }
 
 #[tokio::test]
-async fn weights_are_set_and_shown() {
+async fn weights_can_be_set_and_read() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let put = async |body: &str, status: u16| {
@@ -107,7 +107,10 @@ async fn role_is_explained() {
     assert_eq!(explained["frameworks"][0]["state"], "ACTIVE");
     assert_eq!(explained["dominant_share"], 1.0);
     let reasons = &explained["frameworks"][0]["reasons"];
-    assert!(reasons.as_array().is_some_and(|reasons| !reasons.is_empty()), "all is offered: {explained}");
+    assert!(
+        reasons.as_array().is_some_and(|reasons| !reasons.is_empty()),
+        "expected a reason, because all resources are offered: {explained}"
+    );
 
     let request = json!({"role": "q", "guarantee": guarantee(1.5)}).to_string();
     assert_eq!(send(&rig, Method::POST, "/quota", &request).await.status, 200);
@@ -127,7 +130,7 @@ async fn role_is_explained() {
 }
 
 #[tokio::test]
-async fn quotas_with_limits_are_set_and_shown() {
+async fn quotas_with_limits_can_be_set_and_read() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
@@ -160,7 +163,7 @@ async fn quotas_with_limits_are_set_and_shown() {
 }
 
 #[tokio::test]
-async fn role_is_explained_to_pages() {
+async fn role_explanation_is_available_over_get() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;

@@ -1,4 +1,4 @@
-//! What readers get while others read, too, and while things change.
+//! Tests of reads that run concurrently with other reads and with changes.
 
 use std::io::Read;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 use crate::peer::{Peer, register, running, task};
 use crate::rig::{Events, JSON, PATIENCE, Rig};
 
-/// An agent whose description is long.
+/// Registers an agent with a large `AgentInfo`.
 async fn large_agent(rig: &Rig, bytes: usize) -> (Peer, String) {
     let mut agent = Peer::start(rig, "slave(1)").await;
     let id = register_large(&mut agent, bytes).await;
@@ -37,7 +37,7 @@ async fn register_large(agent: &mut Peer, bytes: usize) -> String {
 }
 
 #[tokio::test]
-async fn both_forms_of_the_state_say_the_same() {
+async fn json_and_protobuf_state_are_equivalent() {
     let rig = Rig::paused(Flags::default()).await;
     let (agent, agent_id) = Peer::agent(&rig, "cpus:4;mem:1024;disk:1024").await;
     let mut scheduler = rig.framework().await;
@@ -51,7 +51,7 @@ async fn both_forms_of_the_state_say_the_same() {
     scheduler.events.expect("UPDATE").await;
     let over = rig.framework().await;
     rig.operator_ok(json!({"type": "TEARDOWN", "teardown": {"framework_id": over.framework_id}})).await;
-    // From here on nothing happens.
+    // Wait until the state stops changing.
     rig.node.clock().settle().await;
 
     for call in ["GET_STATE", "GET_AGENTS", "GET_FRAMEWORKS", "GET_EXECUTORS", "GET_TASKS"] {
@@ -60,7 +60,7 @@ async fn both_forms_of_the_state_say_the_same() {
         let in_protobuf = rig.ask(Method::POST, "/api/v1", &accept, body.clone()).await;
         let in_json = rig.ask(Method::POST, "/api/v1", JSON, body).await;
         let response: master::Response = protobuf::decode(&in_protobuf.body).unwrap();
-        // As it would be if it were written in one piece.
+        // The output matches serializing the whole message in one pass.
         assert_eq!(in_json.text(), json::to_string(&response));
         assert_eq!(in_json.json()["type"], call);
     }
@@ -72,11 +72,11 @@ async fn both_forms_of_the_state_say_the_same() {
 }
 
 #[tokio::test]
-async fn who_has_the_state_is_told_so_until_it_changes() {
+async fn conditional_get_returns_304_until_the_state_changes() {
     let rig = Rig::paused(Flags::default()).await;
     let mut schedulers = Vec::new();
     for path in ["/state", "/state-summary", "/slaves", "/frameworks", "/tasks", "/roles"] {
-        // From here on nothing happens.
+        // Wait until the state stops changing.
         rig.node.clock().settle().await;
         let first = rig.get(path).await;
         let tag = first.headers["etag"].to_str().unwrap().to_owned();
@@ -95,7 +95,7 @@ async fn who_has_the_state_is_told_so_until_it_changes() {
 }
 
 #[tokio::test]
-async fn long_state_is_packed_for_who_takes_that() {
+async fn large_state_is_compressed_for_clients_that_accept_gzip() {
     let rig = Rig::start().await;
     let (_agent, agent_id) = large_agent(&rig, 200_000).await;
     let plain = rig.get("/state").await;
@@ -110,7 +110,7 @@ async fn long_state_is_packed_for_who_takes_that() {
     let jsonp = rig.get("/state?jsonp=cb").await;
     assert_eq!(jsonp.text(), format!("cb({});", plain.text()));
 
-    // The first event of a subscriber comes in several chunks then, and is still one record.
+    // With a large state, a subscriber's first event spans several chunks but is still one record.
     let call = json!({"type": "SUBSCRIBE"}).to_string().into_bytes();
     let mut events = Events::new(rig.open(Method::POST, "/api/v1", JSON, call).await);
     let state = events.next().await["subscribed"]["get_state"].clone();
@@ -120,7 +120,7 @@ async fn long_state_is_packed_for_who_takes_that() {
 }
 
 #[tokio::test]
-async fn lists_are_told_in_parts_to_who_asks_for_that() {
+async fn lists_support_pagination_and_field_selection() {
     let rig = Rig::start().await;
     let (_agent, agent_id) = Peer::agent(&rig, "cpus:4;mem:1024").await;
     let schedulers = [rig.framework().await, rig.framework().await];
@@ -134,7 +134,7 @@ async fn lists_are_told_in_parts_to_who_asks_for_that() {
     rig.node.shutdown().await;
 }
 
-/// Lets everybody see everything, until the test names the only framework that may be seen.
+/// An authorizer that allows everything until the test restricts visibility to one framework.
 #[derive(Default)]
 struct Changing(Arc<Mutex<Option<String>>>);
 
@@ -155,9 +155,9 @@ impl Approver for Only {
     }
 }
 
-/// What was written for one who may see everything is there, and nothing has changed but who asks.
+/// The cache holds an unrestricted rendering of the same state, and only the client's visibility differs.
 #[tokio::test]
-async fn who_sees_less_gets_nothing_of_who_sees_more() {
+async fn restricted_client_gets_no_data_cached_for_unrestricted_clients() {
     let only = Arc::new(Mutex::new(None));
     let rig = Rig::with(libprocess::Clock::system(), Flags::default(), |components| {
         components.authorizer = Arc::new(Changing(Arc::clone(&only)));
@@ -199,7 +199,7 @@ async fn who_sees_less_gets_nothing_of_who_sees_more() {
 }
 
 #[tokio::test]
-async fn many_readers_at_once_all_get_an_answer_of_their_time() {
+async fn concurrent_readers_all_get_current_state() {
     let rig = Rig::start().await;
     for count in 1..=5 {
         let info = json!({"user": "u", "name": "n", "failover_timeout": 3600.0});
@@ -212,9 +212,9 @@ async fn many_readers_at_once_all_get_an_answer_of_their_time() {
     rig.node.shutdown().await;
 }
 
-/// They are made to wait for each other, and never given what was written before they asked.
+/// Concurrent requests are coalesced, but must never receive state older than the request.
 #[tokio::test]
-async fn readers_that_ask_together_again_and_again_see_all_that_has_happened() {
+async fn coalesced_reads_never_return_stale_state() {
     let rig = Rig::start().await;
     let mut schedulers = Vec::new();
     for _ in 0..20 {
@@ -226,9 +226,9 @@ async fn readers_that_ask_together_again_and_again_see_all_that_has_happened() {
     rig.node.shutdown().await;
 }
 
-/// What is in the state that comes first is no news, and everything else is.
+/// Each framework appears either in the initial state or in an event, never in both.
 #[tokio::test]
-async fn subscribers_hear_of_each_framework_once_while_others_come() {
+async fn concurrent_subscribers_see_each_framework_exactly_once() {
     const FRAMEWORKS: usize = 30;
     let rig = Rig::start().await;
     let subscribe = async {
@@ -264,9 +264,9 @@ async fn subscribers_hear_of_each_framework_once_while_others_come() {
 }
 
 #[tokio::test]
-async fn subscriber_that_does_not_read_is_told_cut_off_and_counted() {
+async fn stalled_subscriber_is_notified_disconnected_and_counted() {
     const EVENT_BYTES: usize = 1 << 20;
-    /// More than the buffers of a connection may take in.
+    /// More than a connection's buffers can hold.
     const EVENTS_MAX: usize = 200;
     let rig = Rig::with(libprocess::Clock::system(), Flags::default(), |components| {
         components.stream_bytes_max = 4 * EVENT_BYTES;
@@ -283,7 +283,7 @@ async fn subscriber_that_does_not_read_is_told_cut_off_and_counted() {
     let mut events = 0;
     while rig.metric("master/operator_event_stream_subscribers_cut_off").await != Some(1.0) {
         events += 1;
-        assert!(events < EVENTS_MAX, "it is never cut off");
+        assert!(events < EVENTS_MAX, "the stalled subscriber was never disconnected");
         let id = register_large(&mut agent, EVENT_BYTES).await;
         agent.send(UnregisterSlaveMessage { slave_id: id.as_str().into() });
         eager.expect("AGENT_ADDED").await;

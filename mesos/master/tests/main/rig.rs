@@ -1,4 +1,4 @@
-//! A master on a node, and a client for it.
+//! A test fixture: a master on its own node, with an HTTP client.
 
 use std::time::Duration;
 
@@ -10,17 +10,17 @@ use mesos_master::{Components, Flags, Master};
 use mesos_registrar::Registrar;
 use serde_json::{Value, json};
 
-/// Real time: how long a test waits for what must come.
+/// The real-time timeout for anything that a test waits for.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
 
-/// A master that a test talks to.
+/// A master under test.
 pub(crate) struct Rig {
     pub(crate) node: Node,
     pub(crate) master: Master,
     client: Client,
 }
 
-/// An answer, read to its end.
+/// A fully read HTTP response.
 #[derive(Debug)]
 pub(crate) struct Answer {
     pub(crate) status: u16,
@@ -42,12 +42,12 @@ impl Answer {
 impl Rig {
     pub(crate) async fn start() -> Self {
         let rig = Self::with(Clock::system(), Flags::default(), |_| {}).await;
-        // Until then it drops messages.
+        // The master drops messages until it has recovered.
         rig.recovered().await;
         rig
     }
 
-    /// A master whose time only passes when the test says so.
+    /// Starts a master with a paused clock.
     pub(crate) async fn paused(flags: Flags) -> Self {
         let rig = Self::with(Clock::paused(Time::from_nanos(1_500_000_000_000_000_000)), flags, |_| {}).await;
         rig.recovered().await;
@@ -62,7 +62,7 @@ impl Rig {
         Self { node, master, client: Client::new() }
     }
 
-    /// A master with another registrar.
+    /// Starts a master with a custom registrar.
     pub(crate) async fn with_registrar(registrar: impl FnOnce(&Node) -> Registrar) -> Self {
         let node = Master::prepare(Node::builder()).start().await.unwrap();
         let flags = Flags::default();
@@ -73,12 +73,12 @@ impl Rig {
         Self { node, master, client: Client::new() }
     }
 
-    /// The metric of this name, if there is one.
+    /// Returns the value of a metric, if it exists.
     pub(crate) async fn metric(&self, name: &str) -> Option<f64> {
         self.node.metrics().snapshot(None).await.get(name).copied()
     }
 
-    /// Waits until the master has read its registry.
+    /// Waits until the master has recovered its registry.
     pub(crate) async fn recovered(&self) {
         let health = json!({"type": "GET_HEALTH"});
         while self.post("/api/v1", &health).await.status == 503 {
@@ -118,17 +118,17 @@ impl Rig {
         self.ask(Method::GET, path, &[], Vec::new()).await
     }
 
-    /// A call in JSON.
+    /// Posts a call as JSON.
     pub(crate) async fn post(&self, path: &str, call: &Value) -> Answer {
         self.ask(Method::POST, path, JSON, call.to_string().into_bytes()).await
     }
 
-    /// A call of an operator that must work.
+    /// Sends an operator call that must succeed, and returns the response.
     pub(crate) async fn operator(&self, call: Value) -> Value {
         self.post("/api/v1", &call).await.json()
     }
 
-    /// A call of an operator that must be answered by 200 without a body.
+    /// Sends an operator call that must return 200 with an empty body.
     pub(crate) async fn operator_ok(&self, call: Value) {
         let answer = self.post("/api/v1", &call).await;
         assert_eq!((answer.status, answer.text()), (200, ""));
@@ -141,7 +141,7 @@ impl Rig {
         self.call(scheduler, accept).await;
     }
 
-    /// Subscribes a framework, as the call says.
+    /// Subscribes a framework with the given `FrameworkInfo`.
     pub(crate) async fn subscribe(&self, framework_info: Value) -> Scheduler {
         let mut call = json!({"type": "SUBSCRIBE", "subscribe": {"framework_info": framework_info}});
         if let Some(id) = call["subscribe"]["framework_info"].get("id").cloned() {
@@ -154,14 +154,14 @@ impl Rig {
         Scheduler { events: Events::new(response), stream_id, framework_id: Value::Null }
     }
 
-    /// A subscribed framework with the default role.
+    /// Subscribes a framework with the default role and waits for `SUBSCRIBED`.
     pub(crate) async fn framework(&self) -> Scheduler {
         let mut scheduler = self.subscribe(json!({"user": "u", "name": "test"})).await;
         scheduler.welcomed().await;
         scheduler
     }
 
-    /// A scheduler's call that must be accepted.
+    /// Sends a scheduler call that must be accepted.
     pub(crate) async fn call(&self, scheduler: &Scheduler, call: Value) {
         let answer = self.scheduler_call(scheduler, call).await;
         assert_eq!((answer.status, answer.text()), (202, ""));
@@ -192,14 +192,14 @@ impl Scheduler {
         assert_eq!(self.events.next().await, json!({"type": "HEARTBEAT"}));
     }
 
-    /// The first offer of the next OFFERS.
+    /// Returns the first offer of the next `OFFERS` event.
     pub(crate) async fn offer(&mut self) -> Value {
         let event = self.events.expect("OFFERS").await;
         event["offers"]["offers"][0].clone()
     }
 }
 
-/// A stream of events in JSON.
+/// A stream of JSON events.
 pub(crate) struct Events {
     response: ClientResponse,
     decoder: recordio::Decoder,
@@ -211,23 +211,24 @@ impl Events {
         Self { response, decoder: recordio::Decoder::default(), ready: Vec::new() }
     }
 
-    /// The next event; none at the end of the stream.
+    /// Returns the next event, or `None` at the end of the stream.
     pub(crate) async fn try_next(&mut self) -> Option<Value> {
         while self.ready.is_empty() {
-            let chunk =
-                tokio::time::timeout(PATIENCE, self.response.chunk()).await.expect("an event in time")?;
+            let chunk = tokio::time::timeout(PATIENCE, self.response.chunk())
+                .await
+                .expect("timed out waiting for an event")?;
             self.ready = self.decoder.push(&chunk.unwrap()).unwrap();
         }
         let record = self.ready.remove(0);
-        assert!(!record.contains(&b'\n'), "a line feed in a record");
+        assert!(!record.contains(&b'\n'), "a record contains a line feed");
         Some(serde_json::from_slice(&record).unwrap())
     }
 
     pub(crate) async fn next(&mut self) -> Value {
-        self.try_next().await.expect("another event")
+        self.try_next().await.expect("the stream closed unexpectedly")
     }
 
-    /// The next event that is not a heartbeat, which must be of this type.
+    /// Skips heartbeats and returns the next event, which must have the given type.
     pub(crate) async fn expect(&mut self, r#type: &str) -> Value {
         loop {
             let event = self.next().await;
@@ -238,9 +239,11 @@ impl Events {
         }
     }
 
-    /// The next piece as it came over the connection.
+    /// Returns the next raw chunk of the response body.
     pub(crate) async fn chunk(&mut self) -> Option<Result<Vec<u8>, String>> {
-        let chunk = tokio::time::timeout(PATIENCE, self.response.chunk()).await.expect("a chunk in time")?;
+        let chunk = tokio::time::timeout(PATIENCE, self.response.chunk())
+            .await
+            .expect("timed out waiting for a chunk")?;
         Some(chunk.map(|chunk| chunk.to_vec()).map_err(|error| error.to_string()))
     }
 }

@@ -1,4 +1,4 @@
-//! All agents come back at once, and none waits for an answer before it asks again.
+//! A reregistration storm: all agents reregister at once and retry without waiting for a response.
 
 use std::collections::BTreeSet;
 
@@ -10,14 +10,14 @@ const AGENTS: usize = 40;
 const REPEATS: usize = 10;
 
 #[tokio::test]
-async fn agents_that_repeat_themselves_in_a_storm_count_once() {
+async fn duplicate_reregistrations_in_a_storm_count_once() {
     let rig = Rig::start().await;
     let mut agents = Vec::new();
     for number in 0..AGENTS {
         let report = report(VERSIONS[number % 2], &format!("S{number}"), &format!("t{number}"));
         agents.push((Peer::start(&rig, "slave(1)").await, report));
     }
-    // First while they are being taken in, then when they are known.
+    // The first round arrives while the agents are being admitted, and the second after they are registered.
     for _ in 0..2 {
         for (agent, report) in agents.iter().cycle().take(AGENTS * REPEATS) {
             agent.say("ReregisterSlave", report);
@@ -32,11 +32,11 @@ async fn agents_that_repeat_themselves_in_a_storm_count_once() {
             tokio::task::yield_now().await;
         }
     };
-    tokio::time::timeout(PATIENCE, all_heard).await.expect("all messages in time");
+    tokio::time::timeout(PATIENCE, all_heard).await.expect("timed out waiting for all messages");
     for name in ["slaves_active", "slave_reregistrations", "tasks_running", "cpus_used"] {
         assert_eq!(rig.metric(&format!("master/{name}")).await, Some(AGENTS as f64), "{name}");
     }
-    // The allocator has counted as the master has: of four CPUs one is reserved, and one is used.
+    // The allocator agrees with the master: of four CPUs, one is reserved and one is in use.
     let mut scheduler = rig.subscribe(framework()).await;
     scheduler.welcomed().await;
     let mut offered = BTreeSet::new();

@@ -1,4 +1,4 @@
-//! Drivers of the older protocol.
+//! Tests with v0 scheduler drivers.
 
 use mesos_api::internal::{
     DeactivateFrameworkMessage, FrameworkErrorMessage, FrameworkRegisteredMessage,
@@ -98,7 +98,7 @@ async fn driver_subscribes_launches_and_acknowledges() {
 }
 
 #[tokio::test]
-async fn oldest_messages_register_and_reregister() {
+async fn legacy_messages_register_and_reregister() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut driver = Peer::start(&rig, "scheduler-1").await;
@@ -112,7 +112,7 @@ async fn oldest_messages_register_and_reregister() {
 
     driver.send(RegisterFrameworkMessage { framework: info() });
     let registered: FrameworkRegisteredMessage = driver.expect().await;
-    // It did not hear that, and asks again.
+    // The driver retries as if the response had been lost.
     driver.send(RegisterFrameworkMessage { framework: info() });
     let again: FrameworkRegisteredMessage = driver.expect().await;
     assert_eq!(again.framework_id, registered.framework_id);
@@ -132,9 +132,10 @@ async fn oldest_messages_register_and_reregister() {
     rig.node.shutdown().await;
 }
 
-/// Observed with real drivers: one that starts with an id hears registered, not reregistered.
+/// As observed with real drivers, one that starts with an ID receives `registered` rather than
+/// `reregistered`.
 #[tokio::test]
-async fn driver_that_starts_with_an_unknown_id_is_told_registered() {
+async fn driver_that_starts_with_an_unknown_id_is_registered() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut driver = Peer::start(&rig, "scheduler-1").await;
@@ -145,7 +146,7 @@ async fn driver_that_starts_with_an_unknown_id_is_told_registered() {
 }
 
 #[tokio::test]
-async fn framework_of_a_driver_takes_no_calls_over_http() {
+async fn driver_framework_rejects_http_calls() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut driver = Peer::start(&rig, "scheduler-1").await;
@@ -160,7 +161,7 @@ async fn framework_of_a_driver_takes_no_calls_over_http() {
 }
 
 #[tokio::test]
-async fn call_from_another_process_than_the_driver_is_dropped() {
+async fn call_from_a_process_other_than_the_driver_is_dropped() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut driver = Peer::start(&rig, "scheduler-1").await;
@@ -179,7 +180,7 @@ async fn call_from_another_process_than_the_driver_is_dropped() {
 }
 
 #[tokio::test]
-async fn driver_whose_connection_broke_is_removed_without_a_failover_timeout() {
+async fn disconnected_driver_without_a_failover_timeout_is_removed() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut driver = Peer::start(&rig, "scheduler-1").await;
@@ -198,7 +199,7 @@ async fn driver_whose_connection_broke_is_removed_without_a_failover_timeout() {
 }
 
 #[tokio::test]
-async fn schedulers_are_not_submitted() {
+async fn submit_scheduler_request_is_rejected() {
     let rig = Rig::start().await;
     let mut driver = Peer::start(&rig, "scheduler-1").await;
     driver.send(SubmitSchedulerRequest { name: "x".into() });

@@ -1,4 +1,4 @@
-//! The web page, and what the master answers for its sake.
+//! Tests of the web UI and the master endpoints that support it.
 
 use libprocess::http::Method;
 use mesos_api::v1::TaskState;
@@ -10,7 +10,7 @@ use crate::rig::Rig;
 const PATH: &str = "/api/ext/v1";
 
 #[tokio::test]
-async fn page_and_its_parts_are_served_with_a_policy() {
+async fn web_ui_assets_are_served_with_a_content_security_policy() {
     let rig = Rig::start().await;
     for path in ["/", "/master", "/master/"] {
         let page = rig.get(path).await;
@@ -34,7 +34,7 @@ async fn page_and_its_parts_are_served_with_a_policy() {
 }
 
 #[tokio::test]
-async fn tasks_are_listed_in_parts_that_fit_a_filter() {
+async fn task_list_supports_filters_and_pagination() {
     let rig = Rig::start().await;
     let (agent, agent_id) = Peer::agent(&rig, "cpus:8;mem:4096").await;
     let mut scheduler = rig.framework().await;
@@ -57,7 +57,7 @@ async fn tasks_are_listed_in_parts_that_fit_a_filter() {
         (told["total"].as_u64().unwrap(), ids.collect::<Vec<Value>>(), told)
     };
     let (total, ids, told) = list(json!({})).await;
-    // What has not begun is newer than all others.
+    // A task without a status sorts as the newest.
     assert_eq!((total, ids), (3, vec![json!("web.2"), json!("web.1"), json!("db")]));
     assert_eq!(told["frameworks"], json!([{"id": framework, "name": "test"}]));
     assert_eq!(told["agents"], json!([{"id": agent_id, "name": "host1"}]));
@@ -68,7 +68,7 @@ async fn tasks_are_listed_in_parts_that_fit_a_filter() {
     assert_eq!(list(json!({"task_id": {"value": "db"}})).await.1, [json!("db")]);
     let (total, ids, told) = list(json!({"states": ["TASK_FAILED"]})).await;
     assert_eq!((total, ids), (1, vec![json!("web.1")]));
-    // Of the others it is told how many there are.
+    // The counts still include tasks in other states.
     assert_eq!(told["counts"].as_array().unwrap().len(), 3);
     let call = json!({"type": "LIST_TASKS", "list_tasks": {"limit": -1}});
     assert_eq!(rig.post(PATH, &call).await.status, 400);
@@ -95,7 +95,7 @@ async fn offers_are_listed_with_the_names_of_their_frameworks() {
 }
 
 #[tokio::test]
-async fn agents_are_read_through_the_master() {
+async fn agent_endpoints_are_proxied_through_the_master() {
     let rig = Rig::start().await;
     let (agent, id) = Peer::agent(&rig, "cpus:8;mem:4096").await;
     let directory = tempfile::tempdir().unwrap();
@@ -107,7 +107,7 @@ async fn agents_are_read_through_the_master() {
     files.unwrap().attach("/sandbox", directory.path(), None);
     let read = rig.get(&format!("/agents/{id}/files/read?path=/sandbox/page.html&offset=0&jsonp=f")).await;
     assert_eq!(read.json(), json!({"offset": 0, "data": "<p>hello"}));
-    // A page in a sandbox is none of the master's.
+    // An HTML file from a sandbox must not be treated as one of the master's pages.
     let page = rig.get(&format!("/agents/{id}/files/download?path=/sandbox/page.html")).await;
     assert_eq!((page.status, page.text()), (200, "<p>hello"));
     assert!(page.headers["content-security-policy"].to_str().unwrap().starts_with("sandbox"));

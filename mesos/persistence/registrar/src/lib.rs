@@ -1,8 +1,8 @@
 //! Batched writes to the registry.
 //!
-//! A [`Registrar`] owns the registry of a leading master: it reads it once, marks it as the
-//! master's own, and from then on applies [operations](mesos_registry::Operation) to it. One
-//! write is in flight at a time; what arrives meanwhile goes out together in the next.
+//! A [`Registrar`] owns the registry of the leading master. It reads the registry once, records the master as
+//! its leader, and then applies [operations](mesos_registry::Operation) to it. Only one write is in flight at
+//! a time, and operations that arrive meanwhile are batched into the next.
 //!
 //! ```
 //! use mesos_api::v1::MasterInfo;
@@ -15,7 +15,7 @@
 //! let registry = registrar.recover(MasterInfo::default()).await?;
 //! assert_eq!(registry.agent_count(), 0);
 //! let mutated = registrar.apply(Operation::RemoveQuota("role".to_owned())).await?;
-//! assert_eq!(mutated, Ok(false)); // it had no quota
+//! assert_eq!(mutated, Ok(false)); // The role had no quota.
 //! # Ok(())
 //! # }
 //! ```

@@ -1,15 +1,15 @@
-//! What a registrar counts.
+//! The registrar's metrics.
 
 use std::time::Duration;
 
 use libprocess::Node;
 use libprocess::metrics::{Gauge, Started, Timer};
 
-/// Of several registrars on one node, the first one's numbers are shown.
+/// The registrar's metrics. If a node has several registrars, only the first one's are published.
 #[derive(Default)]
 pub(crate) struct Metrics {
     queued_operations: Option<Gauge>,
-    /// Shown from the time the registry was read.
+    /// Registered once the registry has been recovered.
     registry_size_bytes: Option<Gauge>,
     state_fetch: Option<Timer>,
     state_store: Option<Timer>,

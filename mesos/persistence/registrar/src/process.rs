@@ -1,4 +1,4 @@
-//! The registrar's process: what it waits for, and what waits for it.
+//! The registrar actor and its write queue.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -17,8 +17,8 @@ use crate::{Options, Storage, Stored};
 
 type Outcome = Result<bool, OperationError>;
 
-/// A registry is written whole, to every replica. While operations keep coming, the registrar rests between two writes
-/// for so long for each [`LARGE`] bytes, so that they are fewer.
+/// The delay between writes per [`COOLDOWN_STEP_BYTES`] of registry size while operations keep arriving.
+/// Every write sends the whole registry to every replica, so larger batches are worth the wait.
 const REST: Duration = Duration::from_millis(3);
 const LARGE: usize = 256 << 10;
 
@@ -26,29 +26,29 @@ pub(crate) struct RegistrarProcess {
     storage: Arc<dyn Storage>,
     options: Options,
     phase: Phase,
-    /// Operations for the next write.
+    /// The operations queued for the next write.
     queued: Vec<(Operation, Promise<Outcome>)>,
-    /// Whether that has to wait, though nothing is under way.
+    /// Whether the next write is delayed by the cooldown, even though no write is in flight.
     resting: bool,
-    /// Who waits for the registry to be recovered.
+    /// The callers waiting for recovery to complete.
     recovering: Vec<Promise<Registry>>,
-    /// What is stored, as far as is known.
+    /// The last known stored contents.
     stored: Bytes,
     metrics: Metrics,
 }
 
-/// What the process is at.
+/// The state of the registrar.
 enum Phase {
-    /// Nobody asked to recover.
+    /// Recovery has not been requested.
     New,
     /// The registry is being read.
     Fetching,
-    /// The registry is being written: it holds the changes of these operations, which are
-    /// answered once they are safe. (The first write is the master's own and answers none.)
+    /// A write is in flight. The operations that it contains complete once it is durable. The first write
+    /// only records the master and contains no operations.
     Storing(Registry, Vec<(Promise<Outcome>, Outcome)>),
-    /// Nothing is under way.
+    /// No read or write is in flight.
     Idle(Registry),
-    /// The storage failed; nothing is tried any more.
+    /// The storage has failed, and all further calls fail.
     Failed(String),
 }
 
@@ -57,7 +57,7 @@ impl Process for RegistrarProcess {
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         self.metrics = Metrics::register(cx.node());
-        let route = Route::new("registry").help("The registry as it is stored, as JSON.");
+        let route = Route::new("registry").help("Returns the stored registry as JSON.");
         let route = cx.node().in_pages_realm(route);
         cx.route_with(route, |process, _cx, request| process.show(&request));
     }
@@ -93,7 +93,7 @@ impl RegistrarProcess {
     pub(crate) fn apply(&mut self, cx: &mut Context<Self>, operation: Operation) -> Future<Outcome> {
         match &self.phase {
             Phase::New => {
-                return Future::failed("the registry is not recovered: no operation can be applied");
+                return Future::failed("cannot apply an operation before the registry is recovered");
             }
             Phase::Failed(reason) => return Future::failed(reason.clone()),
             Phase::Fetching | Phase::Storing(..) | Phase::Idle(_) => {}
@@ -128,12 +128,12 @@ impl RegistrarProcess {
         let took = started.map(Started::stop);
         info!(bytes = bytes.len(), agents = registry.agent_count(), ?took, "read the registry");
         self.stored = bytes;
-        // A new leader always fits.
+        // `SetMaster` cannot fail.
         let _ = registry.apply(Operation::SetMaster(Box::new(info)));
         self.store(cx, registry, Vec::new());
     }
 
-    /// Applies what is queued, if nothing is under way, and writes what that changed.
+    /// If the registrar is idle, applies the queued operations and writes any changes.
     fn write_queued(&mut self, cx: &mut Context<Self>) {
         let (Phase::Idle(registry), false) = (&mut self.phase, self.resting) else { return };
         let mut changed = false;
@@ -171,7 +171,7 @@ impl RegistrarProcess {
                 process.written(cx, contents);
             }
             Ok(Stored::Outdated) => {
-                process.fail("failed to write the registry: another master wrote it since".to_owned());
+                process.fail("failed to write the registry: it was modified by another master".to_owned());
             }
             Err(reason) => process.fail(format!("failed to write the registry: {reason}")),
         });
@@ -179,7 +179,7 @@ impl RegistrarProcess {
 
     fn written(&mut self, cx: &mut Context<Self>, contents: Bytes) {
         let Phase::Storing(registry, answers) = std::mem::replace(&mut self.phase, Phase::New) else {
-            unreachable!("a write ended that was not under way")
+            unreachable!("a write completed while none was in flight")
         };
         self.metrics.size(cx.node(), contents.len());
         self.stored = contents;
@@ -187,7 +187,8 @@ impl RegistrarProcess {
             promise.set(registry.clone());
         }
         self.phase = Phase::Idle(registry);
-        // Several that came together are followed by more, of which the first would have a write to itself.
+        // A batch of several operations suggests that more will follow. Without a cooldown, the first of them
+        // would be written alone.
         let keep_coming = answers.len() > 1 || !self.queued.is_empty();
         answer(answers);
         let rest = REST * u32::try_from(self.stored.len() / LARGE).unwrap_or(u32::MAX);
@@ -201,9 +202,9 @@ impl RegistrarProcess {
         });
     }
 
-    /// Fails all that waits and all that comes: whoever cannot write does not lead.
+    /// Fails all pending and future calls. A master that cannot write the registry must not lead.
     fn fail(&mut self, reason: String) {
-        error!(%reason, "the registrar gives up");
+        error!(%reason, "registrar failed; rejecting all further operations");
         if let Phase::Storing(_, answers) = std::mem::replace(&mut self.phase, Phase::Failed(reason.clone()))
         {
             answers.into_iter().for_each(|(promise, _)| promise.fail(reason.clone()));
@@ -228,15 +229,15 @@ fn answer(answers: Vec<(Promise<Outcome>, Outcome)>) {
     answers.into_iter().for_each(|(promise, outcome)| promise.set(outcome));
 }
 
-/// The future's value, or why there is none; it is discarded when it takes too long.
+/// Returns the future's result, or discards it and returns an error after `timeout`.
 async fn within<T>(clock: Clock, timeout: Duration, mut future: Future<T>) -> Result<T, String> {
     match clock.timeout(timeout, &mut future).await {
         Some(outcome) => outcome.map_err(|error| error.to_string()),
         None => {
             future.discard();
-            let causes = "fewer than a quorum of masters can be reached, or their disks are too slow; \
-                          a new registry takes all of them";
-            Err(format!("no answer within {}: {causes}", duration::format(timeout)))
+            let causes = "a quorum of masters is unreachable or their disks are too slow (initializing a new \
+                 registry requires all masters)";
+            Err(format!("timed out after {}: {causes}", duration::format(timeout)))
         }
     }
 }

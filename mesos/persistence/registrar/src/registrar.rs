@@ -1,4 +1,4 @@
-//! The handle of the registrar's process.
+//! The handle to the registrar actor.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,12 +10,12 @@ use mesos_registry::{Operation, OperationError, Registry};
 use crate::Storage;
 use crate::process::RegistrarProcess;
 
-/// What a registrar can be told.
+/// The registrar's configuration.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// How long to wait for the registry to be read.
+    /// The timeout for reading the registry.
     pub fetch_timeout: Duration,
-    /// How long to wait for the registry to be written.
+    /// The timeout for writing the registry.
     pub store_timeout: Duration,
 }
 
@@ -27,42 +27,42 @@ impl Default for Options {
 
 /// Applies operations to the registry, in order.
 ///
-/// When the registry cannot be read or written, or somebody else wrote it, this and every later
-/// call fails: its master no longer leads and must end.
+/// If the registry cannot be read or written, or another master has written it, the current call and all
+/// later calls fail. The master is then no longer the leader and must exit.
 #[derive(Clone, Debug)]
 pub struct Registrar {
     pid: libprocess::Pid<RegistrarProcess>,
 }
 
 impl Registrar {
-    /// Starts a registrar on the node; its contents are shown at `/registrar(N)/registry`.
+    /// Starts a registrar on the node. The registry is served at `/registrar(N)/registry`.
     pub fn start(node: &Node, storage: impl Storage, options: Options) -> Registrar {
         Registrar { pid: node.spawn(RegistrarProcess::new(Arc::new(storage), options)) }
     }
 
-    /// Reads the registry, writes into it that this master leads, and returns it.
+    /// Reads the registry, records this master as the leader in it, and returns it.
     ///
-    /// Called again, it returns the registry as it is then and writes nothing.
+    /// Later calls return the current registry without writing.
     pub fn recover(&self, info: MasterInfo) -> Future<Registry> {
         self.pid.ask_future(|process, cx| process.recover(cx, info))
     }
 
-    /// Applies the operation and says whether that changed the registry, once the change is
-    /// stored; the error says why it does not fit.
+    /// Applies the operation. The future resolves once the change is stored, with whether the registry
+    /// changed, or with the reason the operation was rejected.
     ///
-    /// An operation that changes nothing is not written. One that comes before the registry is
-    /// read waits; one that comes before [`recover`](Self::recover) is asked for fails.
+    /// An operation that changes nothing causes no write. An operation submitted during recovery waits for
+    /// it, and one submitted before [`recover`](Self::recover) is called fails.
     pub fn apply(&self, operation: Operation) -> Future<Result<bool, OperationError>> {
         self.pid.ask_future(|process, cx| process.apply(cx, operation))
     }
 
-    /// The address of the registrar's process.
+    /// Returns the address of the registrar actor.
     #[must_use]
     pub fn upid(&self) -> &Upid {
         self.pid.upid()
     }
 
-    /// Ends the process; operations that are not answered yet are abandoned.
+    /// Terminates the actor. Pending operations are abandoned.
     pub fn terminate(&self) {
         self.pid.terminate();
     }

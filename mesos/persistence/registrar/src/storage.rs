@@ -1,4 +1,4 @@
-//! Where a registry is kept.
+//! Storage backends for the registry.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -6,25 +6,25 @@ use bytes::Bytes;
 use libprocess::Future;
 use mesos_state::{State, Variable};
 
-/// Where the bytes of one registry are kept.
+/// A store for the encoded bytes of one registry.
 pub trait Storage: Send + Sync + 'static {
-    /// What was stored last; no bytes when nothing was.
+    /// Returns the last stored contents, which are empty if nothing has been stored.
     fn fetch(&self) -> Future<Bytes>;
 
-    /// Replaces what was fetched or stored last.
+    /// Replaces the contents that were last fetched or stored.
     fn store(&self, contents: Bytes) -> Future<Stored>;
 }
 
-/// How a store ended that did not fail.
+/// The outcome of a store that did not fail.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stored {
-    /// The contents are safe.
+    /// The contents were stored durably.
     Written,
-    /// Somebody else stored since this storage fetched; nothing was changed.
+    /// Another writer has stored contents since the last fetch. Nothing was changed.
     Outdated,
 }
 
-/// Keeps a registry as long as a clone of this lives.
+/// A storage that keeps the registry in memory for as long as any clone exists.
 #[derive(Clone, Debug, Default)]
 pub struct InMemoryStorage {
     contents: Arc<Mutex<Bytes>>,
@@ -41,25 +41,25 @@ impl Storage for InMemoryStorage {
     }
 }
 
-/// Keeps a registry as the variable `registry` of a state, as Mesos does.
+/// A storage that keeps the registry in the `registry` variable of a [`State`], as Mesos does.
 #[derive(Clone, Debug)]
 pub struct StateStorage {
     state: State,
-    /// What was fetched or stored last.
+    /// The variable as last fetched or stored.
     variable: Arc<Mutex<Option<Variable>>>,
 }
 
-/// The name under which every master looks for the registry.
+/// The name of the variable that holds the registry. All masters must use the same name.
 const NAME: &str = "registry";
 
 impl StateStorage {
-    /// Keeps a registry in this state.
+    /// Creates a storage backed by `state`.
     #[must_use]
     pub fn new(state: State) -> Self {
         Self { state, variable: Arc::default() }
     }
 
-    /// Remembers a variable.
+    /// Records the latest version of the variable.
     fn keep(variable: &Mutex<Option<Variable>>, kept: Variable) {
         *variable.lock().unwrap_or_else(PoisonError::into_inner) = Some(kept);
     }
@@ -78,7 +78,7 @@ impl Storage for StateStorage {
     fn store(&self, contents: Bytes) -> Future<Stored> {
         let known = self.variable.lock().unwrap_or_else(PoisonError::into_inner).clone();
         let Some(known) = known else {
-            return Future::failed("the registry was not fetched before it is to be replaced");
+            return Future::failed("cannot store the registry before it has been fetched");
         };
         let variable = Arc::clone(&self.variable);
         self.state.store(known.with(contents)).then(move |stored| match stored {

@@ -28,18 +28,18 @@ async fn node() -> Node {
     Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap()
 }
 
-/// A storage whose answers the test gives.
+/// A storage whose results are supplied by the test.
 #[derive(Clone, Default)]
 struct Scripted {
     fetches: Arc<Mutex<VecDeque<Promise<Bytes>>>>,
     stores: Arc<Mutex<VecDeque<Store>>>,
 }
 
-/// What is to be stored, and the answer.
+/// The contents of a pending write, and the promise for its result.
 type Store = (Bytes, Promise<Stored>);
 
 impl Scripted {
-    /// Ends the oldest write and returns what it wrote.
+    /// Completes the oldest write and returns the registry that it contained.
     fn end_store(&self, outcome: Result<Stored, &str>) -> Registry {
         let (contents, promise) = self.stores.lock().unwrap().pop_front().expect("a write is in flight");
         match outcome {
@@ -79,7 +79,7 @@ impl Storage for Scripted {
     }
 }
 
-/// A registrar that has recovered from a scripted storage.
+/// Returns a registrar that has recovered from a scripted storage.
 async fn recovered(node: &Node) -> (Registrar, Scripted) {
     let storage = Scripted::default();
     let registrar = Registrar::start(node, storage.clone(), Options::default());
@@ -93,7 +93,7 @@ async fn recovered(node: &Node) -> (Registrar, Scripted) {
 }
 
 #[tokio::test]
-async fn what_was_stored_is_recovered_by_the_next_master() {
+async fn next_master_recovers_the_stored_registry() {
     let node = node().await;
     let storage = InMemoryStorage::default();
     let first = Registrar::start(&node, storage.clone(), Options::default());
@@ -110,7 +110,7 @@ async fn what_was_stored_is_recovered_by_the_next_master() {
 }
 
 #[tokio::test]
-async fn large_registry_is_written_after_a_rest_only_while_operations_keep_coming() {
+async fn large_registry_has_a_write_cooldown_only_while_operations_keep_arriving() {
     let node = node().await;
     let (registrar, storage) = recovered(&node).await;
     let large = registrar.apply(admit(&"a".repeat(1 << 20)));
@@ -125,7 +125,7 @@ async fn large_registry_is_written_after_a_rest_only_while_operations_keep_comin
     node.clock().settle().await;
     assert_eq!(storage.end_store(Ok(Stored::Written)).agent_count(), 3);
     assert_eq!((during_the_write.await, during_the_rest.await), (Ok(Ok(true)), Ok(Ok(true))));
-    // Two came together, so more may follow.
+    // The last write batched two operations, so the cooldown applies again.
     let after_several = registrar.apply(admit("d"));
     node.clock().settle().await;
     assert_eq!(storage.in_flight(), 0);
@@ -139,9 +139,9 @@ async fn large_registry_is_written_after_a_rest_only_while_operations_keep_comin
     node.shutdown().await;
 }
 
-/// The second master reads what the first has written; the first writes no more.
+/// The second master reads the first master's writes, after which the first can no longer write.
 #[tokio::test]
-async fn registry_in_a_log_belongs_to_the_last_master() {
+async fn only_the_latest_master_can_write_a_log_backed_registry() {
     let node = Node::builder().start().await.unwrap();
     let directory = tempfile::tempdir().unwrap();
     let log = mesos_log::Log::start(
@@ -161,13 +161,13 @@ async fn registry_in_a_log_belongs_to_the_last_master() {
     let registry = second.recover(next).await.unwrap();
     assert_eq!(registry.agent_count(), 1);
     let reason = first.apply(admit("b")).await.unwrap_err().to_string();
-    assert!(reason.contains("another master wrote it since"), "{reason}");
+    assert!(reason.contains("modified by another master"), "{reason}");
     assert_eq!(second.apply(admit("b")).await, Ok(Ok(true)));
     node.shutdown().await;
 }
 
 #[tokio::test]
-async fn operations_that_arrive_during_a_write_go_out_together() {
+async fn operations_that_arrive_during_a_write_are_batched() {
     let node = node().await;
     let (registrar, storage) = recovered(&node).await;
     let names: Vec<String> = (0..100).map(|number| format!("agent-{number}")).collect();
@@ -188,7 +188,7 @@ async fn operations_that_arrive_during_a_write_go_out_together() {
 }
 
 #[tokio::test]
-async fn an_operation_is_answered_only_when_it_is_stored() {
+async fn operation_completes_only_after_it_is_stored() {
     let node = node().await;
     let (registrar, storage) = recovered(&node).await;
     let answer = registrar.apply(admit("a"));
@@ -200,7 +200,7 @@ async fn an_operation_is_answered_only_when_it_is_stored() {
 }
 
 #[tokio::test]
-async fn what_changes_nothing_is_not_written() {
+async fn operations_without_changes_are_not_written() {
     let node = node().await;
     let (registrar, storage) = recovered(&node).await;
     let refused = registrar.apply(Operation::RemoveAgent(id("a"))).await;
@@ -211,7 +211,7 @@ async fn what_changes_nothing_is_not_written() {
 }
 
 #[tokio::test]
-async fn operations_wait_for_the_recovery_and_fail_before_it() {
+async fn operations_wait_during_recovery_and_fail_before_it() {
     let node = node().await;
     let storage = Scripted::default();
     let registrar = Registrar::start(&node, storage.clone(), Options::default());
@@ -232,7 +232,7 @@ async fn operations_wait_for_the_recovery_and_fail_before_it() {
 }
 
 #[tokio::test]
-async fn a_write_that_fails_is_the_last() {
+async fn failed_write_fails_all_later_operations() {
     for outcome in [Ok(Stored::Outdated), Err("the disk is full")] {
         let node = node().await;
         let (registrar, storage) = recovered(&node).await;
@@ -250,7 +250,7 @@ async fn a_write_that_fails_is_the_last() {
 }
 
 #[tokio::test]
-async fn a_storage_that_does_not_answer_is_given_up() {
+async fn unresponsive_storage_times_out() {
     let node = node().await;
     let storage = Scripted::default();
     let registrar = Registrar::start(&node, storage.clone(), Options::default());
@@ -258,20 +258,20 @@ async fn a_storage_that_does_not_answer_is_given_up() {
     node.clock().settle().await;
     node.clock().advance(Duration::from_secs(60)).await;
     let reason = registry.await.unwrap_err().to_string();
-    assert!(reason.contains("no answer within 1mins"), "{reason}");
+    assert!(reason.contains("timed out after 1mins"), "{reason}");
     assert!(storage.fetches.lock().unwrap()[0].discard_requested());
 
     let (registrar, storage) = recovered(&node).await;
     let answer = registrar.apply(admit("a"));
     node.clock().settle().await;
     node.clock().advance(Duration::from_secs(20)).await;
-    assert!(answer.await.unwrap_err().to_string().contains("no answer within 20secs"));
+    assert!(answer.await.unwrap_err().to_string().contains("timed out after 20secs"));
     assert!(storage.stores.lock().unwrap()[0].1.discard_requested());
     node.shutdown().await;
 }
 
 #[tokio::test]
-async fn a_registry_that_cannot_be_read_is_not_overwritten() {
+async fn corrupt_registry_is_not_overwritten() {
     let node = node().await;
     let storage = Scripted::default();
     let registrar = Registrar::start(&node, storage.clone(), Options::default());
@@ -284,7 +284,7 @@ async fn a_registry_that_cannot_be_read_is_not_overwritten() {
 }
 
 #[tokio::test]
-async fn what_is_stored_is_shown_as_json() {
+async fn endpoint_serves_the_stored_registry_as_json() {
     let node = node().await;
     let (registrar, storage) = recovered(&node).await;
     let _unanswered = registrar.apply(admit("a"));
