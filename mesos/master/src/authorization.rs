@@ -16,7 +16,7 @@ pub(crate) const VIEW: &[Action] =
 
 /// Authorizes the cluster model's requests and returns the decisions in order. If the authorizer fails, all
 /// of them are denied.
-pub(crate) fn answer(
+pub(crate) fn authorize_all(
     authorizer: &dyn Authorizer,
     subject: &Subject,
     questions: Vec<(Action, Object)>,
@@ -55,7 +55,7 @@ impl Visibility {
 
     /// Returns whether `other` is known to see the same entities. Returns `false` if that cannot be
     /// determined.
-    pub(crate) fn is_surely(&self, other: &Self) -> bool {
+    pub(crate) fn is_known_equal(&self, other: &Self) -> bool {
         self.0.are_surely(&other.0)
     }
 

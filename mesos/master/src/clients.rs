@@ -14,27 +14,27 @@ use crate::process::MasterProcess;
 const WAITING_MAX: usize = 10;
 
 /// A client's message handler, deferred until its authentication completes.
-type Wish = Box<dyn FnOnce(&mut MasterProcess, &mut Context<MasterProcess>) + Send>;
+type DeferredHandler = Box<dyn FnOnce(&mut MasterProcess, &mut Context<MasterProcess>) + Send>;
 
 /// The authentication state of all clients.
 pub(crate) struct Clients {
     /// `None` if authentication is not configured.
     authenticator: Option<CramMd5Authenticator>,
     principals: HashMap<Upid, String>,
-    asked: HashMap<Upid, Dialogue>,
-    next_dialogue: u64,
+    in_progress: HashMap<Upid, Authentication>,
+    next_attempt: u64,
 }
 
 /// An authentication in progress.
-struct Dialogue {
+struct Authentication {
     /// Identifies the attempt. A later attempt supersedes this one.
     number: u64,
-    waiting: Vec<Wish>,
+    waiting: Vec<DeferredHandler>,
 }
 
 impl Clients {
     pub(crate) fn new(authenticator: Option<CramMd5Authenticator>) -> Self {
-        Self { authenticator, principals: HashMap::new(), asked: HashMap::new(), next_dialogue: 0 }
+        Self { authenticator, principals: HashMap::new(), in_progress: HashMap::new(), next_attempt: 0 }
     }
 
     /// Returns the principal of an authenticated client.
@@ -45,7 +45,7 @@ impl Clients {
     /// Clears a client's authentication, because a different process may later use the same PID.
     pub(crate) fn forget(&mut self, client: &Upid) {
         self.principals.remove(client);
-        self.asked.remove(client);
+        self.in_progress.remove(client);
     }
 }
 
@@ -74,10 +74,10 @@ impl MasterProcess {
         };
         let outcome = authenticator.authenticate(cx.node(), from);
         self.clients.principals.remove(&client);
-        self.clients.next_dialogue += 1;
-        let number = self.clients.next_dialogue;
-        let dialogue = self.clients.asked.entry(client.clone());
-        dialogue.or_insert_with(|| Dialogue { number, waiting: Vec::new() }).number = number;
+        self.clients.next_attempt += 1;
+        let number = self.clients.next_attempt;
+        let authentication = self.clients.in_progress.entry(client.clone());
+        authentication.or_insert_with(|| Authentication { number, waiting: Vec::new() }).number = number;
         cx.link(&client);
         cx.run(outcome, move |master, cx, outcome| master.authenticated(cx, client, number, outcome));
     }
@@ -89,10 +89,11 @@ impl MasterProcess {
         number: u64,
         outcome: Result<Option<String>, FutureError>,
     ) {
-        if self.clients.asked.get(&client).is_none_or(|dialogue| dialogue.number != number) {
+        if self.clients.in_progress.get(&client).is_none_or(|authentication| authentication.number != number)
+        {
             return;
         }
-        let waiting = self.clients.asked.remove(&client).map(|dialogue| dialogue.waiting);
+        let waiting = self.clients.in_progress.remove(&client).map(|authentication| authentication.waiting);
         match outcome {
             Ok(Some(principal)) => {
                 info!(%client, principal, "authenticated");
@@ -101,19 +102,21 @@ impl MasterProcess {
             Ok(None) => warn!(%client, "authentication failed: missing or invalid credentials"),
             Err(error) => warn!(%client, %error, "failed to authenticate"),
         }
-        waiting.into_iter().flatten().for_each(|wish| wish(self, cx));
+        waiting.into_iter().flatten().for_each(|handler| handler(self, cx));
     }
 
     /// Runs `handler` now, or after the client's authentication completes if one is in progress.
-    pub(crate) fn once_known(
+    pub(crate) fn after_authentication(
         &mut self,
         cx: &mut Context<Self>,
         client: &Upid,
-        wish: impl FnOnce(&mut Self, &mut Context<Self>) + Send + 'static,
+        handler: impl FnOnce(&mut Self, &mut Context<Self>) + Send + 'static,
     ) {
-        match self.clients.asked.get_mut(client) {
-            None => wish(self, cx),
-            Some(dialogue) if dialogue.waiting.len() < WAITING_MAX => dialogue.waiting.push(Box::new(wish)),
+        match self.clients.in_progress.get_mut(client) {
+            None => handler(self, cx),
+            Some(authentication) if authentication.waiting.len() < WAITING_MAX => {
+                authentication.waiting.push(Box::new(handler))
+            }
             Some(_) => {}
         }
     }

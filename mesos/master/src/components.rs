@@ -18,7 +18,7 @@ use uuid::Uuid;
 
 use crate::election::Election;
 use crate::flags::Flags;
-use crate::offer_review::Reviewed;
+use crate::offer_review::ReviewedAllocator;
 use crate::{StartError, registry};
 
 /// The Mesos name of the built-in allocator.
@@ -55,7 +55,7 @@ pub struct Components {
     pub stream_bytes_max: usize,
     /// The maximum size in bytes of the cache of rendered responses. Entries that are unused for a minute are
     /// evicted.
-    pub written_bytes_max: usize,
+    pub render_cache_bytes_max: usize,
 }
 
 impl Components {
@@ -106,7 +106,7 @@ impl Components {
             id: Uuid::new_v4().to_string(),
             seed: Uuid::new_v4().as_u64_pair().0,
             stream_bytes_max: STREAM_BYTES_MAX,
-            written_bytes_max: WRITTEN_BYTES_MAX,
+            render_cache_bytes_max: RENDER_CACHE_BYTES_MAX,
             authorizer,
             authenticator,
         })
@@ -118,11 +118,11 @@ fn allocator(
     module: Option<Extension<dyn mesos_modules::Allocator>>,
 ) -> Result<StartAllocator, access::AccessError> {
     match module {
-        Some(module) => {
-            Ok(Box::new(|node, options, sink| Arc::new(Reviewed::start(node, options, sink, module))))
-        }
+        Some(module) => Ok(Box::new(|node, options, sink| {
+            Arc::new(ReviewedAllocator::start(node, options, sink, module))
+        })),
         None if name == HIERARCHICAL_DRF => Ok(Box::new(|node, options, sink| {
-            Arc::new(EndsWithMaster(HierarchicalAllocator::start(node, options, sink)))
+            Arc::new(OwnedAllocator(HierarchicalAllocator::start(node, options, sink)))
         })),
         None => Err(access::AccessError::Unknown {
             flag: "allocator",
@@ -133,9 +133,9 @@ fn allocator(
 }
 
 /// An allocator that is terminated when its master drops it.
-struct EndsWithMaster(HierarchicalAllocator);
+struct OwnedAllocator(HierarchicalAllocator);
 
-impl Allocator for EndsWithMaster {
+impl Allocator for OwnedAllocator {
     fn apply(&self, input: mesos_allocator::Input) {
         self.0.apply(input);
     }
@@ -145,7 +145,7 @@ impl Allocator for EndsWithMaster {
     }
 }
 
-impl Drop for EndsWithMaster {
+impl Drop for OwnedAllocator {
     fn drop(&mut self) {
         self.0.terminate();
     }
@@ -155,7 +155,7 @@ impl Drop for EndsWithMaster {
 const STREAM_BYTES_MAX: usize = 64 << 20;
 
 /// Large enough for the state of a very large cluster in every format.
-const WRITTEN_BYTES_MAX: usize = 1 << 30;
+const RENDER_CACHE_BYTES_MAX: usize = 1 << 30;
 
 impl fmt::Debug for Components {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -51,14 +51,14 @@ impl MasterProcess {
     }
 
     /// Returns whether this master is the leader.
-    fn leads(&self) -> bool {
+    fn is_leader(&self) -> bool {
         self.leader.as_ref().is_some_and(|leader| leader.id == self.identity.info.id)
     }
 
     fn candidacy(&mut self, cx: &mut Context<Self>, candidacy: Candidacy) {
         match candidacy {
             Candidacy::Entered => info!("joined the leader election"),
-            Candidacy::Lost(reason) if self.leads() => {
+            Candidacy::Lost(reason) if self.is_leader() => {
                 self.exit(cx, format!("lost leadership; another master may be elected: {reason}"));
             }
             Candidacy::Lost(reason) => {
@@ -79,17 +79,17 @@ impl MasterProcess {
         // address, redirecting clients to it would create a loop.
         let own = &self.identity.info;
         let leader = leader.filter(|leader| leader.id == own.id || leader.pid != own.pid);
-        let led = self.leads();
+        let was_leader = self.is_leader();
         self.leader = leader.map(Arc::new);
         self.view = None;
-        match (&self.leader, led, self.leads()) {
+        match (&self.leader, was_leader, self.is_leader()) {
             // The in-memory state is now stale. The master must restart to contend again with clean state.
             (Some(leader), true, false) => {
                 let reason = format!("lost leadership to {}", leader.pid());
                 self.exit(cx, reason);
             }
             (None, true, _) => self.exit(cx, "lost leadership; no master is currently elected".to_owned()),
-            (_, false, true) => self.lead(cx),
+            (_, false, true) => self.become_leader(cx),
             (Some(leader), false, false) => info!(leader = leader.pid(), "another master is the leader"),
             (None, false, _) => info!("no master is currently elected"),
             (Some(_), true, true) => {}
@@ -97,7 +97,7 @@ impl MasterProcess {
     }
 
     /// Recovers the registry after this master is elected.
-    fn lead(&mut self, cx: &mut Context<Self>) {
+    fn become_leader(&mut self, cx: &mut Context<Self>) {
         info!("elected as the leading master");
         let recovery = self.registrar.recover(self.identity.info.clone());
         cx.run(recovery, |master, cx, recovered| match recovered {

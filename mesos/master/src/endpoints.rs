@@ -11,43 +11,43 @@ use mesos_access::{Action, Object};
 use mesos_api::media::JSON;
 
 use crate::authorization::Visibility;
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::{MASTER_ID, MasterProcess};
-use crate::scribe::Page;
+use crate::renderer::DocumentKind;
 use crate::state_json::{self, Agents, Order, Roles, Selection, Tasks};
 use crate::view::View;
 
 /// The default limit on the number of tasks returned by `/tasks`.
 const TASKS_MAX: usize = 100;
 
-pub(crate) async fn state(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn state(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let flags = gate::approvers(&master, &request, &[Action::ViewFlags]).await?;
     let with_flags = flags.allow(Action::ViewFlags, Object::any);
-    page(master, request, Page::State { with_flags }).await
+    cached_response(master, request, DocumentKind::State { with_flags }).await
 }
 
-pub(crate) async fn summary(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
-    page(master, request, Page::Summary).await
+pub(crate) async fn summary(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
+    cached_response(master, request, DocumentKind::Summary).await
 }
 
-pub(crate) async fn agents(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
-    show(master, request, |request, view, visibility| {
+pub(crate) async fn agents(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
+    uncached_response(master, request, |request, view, visibility| {
         let selection = Selection::of(&request.query, None);
         state_json::to_vec(&Agents { view, visibility, only: request.query.get("slave_id"), selection })
     })
     .await
 }
 
-pub(crate) async fn frameworks(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
-    show(master, request, |request, view, visibility| {
+pub(crate) async fn frameworks(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
+    uncached_response(master, request, |request, view, visibility| {
         let selection = Selection::of(&request.query, None);
-        state_json::frameworks_alone(view, visibility, request.query.get("framework_id"), &selection)
+        state_json::frameworks_document(view, visibility, request.query.get("framework_id"), &selection)
     })
     .await
 }
 
-pub(crate) async fn tasks(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
-    show(master, request, |request, view, visibility| {
+pub(crate) async fn tasks(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
+    uncached_response(master, request, |request, view, visibility| {
         let query = &request.query;
         state_json::to_vec(&Tasks {
             view,
@@ -61,14 +61,21 @@ pub(crate) async fn tasks(master: Pid<MasterProcess>, request: Request) -> Resul
     .await
 }
 
-pub(crate) async fn roles(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
-    show(master, request, |_, view, visibility| state_json::to_vec(&Roles::new(view, visibility))).await
+pub(crate) async fn roles(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
+    uncached_response(master, request, |_, view, visibility| {
+        state_json::to_vec(&Roles::new(view, visibility))
+    })
+    .await
 }
 
 /// Responds with a frequently requested, cacheable document.
-async fn page(master: Pid<MasterProcess>, request: Request, page: Page) -> Result<Response, Refused> {
-    let Reader { view, visibility, tag } = Reader::admit(&master, &request, Some(page)).await?;
-    let document = gate::page(&request, view, visibility, page).await?;
+async fn cached_response(
+    master: Pid<MasterProcess>,
+    request: Request,
+    page: DocumentKind,
+) -> Result<Response, Rejection> {
+    let ReadRequest { view, visibility, tag } = ReadRequest::admit(&master, &request, Some(page)).await?;
+    let document = gate::render(&request, view, visibility, page).await?;
     let response = match request.query.get("jsonp") {
         None => document.response(JSON),
         // The JSONP wrapper makes this a different document, which is not cached.
@@ -78,22 +85,22 @@ async fn page(master: Pid<MasterProcess>, request: Request, page: Page) -> Resul
 }
 
 /// Responds with a document rendered for this request only.
-async fn show(
+async fn uncached_response(
     master: Pid<MasterProcess>,
     request: Request,
     document: impl FnOnce(&Request, &View, &Visibility) -> Vec<u8> + Send + 'static,
-) -> Result<Response, Refused> {
-    let Reader { view, visibility, tag } = Reader::admit(&master, &request, None).await?;
-    let scribe = view.identity.scribe.clone();
+) -> Result<Response, Rejection> {
+    let ReadRequest { view, visibility, tag } = ReadRequest::admit(&master, &request, None).await?;
+    let renderer = view.identity.renderer.clone();
     let work = move || {
         let json = document(&request, &view, &visibility);
         Response::jsonp(json, request.query.get("jsonp"))
     };
-    Ok(tagged(gate::work(&scribe, work).await?, tag))
+    Ok(tagged(gate::work(&renderer, work).await?, tag))
 }
 
 /// An admitted read request: the view and the client's visibility.
-struct Reader {
+struct ReadRequest {
     view: Arc<View>,
     visibility: Visibility,
     /// The `ETag` of the view. It is set only for clients that may view everything, which all get the same
@@ -101,22 +108,22 @@ struct Reader {
     tag: Option<String>,
 }
 
-impl Reader {
+impl ReadRequest {
     /// Admits a read request, or fails with `304 Not Modified` if the client's copy is current.
     async fn admit(
         master: &Pid<MasterProcess>,
         request: &Request,
-        page: Option<Page>,
-    ) -> Result<Self, Refused> {
-        gate::has_named_principal(request)?;
+        page: Option<DocumentKind>,
+    ) -> Result<Self, Rejection> {
+        gate::require_named_principal(request)?;
         let view = gate::view(master).await?;
-        gate::leads(&view, request)?;
+        gate::require_leader(&view, request)?;
         let visibility = gate::visibility(master, request).await?;
-        let kind = if page == Some(Page::State { with_flags: false }) { "-" } else { "" };
+        let kind = if page == Some(DocumentKind::State { with_flags: false }) { "-" } else { "" };
         let tag = visibility
             .is_everything()
             .then(|| format!("W/\"{}-{}{kind}\"", view.identity.info.id, view.version));
-        if matches!(request.method, Method::GET | Method::HEAD) && knows(request, tag.as_deref()) {
+        if matches!(request.method, Method::GET | Method::HEAD) && matches_etag(request, tag.as_deref()) {
             return Err(tagged(Response::new(StatusCode::NOT_MODIFIED), tag));
         }
         Ok(Self { view, visibility, tag })
@@ -124,7 +131,7 @@ impl Reader {
 }
 
 /// Returns whether the request's `If-None-Match` header matches `tag`.
-fn knows(request: &Request, tag: Option<&str>) -> bool {
+fn matches_etag(request: &Request, tag: Option<&str>) -> bool {
     let Some(tag) = tag else { return false };
     let known = request.headers.get_all(header::IF_NONE_MATCH).iter().filter_map(|tags| tags.to_str().ok());
     // `If-None-Match` uses weak comparison (RFC 9110, 13.1.2).
@@ -143,7 +150,7 @@ fn tagged(response: Response, tag: Option<String>) -> Response {
 }
 
 /// Returns this master's own flags, without redirecting to the leader.
-pub(crate) async fn flags(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn flags(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     if request.method != libprocess::http::Method::GET {
         return Err(Response::method_not_allowed(&["GET"], &request.method));
     }
@@ -158,19 +165,19 @@ pub(crate) async fn flags(master: Pid<MasterProcess>, request: Request) -> Resul
 }
 
 /// Reads or sets this master's own log levels, without redirecting to the leader.
-pub(crate) async fn log_levels(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn log_levels(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let (node, authorizer) =
         gate::ask(&master, |master, cx| (cx.node().clone(), Arc::clone(&master.authorizer))).await?;
     mesos_daemon::logging::levels::answer(&node, &*authorizer, &request).await
 }
 
 /// Returns `200 OK`: a master that responds is healthy.
-pub(crate) async fn health(_master: Pid<MasterProcess>, _request: Request) -> Result<Response, Refused> {
+pub(crate) async fn health(_master: Pid<MasterProcess>, _request: Request) -> Result<Response, Rejection> {
     Ok(Response::ok())
 }
 
 /// Redirects to the leader. The URL has no scheme, so the client keeps its own.
-pub(crate) async fn redirect(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn redirect(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let path = if request.process == MASTER_ID { request.rest.as_str() } else { request.path.as_str() };
     // Redirecting a subpath would send a client that follows redirects into a loop.
     if path != "/redirect" {

@@ -9,17 +9,17 @@ mod tasks;
 use libprocess::Pid;
 use libprocess::http::{Request, Response};
 use mesos_api::ext::v1::call::Type;
-use mesos_api::ext::v1::response::{GetQuota, Type as Answer};
+use mesos_api::ext::v1::response::{GetQuota, Type as ResponseType};
 use mesos_api::ext::v1::{self as ext, Call};
 use mesos_cluster::OperatorAction;
 use mesos_daemon::media;
 
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 use crate::{operate, quotas};
 
 /// Handles a call. The first check that fails determines the error response.
-pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter(&master, &request).await?;
     let call: Call = media::decode_call(&request)?;
     let invalid = |text: &str| Response::bad_request(format!("Failed to validate ext::Call: {text}"));
@@ -28,11 +28,11 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
         Type::Unknown if call.r#type.is_none() => return Err(invalid("Expecting 'type' to be present")),
         Type::Unknown => return Err(Response::not_implemented("Unsupported call type UNKNOWN")),
         Type::ExplainRole => {
-            let wanted = call.explain_role;
-            let wanted = wanted.ok_or_else(|| invalid("Expecting 'explain_role' to be present"))?;
-            let explained = explanation::explain(&master, &request, &view, wanted.role).await?;
+            let params = call.explain_role;
+            let params = params.ok_or_else(|| invalid("Expecting 'explain_role' to be present"))?;
+            let explained = explanation::explain(&master, &request, &view, params.role).await?;
             ext::Response {
-                r#type: Some(Answer::ExplainRole as i32),
+                r#type: Some(ResponseType::ExplainRole as i32),
                 explain_role: Some(explained),
                 ..Default::default()
             }
@@ -40,21 +40,21 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
         Type::GetQuota => {
             let quota_configs = quotas::configs(&master, &request, &view).await?;
             ext::Response {
-                r#type: Some(Answer::GetQuota as i32),
+                r#type: Some(ResponseType::GetQuota as i32),
                 get_quota: Some(GetQuota { quota_configs }),
                 ..Default::default()
             }
         }
         Type::GetHistory => {
-            gate::may_read_metrics(&master, &request).await?;
+            gate::authorize_metrics(&master, &request).await?;
             ext::Response {
-                r#type: Some(Answer::GetHistory as i32),
-                get_history: Some(history::told(&master).await?),
+                r#type: Some(ResponseType::GetHistory as i32),
+                get_history: Some(history::samples(&master).await?),
                 ..Default::default()
             }
         }
         Type::ListAbsentAgents => ext::Response {
-            r#type: Some(Answer::ListAbsentAgents as i32),
+            r#type: Some(ResponseType::ListAbsentAgents as i32),
             list_absent_agents: Some(agents::absent(&view.snapshot)),
             ..Default::default()
         },
@@ -75,26 +75,26 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
             return Ok(Response::ok());
         }
         Type::ListTasks => {
-            let wanted = call.list_tasks.unwrap_or_default();
+            let params = call.list_tasks.unwrap_or_default();
             let visibility = gate::visibility(&master, &request).await?;
-            let scribe = view.identity.scribe.clone();
+            let renderer = view.identity.renderer.clone();
             let list = move || {
-                let list_tasks = Some(tasks::list(&view.snapshot, &visibility, &wanted));
-                let r#type = Some(Answer::ListTasks as i32);
+                let list_tasks = Some(tasks::list(&view.snapshot, &visibility, &params));
+                let r#type = Some(ResponseType::ListTasks as i32);
                 media::answer(content_type, &ext::Response { r#type, list_tasks, ..Default::default() })
             };
-            return gate::work(&scribe, list).await;
+            return gate::work(&renderer, list).await;
         }
         Type::ListOffers => {
-            let wanted = call.list_offers.unwrap_or_default();
+            let params = call.list_offers.unwrap_or_default();
             let visibility = gate::visibility(&master, &request).await?;
-            let scribe = view.identity.scribe.clone();
+            let renderer = view.identity.renderer.clone();
             let list = move || {
-                let list_offers = Some(offers::list(&view.snapshot, &visibility, &wanted));
-                let r#type = Some(Answer::ListOffers as i32);
+                let list_offers = Some(offers::list(&view.snapshot, &visibility, &params));
+                let r#type = Some(ResponseType::ListOffers as i32);
                 media::answer(content_type, &ext::Response { r#type, list_offers, ..Default::default() })
             };
-            return gate::work(&scribe, list).await;
+            return gate::work(&renderer, list).await;
         }
     };
     Ok(media::answer(content_type, &response))

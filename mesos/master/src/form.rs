@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use libprocess::http::{Request, Response};
 
-use crate::gate::Refused;
+use crate::gate::Rejection;
 
 /// The fields of a form, which the pre-v1 endpoints accept in the body of a `POST`.
 #[derive(Debug)]
@@ -15,7 +15,7 @@ pub(crate) struct Form(BTreeMap<String, String>);
 /// # Errors
 ///
 /// Returns a `400 Bad Request` response if the body is not valid UTF-8.
-pub(crate) fn decode(body: &[u8]) -> Result<Form, Refused> {
+pub(crate) fn decode(body: &[u8]) -> Result<Form, Rejection> {
     let text = std::str::from_utf8(body)
         .map_err(|_| Response::bad_request("Unable to decode the form in the body: invalid UTF-8"))?;
     // A form has the same syntax as a query string.
@@ -29,7 +29,7 @@ impl Form {
     /// # Errors
     ///
     /// Returns a `400 Bad Request` response that names the missing field.
-    pub(crate) fn take(&mut self, name: &str) -> Result<String, Refused> {
+    pub(crate) fn take(&mut self, name: &str) -> Result<String, Rejection> {
         let missing =
             || Response::bad_request(format!("Missing '{name}' query parameter in the request body"));
         self.0.remove(name).ok_or_else(missing)

@@ -10,19 +10,19 @@ use mesos_auth::{Approvers, subject_of};
 use mesos_daemon::endpoint;
 
 use crate::authorization::{VIEW, Visibility};
-use crate::draft::Document;
+use crate::document::Document;
 use crate::process::{MASTER_ID, MasterProcess, NOT_RECOVERED};
-use crate::scribe::{Order, Page, Scribe};
+use crate::renderer::{DocumentKind, RenderRequest, StateRenderer};
 use crate::view::View;
 
 /// The response with which a handler rejects a request.
-pub(crate) type Refused = Response;
+pub(crate) type Rejection = Response;
 
 /// Runs `f` in the master actor. Fails with `503 Service Unavailable` if the actor has terminated.
 pub(crate) async fn ask<T: Send + 'static>(
     master: &Pid<MasterProcess>,
     f: impl FnOnce(&mut MasterProcess, &mut Context<MasterProcess>) -> T + Send + 'static,
-) -> Result<T, Refused> {
+) -> Result<T, Rejection> {
     master.ask(f).await.map_err(|_| shutting_down())
 }
 
@@ -31,15 +31,15 @@ fn shutting_down() -> Response {
 }
 
 /// Returns the current view of the master.
-pub(crate) async fn view(master: &Pid<MasterProcess>) -> Result<Arc<View>, Refused> {
+pub(crate) async fn view(master: &Pid<MasterProcess>) -> Result<Arc<View>, Rejection> {
     ask(master, |master, _cx| master.view()).await
 }
 
 /// Runs the initial checks of the v1 APIs in the same order as Mesos: the principal has a name, this master
 /// is the leader and has recovered, and the method is `POST`.
-pub(crate) async fn enter(master: &Pid<MasterProcess>, request: &Request) -> Result<Arc<View>, Refused> {
+pub(crate) async fn enter(master: &Pid<MasterProcess>, request: &Request) -> Result<Arc<View>, Rejection> {
     let view = enter_by_any_method(master, request).await?;
-    is_post(request)?;
+    require_post(request)?;
     Ok(view)
 }
 
@@ -47,21 +47,21 @@ pub(crate) async fn enter(master: &Pid<MasterProcess>, request: &Request) -> Res
 pub(crate) async fn enter_by_any_method(
     master: &Pid<MasterProcess>,
     request: &Request,
-) -> Result<Arc<View>, Refused> {
+) -> Result<Arc<View>, Rejection> {
     let view = view(master).await?;
-    admits(&view, request)?;
+    check_admission(&view, request)?;
     Ok(view)
 }
 
 /// Runs the checks of [`enter_by_any_method`] against an existing view.
-pub(crate) fn admits(view: &View, request: &Request) -> Result<(), Refused> {
-    has_named_principal(request)?;
-    leads(view, request)?;
+pub(crate) fn check_admission(view: &View, request: &Request) -> Result<(), Rejection> {
+    require_named_principal(request)?;
+    require_leader(view, request)?;
     is_recovered(view)
 }
 
 /// Rejects principals that have only claims, which the master does not support.
-pub(crate) fn has_named_principal(request: &Request) -> Result<(), Refused> {
+pub(crate) fn require_named_principal(request: &Request) -> Result<(), Rejection> {
     if request.principal.as_ref().is_none_or(|principal| principal.value.is_some()) {
         return Ok(());
     }
@@ -72,21 +72,21 @@ pub(crate) fn has_named_principal(request: &Request) -> Result<(), Refused> {
 }
 
 /// Redirects the client to the leader unless this master is the leader.
-pub(crate) fn leads(view: &View, request: &Request) -> Result<(), Refused> {
+pub(crate) fn require_leader(view: &View, request: &Request) -> Result<(), Rejection> {
     match view.leader() {
-        Some(_) if view.leads() => Ok(()),
+        Some(_) if view.is_leader() => Ok(()),
         Some(leader) => Err(redirect(leader, request)),
         None => Err(no_leader()),
     }
 }
 
 /// Rejects the request until the registry has been recovered.
-pub(crate) fn is_recovered(view: &View) -> Result<(), Refused> {
+pub(crate) fn is_recovered(view: &View) -> Result<(), Rejection> {
     if view.is_recovered() { Ok(()) } else { Err(Response::service_unavailable(NOT_RECOVERED)) }
 }
 
 /// Rejects any method other than `POST`.
-pub(crate) fn is_post(request: &Request) -> Result<(), Refused> {
+pub(crate) fn require_post(request: &Request) -> Result<(), Rejection> {
     if request.method == Method::POST {
         return Ok(());
     }
@@ -94,7 +94,7 @@ pub(crate) fn is_post(request: &Request) -> Result<(), Refused> {
 }
 
 /// Rejects any method other than `GET` and `HEAD`.
-pub(crate) fn is_get(request: &Request) -> Result<(), Refused> {
+pub(crate) fn require_get(request: &Request) -> Result<(), Rejection> {
     if matches!(request.method, Method::GET | Method::HEAD) {
         return Ok(());
     }
@@ -106,7 +106,7 @@ pub(crate) async fn approvers(
     master: &Pid<MasterProcess>,
     request: &Request,
     actions: &'static [Action],
-) -> Result<Approvers, Refused> {
+) -> Result<Approvers, Rejection> {
     let subject = subject(request);
     let asked =
         ask(master, move |master, _cx| Approvers::ask(&*master.authorizer, &subject, actions)).await?;
@@ -116,7 +116,10 @@ pub(crate) async fn approvers(
 }
 
 /// Checks that the client may read the metrics.
-pub(crate) async fn may_read_metrics(master: &Pid<MasterProcess>, request: &Request) -> Result<(), Refused> {
+pub(crate) async fn authorize_metrics(
+    master: &Pid<MasterProcess>,
+    request: &Request,
+) -> Result<(), Rejection> {
     let authorizer = ask(master, |master, _cx| Arc::clone(&master.authorizer)).await?;
     endpoint::authorize(&*authorizer, request, endpoint::METRICS).await
 }
@@ -125,34 +128,34 @@ pub(crate) async fn may_read_metrics(master: &Pid<MasterProcess>, request: &Requ
 pub(crate) async fn visibility(
     master: &Pid<MasterProcess>,
     request: &Request,
-) -> Result<Visibility, Refused> {
+) -> Result<Visibility, Rejection> {
     Ok(Visibility::new(approvers(master, request, VIEW).await?))
 }
 
 /// Renders a cacheable document, filtered by the client's visibility.
-pub(crate) async fn page(
+pub(crate) async fn render(
     request: &Request,
     view: Arc<View>,
     visibility: Visibility,
-    page: Page,
-) -> Result<Document, Refused> {
+    kind: DocumentKind,
+) -> Result<Document, Rejection> {
     // A JSONP response needs the uncompressed text.
-    let packed = request.method != Method::HEAD
+    let compressed = request.method != Method::HEAD
         && request.query.get("jsonp").is_none()
         && accepts_encoding(&request.headers, "gzip");
-    let scribe = view.identity.scribe.clone();
-    let order = Order { page, packed, view, visibility };
-    let mut written = Wanted(scribe.ask_future(|scribe, cx| scribe.write(cx, order)));
-    (&mut written.0).await.map_err(|error| match error {
+    let renderer = view.identity.renderer.clone();
+    let render_request = RenderRequest { kind, compressed, view, visibility };
+    let mut rendered = DiscardOnDrop(renderer.ask_future(|renderer, cx| renderer.render(cx, render_request)));
+    (&mut rendered.0).await.map_err(|error| match error {
         FutureError::Failed(reason) => Response::internal_server_error(reason.to_string()),
         _ => shutting_down(),
     })
 }
 
 /// A future that is discarded on drop, which cancels rendering when the client disconnects.
-struct Wanted<T>(Future<T>);
+struct DiscardOnDrop<T>(Future<T>);
 
-impl<T> Drop for Wanted<T> {
+impl<T> Drop for DiscardOnDrop<T> {
     fn drop(&mut self) {
         self.0.discard();
     }
@@ -160,10 +163,10 @@ impl<T> Drop for Wanted<T> {
 
 /// Runs slow work, such as a scan of all tasks in a large cluster, at low CPU priority.
 pub(crate) async fn work(
-    scribe: &Pid<Scribe>,
+    renderer: &Pid<StateRenderer>,
     work: impl FnOnce() -> Response + Send + 'static,
-) -> Result<Response, Refused> {
-    let done = crate::scribe::work(scribe, crate::scribe::Turn::Last, work);
+) -> Result<Response, Rejection> {
+    let done = crate::renderer::work(renderer, crate::renderer::QueuePosition::Back, work);
     done.await.map_err(|_| Response::internal_server_error("failed to build the response"))
 }
 
@@ -246,17 +249,17 @@ mod tests {
     #[test]
     fn principal_needs_a_name() {
         let mut request = Request::get("/state");
-        assert!(has_named_principal(&request).is_ok());
+        assert!(require_named_principal(&request).is_ok());
         request.principal = Some(Principal::default());
-        assert_eq!(has_named_principal(&request).unwrap_err().status, 403);
+        assert_eq!(require_named_principal(&request).unwrap_err().status, 403);
         request.principal = Some(Principal::new("ops"));
-        assert!(has_named_principal(&request).is_ok());
+        assert!(require_named_principal(&request).is_ok());
     }
 
     #[test]
     fn calls_require_post() {
-        assert!(is_post(&Request::post("/api/v1", "")).is_ok());
-        let refused = is_post(&Request::get("/api/v1")).unwrap_err();
-        assert_eq!((refused.status.as_u16(), refused.headers["allow"].to_str().unwrap()), (405, "POST"));
+        assert!(require_post(&Request::post("/api/v1", "")).is_ok());
+        let rejection = require_post(&Request::get("/api/v1")).unwrap_err();
+        assert_eq!((rejection.status.as_u16(), rejection.headers["allow"].to_str().unwrap()), (405, "POST"));
     }
 }

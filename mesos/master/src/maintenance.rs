@@ -13,7 +13,7 @@ use mesos_api::v1::maintenance::{ClusterStatus, Schedule, cluster_status::Draini
 use mesos_api::v1::{AgentId, FrameworkId, MachineId};
 use mesos_auth::Approvers;
 
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::{AllocatorSlot, MasterProcess};
 use crate::view::View;
 
@@ -21,14 +21,14 @@ use crate::view::View;
 pub(crate) type Statuses = BTreeMap<AgentId, BTreeMap<FrameworkId, InverseOfferStatus>>;
 
 /// The timeout for the allocator to return inverse offer statuses.
-const STATUSES_WAIT_MAX: Duration = Duration::from_secs(5);
+const STATUSES_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Returns the schedule, omitting machines that the client may not view.
 pub(crate) async fn schedule(
     master: &Pid<MasterProcess>,
     request: &Request,
     view: &View,
-) -> Result<Schedule, Refused> {
+) -> Result<Schedule, Rejection> {
     let action = Action::GetMaintenanceSchedule;
     let approvers = gate::approvers(master, request, &[Action::GetMaintenanceSchedule]).await?;
     let mut windows = Vec::new();
@@ -47,7 +47,7 @@ pub(crate) async fn status(
     master: &Pid<MasterProcess>,
     request: &Request,
     view: &View,
-) -> Result<ClusterStatus, Refused> {
+) -> Result<ClusterStatus, Rejection> {
     let action = Action::GetMaintenanceStatus;
     let approvers = gate::approvers(master, request, &[Action::GetMaintenanceStatus]).await?;
     let statuses = statuses(master).await?;
@@ -60,8 +60,8 @@ pub(crate) async fn status(
         match machine.info.mode() {
             Mode::Up => {}
             Mode::Draining => {
-                let answers = machine.agents.keys().filter_map(|agent| statuses.get(agent));
-                let statuses = answers.flat_map(|answers| answers.values().cloned()).collect();
+                let responses = machine.agents.keys().filter_map(|agent| statuses.get(agent));
+                let statuses = responses.flat_map(|responses| responses.values().cloned()).collect();
                 status.draining_machines.push(DrainingMachine { id: id.clone(), statuses });
             }
             Mode::Down => status.down_machines.push(id.clone()),
@@ -76,9 +76,9 @@ fn is_visible(approvers: &Approvers, action: Action, machine: &MachineId) -> boo
 
 /// Requests the inverse offer statuses from the allocator. Returns no statuses if the request fails or times
 /// out.
-async fn statuses(master: &Pid<MasterProcess>) -> Result<Statuses, Refused> {
+async fn statuses(master: &Pid<MasterProcess>) -> Result<Statuses, Rejection> {
     let statuses = gate::ask(master, MasterProcess::inverse_offer_statuses).await?;
-    let in_time = master.node().clock().timeout(STATUSES_WAIT_MAX, statuses).await;
+    let in_time = master.node().clock().timeout(STATUSES_TIMEOUT, statuses).await;
     Ok(in_time.and_then(Result::ok).unwrap_or_default())
 }
 

@@ -21,11 +21,11 @@ use crate::clients::Clients;
 use crate::components::Components;
 use crate::flags::Flags;
 use crate::metrics::Metrics;
-use crate::observer::Pinging;
+use crate::observer::PingSettings;
 use crate::peers::Peers;
 use crate::process::{AllocatorSlot, MASTER_ID, MasterProcess};
-use crate::reports::Readers;
-use crate::scribe::Scribe;
+use crate::renderer::StateRenderer;
+use crate::reregistration::Decoders;
 use crate::subscribers::Subscribers;
 use crate::throttle::Throttle;
 use crate::view::Identity;
@@ -38,7 +38,7 @@ pub struct Master {
     pid: Pid<MasterProcess>,
     info: MasterInfo,
     contender: Arc<dyn MasterContender>,
-    ended: Future<()>,
+    terminated: Future<()>,
 }
 
 /// An error that prevents a master from starting.
@@ -98,7 +98,7 @@ impl Master {
             id,
             seed,
             stream_bytes_max,
-            written_bytes_max,
+            render_cache_bytes_max,
         } = components;
         let contender = Arc::clone(&election.contender);
         if let Some(log) = file_of(&flags.logging, "mesos-master") {
@@ -107,9 +107,9 @@ impl Master {
         }
         let pid = Upid::new(MASTER_ID, node.address());
         let info = describe(node, &pid, &flags, id);
-        let scribe = Scribe::start(node, written_bytes_max);
+        let renderer = StateRenderer::start(node, render_cache_bytes_max);
         let promise = Promise::new();
-        let ended = promise.future();
+        let terminated = promise.future();
         let process = MasterProcess {
             cluster: Cluster::new(flags.options(info.clone(), seed)),
             peers: Peers::new(),
@@ -117,12 +117,12 @@ impl Master {
             throttle: Throttle::new(node.clock(), flags.rate_limits()),
             subscribers: Subscribers::default(),
             observers: HashMap::new(),
-            pinging: Pinging {
+            ping_settings: PingSettings {
                 timeout: flags.agent_ping_timeout,
                 timeouts_max: flags.max_agent_ping_timeouts,
             },
             allocator: AllocatorSlot::Waiting(allocator, seed),
-            readers: Readers::default(),
+            decoders: Decoders::default(),
             whitelist: None,
             election,
             leader: None,
@@ -144,25 +144,25 @@ impl Master {
             view: None,
             view_version: 0,
             effects: Vec::new(),
-            happened: VecDeque::new(),
+            pending_inputs: VecDeque::new(),
             stepping: false,
-            ended: Some(promise),
+            terminated: Some(promise),
             identity: Arc::new(Identity {
                 info: info.clone(),
                 start_time: node.now(),
                 role_whitelist: flags.role_whitelist(),
-                scribe: scribe.clone(),
+                renderer: renderer.clone(),
                 flags,
             }),
         };
         let pid = node.spawn_as(MASTER_ID, process).map_err(|source| {
-            scribe.terminate();
+            renderer.terminate();
             StartError::Spawn { address: node.address(), source }
         })?;
         if let Some(failed) = replica_failed {
             crate::registry::watch(failed, &pid);
         }
-        Ok(Self { pid, info, contender, ended })
+        Ok(Self { pid, info, contender, terminated })
     }
 
     /// Returns the `MasterInfo` that the master sends to schedulers and agents.
@@ -195,7 +195,7 @@ impl Master {
     ///
     /// This method is cancel safe.
     pub async fn wait(&mut self) -> Result<(), String> {
-        match (&mut self.ended).await {
+        match (&mut self.terminated).await {
             Err(FutureError::Failed(reason)) => Err(reason.to_string()),
             // The master was stopped on request, or its error was already returned.
             Ok(()) | Err(_) => Ok(()),

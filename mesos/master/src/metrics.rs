@@ -28,8 +28,8 @@ use totals::{Amounts, SUMMED};
 pub(crate) struct Metrics {
     registry: Option<Registry>,
     /// In the order of [`Counters::iter`].
-    fixed: Vec<Copied>,
-    ends: BTreeMap<TaskEnd, Copied>,
+    fixed: Vec<MirroredCounter>,
+    ends: BTreeMap<TaskEnd, MirroredCounter>,
     authentications: Option<Counter>,
     principals: Principals,
     gauges: Vec<PullGauge>,
@@ -37,18 +37,18 @@ pub(crate) struct Metrics {
 
 /// A counter that mirrors one of the model's counters.
 #[derive(Debug)]
-struct Copied {
+struct MirroredCounter {
     counter: Option<Counter>,
     counted: u64,
 }
 
-impl Copied {
+impl MirroredCounter {
     fn new(registry: &Registry, path: &str) -> Self {
         Self { counter: counter(registry, path), counted: 0 }
     }
 
     /// Advances the counter to `now` and returns whether it changed.
-    fn follow(&mut self, now: u64) -> bool {
+    fn advance_to(&mut self, now: u64) -> bool {
         let more = now.saturating_sub(self.counted);
         if more == 0 {
             return false;
@@ -66,7 +66,8 @@ impl Metrics {
     pub(crate) fn start(&mut self, cx: &Context<MasterProcess>) {
         let registry = cx.node().metrics().clone();
         registry.describe(mesos_daemon::monitoring::METRICS);
-        self.fixed = Counters::default().iter().map(|(path, _)| Copied::new(&registry, path)).collect();
+        self.fixed =
+            Counters::default().iter().map(|(path, _)| MirroredCounter::new(&registry, path)).collect();
         self.authentications = counter(&registry, "master/messages_authenticate");
         self.gauges = gauges(&registry, &cx.pid());
         self.gauges.extend(queues(&registry, &cx.pid()));
@@ -101,14 +102,17 @@ impl Metrics {
     /// Copies the model's counters to the registry.
     pub(crate) fn count(&mut self, counters: &Counters) {
         let Some(registry) = &self.registry else { return };
-        let mut went_on = false;
-        for (copied, (_, now)) in self.fixed.iter_mut().zip(counters.iter()) {
-            went_on |= copied.follow(now);
+        let mut changed = false;
+        for (mirrored, (_, now)) in self.fixed.iter_mut().zip(counters.iter()) {
+            changed |= mirrored.advance_to(now);
         }
         // A task that terminates always increments one of the fixed counters too.
-        if went_on {
+        if changed {
             for (end, now) in &counters.task_ends {
-                self.ends.entry(*end).or_insert_with(|| Copied::new(registry, &end.path())).follow(*now);
+                self.ends
+                    .entry(*end)
+                    .or_insert_with(|| MirroredCounter::new(registry, &end.path()))
+                    .advance_to(*now);
             }
         }
     }
@@ -119,7 +123,7 @@ fn counter(registry: &Registry, path: &str) -> Option<Counter> {
 }
 
 /// The metrics whose samples are retained for an hour, for charts.
-pub(crate) const REMEMBERED: &[&str] = &[
+pub(crate) const HISTORY_METRICS: &[&str] = &[
     "master/cpus_used",
     "master/cpus_total",
     "master/mem_used",
@@ -142,7 +146,7 @@ type Reading = fn(&View) -> f64;
 
 /// The gauges with their paths.
 const GAUGES: &[(&str, Reading)] = &[
-    ("master/elected", |view| flag(view.leads())),
+    ("master/elected", |view| flag(view.is_leader())),
     ("master/slaves_unreachable", |view| count(view.snapshot.unreachable_agents.len())),
     ("master/frameworks_connected", |view| frameworks(view, |framework| framework.is_connected())),
     ("master/frameworks_disconnected", |view| frameworks(view, |framework| !framework.is_connected())),

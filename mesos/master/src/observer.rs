@@ -12,7 +12,7 @@ use crate::process::MasterProcess;
 
 /// The settings for pinging agents.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Pinging {
+pub(crate) struct PingSettings {
     /// The time an agent has to respond, which is also the ping interval.
     pub(crate) timeout: Duration,
     /// The number of consecutive missed pings after which the agent is unreachable.
@@ -21,31 +21,31 @@ pub(crate) struct Pinging {
 
 /// The number of ticks per ping interval. Pings are aligned to ticks and sent in batches, because waking the
 /// threads for a single ping costs far more than the ping itself.
-const BEATS: u32 = 15;
+const TICKS: u32 = 15;
 
 /// The maximum number of agents pinged in one batch, until all [`SLOTS`] are in use. After a failover all
 /// agents reregister at once, and keeping that timing would stall the master in every ping interval.
-const TOGETHER: usize = 16;
+const BATCH_SIZE: usize = 16;
 
 /// The number of slots per ping interval across which the batches are spread.
 const SLOTS: u32 = 1500;
 
-impl Pinging {
+impl PingSettings {
     /// Returns how far ahead of its tick a new agent is pinged, given the number of agents already watched.
-    pub(crate) fn lead(self, watched: usize) -> Duration {
-        self.timeout / SLOTS * (watched / TOGETHER % SLOTS as usize) as u32
+    pub(crate) fn offset(self, watched: usize) -> Duration {
+        self.timeout / SLOTS * (watched / BATCH_SIZE % SLOTS as usize) as u32
     }
 
     /// Returns the tick-aligned deadline for a ping that was scheduled for `due` and is sent at `now`.
     fn next(self, due: Option<Time>, now: Time) -> Time {
-        let beat = (self.timeout / BEATS).max(Duration::from_nanos(1));
-        if let Some(due) = due.filter(|due| now < *due + beat) {
+        let tick = (self.timeout / TICKS).max(Duration::from_nanos(1));
+        if let Some(due) = due.filter(|due| now < *due + tick) {
             return due + self.timeout;
         }
         // This is the first ping, or the master stalled. Give the agent the full timeout.
-        let past_beat = (now - Time::EPOCH).as_nanos() % beat.as_nanos();
-        let to_beat = (beat.as_nanos() - past_beat) % beat.as_nanos();
-        now + self.timeout + Duration::from_nanos_u128(to_beat)
+        let past_tick = (now - Time::EPOCH).as_nanos() % tick.as_nanos();
+        let to_tick = (tick.as_nanos() - past_tick) % tick.as_nanos();
+        now + self.timeout + Duration::from_nanos_u128(to_tick)
     }
 }
 
@@ -57,9 +57,9 @@ pub(crate) struct Observer {
     agent: AgentId,
     pid: Upid,
     master: Pid<MasterProcess>,
-    pinging: Pinging,
+    ping_settings: PingSettings,
     /// The offset by which the ping schedule has yet to be advanced.
-    lead: Duration,
+    offset: Duration,
     /// Whether the master considers the agent connected. An agent that receives `false` reregisters.
     connected: bool,
     /// Whether the last ping is still unanswered.
@@ -76,15 +76,15 @@ impl Observer {
         agent: AgentId,
         pid: Upid,
         master: Pid<MasterProcess>,
-        pinging: Pinging,
-        lead: Duration,
+        ping_settings: PingSettings,
+        offset: Duration,
     ) -> Self {
         Self {
             agent,
             pid,
             master,
-            pinging,
-            lead,
+            ping_settings,
+            offset,
             connected: true,
             waiting: false,
             due: None,
@@ -102,22 +102,22 @@ impl Observer {
         cx.send(&self.pid, &PingSlaveMessage { connected: self.connected });
         self.waiting = true;
         let now = cx.now();
-        let due = *self.due.insert(self.pinging.next(self.due, now));
-        if self.lead.is_zero() {
+        let due = *self.due.insert(self.ping_settings.next(self.due, now));
+        if self.offset.is_zero() {
             cx.delay(due - now, Self::timed_out);
         } else {
-            cx.delay((due - now).saturating_sub(self.lead), Self::move_forward);
+            cx.delay((due - now).saturating_sub(self.offset), Self::advance_schedule);
         }
     }
 
     /// Advances the ping schedule, but only if the agent has responded, so that no timeout is cut short.
-    fn move_forward(&mut self, cx: &mut Context<Self>) {
+    fn advance_schedule(&mut self, cx: &mut Context<Self>) {
         if self.waiting {
             let left = self.due.and_then(|due| due.checked_duration_since(cx.now()));
             cx.delay(left.unwrap_or_default(), Self::timed_out);
         } else {
-            let lead = std::mem::take(&mut self.lead);
-            self.due = self.due.map(|due| due - lead);
+            let offset = std::mem::take(&mut self.offset);
+            self.due = self.due.map(|due| due - offset);
             self.ping(cx);
         }
     }
@@ -125,9 +125,9 @@ impl Observer {
     fn timed_out(&mut self, cx: &mut Context<Self>) {
         if self.waiting {
             self.timeouts += 1;
-            if self.timeouts >= self.pinging.timeouts_max && !self.reported {
+            if self.timeouts >= self.ping_settings.timeouts_max && !self.reported {
                 self.reported = true;
-                self.tell_master(Input::PingsTimedOut);
+                self.notify_master(Input::PingsTimedOut);
             }
         }
         self.ping(cx);
@@ -137,11 +137,11 @@ impl Observer {
         self.waiting = false;
         self.timeouts = 0;
         if std::mem::take(&mut self.reported) {
-            self.tell_master(Input::PongReceived);
+            self.notify_master(Input::PongReceived);
         }
     }
 
-    fn tell_master(&self, input: fn(AgentId) -> Input) {
+    fn notify_master(&self, input: fn(AgentId) -> Input) {
         let agent = self.agent.clone();
         self.master.tell(move |master, cx| master.step(cx, input(agent)));
     }
@@ -162,14 +162,14 @@ mod tests {
 
     #[test]
     fn pings_of_many_agents_are_spread_across_the_interval() {
-        let pinging = Pinging { timeout: Duration::from_secs(15), timeouts_max: 5 };
-        let leads = [0, 15, 16, 23_999, 24_000].map(|watched| pinging.lead(watched).as_millis());
-        assert_eq!(leads, [0, 0, 10, 14_990, 0]);
+        let ping_settings = PingSettings { timeout: Duration::from_secs(15), timeouts_max: 5 };
+        let is_leader = [0, 15, 16, 23_999, 24_000].map(|watched| ping_settings.offset(watched).as_millis());
+        assert_eq!(is_leader, [0, 0, 10, 14_990, 0]);
     }
 
     #[test]
     fn pings_align_to_ticks_and_allow_the_full_timeout() {
-        let pinging = Pinging { timeout: Duration::from_secs(15), timeouts_max: 5 };
+        let ping_settings = PingSettings { timeout: Duration::from_secs(15), timeouts_max: 5 };
         let at = |millis| Time::EPOCH + Duration::from_millis(millis);
         for (due, now, next) in [
             (None, 1_000, 16_000),
@@ -178,7 +178,7 @@ mod tests {
             (Some(17_000), 17_003, 32_000),
             (Some(17_000), 90_500, 106_000),
         ] {
-            assert_eq!(pinging.next(due.map(at), at(now)), at(next));
+            assert_eq!(ping_settings.next(due.map(at), at(now)), at(next));
         }
     }
 }

@@ -8,7 +8,7 @@ use mesos_cluster::{OperatorAction, OperatorError};
 use mesos_daemon::requests::Audit;
 use mesos_resources::Resources;
 
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 
 /// Runs an action in the cluster model on behalf of the client, and records it in the audit log.
@@ -16,27 +16,27 @@ pub(crate) async fn run(
     master: &Pid<MasterProcess>,
     request: &Request,
     action: OperatorAction,
-) -> Result<(), Refused> {
+) -> Result<(), Rejection> {
     let (call, object) = describe(&action);
-    Audit::new(request, call, object).of(carry_out(master, request, action)).await
+    Audit::new(request, call, object).of(execute(master, request, action)).await
 }
 
-async fn carry_out(
+async fn execute(
     master: &Pid<MasterProcess>,
     request: &Request,
     action: OperatorAction,
-) -> Result<(), Refused> {
+) -> Result<(), Rejection> {
     let subject = gate::subject(request);
     let done = gate::ask(master, move |master, cx| master.operate(cx, subject, action)).await?;
     match done.await {
         Ok(Ok(())) => Ok(()),
-        Ok(Err(error)) => Err(refusal(&error)),
+        Ok(Err(error)) => Err(rejection(&error)),
         Err(_) => Err(Response::service_unavailable("The master is shutting down")),
     }
 }
 
 /// Converts the error of a failed action to a response.
-fn refusal(error: &OperatorError) -> Refused {
+fn rejection(error: &OperatorError) -> Rejection {
     let status = match error {
         OperatorError::Invalid(_) => StatusCode::BAD_REQUEST,
         OperatorError::Forbidden => StatusCode::FORBIDDEN,
@@ -63,16 +63,17 @@ fn describe(action: &OperatorAction) -> (&'static str, String) {
         Action::CreateVolumes { agent, volumes } => ("CREATE_VOLUMES", on_agent(agent, volumes)),
         Action::DestroyVolumes { agent, volumes } => ("DESTROY_VOLUMES", on_agent(agent, volumes)),
         Action::SetQuota { info, .. } => {
-            ("SET_QUOTA", format!("role {}: {}", info.role(), some(&info.guarantee, resource)))
+            ("SET_QUOTA", format!("role {}: {}", info.role(), summarize(&info.guarantee, resource)))
         }
         Action::RemoveQuota(role) => ("REMOVE_QUOTA", format!("role {role}")),
-        Action::UpdateQuota { configs, .. } => ("UPDATE_QUOTA", some(configs, json::to_string)),
+        Action::UpdateQuota { configs, .. } => ("UPDATE_QUOTA", summarize(configs, json::to_string)),
         Action::UpdateWeights(weights) => {
-            ("UPDATE_WEIGHTS", some(weights, |one| format!("{}={}", one.role(), one.weight)))
+            ("UPDATE_WEIGHTS", summarize(weights, |one| format!("{}={}", one.role(), one.weight)))
         }
-        Action::UpdateMaintenanceSchedule(schedule) => {
-            ("UPDATE_MAINTENANCE_SCHEDULE", some(&schedule.windows, |window| machines(&window.machine_ids)))
-        }
+        Action::UpdateMaintenanceSchedule(schedule) => (
+            "UPDATE_MAINTENANCE_SCHEDULE",
+            summarize(&schedule.windows, |window| machines(&window.machine_ids)),
+        ),
         Action::PlanMaintenance { machines: ids, unavailability } => {
             let when = unavailability.as_ref().map_or_else(|| "never".to_owned(), json::to_string);
             ("PLAN_MAINTENANCE", format!("{}: {when}", machines(ids)))
@@ -83,7 +84,7 @@ fn describe(action: &OperatorAction) -> (&'static str, String) {
 }
 
 fn on_agent(agent: &AgentId, resources: &[Resource]) -> String {
-    format!("agent {agent}: {}", some(resources, resource))
+    format!("agent {agent}: {}", summarize(resources, resource))
 }
 
 /// Formats a resource that has not been validated yet.
@@ -92,11 +93,11 @@ fn resource(resource: &Resource) -> String {
 }
 
 fn machines(ids: &[MachineId]) -> String {
-    some(ids, |id| format!("{}/{}", id.hostname(), id.ip()))
+    summarize(ids, |id| format!("{}/{}", id.hostname(), id.ip()))
 }
 
 /// Formats the first items of a list, to keep the log line short.
-fn some<T>(all: &[T], text: impl Fn(&T) -> String) -> String {
+fn summarize<T>(all: &[T], text: impl Fn(&T) -> String) -> String {
     const NAMED_MAX: usize = 20;
     let mut named: Vec<String> = all.iter().take(NAMED_MAX).map(text).collect();
     named.extend((all.len() > NAMED_MAX).then(|| format!("{} more", all.len() - NAMED_MAX)));

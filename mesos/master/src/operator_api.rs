@@ -1,8 +1,8 @@
 //! The v1 operator API.
 
 mod events;
+mod message_builder;
 mod reads;
-mod sheet;
 mod state;
 mod validation;
 mod writes;
@@ -18,7 +18,7 @@ use mesos_api::media::ContentType;
 use mesos_api::v1::master::Call;
 use mesos_api::v1::master::call::Type;
 
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 use crate::view::View;
 
@@ -34,7 +34,7 @@ pub(crate) struct Incoming {
 }
 
 /// Handles an operator call. The first check that fails determines the error response.
-pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter(&master, &request).await?;
     let call: Call = mesos_daemon::media::decode_call(&request)?;
     validation::call(&call)
@@ -43,7 +43,7 @@ pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result
     dispatch(Incoming { master, request, content_type, view }, call).await
 }
 
-async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
+async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Rejection> {
     match call.r#type() {
         Type::Unknown => Err(Response::not_implemented("Unsupported call type UNKNOWN")),
         Type::GetHealth => Ok(reads::health(&incoming)),
@@ -54,11 +54,11 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
         Type::GetMaster => Ok(reads::master(&incoming)),
         Type::ListFiles => reads::list_files(incoming, call.list_files.unwrap_or_default()).await,
         Type::ReadFile => reads::read_file(incoming, call.read_file.unwrap_or_default()).await,
-        Type::GetState => state::answer(incoming, Part::State).await,
-        Type::GetAgents => state::answer(incoming, Part::Agents).await,
-        Type::GetFrameworks => state::answer(incoming, Part::Frameworks).await,
-        Type::GetExecutors => state::answer(incoming, Part::Executors).await,
-        Type::GetTasks => state::answer(incoming, Part::Tasks).await,
+        Type::GetState => state::respond(incoming, Part::State).await,
+        Type::GetAgents => state::respond(incoming, Part::Agents).await,
+        Type::GetFrameworks => state::respond(incoming, Part::Frameworks).await,
+        Type::GetExecutors => state::respond(incoming, Part::Executors).await,
+        Type::GetTasks => state::respond(incoming, Part::Tasks).await,
         Type::GetOperations => state::operations(incoming).await,
         Type::GetRoles => state::roles(incoming).await,
         Type::GetMaintenanceSchedule => reads::maintenance_schedule(incoming).await,
@@ -87,7 +87,7 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
     }
 }
 
-async fn subscribe(incoming: Incoming) -> Result<Response, Refused> {
+async fn subscribe(incoming: Incoming) -> Result<Response, Rejection> {
     let visibility = gate::visibility(&incoming.master, &incoming.request).await?;
     let content_type = incoming.content_type;
     gate::ask(&incoming.master, move |master, _cx| master.subscribe_operator(content_type, visibility)).await

@@ -8,7 +8,7 @@ use mesos_cluster::ConnectionId;
 use mesos_daemon::stream::EventStream;
 
 /// An ID that no connection has. It stands for a sender that the model does not know.
-pub(crate) const NOBODY: ConnectionId = ConnectionId(0);
+pub(crate) const UNKNOWN_CONNECTION: ConnectionId = ConnectionId(0);
 
 /// A scheduler that subscribed over HTTP.
 #[derive(Debug)]
@@ -49,7 +49,12 @@ pub(crate) struct Peers {
 
 impl Peers {
     pub(crate) fn new() -> Self {
-        Self { by_id: BTreeMap::new(), by_pid: HashMap::new(), next: NOBODY.0 + 1, released: Vec::new() }
+        Self {
+            by_id: BTreeMap::new(),
+            by_pid: HashMap::new(),
+            next: UNKNOWN_CONNECTION.0 + 1,
+            released: Vec::new(),
+        }
     }
 
     /// Adds an event stream and returns its ID.
@@ -188,7 +193,7 @@ mod tests {
         let mut peers = Peers::new();
         let agent = pid("slave(1)@127.0.0.1:1");
         let id = peers.of_process(&agent);
-        assert_ne!(id, NOBODY);
+        assert_ne!(id, UNKNOWN_CONNECTION);
         assert_eq!(peers.of_process(&agent), id);
         peers.release(id);
         assert_eq!(peers.find(&agent), Some(id));

@@ -23,10 +23,10 @@ use crate::clients::Clients;
 use crate::components::StartAllocator;
 use crate::election::Election;
 use crate::maintenance::Statuses;
-use crate::metrics::{Metrics, REMEMBERED};
-use crate::observer::{Observer, Pinging};
+use crate::metrics::{HISTORY_METRICS, Metrics};
+use crate::observer::{Observer, PingSettings};
 use crate::peers::Peers;
-use crate::reports::Readers;
+use crate::reregistration::Decoders;
 use crate::subscribers::Subscribers;
 use crate::throttle::Throttle;
 use crate::view::{Identity, View};
@@ -48,10 +48,10 @@ pub(crate) struct MasterProcess {
     pub(crate) subscribers: Subscribers,
     /// The observer and the connection of each agent.
     pub(crate) observers: HashMap<AgentId, Watched>,
-    pub(crate) pinging: Pinging,
+    pub(crate) ping_settings: PingSettings,
     pub(crate) allocator: AllocatorSlot,
     /// The actors that decode agents' reregistration messages.
-    pub(crate) readers: Readers,
+    pub(crate) decoders: Decoders,
     /// The actor that reloads the whitelist, if one is configured.
     pub(crate) whitelist: Option<Pid<Whitelist>>,
     pub(crate) election: Election,
@@ -78,12 +78,12 @@ pub(crate) struct MasterProcess {
     /// The version of the most recent view.
     pub(crate) view_version: u64,
     /// The inputs that were queued while effects were being performed.
-    pub(crate) happened: VecDeque<Input>,
+    pub(crate) pending_inputs: VecDeque<Input>,
     /// A buffer that is reused across steps and empty between them.
     pub(crate) effects: Vec<Effect>,
     pub(crate) stepping: bool,
     /// Completed when the master terminates.
-    pub(crate) ended: Option<Promise<()>>,
+    pub(crate) terminated: Option<Promise<()>>,
 }
 
 /// The allocator's startup state. It is started by the master actor, which receives its output.
@@ -110,10 +110,10 @@ impl Process for MasterProcess {
         crate::v0::install(cx);
         crate::routes::install(cx);
         self.start_allocator(cx);
-        self.readers = Readers::start(cx.node());
+        self.decoders = Decoders::start(cx.node());
         self.metrics.start(cx);
         self.subscribers.start(cx, self.stream_bytes_max);
-        self.history = Some(History::start(cx.node(), REMEMBERED));
+        self.history = Some(History::start(cx.node(), HISTORY_METRICS));
         info!(id = %self.identity.info.id, pid = %cx.upid(), "master started");
     }
 
@@ -124,7 +124,7 @@ impl Process for MasterProcess {
         // The model determines whether the peer was a scheduler, an agent or neither.
         self.step(cx, Input::SchedulerDisconnected(connection));
         self.step(cx, Input::AgentDisconnected(connection));
-        self.tell_observers(connection);
+        self.notify_observers(connection);
         self.peers.exited(connection, |it| self.cluster.is_registering(it));
     }
 
@@ -138,18 +138,18 @@ impl Process for MasterProcess {
         if let Some(whitelist) = &self.whitelist {
             whitelist.terminate();
         }
-        self.readers.terminate();
-        self.identity.scribe.terminate();
+        self.decoders.terminate();
+        self.identity.renderer.terminate();
         self.subscribers.terminate();
         self.registrar.terminate();
         if let Some(history) = &self.history {
             history.stop();
         }
-        if let Some(ended) = self.ended.take() {
+        if let Some(terminated) = self.terminated.take() {
             if self.stepping {
-                ended.fail("failed while processing an event; see the log for details");
+                terminated.fail("failed while processing an event; see the log for details");
             } else {
-                ended.set(());
+                terminated.set(());
             }
         }
     }
@@ -160,12 +160,12 @@ impl MasterProcess {
     ///
     /// If an effect completes synchronously, the input that it produces is queued and applied afterward.
     pub(crate) fn step(&mut self, cx: &mut Context<Self>, input: Input) {
-        self.happened.push_back(input);
+        self.pending_inputs.push_back(input);
         if std::mem::replace(&mut self.stepping, true) {
             return;
         }
         let mut effects = std::mem::take(&mut self.effects);
-        while let Some(input) = self.happened.pop_front() {
+        while let Some(input) = self.pending_inputs.pop_front() {
             self.view = None;
             self.cluster.apply(input, cx.now(), &mut effects);
             for effect in effects.drain(..) {
@@ -240,8 +240,8 @@ impl MasterProcess {
 
     /// Terminates the master and reports `reason` to its owner.
     pub(crate) fn exit(&mut self, cx: &mut Context<Self>, reason: String) {
-        if let Some(ended) = self.ended.take() {
-            ended.fail(reason.clone());
+        if let Some(terminated) = self.terminated.take() {
+            terminated.fail(reason.clone());
         }
         cx.fail(reason);
     }
@@ -253,7 +253,7 @@ impl MasterProcess {
     }
 
     /// Notifies the observers of a connection whether their agent is still connected.
-    fn tell_observers(&self, connection: ConnectionId) {
+    fn notify_observers(&self, connection: ConnectionId) {
         for agent in self.peers.watched(connection) {
             let Some(watched) = self.observers.get(agent) else { continue };
             let connected = self.cluster.state().agent(agent).is_some_and(|agent| agent.is_connected());

@@ -10,7 +10,7 @@ use mesos_auth::Approvers;
 use mesos_cluster::{OperatorAction, RoleQuota, validation};
 use std::sync::Arc;
 
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 use crate::view::View;
 
@@ -19,7 +19,7 @@ pub(crate) async fn status(
     master: &Pid<MasterProcess>,
     request: &Request,
     view: &View,
-) -> Result<QuotaStatus, Refused> {
+) -> Result<QuotaStatus, Rejection> {
     let approvers = gate::approvers(master, request, &[Action::GetQuota]).await?;
     Ok(QuotaStatus { infos: visible(&approvers, view).map(|quota| (*quota.info).clone()).collect() })
 }
@@ -29,7 +29,7 @@ pub(crate) async fn configs(
     master: &Pid<MasterProcess>,
     request: &Request,
     view: &View,
-) -> Result<Vec<QuotaConfig>, Refused> {
+) -> Result<Vec<QuotaConfig>, Rejection> {
     let approvers = gate::approvers(master, request, &[Action::GetQuota]).await?;
     Ok(visible(&approvers, view).map(RoleQuota::to_config).collect())
 }
@@ -43,7 +43,7 @@ pub(crate) async fn hidden<'a>(
     master: &Pid<MasterProcess>,
     request: &Request,
     view: &'a View,
-) -> Result<Vec<&'a str>, Refused> {
+) -> Result<Vec<&'a str>, Rejection> {
     let approvers = gate::approvers(master, request, &[Action::GetQuota]).await?;
     let all = view.snapshot.quotas.values();
     Ok(all.filter(|quota| !is_visible(&approvers, &quota.info)).map(RoleQuota::role).collect())
@@ -58,7 +58,7 @@ pub(crate) async fn weights(
     master: &Pid<MasterProcess>,
     request: &Request,
     view: &View,
-) -> Result<Vec<WeightInfo>, Refused> {
+) -> Result<Vec<WeightInfo>, Rejection> {
     let approvers = gate::approvers(master, request, &[Action::ViewRole]).await?;
     let all = view.snapshot.weights.iter();
     let all = all.map(|(role, weight)| WeightInfo { role: Some(role.clone()), weight: *weight });

@@ -10,7 +10,7 @@ use mesos_daemon::requests;
 use crate::access::{READONLY, READWRITE, SCHEDULER};
 use crate::endpoints::changes;
 use crate::extension::explanation;
-use crate::gate::Refused;
+use crate::gate::Rejection;
 use crate::process::MasterProcess;
 use crate::{endpoints, extension, operator_api, scheduler_api, webui};
 
@@ -27,7 +27,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         &["agents"],
         "Proxies GET requests for agents/AGENT/... to the agent with ID AGENT, for example .../state and \
          .../files/read.",
-        webui::through,
+        webui::proxy,
     );
     add(cx, READWRITE, &["api/v1"], "Handles calls to the v1 operator API (POST).", operator_api::call);
     add(
@@ -175,7 +175,7 @@ fn install_changes(cx: &mut Context<MasterProcess>) {
 fn add<H, F>(cx: &mut Context<MasterProcess>, realm: &str, paths: &[&str], help: &'static str, handler: H)
 where
     H: Fn(Pid<MasterProcess>, Request) -> F + Copy + Send + Sync + 'static,
-    F: Future<Output = Result<Response, Refused>> + Send + 'static,
+    F: Future<Output = Result<Response, Rejection>> + Send + 'static,
 {
     for path in paths {
         let master = cx.pid();
@@ -183,8 +183,8 @@ where
         let route = if realm == OPEN { route } else { route.realm(realm) };
         cx.serve_with(route, move |request| {
             requests::logged(request, |request| {
-                let answer = handler(master.clone(), request);
-                Reply::later(async move { answer.await.unwrap_or_else(|refused| refused) })
+                let response = handler(master.clone(), request);
+                Reply::later(async move { response.await.unwrap_or_else(|rejection| rejection) })
             })
         });
     }

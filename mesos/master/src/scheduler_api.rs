@@ -11,7 +11,7 @@ use mesos_daemon::stream::EventStream;
 use tracing::warn;
 use uuid::Uuid;
 
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::peers::Subscription;
 use crate::process::MasterProcess;
 
@@ -19,19 +19,19 @@ use crate::process::MasterProcess;
 const STREAM_ID: &str = "Mesos-Stream-Id";
 
 /// Handles a scheduler call. The first check that fails determines the error response.
-pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn call(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     // Decode outside the master actor to avoid delaying its other work. A decoding error is reported only
     // after the leadership checks.
     let call = read(&request);
     gate::ask(&master, move |master, cx| {
-        gate::admits(&master.view(), &request)?;
-        gate::is_post(&request)?;
-        master.answer_scheduler(cx, &request, call?)
+        gate::check_admission(&master.view(), &request)?;
+        gate::require_post(&request)?;
+        master.handle_scheduler_call(cx, &request, call?)
     })
     .await?
 }
 
-fn read(request: &Request) -> Result<Call, Refused> {
+fn read(request: &Request) -> Result<Call, Rejection> {
     let call = mesos_daemon::media::decode_call(request)?;
     validation::call::call(&call, principal(request))
         .map_err(|error| Response::bad_request(format!("Failed to validate scheduler::Call: {error}")))?;
@@ -50,12 +50,12 @@ fn principal(request: &Request) -> Option<&str> {
 }
 
 impl MasterProcess {
-    fn answer_scheduler(
+    fn handle_scheduler_call(
         &mut self,
         cx: &mut Context<Self>,
         request: &Request,
         call: Call,
-    ) -> Result<Response, Refused> {
+    ) -> Result<Response, Rejection> {
         match (call.r#type(), call.subscribe) {
             (call::Type::Subscribe, Some(subscribe)) => {
                 let content_type = mesos_daemon::media::acceptable(request)?;
@@ -115,7 +115,7 @@ impl MasterProcess {
         cx: &mut Context<Self>,
         request: &Request,
         call: Call,
-    ) -> Result<Response, Refused> {
+    ) -> Result<Response, Rejection> {
         let framework = call.framework_id.as_ref().and_then(|id| self.cluster.state().framework(id));
         let Some(framework) = framework else {
             return Err(Response::bad_request("Framework cannot be found"));
@@ -158,10 +158,10 @@ impl MasterProcess {
                 // both, because frameworks may rely on either.
                 let content_type = mesos_daemon::media::acceptable(request)?;
                 let asked = call.reconcile_operations.as_ref().map_or(&[][..], |it| &it.operations);
-                let answer =
+                let response =
                     operation_statuses(self.cluster.state().operation_statuses(&framework.id, asked));
                 self.step(cx, Input::Call { from: connection, call: Box::new(call) });
-                Ok(mesos_daemon::media::answer(content_type, &answer))
+                Ok(mesos_daemon::media::answer(content_type, &response))
             }
             _ => {
                 self.step(cx, Input::Call { from: connection, call: Box::new(call) });

@@ -16,7 +16,7 @@ mod tasks;
 mod text;
 
 pub(crate) use agent::Agents;
-pub(crate) use framework::frameworks_alone;
+pub(crate) use framework::frameworks_document;
 pub(crate) use roles::Roles;
 pub(crate) use selection::Selection;
 pub(crate) use state::state;

@@ -5,9 +5,9 @@
 //! it from one shared buffer. A stalled subscriber therefore costs only buffer space, and is disconnected
 //! when the buffer is full.
 
-mod herald;
+mod broadcaster;
+mod event_buffer;
 mod subscriber;
-mod tape;
 
 use libprocess::http::Response;
 use libprocess::{Context, Pid};
@@ -17,38 +17,38 @@ use mesos_daemon::stream::EventStream;
 
 use crate::authorization::Visibility;
 use crate::process::MasterProcess;
-use herald::Herald;
+use broadcaster::EventBroadcaster;
 
 /// The master's handle to its subscribers.
 #[derive(Default)]
 pub(crate) struct Subscribers {
     /// Set once the master has started.
-    herald: Option<Pid<Herald>>,
+    broadcaster: Option<Pid<EventBroadcaster>>,
     /// The number of open subscriptions.
     open: usize,
 }
 
 impl Subscribers {
     pub(crate) fn start(&mut self, cx: &Context<MasterProcess>, bytes_max: usize) {
-        let herald = Herald::new(cx.pid(), cx.node().metrics(), bytes_max);
-        self.herald = Some(cx.node().spawn(herald));
+        let broadcaster = EventBroadcaster::new(cx.pid(), cx.node().metrics(), bytes_max);
+        self.broadcaster = Some(cx.node().spawn(broadcaster));
     }
 
     pub(crate) fn terminate(&self) {
-        if let Some(herald) = &self.herald {
-            herald.terminate();
+        if let Some(broadcaster) = &self.broadcaster {
+            broadcaster.terminate();
         }
     }
 
     /// Publishes a change to all subscribers that may view it.
     pub(crate) fn observe(&self, observation: Observation) {
-        if let Some(herald) = self.herald.as_ref().filter(|_| self.open > 0) {
-            herald.tell(move |herald, cx| herald.observe(cx, &observation));
+        if let Some(broadcaster) = self.broadcaster.as_ref().filter(|_| self.open > 0) {
+            broadcaster.tell(move |broadcaster, cx| broadcaster.observe(cx, &observation));
         }
     }
 
     /// Records that a subscriber has disconnected.
-    fn left(&mut self) {
+    fn remove_subscriber(&mut self) {
         self.open = self.open.saturating_sub(1);
     }
 }
@@ -63,10 +63,10 @@ impl MasterProcess {
         // The stream needs no limit of its own, because the broadcaster applies backpressure.
         let (stream, response) = EventStream::open(content_type, usize::MAX);
         let view = self.view();
-        if let Some(herald) = &self.subscribers.herald {
+        if let Some(broadcaster) = &self.subscribers.broadcaster {
             self.subscribers.open += 1;
             // This is queued behind earlier changes, which the view already includes.
-            herald.tell(move |herald, cx| herald.subscribe(cx, stream, visibility, view));
+            broadcaster.tell(move |broadcaster, cx| broadcaster.subscribe(cx, stream, visibility, view));
         }
         response
     }

@@ -69,7 +69,7 @@ impl Throttle {
 
 impl MasterProcess {
     /// Processes a message once `permit` is granted, after the driver's earlier messages.
-    pub(crate) fn once_permitted(
+    pub(crate) fn after_permit(
         &mut self,
         cx: &mut Context<Self>,
         from: &Upid,

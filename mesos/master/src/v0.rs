@@ -17,7 +17,7 @@ use mesos_cluster::{AgentPeer, FromAgent, Input, SchedulerPeer, Subscribe, valid
 use tracing::{info, warn};
 
 use crate::metrics::Received;
-use crate::peers::NOBODY;
+use crate::peers::UNKNOWN_CONNECTION;
 use crate::process::MasterProcess;
 
 /// Installs the handlers for all messages that the master accepts.
@@ -33,7 +33,7 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
         master.call(cx, from, message.framework_id, call::Type::Teardown, |_| {});
     });
     on(cx, |master, cx, from, message: DeactivateFrameworkMessage| {
-        let from = master.peers.find(from).unwrap_or(NOBODY);
+        let from = master.peers.find(from).unwrap_or(UNKNOWN_CONNECTION);
         master.step(cx, Input::DeactivateFramework { from, framework: message.framework_id });
     });
     on(cx, |master, cx, from, message: ResourceRequestMessage| {
@@ -70,15 +70,15 @@ pub(crate) fn install(cx: &mut Context<MasterProcess>) {
     on(cx, |master, cx, from, message: AuthenticateMessage| master.authenticate(cx, from, &message));
 
     on(cx, |master, cx, from, message: RegisterSlaveMessage| {
-        master.agent_joins(cx, from, |peer, principal| Input::RegisterAgent {
+        master.handle_agent_registration(cx, from, |peer, principal| Input::RegisterAgent {
             peer,
             principal,
             message: Box::new(message),
         });
     });
     cx.install_raw(ReregisterSlaveMessage::wire_name(), |master, cx, from, message| {
-        if master.takes_messages() {
-            master.agent_reports(cx, from, message);
+        if master.accepts_messages() {
+            master.queue_reregistration(cx, from, message);
         }
     });
     on(cx, |master, cx, from, message: UnregisterSlaveMessage| {
@@ -109,7 +109,7 @@ fn on<M: WireMessage>(
 ) {
     let handler = Arc::new(handler);
     cx.install(move |master: &mut MasterProcess, cx, from, message: M| {
-        if !master.takes_messages() {
+        if !master.accepts_messages() {
             return;
         }
         let received = master.metrics.principals().received(from);
@@ -121,7 +121,7 @@ fn on<M: WireMessage>(
             }
             Ok(Some(permit)) => {
                 let (handler, sender) = (Arc::clone(&handler), from.clone());
-                master.once_permitted(cx, from, permit, move |master, cx| {
+                master.after_permit(cx, from, permit, move |master, cx| {
                     handler(master, cx, &sender, message);
                     processed();
                 });
@@ -136,7 +136,7 @@ fn on<M: WireMessage>(
 
 impl MasterProcess {
     /// Returns whether incoming messages are processed. If not, counts the message as dropped.
-    fn takes_messages(&mut self) -> bool {
+    fn accepts_messages(&mut self) -> bool {
         let recovered = self.cluster.is_recovered();
         if !recovered {
             self.cluster.drop_message();
@@ -157,7 +157,7 @@ impl MasterProcess {
                 self.subscribe_driver(cx, from, subscribe, force);
             }
             (_, subscribe) => {
-                let from = self.peers.find(from).unwrap_or(NOBODY);
+                let from = self.peers.find(from).unwrap_or(UNKNOWN_CONNECTION);
                 self.step(cx, Input::Call { from, call: Box::new(Call { subscribe, ..call }) });
             }
         }
@@ -211,7 +211,7 @@ impl MasterProcess {
             return;
         }
         let driver = from.clone();
-        self.once_known(cx, from, move |master, cx| {
+        self.after_authentication(cx, from, move |master, cx| {
             let principal = master.clients.principal(&driver);
             if principal.is_none() && master.identity.flags.authenticate_frameworks {
                 refuse(cx, &driver, &format!("Framework at {driver} is not authenticated"));
@@ -253,19 +253,19 @@ impl MasterProcess {
     }
 
     fn agent_message(&mut self, cx: &mut Context<Self>, from: &Upid, message: FromAgent) {
-        let from = self.peers.find(from).unwrap_or(NOBODY);
+        let from = self.peers.find(from).unwrap_or(UNKNOWN_CONNECTION);
         self.step(cx, Input::Agent { from, message: Box::new(message) });
     }
 
     /// Handles an agent's registration or reregistration.
-    pub(crate) fn agent_joins(
+    pub(crate) fn handle_agent_registration(
         &mut self,
         cx: &mut Context<Self>,
         from: &Upid,
         input: impl FnOnce(AgentPeer, Option<String>) -> Input + Send + 'static,
     ) {
         let agent = from.clone();
-        self.once_known(cx, from, move |master, cx| {
+        self.after_authentication(cx, from, move |master, cx| {
             let Some(peer) = master.agent_peer(cx, &agent) else { return };
             let principal = master.clients.principal(&agent);
             if principal.is_none() && master.identity.flags.authenticate_agents {

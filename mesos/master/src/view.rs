@@ -11,7 +11,7 @@ use tokio::sync::OnceCell;
 
 use crate::flags::Flags;
 use crate::metrics::Totals;
-use crate::scribe::Scribe;
+use crate::renderer::StateRenderer;
 
 /// The properties of a master that never change while it runs.
 #[derive(Debug)]
@@ -25,7 +25,7 @@ pub(crate) struct Identity {
     /// The roles that frameworks may use, or `None` if any role is allowed.
     pub(crate) role_whitelist: Option<BTreeSet<String>>,
     /// The actor that renders read responses.
-    pub(crate) scribe: Pid<Scribe>,
+    pub(crate) renderer: Pid<StateRenderer>,
 }
 
 /// All the state that endpoints expose. A view is immutable, and each change to the cluster produces a new
@@ -68,7 +68,7 @@ impl View {
     }
 
     /// Returns whether this master is the leader.
-    pub(crate) fn leads(&self) -> bool {
+    pub(crate) fn is_leader(&self) -> bool {
         self.leader().is_some_and(|leader| leader.id == self.identity.info.id)
     }
 }

@@ -12,16 +12,16 @@ use libprocess::http::{
 use libprocess::{Node, Pid};
 use mesos_webui::{Asset, SECURITY_POLICY};
 
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::{MASTER_ID, MasterProcess};
 
 /// Serves the index page at `/`. Every master serves it, not only the leader.
-pub(crate) async fn index(_master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn index(_master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     file(&request, "index.html")
 }
 
 /// Serves the assets under `/static/`.
-pub(crate) async fn asset(_master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn asset(_master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let path = within_master(&request).strip_prefix("/static/").ok_or_else(Response::not_found)?;
     file(&request, path)
 }
@@ -31,8 +31,8 @@ fn within_master(request: &Request) -> &str {
     if request.process == MASTER_ID { &request.rest } else { &request.path }
 }
 
-fn file(request: &Request, path: &str) -> Result<Response, Refused> {
-    gate::is_get(request)?;
+fn file(request: &Request, path: &str) -> Result<Response, Rejection> {
+    gate::require_get(request)?;
     let asset = mesos_webui::find(path).ok_or_else(Response::not_found)?;
     let tag = entity_tag(asset);
     let known = request.header("if-none-match").is_some_and(|tags| tags.contains(&tag));
@@ -57,7 +57,7 @@ fn entity_tag(asset: &Asset) -> String {
 }
 
 /// The agent endpoints that can be proxied through the master. All are read-only.
-const READABLE: [&str; 8] = [
+const PROXIED_ENDPOINTS: [&str; 8] = [
     "state",
     "flags",
     "containers",
@@ -69,24 +69,24 @@ const READABLE: [&str; 8] = [
 ];
 
 /// The timeout for an agent to start its response.
-const ANSWER_WAIT_MAX: Duration = Duration::from_secs(20);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The maximum number of bytes of an agent's response that are buffered for the client.
 const PENDING_BYTES_MAX: usize = 256 << 10;
 
 /// Proxies `/agents/AGENT/...` to the agent, for clients that can reach only the master. The request's
 /// credentials are forwarded, so the agent does its own authorization.
-pub(crate) async fn through(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
-    gate::is_get(&request)?;
+pub(crate) async fn proxy(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
+    gate::require_get(&request)?;
     let view = gate::view(&master).await?;
-    gate::admits(&view, &request)?;
+    gate::check_admission(&view, &request)?;
     let below = within_master(&request).strip_prefix("/agents/").and_then(|rest| rest.split_once('/'));
     let (agent, path) =
         below.ok_or_else(|| Response::bad_request("Expecting a path such as /agents/AGENT_ID/state"))?;
-    if !READABLE.contains(&path) {
+    if !PROXIED_ENDPOINTS.contains(&path) {
         let text = format!(
             "Agent endpoint '{path}' is not available through the master: expected one of {}",
-            READABLE.join(", ")
+            PROXIED_ENDPOINTS.join(", ")
         );
         return Err(Response::not_found().with_text(text));
     }
@@ -120,25 +120,25 @@ fn url(scheme: &str, pid: &str, path: &str, request: &Request) -> String {
     url
 }
 
-async fn fetch(node: &Node, client: &Client, url: &str, request: &Request) -> Result<Response, Refused> {
+async fn fetch(node: &Node, client: &Client, url: &str, request: &Request) -> Result<Response, Rejection> {
     let mut headers = HeaderMap::new();
     if let Some(credentials) = request.headers.get(header::AUTHORIZATION) {
         headers.insert(header::AUTHORIZATION, credentials.clone());
     }
     let asked = client.request(Method::GET, url, headers, "");
-    let answer = node.clock().timeout(ANSWER_WAIT_MAX, asked).await.ok_or_else(|| {
+    let upstream = node.clock().timeout(RESPONSE_TIMEOUT, asked).await.ok_or_else(|| {
         Response::gateway_timeout(format!(
-            "The agent did not respond to the master within {ANSWER_WAIT_MAX:?}"
+            "The agent did not respond to the master within {RESPONSE_TIMEOUT:?}"
         ))
     })?;
-    let answer = answer.map_err(|error| {
+    let upstream = upstream.map_err(|error| {
         let text = format!("The master failed to reach the agent: {}", with_causes(&error));
         Response::new(StatusCode::BAD_GATEWAY).with_text(text)
     })?;
     let (writer, reader) = pipe(PENDING_BYTES_MAX);
-    let mut response = Response::new(answer.status);
+    let mut response = Response::new(upstream.status);
     for name in [header::CONTENT_TYPE, header::CONTENT_DISPOSITION, header::WWW_AUTHENTICATE] {
-        if let Some(value) = answer.headers.get(&name) {
+        if let Some(value) = upstream.headers.get(&name) {
             response.headers.insert(name, value.clone());
         }
     }
@@ -150,7 +150,7 @@ async fn fetch(node: &Node, client: &Client, url: &str, request: &Request) -> Re
     let gone = writer.closed();
     // The agent may stall indefinitely, so stop forwarding when the client disconnects.
     node.run(async move {
-        select(pin!(gone), pin!(pass_on(answer, writer))).await;
+        select(pin!(gone), pin!(forward_body(upstream, writer))).await;
     });
     // Prevent the response from being treated as one of the master's own pages.
     Ok(response
@@ -159,8 +159,8 @@ async fn fetch(node: &Node, client: &Client, url: &str, request: &Request) -> Re
 }
 
 /// Forwards a response body with backpressure.
-async fn pass_on(mut answer: ClientResponse, writer: Writer) {
-    while let Some(chunk) = answer.chunk().await {
+async fn forward_body(mut upstream: ClientResponse, writer: Writer) {
+    while let Some(chunk) = upstream.chunk().await {
         match chunk {
             Ok(chunk) => {
                 if !writer.write(chunk) {

@@ -19,36 +19,36 @@ const BYTES_MAX: u64 = 64 << 20;
 pub(crate) struct Whitelist {
     path: PathBuf,
     allocator: Arc<dyn Allocator>,
-    told: Option<BTreeSet<String>>,
+    current: Option<BTreeSet<String>>,
 }
 
 impl Whitelist {
     pub(crate) fn new(path: PathBuf, allocator: Arc<dyn Allocator>) -> Self {
-        Self { path, allocator, told: None }
+        Self { path, allocator, current: None }
     }
 
-    fn look(&mut self, cx: &mut Context<Self>) {
+    fn reload(&mut self, cx: &mut Context<Self>) {
         let path = self.path.clone();
         cx.run_blocking(
             move || read(&path),
             |whitelist, cx, hosts| {
                 match hosts {
-                    Ok(hosts) => whitelist.tell(hosts),
+                    Ok(hosts) => whitelist.update(hosts),
                     // The previous whitelist stays in effect.
                     Err(error) => {
                         warn!(path = %whitelist.path.display(), %error, "failed to read the whitelist");
                     }
                 }
-                cx.delay(INTERVAL, Self::look);
+                cx.delay(INTERVAL, Self::reload);
             },
         );
     }
 
-    fn tell(&mut self, hosts: BTreeSet<String>) {
-        if self.told.as_ref() != Some(&hosts) {
+    fn update(&mut self, hosts: BTreeSet<String>) {
+        if self.current.as_ref() != Some(&hosts) {
             info!(hosts = hosts.len(), "whitelist updated");
             self.allocator.apply(Input::UpdateWhitelist(Some(hosts.clone())));
-            self.told = Some(hosts);
+            self.current = Some(hosts);
         }
     }
 }
@@ -66,7 +66,7 @@ impl Process for Whitelist {
     const ID_PREFIX: &'static str = "whitelist";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
-        self.look(cx);
+        self.reload(cx);
     }
 }
 
@@ -77,9 +77,9 @@ mod tests {
     use parking_lot::Mutex;
 
     #[derive(Default)]
-    struct Told(Mutex<Vec<Input>>);
+    struct RecordingAllocator(Mutex<Vec<Input>>);
 
-    impl Allocator for Told {
+    impl Allocator for RecordingAllocator {
         fn apply(&self, input: Input) {
             self.0.lock().push(input);
         }
@@ -90,9 +90,9 @@ mod tests {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("hosts");
         let node = Node::builder().clock(Clock::paused(Time::EPOCH)).start().await.unwrap();
-        let told = Arc::new(Told::default());
+        let allocator = Arc::new(RecordingAllocator::default());
         std::fs::write(&path, "b\n a \n\n").unwrap();
-        node.spawn(Whitelist::new(path.clone(), Arc::clone(&told) as Arc<dyn Allocator>));
+        node.spawn(Whitelist::new(path.clone(), Arc::clone(&allocator) as Arc<dyn Allocator>));
         node.clock().settle().await;
         node.clock().advance(INTERVAL).await;
         std::fs::remove_file(&path).unwrap();
@@ -102,7 +102,7 @@ mod tests {
         let hosts = |names: &[&str]| {
             Input::UpdateWhitelist(Some(names.iter().map(|name| (*name).to_owned()).collect()))
         };
-        assert_eq!(*told.0.lock(), [hosts(&["a", "b"]), hosts(&[])]);
+        assert_eq!(*allocator.0.lock(), [hosts(&["a", "b"]), hosts(&[])]);
         node.shutdown().await;
     }
 }

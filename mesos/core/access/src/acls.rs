@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
 
-use crate::approver::{Judge, List, ObjectApprover};
+use crate::approver::{List, ObjectApprover, Policy};
 use crate::{Action, Rule, Subject};
 
 /// The paths that `get_endpoints` accepts. Other endpoints have dedicated actions.
@@ -115,22 +115,22 @@ impl Acls {
     /// Returns the approver for `subject` performing `action`.
     #[must_use]
     pub fn approver(&self, subject: &Subject, action: Action) -> ObjectApprover {
-        let judge = match Judge::of_bearer(subject, action) {
-            Some(judge) => judge,
+        let policy = match Policy::for_token_bearer(subject, action) {
+            Some(policy) => policy,
             None => {
                 let principal = subject.principal.as_deref();
-                Judge::Lists(action.rules().iter().map(|rule| self.list(principal, *rule)).collect())
+                Policy::Lists(action.rules().iter().map(|rule| self.list(principal, *rule)).collect())
             }
         };
-        ObjectApprover { judge }
+        ObjectApprover { policy }
     }
 
     /// Returns the entries of a list that match `principal`. `None` is an anonymous subject.
     fn list(&self, principal: Option<&str>, rule: Rule) -> List {
         let entries = self.lists.get(rule.field).into_iter().flatten();
-        let entries = entries.filter(|acl| acl.principals.concerns(principal));
+        let entries = entries.filter(|acl| acl.principals.matches(principal));
         let entries = entries.map(|acl| (acl.objects.clone(), acl.principals != Entity::None));
-        List { rule, entries: entries.collect(), otherwise: self.permissive }
+        List { rule, entries: entries.collect(), default: self.permissive }
     }
 }
 
@@ -149,7 +149,7 @@ impl Acl {
         };
         let ((principals, _), (objects, path)) = (read("principals")?, read(rule.objects)?);
         if let Entity::Some(values) = &objects {
-            if !rule.tells_apart() {
+            if !rule.names_objects() {
                 return Err(InvalidAcls::new(
                     &path,
                     "must have the type ANY or NONE: this list cannot name individual objects",
@@ -192,7 +192,7 @@ impl Entity {
     }
 
     /// Returns whether the entity matches `name`. `None` is an unknown principal or object.
-    pub(crate) fn concerns(&self, name: Option<&str>) -> bool {
+    pub(crate) fn matches(&self, name: Option<&str>) -> bool {
         match (self, name) {
             (Self::Any | Self::None, _) => true,
             (Self::Some(_), None) => false,

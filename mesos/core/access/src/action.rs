@@ -15,11 +15,11 @@ pub struct Rule {
 impl Rule {
     /// Returns whether entries can name individual objects. Otherwise an entry must be `ANY` or `NONE`.
     #[must_use]
-    pub fn tells_apart(&self) -> bool {
-        const ALIKE: [&str; 7] =
+    pub fn names_objects(&self) -> bool {
+        const UNNAMED: [&str; 7] =
             ["logs", "flags", "level", "agents", "machines", "resource_providers", "images"];
         // The agent does not know the user of a standalone container.
-        !ALIKE.contains(&self.objects) && !self.field.ends_with("_standalone_containers")
+        !UNNAMED.contains(&self.objects) && !self.field.ends_with("_standalone_containers")
     }
 }
 

@@ -8,11 +8,11 @@ use crate::{Action, Object, Rule, Subject};
 /// Decides on which objects a subject may perform an action, according to the [`Acls`](crate::Acls).
 #[derive(Clone, Debug, PartialEq)]
 pub struct ObjectApprover {
-    pub(crate) judge: Judge,
+    pub(crate) policy: Policy,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Judge {
+pub(crate) enum Policy {
     /// Every list must allow the object.
     Lists(Vec<List>),
     /// Implicit authorization of an executor: it may act on the containers nested under its own.
@@ -30,7 +30,7 @@ pub(crate) struct List {
     /// The objects of each entry, and whether its principals are allowed (not `NONE`).
     pub(crate) entries: Vec<(Entity, bool)>,
     /// The decision if no entry matches.
-    pub(crate) otherwise: bool,
+    pub(crate) default: bool,
 }
 
 impl ObjectApprover {
@@ -38,36 +38,36 @@ impl ObjectApprover {
     #[must_use]
     pub fn approved(&self, object: &Object) -> bool {
         let container = object.container.as_deref();
-        match &self.judge {
-            Judge::Lists(lists) => lists.iter().all(|list| list.approves(object)),
-            Judge::Within(root) => container.is_some_and(|id| {
+        match &self.policy {
+            Policy::Lists(lists) => lists.iter().all(|list| list.approves(object)),
+            Policy::Within(root) => container.is_some_and(|id| {
                 let mut id = id;
                 while let Some(parent) = &id.parent {
                     id = parent;
                 }
                 id.value == *root
             }),
-            Judge::Prefixed(prefix) => container.is_some_and(|id| id.value.starts_with(prefix)),
-            Judge::Nothing => false,
+            Policy::Prefixed(prefix) => container.is_some_and(|id| id.value.starts_with(prefix)),
+            Policy::Nothing => false,
         }
     }
 
     /// Returns whether the action is known to be allowed on every object.
     #[must_use]
     pub fn approves_all(&self) -> bool {
-        matches!(&self.judge, Judge::Lists(lists) if lists.iter().all(List::approves_all))
+        matches!(&self.policy, Policy::Lists(lists) if lists.iter().all(List::approves_all))
     }
 }
 
-impl Judge {
+impl Policy {
     /// Returns the implicit policy for a subject that has claims but no principal, or `None` for any other
     /// subject.
-    pub(crate) fn of_bearer(subject: &Subject, action: Action) -> Option<Self> {
+    pub(crate) fn for_token_bearer(subject: &Subject, action: Action) -> Option<Self> {
         if subject.principal.is_some() || subject.claims.is_empty() {
             return None;
         }
         let claim = |name: &str| subject.claims.get(name).filter(|value| !value.is_empty()).cloned();
-        let judge = match action {
+        let policy = match action {
             Action::LaunchNestedContainer
             | Action::WaitNestedContainer
             | Action::KillNestedContainer
@@ -81,7 +81,7 @@ impl Judge {
             | Action::ViewStandaloneContainer => claim("cid_prefix").map(Self::Prefixed),
             _ => None,
         };
-        Some(judge.unwrap_or(Self::Nothing))
+        Some(policy.unwrap_or(Self::Nothing))
     }
 }
 
@@ -97,13 +97,13 @@ impl List {
                 }
                 _ => allows(object.value.as_deref()),
             },
-            "users" if !self.rule.tells_apart() => allows(None),
+            "users" if !self.rule.names_objects() => allows(None),
             "users" if self.rule.field.ends_with("_as_user") => {
                 // Attaching to an existing container runs no command, so there is no user to check.
                 object.command.as_ref().is_none_or(|command| allows(command.user.as_deref()))
             }
             "users" if self.rule.field == "run_tasks" => {
-                allows(user_of(object)) && others_of(object).all(allows)
+                allows(user_of(object)) && other_users(object).all(allows)
             }
             "users" => allows(user_of(object)),
             "framework_principals" | "reserver_principals" | "creator_principals" | "paths" => {
@@ -115,14 +115,14 @@ impl List {
 
     /// Returns whether the list allows `name`. `None` is an unknown object.
     fn allows(&self, name: Option<&str>) -> bool {
-        let concerns = |objects: &Entity| match (objects, name) {
+        let matches = |objects: &Entity| match (objects, name) {
             (Entity::Some(values), Some(name)) if self.rule.objects == "roles" => {
-                values.iter().any(|value| has_role(value, name))
+                values.iter().any(|value| role_matches(value, name))
             }
-            _ => objects.concerns(name),
+            _ => objects.matches(name),
         };
-        let found = self.entries.iter().find(|(objects, _)| concerns(objects));
-        found.map_or(self.otherwise, |(objects, allowed)| *allowed && *objects != Entity::None)
+        let found = self.entries.iter().find(|(objects, _)| matches(objects));
+        found.map_or(self.default, |(objects, allowed)| *allowed && *objects != Entity::None)
     }
 
     fn approves_all(&self) -> bool {
@@ -133,15 +133,15 @@ impl List {
                 Entity::Some(_) | Entity::None => return false,
             }
         }
-        self.otherwise
+        self.default
     }
 }
 
 /// Returns whether a role pattern matches `role`. `a/%` matches all descendants of `a`, but not `a` itself.
-fn has_role(written: &str, role: &str) -> bool {
-    match written.strip_suffix('%').filter(|above| above.ends_with('/')) {
+fn role_matches(pattern: &str, role: &str) -> bool {
+    match pattern.strip_suffix('%').filter(|above| above.ends_with('/')) {
         Some(above) => role.starts_with(above),
-        None => role == written,
+        None => role == pattern,
     }
 }
 
@@ -161,7 +161,7 @@ fn executor_user(object: &Object) -> Option<&str> {
 }
 
 /// Returns the other users that launching a task involves: those of its custom executor and of its checks.
-fn others_of(object: &Object) -> impl Iterator<Item = Option<&str>> {
+fn other_users(object: &Object) -> impl Iterator<Item = Option<&str>> {
     let task = object.task_info.as_ref();
     let executor = task.and_then(|task| task.executor.as_ref()?.command.as_ref());
     let check = task.and_then(|task| task.check.as_ref()?.command.as_ref()?.command.user.as_deref());
@@ -202,8 +202,10 @@ mod tests {
         let (any, none) = (json!({ "type": "ANY" }), json!({ "type": "NONE" }));
         let some = |name: &str| json!({ "values": [name] });
         let acls = |entries: &[(&Value, &Value)], permissive: bool| {
-            let entries: Vec<_> =
-                entries.iter().map(|(who, whom)| json!({ "principals": who, "users": whom })).collect();
+            let entries: Vec<_> = entries
+                .iter()
+                .map(|(subject, object)| json!({ "principals": subject, "users": object }))
+                .collect();
             json!({ "permissive": permissive, "run_tasks": entries })
         };
         let (ann, root) = (Some("ann"), Some("root"));
@@ -267,8 +269,8 @@ mod tests {
             }))
         };
         assert!(approved(&["a/x", "a/x/y", "b"]));
-        for refused in [&["a"][..], &["b/x"], &["b", "c"], &["ab/x"], &[]] {
-            assert!(!approved(refused), "{refused:?}");
+        for rejected in [&["a"][..], &["b/x"], &["b", "c"], &["ab/x"], &[]] {
+            assert!(!approved(rejected), "{rejected:?}");
         }
         let old = FrameworkInfo { role: Some("b".into()), ..Default::default() };
         assert!(approver.approved(&Object::any().with_framework(old)));

@@ -49,14 +49,14 @@ impl Registry {
             return Err(OperationError::Unknown(id));
         }
         self.gone.push(id, time_info(at));
-        self.forget_deactivated();
+        self.prune_deactivated();
         Ok(true)
     }
 
     pub(crate) fn prune(&mut self, unreachable: &[AgentId], gone: &[AgentId]) -> bool {
         let unreachable = unreachable.iter().filter(|id| self.unreachable.remove(id)).count();
         let gone = gone.iter().filter(|id| self.gone.remove(id)).count();
-        self.forget_deactivated();
+        self.prune_deactivated();
         unreachable + gone > 0
     }
 }

@@ -9,7 +9,7 @@ impl Registry {
     /// Returns the deactivated agents.
     #[must_use]
     pub fn deactivated_agents(&self) -> &[DeactivatedAgent] {
-        &self.own.deactivated_agents
+        &self.extension.deactivated_agents
     }
 
     pub(crate) fn deactivate_agent(
@@ -17,11 +17,11 @@ impl Registry {
         agent_id: AgentId,
         drain_info: Option<DrainInfo>,
     ) -> Result<bool, OperationError> {
-        if !self.is_there(&agent_id) {
+        if !self.is_known(&agent_id) {
             return Err(OperationError::Unknown(agent_id));
         }
         let new = DeactivatedAgent { agent_id, drain_info };
-        let known = self.own.deactivated_agents.iter_mut().find(|one| one.agent_id == new.agent_id);
+        let known = self.extension.deactivated_agents.iter_mut().find(|one| one.agent_id == new.agent_id);
         match known {
             // Deactivating does not cancel a drain in progress.
             Some(_) if new.drain_info.is_none() => Ok(false),
@@ -30,7 +30,7 @@ impl Registry {
                 Ok(before != *known)
             }
             None => {
-                self.own.deactivated_agents.push(new);
+                self.extension.deactivated_agents.push(new);
                 Ok(true)
             }
         }
@@ -39,7 +39,7 @@ impl Registry {
     /// Marks the agent as drained. Returns `false` if it is not draining, for example because an operator
     /// reactivated it.
     pub(crate) fn mark_drained(&mut self, id: &AgentId) -> bool {
-        let mut agents = self.own.deactivated_agents.iter_mut().filter(|one| one.agent_id == *id);
+        let mut agents = self.extension.deactivated_agents.iter_mut().filter(|one| one.agent_id == *id);
         let drain = agents.next().and_then(|one| one.drain_info.as_mut());
         let draining = drain.filter(|drain| drain.state() == DrainState::Draining);
         draining.map(|drain| drain.state = DrainState::Drained as i32).is_some()
@@ -47,19 +47,19 @@ impl Registry {
 
     /// Reactivates the agent and returns whether it was deactivated.
     pub(crate) fn reactivate_agent(&mut self, id: &AgentId) -> bool {
-        let count = self.own.deactivated_agents.len();
-        self.own.deactivated_agents.retain(|one| one.agent_id != *id);
-        self.own.deactivated_agents.len() != count
+        let count = self.extension.deactivated_agents.len();
+        self.extension.deactivated_agents.retain(|one| one.agent_id != *id);
+        self.extension.deactivated_agents.len() != count
     }
 
     /// Drops the entries of agents that are neither admitted nor unreachable.
-    pub(crate) fn forget_deactivated(&mut self) {
-        let mut agents = std::mem::take(&mut self.own.deactivated_agents);
-        agents.retain(|one| self.is_there(&one.agent_id));
-        self.own.deactivated_agents = agents;
+    pub(crate) fn prune_deactivated(&mut self) {
+        let mut agents = std::mem::take(&mut self.extension.deactivated_agents);
+        agents.retain(|one| self.is_known(&one.agent_id));
+        self.extension.deactivated_agents = agents;
     }
 
-    fn is_there(&self, id: &AgentId) -> bool {
+    fn is_known(&self, id: &AgentId) -> bool {
         self.is_admitted(id) || self.is_unreachable(id)
     }
 }

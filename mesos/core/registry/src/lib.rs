@@ -26,22 +26,22 @@
 //!
 //! - `registry` holds the contents and their encoding; `agent_list` holds the lists of unreachable and gone
 //!   agents.
-//! - `operation` defines the operations; `agents`, `deactivated`, `maintenance`, `quota` and `settings`
+//! - `operation` defines the operations; `agents`, `deactivated`, `maintenance`, `quota` and `weights`
 //!   implement them.
 
 #![forbid(unsafe_code)]
 
 mod admitted;
+mod agent_list;
 mod agents;
 mod deactivated;
 mod maintenance;
 mod operation;
 mod quota;
 mod registry;
-mod roll;
-mod settings;
 #[cfg(test)]
 mod tests;
+mod weights;
 
 pub use operation::{Operation, OperationError};
 pub use quota::RoleQuota;

@@ -105,7 +105,7 @@ impl Registry {
             Operation::MarkReachable(info) => self.mark_reachable(Arc::unwrap_or_clone(info)),
             Operation::RemoveAgent(id) => {
                 self.remove_agent(&id)?;
-                self.forget_deactivated();
+                self.prune_deactivated();
                 Ok(true)
             }
             Operation::MarkGone { id, at } => self.mark_gone(id, at),

@@ -48,7 +48,7 @@ impl RoleQuota {
             guarantee: guarantee.collect(),
         };
         let limits = config.limits.iter();
-        let limits = limits.map(|most| (Name::from(most.name.as_str()), Scalar::from_f64(most.value)));
+        let limits = limits.map(|limit| (Name::from(limit.name.as_str()), Scalar::from_f64(limit.value)));
         RoleQuota { info: Arc::new(info), limits: (!config.guarantee_is_limit()).then(|| limits.collect()) }
     }
 
@@ -60,7 +60,7 @@ impl RoleQuota {
         QuotaConfig {
             role: self.role().to_owned(),
             guarantees: self.guarantee().iter().map(amount).collect(),
-            limits: self.limits.iter().flatten().map(|(name, most)| amount((name, *most))).collect(),
+            limits: self.limits.iter().flatten().map(|(name, limit)| amount((name, *limit))).collect(),
             principal: self.info.principal.clone(),
             guarantee_is_limit: self.limits.is_none().then_some(true),
         }
@@ -94,10 +94,10 @@ impl Registry {
     /// Returns the quotas of all roles.
     #[must_use]
     pub fn quotas(&self) -> Vec<RoleQuota> {
-        let ours = self.own.quota_configs.iter().map(RoleQuota::from_config);
-        let of_mesos =
-            self.contents.quotas.iter().filter(|quota| self.own_config(quota.info.role()).is_none());
-        ours.chain(of_mesos.map(|quota| quota.info.clone().into())).collect()
+        let extended = self.extension.quota_configs.iter().map(RoleQuota::from_config);
+        let mesos_quotas =
+            self.contents.quotas.iter().filter(|quota| self.extension_config(quota.info.role()).is_none());
+        extended.chain(mesos_quotas.map(|quota| quota.info.clone().into())).collect()
     }
 
     /// Sets the given quotas, and removes those that are empty.
@@ -110,10 +110,10 @@ impl Registry {
     }
 
     pub(crate) fn remove_quota(&mut self, role: &str) -> bool {
-        let count = (self.contents.quotas.len(), self.own.quota_configs.len());
+        let count = (self.contents.quotas.len(), self.extension.quota_configs.len());
         self.contents.quotas.retain(|quota| quota.info.role() != role);
-        self.own.quota_configs.retain(|config| config.role != role);
-        count != (self.contents.quotas.len(), self.own.quota_configs.len())
+        self.extension.quota_configs.retain(|config| config.role != role);
+        count != (self.contents.quotas.len(), self.extension.quota_configs.len())
     }
 
     fn replace_quota(&mut self, quota: &RoleQuota) -> bool {
@@ -121,27 +121,27 @@ impl Registry {
             return self.remove_quota(quota.role());
         }
         // An Apache Mesos master supports neither limit-only quotas nor quotas on nested roles.
-        let told =
+        let is_mesos_compatible =
             quota.limits.is_none() || !(quota.guarantee().is_empty() || roles::is_hierarchical(quota.role()));
-        let of_mesos = told.then(|| Quota { info: (*quota.info).clone() });
-        let own = quota.limits.is_some().then(|| quota.to_config());
-        let changed = replace(&mut self.contents.quotas, of_mesos, |one| one.info.role() == quota.role());
-        replace(&mut self.own.quota_configs, own, |one| one.role == quota.role()) || changed
+        let mesos_quotas = is_mesos_compatible.then(|| Quota { info: (*quota.info).clone() });
+        let extension = quota.limits.is_some().then(|| quota.to_config());
+        let changed = replace(&mut self.contents.quotas, mesos_quotas, |one| one.info.role() == quota.role());
+        replace(&mut self.extension.quota_configs, extension, |one| one.role == quota.role()) || changed
     }
 
-    fn own_config(&self, role: &str) -> Option<&QuotaConfig> {
-        self.own.quota_configs.iter().find(|config| config.role == role)
+    fn extension_config(&self, role: &str) -> Option<&QuotaConfig> {
+        self.extension.quota_configs.iter().find(|config| config.role == role)
     }
 
     /// Drops the extension entry of each quota that an Apache Mesos master has changed since it was written.
-    pub(crate) fn forget_outdated_quotas(&mut self) {
-        let of_mesos: BTreeMap<&str, Quantities> =
+    pub(crate) fn prune_outdated_quotas(&mut self) {
+        let mesos_quotas: BTreeMap<&str, Quantities> =
             self.contents.quotas.iter().map(|quota| (quota.info.role(), guarantee(&quota.info))).collect();
-        self.own.quota_configs.retain(|config| {
-            let ours = RoleQuota::from_config(config).guarantee();
-            match of_mesos.get(config.role.as_str()) {
-                Some(theirs) => *theirs == ours,
-                None => ours.is_empty(),
+        self.extension.quota_configs.retain(|config| {
+            let extended = RoleQuota::from_config(config).guarantee();
+            match mesos_quotas.get(config.role.as_str()) {
+                Some(mesos_guarantee) => *mesos_guarantee == extended,
+                None => extended.is_empty(),
             }
         });
     }
@@ -188,7 +188,7 @@ mod tests {
         registry.apply(Operation::UpdateQuotas(quotas)).unwrap()
     }
 
-    fn stored_and_read(registry: &Registry) -> Registry {
+    fn round_trip(registry: &Registry) -> Registry {
         Registry::decode(&registry.encode()).unwrap()
     }
 
@@ -199,10 +199,10 @@ mod tests {
         let mut registry = Registry::new();
         assert!(update(&mut registry, vec![both.clone(), nested.clone()]));
         assert!(!update(&mut registry, vec![nested.clone(), both.clone()]), "the quotas are unchanged");
-        assert_eq!(stored_and_read(&registry).quotas(), [both, nested]);
-        let of_mesos = mesos_api::internal::Registry::decode_wire(&registry.encode()).unwrap().quotas;
+        assert_eq!(round_trip(&registry).quotas(), [both, nested]);
+        let mesos_quotas = mesos_api::internal::Registry::decode_wire(&registry.encode()).unwrap().quotas;
         let roles: Vec<_> =
-            of_mesos.iter().map(|quota| (quota.info.role(), guarantee(&quota.info))).collect();
+            mesos_quotas.iter().map(|quota| (quota.info.role(), guarantee(&quota.info))).collect();
         assert_eq!(roles, [("a", [("cpus", Scalar::from_f64(1.5))].into_iter().collect())]);
         assert!(update(&mut registry, vec![quota("a", &[], &[]), quota("a/b", &[], &[])]));
         assert!(registry.quotas().is_empty() && registry.to_proto().quotas.is_empty());
@@ -217,9 +217,9 @@ mod tests {
         registry.contents.quotas.retain(|quota| quota.info.role() != "removed");
         let changed = quota("changed", &[("cpus", 7.0)], &[]).info;
         registry.contents.quotas[1].info = (*changed).clone();
-        let read = stored_and_read(&registry).quotas();
-        let told: Vec<_> = read.iter().map(|quota| (quota.role(), quota.limits.is_some())).collect();
-        assert_eq!(told, [("kept", true), ("changed", false)]);
+        let read = round_trip(&registry).quotas();
+        let roles: Vec<_> = read.iter().map(|quota| (quota.role(), quota.limits.is_some())).collect();
+        assert_eq!(roles, [("kept", true), ("changed", false)]);
         assert_eq!(read[1].info, changed);
     }
 
@@ -229,7 +229,7 @@ mod tests {
         update(&mut registry, vec![quota("a", &[], &[("cpus", 2.0)])]);
         let zero = RoleQuota { limits: None, ..quota("a", &[], &[]) };
         assert!(update(&mut registry, vec![zero.clone()]));
-        assert_eq!(stored_and_read(&registry).quotas(), [zero], "a zero guarantee is still a quota");
+        assert_eq!(round_trip(&registry).quotas(), [zero], "a zero guarantee is still a quota");
         assert_eq!(registry.apply(Operation::RemoveQuota("a".to_owned())), Ok(true));
         assert!(registry.quotas().is_empty());
     }
@@ -241,7 +241,7 @@ mod tests {
         bytes.extend(later);
         let mut registry = Registry::decode(&bytes).unwrap();
         update(&mut registry, vec![quota("a", &[], &[("cpus", 2.0)])]);
-        let bytes = stored_and_read(&registry).encode();
+        let bytes = round_trip(&registry).encode();
         assert_eq!(mesos_api::protobuf::fields_beyond(&bytes, |number| number != 10), later);
     }
 }

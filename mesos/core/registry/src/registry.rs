@@ -12,10 +12,10 @@ use mesos_api::v1::{AgentId, MasterInfo, TimeInfo};
 use stout::{Time, WireMessage};
 
 use crate::admitted::Admitted;
-use crate::roll::Roll;
+use crate::agent_list::AgentList;
 
 /// The field numbers of [`ext::Registry`].
-const OWN_FIELDS: RangeInclusive<u32> = 50_001..=50_002;
+const EXTENSION_FIELDS: RangeInclusive<u32> = 50_001..=50_002;
 
 /// The registry of one cluster.
 #[derive(Clone, Debug, Default)]
@@ -23,14 +23,14 @@ pub struct Registry {
     /// Everything except the agents, in stored form.
     pub(crate) contents: internal::Registry,
     /// The extension fields that the Mesos format lacks.
-    pub(crate) own: ext::Registry,
+    pub(crate) extension: ext::Registry,
     /// Encoded fields from later Mesos versions that neither message defines.
     unknown: Vec<u8>,
     /// Resources are stored, where possible, in the format that masters without reservation refinement can
     /// read.
     pub(crate) admitted: Admitted,
-    pub(crate) unreachable: Roll,
-    pub(crate) gone: Roll,
+    pub(crate) unreachable: AgentList,
+    pub(crate) gone: AgentList,
 }
 
 impl Registry {
@@ -59,7 +59,7 @@ impl Registry {
         Ok(Registry {
             contents,
             admitted,
-            own: ext::Registry::default(),
+            extension: ext::Registry::default(),
             unknown: Vec::new(),
             unreachable: unreachable.slaves.into_iter().map(|agent| (agent.id, agent.timestamp)).collect(),
             gone: gone.slaves.into_iter().map(|agent| (agent.id, agent.timestamp)).collect(),
@@ -73,12 +73,12 @@ impl Registry {
     /// Fails if the bytes are not a valid registry.
     pub fn decode(bytes: &[u8]) -> Result<Registry, String> {
         let mut registry = Registry::from_proto(internal::Registry::decode_wire(bytes)?)?;
-        registry.own = protobuf::decode(bytes).map_err(|error| error.to_string())?;
+        registry.extension = protobuf::decode(bytes).map_err(|error| error.to_string())?;
         registry.unknown = protobuf::fields_beyond(bytes, |number| {
-            (1..=9).contains(&number) || OWN_FIELDS.contains(&number)
+            (1..=9).contains(&number) || EXTENSION_FIELDS.contains(&number)
         });
-        registry.forget_outdated_quotas();
-        registry.forget_deactivated();
+        registry.prune_outdated_quotas();
+        registry.prune_deactivated();
         Ok(registry)
     }
 
@@ -89,7 +89,7 @@ impl Registry {
         let mut bytes = self.contents.encode_wire();
         self.admitted.encode_into(&mut bytes);
         bytes.extend(self.lost().encode_wire());
-        bytes.extend(protobuf::encode(&self.own));
+        bytes.extend(protobuf::encode(&self.extension));
         bytes.extend(&self.unknown);
         bytes
     }

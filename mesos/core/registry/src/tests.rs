@@ -40,7 +40,7 @@ fn registry(operations: impl IntoIterator<Item = Operation>) -> Registry {
 }
 
 /// Applies an operation that must fail without changing the registry, and returns its error.
-fn refused(registry: &mut Registry, operation: Operation) -> OperationError {
+fn rejected(registry: &mut Registry, operation: Operation) -> OperationError {
     let before = registry.to_proto();
     let error = registry.apply(operation).expect_err("the operation should be rejected");
     assert_eq!(registry.to_proto(), before);
@@ -50,9 +50,9 @@ fn refused(registry: &mut Registry, operation: Operation) -> OperationError {
 #[test]
 fn an_agent_is_admitted_once() {
     let mut registry = registry([Operation::AdmitAgent(agent("a"))]);
-    let again = refused(&mut registry, Operation::AdmitAgent(agent("a")));
+    let again = rejected(&mut registry, Operation::AdmitAgent(agent("a")));
     assert_eq!(again, OperationError::AlreadyAdmitted(id("a")));
-    let nameless = refused(&mut registry, Operation::AdmitAgent(Arc::default()));
+    let nameless = rejected(&mut registry, Operation::AdmitAgent(Arc::default()));
     assert!(matches!(nameless, OperationError::MissingId(_)));
 }
 
@@ -65,7 +65,7 @@ fn identical_agent_update_is_not_a_change() {
     assert_eq!(registry.apply(Operation::UpdateAgent(other.clone())), Ok(true));
     assert_eq!(registry.to_proto().slaves.unwrap().slaves, [Slave { info: (*other).clone() }]);
     assert_eq!(
-        refused(&mut registry, Operation::UpdateAgent(agent("b"))),
+        rejected(&mut registry, Operation::UpdateAgent(agent("b"))),
         OperationError::NotAdmitted(id("b"))
     );
 }
@@ -90,7 +90,7 @@ fn only_admitted_agents_become_unreachable_and_are_listed_oldest_first() {
     for (secs, name) in names.into_iter().enumerate() {
         assert_eq!(registry.apply(unreachable(name, secs as i64)), Ok(true));
     }
-    assert_eq!(refused(&mut registry, unreachable("a", 9)), OperationError::NotAdmitted(id("a")));
+    assert_eq!(rejected(&mut registry, unreachable("a", 9)), OperationError::NotAdmitted(id("a")));
     assert_eq!(registry.apply(Operation::MarkReachable(agent("a"))), Ok(true));
     let lost = registry.to_proto().unreachable.unwrap().slaves;
     let lost: Vec<_> =
@@ -115,8 +115,8 @@ fn admitted_or_unreachable_agent_can_be_marked_gone_once() {
         gone("b"),
     ]);
     assert!(!registry.is_admitted(&id("a")) && !registry.is_unreachable(&id("b")));
-    assert_eq!(refused(&mut registry, gone("a")), OperationError::AlreadyGone(id("a")));
-    assert_eq!(refused(&mut registry, gone("c")), OperationError::Unknown(id("c")));
+    assert_eq!(rejected(&mut registry, gone("a")), OperationError::AlreadyGone(id("a")));
+    assert_eq!(rejected(&mut registry, gone("c")), OperationError::Unknown(id("c")));
 }
 
 #[test]
@@ -228,7 +228,7 @@ fn agent_stays_deactivated_until_it_is_reactivated_or_gone() {
     {
         assert_eq!(registry.apply(unchanged.clone()), Ok(false), "{unchanged:?}");
     }
-    assert_eq!(refused(&mut registry, deactivate("c", None)), OperationError::Unknown(id("c")));
+    assert_eq!(rejected(&mut registry, deactivate("c", None)), OperationError::Unknown(id("c")));
     assert_eq!(registry.apply(Operation::ReactivateAgent(id("b"))), Ok(true));
     assert_eq!(registry.apply(Operation::ReactivateAgent(id("b"))), Ok(false));
     assert_eq!(registry.apply(gone("a")), Ok(true));

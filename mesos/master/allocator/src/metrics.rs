@@ -92,8 +92,8 @@ impl Metrics {
         let (pid, framework) = (cx.pid(), id.clone());
         let gauge = cx.node().metrics().pull_later(path, move || {
             let framework = framework.clone();
-            let answer = pid.ask(move |process, cx| process.allocation.waiting_of(&framework, cx.now()));
-            async move { answer.await.ok().flatten().map(|waiting| waiting.as_secs_f64()) }
+            let reply = pid.ask(move |process, cx| process.allocation.waiting_of(&framework, cx.now()));
+            async move { reply.await.ok().flatten().map(|waiting| waiting.as_secs_f64()) }
         });
         // Registration fails for a framework that is added again, which already has its gauge.
         if let Ok(gauge) = gauge {
@@ -177,7 +177,7 @@ fn ask_gauge(
     let pid: Pid<AllocatorProcess> = cx.pid();
     cx.node().metrics().pull_later(path, move || {
         let value = value.clone();
-        let answer = pid.ask(move |process, _cx| value(&process.allocation));
-        async move { answer.await.ok().flatten() }
+        let reply = pid.ask(move |process, _cx| value(&process.allocation));
+        async move { reply.await.ok().flatten() }
     })
 }

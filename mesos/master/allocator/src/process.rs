@@ -144,14 +144,16 @@ fn log(input: &Input) {
             for (agent, resources) in resources {
                 debug!(framework = %framework.value, agent = %agent.value, %resources, "recovered resources");
             }
-            warn_of(filters.as_ref(), &framework.value);
+            warn_if_invalid(filters.as_ref(), &framework.value);
         }
-        Input::UpdateInverseOffer { framework, filters, .. } => warn_of(filters.as_ref(), &framework.value),
+        Input::UpdateInverseOffer { framework, filters, .. } => {
+            warn_if_invalid(filters.as_ref(), &framework.value)
+        }
         _ => {}
     }
 }
 
-fn warn_of(filters: Option<&Filters>, framework: &str) {
+fn warn_if_invalid(filters: Option<&Filters>, framework: &str) {
     let Some(seconds) = filters.and_then(|filters| filters.refuse_seconds) else { return };
     if seconds > REFUSE_MAX.as_secs_f64() {
         warn!(framework, seconds, "'refuse_seconds' exceeds the maximum; using 365 days");

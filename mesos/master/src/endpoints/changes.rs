@@ -8,11 +8,11 @@ use mesos_api::{Message, json};
 use mesos_cluster::OperatorAction;
 use serde_json::Value;
 
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 use crate::{form, maintenance, operate};
 
-pub(crate) async fn teardown(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn teardown(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     gate::enter(&master, &request).await?;
     let id = form::decode(&request.body)?.take("frameworkId")?;
     operate::run(&master, &request, OperatorAction::Teardown(id.into())).await?;
@@ -22,12 +22,12 @@ pub(crate) async fn teardown(master: Pid<MasterProcess>, request: Request) -> Re
 /// A constructor for an action on an agent's resources.
 type OnAgent = fn(AgentId, Vec<Resource>) -> OperatorAction;
 
-pub(crate) async fn reserve(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn reserve(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     on_agent(master, request, "resources", |agent, resources| OperatorAction::Reserve { agent, resources })
         .await
 }
 
-pub(crate) async fn unreserve(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn unreserve(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     on_agent(master, request, "resources", |agent, resources| OperatorAction::Unreserve { agent, resources })
         .await
 }
@@ -35,7 +35,7 @@ pub(crate) async fn unreserve(master: Pid<MasterProcess>, request: Request) -> R
 pub(crate) async fn create_volumes(
     master: Pid<MasterProcess>,
     request: Request,
-) -> Result<Response, Refused> {
+) -> Result<Response, Rejection> {
     on_agent(master, request, "volumes", |agent, volumes| OperatorAction::CreateVolumes { agent, volumes })
         .await
 }
@@ -43,7 +43,7 @@ pub(crate) async fn create_volumes(
 pub(crate) async fn destroy_volumes(
     master: Pid<MasterProcess>,
     request: Request,
-) -> Result<Response, Refused> {
+) -> Result<Response, Rejection> {
     on_agent(master, request, "volumes", |agent, volumes| OperatorAction::DestroyVolumes { agent, volumes })
         .await
 }
@@ -54,7 +54,7 @@ async fn on_agent(
     request: Request,
     field: &'static str,
     action: OnAgent,
-) -> Result<Response, Refused> {
+) -> Result<Response, Rejection> {
     gate::enter(&master, &request).await?;
     let mut form = form::decode(&request.body)?;
     let agent = form.take("slaveId")?;
@@ -65,11 +65,14 @@ async fn on_agent(
     Ok(Response::accepted())
 }
 
-pub(crate) async fn machine_down(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn machine_down(
+    master: Pid<MasterProcess>,
+    request: Request,
+) -> Result<Response, Rejection> {
     on_machines(master, request, OperatorAction::StartMaintenance).await
 }
 
-pub(crate) async fn machine_up(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn machine_up(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     on_machines(master, request, OperatorAction::StopMaintenance).await
 }
 
@@ -77,7 +80,7 @@ async fn on_machines(
     master: Pid<MasterProcess>,
     request: Request,
     action: fn(Vec<MachineId>) -> OperatorAction,
-) -> Result<Response, Refused> {
+) -> Result<Response, Rejection> {
     gate::enter(&master, &request).await?;
     let machines = array(&request.body).map_err(Response::bad_request)?;
     operate::run(&master, &request, action(machines)).await?;
@@ -88,10 +91,10 @@ async fn on_machines(
 pub(crate) async fn maintenance_schedule(
     master: Pid<MasterProcess>,
     request: Request,
-) -> Result<Response, Refused> {
+) -> Result<Response, Rejection> {
     if request.method == Method::GET {
         let view = gate::view(&master).await?;
-        gate::leads(&view, &request)?;
+        gate::require_leader(&view, &request)?;
         let schedule = maintenance::schedule(&master, &request, &view).await?;
         return Ok(Response::jsonp(json::v0::to_vec(&schedule), request.query.get("jsonp")));
     }
@@ -108,12 +111,12 @@ pub(crate) async fn maintenance_schedule(
 pub(crate) async fn maintenance_status(
     master: Pid<MasterProcess>,
     request: Request,
-) -> Result<Response, Refused> {
+) -> Result<Response, Rejection> {
     if request.method != Method::GET {
         return Err(Response::method_not_allowed(&["GET"], &request.method));
     }
     let view = gate::view(&master).await?;
-    gate::leads(&view, &request)?;
+    gate::require_leader(&view, &request)?;
     let status = maintenance::status(&master, &request, &view).await?;
     Ok(Response::jsonp(json::v0::to_vec(&status), request.query.get("jsonp")))
 }

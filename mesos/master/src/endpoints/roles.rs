@@ -8,13 +8,13 @@ use mesos_cluster::OperatorAction;
 use serde_json::Value;
 
 use super::changes::array;
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 use crate::{operate, quotas};
 
 /// `GET` returns all quotas, or one for `/quota/ROLE`. `POST` sets a role's quota. `DELETE /quota/ROLE`
 /// removes it.
-pub(crate) async fn quota(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn quota(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     match request.method {
         Method::GET | Method::HEAD => {
@@ -42,7 +42,7 @@ pub(crate) async fn quota(master: Pid<MasterProcess>, request: Request) -> Resul
 }
 
 /// `GET` returns all weights, or one for `/weights/ROLE`. `PUT` sets the weights of the given roles.
-pub(crate) async fn weights(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn weights(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
     match request.method {
         Method::GET | Method::HEAD => {
@@ -65,7 +65,7 @@ pub(crate) async fn weights(master: Pid<MasterProcess>, request: Request) -> Res
     }
 }
 
-fn parse(request: &Request) -> Result<QuotaRequest, Refused> {
+fn parse(request: &Request) -> Result<QuotaRequest, Rejection> {
     json::v0::from_slice(&request.body)
         .map_err(|error| Response::bad_request(format!("Failed to parse set quota request JSON: {error}")))
 }

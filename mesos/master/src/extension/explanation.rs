@@ -14,18 +14,18 @@ use mesos_resources::{Name, Quantities, Scalar, roles};
 use stout::Time;
 
 use crate::authorization::Visibility;
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::{AllocatorSlot, MasterProcess};
 use crate::quotas;
 use crate::view::View;
 
 /// The timeout for the allocator to explain a role.
-const EXPLANATION_WAIT_MAX: Duration = Duration::from_secs(30);
+const EXPLANATION_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Serves the explanation as JSON over `GET`, for use by web pages.
-pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Refused> {
+pub(crate) async fn endpoint(master: Pid<MasterProcess>, request: Request) -> Result<Response, Rejection> {
     let view = gate::enter_by_any_method(&master, &request).await?;
-    gate::is_get(&request)?;
+    gate::require_get(&request)?;
     let role = request.query.get("role").map(str::to_owned);
     let role =
         role.ok_or_else(|| Response::bad_request("Missing 'role' query parameter (for example, ?role=web)"))?;
@@ -39,7 +39,7 @@ pub(super) async fn explain(
     request: &Request,
     view: &View,
     role: String,
-) -> Result<RoleExplanation, Refused> {
+) -> Result<RoleExplanation, Rejection> {
     roles::validate(&role)
         .map_err(|error| Response::bad_request(format!("Invalid 'explain_role.role': {error}")))?;
     let whitelist = view.identity.role_whitelist.as_ref();
@@ -64,22 +64,22 @@ pub(super) async fn explain(
         Response::not_implemented("this master's allocator does not support role explanations")
     })?;
     let clock = master.node().clock();
-    let explained = clock.timeout(EXPLANATION_WAIT_MAX, asked).await.and_then(Result::ok);
+    let explained = clock.timeout(EXPLANATION_TIMEOUT, asked).await.and_then(Result::ok);
     let mut explained =
         explained.ok_or_else(|| Response::service_unavailable("the allocator did not respond"))?;
     // If the allocator has a quota that is not in the snapshot, access to it has not been authorized.
-    let is_unasked = explained.quota.is_some() && !view.snapshot.quotas.contains_key(&explained.role);
-    if is_unasked || !hidden.is_empty() {
-        let own = is_unasked || hidden.contains(&explained.role.as_str());
+    let is_unauthorized = explained.quota.is_some() && !view.snapshot.quotas.contains_key(&explained.role);
+    if is_unauthorized || !hidden.is_empty() {
+        let own = is_unauthorized || hidden.contains(&explained.role.as_str());
         let above = roles::ancestors(&explained.role).any(|role| hidden.contains(&role));
-        conceal(&mut explained, own, above);
+        redact(&mut explained, own, above);
     }
-    Ok(shown(explained, view, &visibility, clock.now()))
+    Ok(to_proto(explained, view, &visibility, clock.now()))
 }
 
 /// Redacts values from which quotas could be inferred: always the total of all quotas, and optionally the
 /// role's `own` quota and those `above` it.
-fn conceal(explained: &mut Explanation, own: bool, above: bool) {
+fn redact(explained: &mut Explanation, own: bool, above: bool) {
     explained.headroom_required = Quantities::new();
     let reasons = explained.frameworks.iter_mut().flat_map(|framework| &mut framework.reasons);
     for reason in reasons.filter(|reason| has_amount(reason)) {
@@ -104,7 +104,7 @@ fn has_amount(reason: &str) -> bool {
 }
 
 /// Converts an explanation to its wire form, omitting related roles that the client may not view.
-fn shown(explained: Explanation, view: &View, visibility: &Visibility, now: Time) -> RoleExplanation {
+fn to_proto(explained: Explanation, view: &View, visibility: &Visibility, now: Time) -> RoleExplanation {
     let frameworks = explained.frameworks.into_iter().map(|framework| Framework {
         name: view.snapshot.framework(&framework.id).map(|framework| framework.info.name.clone()),
         state: Some(state(framework.state) as i32),

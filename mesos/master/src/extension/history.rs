@@ -4,11 +4,11 @@ use libprocess::Pid;
 use mesos_api::ext::v1::response::GetHistory;
 use mesos_api::ext::v1::response::get_history::Sample;
 
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::process::MasterProcess;
 
 /// Returns all retained metric samples.
-pub(super) async fn told(master: &Pid<MasterProcess>) -> Result<GetHistory, Refused> {
+pub(super) async fn samples(master: &Pid<MasterProcess>) -> Result<GetHistory, Rejection> {
     let history = gate::ask(master, |master, _cx| master.history.clone()).await?;
     let Some(history) = history else { return Ok(GetHistory::default()) };
     // If the history actor has just terminated, return no samples.

@@ -8,14 +8,10 @@ use super::tasks::{as_count, names};
 use crate::authorization::Visibility;
 
 /// Returns the requested page of the offers to frameworks that the client may view.
-pub(super) fn list(
-    snapshot: &Snapshot,
-    visibility: &Visibility,
-    wanted: &ListOffers,
-) -> response::ListOffers {
+pub(super) fn list(snapshot: &Snapshot, visibility: &Visibility, query: &ListOffers) -> response::ListOffers {
     let is_visible = |offer: &Offer| {
-        wanted.framework_id.as_ref().is_none_or(|id| *id == *offer.framework)
-            && wanted.agent_id.as_ref().is_none_or(|id| *id == offer.agent)
+        query.framework_id.as_ref().is_none_or(|id| *id == *offer.framework)
+            && query.agent_id.as_ref().is_none_or(|id| *id == offer.agent)
             && visibility.role(&offer.role)
             && snapshot
                 .framework(&offer.framework)
@@ -23,7 +19,7 @@ pub(super) fn list(
     };
     let all: Vec<&Offer> =
         snapshot.offers.values().map(|offer| &**offer).filter(|offer| is_visible(offer)).collect();
-    let part = all.iter().skip(as_count(wanted.offset())).take(as_count(wanted.limit()));
+    let part = all.iter().skip(as_count(query.offset())).take(as_count(query.limit()));
     let part: Vec<&Offer> = part.copied().collect();
     response::ListOffers {
         total: all.len() as u64,

@@ -11,29 +11,29 @@ use mesos_cluster::{Framework, Snapshot};
 use crate::authorization::Visibility;
 
 /// Returns the requested page of the tasks that the client may view.
-pub(super) fn list(snapshot: &Snapshot, visibility: &Visibility, wanted: &ListTasks) -> response::ListTasks {
+pub(super) fn list(snapshot: &Snapshot, visibility: &Visibility, query: &ListTasks) -> response::ListTasks {
     let mut counts: BTreeMap<i32, u64> = BTreeMap::new();
     let mut listed: Vec<(f64, Cow<'_, Task>)> = Vec::new();
     for framework in snapshot.frameworks.values().chain(snapshot.completed_frameworks.values()) {
-        if wanted.framework_id.as_ref().is_some_and(|id| *id != framework.id)
+        if query.framework_id.as_ref().is_some_and(|id| *id != framework.id)
             || !visibility.framework(&framework.info)
         {
             continue;
         }
-        for task in tasks(framework, visibility).filter(|task| fits(task, wanted)) {
+        for task in tasks(framework, visibility).filter(|task| matches_filters(task, query)) {
             *counts.entry(task.state).or_default() += 1;
-            if wanted.states.is_empty() || wanted.states.contains(&task.state) {
-                listed.push((begun(&task), task));
+            if query.states.is_empty() || query.states.contains(&task.state) {
+                listed.push((start_time(&task), task));
             }
         }
     }
-    if wanted.oldest_first() {
+    if query.oldest_first() {
         listed.sort_by(|(a, _), (b, _)| a.total_cmp(b));
     } else {
         listed.sort_by(|(a, _), (b, _)| b.total_cmp(a));
     }
     let total = listed.len() as u64;
-    let (offset, limit) = (as_count(wanted.offset()), as_count(wanted.limit()));
+    let (offset, limit) = (as_count(query.offset()), as_count(query.limit()));
     let part = listed.into_iter().skip(offset).take(limit);
     let tasks: Vec<Task> = part.map(|(_, task)| task.into_owned()).collect();
     let agents: BTreeSet<&AgentId> = tasks.iter().map(|task| &task.agent_id).collect();
@@ -75,10 +75,10 @@ fn tasks<'a>(
 }
 
 /// Returns whether a task matches every filter except the state filter.
-fn fits(task: &Task, wanted: &ListTasks) -> bool {
-    wanted.agent_id.as_ref().is_none_or(|id| *id == task.agent_id)
-        && wanted.task_id.as_ref().is_none_or(|id| *id == task.task_id)
-        && wanted.search.as_ref().is_none_or(|text| {
+fn matches_filters(task: &Task, query: &ListTasks) -> bool {
+    query.agent_id.as_ref().is_none_or(|id| *id == task.agent_id)
+        && query.task_id.as_ref().is_none_or(|id| *id == task.task_id)
+        && query.search.as_ref().is_none_or(|text| {
             contains(&task.task_id.value, text.as_bytes()) || contains(&task.name, text.as_bytes())
         })
 }
@@ -89,7 +89,7 @@ fn contains(text: &str, part: &[u8]) -> bool {
 }
 
 /// Returns the time of a task's first status. A task without a status sorts as the newest.
-fn begun(task: &Task) -> f64 {
+fn start_time(task: &Task) -> f64 {
     task.statuses.first().and_then(|status| status.timestamp).unwrap_or(f64::INFINITY)
 }
 

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use mesos_cluster::Snapshot;
 use mesos_resources::Resources;
 
-use crate::scribe::{self, Turn};
+use crate::renderer::{self, QueuePosition};
 use crate::view::View;
 
 /// Summing up to this many agents inline is faster than starting a thread.
-const AGENTS_AT_ONCE_MAX: usize = 64;
+const INLINE_AGENTS_MAX: usize = 64;
 
 /// The names of the resources that are summed.
 pub(super) const SUMMED: [&str; 4] = ["cpus", "gpus", "mem", "disk"];
@@ -38,12 +38,12 @@ impl Totals {
     /// the work is slow and runs on the renderer.
     pub(super) async fn of(view: &Arc<View>) -> Option<&Self> {
         let summed = || async {
-            if view.snapshot.agents.len() <= AGENTS_AT_ONCE_MAX {
+            if view.snapshot.agents.len() <= INLINE_AGENTS_MAX {
                 return Ok(Self::sum(&view.snapshot));
             }
             let snapshot = Arc::clone(&view.snapshot);
             // Skip the queue: metrics matter most when the read load is high.
-            scribe::work(&view.identity.scribe, Turn::Next, move || Self::sum(&snapshot)).await
+            renderer::work(&view.identity.renderer, QueuePosition::Front, move || Self::sum(&snapshot)).await
         };
         view.totals.get_or_try_init(summed).await.ok()
     }

@@ -14,7 +14,7 @@ use mesos_daemon::media;
 use mesos_daemon::version::version_info;
 
 use super::Incoming;
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::maintenance;
 use crate::quotas;
 
@@ -22,17 +22,17 @@ fn of(r#type: Type) -> master::Response {
     master::Response { r#type: Some(r#type as i32), ..master::Response::default() }
 }
 
-fn answer(incoming: &Incoming, response: &master::Response) -> Response {
+fn respond(incoming: &Incoming, response: &master::Response) -> Response {
     media::answer(incoming.content_type, response)
 }
 
 /// Handles `GET_HEALTH`: a master that responds is healthy.
 pub(super) fn health(incoming: &Incoming) -> Response {
     let response = master::Response { get_health: Some(GetHealth { healthy: true }), ..of(Type::GetHealth) };
-    answer(incoming, &response)
+    respond(incoming, &response)
 }
 
-pub(super) async fn flags(incoming: Incoming) -> Result<Response, Refused> {
+pub(super) async fn flags(incoming: Incoming) -> Result<Response, Rejection> {
     let approvers = gate::approvers(&incoming.master, &incoming.request, &[Action::ViewFlags]).await?;
     if !approvers.allow(Action::ViewFlags, Object::any) {
         return Err(Response::forbidden("Not authorized to view the flags"));
@@ -42,12 +42,12 @@ pub(super) async fn flags(incoming: Incoming) -> Result<Response, Refused> {
         values.into_iter().map(|(name, value)| Flag { name, value: value.as_str().map(str::to_owned) });
     let response =
         master::Response { get_flags: Some(GetFlags { flags: flags.collect() }), ..of(Type::GetFlags) };
-    Ok(answer(&incoming, &response))
+    Ok(respond(&incoming, &response))
 }
 
 /// Returns all metrics of the node, omitting those that are not available within the timeout.
-pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Response, Refused> {
-    gate::may_read_metrics(&incoming.master, &incoming.request).await?;
+pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Response, Rejection> {
+    gate::authorize_metrics(&incoming.master, &incoming.request).await?;
     let timeout = match call.timeout.map(|timeout| u64::try_from(timeout.nanoseconds)) {
         None => None,
         Some(Ok(nanoseconds)) => Some(Duration::from_nanos(nanoseconds)),
@@ -59,7 +59,7 @@ pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Resp
         get_metrics: Some(Metrics { metrics: metrics.collect() }),
         ..of(Type::GetMetrics)
     };
-    Ok(answer(&incoming, &response))
+    Ok(respond(&incoming, &response))
 }
 
 pub(super) fn master(incoming: &Incoming) -> Response {
@@ -69,66 +69,66 @@ pub(super) fn master(incoming: &Incoming) -> Response {
         start_time: Some(view.identity.start_time.as_secs_f64()),
         elected_time: view.elected_time.map(|time| time.as_secs_f64()),
     };
-    answer(incoming, &master::Response { get_master: Some(get_master), ..of(Type::GetMaster) })
+    respond(incoming, &master::Response { get_master: Some(get_master), ..of(Type::GetMaster) })
 }
 
-pub(super) async fn maintenance_schedule(incoming: Incoming) -> Result<Response, Refused> {
+pub(super) async fn maintenance_schedule(incoming: Incoming) -> Result<Response, Rejection> {
     let schedule = maintenance::schedule(&incoming.master, &incoming.request, &incoming.view).await?;
     let response = master::Response {
         get_maintenance_schedule: Some(GetMaintenanceSchedule { schedule }),
         ..of(Type::GetMaintenanceSchedule)
     };
-    Ok(answer(&incoming, &response))
+    Ok(respond(&incoming, &response))
 }
 
-pub(super) async fn maintenance_status(incoming: Incoming) -> Result<Response, Refused> {
+pub(super) async fn maintenance_status(incoming: Incoming) -> Result<Response, Rejection> {
     let status = maintenance::status(&incoming.master, &incoming.request, &incoming.view).await?;
     let response = master::Response {
         get_maintenance_status: Some(GetMaintenanceStatus { status }),
         ..of(Type::GetMaintenanceStatus)
     };
-    Ok(answer(&incoming, &response))
+    Ok(respond(&incoming, &response))
 }
 
-pub(super) async fn quota(incoming: Incoming) -> Result<Response, Refused> {
+pub(super) async fn quota(incoming: Incoming) -> Result<Response, Rejection> {
     let status = quotas::status(&incoming.master, &incoming.request, &incoming.view).await?;
     let response = master::Response { get_quota: Some(GetQuota { status }), ..of(Type::GetQuota) };
-    Ok(answer(&incoming, &response))
+    Ok(respond(&incoming, &response))
 }
 
-pub(super) async fn weights(incoming: Incoming) -> Result<Response, Refused> {
+pub(super) async fn weights(incoming: Incoming) -> Result<Response, Rejection> {
     let weight_infos = quotas::weights(&incoming.master, &incoming.request, &incoming.view).await?;
     let response =
         master::Response { get_weights: Some(GetWeights { weight_infos }), ..of(Type::GetWeights) };
-    Ok(answer(&incoming, &response))
+    Ok(respond(&incoming, &response))
 }
 
 pub(super) fn version(incoming: &Incoming) -> Response {
     let get_version = GetVersion { version_info: version_info() };
-    answer(incoming, &master::Response { get_version: Some(get_version), ..of(Type::GetVersion) })
+    respond(incoming, &master::Response { get_version: Some(get_version), ..of(Type::GetVersion) })
 }
 
-pub(super) async fn logging_level(incoming: Incoming) -> Result<Response, Refused> {
+pub(super) async fn logging_level(incoming: Incoming) -> Result<Response, Rejection> {
     let logging = gate::ask(&incoming.master, |master, _cx| master.logging.clone()).await?;
     let level = logging.level().await.map_err(|error| Response::internal_server_error(error.to_string()))?;
     let response =
         master::Response { get_logging_level: Some(GetLoggingLevel { level }), ..of(Type::GetLoggingLevel) };
-    Ok(answer(&incoming, &response))
+    Ok(respond(&incoming, &response))
 }
 
-pub(super) async fn list_files(incoming: Incoming, call: ListFiles) -> Result<Response, Refused> {
+pub(super) async fn list_files(incoming: Incoming, call: ListFiles) -> Result<Response, Rejection> {
     let files = gate::ask(&incoming.master, |master, _cx| master.files.clone()).await?;
     let listed = files.browse(call.path, gate::subject(&incoming.request)).await;
     let file_infos = listed.map_err(|error| Response::internal_server_error(error.to_string()))?;
     let list_files = response::ListFiles { file_infos: file_infos.map_err(Response::from)? };
-    Ok(answer(&incoming, &master::Response { list_files: Some(list_files), ..of(Type::ListFiles) }))
+    Ok(respond(&incoming, &master::Response { list_files: Some(list_files), ..of(Type::ListFiles) }))
 }
 
-pub(super) async fn read_file(incoming: Incoming, call: ReadFile) -> Result<Response, Refused> {
+pub(super) async fn read_file(incoming: Incoming, call: ReadFile) -> Result<Response, Rejection> {
     let files = gate::ask(&incoming.master, |master, _cx| master.files.clone()).await?;
     let read = files.read(call.path, call.offset, call.length, gate::subject(&incoming.request)).await;
     let chunk = read.map_err(|error| Response::internal_server_error(error.to_string()))?;
     let chunk = chunk.map_err(Response::from)?;
     let read_file = response::ReadFile { size: chunk.size, data: chunk.data };
-    Ok(answer(&incoming, &master::Response { read_file: Some(read_file), ..of(Type::ReadFile) }))
+    Ok(respond(&incoming, &master::Response { read_file: Some(read_file), ..of(Type::ReadFile) }))
 }

@@ -10,13 +10,13 @@ use mesos_api::v1::{AgentInfo, Resource, Role};
 use mesos_cluster::{Framework, Snapshot, Task};
 
 use super::Incoming;
-use super::sheet::{Field, Sheet};
+use super::message_builder::{Field, MessageBuilder};
 use crate::authorization::Visibility;
-use crate::draft::Draft;
-use crate::gate::{self, Refused};
-use crate::perform::HEARTBEAT_INTERVAL;
+use crate::document::DocumentBuilder;
+use crate::effects::HEARTBEAT_INTERVAL;
+use crate::gate::{self, Rejection};
+use crate::renderer::DocumentKind;
 use crate::roles;
-use crate::scribe::Page;
 use crate::view::View;
 
 /// The part of the cluster state that a call returns.
@@ -30,15 +30,15 @@ pub(crate) enum Part {
 }
 
 /// Responds with a part of the cluster state.
-pub(super) async fn answer(incoming: Incoming, part: Part) -> Result<Response, Refused> {
+pub(super) async fn respond(incoming: Incoming, part: Part) -> Result<Response, Rejection> {
     let Incoming { master, request, content_type, view } = incoming;
     let visibility = gate::visibility(&master, &request).await?;
-    let page = Page::Call(part, content_type);
-    Ok(gate::page(&request, view, visibility, page).await?.response(content_type.name()))
+    let kind = DocumentKind::Call(part, content_type);
+    Ok(gate::render(&request, view, visibility, kind).await?.response(content_type.name()))
 }
 
 /// Responds with the roles. There are few, so the response is not cached.
-pub(super) async fn roles(incoming: Incoming) -> Result<Response, Refused> {
+pub(super) async fn roles(incoming: Incoming) -> Result<Response, Rejection> {
     let get_roles = |view: &View, visibility: &Visibility| {
         let roles = roles::visible(view, visibility).into_iter().map(|role| Role {
             name: role.name.to_owned(),
@@ -48,30 +48,30 @@ pub(super) async fn roles(incoming: Incoming) -> Result<Response, Refused> {
         });
         master::Response { get_roles: Some(GetRoles { roles: roles.collect() }), ..of(Type::GetRoles) }
     };
-    small(incoming, get_roles).await
+    uncached_response(incoming, get_roles).await
 }
 
 /// Responds with the operations whose terminal status has not been acknowledged yet.
-pub(super) async fn operations(incoming: Incoming) -> Result<Response, Refused> {
+pub(super) async fn operations(incoming: Incoming) -> Result<Response, Rejection> {
     let get_operations = |view: &View, visibility: &Visibility| {
         let all = view.snapshot.agents.values().flat_map(|agent| agent.operations.values());
         let operations = all.filter(|operation| visibility.operation(operation)).map(|it| (**it).clone());
         let get_operations = Some(GetOperations { operations: operations.collect() });
         master::Response { get_operations, ..of(Type::GetOperations) }
     };
-    small(incoming, get_operations).await
+    uncached_response(incoming, get_operations).await
 }
 
 /// Responds with a message that is not worth caching.
-async fn small(
+async fn uncached_response(
     incoming: Incoming,
     response: impl FnOnce(&View, &Visibility) -> master::Response + Send + 'static,
-) -> Result<Response, Refused> {
+) -> Result<Response, Rejection> {
     let Incoming { master, request, content_type, view } = incoming;
     let visibility = gate::visibility(&master, &request).await?;
-    let scribe = view.identity.scribe.clone();
+    let renderer = view.identity.renderer.clone();
     let work = move || mesos_daemon::media::answer(content_type, &response(&view, &visibility));
-    gate::work(&scribe, work).await
+    gate::work(&renderer, work).await
 }
 
 fn of(r#type: Type) -> master::Response {
@@ -81,11 +81,11 @@ fn of(r#type: Type) -> master::Response {
 /// Builds the response to a call.
 pub(crate) fn response<'a>(
     part: Part,
-    form: ContentType,
+    content_type: ContentType,
     snapshot: &'a Snapshot,
     visibility: &Visibility,
-) -> Draft<'a> {
-    let mut sheet = Sheet::new(form);
+) -> DocumentBuilder<'a> {
+    let mut builder = MessageBuilder::new(content_type);
     let (r#type, field): (Type, Field) = match part {
         Part::State => (Type::GetState, Field("get_state", 9)),
         Part::Agents => (Type::GetAgents, Field("get_agents", 10)),
@@ -93,39 +93,39 @@ pub(crate) fn response<'a>(
         Part::Executors => (Type::GetExecutors, Field("get_executors", 12)),
         Part::Tasks => (Type::GetTasks, Field("get_tasks", 13)),
     };
-    sheet.fields(&of(r#type));
-    sheet.message(field, |sheet| match part {
-        Part::State => state(sheet, snapshot, visibility),
-        Part::Agents => agents(sheet, snapshot, visibility),
-        Part::Frameworks => frameworks(sheet, snapshot, visibility),
-        Part::Executors => executors(sheet, snapshot, visibility),
-        Part::Tasks => tasks(sheet, snapshot, visibility),
+    builder.fields(&of(r#type));
+    builder.message(field, |builder| match part {
+        Part::State => state(builder, snapshot, visibility),
+        Part::Agents => agents(builder, snapshot, visibility),
+        Part::Frameworks => frameworks(builder, snapshot, visibility),
+        Part::Executors => executors(builder, snapshot, visibility),
+        Part::Tasks => tasks(builder, snapshot, visibility),
     });
-    sheet.finish()
+    builder.finish()
 }
 
 /// Builds the `SUBSCRIBED` event, the first event of a subscription.
 pub(crate) fn subscribed<'a>(
-    form: ContentType,
+    content_type: ContentType,
     snapshot: &'a Snapshot,
     visibility: &Visibility,
-) -> Draft<'a> {
-    let mut sheet = Sheet::new(form);
-    sheet.fields(&Event { r#type: Some(event::Type::Subscribed as i32), ..Event::default() });
-    sheet.message(Field("subscribed", 2), |sheet| {
-        sheet.message(Field("get_state", 1), |sheet| state(sheet, snapshot, visibility));
+) -> DocumentBuilder<'a> {
+    let mut builder = MessageBuilder::new(content_type);
+    builder.fields(&Event { r#type: Some(event::Type::Subscribed as i32), ..Event::default() });
+    builder.message(Field("subscribed", 2), |builder| {
+        builder.message(Field("get_state", 1), |builder| state(builder, snapshot, visibility));
         let heartbeat_interval_seconds = Some(HEARTBEAT_INTERVAL.as_secs_f64());
-        sheet.fields(&event::Subscribed { get_state: None, heartbeat_interval_seconds });
+        builder.fields(&event::Subscribed { get_state: None, heartbeat_interval_seconds });
     });
-    sheet.finish()
+    builder.finish()
 }
 
 /// Appends the fields of `GetState`.
-fn state<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
-    sheet.message(Field("get_tasks", 1), |sheet| tasks(sheet, snapshot, visibility));
-    sheet.message(Field("get_executors", 2), |sheet| executors(sheet, snapshot, visibility));
-    sheet.message(Field("get_frameworks", 3), |sheet| frameworks(sheet, snapshot, visibility));
-    sheet.message(Field("get_agents", 4), |sheet| agents(sheet, snapshot, visibility));
+fn state<'a>(builder: &mut MessageBuilder<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
+    builder.message(Field("get_tasks", 1), |builder| tasks(builder, snapshot, visibility));
+    builder.message(Field("get_executors", 2), |builder| executors(builder, snapshot, visibility));
+    builder.message(Field("get_frameworks", 3), |builder| frameworks(builder, snapshot, visibility));
+    builder.message(Field("get_agents", 4), |builder| agents(builder, snapshot, visibility));
 }
 
 /// Returns all visible frameworks, completed ones last.
@@ -134,46 +134,46 @@ fn visible<'a>(snapshot: &'a Snapshot, visibility: &Visibility) -> impl Iterator
     all.map(|framework| &**framework).filter(|framework| visibility.framework(&framework.info))
 }
 
-fn frameworks<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
+fn frameworks<'a>(builder: &mut MessageBuilder<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
     let shown = |framework: &&Arc<Framework>| visibility.framework(&framework.info);
-    sheet.list(Field("frameworks", 1), snapshot.frameworks.values().filter(shown));
-    sheet.list(Field("completed_frameworks", 2), snapshot.completed_frameworks.values().filter(shown));
+    builder.list(Field("frameworks", 1), snapshot.frameworks.values().filter(shown));
+    builder.list(Field("completed_frameworks", 2), snapshot.completed_frameworks.values().filter(shown));
 }
 
-fn executors<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
+fn executors<'a>(builder: &mut MessageBuilder<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
     let of_framework = |framework: &'a Framework| {
         let by_agent = framework.executors.iter();
         let all = by_agent.flat_map(|(agent, executors)| executors.values().map(move |info| (agent, info)));
         all.filter(move |(_, executor)| visibility.executor(executor, &framework.info))
     };
-    sheet.list(Field("executors", 1), visible(snapshot, visibility).flat_map(of_framework));
+    builder.list(Field("executors", 1), visible(snapshot, visibility).flat_map(of_framework));
 }
 
-fn tasks<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
+fn tasks<'a>(builder: &mut MessageBuilder<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
     let mut pending_tasks = Vec::new();
     for framework in visible(snapshot, visibility) {
         let pending = framework.pending_tasks.values().zip(framework.pending());
         let pending = pending.filter(|(task, _)| visibility.pending_task(task, &framework.info));
         pending_tasks.extend(pending.map(|(_, task)| task));
     }
-    sheet.fields(&GetTasks { pending_tasks, ..GetTasks::default() });
+    builder.fields(&GetTasks { pending_tasks, ..GetTasks::default() });
     let shown = |framework: &'a Framework, task: &Arc<Task>| visibility.task(task, &framework.info);
     let running = visible(snapshot, visibility)
         .flat_map(|framework| framework.tasks.values().filter(move |task| shown(framework, task)));
-    sheet.list(Field("tasks", 2), running);
+    builder.list(Field("tasks", 2), running);
     let unreachable = visible(snapshot, visibility).flat_map(|framework| {
         framework.unreachable_tasks.values().filter(move |task| shown(framework, task))
     });
-    sheet.list(Field("unreachable_tasks", 5), unreachable);
+    builder.list(Field("unreachable_tasks", 5), unreachable);
     let completed = visible(snapshot, visibility)
         .flat_map(|framework| framework.completed_tasks.values().filter(move |task| shown(framework, task)));
-    sheet.list(Field("completed_tasks", 3), completed);
+    builder.list(Field("completed_tasks", 3), completed);
 }
 
-fn agents<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
+fn agents<'a>(builder: &mut MessageBuilder<'a>, snapshot: &'a Snapshot, visibility: &Visibility) {
     if visibility.every_role() {
-        sheet.list(Field("agents", 1), snapshot.agents.values());
-        sheet.list(Field("recovered_agents", 2), snapshot.recovered_agents.values());
+        builder.list(Field("agents", 1), snapshot.agents.values());
+        builder.list(Field("recovered_agents", 2), snapshot.recovered_agents.values());
         return;
     }
     // Filtered agents are specific to this client, so they bypass the fragment cache.
@@ -187,7 +187,7 @@ fn agents<'a>(sheet: &mut Sheet<'a>, snapshot: &'a Snapshot, visibility: &Visibi
         retain_visible(&mut info.resources, visibility);
         info
     });
-    sheet.fields(&GetAgents {
+    builder.fields(&GetAgents {
         agents: agents.collect(),
         recovered_agents: recovered.collect::<Vec<AgentInfo>>(),
     });
@@ -220,19 +220,19 @@ mod tests {
     #[test]
     fn built_fields_match_the_message_definitions() {
         let info = Arc::new(AgentInfo { hostname: "h".into(), port: Some(5051), ..AgentInfo::default() });
-        let check = |form: ContentType| {
-            let mut sheet = Sheet::new(form);
-            sheet.fields(&of(Type::GetState));
-            sheet.message(Field("get_state", 9), |sheet| {
-                sheet.message(Field("get_tasks", 1), |_| {});
-                sheet.message(Field("get_agents", 4), |sheet| {
-                    sheet.list(Field("agents", 1), std::iter::empty::<&Arc<mesos_cluster::Agent>>());
-                    sheet.list(Field("recovered_agents", 2), [&info, &info].into_iter());
+        let check = |content_type: ContentType| {
+            let mut builder = MessageBuilder::new(content_type);
+            builder.fields(&of(Type::GetState));
+            builder.message(Field("get_state", 9), |builder| {
+                builder.message(Field("get_tasks", 1), |_| {});
+                builder.message(Field("get_agents", 4), |builder| {
+                    builder.list(Field("agents", 1), std::iter::empty::<&Arc<mesos_cluster::Agent>>());
+                    builder.list(Field("recovered_agents", 2), [&info, &info].into_iter());
                 });
             });
-            let (document, _) = sheet.finish().write(&Default::default(), false);
-            let response = document.response(form.name());
-            form.decode::<master::Response>(bytes(&response)).unwrap()
+            let (document, _) = builder.finish().write(&Default::default(), false);
+            let response = document.response(content_type.name());
+            content_type.decode::<master::Response>(bytes(&response)).unwrap()
         };
         let expected = master::Response {
             get_state: Some(master::response::GetState {

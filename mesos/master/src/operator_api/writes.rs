@@ -11,12 +11,12 @@ use mesos_cluster::OperatorAction;
 use mesos_daemon::requests::Audit;
 
 use super::Incoming;
-use crate::gate::{self, Refused};
+use crate::gate::{self, Rejection};
 use crate::operate;
 use crate::quotas;
 
 /// Runs the call's action in the cluster model.
-pub(super) async fn operate(incoming: Incoming, call: Call) -> Result<Response, Refused> {
+pub(super) async fn operate(incoming: Incoming, call: Call) -> Result<Response, Rejection> {
     let Some((action, done)) = action(call) else {
         return Err(Response::bad_request(
             "Failed to validate master::Call: the field required by its type is missing",
@@ -103,12 +103,12 @@ fn action(call: Call) -> Option<(OperatorAction, fn() -> Response)> {
 pub(super) async fn set_logging_level(
     incoming: Incoming,
     call: SetLoggingLevel,
-) -> Result<Response, Refused> {
+) -> Result<Response, Rejection> {
     let audit = Audit::new(&incoming.request, "SET_LOGGING_LEVEL", format!("level {}", call.level));
-    audit.of(turn_up(incoming, call)).await
+    audit.of(raise_log_level(incoming, call)).await
 }
 
-async fn turn_up(incoming: Incoming, call: SetLoggingLevel) -> Result<Response, Refused> {
+async fn raise_log_level(incoming: Incoming, call: SetLoggingLevel) -> Result<Response, Rejection> {
     let approvers = gate::approvers(&incoming.master, &incoming.request, &[Action::SetLogLevel]).await?;
     if !approvers.allow(Action::SetLogLevel, Object::any) {
         return Err(Response::forbidden("Not authorized to set the logging level"));

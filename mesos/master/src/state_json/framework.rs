@@ -12,29 +12,29 @@ use serde::{Serialize, Serializer};
 use super::selection::Selection;
 use super::text::{close, element, list, open, separate, write};
 use crate::authorization::Visibility;
-use crate::draft::{Draft, Form, Shelf};
+use crate::document::{DocumentBuilder, FragmentCache, ItemFormat};
 use crate::view::View;
 
 /// Renders `/frameworks` with all visible frameworks, or only the one with ID `only`.
-pub(crate) fn frameworks_alone(
+pub(crate) fn frameworks_document(
     view: &View,
     visibility: &Visibility,
     only: Option<&str>,
     selection: &Selection<'_>,
 ) -> Vec<u8> {
-    let mut draft = Draft::default();
-    draft.text().push(b'{');
-    frameworks(&mut draft, &view.snapshot, visibility, only, selection);
+    let mut builder = DocumentBuilder::default();
+    builder.text().push(b'{');
+    frameworks(&mut builder, &view.snapshot, visibility, only, selection);
     // Obsolete and always empty, but clients expect it.
-    list(&mut draft, "unregistered_frameworks", |_| {});
-    close(draft.text());
-    draft.write(&Shelf::default(), false).0.parts().concat()
+    list(&mut builder, "unregistered_frameworks", |_| {});
+    close(builder.text());
+    builder.write(&FragmentCache::default(), false).0.parts().concat()
 }
 
 /// Appends the `frameworks` and `completed_frameworks` members shared by `/frameworks` and `/state`. They
 /// list all visible frameworks, or only the one with ID `only`.
 pub(super) fn frameworks<'a>(
-    draft: &mut Draft<'a>,
+    builder: &mut DocumentBuilder<'a>,
     snapshot: &'a Snapshot,
     visibility: &Visibility,
     only: Option<&str>,
@@ -43,57 +43,61 @@ pub(super) fn frameworks<'a>(
     let is_wanted = |framework: &&'a Arc<Framework>| {
         only.is_none_or(|only| only == framework.id.value) && visibility.framework(&framework.info)
     };
-    list(draft, "frameworks", |draft| {
+    list(builder, "frameworks", |builder| {
         let known = snapshot.frameworks.values().filter(is_wanted);
-        selection.page(known).for_each(|framework| whole(draft, framework, visibility, selection));
+        selection
+            .page(known)
+            .for_each(|framework| append_framework(builder, framework, visibility, selection));
     });
-    list(draft, "completed_frameworks", |draft| {
+    list(builder, "completed_frameworks", |builder| {
         let completed = snapshot.completed_frameworks.values().filter(is_wanted);
-        selection.page(completed).for_each(|framework| whole(draft, framework, visibility, selection));
+        selection
+            .page(completed)
+            .for_each(|framework| append_framework(builder, framework, visibility, selection));
     });
 }
 
 /// Appends a framework with its tasks, offers and executors.
-fn whole<'a>(
-    draft: &mut Draft<'a>,
+fn append_framework<'a>(
+    builder: &mut DocumentBuilder<'a>,
     framework: &'a Arc<Framework>,
     visibility: &Visibility,
     selection: &Selection<'_>,
 ) {
     if selection.is_whole() {
-        draft.items(iter::once(framework), Form::json(write_details));
+        builder.items(iter::once(framework), ItemFormat::json(write_details));
     } else {
-        separate(draft.text());
-        open(draft.text(), &selection.pick(Details::new(framework)));
+        separate(builder.text());
+        open(builder.text(), &selection.pick(Details::new(framework)));
     }
     let info = &framework.info;
     let shown = |task: &&'a Arc<Task>| visibility.task(task, info);
-    let mut add = |name: &str, fill: &mut dyn FnMut(&mut Draft<'a>)| {
+    let mut add = |name: &str, fill: &mut dyn FnMut(&mut DocumentBuilder<'a>)| {
         if selection.has(name) {
-            list(draft, name, fill);
+            list(builder, name, fill);
         }
     };
-    add("tasks", &mut |draft| {
+    add("tasks", &mut |builder| {
         let pending = framework.pending_tasks.values().filter(|task| visibility.pending_task(task, info));
-        pending.for_each(|task| element(draft.text(), &PendingTask { task, framework_id: &framework.id }));
-        draft.items(framework.tasks.values().filter(shown), Form::json(write_task));
+        pending.for_each(|task| element(builder.text(), &PendingTask { task, framework_id: &framework.id }));
+        builder.items(framework.tasks.values().filter(shown), ItemFormat::json(write_task));
     });
-    add("unreachable_tasks", &mut |draft| {
-        draft.items(framework.unreachable_tasks.values().filter(shown), Form::json(write_task));
+    add("unreachable_tasks", &mut |builder| {
+        builder.items(framework.unreachable_tasks.values().filter(shown), ItemFormat::json(write_task));
     });
-    add("completed_tasks", &mut |draft| {
-        draft.items(framework.completed_tasks.values().filter(shown), Form::json(write_task));
+    add("completed_tasks", &mut |builder| {
+        builder.items(framework.completed_tasks.values().filter(shown), ItemFormat::json(write_task));
     });
-    add("offers", &mut |draft| draft.items(framework.offers.values(), Form::json(write_offer)));
-    add("executors", &mut |draft| {
+    add("offers", &mut |builder| builder.items(framework.offers.values(), ItemFormat::json(write_offer)));
+    add("executors", &mut |builder| {
         let all = framework
             .executors
             .iter()
             .flat_map(|(agent, executors)| executors.values().map(move |executor| (agent, executor)));
         let shown = all.filter(|(_, executor)| visibility.executor(executor, info));
-        draft.items(shown, Form::json(write_executor));
+        builder.items(shown, ItemFormat::json(write_executor));
     });
-    close(draft.text());
+    close(builder.text());
 }
 
 /// Serializes a framework without its task, offer and executor lists, leaving the object open.
@@ -102,7 +106,7 @@ fn write_details(framework: &Arc<Framework>, _number: u32, text: &mut Vec<u8>) {
 }
 
 fn write_task(task: &Arc<Task>, _number: u32, text: &mut Vec<u8>) {
-    write(text, &Shown(task));
+    write(text, &TaskJson(task));
 }
 
 fn write_offer(offer: &Arc<Offer>, _number: u32, text: &mut Vec<u8>) {
@@ -161,22 +165,22 @@ struct Details<'a> {
 
 impl<'a> Details<'a> {
     fn new(framework: &'a Framework) -> Self {
-        let came_back = framework.reregistered_time != framework.registered_time;
+        let reregistered = framework.reregistered_time != framework.registered_time;
         Self {
             brief: Brief::new(framework),
             details: FrameworkDetails(&framework.info),
             registered_time: framework.registered_time.as_secs_f64(),
             unregistered_time: framework.unregistered_time.map_or(0.0, |time| time.as_secs_f64()),
-            reregistered_time: came_back.then(|| framework.reregistered_time.as_secs_f64()),
+            reregistered_time: reregistered.then(|| framework.reregistered_time.as_secs_f64()),
             resources: sum(framework.used().chain(framework.offered())),
         }
     }
 }
 
 /// A task that is decoded lazily when it is serialized.
-pub(super) struct Shown<'a>(pub(super) &'a Task);
+pub(super) struct TaskJson<'a>(pub(super) &'a Task);
 
-impl Serialize for Shown<'_> {
+impl Serialize for TaskJson<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         model::Task(&self.0.info()).serialize(serializer)
     }

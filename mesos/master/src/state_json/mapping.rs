@@ -41,8 +41,8 @@ impl<'a> Mapping<'a> {
             for task in framework.pending_tasks.values() {
                 mapping.add(&framework.id, &task.agent_id, TaskState::TaskStaging);
             }
-            let shelved = framework.unreachable_tasks.values().chain(framework.completed_tasks.values());
-            for task in framework.tasks.values().chain(shelved) {
+            let inactive = framework.unreachable_tasks.values().chain(framework.completed_tasks.values());
+            for task in framework.tasks.values().chain(inactive) {
                 mapping.add(&framework.id, task.agent_id(), task.state());
             }
         }

@@ -46,7 +46,7 @@ impl<'a> Quota<'a> {
             role: info.role(),
             principal: info.principal.as_deref(),
             guarantee: Resources::from(&guarantee.unwrap_or_default()),
-            limits: limits.map(|(name, most)| (name.as_str(), most.as_f64())).collect(),
+            limits: limits.map(|(name, limit)| (name.as_str(), limit.as_f64())).collect(),
         }
     }
 }

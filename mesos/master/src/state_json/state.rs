@@ -9,32 +9,32 @@ use super::framework::frameworks;
 use super::selection::Selection;
 use super::text::{close, element, list, open};
 use crate::authorization::Visibility;
-use crate::draft::{Draft, Form};
+use crate::document::{DocumentBuilder, ItemFormat};
 use crate::view::View;
 
 /// Builds the document with the full cluster state.
-pub(crate) fn state<'a>(view: &'a View, visibility: &Visibility, with_flags: bool) -> Draft<'a> {
+pub(crate) fn state<'a>(view: &'a View, visibility: &Visibility, with_flags: bool) -> DocumentBuilder<'a> {
     let snapshot = &view.snapshot;
-    let mut draft = Draft::default();
-    open(draft.text(), &Head { view, with_flags });
-    list(&mut draft, "slaves", |draft| {
+    let mut builder = DocumentBuilder::default();
+    open(builder.text(), &Head { view, with_flags });
+    list(&mut builder, "slaves", |builder| {
         if visibility.every_role() {
-            draft.items(snapshot.agents.values(), Form::json(agent::write));
+            builder.items(snapshot.agents.values(), ItemFormat::json(agent::write));
             return;
         }
         for agent in snapshot.agents.values() {
-            element(draft.text(), &Brief::new(agent, |role| visibility.role(role)));
+            element(builder.text(), &Brief::new(agent, |role| visibility.role(role)));
         }
     });
-    list(&mut draft, "recovered_slaves", |draft| {
-        snapshot.recovered_agents.values().for_each(|info| element(draft.text(), &AgentInfo(info)));
+    list(&mut builder, "recovered_slaves", |builder| {
+        snapshot.recovered_agents.values().for_each(|info| element(builder.text(), &AgentInfo(info)));
     });
-    frameworks(&mut draft, snapshot, visibility, None, &Selection::default());
+    frameworks(&mut builder, snapshot, visibility, None, &Selection::default());
     // Obsolete and always empty, but clients expect them.
-    list(&mut draft, "orphan_tasks", |_| {});
-    list(&mut draft, "unregistered_frameworks", |_| {});
-    close(draft.text());
-    draft
+    list(&mut builder, "orphan_tasks", |_| {});
+    list(&mut builder, "unregistered_frameworks", |_| {});
+    close(builder.text());
+    builder
 }
 
 /// The fields that describe the master itself.

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use mesos_cluster::{Framework, Task};
 use serde::ser::{Serialize, SerializeMap, Serializer};
 
-use super::framework::Shown;
+use super::framework::TaskJson;
 use super::selection::Selection;
 use super::seq::Seq;
 use crate::authorization::Visibility;
@@ -77,7 +77,7 @@ impl<'a> Tasks<'a> {
 impl Serialize for Tasks<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let tasks = self.sorted();
-        let page = || self.selection.page(tasks.iter()).map(|task| self.selection.pick(Shown(task)));
+        let page = || self.selection.page(tasks.iter()).map(|task| self.selection.pick(TaskJson(task)));
         let mut map = serializer.serialize_map(Some(1))?;
         map.serialize_entry("tasks", &Seq(page))?;
         map.end()

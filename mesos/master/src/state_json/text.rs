@@ -5,7 +5,7 @@
 
 use serde::Serialize;
 
-use crate::draft::Draft;
+use crate::document::DocumentBuilder;
 
 /// Appends a value.
 pub(super) fn write(text: &mut Vec<u8>, value: &impl Serialize) {
@@ -28,12 +28,16 @@ pub(super) fn close(text: &mut Vec<u8>) {
 }
 
 /// Appends an array member whose elements are added by `fill`.
-pub(super) fn list<'a>(draft: &mut Draft<'a>, name: &str, fill: impl FnOnce(&mut Draft<'a>)) {
-    let text = draft.text();
+pub(super) fn list<'a>(
+    builder: &mut DocumentBuilder<'a>,
+    name: &str,
+    fill: impl FnOnce(&mut DocumentBuilder<'a>),
+) {
+    let text = builder.text();
     write(text, &name);
     text.extend_from_slice(b":[");
-    fill(draft);
-    draft.text().extend_from_slice(b"],");
+    fill(builder);
+    builder.text().extend_from_slice(b"],");
 }
 
 /// Appends a comma unless the next element is the first of its array.
@@ -57,16 +61,16 @@ mod tests {
 
     #[test]
     fn commas_are_placed_correctly() {
-        let mut draft = Draft::default();
-        open(draft.text(), &json!({"a": {"b": {}}}));
-        list(&mut draft, "none", |_| {});
-        list(&mut draft, "some", |draft| {
-            element(draft.text(), &1);
-            separate(draft.text());
-            open(draft.text(), &json!({}));
-            close(draft.text());
+        let mut builder = DocumentBuilder::default();
+        open(builder.text(), &json!({"a": {"b": {}}}));
+        list(&mut builder, "none", |_| {});
+        list(&mut builder, "some", |builder| {
+            element(builder.text(), &1);
+            separate(builder.text());
+            open(builder.text(), &json!({}));
+            close(builder.text());
         });
-        close(draft.text());
-        assert_eq!(draft.text(), br#"{"a":{"b":{}},"none":[],"some":[1,{}]}"#);
+        close(builder.text());
+        assert_eq!(builder.text(), br#"{"a":{"b":{}},"none":[],"some":[1,{}]}"#);
     }
 }

@@ -13,13 +13,13 @@ use mesos_master::{Flags, Master, StartError};
 use serde_json::json;
 
 use crate::peer::{Peer, register};
-use crate::rig::{Answer, JSON, Rig};
+use crate::rig::{JSON, Rig, TestResponse};
 
 const ANN: (&str, &str) = ("Authorization", "Basic YW5uOmh1bnRlcjI=");
 const BOB: (&str, &str) = ("Authorization", "Basic Ym9iOng=");
 
 /// Starts a master with credentials for `ann` and `bob`.
-async fn guarded(change: impl FnOnce(&mut Flags)) -> Rig {
+async fn with_credentials(change: impl FnOnce(&mut Flags)) -> Rig {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(file.path(), "ann hunter2\nbob x\n").unwrap();
     let mut flags = Flags { credentials: Some(file.path().to_owned()), ..Flags::default() };
@@ -27,22 +27,22 @@ async fn guarded(change: impl FnOnce(&mut Flags)) -> Rig {
     Rig::paused(flags).await
 }
 
-async fn get(rig: &Rig, path: &str, who: Option<(&str, &str)>) -> Answer {
-    rig.ask(Method::GET, path, who.as_slice(), Vec::new()).await
+async fn get(rig: &Rig, path: &str, credentials: Option<(&str, &str)>) -> TestResponse {
+    rig.ask(Method::GET, path, credentials.as_slice(), Vec::new()).await
 }
 
 #[tokio::test]
 async fn protected_realms_require_authentication() {
-    let rig = guarded(|flags| {
+    let rig = with_credentials(|flags| {
         flags.access.authenticate_http_readonly = true;
         flags.authenticate_http_frameworks = true;
     })
     .await;
     for path in ["/state", "/flags", "/metrics/snapshot", "/__processes__", "/files/debug", "/agents/a/state"]
     {
-        let refused = get(&rig, path, None).await;
-        assert_eq!(refused.status, 401, "{path}");
-        assert_eq!(refused.headers["www-authenticate"], "Basic realm=\"mesos-master-readonly\"", "{path}");
+        let rejected = get(&rig, path, None).await;
+        assert_eq!(rejected.status, 401, "{path}");
+        assert_eq!(rejected.headers["www-authenticate"], "Basic realm=\"mesos-master-readonly\"", "{path}");
         assert_ne!(get(&rig, path, Some(ANN)).await.status, 401, "{path}");
     }
     assert_eq!(get(&rig, "/state", Some(("Authorization", "Basic YW5uOng="))).await.status, 401);
@@ -50,8 +50,8 @@ async fn protected_realms_require_authentication() {
         assert_eq!(get(&rig, path, None).await.status, 200, "{path}");
     }
     let call = json!({"type": "SUBSCRIBE", "subscribe": {"framework_info": {"user": "u", "name": "f"}}});
-    let refused = rig.post("/api/v1/scheduler", &call).await;
-    assert_eq!(refused.headers["www-authenticate"], "Basic realm=\"mesos-master-scheduler\"");
+    let rejected = rig.post("/api/v1/scheduler", &call).await;
+    assert_eq!(rejected.headers["www-authenticate"], "Basic realm=\"mesos-master-scheduler\"");
     let headers = [JSON[0], ANN];
     let response = rig.open(Method::POST, "/api/v1/scheduler", &headers, call.to_string().into_bytes()).await;
     let mut events = crate::rig::Events::new(response);
@@ -74,19 +74,20 @@ async fn acls_restrict_visibility_and_actions() {
         "update_quotas": [{"principals": none, "roles": any}],
         "get_endpoints": [{"principals": only("bob"), "paths": none}],
     });
-    let rig = guarded(|flags| {
+    let rig = with_credentials(|flags| {
         flags.access.authenticate_http_readonly = true;
         flags.access.acls = Some(acls);
     })
     .await;
     let mut scheduler = rig.subscribe(json!({"user": "u", "name": "in", "role": "dev"})).await;
     scheduler.events.expect("SUBSCRIBED").await;
-    let mut refused = rig.subscribe(json!({"user": "u", "name": "out", "role": "ops"})).await;
-    let error = refused.events.expect("ERROR").await;
+    let mut rejected = rig.subscribe(json!({"user": "u", "name": "out", "role": "ops"})).await;
+    let error = rejected.events.expect("ERROR").await;
     assert_eq!(error["error"]["message"], "Not authorized to use roles '{ ops }'");
 
-    let frameworks =
-        async |who| get(&rig, "/state", Some(who)).await.json()["frameworks"].as_array().unwrap().len();
+    let frameworks = async |credentials| {
+        get(&rig, "/state", Some(credentials)).await.json()["frameworks"].as_array().unwrap().len()
+    };
     assert_eq!((frameworks(ANN).await, frameworks(BOB).await), (1, 0));
     assert_eq!(get(&rig, "/metrics/snapshot", Some(ANN)).await.status, 200);
     for path in ["/metrics/snapshot", "/metrics", "/files/debug", "/registrar(1)/registry"] {
@@ -105,29 +106,29 @@ fn framework(principal: Option<&str>) -> RegisterFrameworkMessage {
 }
 
 /// Starts authenticating a peer.
-fn introduce(rig: &Rig, peer: &Peer, principal: &str, secret: &str) -> libprocess::Future<bool> {
+fn authenticate_peer(rig: &Rig, peer: &Peer, principal: &str, secret: &str) -> libprocess::Future<bool> {
     let credential = Credential { principal: principal.into(), secret: secret.into() };
     cram_md5::authenticate(&peer.node, rig.master.upid(), peer.upid(), credential)
 }
 
 #[tokio::test]
 async fn drivers_and_agents_must_authenticate_before_registering() {
-    let rig = guarded(|flags| {
+    let rig = with_credentials(|flags| {
         flags.authenticate_frameworks = true;
         flags.authenticate_agents = true;
     })
     .await;
     let mut driver = Peer::start(&rig, "scheduler-1").await;
     driver.send(framework(None));
-    let refused: FrameworkErrorMessage = driver.expect().await;
-    assert_eq!(refused.message, format!("Framework at {} is not authenticated", driver.upid()));
-    assert_eq!(introduce(&rig, &driver, "ann", "wrong").await, Ok(false));
+    let rejected: FrameworkErrorMessage = driver.expect().await;
+    assert_eq!(rejected.message, format!("Framework at {} is not authenticated", driver.upid()));
+    assert_eq!(authenticate_peer(&rig, &driver, "ann", "wrong").await, Ok(false));
     driver.send(framework(None));
     let _: FrameworkErrorMessage = driver.expect().await;
-    assert_eq!(introduce(&rig, &driver, "ann", "hunter2").await, Ok(true));
+    assert_eq!(authenticate_peer(&rig, &driver, "ann", "hunter2").await, Ok(true));
     driver.send(framework(Some("bob")));
-    let refused: FrameworkErrorMessage = driver.expect().await;
-    assert!(refused.message.contains("'bob' does not match authenticated principal 'ann'"), "{refused:?}");
+    let rejected: FrameworkErrorMessage = driver.expect().await;
+    assert!(rejected.message.contains("'bob' does not match authenticated principal 'ann'"), "{rejected:?}");
     driver.send(framework(None));
     let _: FrameworkRegisteredMessage = driver.expect().await;
     // A process on another node cannot invalidate the driver's authentication.
@@ -141,9 +142,9 @@ async fn drivers_and_agents_must_authenticate_before_registering() {
 
     let mut agent = Peer::start(&rig, "slave(1)").await;
     agent.send(register("cpus:1;mem:64"));
-    let refused: ShutdownMessage = agent.expect().await;
-    assert_eq!(refused.message(), "Agent is not authenticated");
-    assert_eq!(introduce(&rig, &agent, "bob", "x").await, Ok(true));
+    let rejected: ShutdownMessage = agent.expect().await;
+    assert_eq!(rejected.message(), "Agent is not authenticated");
+    assert_eq!(authenticate_peer(&rig, &agent, "bob", "x").await, Ok(true));
     agent.send(register("cpus:1;mem:64"));
     let _: SlaveRegisteredMessage = agent.expect().await;
     let state = rig.get("/state").await.json();
@@ -175,24 +176,24 @@ async fn messages_over_the_rate_limit_are_queued_and_then_dropped() {
 #[tokio::test]
 async fn master_with_unusable_authentication_settings_fails_to_start() {
     let node = Master::prepare(libprocess::Node::builder()).start().await.unwrap();
-    let refused = |change: fn(&mut Flags)| {
+    let rejected = |change: fn(&mut Flags)| {
         let mut flags = Flags::default();
         change(&mut flags);
         let error = Master::start(&node, flags).map(drop).unwrap_err();
         assert!(matches!(error, StartError::Access(_)), "{error}");
         error.to_string()
     };
-    let text = refused(|flags| flags.authenticate_agents = true);
+    let text = rejected(|flags| flags.authenticate_agents = true);
     assert_eq!(text, "--authenticate_agents takes --credentials, which says who is let in");
-    refused(|flags| flags.access.authenticate_http_readwrite = true);
-    refused(|flags| flags.credentials = Some("/nowhere/at/all".into()));
+    rejected(|flags| flags.access.authenticate_http_readwrite = true);
+    rejected(|flags| flags.credentials = Some("/nowhere/at/all".into()));
     node.shutdown().await;
 }
 
 #[tokio::test]
 async fn role_explanation_hides_amounts_of_unauthorized_quotas() {
     let acls = json!({"get_quotas": [{"principals": {"values": ["bob"]}, "roles": {"type": "NONE"}}]});
-    let rig = guarded(|flags| {
+    let rig = with_credentials(|flags| {
         flags.access.authenticate_http_readonly = true;
         flags.access.acls = Some(acls);
     })
@@ -205,9 +206,10 @@ async fn role_explanation_hides_amounts_of_unauthorized_quotas() {
     let (_agent, _) = Peer::agent(&rig, "cpus:2;mem:1024").await;
     let _scheduler = rig.framework().await;
     for (role, secret) in [("q", "77.125"), ("q/a", "77.125"), ("q/a", "mem:0"), ("*", "cpus:77.125")] {
-        for who in [ANN, BOB] {
-            let told = get(&rig, &format!("/roles/explain?role={role}"), Some(who)).await.json().to_string();
-            assert_eq!(told.contains(secret), who == ANN, "{told}");
+        for credentials in [ANN, BOB] {
+            let returned =
+                get(&rig, &format!("/roles/explain?role={role}"), Some(credentials)).await.json().to_string();
+            assert_eq!(returned.contains(secret), credentials == ANN, "{returned}");
         }
     }
 }

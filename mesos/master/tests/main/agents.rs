@@ -10,12 +10,12 @@ use mesos_master::Flags;
 use serde_json::{Value, json};
 
 use crate::peer::{Peer, register};
-use crate::rig::{PATIENCE, Rig};
+use crate::rig::{Rig, TIMEOUT};
 
 const PING_TIMEOUT: Duration = Duration::from_secs(15);
 
 async fn ping(agent: &mut Peer) -> bool {
-    tokio::time::timeout(PATIENCE, agent.pings.recv()).await.expect("timed out waiting for a ping").unwrap()
+    tokio::time::timeout(TIMEOUT, agent.pings.recv()).await.expect("timed out waiting for a ping").unwrap()
 }
 
 async fn agents(rig: &Rig) -> Value {
@@ -85,15 +85,15 @@ async fn ping_spreading_advances_only_agents_that_have_responded() {
     for _ in 0..16 {
         first.push(Peer::agent(&rig, "cpus:1").await);
     }
-    let (mut answering, _) = Peer::agent(&rig, "cpus:1").await;
+    let (mut responsive, _) = Peer::agent(&rig, "cpus:1").await;
     let mut silent = Peer::start(&rig, "slave(1)").await;
     silent.ignore_pings();
     silent.send(register("cpus:1"));
     let _: SlaveRegisteredMessage = silent.expect().await;
-    assert!(ping(&mut answering).await && ping(&mut silent).await);
-    answering.round_trip(&rig).await;
+    assert!(ping(&mut responsive).await && ping(&mut silent).await);
+    responsive.round_trip(&rig).await;
     rig.node.clock().advance(PING_TIMEOUT - LEAD).await;
-    assert!(ping(&mut answering).await);
+    assert!(ping(&mut responsive).await);
     silent.round_trip(&rig).await;
     assert!(silent.pings.is_empty());
     rig.node.clock().advance(LEAD).await;
@@ -143,7 +143,7 @@ async fn agents_are_notified_when_a_scheduler_fails_over() {
     let run: mesos_api::internal::RunTaskMessage = agent.expect().await;
     assert_eq!(run.pid.as_deref(), Some("@0.0.0.0:0"));
     let mut again = rig.subscribe(json!({"user": "u", "name": "n", "id": scheduler.framework_id})).await;
-    again.welcomed().await;
+    again.expect_subscribed().await;
     let update: UpdateFrameworkMessage = agent.expect().await;
     assert_eq!(Some(update.framework_id.value.as_str()), scheduler.framework_id["value"].as_str());
     rig.node.shutdown().await;

@@ -18,12 +18,12 @@ async fn request_is_rejected_by_the_first_failing_check() {
     rig.recovered().await;
     let info = json!({"user": "u", "name": "n"});
     let check = async |headers: &[(&str, &str)], body: &str, status: u16, part: &str| {
-        let answer = rig.ask(Method::POST, PATH, headers, body.as_bytes().to_vec()).await;
-        assert_eq!(answer.status, status, "{body}: {}", answer.text());
-        assert!(answer.text().contains(part), "{body}: {}", answer.text());
+        let response = rig.ask(Method::POST, PATH, headers, body.as_bytes().to_vec()).await;
+        assert_eq!(response.status, status, "{body}: {}", response.text());
+        assert!(response.text().contains(part), "{body}: {}", response.text());
     };
-    let refused = rig.get(PATH).await;
-    assert_eq!((refused.status, refused.headers["allow"].to_str().unwrap()), (405, "POST"));
+    let rejected = rig.get(PATH).await;
+    assert_eq!((rejected.status, rejected.headers["allow"].to_str().unwrap()), (405, "POST"));
     check(&[], "{}", 400, "Content-Type").await;
     check(&[("Content-Type", "text/plain")], "{}", 415, "application/json").await;
     check(JSON, "{", 400, "").await;
@@ -59,7 +59,7 @@ async fn call_requires_the_current_stream_id() {
 
     rig.call(&first, json!({"type": "REVIVE"})).await;
     let mut again = rig.subscribe(json!({"user": "u", "name": "n", "id": first.framework_id})).await;
-    again.welcomed().await;
+    again.expect_subscribed().await;
     assert_eq!(again.framework_id, first.framework_id);
     assert_ne!(again.stream_id, first.stream_id);
     let error = first.events.expect("ERROR").await;
@@ -88,12 +88,12 @@ async fn reconciled_operations_are_sent_in_the_response_and_as_events() {
     let mut scheduler = rig.framework().await;
     let reconcile = json!({"type": "RECONCILE_OPERATIONS",
         "reconcile_operations": {"operations": [{"operation_id": {"value": "o"}}]}});
-    let answer = rig.scheduler_call(&scheduler, reconcile).await;
-    assert_eq!(answer.status, 200, "{}", answer.text());
+    let response = rig.scheduler_call(&scheduler, reconcile).await;
+    assert_eq!(response.status, 200, "{}", response.text());
     let status = json!({"operation_id": {"value": "o"}, "state": "OPERATION_UNKNOWN"});
     let expected =
         json!({"type": "RECONCILE_OPERATIONS", "reconcile_operations": {"operation_statuses": [status]}});
-    assert_eq!(answer.json(), expected);
+    assert_eq!(response.json(), expected);
     let event = scheduler.events.expect("UPDATE_OPERATION_STATUS").await;
     assert_eq!(event["update_operation_status"]["status"], status);
     // Acknowledging an unknown operation is not an error.
@@ -108,19 +108,19 @@ async fn calls_of_a_disconnected_framework_are_forbidden() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n", "failover_timeout": 3600.0})).await;
-    scheduler.welcomed().await;
+    scheduler.expect_subscribed().await;
     let (id, stream_id) = (scheduler.framework_id.clone(), scheduler.stream_id.clone());
     drop(scheduler.events);
     // Poll until the master notices that the connection closed.
     let revive = json!({"type": "REVIVE", "framework_id": id}).to_string().into_bytes();
     let headers = [JSON[0], ("Mesos-Stream-Id", stream_id.as_str())];
     loop {
-        let answer = rig.ask(Method::POST, PATH, &headers, revive.clone()).await;
-        if answer.status == 403 {
-            assert_eq!(answer.text(), "Framework is not subscribed");
+        let response = rig.ask(Method::POST, PATH, &headers, revive.clone()).await;
+        if response.status == 403 {
+            assert_eq!(response.text(), "Framework is not subscribed");
             break;
         }
-        assert_eq!(answer.status, 202);
+        assert_eq!(response.status, 202);
     }
     rig.node.shutdown().await;
 }

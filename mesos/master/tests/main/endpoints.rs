@@ -30,8 +30,8 @@ async fn calls_are_unavailable_until_recovery_but_reads_are_served() {
         |node: &libprocess::Node| Registrar::start(node, Silent, mesos_registrar::Options::default());
     let rig = Rig::with_registrar(silent).await;
     for path in ["/api/v1", "/api/v1/scheduler", "/master/api/v1/scheduler"] {
-        let answer = rig.get(path).await;
-        assert_eq!((answer.status, answer.text()), (503, "Master has not finished recovery"));
+        let response = rig.get(path).await;
+        assert_eq!((response.status, response.text()), (503, "Master has not finished recovery"));
     }
     let form = b"frameworkId=f".to_vec();
     assert_eq!(rig.ask(Method::POST, "/teardown", &[], form).await.status, 503);
@@ -104,9 +104,9 @@ async fn leader_redirects_to_itself() {
     rig.recovered().await;
     let here = format!("//127.0.0.1:{}", rig.node.address().port());
     for (method, path) in [(Method::HEAD, "/master/redirect"), (Method::GET, "/redirect")] {
-        let answer = rig.ask(method, path, &[], Vec::new()).await;
-        assert_eq!(answer.status, 307);
-        assert_eq!(answer.headers["location"], here.as_str());
+        let response = rig.ask(method, path, &[], Vec::new()).await;
+        assert_eq!(response.status, 307);
+        assert_eq!(response.headers["location"], here.as_str());
     }
     assert_eq!(rig.get("/redirect/further").await.status, 404);
     assert_eq!(rig.get("/master/redirect/further").await.status, 404);

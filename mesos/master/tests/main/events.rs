@@ -11,7 +11,7 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 use crate::peer::{Peer, running, task};
-use crate::rig::{Events, JSON, PATIENCE, Rig};
+use crate::rig::{Events, JSON, Rig, TIMEOUT};
 
 const INTERVAL: Duration = Duration::from_secs(15);
 
@@ -60,7 +60,7 @@ async fn each_record_is_one_http_chunk() {
     let mut text = String::new();
     while !text.ends_with("{\"type\":\"HEARTBEAT\"}\r\n") {
         let mut buffer = [0; 4096];
-        let read = tokio::time::timeout(PATIENCE, stream.read(&mut buffer)).await.unwrap().unwrap();
+        let read = tokio::time::timeout(TIMEOUT, stream.read(&mut buffer)).await.unwrap().unwrap();
         assert_ne!(read, 0, "{text}");
         text.push_str(std::str::from_utf8(&buffer[..read]).unwrap());
     }
@@ -93,7 +93,7 @@ async fn stalled_scheduler_is_disconnected() {
     rig.recovered().await;
     let (agent, agent_id) = Peer::agent(&rig, "cpus:2;mem:1024").await;
     let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n", "failover_timeout": 3600.0})).await;
-    scheduler.welcomed().await;
+    scheduler.expect_subscribed().await;
     let framework = scheduler.framework_id["value"].as_str().unwrap();
     for _ in 0..40 {
         agent.send(ExecutorToFrameworkMessage {
@@ -182,7 +182,7 @@ async fn protobuf_stream_has_the_same_events() {
     let mut decoder = mesos_api::recordio::Decoder::default();
     let mut records = Vec::new();
     while records.len() < 2 {
-        let chunk = tokio::time::timeout(PATIENCE, response.chunk()).await.unwrap().unwrap().unwrap();
+        let chunk = tokio::time::timeout(TIMEOUT, response.chunk()).await.unwrap().unwrap().unwrap();
         records.extend(decoder.push(&chunk).unwrap());
     }
     use mesos_api::v1::master::{Event, event::Type};
@@ -234,7 +234,7 @@ async fn framework_can_resubscribe_only_within_its_failover_timeout() {
     let rig = Rig::paused(Flags::default()).await;
     let info = json!({"user": "u", "name": "n", "failover_timeout": 60.0});
     let mut scheduler = rig.subscribe(info.clone()).await;
-    scheduler.welcomed().await;
+    scheduler.expect_subscribed().await;
     let id = scheduler.framework_id.clone();
     drop(scheduler.events);
     let framework = async || rig.get("/frameworks").await.json()["frameworks"][0].clone();
@@ -246,7 +246,7 @@ async fn framework_can_resubscribe_only_within_its_failover_timeout() {
     let mut again = info;
     again["id"] = id.clone();
     let mut scheduler = rig.subscribe(again).await;
-    scheduler.welcomed().await;
+    scheduler.expect_subscribed().await;
     rig.node.clock().advance(Duration::from_secs(3600)).await;
     assert_eq!(framework().await["connected"], true);
     drop(scheduler.events);

@@ -8,8 +8,8 @@ use crate::rig::Rig;
 
 /// Posts a body without a `Content-Type`, as old clients do.
 async fn post(rig: &Rig, path: &str, body: &str) -> (u16, String) {
-    let answer = rig.ask(Method::POST, path, &[], body.as_bytes().to_vec()).await;
-    (answer.status, answer.text().to_owned())
+    let response = rig.ask(Method::POST, path, &[], body.as_bytes().to_vec()).await;
+    (response.status, response.text().to_owned())
 }
 
 fn disk(with: &Value) -> Value {
@@ -86,7 +86,7 @@ async fn teardown_call_removes_the_framework() {
     let call = |id: &Value| json!({"type": "TEARDOWN", "teardown": {"framework_id": id}});
     assert_eq!(rig.post("/api/v1", &call(&json!({"value": "nobody"}))).await.status, 400);
     rig.operator_ok(call(&scheduler.framework_id)).await;
-    let told = rig.operator(json!({"type": "GET_FRAMEWORKS"})).await["get_frameworks"].clone();
-    assert_eq!(told["completed_frameworks"][0]["framework_info"]["id"], scheduler.framework_id);
+    let returned = rig.operator(json!({"type": "GET_FRAMEWORKS"})).await["get_frameworks"].clone();
+    assert_eq!(returned["completed_frameworks"][0]["framework_info"]["id"], scheduler.framework_id);
     rig.node.shutdown().await;
 }

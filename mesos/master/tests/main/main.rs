@@ -2,12 +2,12 @@
 
 mod access;
 mod agents;
-mod agents_of_mesos;
 mod calls;
 mod election;
 mod endpoints;
 mod events;
 mod forms;
+mod mesos_agents;
 mod metrics;
 mod operators;
 mod peer;

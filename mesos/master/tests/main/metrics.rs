@@ -125,7 +125,7 @@ async fn metrics_page_passes_promtool() {
     let rig = Rig::start().await;
     let (_agent, _) = Peer::agent(&rig, "cpus:8;mem:4096").await;
     let mut scheduler = rig.subscribe(json!({"user": "u", "name": "n", "principal": "p\"\\/q"})).await;
-    scheduler.welcomed().await;
+    scheduler.expect_subscribed().await;
     scheduler.offer().await;
     let page = rig.get("/metrics").await.text().to_owned();
     for line in [

@@ -21,9 +21,9 @@ async fn request_is_rejected_by_the_first_failing_check() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let check = async |headers: &[(&str, &str)], body: &str, status: u16, part: &str| {
-        let answer = rig.ask(Method::POST, PATH, headers, body.as_bytes().to_vec()).await;
-        assert_eq!(answer.status, status, "{body}: {}", answer.text());
-        assert!(answer.text().contains(part), "{body}: {}", answer.text());
+        let response = rig.ask(Method::POST, PATH, headers, body.as_bytes().to_vec()).await;
+        assert_eq!(response.status, status, "{body}: {}", response.text());
+        assert!(response.text().contains(part), "{body}: {}", response.text());
     };
     assert_eq!(rig.get(PATH).await.status, 405);
     check(&[], "{}", 400, "Content-Type").await;
@@ -114,12 +114,12 @@ async fn protobuf_and_json_responses_are_equivalent() {
         let call = Call { r#type: Some(r#type as i32), ..Call::default() };
         let body = mesos_api::protobuf::encode(&call);
         let headers = [("Content-Type", "application/x-protobuf"), ("Accept", "application/x-protobuf")];
-        let answer = rig.ask(Method::POST, PATH, &headers, body).await;
-        assert_eq!(answer.headers["content-type"], "application/x-protobuf");
-        let from_protobuf: Response = mesos_api::protobuf::decode(&answer.body).unwrap();
-        let answer = rig.post(PATH, &json!({"type": r#type.as_str_name()})).await;
-        assert_eq!(mesos_api::json::to_string(&from_protobuf), answer.text());
-        assert_eq!(answer.json()["type"], r#type.as_str_name());
+        let response = rig.ask(Method::POST, PATH, &headers, body).await;
+        assert_eq!(response.headers["content-type"], "application/x-protobuf");
+        let from_protobuf: Response = mesos_api::protobuf::decode(&response.body).unwrap();
+        let response = rig.post(PATH, &json!({"type": r#type.as_str_name()})).await;
+        assert_eq!(mesos_api::json::to_string(&from_protobuf), response.text());
+        assert_eq!(response.json()["type"], r#type.as_str_name());
     }
     let state = rig.operator(call("GET_STATE")).await["get_state"].clone();
     let agent = &state["get_agents"]["agents"][0];
@@ -176,8 +176,8 @@ async fn only_available_resources_can_be_reserved() {
     let form = format!(
         "slaveId={id}&resources=[{{\"name\":\"cpus\",\"type\":\"SCALAR\",\"scalar\":{{\"value\":1}},\"role\":\"web\",\"reservation\":{{}}}}]"
     );
-    let answer = rig.ask(Method::POST, "/master/unreserve", &[], form.into_bytes()).await;
-    assert_eq!((answer.status, answer.text()), (202, ""));
+    let response = rig.ask(Method::POST, "/master/unreserve", &[], form.into_bytes()).await;
+    assert_eq!((response.status, response.text()), (202, ""));
     assert_eq!(rig.get("/slaves").await.json()["slaves"][0]["reserved_resources"], json!({}));
     rig.node.shutdown().await;
 }
@@ -193,8 +193,8 @@ async fn machines_go_down_for_maintenance_and_come_up_again() {
     let update = json!({"type": "UPDATE_MAINTENANCE_SCHEDULE",
         "update_maintenance_schedule": {"schedule": schedule}});
     rig.operator_ok(update).await;
-    let told = rig.get("/maintenance/schedule").await.json();
-    assert_eq!(told["windows"][0]["machine_ids"][0], machine);
+    let returned = rig.get("/maintenance/schedule").await.json();
+    assert_eq!(returned["windows"][0]["machine_ids"][0], machine);
     let status = rig.get("/maintenance/status").await.json();
     assert_eq!(status["draining_machines"][0]["id"], machine);
     let body = json!([machine]).to_string().into_bytes();

@@ -11,7 +11,7 @@ use mesos_testing::wire;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
-use crate::rig::{PATIENCE, Rig};
+use crate::rig::{Rig, TIMEOUT};
 
 /// The messages that agents and drivers receive.
 const MESSAGES: [&str; 21] = [
@@ -41,7 +41,7 @@ const MESSAGES: [&str; 21] = [
 struct PeerProcess {
     messages: mpsc::UnboundedSender<(&'static str, Vec<u8>)>,
     pings: mpsc::UnboundedSender<bool>,
-    answers_pings: bool,
+    responds_to_pings: bool,
 }
 
 impl Process for PeerProcess {
@@ -53,7 +53,7 @@ impl Process for PeerProcess {
         }
         cx.install(|peer, cx, from, ping: PingSlaveMessage| {
             let _ = peer.pings.send(ping.connected);
-            if peer.answers_pings {
+            if peer.responds_to_pings {
                 cx.send(from, &PongSlaveMessage {});
             }
         });
@@ -74,7 +74,7 @@ impl Peer {
         let node = Node::builder().clock(Clock::system()).start().await.unwrap();
         let (messages, received) = mpsc::unbounded_channel();
         let (pings, pinged) = mpsc::unbounded_channel();
-        let process = PeerProcess { messages, pings, answers_pings: true };
+        let process = PeerProcess { messages, pings, responds_to_pings: true };
         let pid = node.spawn_as(id, process).unwrap();
         Self { node, pid, master: rig.master.upid().clone(), messages: received, pings: pinged }
     }
@@ -101,7 +101,7 @@ impl Peer {
     }
 
     /// Sends a message to the master, encoded from the wire format tables.
-    pub(crate) fn say(&self, name: &str, message: &Value) {
+    pub(crate) fn send_encoded(&self, name: &str, message: &Value) {
         let (master, name) = (self.master.clone(), format!("mesos.internal.{name}Message"));
         let body = wire::encode(&name, message);
         self.pid.tell(move |_, cx| {
@@ -112,9 +112,9 @@ impl Peer {
 
     /// Returns the next message with this name, decoded with the wire format tables. Skipped messages must be
     /// decodable and must not be shutdown or kill messages.
-    pub(crate) async fn hear(&mut self, wanted: &str) -> Value {
+    pub(crate) async fn receive_decoded(&mut self, wanted: &str) -> Value {
         loop {
-            let message = tokio::time::timeout(PATIENCE, self.messages.recv()).await;
+            let message = tokio::time::timeout(TIMEOUT, self.messages.recv()).await;
             let (name, body) = message.unwrap_or_else(|_| panic!("timed out waiting for {wanted}")).unwrap();
             let message = wire::decode(name, &body);
             if name == format!("mesos.internal.{wanted}Message") {
@@ -125,7 +125,7 @@ impl Peer {
     }
 
     pub(crate) fn ignore_pings(&self) {
-        self.pid.tell(|peer, _| peer.answers_pings = false);
+        self.pid.tell(|peer, _| peer.responds_to_pings = false);
     }
 
     /// Sends a request to the master and waits for the response, which guarantees that earlier messages have
@@ -137,7 +137,7 @@ impl Peer {
 
     /// Returns the next message, which must have type `M`.
     pub(crate) async fn expect<M: WireMessage>(&mut self) -> M {
-        let message = tokio::time::timeout(PATIENCE, self.messages.recv()).await;
+        let message = tokio::time::timeout(TIMEOUT, self.messages.recv()).await;
         let (name, body) =
             message.unwrap_or_else(|_| panic!("timed out waiting for {}", M::wire_name())).unwrap();
         assert_eq!(name, M::wire_name());

@@ -4,13 +4,13 @@ use libprocess::http::Method;
 use serde_json::{Value, json};
 
 use crate::peer::Peer;
-use crate::rig::{Answer, Rig};
+use crate::rig::{Rig, TestResponse};
 
 fn guarantee(cpus: f64) -> Value {
     json!([{"name": "cpus", "type": "SCALAR", "scalar": {"value": cpus}}])
 }
 
-async fn send(rig: &Rig, method: Method, path: &str, body: &str) -> Answer {
+async fn send(rig: &Rig, method: Method, path: &str, body: &str) -> TestResponse {
     rig.ask(method, path, &[], body.as_bytes().to_vec()).await
 }
 
@@ -23,8 +23,8 @@ async fn quota_can_be_set_read_and_removed() {
         json!({"type": "SET_QUOTA",
             "set_quota": {"quota_request": {"role": role, "guarantee": guarantee(cpus), "force": force}}})
     };
-    let refused = rig.post("/api/v1", &set("q", 3.0, false)).await;
-    assert_eq!(refused.status, 409, "{}", refused.text());
+    let rejected = rig.post("/api/v1", &set("q", 3.0, false)).await;
+    assert_eq!(rejected.status, 409, "{}", rejected.text());
     assert_eq!(rig.post("/api/v1", &set("q", 3.0, true)).await.status, 200);
     assert_eq!(rig.post("/api/v1", &set("q", 1.0, false)).await.status, 400);
     let shown = rig.operator(json!({"type": "GET_QUOTA"})).await["get_quota"]["status"].clone();
@@ -60,8 +60,8 @@ async fn quota_endpoint_accepts_the_v0_format() {
         (Method::HEAD, "/quota", "", 200),
         (Method::HEAD, "/weights", "", 200),
     ] {
-        let answer = send(&rig, method.clone(), path, body).await;
-        assert_eq!(answer.status, status, "{method} {path} {body}: {}", answer.text());
+        let response = send(&rig, method.clone(), path, body).await;
+        assert_eq!(response.status, status, "{method} {path} {body}: {}", response.text());
     }
     rig.node.shutdown().await;
 }
@@ -71,8 +71,8 @@ async fn weights_can_be_set_and_read() {
     let rig = Rig::start().await;
     rig.recovered().await;
     let put = async |body: &str, status: u16| {
-        let answer = send(&rig, Method::PUT, "/weights", body).await;
-        assert_eq!(answer.status, status, "{body}: {}", answer.text());
+        let response = send(&rig, Method::PUT, "/weights", body).await;
+        assert_eq!(response.status, status, "{body}: {}", response.text());
     };
     put(r#"[{"role": "a", "weight": 2.0}]"#, 200).await;
     put(r#"[{"role": "a", "weight": 0}]"#, 400).await;
@@ -99,9 +99,9 @@ async fn role_is_explained() {
     let mut scheduler = rig.framework().await;
     scheduler.offer().await;
     let explain = |role: &str| json!({"type": "EXPLAIN_ROLE", "explain_role": {"role": role}});
-    let answer = rig.post("/master/api/ext/v1", &explain("*")).await;
-    assert_eq!(answer.status, 200, "{}", answer.text());
-    let explained = answer.json()["explain_role"].clone();
+    let response = rig.post("/master/api/ext/v1", &explain("*")).await;
+    assert_eq!(response.status, 200, "{}", response.text());
+    let explained = response.json()["explain_role"].clone();
     assert_eq!(explained["role"], "*");
     assert_eq!(explained["agents"], 1);
     assert_eq!(explained["frameworks"][0]["state"], "ACTIVE");
@@ -123,8 +123,8 @@ async fn role_is_explained() {
         (json!({"type": "UNKNOWN"}), 501),
         (explain("a/"), 400),
     ] {
-        let answer = rig.post("/api/ext/v1", &call).await;
-        assert_eq!(answer.status, status, "{call}: {}", answer.text());
+        let response = rig.post("/api/ext/v1", &call).await;
+        assert_eq!(response.status, status, "{call}: {}", response.text());
     }
     rig.node.shutdown().await;
 }
@@ -139,16 +139,16 @@ async fn quotas_with_limits_can_be_set_and_read() {
         {"role": "a", "guarantees": [{"name": "cpus", "value": 1.0}], "limits": [{"name": "cpus", "value": 2.0}]},
         {"role": "a/b", "limits": [{"name": "mem", "value": 0.0}]},
     ]);
-    let answer = rig.post("/api/ext/v1", &update(both)).await;
-    assert_eq!(answer.status, 200, "{}", answer.text());
+    let response = rig.post("/api/ext/v1", &update(both)).await;
+    assert_eq!(response.status, 200, "{}", response.text());
     for (configs, status, part) in [
         (json!([]), 400, "names no role"),
         (json!([{"role": "a/b", "guarantees": [{"name": "cpus", "value": 1.0}]}]), 400, "[0].guarantees'"),
         (json!([{"role": "c", "guarantees": [{"name": "cpus", "value": 1.5}]}]), 409, "cpus:2.5"),
     ] {
-        let answer = rig.post("/api/ext/v1", &update(configs)).await;
-        assert_eq!(answer.status, status, "{}", answer.text());
-        assert!(answer.text().contains(part), "{part}: {}", answer.text());
+        let response = rig.post("/api/ext/v1", &update(configs)).await;
+        assert_eq!(response.status, status, "{}", response.text());
+        assert!(response.text().contains(part), "{part}: {}", response.text());
     }
     let shown = rig.post("/api/ext/v1", &json!({"type": "GET_QUOTA"})).await.json();
     let configs = &shown["get_quota"]["quota_configs"];

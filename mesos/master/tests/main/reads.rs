@@ -15,7 +15,7 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 
 use crate::peer::{Peer, register, running, task};
-use crate::rig::{Events, JSON, PATIENCE, Rig};
+use crate::rig::{Events, JSON, Rig, TIMEOUT};
 
 /// Registers an agent with a large `AgentInfo`.
 async fn large_agent(rig: &Rig, bytes: usize) -> (Peer, String) {
@@ -100,13 +100,13 @@ async fn large_state_is_compressed_for_clients_that_accept_gzip() {
     let (_agent, agent_id) = large_agent(&rig, 200_000).await;
     let plain = rig.get("/state").await;
     assert_eq!(plain.headers["content-length"], &*plain.body.len().to_string());
-    let packed = rig.ask(Method::GET, "/state", &[("Accept-Encoding", "gzip")], Vec::new()).await;
-    assert_eq!(packed.headers["content-encoding"], "gzip");
-    assert_eq!([&plain.headers["vary"], &packed.headers["vary"]], ["Accept-Encoding"; 2]);
-    let mut unpacked = String::new();
-    flate2::read::GzDecoder::new(&packed.body[..]).read_to_string(&mut unpacked).unwrap();
-    assert_eq!(unpacked, plain.text());
-    assert!(packed.body.len() < 20_000);
+    let compressed = rig.ask(Method::GET, "/state", &[("Accept-Encoding", "gzip")], Vec::new()).await;
+    assert_eq!(compressed.headers["content-encoding"], "gzip");
+    assert_eq!([&plain.headers["vary"], &compressed.headers["vary"]], ["Accept-Encoding"; 2]);
+    let mut decompressed = String::new();
+    flate2::read::GzDecoder::new(&compressed.body[..]).read_to_string(&mut decompressed).unwrap();
+    assert_eq!(decompressed, plain.text());
+    assert!(compressed.body.len() < 20_000);
     let jsonp = rig.get("/state?jsonp=cb").await;
     assert_eq!(jsonp.text(), format!("cb({});", plain.text()));
 
@@ -166,35 +166,39 @@ async fn restricted_client_gets_no_data_cached_for_unrestricted_clients() {
     rig.recovered().await;
     let _agent = Peer::agent(&rig, "cpus:4;mem:1024").await;
     let mut secret = rig.subscribe(json!({"user": "u", "name": "secret"})).await;
-    secret.welcomed().await;
+    secret.expect_subscribed().await;
     let offer = secret.offer().await;
     rig.launch(&secret, &offer, json!([task("t", &offer, 1.0)])).await;
     let secret_id = secret.framework_id["value"].as_str().unwrap();
     let mut mine = rig.subscribe(json!({"user": "u", "name": "mine"})).await;
-    mine.welcomed().await;
+    mine.expect_subscribed().await;
     let read = async || {
-        let mut answers = Vec::new();
+        let mut responses = Vec::new();
         for path in ["/state", "/state-summary", "/frameworks"] {
-            answers.push(rig.get(path).await);
+            responses.push(rig.get(path).await);
         }
         for call in ["GET_STATE", "GET_FRAMEWORKS"] {
-            answers.push(rig.post("/api/v1", &json!({"type": call})).await);
+            responses.push(rig.post("/api/v1", &json!({"type": call})).await);
         }
-        answers
+        responses
     };
     let everything = read().await;
     let tag = everything[0].headers["etag"].to_str().unwrap();
-    assert!(everything.iter().all(|answer| answer.text().contains("secret")));
+    assert!(everything.iter().all(|response| response.text().contains("secret")));
     *only.lock() = Some("mine".to_owned());
-    for answer in read().await {
-        assert!(answer.text().contains("mine") && !answer.text().contains("secret"), "{}", answer.text());
-        assert!(!answer.text().contains(secret_id), "{}", answer.text());
-        assert!(!answer.headers.contains_key("etag"));
+    for response in read().await {
+        assert!(
+            response.text().contains("mine") && !response.text().contains("secret"),
+            "{}",
+            response.text()
+        );
+        assert!(!response.text().contains(secret_id), "{}", response.text());
+        assert!(!response.headers.contains_key("etag"));
     }
     let known = rig.ask(Method::GET, "/state", &[("If-None-Match", tag)], Vec::new()).await;
     assert_eq!(known.status, 200);
     *only.lock() = None;
-    assert!(read().await.iter().all(|answer| answer.text().contains("secret")));
+    assert!(read().await.iter().all(|response| response.text().contains("secret")));
     rig.node.shutdown().await;
 }
 
@@ -203,10 +207,10 @@ async fn concurrent_readers_all_get_current_state() {
     let rig = Rig::start().await;
     for count in 1..=5 {
         let info = json!({"user": "u", "name": "n", "failover_timeout": 3600.0});
-        rig.subscribe(info).await.welcomed().await;
-        let answers = futures::future::join_all((0..20).map(|_| rig.get("/state"))).await;
-        for answer in answers {
-            assert_eq!(answer.json()["frameworks"].as_array().unwrap().len(), count);
+        rig.subscribe(info).await.expect_subscribed().await;
+        let responses = futures::future::join_all((0..20).map(|_| rig.get("/state"))).await;
+        for response in responses {
+            assert_eq!(response.json()["frameworks"].as_array().unwrap().len(), count);
         }
     }
     rig.node.shutdown().await;
@@ -250,14 +254,18 @@ async fn concurrent_subscribers_see_each_framework_exactly_once() {
     for mut events in streams {
         let state = events.expect("SUBSCRIBED").await["subscribed"]["get_state"]["get_frameworks"].clone();
         let infos = state["frameworks"].as_array().cloned().unwrap_or_default().into_iter();
-        let mut heard: Vec<Value> =
+        let mut received: Vec<Value> =
             infos.map(|framework| framework["framework_info"]["id"].clone()).collect();
-        while heard.len() < schedulers.len() {
+        while received.len() < schedulers.len() {
             let added = events.expect("FRAMEWORK_ADDED").await;
-            heard.push(added["framework_added"]["framework"]["framework_info"]["id"].clone());
+            received.push(added["framework_added"]["framework"]["framework_info"]["id"].clone());
         }
         for scheduler in &schedulers {
-            assert_eq!(heard.iter().filter(|id| **id == scheduler.framework_id).count(), 1, "{heard:?}");
+            assert_eq!(
+                received.iter().filter(|id| **id == scheduler.framework_id).count(),
+                1,
+                "{received:?}"
+            );
         }
     }
     rig.node.shutdown().await;
@@ -289,17 +297,17 @@ async fn stalled_subscriber_is_notified_disconnected_and_counted() {
         eager.expect("AGENT_ADDED").await;
         assert_eq!(eager.expect("AGENT_REMOVED").await["agent_removed"]["agent_id"]["value"], id);
     }
-    let mut heard = Vec::new();
+    let mut received = Vec::new();
     while let Some(event) = silent.try_next().await {
-        heard.push(event);
+        received.push(event);
     }
-    assert!(heard.len() < 2 * events, "{} events of {events} agents", heard.len());
-    assert!(heard.last().unwrap()["cut_off"].as_str().unwrap().contains("subscribe again"));
+    assert!(received.len() < 2 * events, "{} events of {events} agents", received.len());
+    assert!(received.last().unwrap()["cut_off"].as_str().unwrap().contains("subscribe again"));
     let left = async {
         while rig.metric("master/operator_event_stream_subscribers").await != Some(1.0) {
             tokio::task::yield_now().await;
         }
     };
-    tokio::time::timeout(PATIENCE, left).await.unwrap();
+    tokio::time::timeout(TIMEOUT, left).await.unwrap();
     rig.node.shutdown().await;
 }

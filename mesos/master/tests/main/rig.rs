@@ -11,7 +11,7 @@ use mesos_registrar::Registrar;
 use serde_json::{Value, json};
 
 /// The real-time timeout for anything that a test waits for.
-pub(crate) const PATIENCE: Duration = Duration::from_secs(20);
+pub(crate) const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A master under test.
 pub(crate) struct Rig {
@@ -22,13 +22,13 @@ pub(crate) struct Rig {
 
 /// A fully read HTTP response.
 #[derive(Debug)]
-pub(crate) struct Answer {
+pub(crate) struct TestResponse {
     pub(crate) status: u16,
     pub(crate) headers: HeaderMap,
     pub(crate) body: Vec<u8>,
 }
 
-impl Answer {
+impl TestResponse {
     pub(crate) fn text(&self) -> &str {
         std::str::from_utf8(&self.body).unwrap()
     }
@@ -98,7 +98,7 @@ impl Rig {
             map.insert(name.parse::<libprocess::http::header::HeaderName>().unwrap(), value.parse().unwrap());
         }
         let url = format!("http://{}{path}", self.node.address());
-        tokio::time::timeout(PATIENCE, self.client.request(method, &url, map, body)).await.unwrap().unwrap()
+        tokio::time::timeout(TIMEOUT, self.client.request(method, &url, map, body)).await.unwrap().unwrap()
     }
 
     pub(crate) async fn ask(
@@ -107,19 +107,19 @@ impl Rig {
         path: &str,
         headers: &[(&str, &str)],
         body: Vec<u8>,
-    ) -> Answer {
+    ) -> TestResponse {
         let response = self.open(method, path, headers, body).await;
         let (status, headers) = (response.status.as_u16(), response.headers.clone());
-        let body = tokio::time::timeout(PATIENCE, response.bytes(64 << 20)).await.unwrap().unwrap();
-        Answer { status, headers, body: body.to_vec() }
+        let body = tokio::time::timeout(TIMEOUT, response.bytes(64 << 20)).await.unwrap().unwrap();
+        TestResponse { status, headers, body: body.to_vec() }
     }
 
-    pub(crate) async fn get(&self, path: &str) -> Answer {
+    pub(crate) async fn get(&self, path: &str) -> TestResponse {
         self.ask(Method::GET, path, &[], Vec::new()).await
     }
 
     /// Posts a call as JSON.
-    pub(crate) async fn post(&self, path: &str, call: &Value) -> Answer {
+    pub(crate) async fn post(&self, path: &str, call: &Value) -> TestResponse {
         self.ask(Method::POST, path, JSON, call.to_string().into_bytes()).await
     }
 
@@ -130,8 +130,8 @@ impl Rig {
 
     /// Sends an operator call that must return 200 with an empty body.
     pub(crate) async fn operator_ok(&self, call: Value) {
-        let answer = self.post("/api/v1", &call).await;
-        assert_eq!((answer.status, answer.text()), (200, ""));
+        let response = self.post("/api/v1", &call).await;
+        assert_eq!((response.status, response.text()), (200, ""));
     }
 
     /// Launches tasks on an offer.
@@ -157,17 +157,17 @@ impl Rig {
     /// Subscribes a framework with the default role and waits for `SUBSCRIBED`.
     pub(crate) async fn framework(&self) -> Scheduler {
         let mut scheduler = self.subscribe(json!({"user": "u", "name": "test"})).await;
-        scheduler.welcomed().await;
+        scheduler.expect_subscribed().await;
         scheduler
     }
 
     /// Sends a scheduler call that must be accepted.
     pub(crate) async fn call(&self, scheduler: &Scheduler, call: Value) {
-        let answer = self.scheduler_call(scheduler, call).await;
-        assert_eq!((answer.status, answer.text()), (202, ""));
+        let response = self.scheduler_call(scheduler, call).await;
+        assert_eq!((response.status, response.text()), (202, ""));
     }
 
-    pub(crate) async fn scheduler_call(&self, scheduler: &Scheduler, mut call: Value) -> Answer {
+    pub(crate) async fn scheduler_call(&self, scheduler: &Scheduler, mut call: Value) -> TestResponse {
         call["framework_id"] = scheduler.framework_id.clone();
         let headers = [JSON[0], ("Mesos-Stream-Id", &scheduler.stream_id)];
         self.ask(Method::POST, "/api/v1/scheduler", &headers, call.to_string().into_bytes()).await
@@ -185,7 +185,7 @@ pub(crate) struct Scheduler {
 
 impl Scheduler {
     /// Reads SUBSCRIBED and the first heartbeat.
-    pub(crate) async fn welcomed(&mut self) {
+    pub(crate) async fn expect_subscribed(&mut self) {
         let subscribed = self.events.next().await;
         assert_eq!(subscribed["type"], "SUBSCRIBED", "{subscribed}");
         self.framework_id = subscribed["subscribed"]["framework_id"].clone();
@@ -214,7 +214,7 @@ impl Events {
     /// Returns the next event, or `None` at the end of the stream.
     pub(crate) async fn try_next(&mut self) -> Option<Value> {
         while self.ready.is_empty() {
-            let chunk = tokio::time::timeout(PATIENCE, self.response.chunk())
+            let chunk = tokio::time::timeout(TIMEOUT, self.response.chunk())
                 .await
                 .expect("timed out waiting for an event")?;
             self.ready = self.decoder.push(&chunk.unwrap()).unwrap();
@@ -241,7 +241,7 @@ impl Events {
 
     /// Returns the next raw chunk of the response body.
     pub(crate) async fn chunk(&mut self) -> Option<Result<Vec<u8>, String>> {
-        let chunk = tokio::time::timeout(PATIENCE, self.response.chunk())
+        let chunk = tokio::time::timeout(TIMEOUT, self.response.chunk())
             .await
             .expect("timed out waiting for a chunk")?;
         Some(chunk.map(|chunk| chunk.to_vec()).map_err(|error| error.to_string()))

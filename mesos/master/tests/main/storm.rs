@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use crate::agents_of_mesos::{VERSIONS, framework, report};
+use crate::mesos_agents::{VERSIONS, framework, report};
 use crate::peer::Peer;
-use crate::rig::{PATIENCE, Rig};
+use crate::rig::{Rig, TIMEOUT};
 
 const AGENTS: usize = 40;
 const REPEATS: usize = 10;
@@ -20,25 +20,28 @@ async fn duplicate_reregistrations_in_a_storm_count_once() {
     // The first round arrives while the agents are being admitted, and the second after they are registered.
     for _ in 0..2 {
         for (agent, report) in agents.iter().cycle().take(AGENTS * REPEATS) {
-            agent.say("ReregisterSlave", report);
+            agent.send_encoded("ReregisterSlave", report);
         }
         for (agent, report) in &mut agents {
-            let answer = agent.hear("SlaveReregistered").await;
-            assert_eq!((&answer["slave_id"], answer.get("reconciliations")), (&report["slave"]["id"], None));
+            let response = agent.receive_decoded("SlaveReregistered").await;
+            assert_eq!(
+                (&response["slave_id"], response.get("reconciliations")),
+                (&report["slave"]["id"], None)
+            );
         }
     }
-    let all_heard = async {
+    let all_received = async {
         while rig.metric("master/messages_reregister_slave").await != Some((2 * AGENTS * REPEATS) as f64) {
             tokio::task::yield_now().await;
         }
     };
-    tokio::time::timeout(PATIENCE, all_heard).await.expect("timed out waiting for all messages");
+    tokio::time::timeout(TIMEOUT, all_received).await.expect("timed out waiting for all messages");
     for name in ["slaves_active", "slave_reregistrations", "tasks_running", "cpus_used"] {
         assert_eq!(rig.metric(&format!("master/{name}")).await, Some(AGENTS as f64), "{name}");
     }
     // The allocator agrees with the master: of four CPUs, one is reserved and one is in use.
     let mut scheduler = rig.subscribe(framework()).await;
-    scheduler.welcomed().await;
+    scheduler.expect_subscribed().await;
     let mut offered = BTreeSet::new();
     while offered.len() < AGENTS {
         let event = scheduler.events.expect("OFFERS").await;

@@ -155,8 +155,8 @@ async fn driver_framework_rejects_http_calls() {
     let revive = json!({"type": "REVIVE", "framework_id": {"value": registered.framework_id.value}});
     let headers = [JSON[0], ("Mesos-Stream-Id", "x")];
     let body = revive.to_string().into_bytes();
-    let answer = rig.ask(libprocess::http::Method::POST, "/api/v1/scheduler", &headers, body).await;
-    assert_eq!((answer.status, answer.text()), (403, "Framework is not connected via HTTP"));
+    let response = rig.ask(libprocess::http::Method::POST, "/api/v1/scheduler", &headers, body).await;
+    assert_eq!((response.status, response.text()), (403, "Framework is not connected via HTTP"));
     rig.node.shutdown().await;
 }
 

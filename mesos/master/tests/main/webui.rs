@@ -50,26 +50,27 @@ async fn task_list_supports_filters_and_pagination() {
         scheduler.events.expect("UPDATE").await;
     }
     let list = async |wanted: Value| {
-        let answer = rig.post(PATH, &json!({"type": "LIST_TASKS", "list_tasks": wanted})).await.json();
-        assert_eq!(answer["type"], "LIST_TASKS");
-        let told = answer["list_tasks"].clone();
-        let ids = told["tasks"].as_array().into_iter().flatten().map(|task| task["task_id"]["value"].clone());
-        (told["total"].as_u64().unwrap(), ids.collect::<Vec<Value>>(), told)
+        let response = rig.post(PATH, &json!({"type": "LIST_TASKS", "list_tasks": wanted})).await.json();
+        assert_eq!(response["type"], "LIST_TASKS");
+        let returned = response["list_tasks"].clone();
+        let ids =
+            returned["tasks"].as_array().into_iter().flatten().map(|task| task["task_id"]["value"].clone());
+        (returned["total"].as_u64().unwrap(), ids.collect::<Vec<Value>>(), returned)
     };
-    let (total, ids, told) = list(json!({})).await;
+    let (total, ids, returned) = list(json!({})).await;
     // A task without a status sorts as the newest.
     assert_eq!((total, ids), (3, vec![json!("web.2"), json!("web.1"), json!("db")]));
-    assert_eq!(told["frameworks"], json!([{"id": framework, "name": "test"}]));
-    assert_eq!(told["agents"], json!([{"id": agent_id, "name": "host1"}]));
+    assert_eq!(returned["frameworks"], json!([{"id": framework, "name": "test"}]));
+    assert_eq!(returned["agents"], json!([{"id": agent_id, "name": "host1"}]));
     assert_eq!(list(json!({"oldest_first": true, "offset": 1, "limit": 1})).await.1, [json!("web.1")]);
     assert_eq!(list(json!({"search": "WEB"})).await.0, 2);
     assert_eq!(list(json!({"agent_id": {"value": "nobody"}})).await.0, 0);
     assert_eq!(list(json!({"framework_id": {"value": "nobody"}})).await.0, 0);
     assert_eq!(list(json!({"task_id": {"value": "db"}})).await.1, [json!("db")]);
-    let (total, ids, told) = list(json!({"states": ["TASK_FAILED"]})).await;
+    let (total, ids, returned) = list(json!({"states": ["TASK_FAILED"]})).await;
     assert_eq!((total, ids), (1, vec![json!("web.1")]));
     // The counts still include tasks in other states.
-    assert_eq!(told["counts"].as_array().unwrap().len(), 3);
+    assert_eq!(returned["counts"].as_array().unwrap().len(), 3);
     let call = json!({"type": "LIST_TASKS", "list_tasks": {"limit": -1}});
     assert_eq!(rig.post(PATH, &call).await.status, 400);
     assert_eq!(rig.post(PATH, &json!({"type": "LIST_TASKS"})).await.json()["list_tasks"]["total"], 3);
@@ -86,9 +87,9 @@ async fn offers_are_listed_with_the_names_of_their_frameworks() {
         rig.post(PATH, &json!({"type": "LIST_OFFERS", "list_offers": wanted})).await.json()["list_offers"]
             .clone()
     };
-    let told = list(json!({})).await;
-    assert_eq!((&told["total"], &told["offers"][0]["id"]), (&json!(1), &offer["id"]));
-    assert_eq!(told["frameworks"], json!([{"id": scheduler.framework_id["value"], "name": "test"}]));
+    let returned = list(json!({})).await;
+    assert_eq!((&returned["total"], &returned["offers"][0]["id"]), (&json!(1), &offer["id"]));
+    assert_eq!(returned["frameworks"], json!([{"id": scheduler.framework_id["value"], "name": "test"}]));
     assert_eq!(list(json!({"limit": 0})).await, json!({"total": 1}));
     assert_eq!(list(json!({"agent_id": {"value": "nobody"}})).await, json!({"total": 0}));
     rig.node.shutdown().await;

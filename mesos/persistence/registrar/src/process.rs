@@ -19,8 +19,8 @@ type Outcome = Result<bool, OperationError>;
 
 /// The delay between writes per [`COOLDOWN_STEP_BYTES`] of registry size while operations keep arriving.
 /// Every write sends the whole registry to every replica, so larger batches are worth the wait.
-const REST: Duration = Duration::from_millis(3);
-const LARGE: usize = 256 << 10;
+const COOLDOWN: Duration = Duration::from_millis(3);
+const COOLDOWN_STEP_BYTES: usize = 256 << 10;
 
 pub(crate) struct RegistrarProcess {
     storage: Arc<dyn Storage>,
@@ -29,7 +29,7 @@ pub(crate) struct RegistrarProcess {
     /// The operations queued for the next write.
     queued: Vec<(Operation, Promise<Outcome>)>,
     /// Whether the next write is delayed by the cooldown, even though no write is in flight.
-    resting: bool,
+    cooling_down: bool,
     /// The callers waiting for recovery to complete.
     recovering: Vec<Promise<Registry>>,
     /// The last known stored contents.
@@ -70,7 +70,7 @@ impl RegistrarProcess {
             options,
             phase: Phase::New,
             queued: Vec::new(),
-            resting: false,
+            cooling_down: false,
             recovering: Vec::new(),
             stored: Bytes::new(),
             metrics: Metrics::default(),
@@ -109,7 +109,8 @@ impl RegistrarProcess {
     fn fetch(&mut self, cx: &mut Context<Self>, info: MasterInfo) {
         self.phase = Phase::Fetching;
         let started = self.metrics.fetching();
-        let fetched = within(cx.node().clock().clone(), self.options.fetch_timeout, self.storage.fetch());
+        let fetched =
+            with_timeout(cx.node().clock().clone(), self.options.fetch_timeout, self.storage.fetch());
         cx.run(fetched, move |process, cx, fetched| process.fetched(cx, info, started, fetched));
     }
 
@@ -135,20 +136,20 @@ impl RegistrarProcess {
 
     /// If the registrar is idle, applies the queued operations and writes any changes.
     fn write_queued(&mut self, cx: &mut Context<Self>) {
-        let (Phase::Idle(registry), false) = (&mut self.phase, self.resting) else { return };
+        let (Phase::Idle(registry), false) = (&mut self.phase, self.cooling_down) else { return };
         let mut changed = false;
-        let mut answers = Vec::with_capacity(self.queued.len());
+        let mut results = Vec::with_capacity(self.queued.len());
         for (operation, promise) in self.queued.drain(..) {
             let outcome = registry.apply(operation);
             changed |= outcome == Ok(true);
-            answers.push((promise, outcome));
+            results.push((promise, outcome));
         }
         self.metrics.queued(0);
         if changed {
             let registry = std::mem::take(registry);
-            self.store(cx, registry, answers);
+            self.store(cx, registry, results);
         } else {
-            answer(answers);
+            complete(results);
         }
     }
 
@@ -156,14 +157,14 @@ impl RegistrarProcess {
         &mut self,
         cx: &mut Context<Self>,
         registry: Registry,
-        answers: Vec<(Promise<Outcome>, Outcome)>,
+        results: Vec<(Promise<Outcome>, Outcome)>,
     ) {
         let started = self.metrics.storing();
         let contents = Bytes::from(registry.encode());
-        let operations = answers.len();
-        self.phase = Phase::Storing(registry, answers);
+        let operations = results.len();
+        self.phase = Phase::Storing(registry, results);
         let stored = self.storage.store(contents.clone());
-        let stored = within(cx.node().clock().clone(), self.options.store_timeout, stored);
+        let stored = with_timeout(cx.node().clock().clone(), self.options.store_timeout, stored);
         cx.run(stored, move |process, cx, stored| match stored {
             Ok(Stored::Written) => {
                 let took = started.map(Started::stop);
@@ -178,7 +179,7 @@ impl RegistrarProcess {
     }
 
     fn written(&mut self, cx: &mut Context<Self>, contents: Bytes) {
-        let Phase::Storing(registry, answers) = std::mem::replace(&mut self.phase, Phase::New) else {
+        let Phase::Storing(registry, results) = std::mem::replace(&mut self.phase, Phase::New) else {
             unreachable!("a write completed while none was in flight")
         };
         self.metrics.size(cx.node(), contents.len());
@@ -189,15 +190,15 @@ impl RegistrarProcess {
         self.phase = Phase::Idle(registry);
         // A batch of several operations suggests that more will follow. Without a cooldown, the first of them
         // would be written alone.
-        let keep_coming = answers.len() > 1 || !self.queued.is_empty();
-        answer(answers);
-        let rest = REST * u32::try_from(self.stored.len() / LARGE).unwrap_or(u32::MAX);
-        if rest.is_zero() || !keep_coming {
+        let more_expected = results.len() > 1 || !self.queued.is_empty();
+        complete(results);
+        let cooldown = COOLDOWN * u32::try_from(self.stored.len() / COOLDOWN_STEP_BYTES).unwrap_or(u32::MAX);
+        if cooldown.is_zero() || !more_expected {
             return self.write_queued(cx);
         }
-        self.resting = true;
-        cx.delay(rest, |process, cx| {
-            process.resting = false;
+        self.cooling_down = true;
+        cx.delay(cooldown, |process, cx| {
+            process.cooling_down = false;
             process.write_queued(cx);
         });
     }
@@ -205,9 +206,9 @@ impl RegistrarProcess {
     /// Fails all pending and future calls. A master that cannot write the registry must not lead.
     fn fail(&mut self, reason: String) {
         error!(%reason, "registrar failed; rejecting all further operations");
-        if let Phase::Storing(_, answers) = std::mem::replace(&mut self.phase, Phase::Failed(reason.clone()))
+        if let Phase::Storing(_, results) = std::mem::replace(&mut self.phase, Phase::Failed(reason.clone()))
         {
-            answers.into_iter().for_each(|(promise, _)| promise.fail(reason.clone()));
+            results.into_iter().for_each(|(promise, _)| promise.fail(reason.clone()));
         }
         self.queued.drain(..).for_each(|(_, promise)| promise.fail(reason.clone()));
         self.recovering.drain(..).for_each(|promise| promise.fail(reason.clone()));
@@ -225,12 +226,12 @@ impl RegistrarProcess {
     }
 }
 
-fn answer(answers: Vec<(Promise<Outcome>, Outcome)>) {
-    answers.into_iter().for_each(|(promise, outcome)| promise.set(outcome));
+fn complete(results: Vec<(Promise<Outcome>, Outcome)>) {
+    results.into_iter().for_each(|(promise, outcome)| promise.set(outcome));
 }
 
 /// Returns the future's result, or discards it and returns an error after `timeout`.
-async fn within<T>(clock: Clock, timeout: Duration, mut future: Future<T>) -> Result<T, String> {
+async fn with_timeout<T>(clock: Clock, timeout: Duration, mut future: Future<T>) -> Result<T, String> {
     match clock.timeout(timeout, &mut future).await {
         Some(outcome) => outcome.map_err(|error| error.to_string()),
         None => {

@@ -40,7 +40,7 @@ type Store = (Bytes, Promise<Stored>);
 
 impl Scripted {
     /// Completes the oldest write and returns the registry that it contained.
-    fn end_store(&self, outcome: Result<Stored, &str>) -> Registry {
+    fn complete_store(&self, outcome: Result<Stored, &str>) -> Registry {
         let (contents, promise) = self.stores.lock().unwrap().pop_front().expect("a write is in flight");
         match outcome {
             Ok(stored) => promise.set(stored),
@@ -49,7 +49,7 @@ impl Scripted {
         Registry::decode(&contents).unwrap()
     }
 
-    fn end_fetch(&self, contents: &'static [u8]) {
+    fn complete_fetch(&self, contents: &'static [u8]) {
         self.fetches
             .lock()
             .unwrap()
@@ -85,9 +85,9 @@ async fn recovered(node: &Node) -> (Registrar, Scripted) {
     let registrar = Registrar::start(node, storage.clone(), Options::default());
     let registry = registrar.recover(master());
     node.clock().settle().await;
-    storage.end_fetch(b"");
+    storage.complete_fetch(b"");
     node.clock().settle().await;
-    assert_eq!(storage.end_store(Ok(Stored::Written)).master(), Some(&master()));
+    assert_eq!(storage.complete_store(Ok(Stored::Written)).master(), Some(&master()));
     assert_eq!(registry.await.unwrap().master(), Some(&master()));
     (registrar, storage)
 }
@@ -116,22 +116,22 @@ async fn large_registry_has_a_write_cooldown_only_while_operations_keep_arriving
     let large = registrar.apply(admit(&"a".repeat(1 << 20)));
     let during_the_write = registrar.apply(admit("b"));
     node.clock().settle().await;
-    storage.end_store(Ok(Stored::Written));
+    storage.complete_store(Ok(Stored::Written));
     assert_eq!(large.await, Ok(Ok(true)));
-    let during_the_rest = registrar.apply(admit("c"));
+    let during_the_cooldown = registrar.apply(admit("c"));
     node.clock().settle().await;
     assert_eq!(storage.in_flight(), 0);
     node.clock().advance(Duration::from_millis(12)).await;
     node.clock().settle().await;
-    assert_eq!(storage.end_store(Ok(Stored::Written)).agent_count(), 3);
-    assert_eq!((during_the_write.await, during_the_rest.await), (Ok(Ok(true)), Ok(Ok(true))));
+    assert_eq!(storage.complete_store(Ok(Stored::Written)).agent_count(), 3);
+    assert_eq!((during_the_write.await, during_the_cooldown.await), (Ok(Ok(true)), Ok(Ok(true))));
     // The last write batched two operations, so the cooldown applies again.
     let after_several = registrar.apply(admit("d"));
     node.clock().settle().await;
     assert_eq!(storage.in_flight(), 0);
     node.clock().advance(Duration::from_millis(12)).await;
     node.clock().settle().await;
-    storage.end_store(Ok(Stored::Written));
+    storage.complete_store(Ok(Stored::Written));
     assert_eq!(after_several.await, Ok(Ok(true)));
     let _after_one = registrar.apply(admit("e"));
     node.clock().settle().await;
@@ -171,17 +171,17 @@ async fn operations_that_arrive_during_a_write_are_batched() {
     let node = node().await;
     let (registrar, storage) = recovered(&node).await;
     let names: Vec<String> = (0..100).map(|number| format!("agent-{number}")).collect();
-    let answers: Vec<_> = names.iter().map(|name| registrar.apply(admit(name))).collect();
+    let results: Vec<_> = names.iter().map(|name| registrar.apply(admit(name))).collect();
     node.clock().settle().await;
     assert_eq!(storage.in_flight(), 1);
-    assert_eq!(storage.end_store(Ok(Stored::Written)).agent_count(), 1);
+    assert_eq!(storage.complete_store(Ok(Stored::Written)).agent_count(), 1);
     node.clock().settle().await;
     let metrics = node.metrics().snapshot(None).await;
     assert_eq!(metrics["registrar/queued_operations"], 0.0);
     assert!(metrics["registrar/registry_size_bytes"] > 0.0);
-    assert_eq!(storage.end_store(Ok(Stored::Written)).agent_count(), 100);
-    for answer in answers {
-        assert_eq!(answer.await, Ok(Ok(true)));
+    assert_eq!(storage.complete_store(Ok(Stored::Written)).agent_count(), 100);
+    for result in results {
+        assert_eq!(result.await, Ok(Ok(true)));
     }
     assert_eq!(storage.in_flight(), 0);
     node.shutdown().await;
@@ -191,11 +191,11 @@ async fn operations_that_arrive_during_a_write_are_batched() {
 async fn operation_completes_only_after_it_is_stored() {
     let node = node().await;
     let (registrar, storage) = recovered(&node).await;
-    let answer = registrar.apply(admit("a"));
+    let result = registrar.apply(admit("a"));
     node.clock().settle().await;
-    assert!(answer.is_pending());
-    storage.end_store(Ok(Stored::Written));
-    assert_eq!(answer.await, Ok(Ok(true)));
+    assert!(result.is_pending());
+    storage.complete_store(Ok(Stored::Written));
+    assert_eq!(result.await, Ok(Ok(true)));
     node.shutdown().await;
 }
 
@@ -217,17 +217,17 @@ async fn operations_wait_during_recovery_and_fail_before_it() {
     let registrar = Registrar::start(&node, storage.clone(), Options::default());
     assert!(registrar.apply(admit("a")).await.is_err());
     let (first, second) = (registrar.recover(master()), registrar.recover(MasterInfo::default()));
-    let answer = registrar.apply(admit("a"));
+    let result = registrar.apply(admit("a"));
     node.clock().settle().await;
-    storage.end_fetch(b"");
+    storage.complete_fetch(b"");
     node.clock().settle().await;
-    storage.end_store(Ok(Stored::Written));
+    storage.complete_store(Ok(Stored::Written));
     for recovered in [first, second] {
         assert_eq!(recovered.await.unwrap().master(), Some(&master()));
     }
     node.clock().settle().await;
-    storage.end_store(Ok(Stored::Written));
-    assert_eq!(answer.await, Ok(Ok(true)));
+    storage.complete_store(Ok(Stored::Written));
+    assert_eq!(result.await, Ok(Ok(true)));
     node.shutdown().await;
 }
 
@@ -238,9 +238,9 @@ async fn failed_write_fails_all_later_operations() {
         let (registrar, storage) = recovered(&node).await;
         let (written, queued) = (registrar.apply(admit("a")), registrar.apply(admit("b")));
         node.clock().settle().await;
-        storage.end_store(outcome);
-        for answer in [written, queued, registrar.apply(admit("c"))] {
-            let reason = answer.await.unwrap_err().to_string();
+        storage.complete_store(outcome);
+        for result in [written, queued, registrar.apply(admit("c"))] {
+            let reason = result.await.unwrap_err().to_string();
             assert!(reason.contains("failed to write the registry"), "{reason}");
         }
         assert!(registrar.recover(master()).await.is_err());
@@ -262,10 +262,10 @@ async fn unresponsive_storage_times_out() {
     assert!(storage.fetches.lock().unwrap()[0].discard_requested());
 
     let (registrar, storage) = recovered(&node).await;
-    let answer = registrar.apply(admit("a"));
+    let result = registrar.apply(admit("a"));
     node.clock().settle().await;
     node.clock().advance(Duration::from_secs(20)).await;
-    assert!(answer.await.unwrap_err().to_string().contains("timed out after 20secs"));
+    assert!(result.await.unwrap_err().to_string().contains("timed out after 20secs"));
     assert!(storage.stores.lock().unwrap()[0].1.discard_requested());
     node.shutdown().await;
 }
@@ -277,7 +277,7 @@ async fn corrupt_registry_is_not_overwritten() {
     let registrar = Registrar::start(&node, storage.clone(), Options::default());
     let registry = registrar.recover(master());
     node.clock().settle().await;
-    storage.end_fetch(b"\xff garbage");
+    storage.complete_fetch(b"\xff garbage");
     assert!(registry.await.unwrap_err().to_string().contains("failed to read the registry"));
     assert_eq!(storage.in_flight(), 0);
     node.shutdown().await;
@@ -287,7 +287,7 @@ async fn corrupt_registry_is_not_overwritten() {
 async fn endpoint_serves_the_stored_registry_as_json() {
     let node = node().await;
     let (registrar, storage) = recovered(&node).await;
-    let _unanswered = registrar.apply(admit("a"));
+    let _pending = registrar.apply(admit("a"));
     node.clock().settle().await;
     let show = async || {
         let url = format!("http://{}/{}/registry?jsonp=f", node.address(), registrar.upid().id());
@@ -297,7 +297,7 @@ async fn endpoint_serves_the_stored_registry_as_json() {
     };
     let before = show().await;
     assert!(before.contains(r#""id":"master-1""#) && !before.contains("host"), "{before}");
-    storage.end_store(Ok(Stored::Written));
+    storage.complete_store(Ok(Stored::Written));
     node.clock().settle().await;
     let after = show().await;
     assert!(after.starts_with("f({") && after.contains(r#""hostname":"host""#), "{after}");

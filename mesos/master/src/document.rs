@@ -6,8 +6,8 @@
 //! only a client that sees exactly those entities, and the function that serializes it has no other input, in
 //! particular not the client's identity.
 
+mod fragment;
 mod gzip;
-mod piece;
 
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -18,15 +18,15 @@ use libprocess::http::{Body, Parts, Response};
 use mesos_api::protobuf::put_head;
 use mesos_daemon::background;
 
-pub(crate) use piece::{Form, Item};
-use piece::{Group, Piece, Unwritten};
+use fragment::{Fragment, Group, PendingFragment};
+pub(crate) use fragment::{Item, ItemFormat};
 
 /// Smaller documents are sent as a single buffer, which the HTTP server compresses itself.
-const LONG_BYTES_MIN: usize = 64 << 10;
+const LARGE_DOCUMENT_BYTES: usize = 64 << 10;
 
 /// A builder that collects the parts of a document before they are serialized.
 #[derive(Default)]
-pub(crate) struct Draft<'a> {
+pub(crate) struct DocumentBuilder<'a> {
     parts: Vec<Part<'a>>,
     /// The text that follows the last part.
     text: Vec<u8>,
@@ -35,30 +35,30 @@ pub(crate) struct Draft<'a> {
 enum Part<'a> {
     Text(Vec<u8>),
     /// Consecutive list items, and whether they start the list.
-    Group(Box<dyn Unwritten + 'a>, bool),
+    Group(Box<dyn PendingFragment + 'a>, bool),
     /// The start of a nested protobuf message with this field number. It extends to the matching
     /// `MessageEnd`.
-    Opens(u32),
-    Closes,
+    MessageStart(u32),
+    MessageEnd,
 }
 
 /// A serialized part.
 enum Section {
     Text(Bytes),
     /// A fragment, and whether it starts its list.
-    Piece(Arc<Piece>, bool),
+    Fragment(Arc<Fragment>, bool),
 }
 
 impl Section {
     fn len(&self) -> usize {
         match self {
             Self::Text(text) => text.len(),
-            Self::Piece(piece, first) => piece.text(*first).len(),
+            Self::Fragment(fragment, first) => fragment.text(*first).len(),
         }
     }
 }
 
-impl<'a> Draft<'a> {
+impl<'a> DocumentBuilder<'a> {
     /// Returns the buffer for appending text to the document.
     pub(crate) fn text(&mut self) -> &mut Vec<u8> {
         &mut self.text
@@ -72,12 +72,12 @@ impl<'a> Draft<'a> {
     }
 
     /// Appends list items, with separators if the format has them.
-    pub(crate) fn items<I: Item + 'a>(&mut self, items: impl Iterator<Item = I>, form: Form<I>) {
+    pub(crate) fn items<I: Item + 'a>(&mut self, items: impl Iterator<Item = I>, format: ItemFormat<I>) {
         let mut first = self.text.last() == Some(&b'[');
-        let mut group = Group::new(form);
+        let mut group = Group::new(format);
         for item in items {
             if group.push(item) {
-                let full = std::mem::replace(&mut group, Group::new(form));
+                let full = std::mem::replace(&mut group, Group::new(format));
                 self.push(Part::Group(Box::new(full), first));
                 first = false;
             }
@@ -89,14 +89,14 @@ impl<'a> Draft<'a> {
 
     /// Appends a nested protobuf message whose contents are added by `fill`.
     pub(crate) fn message(&mut self, number: u32, fill: impl FnOnce(&mut Self)) {
-        self.push(Part::Opens(number));
+        self.push(Part::MessageStart(number));
         fill(self);
-        self.push(Part::Closes);
+        self.push(Part::MessageEnd);
     }
 
     /// Serializes the document, reusing fragments from `cache`, and returns it with the cache for the next
     /// document. A large document is gzip-compressed if `compressed` is set.
-    pub(crate) fn write(mut self, shelf: &Shelf, packed: bool) -> (Document, Shelf) {
+    pub(crate) fn write(mut self, cache: &FragmentCache, compressed: bool) -> (Document, FragmentCache) {
         if !self.text.is_empty() {
             self.parts.push(Part::Text(std::mem::take(&mut self.text)));
         }
@@ -105,39 +105,39 @@ impl<'a> Draft<'a> {
             _ => None,
         });
         let mut missing = Vec::new();
-        let mut pieces: Vec<Option<Arc<Piece>>> = Vec::new();
+        let mut fragments: Vec<Option<Arc<Fragment>>> = Vec::new();
         for group in groups {
-            let found = shelf.find(group);
+            let found = cache.find(group);
             if found.is_none() {
                 missing.push(group);
             }
-            pieces.push(found);
+            fragments.push(found);
         }
         let mut written = background::each(&missing, |group| Arc::new(group.write())).into_iter();
-        let pieces: Vec<Arc<Piece>> =
-            pieces.into_iter().filter_map(|found| found.or_else(|| written.next())).collect();
-        let next = pieces.iter().cloned().collect();
-        (Document::new(&assemble(self.parts, pieces), packed), next)
+        let fragments: Vec<Arc<Fragment>> =
+            fragments.into_iter().filter_map(|found| found.or_else(|| written.next())).collect();
+        let next = fragments.iter().cloned().collect();
+        (Document::new(&assemble(self.parts, fragments), compressed), next)
     }
 }
 
 /// Assembles the parts into sections. Works backward, because a message's length precedes its contents.
-fn assemble(parts: Vec<Part<'_>>, mut pieces: Vec<Arc<Piece>>) -> Vec<Section> {
+fn assemble(parts: Vec<Part<'_>>, mut fragments: Vec<Arc<Fragment>>) -> Vec<Section> {
     let mut sections = Vec::with_capacity(parts.len());
     // The lengths so far of the messages whose start has not been reached, innermost last.
     let mut lengths = Vec::new();
     for part in parts.into_iter().rev() {
         let section = match part {
             Part::Text(text) => Section::Text(text.into()),
-            Part::Group(_, first) => match pieces.pop() {
-                Some(piece) => Section::Piece(piece, first),
+            Part::Group(_, first) => match fragments.pop() {
+                Some(fragment) => Section::Fragment(fragment, first),
                 None => continue, // Unreachable: every group has a fragment.
             },
-            Part::Closes => {
+            Part::MessageEnd => {
                 lengths.push(0);
                 continue;
             }
-            Part::Opens(number) => {
+            Part::MessageStart(number) => {
                 let mut head = Vec::new();
                 put_head(&mut head, number, lengths.pop().unwrap_or_default());
                 Section::Text(head.into())
@@ -153,30 +153,30 @@ fn assemble(parts: Vec<Part<'_>>, mut pieces: Vec<Arc<Piece>>) -> Vec<Section> {
 
 /// The fragments of the most recent document of one kind.
 #[derive(Default)]
-pub(crate) struct Shelf {
-    pieces: HashMap<u64, Arc<Piece>>,
+pub(crate) struct FragmentCache {
+    fragments: HashMap<u64, Arc<Fragment>>,
     bytes: usize,
 }
 
-impl Shelf {
+impl FragmentCache {
     /// Returns the total size of the cached text in bytes.
     pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
 
-    fn find(&self, group: &dyn Unwritten) -> Option<Arc<Piece>> {
-        self.pieces.get(&group.key()).filter(|piece| group.is_written_in(piece)).cloned()
+    fn find(&self, group: &dyn PendingFragment) -> Option<Arc<Fragment>> {
+        self.fragments.get(&group.key()).filter(|fragment| group.matches(fragment)).cloned()
     }
 }
 
-impl FromIterator<Arc<Piece>> for Shelf {
-    fn from_iter<I: IntoIterator<Item = Arc<Piece>>>(pieces: I) -> Self {
-        let mut shelf = Self::default();
-        for piece in pieces {
-            shelf.bytes += piece.text(false).len();
-            shelf.pieces.insert(piece.key(), piece);
+impl FromIterator<Arc<Fragment>> for FragmentCache {
+    fn from_iter<I: IntoIterator<Item = Arc<Fragment>>>(fragments: I) -> Self {
+        let mut cache = Self::default();
+        for fragment in fragments {
+            cache.bytes += fragment.text(false).len();
+            cache.fragments.insert(fragment.key(), fragment);
         }
-        shelf
+        cache
     }
 }
 
@@ -184,25 +184,25 @@ impl FromIterator<Arc<Piece>> for Shelf {
 #[derive(Clone, Debug)]
 pub(crate) struct Document {
     parts: Arc<[Bytes]>,
-    packed: bool,
+    compressed: bool,
 }
 
 impl Document {
-    fn new(sections: &[Section], packed: bool) -> Self {
+    fn new(sections: &[Section], compressed: bool) -> Self {
         let length: usize = sections.iter().map(Section::len).sum();
-        if packed && length >= LONG_BYTES_MIN {
-            return Self { parts: gzip::pack(sections).into(), packed };
+        if compressed && length >= LARGE_DOCUMENT_BYTES {
+            return Self { parts: gzip::compress(sections).into(), compressed };
         }
         let texts = sections.iter().map(|section| match section {
             Section::Text(text) => text.clone(),
-            Section::Piece(piece, first) => piece.text(*first),
+            Section::Fragment(fragment, first) => fragment.text(*first),
         });
-        if length >= LONG_BYTES_MIN {
-            return Self { parts: texts.collect(), packed: false };
+        if length >= LARGE_DOCUMENT_BYTES {
+            return Self { parts: texts.collect(), compressed: false };
         }
         let mut whole = Vec::with_capacity(length);
         texts.for_each(|text| whole.extend_from_slice(&text));
-        Self { parts: [Bytes::from(whole)].into(), packed: false }
+        Self { parts: [Bytes::from(whole)].into(), compressed: false }
     }
 
     /// Returns the document's bytes as consecutive buffers.
@@ -219,7 +219,7 @@ impl Document {
         response.body = Body::Parts(Parts::from(Arc::clone(&self.parts)));
         // Other clients may receive a different encoding.
         response = response.with_header(VARY, "Accept-Encoding");
-        if self.packed { response.with_header(CONTENT_ENCODING, "gzip") } else { response }
+        if self.compressed { response.with_header(CONTENT_ENCODING, "gzip") } else { response }
     }
 }
 
@@ -233,12 +233,12 @@ mod tests {
         out.extend_from_slice(text.as_bytes());
     }
 
-    fn draft(texts: &[Arc<String>]) -> Draft<'_> {
-        let mut draft = Draft::default();
-        draft.text().extend_from_slice(b"{\"texts\":[");
-        draft.items(texts.iter(), Form::json(write_text));
-        draft.text().extend_from_slice(b"]}");
-        draft
+    fn document_of(texts: &[Arc<String>]) -> DocumentBuilder<'_> {
+        let mut builder = DocumentBuilder::default();
+        builder.text().extend_from_slice(b"{\"texts\":[");
+        builder.items(texts.iter(), ItemFormat::json(write_text));
+        builder.text().extend_from_slice(b"]}");
+        builder
     }
 
     fn texts(count: usize) -> Vec<Arc<String>> {
@@ -258,7 +258,7 @@ mod tests {
     fn any_number_of_fragments_forms_one_list() {
         for count in [0, 1, 2, 1000] {
             let texts = texts(count);
-            let (document, _) = draft(&texts).write(&Shelf::default(), false);
+            let (document, _) = document_of(&texts).write(&FragmentCache::default(), false);
             assert_eq!(String::from_utf8(whole(&document)).unwrap(), expected(&texts), "{count}");
         }
     }
@@ -266,15 +266,14 @@ mod tests {
     #[test]
     fn only_changed_fragments_are_serialized_again() {
         let mut texts = texts(5000);
-        let (_, shelf) = draft(&texts).write(&Shelf::default(), false);
+        let (_, cache) = document_of(&texts).write(&FragmentCache::default(), false);
         *Arc::make_mut(&mut texts[2500]) = "\"another\"".to_owned();
-        let (document, next) = draft(&texts).write(&shelf, false);
+        let (document, next) = document_of(&texts).write(&cache, false);
         assert_eq!(String::from_utf8(whole(&document)).unwrap(), expected(&texts));
-        let kept = next
-            .pieces
-            .values()
-            .filter(|piece| shelf.pieces.get(&piece.key()).is_some_and(|before| Arc::ptr_eq(before, piece)));
-        let (kept, all) = (kept.count(), next.pieces.len());
+        let kept = next.fragments.values().filter(|fragment| {
+            cache.fragments.get(&fragment.key()).is_some_and(|before| Arc::ptr_eq(before, fragment))
+        });
+        let (kept, all) = (kept.count(), next.fragments.len());
         // Fragment boundaries near the changed item may have moved.
         assert!(kept < all && kept > all / 2, "{kept} of {all}");
     }
@@ -283,23 +282,23 @@ mod tests {
     #[test]
     fn cached_fragment_with_extra_items_is_not_reused() {
         let texts = texts(1000);
-        let (_, shelf) = draft(&texts).write(&Shelf::default(), false);
+        let (_, cache) = document_of(&texts).write(&FragmentCache::default(), false);
         let fewer: Vec<Arc<String>> = texts.iter().step_by(2).cloned().collect();
-        let (document, _) = draft(&fewer).write(&shelf, false);
+        let (document, _) = document_of(&fewer).write(&cache, false);
         assert_eq!(String::from_utf8(whole(&document)).unwrap(), expected(&fewer));
     }
 
     #[test]
     fn compressed_document_decompresses_to_the_original() {
         let texts = texts(2000);
-        let (_, shelf) = draft(&texts).write(&Shelf::default(), false);
-        let (document, _) = draft(&texts).write(&shelf, true);
-        let packed = whole(&document);
-        let mut unpacked = String::new();
+        let (_, cache) = document_of(&texts).write(&FragmentCache::default(), false);
+        let (document, _) = document_of(&texts).write(&cache, true);
+        let compressed = whole(&document);
+        let mut decompressed = String::new();
         // The output must be a single gzip member, because many clients read only the first.
-        flate2::read::GzDecoder::new(&packed[..]).read_to_string(&mut unpacked).unwrap();
-        assert_eq!(unpacked, expected(&texts));
-        assert!(packed.len() < unpacked.len() / 4, "{} of {}", packed.len(), unpacked.len());
+        flate2::read::GzDecoder::new(&compressed[..]).read_to_string(&mut decompressed).unwrap();
+        assert_eq!(decompressed, expected(&texts));
+        assert!(compressed.len() < decompressed.len() / 4, "{} of {}", compressed.len(), decompressed.len());
         let response = document.response("application/json");
         assert_eq!(response.headers[CONTENT_ENCODING], "gzip");
     }
@@ -311,13 +310,13 @@ mod tests {
             out.extend_from_slice(text.as_bytes());
         }
         let texts = texts(3);
-        let mut draft = Draft::default();
-        draft.text().extend_from_slice(&[0x08, 1]);
-        draft.message(2, |draft| {
-            draft.message(3, |draft| draft.items(texts.iter(), Form::protobuf(20, write_field)));
-            draft.message(4, |_| {});
+        let mut builder = DocumentBuilder::default();
+        builder.text().extend_from_slice(&[0x08, 1]);
+        builder.message(2, |builder| {
+            builder.message(3, |builder| builder.items(texts.iter(), ItemFormat::protobuf(20, write_field)));
+            builder.message(4, |_| {});
         });
-        let (document, _) = draft.write(&Shelf::default(), false);
+        let (document, _) = builder.write(&FragmentCache::default(), false);
         let bytes = whole(&document);
         let message = |bytes: &[u8], number: u32| {
             let found = mesos_api::protobuf::fields(bytes).find(|field| field.number == number);

@@ -6,13 +6,13 @@ use mesos_api::v1::{AgentId, TimeInfo};
 
 /// Agents and their timestamps, oldest entry first, with lookup and removal by ID in logarithmic time.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Roll {
+pub(crate) struct AgentList {
     entries: BTreeMap<u64, (AgentId, TimeInfo)>,
     positions: HashMap<AgentId, u64>,
     next: u64,
 }
 
-impl Roll {
+impl AgentList {
     pub(crate) fn contains(&self, id: &AgentId) -> bool {
         self.positions.contains_key(id)
     }
@@ -40,10 +40,10 @@ impl Roll {
     }
 }
 
-impl FromIterator<(AgentId, TimeInfo)> for Roll {
-    fn from_iter<I: IntoIterator<Item = (AgentId, TimeInfo)>>(entries: I) -> Roll {
-        let mut roll = Roll::default();
-        entries.into_iter().for_each(|(id, time)| roll.push(id, time));
-        roll
+impl FromIterator<(AgentId, TimeInfo)> for AgentList {
+    fn from_iter<I: IntoIterator<Item = (AgentId, TimeInfo)>>(entries: I) -> AgentList {
+        let mut list = AgentList::default();
+        entries.into_iter().for_each(|(id, time)| list.push(id, time));
+        list
     }
 }

@@ -11,14 +11,14 @@ use mesos_cluster::Observation;
 use mesos_daemon::stream::{EventStream, record};
 use tracing::{info, warn};
 
+use super::event_buffer::EventBuffer;
 use super::subscriber::Subscriber;
-use super::tape::Tape;
 use crate::authorization::Visibility;
-use crate::draft::Document;
+use crate::document::Document;
+use crate::effects::HEARTBEAT_INTERVAL;
 use crate::operator_api;
-use crate::perform::HEARTBEAT_INTERVAL;
 use crate::process::MasterProcess;
-use crate::scribe::{Order, Page};
+use crate::renderer::{DocumentKind, RenderRequest};
 use crate::view::View;
 
 /// Up to this many subscribers get each event at once. With more, events are batched for [`FLUSH_DELAY`], since a write
@@ -27,7 +27,7 @@ const UNBATCHED_SUBSCRIBERS_MAX: usize = 16;
 const FLUSH_DELAY: Duration = Duration::from_millis(10);
 
 /// The actor that sends events to subscribers.
-pub(super) struct Herald {
+pub(super) struct EventBroadcaster {
     master: Pid<MasterProcess>,
     channels: Vec<Channel>,
     /// The maximum number of event bytes buffered for subscribers that have not read them yet.
@@ -42,25 +42,25 @@ pub(super) struct Herald {
 struct Channel {
     content_type: ContentType,
     visibility: Visibility,
-    tape: Tape,
+    buffer: EventBuffer,
     subscribers: BTreeMap<u64, Subscriber>,
 }
 
-impl Process for Herald {
+impl Process for EventBroadcaster {
     const ID_PREFIX: &'static str = "herald";
 
     fn finalize(&mut self, _cx: &mut Context<Self>) {
-        for Channel { tape, subscribers, .. } in &mut self.channels {
+        for Channel { buffer, subscribers, .. } in &mut self.channels {
             for subscriber in subscribers.values_mut() {
                 // No further flush will run, so send the remaining events now.
-                subscriber.feed(tape);
+                subscriber.send_pending(buffer);
                 subscriber.stream.close();
             }
         }
     }
 }
 
-impl Herald {
+impl EventBroadcaster {
     pub(super) fn new(master: Pid<MasterProcess>, metrics: &Metrics, bytes_max: usize) -> Self {
         let subscribed = metrics.gauge("master/operator_event_stream_subscribers");
         let cut_off = metrics.counter("master/operator_event_stream_subscribers_cut_off");
@@ -86,31 +86,38 @@ impl Herald {
         self.last_id += 1;
         let (id, content_type) = (self.last_id, stream.content_type());
         info!(subscriber = id, "event subscriber connected");
-        cx.run(stream.closed(), move |herald, _cx, ()| herald.left(id));
+        cx.run(stream.closed(), move |broadcaster, _cx, ()| broadcaster.remove_subscriber(id));
         let channel = self.channel(content_type, &visibility);
-        channel.subscribers.insert(id, Subscriber::new(stream, channel.tape.end()));
+        channel.subscribers.insert(id, Subscriber::new(stream, channel.buffer.end()));
         self.count();
-        let scribe = view.identity.scribe.clone();
-        let order = Order { page: Page::Subscribed(content_type), packed: false, view, visibility };
-        let state = scribe.ask_future(|scribe, cx| scribe.write(cx, order));
-        cx.run(state, move |herald, cx, state| herald.begin(cx, id, state));
+        let renderer = view.identity.renderer.clone();
+        let render_request = RenderRequest {
+            kind: DocumentKind::Subscribed(content_type),
+            compressed: false,
+            view,
+            visibility,
+        };
+        let state = renderer.ask_future(|renderer, cx| renderer.render(cx, render_request));
+        cx.run(state, move |broadcaster, cx, state| broadcaster.begin(cx, id, state));
     }
 
     /// Returns the channel for a content type and visibility, creating it if necessary.
     fn channel(&mut self, content_type: ContentType, visibility: &Visibility) -> &mut Channel {
         let fits = |channel: &Channel| {
-            channel.content_type == content_type && channel.visibility.is_surely(visibility)
+            channel.content_type == content_type && channel.visibility.is_known_equal(visibility)
         };
         let at = self.channels.iter().position(fits).unwrap_or_else(|| {
-            let (visibility, tape) = (visibility.clone(), Tape::new(self.bytes_max));
-            self.channels.push(Channel { content_type, visibility, tape, subscribers: BTreeMap::new() });
+            let (visibility, buffer) = (visibility.clone(), EventBuffer::new(self.bytes_max));
+            self.channels.push(Channel { content_type, visibility, buffer, subscribers: BTreeMap::new() });
             self.channels.len() - 1
         });
         &mut self.channels[at]
     }
 
-    fn find(&mut self, id: u64) -> Option<(&Tape, &mut Subscriber)> {
-        self.channels.iter_mut().find_map(|channel| Some((&channel.tape, channel.subscribers.get_mut(&id)?)))
+    fn find(&mut self, id: u64) -> Option<(&EventBuffer, &mut Subscriber)> {
+        self.channels
+            .iter_mut()
+            .find_map(|channel| Some((&channel.buffer, channel.subscribers.get_mut(&id)?)))
     }
 
     fn begin(&mut self, cx: &mut Context<Self>, id: u64, state: Result<Document, FutureError>) {
@@ -119,34 +126,34 @@ impl Herald {
             Ok(state) => subscriber.begin(state),
             Err(error) => return subscriber.stream.fail(&format!("failed to serialize the state: {error}")),
         }
-        self.feed(cx, id);
-        cx.delay(HEARTBEAT_INTERVAL, move |herald, cx| herald.beat(cx, id));
+        self.send_pending(cx, id);
+        cx.delay(HEARTBEAT_INTERVAL, move |broadcaster, cx| broadcaster.send_heartbeat(cx, id));
     }
 
     /// Sends pending data to a subscriber, and continues each time its stream drains.
-    fn feed(&mut self, cx: &mut Context<Self>, id: u64) {
-        let Some((tape, subscriber)) = self.find(id) else { return };
-        subscriber.behind = subscriber.feed(tape);
+    fn send_pending(&mut self, cx: &mut Context<Self>, id: u64) {
+        let Some((buffer, subscriber)) = self.find(id) else { return };
+        subscriber.behind = subscriber.send_pending(buffer);
         if subscriber.behind {
             wait_for(cx, id, &subscriber.stream);
         }
     }
 
     /// Sends a heartbeat now, or once the subscriber's stream has drained.
-    fn beat(&mut self, cx: &mut Context<Self>, id: u64) {
+    fn send_heartbeat(&mut self, cx: &mut Context<Self>, id: u64) {
         let Some((_, subscriber)) = self.find(id) else { return };
-        subscriber.is_owed_heartbeat = true;
+        subscriber.heartbeat_due = true;
         if !subscriber.behind {
-            self.feed(cx, id);
+            self.send_pending(cx, id);
         }
-        cx.delay(HEARTBEAT_INTERVAL, move |herald, cx| herald.beat(cx, id));
+        cx.delay(HEARTBEAT_INTERVAL, move |broadcaster, cx| broadcaster.send_heartbeat(cx, id));
     }
 
-    fn left(&mut self, id: u64) {
+    fn remove_subscriber(&mut self, id: u64) {
         for channel in &mut self.channels {
             if channel.subscribers.remove(&id).is_some() {
                 info!(subscriber = id, "event subscriber disconnected");
-                self.master.tell(|master, _cx| master.subscribers.left());
+                self.master.tell(|master, _cx| master.subscribers.remove_subscriber());
             }
         }
         self.channels.retain(|channel| !channel.subscribers.is_empty());
@@ -170,8 +177,8 @@ impl Herald {
             let visibility = &channel.visibility;
             if operator_api::is_visible(observation, visibility) {
                 let event = operator_api::event(observation, visibility);
-                if channel.tape.push(record(channel.content_type, &event)) {
-                    cut_off += channel.cut_off_the_late();
+                if channel.buffer.push(record(channel.content_type, &event)) {
+                    cut_off += channel.disconnect_lagging();
                 }
             }
         }
@@ -192,18 +199,18 @@ impl Herald {
     /// Sends the new events to every subscriber that is not waiting for its connection.
     fn flush(&mut self, cx: &mut Context<Self>) {
         self.flush_scheduled = false;
-        for Channel { tape, subscribers, .. } in &mut self.channels {
-            let mut read_by_all = tape.end();
+        for Channel { buffer, subscribers, .. } in &mut self.channels {
+            let mut read_by_all = buffer.end();
             for (id, subscriber) in subscribers {
                 if !subscriber.behind {
-                    subscriber.behind = subscriber.feed(tape);
+                    subscriber.behind = subscriber.send_pending(buffer);
                     if subscriber.behind {
                         wait_for(cx, *id, &subscriber.stream);
                     }
                 }
                 read_by_all = read_by_all.min(subscriber.next);
             }
-            tape.forget_before(read_by_all);
+            buffer.drop_before(read_by_all);
         }
     }
 }
@@ -211,21 +218,23 @@ impl Herald {
 impl Channel {
     /// Disconnects the subscribers whose unread events were evicted from the buffer, and returns their
     /// number.
-    fn cut_off_the_late(&mut self) -> u64 {
-        let mut late = 0;
+    fn disconnect_lagging(&mut self) -> u64 {
+        let mut lagging = 0;
         for (id, subscriber) in &mut self.subscribers {
-            if !self.tape.reaches(subscriber.next) {
+            if !self.buffer.retains(subscriber.next) {
                 warn!(subscriber = id, "disconnecting slow event subscriber: buffer full");
                 subscriber.cut_off();
-                late += 1;
+                lagging += 1;
             }
         }
-        late
+        lagging
     }
 }
 
 /// Resumes sending to a subscriber when its stream has drained.
-fn wait_for(cx: &Context<Herald>, id: u64, stream: &Arc<EventStream>) {
+fn wait_for(cx: &Context<EventBroadcaster>, id: u64, stream: &Arc<EventStream>) {
     let stream = Arc::clone(stream);
-    cx.run(async move { stream.drained().await }, move |herald, cx, ()| herald.feed(cx, id));
+    cx.run(async move { stream.drained().await }, move |broadcaster, cx, ()| {
+        broadcaster.send_pending(cx, id)
+    });
 }

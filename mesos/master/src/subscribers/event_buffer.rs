@@ -6,7 +6,7 @@ use bytes::Bytes;
 
 /// The most recent events, as encoded records. Each reader tracks its own position.
 #[derive(Debug)]
-pub(super) struct Tape {
+pub(super) struct EventBuffer {
     records: VecDeque<Bytes>,
     /// The position of the first record.
     first: u64,
@@ -14,18 +14,18 @@ pub(super) struct Tape {
     bytes_max: usize,
 }
 
-impl Tape {
+impl EventBuffer {
     pub(super) fn new(bytes_max: usize) -> Self {
         Self { records: VecDeque::new(), first: 0, bytes: 0, bytes_max }
     }
 
     /// The per-record overhead in bytes.
-    const PLACE_BYTES: usize = size_of::<Bytes>();
+    const OVERHEAD_BYTES: usize = size_of::<Bytes>();
 
     /// Appends a record. If the buffer exceeds its limit, evicts the oldest records, read or not. Returns
     /// whether any were evicted.
     pub(super) fn push(&mut self, record: Bytes) -> bool {
-        self.bytes += record.len() + Self::PLACE_BYTES;
+        self.bytes += record.len() + Self::OVERHEAD_BYTES;
         self.records.push_back(record);
         let before = self.first;
         while self.bytes > self.bytes_max && self.records.len() > 1 {
@@ -36,7 +36,7 @@ impl Tape {
 
     fn drop_first(&mut self) {
         if let Some(record) = self.records.pop_front() {
-            self.bytes -= record.len() + Self::PLACE_BYTES;
+            self.bytes -= record.len() + Self::OVERHEAD_BYTES;
             self.first += 1;
         }
     }
@@ -47,18 +47,18 @@ impl Tape {
     }
 
     /// Returns whether all records from `position` onward are still buffered.
-    pub(super) fn reaches(&self, place: u64) -> bool {
-        place >= self.first
+    pub(super) fn retains(&self, position: u64) -> bool {
+        position >= self.first
     }
 
     /// Returns the record at `position`, if there is one.
-    pub(super) fn at(&self, place: u64) -> Option<&Bytes> {
-        self.records.get(usize::try_from(place.checked_sub(self.first)?).ok()?)
+    pub(super) fn at(&self, position: u64) -> Option<&Bytes> {
+        self.records.get(usize::try_from(position.checked_sub(self.first)?).ok()?)
     }
 
     /// Drops the records before `position`, which all readers have consumed.
-    pub(super) fn forget_before(&mut self, place: u64) {
-        while self.first < place && !self.records.is_empty() {
+    pub(super) fn drop_before(&mut self, position: u64) {
+        while self.first < position && !self.records.is_empty() {
             self.drop_first();
         }
     }
@@ -74,26 +74,26 @@ mod tests {
 
     #[test]
     fn positions_stay_valid_when_older_records_are_dropped() {
-        let mut tape = Tape::new(10_000);
-        assert_eq!((tape.end(), tape.at(0)), (0, None));
+        let mut buffer = EventBuffer::new(10_000);
+        assert_eq!((buffer.end(), buffer.at(0)), (0, None));
         for length in 1..=3 {
-            assert!(!tape.push(record(length)));
+            assert!(!buffer.push(record(length)));
         }
-        tape.forget_before(1);
-        assert_eq!((tape.at(0), tape.at(1).map(Bytes::len), tape.at(3)), (None, Some(2), None));
-        assert!(!tape.reaches(0) && tape.reaches(1) && tape.reaches(tape.end()));
-        tape.forget_before(tape.end());
-        assert_eq!((tape.end(), tape.bytes), (3, 0));
+        buffer.drop_before(1);
+        assert_eq!((buffer.at(0), buffer.at(1).map(Bytes::len), buffer.at(3)), (None, Some(2), None));
+        assert!(!buffer.retains(0) && buffer.retains(1) && buffer.retains(buffer.end()));
+        buffer.drop_before(buffer.end());
+        assert_eq!((buffer.end(), buffer.bytes), (3, 0));
     }
 
     #[test]
     fn limit_evicts_oldest_records_but_never_the_newest() {
-        let mut tape = Tape::new(2 * (100 + Tape::PLACE_BYTES));
-        assert!(!tape.push(record(100)) && !tape.push(record(100)));
-        assert!(tape.push(record(100)));
-        assert!(!tape.reaches(0) && tape.reaches(1));
-        assert!(tape.push(record(10_000)));
-        assert_eq!(tape.at(3).map(Bytes::len), Some(10_000));
-        assert!(!tape.reaches(2) && tape.reaches(3));
+        let mut buffer = EventBuffer::new(2 * (100 + EventBuffer::OVERHEAD_BYTES));
+        assert!(!buffer.push(record(100)) && !buffer.push(record(100)));
+        assert!(buffer.push(record(100)));
+        assert!(!buffer.retains(0) && buffer.retains(1));
+        assert!(buffer.push(record(10_000)));
+        assert_eq!(buffer.at(3).map(Bytes::len), Some(10_000));
+        assert!(!buffer.retains(2) && buffer.retains(3));
     }
 }

@@ -10,32 +10,32 @@ use mesos_api::v1::{AgentId, AgentInfo, ExecutorInfo};
 use mesos_api::{Message, protobuf, v1};
 use mesos_cluster::{Agent, Framework, Task};
 
-use crate::draft::{Draft, Form, Item};
+use crate::document::{DocumentBuilder, Item, ItemFormat};
 
 /// A field's JSON name and protobuf number.
 #[derive(Clone, Copy)]
 pub(super) struct Field(pub(super) &'static str, pub(super) u32);
 
 /// A builder for one message.
-pub(super) struct Sheet<'a> {
-    form: ContentType,
-    draft: Draft<'a>,
+pub(super) struct MessageBuilder<'a> {
+    content_type: ContentType,
+    document: DocumentBuilder<'a>,
 }
 
-impl<'a> Sheet<'a> {
-    pub(super) fn new(form: ContentType) -> Self {
-        let mut sheet = Self { form, draft: Draft::default() };
-        if form == ContentType::Json {
-            sheet.draft.text().push(b'{');
+impl<'a> MessageBuilder<'a> {
+    pub(super) fn new(content_type: ContentType) -> Self {
+        let mut builder = Self { content_type, document: DocumentBuilder::default() };
+        if content_type == ContentType::Json {
+            builder.document.text().push(b'{');
         }
-        sheet
+        builder
     }
 
     /// Appends the fields that are set in `message`, which must have the type of the message being built.
     pub(super) fn fields<M: Message>(&mut self, message: &M) {
-        let bytes = self.form.encode(message);
-        let text = self.draft.text();
-        match self.form {
+        let bytes = self.content_type.encode(message);
+        let text = self.document.text();
+        match self.content_type {
             ContentType::Protobuf => text.extend_from_slice(&bytes),
             ContentType::Json => {
                 let members = bytes.strip_prefix(b"{").and_then(|rest| rest.strip_suffix(b"}"));
@@ -49,52 +49,54 @@ impl<'a> Sheet<'a> {
 
     /// Appends a nested message whose fields are added by `fill`.
     pub(super) fn message(&mut self, field: Field, fill: impl FnOnce(&mut Self)) {
-        match self.form {
+        match self.content_type {
             ContentType::Protobuf => {
-                let form = self.form;
-                self.draft.message(field.1, |draft| {
-                    let mut inner = Self { form, draft: std::mem::take(draft) };
+                let content_type = self.content_type;
+                self.document.message(field.1, |document| {
+                    let mut inner = Self { content_type, document: std::mem::take(document) };
                     fill(&mut inner);
-                    *draft = inner.draft;
+                    *document = inner.document;
                 });
             }
             ContentType::Json => {
                 self.key(field);
-                self.draft.text().push(b'{');
+                self.document.text().push(b'{');
                 fill(self);
                 self.close();
-                self.draft.text().push(b',');
+                self.document.text().push(b',');
             }
         }
     }
 
     /// Appends a repeated field, unless it is empty.
-    pub(super) fn list<I: Shown + 'a>(&mut self, field: Field, items: impl Iterator<Item = I>) {
+    pub(super) fn list<I: ListItem + 'a>(&mut self, field: Field, items: impl Iterator<Item = I>) {
         let mut items = items.peekable();
         if items.peek().is_none() {
             return;
         }
-        match self.form {
-            ContentType::Protobuf => self.draft.items(items, Form::protobuf(field.1, write_protobuf)),
+        match self.content_type {
+            ContentType::Protobuf => {
+                self.document.items(items, ItemFormat::protobuf(field.1, write_protobuf))
+            }
             ContentType::Json => {
                 self.key(field);
-                self.draft.text().push(b'[');
-                self.draft.items(items, Form::json(write_json));
-                self.draft.text().extend_from_slice(b"],");
+                self.document.text().push(b'[');
+                self.document.items(items, ItemFormat::json(write_json));
+                self.document.text().extend_from_slice(b"],");
             }
         }
     }
 
     /// Closes the message and returns the document.
-    pub(super) fn finish(mut self) -> Draft<'a> {
-        if self.form == ContentType::Json {
+    pub(super) fn finish(mut self) -> DocumentBuilder<'a> {
+        if self.content_type == ContentType::Json {
             self.close();
         }
-        self.draft
+        self.document
     }
 
     fn key(&mut self, field: Field) {
-        let text = self.draft.text();
+        let text = self.document.text();
         text.push(b'"');
         text.extend_from_slice(field.0.as_bytes());
         text.extend_from_slice(b"\":");
@@ -102,28 +104,28 @@ impl<'a> Sheet<'a> {
 
     /// Closes a JSON object. Every member is followed by a comma, so the brace replaces the last one.
     fn close(&mut self) {
-        let text = self.draft.text();
+        let text = self.document.text();
         text.pop_if(|last| *last == b',');
         text.push(b'}');
     }
 }
 
-fn write_json<I: Shown>(item: I, _number: u32, text: &mut Vec<u8>) {
+fn write_json<I: ListItem>(item: I, _number: u32, text: &mut Vec<u8>) {
     json::write(&*item.message(), Dialect::V1, text);
 }
 
-fn write_protobuf<I: Shown>(item: I, number: u32, bytes: &mut Vec<u8>) {
+fn write_protobuf<I: ListItem>(item: I, number: u32, bytes: &mut Vec<u8>) {
     protobuf::put(bytes, number, &*item.message());
 }
 
 /// An item of a repeated field in the v1 API.
-pub(super) trait Shown: Item {
+pub(super) trait ListItem: Item {
     type Message: Message;
 
     fn message(&self) -> Cow<'_, Self::Message>;
 }
 
-impl Shown for &Arc<Task> {
+impl ListItem for &Arc<Task> {
     type Message = v1::Task;
 
     fn message(&self) -> Cow<'_, v1::Task> {
@@ -131,7 +133,7 @@ impl Shown for &Arc<Task> {
     }
 }
 
-impl Shown for &Arc<Framework> {
+impl ListItem for &Arc<Framework> {
     type Message = get_frameworks::Framework;
 
     fn message(&self) -> Cow<'_, get_frameworks::Framework> {
@@ -139,7 +141,7 @@ impl Shown for &Arc<Framework> {
     }
 }
 
-impl Shown for &Arc<Agent> {
+impl ListItem for &Arc<Agent> {
     type Message = get_agents::Agent;
 
     fn message(&self) -> Cow<'_, get_agents::Agent> {
@@ -148,7 +150,7 @@ impl Shown for &Arc<Agent> {
 }
 
 /// A recovered agent that has not reregistered yet.
-impl Shown for &Arc<AgentInfo> {
+impl ListItem for &Arc<AgentInfo> {
     type Message = AgentInfo;
 
     fn message(&self) -> Cow<'_, AgentInfo> {
@@ -156,7 +158,7 @@ impl Shown for &Arc<AgentInfo> {
     }
 }
 
-impl Shown for (&AgentId, &Arc<ExecutorInfo>) {
+impl ListItem for (&AgentId, &Arc<ExecutorInfo>) {
     type Message = get_executors::Executor;
 
     fn message(&self) -> Cow<'_, get_executors::Executor> {

@@ -26,12 +26,12 @@ impl MasterProcess {
     /// Performs one of the model's effects.
     pub(crate) fn perform(&mut self, cx: &mut Context<Self>, effect: Effect) {
         match effect {
-            Effect::Scheduler { to, event } => self.tell_scheduler(cx, to, *event),
+            Effect::Scheduler { to, event } => self.send_to_scheduler(cx, to, *event),
             Effect::WatchScheduler { framework, connection } => {
                 self.watch_scheduler(cx, &framework, connection);
             }
             Effect::CloseScheduler(connection) => self.close_scheduler(connection),
-            Effect::Agent { to, message } => self.tell_agent(cx, to, &message),
+            Effect::Agent { to, message } => self.send_to_agent(cx, to, &message),
             Effect::WatchAgent { agent, connection } => self.watch_agent(cx, agent, connection),
             Effect::ForgetAgent { agent, connection } => self.forget_agent(&agent, connection),
             Effect::Allocate(input) => {
@@ -84,16 +84,16 @@ impl MasterProcess {
         subject: Subject,
         questions: Vec<(Action, Object)>,
     ) {
-        let mut answer = authorization::answer(&*self.authorizer, &subject, questions).boxed();
-        match (&mut answer).now_or_never() {
+        let mut decisions = authorization::authorize_all(&*self.authorizer, &subject, questions).boxed();
+        match (&mut decisions).now_or_never() {
             Some(allowed) => self.step(cx, Input::Authorized { token, allowed }),
-            None => cx.run(answer, move |master, cx, allowed| {
+            None => cx.run(decisions, move |master, cx, allowed| {
                 master.step(cx, Input::Authorized { token, allowed });
             }),
         }
     }
 
-    fn tell_scheduler(&mut self, cx: &mut Context<Self>, to: ConnectionId, event: SchedulerEvent) {
+    fn send_to_scheduler(&mut self, cx: &mut Context<Self>, to: ConnectionId, event: SchedulerEvent) {
         match self.peers.get(to) {
             Some(Peer::Stream(subscription)) => {
                 let begins = matches!(event, SchedulerEvent::Subscribed { .. });
@@ -103,7 +103,7 @@ impl MasterProcess {
                     ContentType::Protobuf => subscription.stream.send_record(event.into_protobuf_record()),
                 };
                 if begins {
-                    self.beat(cx, to);
+                    self.send_heartbeat(cx, to);
                 }
             }
             Some(Peer::Process { pid, .. }) => {
@@ -115,11 +115,11 @@ impl MasterProcess {
     }
 
     /// Sends a heartbeat now and then at every interval, until the stream closes.
-    fn beat(&mut self, cx: &mut Context<Self>, to: ConnectionId) {
+    fn send_heartbeat(&mut self, cx: &mut Context<Self>, to: ConnectionId) {
         let Some(subscription) = self.peers.subscription(to) else { return };
         let heartbeat = Event { r#type: Some(event::Type::Heartbeat as i32), ..Event::default() };
         if subscription.stream.send(&heartbeat) {
-            cx.delay(HEARTBEAT_INTERVAL, move |master, cx| master.beat(cx, to));
+            cx.delay(HEARTBEAT_INTERVAL, move |master, cx| master.send_heartbeat(cx, to));
         }
     }
 
@@ -154,7 +154,7 @@ impl MasterProcess {
         self.peers.release(connection);
     }
 
-    fn tell_agent(&self, cx: &Context<Self>, to: ConnectionId, message: &ToAgent) {
+    fn send_to_agent(&self, cx: &Context<Self>, to: ConnectionId, message: &ToAgent) {
         if let Some(Peer::Process { pid, .. }) = self.peers.get(to) {
             let (name, bytes) = message.to_wire();
             cx.send_raw(pid, name, bytes);
@@ -175,8 +175,8 @@ impl MasterProcess {
             let old = watched.connection;
             self.peers.unwatch(old, &agent);
         }
-        let lead = self.pinging.lead(self.observers.len());
-        let observer = Observer::new(agent.clone(), pid, cx.pid(), self.pinging, lead);
+        let offset = self.ping_settings.offset(self.observers.len());
+        let observer = Observer::new(agent.clone(), pid, cx.pid(), self.ping_settings, offset);
         self.observers.insert(agent, Watched { observer: cx.node().spawn(observer), connection });
     }
 

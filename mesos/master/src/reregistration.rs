@@ -12,32 +12,32 @@ use crate::process::MasterProcess;
 
 /// The number of decoder actors. It is independent of the CPU count, so that simulations behave the same on
 /// every machine.
-const READERS: usize = 16;
+const DECODERS: usize = 16;
 
 /// The maximum number of reports that are decoded ahead of the master. Without a limit, the decoders would
 /// starve the master of CPU and leave all of its serial work for the end.
-const AHEAD_MAX: usize = 1024;
+const IN_FLIGHT_MAX: usize = 1024;
 
 /// An actor that decodes agents' reports.
 #[derive(Default)]
-pub(crate) struct Reader(ReportReader);
+pub(crate) struct Decoder(ReportReader);
 
-impl Process for Reader {
+impl Process for Decoder {
     const ID_PREFIX: &'static str = "report-reader";
 }
 
 /// The pool of decoders.
 #[derive(Default)]
-pub(crate) struct Readers {
-    pids: Vec<Pid<Reader>>,
+pub(crate) struct Decoders {
+    pids: Vec<Pid<Decoder>>,
     /// The number of reports dispatched to decoders and not yet returned.
-    ahead: usize,
+    in_flight: usize,
     waiting: VecDeque<(Upid, Bytes)>,
 }
 
-impl Readers {
+impl Decoders {
     pub(crate) fn start(node: &Node) -> Self {
-        Self { pids: (0..READERS).map(|_| node.spawn(Reader::default())).collect(), ..Self::default() }
+        Self { pids: (0..DECODERS).map(|_| node.spawn(Decoder::default())).collect(), ..Self::default() }
     }
 
     pub(crate) fn terminate(&self) {
@@ -46,29 +46,29 @@ impl Readers {
 
     /// Returns the decoder for an agent. It is always the same one, so that the agent's latest report is
     /// applied last.
-    fn of(&self, agent: &Upid) -> Option<&Pid<Reader>> {
+    fn of(&self, agent: &Upid) -> Option<&Pid<Decoder>> {
         let mut hasher = DefaultHasher::new();
         agent.hash(&mut hasher);
-        self.pids.get(hasher.finish() as usize % READERS)
+        self.pids.get(hasher.finish() as usize % DECODERS)
     }
 
     /// Dispatches queued reports, but only once there is enough capacity to justify waking the decoders.
-    fn hand_out(&mut self, cx: &Context<MasterProcess>) {
-        if self.ahead > AHEAD_MAX / 2 {
+    fn dispatch(&mut self, cx: &Context<MasterProcess>) {
+        if self.in_flight > IN_FLIGHT_MAX / 2 {
             return;
         }
-        while self.ahead < AHEAD_MAX
+        while self.in_flight < IN_FLIGHT_MAX
             && let Some((from, message)) = self.waiting.pop_front()
-            && let Some(reader) = self.of(&from)
+            && let Some(decoder) = self.of(&from)
         {
             let master = cx.pid();
-            reader.tell(move |reader, _cx| reader.read(from, message, &master));
-            self.ahead += 1;
+            decoder.tell(move |decoder, _cx| decoder.read(from, message, &master));
+            self.in_flight += 1;
         }
     }
 }
 
-impl Reader {
+impl Decoder {
     fn read(&mut self, from: Upid, message: Bytes, master: &Pid<MasterProcess>) {
         // Catch panics: a terminated decoder would never free its in-flight slots, which would block all
         // other agents.
@@ -76,9 +76,9 @@ impl Reader {
         let report = report.unwrap_or_else(|_| Err("internal error while decoding the message".to_owned()));
         drop(message);
         master.tell(move |master, cx| {
-            master.readers.ahead -= 1;
-            master.readers.hand_out(cx);
-            master.agent_joins(cx, &from, |peer, principal| Input::ReregisterAgent {
+            master.decoders.in_flight -= 1;
+            master.decoders.dispatch(cx);
+            master.handle_agent_registration(cx, &from, |peer, principal| Input::ReregisterAgent {
                 peer,
                 principal,
                 report,
@@ -89,8 +89,8 @@ impl Reader {
 
 impl MasterProcess {
     /// Queues a reregistration message to be decoded and passed to the model.
-    pub(crate) fn agent_reports(&mut self, cx: &mut Context<Self>, from: &Upid, message: &Bytes) {
-        self.readers.waiting.push_back((from.clone(), message.clone()));
-        self.readers.hand_out(cx);
+    pub(crate) fn queue_reregistration(&mut self, cx: &mut Context<Self>, from: &Upid, message: &Bytes) {
+        self.decoders.waiting.push_back((from.clone(), message.clone()));
+        self.decoders.dispatch(cx);
     }
 }

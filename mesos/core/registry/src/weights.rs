@@ -12,8 +12,8 @@ impl Registry {
         let weights = &mut self.contents.weights;
         // If a role appears more than once, the last entry wins.
         let mut new: BTreeMap<String, (usize, WeightInfo)> = BTreeMap::new();
-        for (place, info) in infos.into_iter().enumerate() {
-            new.insert(info.role().to_owned(), (place, info));
+        for (index, info) in infos.into_iter().enumerate() {
+            new.insert(info.role().to_owned(), (index, info));
         }
         let mut changed = false;
         for weight in weights.iter_mut() {
@@ -26,7 +26,7 @@ impl Registry {
         }
         changed |= !new.is_empty();
         let mut added: Vec<(usize, WeightInfo)> = new.into_values().collect();
-        added.sort_unstable_by_key(|(place, _)| *place);
+        added.sort_unstable_by_key(|(index, _)| *index);
         weights.extend(added.into_iter().map(|(_, info)| Weight { info }));
         changed
     }

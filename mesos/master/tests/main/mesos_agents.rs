@@ -54,7 +54,7 @@ async fn update(rig: &Rig, scheduler: &mut Scheduler, agent: &mut Peer, id: &Val
         json!({"task_id": task, "state": state, "source": "SOURCE_EXECUTOR", "agent_id": id, "uuid": uuid});
     let update = json!({"framework_id": framework, "slave_id": id, "status": status, "timestamp": 1,
         "uuid": uuid, "latest_state": state});
-    agent.say("StatusUpdate", &json!({"update": update, "pid": agent.upid().to_string()}));
+    agent.send_encoded("StatusUpdate", &json!({"update": update, "pid": agent.upid().to_string()}));
     let status = loop {
         let event = scheduler.events.next().await;
         if event["type"] == "UPDATE" {
@@ -65,7 +65,7 @@ async fn update(rig: &Rig, scheduler: &mut Scheduler, agent: &mut Peer, id: &Val
     let acknowledge = json!({"agent_id": id, "task_id": task, "uuid": status["uuid"]});
     rig.call(scheduler, json!({"type": "ACKNOWLEDGE", "acknowledge": acknowledge})).await;
     let expected = json!({"slave_id": id, "framework_id": framework, "task_id": task, "uuid": uuid});
-    assert_eq!(agent.hear("StatusUpdateAcknowledgement").await, expected);
+    assert_eq!(agent.receive_decoded("StatusUpdateAcknowledgement").await, expected);
 }
 
 async fn shown(rig: &Rig) -> Value {
@@ -77,20 +77,20 @@ async fn mesos_agent_registers_and_runs_a_task() {
     for version in VERSIONS {
         let rig = Rig::start().await;
         let mut agent = Peer::start(&rig, "slave(1)").await;
-        agent.say("RegisterSlave", &registration(version));
-        let registered = agent.hear("SlaveRegistered").await;
+        agent.send_encoded("RegisterSlave", &registration(version));
+        let registered = agent.receive_decoded("SlaveRegistered").await;
         assert_eq!(registered["connection"]["total_ping_timeout_seconds"], 75.0);
         let id = &registered["slave_id"];
         let mut scheduler = rig.framework().await;
         let offer = scheduler.offer().await;
         rig.launch(&scheduler, &offer, json!([task("t", &offer, 1.0)])).await;
-        let run = agent.hear("RunTask").await;
+        let run = agent.receive_decoded("RunTask").await;
         assert_eq!((&run["framework"]["id"], &run["task"]["agent_id"]), (&scheduler.framework_id, id));
         assert_eq!(run["task"]["command"]["value"], "sleep 1");
         assert_eq!(run["task"]["resources"][0]["allocation_info"]["role"], "*");
         // A 1.5 agent drops the task if the resource version differs from its own.
-        for told in run["resource_version_uuids"].as_array().into_iter().flatten() {
-            assert_eq!(told["uuid"], registration(version)["resource_version_uuid"]);
+        for returned in run["resource_version_uuids"].as_array().into_iter().flatten() {
+            assert_eq!(returned["uuid"], registration(version)["resource_version_uuid"]);
         }
         for state in ["TASK_RUNNING", "TASK_FINISHED"] {
             update(&rig, &mut scheduler, &mut agent, id, state).await;
@@ -105,15 +105,15 @@ async fn mesos_agent_reregisters_with_its_task_and_reservation() {
     for version in VERSIONS {
         let rig = Rig::start().await;
         let mut agent = Peer::start(&rig, "slave(1)").await;
-        agent.say("ReregisterSlave", &report(version, "S7", "t"));
-        let id = agent.hear("SlaveReregistered").await["slave_id"].clone();
+        agent.send_encoded("ReregisterSlave", &report(version, "S7", "t"));
+        let id = agent.receive_decoded("SlaveReregistered").await["slave_id"].clone();
         assert_eq!(id["value"], "S7");
         let before = shown(&rig).await;
         assert_eq!(before["used_resources"]["cpus"], 1.0);
         assert_eq!(before["reserved_resources"]["web"]["cpus"], 1.0);
         let mut scheduler = rig.subscribe(framework()).await;
-        scheduler.welcomed().await;
-        assert_eq!(agent.hear("UpdateFramework").await["framework_id"]["value"], "F");
+        scheduler.expect_subscribed().await;
+        assert_eq!(agent.receive_decoded("UpdateFramework").await["framework_id"]["value"], "F");
         update(&rig, &mut scheduler, &mut agent, &id, "TASK_FINISHED").await;
         assert_eq!(shown(&rig).await["used_resources"]["cpus"], 0.0);
         rig.node.shutdown().await;
@@ -124,11 +124,11 @@ async fn mesos_agent_reregisters_with_its_task_and_reservation() {
 async fn version_1_4_agent_reports_revocable_resources_without_the_1_5_flag() {
     let rig = Rig::start().await;
     let mut agent = Peer::start(&rig, "slave(1)").await;
-    agent.say("RegisterSlave", &registration("1.4.1"));
-    let id = agent.hear("SlaveRegistered").await["slave_id"].clone();
-    let mut lent = scalar("cpus", 2.0);
-    lent["revocable"] = json!({});
-    agent.say("UpdateSlave", &json!({"slave_id": id, "oversubscribed_resources": [lent]}));
+    agent.send_encoded("RegisterSlave", &registration("1.4.1"));
+    let id = agent.receive_decoded("SlaveRegistered").await["slave_id"].clone();
+    let mut revocable = scalar("cpus", 2.0);
+    revocable["revocable"] = json!({});
+    agent.send_encoded("UpdateSlave", &json!({"slave_id": id, "oversubscribed_resources": [revocable]}));
     agent.round_trip(&rig).await;
     assert_eq!(rig.metric("master/cpus_revocable_total").await, Some(2.0));
     rig.node.shutdown().await;
@@ -139,14 +139,14 @@ async fn reservation_format_follows_the_agent_capabilities() {
     let rig = Rig::start().await;
     let mut agent = Peer::start(&rig, "slave(1)").await;
     let mut report = report("1.4.1", "S7", "t");
-    agent.say("ReregisterSlave", &report);
-    agent.hear("SlaveReregistered").await;
-    agent.say("ReregisterSlave", &report);
+    agent.send_encoded("ReregisterSlave", &report);
+    agent.receive_decoded("SlaveReregistered").await;
+    agent.send_encoded("ReregisterSlave", &report);
     let list = json!([{"type": "DYNAMIC", "role": "web", "principal": "ops"}]);
-    assert_eq!(agent.hear("CheckpointResources").await["resources"][0]["reservations"], list);
+    assert_eq!(agent.receive_decoded("CheckpointResources").await["resources"][0]["reservations"], list);
     report["agent_capabilities"] = json!([{"type": "MULTI_ROLE"}]);
-    agent.say("ReregisterSlave", &report);
-    assert_eq!(agent.hear("CheckpointResources").await["resources"], json!([reserved()]));
+    agent.send_encoded("ReregisterSlave", &report);
+    assert_eq!(agent.receive_decoded("CheckpointResources").await["resources"], json!([reserved()]));
     rig.node.shutdown().await;
 }
 
@@ -155,9 +155,9 @@ async fn agent_older_than_1_0_or_without_a_valid_version_is_ignored() {
     let rig = Rig::start().await;
     let mut agent = Peer::start(&rig, "slave(1)").await;
     for (number, version) in ["0.28.2", "", "new", "1.4.1"].into_iter().enumerate() {
-        agent.say("ReregisterSlave", &report(version, &format!("S{number}"), "t"));
+        agent.send_encoded("ReregisterSlave", &report(version, &format!("S{number}"), "t"));
     }
-    assert_eq!(agent.hear("SlaveReregistered").await["slave_id"]["value"], "S3");
+    assert_eq!(agent.receive_decoded("SlaveReregistered").await["slave_id"]["value"], "S3");
     assert_eq!(rig.get("/state").await.json()["activated_slaves"], 1.0);
     rig.node.shutdown().await;
 }

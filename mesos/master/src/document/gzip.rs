@@ -16,59 +16,59 @@ const HEAD: [u8; 10] = [0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff];
 const END: [u8; 5] = [1, 0, 0, 0xff, 0xff];
 
 /// Shorter text is stored uncompressed.
-const PACKED_BYTES_MIN: usize = 256;
+const COMPRESSION_BYTES_MIN: usize = 256;
 
 /// Deflate-compressed text with its checksum.
-pub(super) struct Packed {
+pub(super) struct Compressed {
     blocks: Bytes,
     checksum: Crc,
 }
 
-impl Packed {
+impl Compressed {
     pub(super) fn new(text: &[u8]) -> Self {
         let mut checksum = Crc::new();
         checksum.update(text);
-        let blocks = if text.len() < PACKED_BYTES_MIN { copied(text) } else { deflated(text) };
+        let blocks = if text.len() < COMPRESSION_BYTES_MIN { stored_block(text) } else { deflated(text) };
         Self { blocks: blocks.into(), checksum }
     }
 }
 
 /// Compresses the sections into a single gzip member, because many clients read only the first.
-pub(super) fn pack(sections: &[Section]) -> Vec<Bytes> {
+pub(super) fn compress(sections: &[Section]) -> Vec<Bytes> {
     background::each(sections, |section| {
-        if let Section::Piece(piece, _) = section {
-            piece.packed();
+        if let Section::Fragment(fragment, _) = section {
+            fragment.compressed();
         }
     });
-    let mut whole = Whole { parts: vec![Bytes::from_static(&HEAD)], checksum: Crc::new() };
+    let mut member = GzipMember { parts: vec![Bytes::from_static(&HEAD)], checksum: Crc::new() };
     // The short text between two fragments.
     let mut between = Vec::new();
     for section in sections {
         match section {
             Section::Text(text) => between.extend_from_slice(text),
-            Section::Piece(piece, first) => {
+            Section::Fragment(fragment, first) => {
                 if !first {
-                    between.extend_from_slice(piece.separator());
+                    between.extend_from_slice(fragment.separator());
                 }
-                whole.push(&Packed::new(&between));
+                member.push(&Compressed::new(&between));
                 between.clear();
-                whole.push(piece.packed());
+                member.push(fragment.compressed());
             }
         }
     }
-    whole.push(&Packed::new(&between));
-    whole.end()
+    member.push(&Compressed::new(&between));
+    member.end()
 }
 
-struct Whole {
+struct GzipMember {
     parts: Vec<Bytes>,
     checksum: Crc,
 }
 
-impl Whole {
-    fn push(&mut self, packed: &Packed) {
-        self.parts.push(packed.blocks.clone());
-        self.checksum.combine(&packed.checksum);
+impl GzipMember {
+    fn push(&mut self, compressed: &Compressed) {
+        self.parts.push(compressed.blocks.clone());
+        self.checksum.combine(&compressed.checksum);
     }
 
     fn end(mut self) -> Vec<Bytes> {
@@ -81,7 +81,7 @@ impl Whole {
 }
 
 /// Returns a stored (uncompressed) block, or nothing if `text` is empty.
-fn copied(text: &[u8]) -> Vec<u8> {
+fn stored_block(text: &[u8]) -> Vec<u8> {
     let Ok(length @ 1..) = u16::try_from(text.len()) else { return Vec::new() };
     let mut block = vec![0];
     block.extend_from_slice(&length.to_le_bytes());
@@ -98,8 +98,8 @@ fn deflated(text: &[u8]) -> Vec<u8> {
         let rest =
             usize::try_from(deflate.total_in()).ok().and_then(|read| text.get(read..)).unwrap_or_default();
         // Compression only needs output space, so it is not expected to fail.
-        let went_on = deflate.compress_vec(rest, &mut blocks, FlushCompress::Full).is_ok();
-        if !went_on || (deflate.total_in() == text.len() as u64 && blocks.len() < blocks.capacity()) {
+        let succeeded = deflate.compress_vec(rest, &mut blocks, FlushCompress::Full).is_ok();
+        if !succeeded || (deflate.total_in() == text.len() as u64 && blocks.len() < blocks.capacity()) {
             return blocks;
         }
         blocks.reserve(text.len() / 4 + 64);

@@ -4,7 +4,7 @@ use std::sync::{Arc, OnceLock, Weak};
 
 use bytes::Bytes;
 
-use super::gzip::Packed;
+use super::gzip::Compressed;
 
 /// The maximum number of items in a fragment. The average is about half of this.
 const ITEMS_MAX: usize = 128;
@@ -38,7 +38,7 @@ impl<K: Sync, T: Send + Sync + 'static> Item for (&K, &Arc<T>) {
 
 /// The serialization format of list items. Within one kind of document, an entity in a given field must
 /// always use the same format.
-pub(crate) struct Form<I> {
+pub(crate) struct ItemFormat<I> {
     separator: &'static [u8],
     /// The protobuf field number of the items.
     number: u32,
@@ -46,7 +46,7 @@ pub(crate) struct Form<I> {
     write: fn(I, u32, &mut Vec<u8>),
 }
 
-impl<I> Form<I> {
+impl<I> ItemFormat<I> {
     /// Returns a format that separates items with commas.
     pub(crate) fn json(write: fn(I, u32, &mut Vec<u8>)) -> Self {
         Self { separator: b",", number: 0, write }
@@ -58,24 +58,24 @@ impl<I> Form<I> {
     }
 }
 
-impl<I> Clone for Form<I> {
+impl<I> Clone for ItemFormat<I> {
     fn clone(&self) -> Self {
         *self
     }
 }
 
-impl<I> Copy for Form<I> {}
+impl<I> Copy for ItemFormat<I> {}
 
 /// Consecutive list items.
 pub(super) struct Group<I> {
-    form: Form<I>,
+    format: ItemFormat<I>,
     items: Vec<I>,
     addresses: Vec<usize>,
 }
 
 impl<I: Item> Group<I> {
-    pub(super) fn new(form: Form<I>) -> Self {
-        Self { form, items: Vec::new(), addresses: Vec::new() }
+    pub(super) fn new(format: ItemFormat<I>) -> Self {
+        Self { format, items: Vec::new(), addresses: Vec::new() }
     }
 
     pub(super) fn is_empty(&self) -> bool {
@@ -94,30 +94,30 @@ impl<I: Item> Group<I> {
 }
 
 /// A type-erased group of items that has not been serialized yet.
-pub(super) trait Unwritten: Send + Sync {
+pub(super) trait PendingFragment: Send + Sync {
     /// Returns the cache key of the fragment for these items.
     fn key(&self) -> u64;
 
     /// Returns whether `fragment` contains exactly these items.
-    fn is_written_in(&self, piece: &Piece) -> bool;
+    fn matches(&self, fragment: &Fragment) -> bool;
 
-    fn write(&self) -> Piece;
+    fn write(&self) -> Fragment;
 }
 
-impl<I: Item> Unwritten for Group<I> {
+impl<I: Item> PendingFragment for Group<I> {
     fn key(&self) -> u64 {
         let mix = |key: u64, address: &usize| {
             (key.rotate_left(5) ^ *address as u64).wrapping_mul(0x517c_c1b7_2722_0a95)
         };
-        self.addresses.iter().fold(u64::from(self.form.number), mix)
+        self.addresses.iter().fold(u64::from(self.format.number), mix)
     }
 
-    fn is_written_in(&self, piece: &Piece) -> bool {
-        piece.number == self.form.number && piece.entities.are_at(&self.addresses)
+    fn matches(&self, fragment: &Fragment) -> bool {
+        fragment.number == self.format.number && fragment.entities.are_at(&self.addresses)
     }
 
-    fn write(&self) -> Piece {
-        let Form { separator, number, write } = self.form;
+    fn write(&self) -> Fragment {
+        let ItemFormat { separator, number, write } = self.format;
         let mut text = Vec::new();
         for item in &self.items {
             text.extend_from_slice(separator);
@@ -126,42 +126,42 @@ impl<I: Item> Unwritten for Group<I> {
         text.shrink_to_fit();
         let entities: Vec<Weak<I::Entity>> =
             self.items.iter().map(|item| Arc::downgrade(item.entity())).collect();
-        Piece {
+        Fragment {
             key: self.key(),
             number,
             entities: Box::new(entities),
             text: text.into(),
             separator: separator.len(),
-            packed: OnceLock::new(),
+            compressed: OnceLock::new(),
         }
     }
 }
 
 /// Weak references that pin the addresses of entities. While they are held, no other entity can reuse an
 /// address, and modifying an entity moves it to a new one.
-trait Places: Send + Sync {
+trait EntityAddresses: Send + Sync {
     fn are_at(&self, addresses: &[usize]) -> bool;
 }
 
-impl<T: Send + Sync> Places for Vec<Weak<T>> {
+impl<T: Send + Sync> EntityAddresses for Vec<Weak<T>> {
     fn are_at(&self, addresses: &[usize]) -> bool {
         let mut both = self.iter().zip(addresses);
-        self.len() == addresses.len() && both.all(|(place, address)| place.as_ptr().addr() == *address)
+        self.len() == addresses.len() && both.all(|(entity, address)| entity.as_ptr().addr() == *address)
     }
 }
 
 /// A serialized group of items.
-pub(super) struct Piece {
+pub(super) struct Fragment {
     key: u64,
     number: u32,
-    entities: Box<dyn Places>,
+    entities: Box<dyn EntityAddresses>,
     /// The serialized items, each preceded by a separator.
     text: Bytes,
     separator: usize,
-    packed: OnceLock<Packed>,
+    compressed: OnceLock<Compressed>,
 }
 
-impl Piece {
+impl Fragment {
     pub(super) fn key(&self) -> u64 {
         self.key
     }
@@ -178,7 +178,7 @@ impl Piece {
     }
 
     /// Returns the compressed text without the leading separator. The result is cached.
-    pub(super) fn packed(&self) -> &Packed {
-        self.packed.get_or_init(|| Packed::new(&self.text[self.separator..]))
+    pub(super) fn compressed(&self) -> &Compressed {
+        self.compressed.get_or_init(|| Compressed::new(&self.text[self.separator..]))
     }
 }
