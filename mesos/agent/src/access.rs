@@ -1,4 +1,4 @@
-//! Who must show who he is to the agent, and as whom the agent shows itself to its master.
+//! HTTP authentication realms of the agent, and the credentials that the agent and its executors use.
 
 use std::collections::BTreeMap;
 
@@ -10,31 +10,31 @@ use mesos_modules::AccessModules;
 
 use crate::flags::AgentFlags;
 
-/// What of the HTTP API only tells something.
+/// The realm of read-only HTTP endpoints.
 pub(crate) const READONLY: &str = "mesos-agent-readonly";
-/// What of it may change something.
+/// The realm of HTTP endpoints that can modify state.
 pub(crate) const READWRITE: &str = "mesos-agent-readwrite";
-/// The API of executors.
+/// The realm of the executor API.
 pub(crate) const EXECUTOR: &str = "mesos-agent-executor";
 
-/// The process that answers paths that name none.
+/// The process that handles paths without a process ID prefix.
 const DELEGATE: &str = "slave(1)";
 
-/// As whom an agent and those that it starts show themselves.
+/// Credentials of the agent and of the executors and resource providers that it starts.
 #[derive(Default)]
 pub(crate) struct Identity {
-    /// To the master.
+    /// The credential for authenticating with the master.
     pub(crate) credential: Option<Credential>,
-    /// Makes what executors show to the agent, if they must show anything.
+    /// Issues the tokens that executors authenticate with. `None` without `--jwt_secret_key`.
     pub(crate) tokens: Option<JwtAuthenticator>,
 }
 
-/// What a node needs to be that of an agent.
+/// Configures a node to host an agent.
 pub(crate) fn prepare(node: NodeBuilder) -> NodeBuilder {
     node.delegate(DELEGATE).pages_realm(READONLY).settings_realm(READWRITE)
 }
 
-/// The realms that the flags want closed for all but those whom `--http_credentials` knows.
+/// Returns the realms in which the flags require authentication against `--http_credentials`.
 fn wanted(flags: &AgentFlags) -> impl Iterator<Item = Wanted<'_>> {
     let all = [
         (flags.access.authenticate_http_readonly, READONLY, "authenticate_http_readonly"),
@@ -45,12 +45,13 @@ fn wanted(flags: &AgentFlags) -> impl Iterator<Item = Wanted<'_>> {
     all.map(move |(_, realm, flag)| Wanted { realm, flag, ways, needs })
 }
 
-/// Lets nobody in for now whom the flags want to be known.
+/// Rejects all requests in the realms that require authentication, until [`guard`] installs their
+/// authenticators.
 pub(crate) fn close(node: &Node, flags: &AgentFlags) {
     wanted(flags).for_each(|wanted| access::close(node, wanted.realm));
 }
 
-/// Closes those realms that the flags want closed.
+/// Installs authenticators in the realms that require authentication, and loads the agent's credentials.
 pub(crate) fn guard(
     node: &Node,
     flags: &AgentFlags,
@@ -75,17 +76,17 @@ pub(crate) fn guard(
     Ok(Identity { credential, tokens: made })
 }
 
-/// What the containers of all local providers begin with.
+/// The container ID prefix of all local resource providers.
 const PROVIDER_CONTAINERS: &str = "org-apache-mesos-rp-local-";
 
 impl Identity {
-    /// What the agent's own resource providers show to it, if they can show anything.
+    /// Returns the token that local resource providers authenticate with, if the agent has a signing key.
     pub(crate) fn provider_token(&self) -> Option<String> {
         let claims = BTreeMap::from([("cid_prefix".to_owned(), PROVIDER_CONTAINERS.to_owned())]);
         self.tokens.as_ref()?.token(&claims).ok()
     }
 
-    /// What an executor shows to the agent, if it must show anything.
+    /// Returns the token that an executor authenticates with, if the agent has a signing key.
     pub(crate) fn token(
         &self,
         container: &ContainerId,
@@ -98,6 +99,9 @@ impl Identity {
             ("eid".to_owned(), executor.executor_id.value.clone()),
             ("cid".to_owned(), container.value.clone()),
         ]);
-        tokens.token(&claims).map(Some).map_err(|error| format!("no token can be made: {error}"))
+        tokens
+            .token(&claims)
+            .map(Some)
+            .map_err(|error| format!("failed to generate the executor's authentication token: {error}"))
     }
 }

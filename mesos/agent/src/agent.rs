@@ -1,4 +1,4 @@
-//! The handle of a running agent.
+//! The handle to a running agent.
 
 use libprocess::{Future, Node, NodeBuilder, Pid, Upid};
 use mesos_workload::{Executor, Workload};
@@ -9,12 +9,12 @@ use crate::flags::AgentFlags;
 use crate::process::AgentProcess;
 use crate::start::{self, Parts};
 
-/// Why a running agent could not go on.
+/// The fatal error that stopped a running agent.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("the agent ended: {0}")]
+#[error("the agent exited: {0}")]
 pub struct AgentFailed(pub String);
 
-/// A running agent. Dropping the handle does not end it.
+/// A running agent. Dropping the handle does not stop it.
 #[derive(Clone, Debug)]
 pub struct Agent {
     pid: Pid<AgentProcess>,
@@ -22,73 +22,73 @@ pub struct Agent {
 }
 
 impl Agent {
-    /// A node that is to have an agent: the agent answers paths that name no process, and who must show who he is to read
-    /// of the agent, or to change something, must do so for the node's own pages, too.
+    /// Configures a node to host an agent. The agent handles paths without a process ID prefix, and its
+    /// read-only and read-write authentication realms also cover the node's own endpoints.
     pub fn prepare(node: NodeBuilder) -> NodeBuilder {
         crate::access::prepare(node)
     }
 
-    /// Starts an agent on a [prepared](Agent::prepare) node: takes up what an earlier one with the same work directory left, then
-    /// looks for its master.
+    /// Starts an agent on a [prepared](Agent::prepare) node. The agent recovers the state checkpointed in its
+    /// work directory, then starts master detection.
     ///
     /// # Errors
     ///
-    /// When a flag makes no sense, or what was left cannot be taken up with this configuration.
+    /// Fails if a flag is invalid, or if the checkpointed state cannot be recovered with this configuration.
     pub async fn start(node: &Node, flags: AgentFlags, parts: Parts) -> Result<Agent, StartError> {
         let (pid, finished) = start::spawn(node, flags, parts).await?;
         Ok(Agent { pid, finished })
     }
 
-    /// The agent's address as a process.
+    /// Returns the UPID of the agent's process.
     pub fn upid(&self) -> &Upid {
         self.pid.upid()
     }
 
-    /// What the agent knows at this moment.
+    /// Returns a snapshot of the agent's state.
     ///
-    /// The future fails if the agent has ended.
+    /// The future fails if the agent has exited.
     #[must_use]
     pub fn workload(&self) -> Future<Workload> {
         self.pid.ask(|agent, _cx| agent.workload.clone())
     }
 
-    /// Ready when the agent has ended: after a clean-up, because its master told it to, or it was stopped.
+    /// Waits until the agent exits: after cleanup, at the master's request, or because it was stopped.
     ///
     /// # Errors
     ///
-    /// Why the agent could not go on.
+    /// Returns the fatal error that stopped the agent, if any.
     ///
     /// # Cancel safety
     ///
-    /// Dropping the future changes nothing.
+    /// This method is cancel safe.
     pub async fn finished(&self) -> Result<(), AgentFailed> {
         let mut finished = self.finished.clone();
         match finished.wait_for(Option::is_some).await.as_deref() {
             Ok(Some(Err(reason))) => Err(AgentFailed(reason.clone())),
-            // Without a word it was ended together with its node.
+            // If no outcome was sent, the agent was stopped together with its node.
             _ => Ok(()),
         }
     }
 
-    /// Ends the agent's process. Executors that survive a restart go on; all others are ended with it.
+    /// Stops the agent. Checkpointed executors keep running; all others are destroyed.
     pub async fn stop(&self) {
         self.end_executors(|executor| !executor.checkpoint).await;
     }
 
-    /// Ends the agent's process and, without a grace period, all executors.
+    /// Stops the agent and destroys all executors without a grace period.
     pub async fn kill(&self) {
         self.end_executors(|_| true).await;
     }
 
     async fn end_executors(&self, which: fn(&Executor) -> bool) {
         let ended = self.pid.ask_future(move |agent, _cx| agent.destroy_executors(which)).await;
-        // The agent may have ended by itself.
+        // The agent may have exited already.
         drop(ended);
         self.pid.terminate_after_queued();
         let _ = self.pid.wait().await;
     }
 
-    /// Leaves the cluster: tells the master, ends everything that runs, and then the agent.
+    /// Leaves the cluster: unregisters from the master, shuts down all executors, and then stops the agent.
     pub async fn leave(&self) {
         self.pid.tell(|agent, cx| agent.leave(cx));
         let _ = self.pid.wait().await;
@@ -96,7 +96,7 @@ impl Agent {
 }
 
 impl AgentProcess {
-    /// Destroys the containers of some executors.
+    /// Destroys the containers of the executors that match `which`.
     fn destroy_executors(&mut self, which: fn(&Executor) -> bool) -> Future<()> {
         let executors =
             self.workload.frameworks().values().flat_map(|framework| framework.executors.values());

@@ -1,4 +1,4 @@
-//! What is written to disk and read from it. Everything here blocks: it runs off the actors.
+//! Checkpoint and volume I/O. All functions block, so they must run outside of actors.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 use mesos_workload::recovery::Disk;
 use mesos_workload::{File, VolumeRemoval, records};
 
-/// Replaces files, in order, creating the directories above them. A crash leaves each of them as it was
-/// or as it shall be.
+/// Atomically replaces each file, in order, creating parent directories. After a crash, each file has either
+/// its old or its new content.
 ///
 /// # Errors
 ///
-/// The first file that could not be written, as text for people; those before it are.
+/// Returns a message for the first file that could not be written. Earlier files remain written.
 pub(crate) fn write_files(files: &[File]) -> Result<(), String> {
     for file in files {
         if let Some(directory) = file.path.parent() {
@@ -24,15 +24,15 @@ pub(crate) fn write_files(files: &[File]) -> Result<(), String> {
     Ok(())
 }
 
-/// Appends a record to a file so that the whole of it is on disk, or none.
+/// Durably appends a record to a file, either completely or not at all.
 ///
 /// # Errors
 ///
-/// When it could not be written; what was written of it has been taken back then.
+/// Fails if the record could not be written. A partial write is rolled back.
 pub(crate) fn append_record(path: &Path, record: &[u8]) -> Result<(), String> {
     let failed = |error: io::Error| format!("failed to append to '{}': {error}", path.display());
     let mut file = match OpenOptions::new().append(true).open(path) {
-        // The file appears with its first record, so that one without is known to be damaged.
+        // Create the file together with its first record, so that an empty file can be treated as corrupt.
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
             return write_files(&[File { path: path.to_owned(), content: record.to_vec() }]);
         }
@@ -41,18 +41,18 @@ pub(crate) fn append_record(path: &Path, record: &[u8]) -> Result<(), String> {
     let length = file.metadata().map_err(failed)?.len();
     let written = file.write_all(record).and_then(|()| file.sync_data());
     if let Err(error) = written {
-        // A part of a record in the middle of the file would make the rest of it unreadable.
+        // A partial record in the middle of the file would make the rest of it unreadable.
         file.set_len(length).map_err(failed)?;
         return Err(failed(error));
     }
     Ok(())
 }
 
-/// Makes links point to directories, creating these, whatever was there before.
+/// Points each symlink at its target directory, creating the directory and replacing any existing link.
 ///
 /// # Errors
 ///
-/// The first that could not be made, as text for people.
+/// Returns a message for the first link that could not be created.
 pub(crate) fn make_links(links: &[(PathBuf, PathBuf)]) -> Result<(), String> {
     for (link, target) in links {
         let failed = |error: io::Error| {
@@ -71,29 +71,29 @@ pub(crate) fn make_links(links: &[(PathBuf, PathBuf)]) -> Result<(), String> {
     Ok(())
 }
 
-/// Reservations and volumes to put in force.
+/// Reservations and persistent volumes to commit.
 #[derive(Debug, Clone)]
 pub(crate) struct ResourceSync {
-    /// What becomes of operations by this: it is there before them.
+    /// The resulting operation states. They are checkpointed before the resources.
     pub(crate) operations: Option<File>,
     pub(crate) target: PathBuf,
     pub(crate) info: PathBuf,
-    /// Nothing if they are in force already.
+    /// The encoded resources, or `None` if they are already committed.
     pub(crate) content: Option<Vec<u8>>,
     pub(crate) create: Vec<PathBuf>,
     pub(crate) remove: Vec<VolumeRemoval>,
 }
 
-/// Writes down what is to be, makes it so, and then says that it is: a crash at any time is made good by
-/// doing it all again.
+/// Checkpoints the target resources, syncs the volume directories, and then commits the target. The sequence
+/// is idempotent, so it can be repeated after a crash at any point.
 ///
 /// # Errors
 ///
-/// What could not be done, as text for people.
+/// Returns a message for the step that failed.
 pub(crate) fn sync_resources(sync: &ResourceSync) -> Result<(), String> {
     write_files(sync.operations.as_slice())?;
     let Some(content) = &sync.content else { return Ok(()) };
-    // That of an attempt that failed would not fit the new copy.
+    // A target left by a failed attempt would not match the new backup copy.
     stout::fs::remove_file(&sync.target).map_err(|error| error.to_string())?;
     let target = File { path: sync.target.clone(), content: content.clone() };
     write_files(&[records::copy(&target), target])?;
@@ -101,11 +101,12 @@ pub(crate) fn sync_resources(sync: &ResourceSync) -> Result<(), String> {
     commit_resources(&sync.target, &sync.info)
 }
 
-/// Removes directories of volumes and then creates others: a new volume may have the place of one that goes.
+/// Removes volume directories before creating new ones, because a new volume may reuse the path of a removed
+/// one.
 ///
 /// # Errors
 ///
-/// What could not be done, as text for people.
+/// Returns a message for the first directory that could not be removed or created.
 pub(crate) fn sync_volumes(create: &[PathBuf], remove: &[VolumeRemoval]) -> Result<(), String> {
     for VolumeRemoval { path, keep_root } in remove {
         let removed = if *keep_root { stout::fs::empty_dir(path) } else { stout::fs::remove_dir(path) };
@@ -118,31 +119,31 @@ pub(crate) fn sync_volumes(create: &[PathBuf], remove: &[VolumeRemoval]) -> Resu
     Ok(())
 }
 
-/// Makes the target of reservations and volumes the state that is in force.
+/// Commits the target reservations and volumes by renaming `target` to `info`.
 ///
 /// # Errors
 ///
-/// When the file cannot be renamed.
+/// Fails if the file cannot be renamed.
 pub(crate) fn commit_resources(target: &Path, info: &Path) -> Result<(), String> {
     let rename = |from: &Path, to: &Path| {
         fs::rename(from, to).map_err(|error| format!("failed to rename '{}': {error}", from.display()))
     };
     let settle = || info.parent().map_or(Ok(()), stout::fs::sync_dir).map_err(|error| error.to_string());
     let (target_copy, info_copy) = (records::copy_path(target), records::copy_path(info));
-    // A crash may leave the file without a copy, but never beside that of another.
+    // A crash may leave the file without a backup copy, but never next to the copy of another version.
     stout::fs::remove_file(&info_copy).map_err(|error| error.to_string())?;
     settle()?;
     rename(target, info)?;
     settle()?;
-    // The target of an agent of Mesos has none.
+    // A target written by an Apache Mesos agent has no backup copy.
     if target_copy.exists() { rename(&target_copy, &info_copy) } else { Ok(()) }
 }
 
-/// Cuts files off where their last whole record ends.
+/// Truncates files to the end of their last complete record.
 ///
 /// # Errors
 ///
-/// The first file that could not be cut.
+/// Returns a message for the first file that could not be truncated.
 pub(crate) fn truncate(files: &[(PathBuf, u64)]) -> Result<(), String> {
     for (path, length) in files {
         let cut = OpenOptions::new().write(true).open(path).and_then(|file| {
@@ -154,11 +155,11 @@ pub(crate) fn truncate(files: &[(PathBuf, u64)]) -> Result<(), String> {
     Ok(())
 }
 
-/// Removes the checkpoints below a directory that were left empty: a later start would take them for damage.
+/// Removes empty checkpoint files under a directory, because a later start would treat them as corrupt.
 ///
 /// # Errors
 ///
-/// The first that could not be looked at or removed.
+/// Returns a message for the first entry that could not be inspected or removed.
 pub(crate) fn remove_empty_checkpoints(directory: &Path) -> Result<(), String> {
     let failed =
         |error: io::Error| format!("failed to remove empty files in '{}': {error}", directory.display());
@@ -178,7 +179,7 @@ pub(crate) fn remove_empty_checkpoints(directory: &Path) -> Result<(), String> {
     Ok(())
 }
 
-/// The file system as recovery sees it.
+/// The real file system, as used by recovery.
 pub(crate) struct StdDisk;
 
 impl Disk for StdDisk {
@@ -195,7 +196,7 @@ impl Disk for StdDisk {
         let mut names = Vec::new();
         for entry in entries {
             let entry = entry.map_err(failed)?;
-            // The type is that of the entry itself: a link to a directory is none.
+            // `file_type` does not follow symlinks, so links to directories are skipped.
             if entry.file_type().map_err(failed)?.is_dir() {
                 names.push(entry.file_name().to_string_lossy().into_owned());
             }
@@ -218,7 +219,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_that_cannot_be_written_leaves_the_file_as_it_was() {
+    fn records_are_appended_and_a_write_error_names_the_file() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("tasks/t/task.updates");
         append_record(&path, b"one").unwrap();
@@ -229,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn links_follow_the_newest_run() {
+    fn links_point_to_the_latest_run() {
         let directory = tempfile::tempdir().unwrap();
         let (link, runs) = (directory.path().join("runs/latest"), directory.path().join("runs"));
         for run in ["a", "b"] {
@@ -242,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn volumes_appear_and_go_and_mount_points_stay() {
+    fn sync_creates_and_removes_volumes_but_keeps_mount_points() {
         let directory = tempfile::tempdir().unwrap();
         let path = |name: &str| directory.path().join(name);
         fs::create_dir_all(path("mount/below")).unwrap();
@@ -272,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn volume_in_the_place_of_a_destroyed_one_is_there_and_empty() {
+    fn volume_that_reuses_a_destroyed_path_is_empty() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("v");
         fs::create_dir_all(path.join("old")).unwrap();
@@ -282,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn a_torn_tail_is_cut_off() {
+    fn partial_last_record_is_truncated() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("task.updates");
         fs::write(&path, b"whole-torn").unwrap();

@@ -1,4 +1,4 @@
-//! The Docker containerizer of an agent.
+//! Setup of the Docker containerizer.
 
 use std::sync::Arc;
 
@@ -8,7 +8,7 @@ use mesos_containerizer::{Containerizer, Helper};
 use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;
 
-/// Puts the Docker containerizer in front of `mesos`, if the flags name it.
+/// Composes the Docker containerizer with `mesos` if `--containerizers` includes it.
 pub(crate) async fn compose(
     node: &Node,
     flags: &AgentFlags,
@@ -25,7 +25,7 @@ pub(crate) async fn compose(
     let unusable =
         |reason: String| invalid("docker_socket")(format!("{}: {reason}", flags.docker_socket.display()));
     let options = mesos_docker::Options {
-        // Executors work in other directories.
+        // The path must be absolute because executors have other working directories.
         socket: std::path::absolute(&flags.docker_socket).map_err(|error| unusable(error.to_string()))?,
         timeout: flags.docker_timeout,
         pull_timeout: flags.docker_pull_timeout,

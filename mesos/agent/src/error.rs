@@ -5,25 +5,25 @@ use std::path::PathBuf;
 use mesos_coordination::DetectorError;
 use mesos_daemon::access::AccessError;
 
-/// Why an agent cannot start.
+/// An error that prevents the agent from starting.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum StartError {
-    /// A flag makes no sense here.
+    /// A flag has an invalid value.
     #[error("invalid flag --{flag}: {reason}")]
     Flag {
-        /// The flag.
+        /// The name of the flag.
         flag: &'static str,
-        /// What is wrong with it.
+        /// The reason that the value is invalid.
         reason: String,
     },
-    /// Nobody can be let in as the flags say.
+    /// Authentication or authorization cannot be set up from the flags.
     #[error(transparent)]
     Access(#[from] AccessError),
-    /// The master cannot be found.
+    /// Master detection failed.
     #[error(transparent)]
     Master(#[from] DetectorError),
-    /// What the agent remembers cannot be taken up.
+    /// The checkpointed state cannot be recovered.
     #[error(
         "Failed to perform recovery: {reason}\n\
          If recovery failed due to a change in configuration and you want to\n\
@@ -36,17 +36,17 @@ pub enum StartError {
         latest.display()
     )]
     Recovery {
-        /// What is wrong.
+        /// The cause of the failure.
         reason: String,
-        /// The link to the agent that was.
+        /// The symlink to the previous agent's checkpoint directory.
         latest: PathBuf,
     },
-    /// The agent's process cannot be started.
+    /// The agent's process cannot be spawned.
     #[error("failed to start the agent: {0}")]
     Spawn(#[from] libprocess::SpawnError),
 }
 
-/// Turns a reason into the error for `--flag`.
+/// Returns a function that converts a reason into the error for `--flag`.
 pub(crate) fn invalid(flag: &'static str) -> impl Fn(String) -> StartError {
     move |reason| StartError::Flag { flag, reason }
 }

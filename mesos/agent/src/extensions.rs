@@ -1,4 +1,4 @@
-//! What extensions add to containers that are about to be launched.
+//! Applies hooks and secret resolvers to containers before launch.
 
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::{ContainerId, ExecutorInfo, FrameworkInfo};
@@ -6,11 +6,12 @@ use mesos_containerizer::ContainerConfig;
 
 use crate::process::Setup;
 
-/// What an executor shows to the agent.
+/// The environment variable that holds an executor's authentication token.
 const TOKEN: &str = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
 impl Setup {
-    /// Gives an executor what hooks want it to have, and then what its secrets are.
+    /// Adds the hooks' environment variables and the authentication token to an executor, then resolves its
+    /// secrets.
     pub(crate) async fn extend_executor(
         &self,
         config: &mut ContainerConfig,
@@ -28,7 +29,8 @@ impl Setup {
         self.resolve_secrets(config).await
     }
 
-    /// Puts values in the place of secrets that are only named. Without anybody who knows them, isolators refuse those.
+    /// Replaces secret references with their values. Without a secret resolver the references remain, and
+    /// isolators reject them.
     pub(crate) async fn resolve_secrets(&self, config: &mut ContainerConfig) -> Result<(), String> {
         match &self.extensions.secrets {
             Some(secrets) => secrets.resolve(&mut config.command, config.container.as_mut()).await,
@@ -37,7 +39,7 @@ impl Setup {
     }
 }
 
-/// Sets a variable, whatever the command has of its name.
+/// Sets an environment variable, overriding any variable of the same name in the command.
 fn set(config: &mut ContainerConfig, variable: Variable) {
     let own = &mut config.command.environment.get_or_insert_default().variables;
     own.retain(|own| own.name != variable.name);
@@ -52,7 +54,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn variable_of_a_hook_wins() {
+    fn hook_variable_overrides_the_command_variable() {
         let variable = |name: &str, value: &str| {
             let (name, value) = (name.to_owned(), Some(value.to_owned()));
             Variable { name, value, ..Variable::default() }

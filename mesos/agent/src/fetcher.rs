@@ -1,4 +1,4 @@
-//! What the flags say about fetching URIs.
+//! Fetcher configuration from the flags.
 
 use std::path::{Path, PathBuf};
 
@@ -8,7 +8,7 @@ use mesos_fetcher::{Cache, FetchOptions};
 use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;
 
-/// The options, and the cache, which is emptied.
+/// Returns the fetcher options and the cache, after clearing the cache directory.
 pub(crate) async fn prepare(node: &Node, flags: &AgentFlags) -> Result<(FetchOptions, Cache), StartError> {
     let directory = flags.fetcher_cache_dir.as_deref().and_then(absolute);
     let directory = directory.unwrap_or_else(|| absolute(&flags.work_dir).unwrap_or_default().join("fetch"));
@@ -35,11 +35,12 @@ fn options(flags: &AgentFlags) -> FetchOptions {
     }
 }
 
-/// The fetcher runs in a sandbox, where a relative path means something else. An empty path is none.
+/// Makes a path absolute, because the fetcher's working directory is a sandbox. Returns `None` for an empty
+/// path.
 fn absolute(path: &Path) -> Option<PathBuf> {
     std::path::absolute(path).ok()
 }
 
 fn unusable(flag: &'static str, path: &Path) -> impl Fn(std::io::Error) -> StartError {
-    move |error| invalid(flag)(format!("cannot use {}: {error}", path.display()))
+    move |error| invalid(flag)(format!("cannot use '{}': {error}", path.display()))
 }

@@ -1,4 +1,4 @@
-//! What an agent can be told.
+//! Command-line flags of the agent.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -12,11 +12,11 @@ use mesos_provisioner::Backend;
 use stout::Bytes;
 use stout::flags::{at_least, one_of, within};
 
-/// The longest time that executors may take to come back.
+/// The maximum value of `--executor_reregistration_timeout`.
 pub const REREGISTRATION_TIMEOUT_MAX: Duration = Duration::from_secs(15);
 
 stout::flags! {
-    /// The flags of an agent. Names and defaults are those of Mesos 1.5.
+    /// The agent's flags. Names and defaults match Mesos 1.5.
     pub struct AgentFlags {
         use logging: LoggingFlags;
         use network: NetworkFlags;
@@ -29,362 +29,397 @@ stout::flags! {
         }
 
         "Cluster" {
-            /// Where the master is: `host:port`, or `zk://host:port,host:port/path` where masters settle in ZooKeeper
-            /// which of them leads, with `user:password@` before the hosts if need be. Required without
-            /// --standalone.
+            /// Address of the master: `host:port`, or `zk://host:port,host:port/path` if the masters use
+            /// ZooKeeper for leader election. To authenticate with ZooKeeper, put `user:password@` before the
+            /// hosts. Required unless --standalone is set.
             master: MasterAddress,
 
-            /// Look for no master: containers are launched over the operator API alone.
+            /// Run without a master. Containers can then be launched only through the operator API.
             standalone: bool,
 
-            /// How long ZooKeeper may be silent before the agent takes it that no master leads.
+            /// ZooKeeper session timeout. If ZooKeeper is unreachable for this long, the agent assumes that
+            /// there is no leading master.
             #[flag(check(at_least(Duration::from_secs(1))))]
             zk_session_timeout: Duration = Duration::from_secs(10),
 
-            /// The longest wait before the first word to a new master; later ones double.
+            /// Maximum random delay before the first attempt to register with a new master. The maximum
+            /// doubles with each retry, up to 1 minute.
             registration_backoff_factor: Duration = Duration::from_secs(1),
 
-            /// The fault domain of the agent, as JSON.
+            /// Fault domain of the agent, as JSON.
             domain: Option<serde_json::Value>,
 
-            /// Attributes of the machine: name:value pairs separated by semicolons.
+            /// Attributes of the agent, as semicolon-separated name:value pairs.
             #[flag(file)]
             attributes: Option<String>,
         }
 
         "Identity" {
-            /// File with the name and the secret by which the agent shows its master who it is: JSON, or both on one line.
+            /// Path to a file with the credential that the agent uses to authenticate with the master. The
+            /// file contains either JSON, or a principal and a secret on one line.
             credential: Option<PathBuf>,
 
-            /// How it does: crammd5.
+            /// Mechanism used to authenticate with the master. Only crammd5 is supported.
             #[flag(check(one_of(&["crammd5"])))]
             authenticatee: String = String::from("crammd5"),
 
-            /// The longest wait before it tries that again; later ones double.
+            /// Maximum random delay before retrying authentication with the master. The maximum doubles along
+            /// with the authentication timeout, up to 1 minute.
             authentication_backoff_factor: Duration = Duration::from_secs(1),
 
-            /// How long the master may take for it at first. That doubles, too.
+            /// Timeout of the first attempt to authenticate with the master. The timeout doubles with each
+            /// retry, up to --authentication_timeout_max.
             #[flag(check(at_least(Duration::from_millis(1))))]
             authentication_timeout_min: Duration = Duration::from_secs(5),
 
-            /// How long the master may take for it at most.
+            /// Maximum timeout of an attempt to authenticate with the master.
             authentication_timeout_max: Duration = Duration::from_secs(60),
         }
 
         "Clients" {
-            /// File with names and secrets of all who can show over HTTP who they are: JSON, or a name and a secret on each
-            /// line.
+            /// Path to a file with the credentials accepted for HTTP authentication. The file contains either
+            /// JSON, or one principal and secret per line.
             http_credentials: Option<PathBuf>,
 
-            /// Whether executors that speak HTTP must show who they are: the agent gives each a token for that.
+            /// Require authentication for the executor HTTP API. The agent issues a token to each executor.
+            /// Requires --jwt_secret_key.
             authenticate_http_executors: bool,
 
-            /// File with the key that these tokens are signed with. Executors can also use them where operators must show
-            /// who they are, for the containers in their own.
+            /// Path to a file with the key used to sign executor authentication tokens. An executor can also
+            /// use its token with an authenticated operator API to manage containers nested in its own.
             #[flag(deprecated("executor_secret_key"))]
             jwt_secret_key: Option<PathBuf>,
 
-            /// Who decides what may be done: local, by --acls, or a module.
+            /// Authorizer to use: local, which enforces --acls, or the name of a module.
             authorizer: String = String::from("local"),
         }
 
         "Resources" {
-            /// Resources of the machine: name(role):value pairs separated by semicolons, or a JSON array.
-            /// What is not named among cpus, mem, disk and ports is found out.
+            /// Resources of the agent, as semicolon-separated name(role):value pairs or a JSON array. If
+            /// cpus, mem or disk is omitted, it is detected automatically; ports defaults to [31000-32000].
             #[flag(file)]
             resources: Option<String>,
 
-            /// Role of resources that name none.
+            /// Role for resources that do not specify one.
             default_role: String = String::from("*"),
         }
 
         "Resource providers" {
-            /// Directory with a file for each resource provider that the agent runs, as JSON. It must be there; providers
-            /// can be added, changed and removed by the operator API.
+            /// Directory with one JSON configuration file for each local resource provider. The directory
+            /// must exist. Providers can also be added, updated and removed through the operator API.
             resource_provider_config_dir: Option<PathBuf>,
 
-            /// Where kinds of disks come from: org_apache_mesos_UriDiskProfileAdaptor, whose parameters are in --modules, or
-            /// another module.
+            /// Source of disk profiles: org_apache_mesos_UriDiskProfileAdaptor, which takes its parameters
+            /// from --modules, or the name of another module.
             disk_profile_adaptor: Option<String>,
 
-            /// Capabilities of the agent, as JSON. MULTI_ROLE, HIERARCHICAL_ROLE and RESERVATION_REFINEMENT are always
-            /// there; RESOURCE_PROVIDER, which resource providers need, only if it is named.
+            /// Capabilities of the agent, as JSON. MULTI_ROLE, HIERARCHICAL_ROLE and RESERVATION_REFINEMENT
+            /// cannot be disabled. RESOURCE_PROVIDER, which resource providers require, is enabled only if
+            /// listed.
             agent_features: Option<serde_json::Value>,
         }
 
         "Directories" {
-            /// Directory for sandboxes and what the agent remembers.
+            /// Directory for sandboxes and checkpointed state.
             #[flag(required)]
             work_dir: PathBuf,
 
-            /// Directory for what containers must outlive: not kept over a reboot.
-            #[flag(default_is("/var/run/mesos for root, a temporary directory for others"))]
+            /// Directory for container runtime state, which must survive an agent restart but not a reboot.
+            #[flag(default_is("/var/run/mesos for root, otherwise a temporary directory"))]
             runtime_dir: PathBuf = default_runtime_dir(),
 
-            /// Directory of helper programs.
-            #[flag(default_is("the directory of the running program"))]
+            /// Directory that contains the helper binaries.
+            #[flag(default_is("the directory of the running executable"))]
             launcher_dir: PathBuf = default_launcher_dir(),
 
-            /// Where an image sees its sandbox.
+            /// Path at which the sandbox is mounted in containers that use an image.
             sandbox_directory: String = String::from("/mnt/mesos/sandbox"),
 
-            /// Directory that relative URIs of tasks are looked up in.
+            /// Base directory for relative task URIs.
             frameworks_home: String,
         }
 
         "Executors" {
-            /// Run containers as the user of the task or framework.
+            /// Run containers as the user specified by the task or framework, instead of the agent's user.
             switch_user: bool = true,
 
-            /// The whole environment of executors, as a JSON object of strings. Without it they get the
-            /// agent's, but for its own flags.
+            /// Environment variables for executors, as a JSON object with string values. If set, executors do
+            /// not inherit the agent's environment. By default they inherit it, except for the variables that
+            /// configure the agent.
             #[flag(check(object_of_strings))]
             executor_environment_variables: Option<serde_json::Value>,
 
-            /// Container details of executors that bring none, as JSON.
+            /// Default ContainerInfo for executors that do not specify one, as JSON.
             default_container_info: Option<serde_json::Value>,
 
-            /// How long a new executor may take to call.
+            /// Time to wait for a new executor to register with the agent.
             executor_registration_timeout: Duration = Duration::from_secs(60),
 
-            /// How long executors may take to come back after a restart of the agent: at most 15 seconds.
+            /// Time to wait for executors to reregister after an agent restart. Must not exceed 15 seconds.
             #[flag(check(within(Duration::ZERO..=REREGISTRATION_TIMEOUT_MAX)))]
             executor_reregistration_timeout: Duration = Duration::from_secs(2),
 
-            /// How often executors of the old protocol are asked to come back. Must be less than the
-            /// time they have for it.
+            /// Interval at which v0 executors are asked to reconnect after an agent restart. Must be less
+            /// than --executor_reregistration_timeout. If unset, they are asked only once.
             executor_reregistration_retry_interval: Option<Duration>,
 
-            /// How long an executor may take to end when it is told to.
+            /// Time to wait for an executor to exit after it is asked to shut down.
             executor_shutdown_grace_period: Duration = Duration::from_secs(5),
 
-            /// Run command tasks with an executor that speaks HTTP.
+            /// Run command tasks with an executor that uses the v1 HTTP API.
             http_command_executor: bool,
 
-            /// How many executors that are over are remembered for each framework.
+            /// Maximum number of completed executors to keep in memory per framework.
             max_completed_executors_per_framework: u64 = 150,
 
-            /// How often the output stream of a container shows that it is alive.
+            /// Interval between heartbeats on the output stream of an attached container.
             #[flag(check(at_least(Duration::from_millis(1))))]
             http_heartbeat_interval: Duration = Duration::from_secs(30),
         }
 
         "Recovery" {
-            /// What to do about executors of before a restart: reconnect, or cleanup, which ends them and
-            /// then the agent.
+            /// How to handle running executors after an agent restart: reconnect, which reconnects to them,
+            /// or cleanup, which shuts them down and then exits the agent.
             #[flag(check(one_of(&["reconnect", "cleanup"])))]
             recover: String = String::from("reconnect"),
 
-            /// How long executors wait for the agent to come back before they end.
+            /// Time that executors wait for a restarting agent before they exit.
             recovery_timeout: Duration = Duration::from_secs(15 * 60),
 
-            /// Whether anything unreadable ends the start. Otherwise it is counted and left out.
+            /// Treat every recovery error, such as an unreadable checkpoint, as fatal. If false, the agent
+            /// counts the error, skips the affected state and continues.
             strict: bool = true,
 
-            /// Which changes of the configuration the agent may keep its id and its tasks with: equal, which
-            /// means none, additive, or any.
+            /// Configuration changes that the agent accepts on restart while keeping its ID and tasks: equal
+            /// (no changes), additive, or any.
             #[flag(check(one_of(&["equal", "additive", "any"])))]
             reconfiguration_policy: String = String::from("equal"),
         }
 
         "Garbage collection" {
-            /// How long sandboxes are kept, at most.
+            /// Maximum time to keep the sandboxes of terminated executors.
             gc_delay: Duration = Duration::from_secs(7 * 24 * 3600),
 
-            /// How much of the disk shall stay free: sandboxes are kept for less long as it fills up.
+            /// Fraction of the disk to keep free, from 0.0 to 1.0. Sandboxes are garbage collected sooner as
+            /// the disk fills up.
             #[flag(check(within(0.0..=1.0)))]
             gc_disk_headroom: f64 = 0.1,
 
-            /// How often the disk is looked at.
+            /// Interval between disk usage checks.
             #[flag(check(at_least(Duration::from_millis(1))))]
             disk_watch_interval: Duration = Duration::from_secs(60),
         }
 
         "Images" {
-            /// Kinds of images that containers can be made of: docker, which is also for those of OCI. Without it, none.
+            /// Container image types to enable. The only value is docker, which also covers OCI images. If
+            /// unset, image support is disabled.
             #[flag(check(one_of(&["docker"])))]
             image_providers: String,
 
-            /// How a root file system is made of an image's layers: overlay, copy, or bind. The best that works
-            /// here, unless it is said.
+            /// Backend that assembles a root file system from image layers: overlay, copy, or bind. If unset,
+            /// the agent selects the best backend that the host supports.
             image_provisioner_backend: Option<Backend>,
 
-            /// Where images come from whose names tell no registry: the URL of a registry, or a directory with
-            /// archives of images.
+            /// Default source for images whose names do not include a registry: either a registry URL or a
+            /// directory of image archives.
             docker_registry: Source,
 
-            /// What is to be known of registries, as JSON: by host, its mirrors, plain_http, and ca_file.
+            /// Per-registry settings, as a JSON object keyed by host. Each entry can set mirrors, plain_http
+            /// and ca_file.
             #[flag(check(registries))]
             docker_registries: Option<serde_json::Value>,
 
-            /// Who the agent is to registries: what docker login writes to its config.json.
+            /// Registry credentials, in the format of the config.json file that docker login writes.
             docker_config: Credentials,
 
-            /// Directory for images and their layers.
-            #[flag(default_is("mesos/store/docker in the directory for temporary files"))]
+            /// Directory in which to store images and their layers.
+            #[flag(default_is("mesos/store/docker in the system's temporary directory"))]
             docker_store_dir: PathBuf = std::env::temp_dir().join("mesos/store/docker"),
 
-            /// When unused images are removed, as JSON: image_disk_headroom, image_disk_watch_interval,
-            /// excluded_images. Without it, when somebody asks for it.
+            /// Settings for automatic garbage collection of unused images, as a JSON object with
+            /// image_disk_headroom, image_disk_watch_interval and excluded_images. If unset, images are
+            /// pruned only on request.
             #[flag(check(image_gc_config))]
             image_gc_config: Option<serde_json::Value>,
         }
 
         "Docker containerizer" {
-            /// Unix socket of the Docker engine.
+            /// Path to the Unix socket of the Docker engine.
             docker_socket: PathBuf = PathBuf::from("/var/run/docker.sock"),
 
-            /// How long the Docker engine may take to answer.
+            /// Timeout for requests to the Docker engine.
             #[flag(check(at_least(Duration::from_millis(100))))]
             docker_timeout: Duration = Duration::from_secs(60),
 
-            /// How long the Docker engine may take to pull an image.
+            /// Timeout for the Docker engine to pull an image.
             docker_pull_timeout: Duration = Duration::from_secs(30 * 60),
 
-            /// How long a Docker container that is destroyed may take to end before it is killed.
+            /// Time to wait for a Docker container to stop when it is destroyed, before killing it.
             docker_stop_timeout: Duration = Duration::ZERO,
 
-            /// How long a Docker container that has ended is kept before it is removed.
+            /// Time to keep a Docker container after it exits, before removing it.
             docker_remove_delay: Duration = Duration::from_secs(6 * 60 * 60),
 
-            /// End Docker containers of an earlier agent with this work directory that are not recovered.
+            /// Kill orphaned Docker containers: those that a previous agent with the same work directory
+            /// started and that are not recovered.
             docker_kill_orphans: bool = true,
         }
 
         "Containers" {
-            /// Containerizers to use, separated by commas: mesos, and docker for containers of that type.
+            /// Comma-separated list of containerizers to use: mesos, docker, or both. The docker
+            /// containerizer runs containers of type DOCKER.
             #[flag(check(one_of(&["mesos", "docker", "docker,mesos", "mesos,docker"])))]
             containerizers: String = String::from("mesos"),
 
-            /// Isolators to use, separated by commas: what bounds, measures and hides what containers have. The page on
-            /// isolation has them all; modules can be others.
+            /// Comma-separated list of isolators, which limit, measure and isolate the resources of
+            /// containers. The Isolation page of the documentation lists the built-in isolators; modules can
+            /// provide others.
             isolation: String = String::from("posix/cpu,posix/mem"),
 
-            /// How the processes of containers are found and ended: linux, by their cgroup, or posix, by their
-            /// ancestry.
-            #[flag(default_is("linux for root where cgroups are mounted, posix elsewhere"))]
+            /// Launcher used to track and kill the processes of a container: linux, which uses cgroups, or
+            /// posix, which uses the process tree.
+            #[flag(default_is("linux if running as root with cgroups mounted, otherwise posix"))]
             launcher: Option<String>,
 
-            /// What keeps the output of containers: the files `stdout` and `stderr` of the sandbox, which are
-            /// bounded; or org_apache_mesos_LogrotateContainerLogger, which can be told how; or a module that gets a copy.
+            /// Logger for container output: org_apache_mesos_LogrotateContainerLogger, which makes log
+            /// rotation configurable, or the name of a module, which receives a copy of the output. By
+            /// default, output goes to the size-limited `stdout` and `stderr` files in the sandbox.
             container_logger: Option<String>,
 
-            /// How long a download may stand still.
+            /// Time after which a download that makes no progress is aborted.
             fetcher_stall_timeout: Duration = Duration::from_secs(60),
 
-            /// How much room the files may take that are kept for URIs with `cache`.
+            /// Maximum size of the fetcher cache, which holds the files of URIs that set `cache`.
             fetcher_cache_size: Bytes = Bytes(2 << 30),
 
-            /// Where those files are kept; `fetch` in the work directory if unset. They are removed when the agent starts.
+            /// Directory of the fetcher cache. Defaults to `fetch` in the work directory. The cache is
+            /// cleared when the agent starts.
             fetcher_cache_dir: Option<PathBuf>,
 
-            /// Certificates, as PEM, that are trusted for https URIs beside those of the system. The users of tasks must
-            /// be able to read the file.
+            /// Path to a PEM file with CA certificates to trust for https URIs, in addition to the system's.
+            /// The file must be readable by the users that tasks run as.
             fetcher_ca_file: Option<PathBuf>,
 
-            /// Whether the server of an https URI must show a certificate that is trusted.
+            /// Verify the server's TLS certificate when fetching https URIs.
             fetcher_verify_tls: bool = true,
 
-            /// Directory with `bin/hadoop`, which fetches hdfs and other URIs; else HADOOP_HOME counts, and then PATH.
+            /// Hadoop installation directory. Its `bin/hadoop` fetches hdfs and other Hadoop URIs. If unset,
+            /// the fetcher uses HADOOP_HOME, and then searches PATH.
             hadoop_home: String,
 
-            /// How long Hadoop's client may take for one URI.
+            /// Timeout for the Hadoop client to fetch one URI.
             fetcher_hadoop_timeout: Duration = Duration::from_mins(30),
         }
 
         "Isolation" {
-            /// Where hierarchies of cgroups are mounted that nobody has mounted yet.
+            /// Directory under which to mount cgroup hierarchies that are not already mounted.
             cgroups_hierarchy: PathBuf = PathBuf::from("/sys/fs/cgroup"),
 
-            /// The cgroup in each hierarchy in which containers have theirs. Agents on one machine need one each.
+            /// Name of the parent cgroup of all containers in each hierarchy. Agents on the same host must
+            /// use different values.
             #[flag(check(below_hierarchy))]
             cgroups_root: String = String::from("mesos"),
 
-            /// Let a container have no more processor time than its cpus, even if nobody else wants it.
+            /// Enforce a hard CPU limit, so that a container cannot use more CPU time than its cpus resource
+            /// even when the host is idle.
             cgroups_enable_cfs: bool,
 
-            /// Count swap as memory.
+            /// Count swap usage toward a container's memory limit.
             cgroups_limit_swap: bool,
 
-            /// Count processes and threads with cgroups/cpu.
+            /// Report the number of processes and threads in each container. Requires the cgroups/cpu
+            /// isolator.
             cgroups_cpu_enable_pids_and_tids_count: bool,
 
-            /// How many processes and threads a container may have, with cgroups/pids.
+            /// Maximum number of processes and threads per container. Requires the cgroups/pids isolator.
             cgroups_pids_max: Option<u64>,
 
-            /// The first half of the network class of containers, with cgroups/net_cls, such as 0x0012.
+            /// Primary handle (the upper 16 bits) of the network class ID assigned to containers, for example
+            /// 0x0012. Requires the cgroups/net_cls isolator.
             cgroups_net_cls_primary_handle: Option<String>,
 
-            /// The first and the last number that the second half is taken from, such as 0x0001,0xffff.
+            /// Range from which secondary handles (the lower 16 bits of the network class ID) are allocated,
+            /// as first,last. For example: 0x0001,0xffff.
             cgroups_net_cls_secondary_handles: Option<String>,
 
-            /// Let containers whose cpus can be taken back come last.
+            /// Run containers with revocable CPUs at a lower scheduling priority.
             revocable_cpu_low_priority: bool = true,
 
-            /// Devices that containers may use beside the usual ones, with cgroups/devices, as JSON:
-            /// {"allowed_devices": [{"device": {"path": "/dev/fuse"}, "access": {"read": true}}]}
+            /// Devices that containers may access in addition to the default ones, as JSON. Requires the
+            /// cgroups/devices isolator. For example: {"allowed_devices": [{"device": {"path": "/dev/fuse"},
+            /// "access": {"read": true}}]}
             allowed_devices: Option<serde_json::Value>,
 
-            /// Capabilities of containers that do not say theirs, with linux/capabilities, as JSON:
-            /// {"capabilities": ["NET_RAW"]}
+            /// Linux capabilities granted to containers that do not specify their own, as JSON. Requires the
+            /// linux/capabilities isolator. For example: {"capabilities": ["NET_RAW"]}
             #[flag(deprecated("allowed_capabilities"))]
             effective_capabilities: Option<serde_json::Value>,
 
-            /// Capabilities that containers can have at most, with linux/capabilities, as JSON.
+            /// Maximum set of Linux capabilities that a container can have, as JSON. Requires the
+            /// linux/capabilities isolator.
             bounding_capabilities: Option<serde_json::Value>,
 
-            /// Let no container see the processes of the machine, with namespaces/pid.
+            /// Prevent containers from sharing the agent's PID namespace, which would let them see host
+            /// processes. Requires the namespaces/pid isolator.
             disallow_sharing_agent_pid_namespace: bool,
 
-            /// Directory of profiles for linux/seccomp.
+            /// Directory that contains the profiles for the linux/seccomp isolator.
             seccomp_config_dir: Option<PathBuf>,
 
-            /// File in that directory that says which system calls containers may make, as Docker writes it.
+            /// Name of the seccomp profile in --seccomp_config_dir that lists the system calls containers may
+            /// make. The profile uses Docker's format.
             seccomp_profile_name: Option<String>,
 
-            /// How often is looked what the files of containers take, with disk/du.
+            /// Interval at which the disk/du isolator measures the disk usage of containers.
             #[flag(check(at_least(Duration::from_millis(1))))]
             container_disk_watch_interval: Duration = Duration::from_secs(15),
 
-            /// End containers whose files take more than their disk, with disk/du; let their writes fail, with disk/xfs.
+            /// Enforce the disk resource of containers. The disk/du isolator kills a container that exceeds
+            /// its quota; the disk/xfs isolator makes its writes fail.
             enforce_container_disk_quota: bool,
 
-            /// The projects of XFS that sandboxes and persistent volumes may become, with disk/xfs.
+            /// Range of XFS project IDs that the disk/xfs isolator assigns to sandboxes and persistent
+            /// volumes.
             xfs_project_range: String = String::from("[5000-10000]"),
 
-            /// What is counted of containers, with cgroups/perf_event, by the names of `perf list`, separated by commas.
+            /// Comma-separated list of perf events to sample for each container, named as in `perf list`.
+            /// Requires the cgroups/perf_event isolator.
             perf_events: Option<String>,
 
-            /// How often it is counted.
+            /// Interval between perf samples.
             perf_interval: Duration = Duration::from_secs(60),
 
-            /// For how long it is counted, each time.
+            /// Duration of each perf sample.
             perf_duration: Duration = Duration::from_secs(10),
 
-            /// Numbers of the graphics processors that containers may get, with gpu/nvidia, separated by commas. All
-            /// that are there, unless given.
+            /// Comma-separated indexes of the GPUs that can be allocated to containers. Defaults to all GPUs
+            /// on the host. Requires the gpu/nvidia isolator.
             nvidia_gpu_devices: Option<String>,
 
-            /// Directory of descriptions of the networks that containers can join, with network/cni.
+            /// Directory with the configuration files of the CNI networks that containers can join. Requires
+            /// the network/cni isolator.
             network_cni_config_dir: Option<PathBuf>,
 
-            /// Directories of plugins for these networks, separated by colons.
+            /// Colon-separated list of directories to search for CNI plugins.
             network_cni_plugins_dir: Option<String>,
 
-            /// Directories with the sockets or .spec files of plugins for docker/volume, separated by colons.
+            /// Colon-separated list of directories in which the docker/volume isolator looks for plugin
+            /// sockets and .spec files.
             docker_volume_plugins_dir: String = mesos_containerizer::IsolationOptions::default().docker_volume_plugins_dir,
 
-            /// How often is looked on which ports containers listen, with network/ports.
+            /// Interval at which the network/ports isolator checks which ports containers listen on.
             #[flag(check(at_least(Duration::from_millis(1))))]
             container_ports_watch_interval: Duration = Duration::from_secs(30),
 
-            /// Let containers listen on ports that are not among the agent's resources.
+            /// Restrict the network/ports isolator to the agent's ports resource, so that containers may
+            /// listen on any port outside that range.
             check_agent_port_range_only: bool,
         }
     }
 }
 
-/// Where containers are remembered: a root agent has a place of its own for it.
+/// Returns the default `--runtime_dir`: a system directory for root, and a per-user temporary directory
+/// otherwise.
 fn default_runtime_dir() -> PathBuf {
     if nix::unistd::geteuid().is_root() {
         PathBuf::from("/var/run/mesos")
@@ -402,7 +437,7 @@ fn below_hierarchy(path: &String) -> Result<(), String> {
     let is_name = |part| matches!(part, std::path::Component::Normal(_));
     match !path.is_empty() && std::path::Path::new(path).components().all(is_name) {
         true => Ok(()),
-        false => Err("it must be a relative path".to_owned()),
+        false => Err("expected a relative path".to_owned()),
     }
 }
 
@@ -410,7 +445,7 @@ fn registries(value: &Option<serde_json::Value>) -> Result<(), String> {
     value.iter().try_for_each(|value| Registries::from_json(value).map(drop))
 }
 
-/// Names of images are looked at again when their registry is known.
+/// Validates the format only. Image names are validated again once the default registry is known.
 fn image_gc_config(value: &Option<serde_json::Value>) -> Result<(), String> {
     value.iter().try_for_each(|value| GcConfig::from_json(value, &Source::default()).map(drop))
 }
@@ -419,29 +454,29 @@ fn object_of_strings(value: &Option<serde_json::Value>) -> Result<(), String> {
     let Some(value) = value else { return Ok(()) };
     match value.as_object() {
         Some(object) if object.values().all(serde_json::Value::is_string) => Ok(()),
-        _ => Err("it must be a JSON object whose values are strings".to_owned()),
+        _ => Err("expected a JSON object with string values".to_owned()),
     }
 }
 
 impl AgentFlags {
-    /// Checks that the agent knows whether it has a master.
+    /// Checks that exactly one of `--master` and `--standalone` is set.
     ///
     /// # Errors
     ///
-    /// It does not, or was told both.
+    /// Fails if neither or both are set.
     pub fn check_master(&self) -> Result<(), String> {
         match (self.master == MasterAddress::default(), self.standalone) {
-            (true, false) => Err("--master is missing; an agent that needs none is --standalone".to_owned()),
-            (false, true) => Err("--master and --standalone exclude each other".to_owned()),
+            (true, false) => Err("--master is required; use --standalone to run without a master".to_owned()),
+            (false, true) => Err("--master and --standalone are mutually exclusive".to_owned()),
             _ => Ok(()),
         }
     }
 
-    /// Checks what no single flag can be checked for.
+    /// Checks constraints that involve more than one flag.
     ///
     /// # Errors
     ///
-    /// What does not fit together.
+    /// Returns a message that names the conflicting flags.
     pub fn check(&self) -> Result<(), String> {
         if let Some(interval) = self.executor_reregistration_retry_interval
             && interval >= self.executor_reregistration_timeout
@@ -456,7 +491,7 @@ impl AgentFlags {
     }
 }
 
-/// A message that a flag holds as JSON.
+/// Parses the JSON value of a flag as a protobuf message.
 pub(crate) fn message<M: mesos_api::Message>(value: &serde_json::Value) -> Result<M, String> {
     mesos_api::json::from_slice(value.to_string().as_bytes()).map_err(|error| error.to_string())
 }
@@ -476,7 +511,7 @@ mod tests {
     }
 
     #[test]
-    fn defaults_are_those_of_mesos() {
+    fn defaults_match_mesos() {
         let flags = parse(&[]).unwrap();
         let values: std::collections::BTreeMap<_, _> =
             stout::flags::Flags::values(&flags).into_iter().collect();
@@ -499,17 +534,17 @@ mod tests {
     }
 
     #[test]
-    fn master_is_there_or_is_not_wanted() {
+    fn exactly_one_of_master_and_standalone_is_required() {
         let check = |arguments: &[&str]| parse(arguments).unwrap().check_master();
         assert_eq!(check(&[]), Ok(()));
-        assert!(check(&["--standalone"]).unwrap_err().contains("exclude each other"));
+        assert!(check(&["--standalone"]).unwrap_err().contains("mutually exclusive"));
         let nowhere = AgentFlags { standalone: true, ..AgentFlags::default() };
         assert_eq!(nowhere.check_master(), Ok(()));
-        assert!(AgentFlags::default().check_master().unwrap_err().contains("--master is missing"));
+        assert!(AgentFlags::default().check_master().unwrap_err().contains("--master is required"));
     }
 
     #[test]
-    fn what_makes_no_sense_is_refused_at_start() {
+    fn invalid_flag_values_are_rejected() {
         for arguments in [
             &["--executor_reregistration_timeout=20secs"][..],
             &["--reconfiguration_policy=foo"],

@@ -1,4 +1,4 @@
-//! Removes what is left of executors, off the agent's actor.
+//! Garbage collection of sandboxes and checkpoints, in an actor separate from the agent's.
 
 use std::collections::{HashMap, HashSet};
 use std::path::{Path, PathBuf};
@@ -17,10 +17,10 @@ use crate::flags::AgentFlags;
 use crate::metrics::{counter, gauge};
 use crate::sandbox::hide_removed;
 
-/// However full the disk is, there is so much time to ask how a standalone container ended.
+/// The minimum time that a standalone container's exit status stays available, regardless of disk usage.
 const STANDALONE_AGE_MIN: Duration = Duration::from_secs(600);
 
-/// How long things are kept.
+/// Garbage collector settings.
 #[derive(Debug, Clone)]
 pub(crate) struct GcOptions {
     /// `--gc_delay`.
@@ -29,13 +29,13 @@ pub(crate) struct GcOptions {
     pub(crate) headroom: f64,
     /// `--disk_watch_interval`.
     pub(crate) watch_interval: Duration,
-    /// `--work_dir`: nothing outside of it is ever removed.
+    /// `--work_dir`. Nothing outside of it is ever removed.
     pub(crate) work_dir: PathBuf,
-    /// What shows sandboxes: not those that are gone.
+    /// The `/files` service, from which removed sandboxes are detached.
     pub(crate) files: Files,
 }
 
-/// A handle on the garbage collector of an agent.
+/// A handle to the agent's garbage collector.
 #[derive(Debug, Clone)]
 pub(crate) struct GarbageCollector {
     pid: Pid<GcProcess>,
@@ -60,17 +60,17 @@ impl GarbageCollector {
         GarbageCollector { pid: node.spawn(process) }
     }
 
-    /// Removes these when they are old enough.
+    /// Schedules paths for removal once they are old enough.
     pub(crate) fn collect(&self, garbage: Vec<Garbage>) {
         self.pid.tell(move |gc, cx| gc.collect(cx, garbage));
     }
 
-    /// Keeps these after all; ready when none of them is being removed any more.
+    /// Cancels the scheduled removal of paths. The future resolves once none of them is being removed.
     pub(crate) fn keep(&self, paths: Vec<PathBuf>) -> Future<()> {
         self.pid.ask_future(move |gc, _cx| gc.keep(paths))
     }
 
-    /// How old something unused may get now.
+    /// Returns the current maximum age of unused directories, which depends on disk usage.
     pub(crate) fn max_age(&self) -> Future<Duration> {
         self.pid.ask(|gc, _cx| gc.max_age)
     }
@@ -84,11 +84,12 @@ struct GcProcess {
     options: GcOptions,
     max_age: Duration,
     schedule: Schedule,
-    /// Paths whose age is being looked up, and by which request: whoever keeps one takes it out.
+    /// Paths whose age is being looked up, with the number of the request. `keep` removes entries to cancel
+    /// them.
     aging: HashMap<PathBuf, u64>,
     requests: u64,
     removing: HashSet<PathBuf>,
-    /// Who waits until paths are gone.
+    /// Callers of `keep` that wait for in-progress removals to finish.
     promises: Vec<(Vec<PathBuf>, Promise<()>)>,
     wake: Option<(Time, libprocess::Timer)>,
     succeeded: Option<Counter>,
@@ -111,13 +112,13 @@ impl GcProcess {
         let garbage: Vec<Garbage> =
             garbage.into_iter().filter(|garbage| is_below(&garbage.path, &self.options.work_dir)).collect();
         self.aging.extend(garbage.iter().map(|garbage| (garbage.path.clone(), request)));
-        // Files are asked for their age, which blocks.
+        // Reading file ages blocks.
         let aged = move || -> Vec<(PathBuf, Option<Duration>)> {
             garbage.into_iter().map(|garbage| (garbage.path.clone(), age(&garbage))).collect()
         };
         cx.run_blocking(aged, move |gc, cx, aged| {
             for (path, age) in aged {
-                // It may have been taken into use again meanwhile.
+                // The path may have been reused in the meantime.
                 if gc.aging.get(&path) != Some(&request) {
                     continue;
                 }
@@ -191,7 +192,7 @@ impl GcProcess {
         });
     }
 
-    /// Tells those who wait for paths that are not being removed any more.
+    /// Completes the promises whose paths are no longer being removed.
     fn answer(&mut self) {
         for (busy, promise) in std::mem::take(&mut self.promises) {
             if busy.iter().any(|path| self.removing.contains(path)) {
@@ -214,7 +215,7 @@ impl GcProcess {
                         let due = gc.schedule.prune(cx.now(), remaining);
                         gc.remove(cx, due);
                     }
-                    Err(reason) => warn!(%reason, "cannot tell how full the disk is"),
+                    Err(reason) => warn!(%reason, "failed to determine disk usage"),
                 }
                 let wait = gc.options.watch_interval;
                 cx.delay(wait, |gc, cx| gc.watch_disk(cx));
@@ -229,8 +230,8 @@ impl GcProcess {
     }
 }
 
-/// The sandboxes of standalone containers get as old as others. The containerizer removes them: only it knows when an id is
-/// taken into use again.
+/// Returns the retention policy for standalone sandboxes, which matches that of other sandboxes. The
+/// containerizer removes them, because only it knows when a container ID is reused.
 pub(crate) fn standalone_sandboxes(flags: &AgentFlags) -> StandaloneSandboxes {
     let (delay, headroom, work_dir) = (flags.gc_delay, flags.gc_disk_headroom, flags.work_dir.clone());
     StandaloneSandboxes {
@@ -242,10 +243,10 @@ pub(crate) fn standalone_sandboxes(flags: &AgentFlags) -> StandaloneSandboxes {
     }
 }
 
-/// How full the file system of a directory is, between 0 and 1.
+/// Returns the used fraction, from 0 to 1, of the file system that contains `path`.
 pub(crate) fn disk_usage(path: &Path) -> Result<f64, String> {
     let stat = nix::sys::statvfs::statvfs(path)
-        .map_err(|error| format!("failed to look at the file system of '{}': {error}", path.display()))?;
+        .map_err(|error| format!("failed to stat the file system of '{}': {error}", path.display()))?;
     let (all, free) = (stat.blocks() as f64, stat.blocks_free() as f64);
     Ok(if all > 0.0 { (all - free) / all } else { 0.0 })
 }
@@ -256,20 +257,20 @@ fn is_below(path: &Path, work_dir: &Path) -> bool {
             && rest.components().all(|part| matches!(part, std::path::Component::Normal(_)))
     });
     if !inside {
-        warn!(path = %path.display(), "not removing what is not below the work directory");
+        warn!(path = %path.display(), "not removing a path outside the work directory");
     }
     inside
 }
 
-/// How long something is not used; nothing when it does not exist.
+/// Returns how long a path has been unused, or `None` if it does not exist.
 fn age(garbage: &Garbage) -> Option<Duration> {
     let metadata = std::fs::symlink_metadata(&garbage.path).ok()?;
     if garbage.fresh {
-        // So that an agent that starts later knows since when.
+        // Update the modification time so that a restarted agent can compute the age.
         let now = SystemTime::now();
         let touched = std::fs::File::open(&garbage.path).and_then(|file| file.set_modified(now));
         if let Err(error) = touched {
-            warn!(path = %garbage.path.display(), %error, "failed to note the time of last use");
+            warn!(path = %garbage.path.display(), %error, "failed to update the modification time");
         }
         return Some(Duration::ZERO);
     }
@@ -280,11 +281,11 @@ fn age(garbage: &Garbage) -> Option<Duration> {
 fn remove_tree(path: &Path) -> bool {
     match remove_sandbox(path) {
         Ok(()) => {
-            info!(path = %path.display(), "removed");
+            info!(path = %path.display(), "removed path");
             true
         }
         Err(error) => {
-            warn!(path = %path.display(), %error, "failed to remove");
+            warn!(path = %path.display(), %error, "failed to remove path");
             false
         }
     }
@@ -315,7 +316,7 @@ mod tests {
             let options = GcOptions {
                 delay: 7 * DAY,
                 headroom: 0.0,
-                // Not in this test: how full the disk is, is not known here.
+                // Effectively disables disk checks, because the test does not control disk usage.
                 watch_interval: 1000 * DAY,
                 work_dir: directory.path().to_owned(),
                 files: Files::start(&node, Arc::new(LocalAuthorizer::default())).unwrap(),
@@ -342,7 +343,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_old_enough_is_removed() {
+    async fn path_is_removed_after_the_gc_delay() {
         let fixture = Fixture::start().await;
         let path = fixture.make("slaves/S/frameworks/F");
         fixture.collect(&path);
@@ -353,7 +354,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_was_last_used_at_a_later_date_is_kept_for_the_usual_time() {
+    async fn path_with_a_future_mtime_is_kept_for_the_normal_delay() {
         let fixture = Fixture::start().await;
         let path = fixture.make("ahead");
         std::fs::File::open(&path).unwrap().set_modified(SystemTime::now() + 100 * DAY).unwrap();
@@ -365,7 +366,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_used_again_is_kept_however_soon() {
+    async fn keep_cancels_removal_even_right_after_scheduling() {
         let fixture = Fixture::start().await;
         let (early, late) = (fixture.make("early"), fixture.make("late"));
         fixture.collect(&early);

@@ -1,7 +1,7 @@
-//! What the agent answers over HTTP.
+//! The agent's HTTP endpoints.
 //!
-//! Nothing here runs in the agent's process but short looks at the model: requests are read, and answers
-//! put together, on the connections' tasks.
+//! The agent's actor only takes short snapshots of the model. Requests are parsed and responses are built on
+//! the connection tasks.
 
 mod api;
 mod containers;
@@ -25,48 +25,62 @@ use mesos_daemon::requests;
 use crate::access::{EXECUTOR, READONLY, READWRITE};
 use crate::process::AgentProcess;
 
-/// How long a client that is attached to the input of a container may say nothing.
+/// The idle timeout for a client that is attached to a container's input.
 const INPUT_SILENCE_MAX: Duration = Duration::from_secs(30 * 24 * 3600);
 
-/// What a handler gives up with.
+/// The error response with which a handler returns early.
 pub(crate) type Refused = Response;
 
 /// Installs all routes.
 pub(crate) fn install(cx: &mut Context<AgentProcess>) {
-    route(cx, EXECUTOR, "/api/v1/executor", "The API for executors.", executor_api::call);
-    route(cx, READWRITE, "/api/v1/resource_provider", "The API for resource providers.", provider_call);
+    route(cx, EXECUTOR, "/api/v1/executor", "Executor HTTP API (v1).", executor_api::call);
+    route(cx, READWRITE, "/api/v1/resource_provider", "Resource provider HTTP API (v1).", provider_call);
     let operators =
-        Route::new("/api/v1").help("The API for operators.").realm(READWRITE).stream_body_of(RECORDIO);
-    // Who types into a container may think for long; that he is there shows otherwise.
+        Route::new("/api/v1").help("Operator HTTP API (v1).").realm(READWRITE).stream_body_of(RECORDIO);
+    // An interactive client may be idle for a long time. Disconnects are detected by other means.
     route_with(cx, operators.body_silence_max(INPUT_SILENCE_MAX), api::call);
-    route(cx, READWRITE, "/api/ext/v1", "Calls beyond those of Mesos (POST).", extension::call);
+    route(
+        cx,
+        READWRITE,
+        "/api/ext/v1",
+        "Extension API: calls that Apache Mesos does not have (POST).",
+        extension::call,
+    );
     for path in ["/state", "/state.json"] {
         route(
             cx,
             READONLY,
             path,
-            "Everything about the agent: its resources, executors and tasks.",
+            "Returns the state of the agent, including its resources, frameworks, executors and tasks.",
             endpoints::state,
         );
     }
     for path in ["/flags", "/flags.json"] {
-        route(cx, READONLY, path, "The flags of the agent.", endpoints::flags);
+        route(cx, READONLY, path, "Returns the agent's flags and their values.", endpoints::flags);
     }
     for path in ["/containers", "/containers.json"] {
         route(
             cx,
             READONLY,
             path,
-            "Status and usage of the containers; ?container_id= for one.",
+            "Returns the status and resource usage of containers. Use ?container_id= to select one \
+             container.",
             endpoints::containers,
         );
     }
-    let debug = "What the containerizer is doing, and how long each container was in each state.";
+    let debug = "Returns the containerizer's pending operations and the time that each container spent in each \
+         state.";
     route(cx, READONLY, "/containerizer/debug", debug, endpoints::containerizer_debug);
     for path in ["/monitor/statistics", "/monitor/statistics.json"] {
-        route(cx, READONLY, path, "What executors use.", endpoints::statistics);
+        route(
+            cx,
+            READONLY,
+            path,
+            "Returns resource usage statistics for running executors.",
+            endpoints::statistics,
+        );
     }
-    cx.serve("/health", "Whether the agent is up.", |request: Request| {
+    cx.serve("/health", "Health check. Returns 200 OK if the agent is running.", |request: Request| {
         requests::logged(request, |_| Response::ok().into())
     });
     route(cx, READWRITE, "/log-levels", levels::HELP, log_levels);
@@ -78,9 +92,9 @@ async fn log_levels(agent: Pid<AgentProcess>, request: Request) -> Result<Respon
     levels::answer(&node, &*authorizer, &request).await
 }
 
-/// The manager of the providers answers those who may say what the agent has.
+/// Passes a call to the resource provider manager if the client is authorized to modify resource providers.
 async fn provider_call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
-    // The agent's own providers show a token, or nothing where nobody must.
+    // Local providers authenticate with a token, or not at all if authentication is disabled.
     let principal = request.principal.as_ref();
     if principal.is_some_and(|principal| !principal.claims.contains_key("cid_prefix")) {
         let view = gate::view(&agent).await?;

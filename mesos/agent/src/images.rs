@@ -1,4 +1,4 @@
-//! The images of an agent.
+//! Setup of the image provisioner.
 
 use libprocess::Node;
 use mesos_containerizer::{Helper, Isolation};
@@ -9,7 +9,7 @@ use mesos_provisioner::{Options, Provisioner, Puller};
 use crate::error::{StartError, invalid};
 use crate::flags::AgentFlags;
 
-/// Starts what gives containers the files of images; none if the flags want no images.
+/// Starts the image provisioner, or returns `None` if `--image_providers` is unset.
 pub(crate) async fn start(
     node: &Node,
     flags: &AgentFlags,
@@ -23,7 +23,7 @@ pub(crate) async fn start(
     if let Some(missing) =
         ["filesystem/linux", "docker/runtime"].iter().find(|name| !isolators.contains(name))
     {
-        let reason = format!("containers with images need '{missing}': add it to --isolation");
+        let reason = format!("container images require the '{missing}' isolator; add it to --isolation");
         return Err(StartError::Flag { flag: "image_providers", reason });
     }
     let registries = flags.docker_registries.as_ref().map(Registries::from_json).transpose();
@@ -42,7 +42,7 @@ pub(crate) async fn start(
     started.map(Some).map_err(|error| invalid("docker_store_dir")(error.to_string()))
 }
 
-/// The program that is the parent of containers pulls images as well.
+/// Returns the command that pulls images. The container helper binary also serves as the puller.
 fn puller(helper: &Helper) -> Puller {
     let mut arguments = helper.arguments.clone();
     arguments.push(mesos_containerizer::PULL.to_owned());

@@ -1,4 +1,4 @@
-//! What the flags say about how containers are kept apart.
+//! Isolation configuration from the flags.
 
 use libprocess::Node;
 use mesos_api::v1::Resource;
@@ -8,7 +8,7 @@ use mesos_modules::{Extension, Isolator};
 use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, message};
 
-/// Makes ready what containers will need.
+/// Initializes the isolators named by `--isolation`.
 pub(crate) async fn isolation(
     node: &Node,
     flags: &AgentFlags,
@@ -35,7 +35,7 @@ fn options(flags: &AgentFlags, resources: &[Resource]) -> Result<IsolationOption
     let seccomp_profile = match (&flags.seccomp_config_dir, &flags.seccomp_profile_name) {
         (Some(directory), Some(name)) => Some(directory.join(name)),
         (None, Some(_)) => {
-            let reason = "it is looked for in --seccomp_config_dir, which is not given".to_owned();
+            let reason = "requires --seccomp_config_dir".to_owned();
             return Err(StartError::Flag { flag: "seccomp_profile_name", reason });
         }
         (_, None) => None,

@@ -1,4 +1,4 @@
-//! How the agent leaves its cluster for good.
+//! Permanent removal of the agent from its cluster.
 
 use std::time::Duration;
 
@@ -9,21 +9,22 @@ use tracing::info;
 
 use crate::process::{AgentProcess, Answer};
 
-/// How long an agent that leaves waits for a master that is taking it in.
+/// How long a leaving agent waits for the response to a registration in flight.
 const ANSWER_WAIT_MAX: Duration = Duration::from_secs(5);
 
 impl AgentProcess {
-    /// Tells the master that this agent goes for good, and ends all that runs.
+    /// Unregisters from the master permanently and shuts down all executors.
     ///
-    /// A master that is taking it in would pass over that, and then wait for an agent that is gone: its
-    /// answer is waited for, with a bound, unless the agent is told to leave once more.
+    /// A master that is still registering the agent would ignore the message, and then wait for an agent that
+    /// is gone. The agent therefore first waits for the registration response, until a timeout or a second
+    /// request to leave.
     pub(crate) fn leave(&mut self, cx: &mut Context<Self>) {
         let awaited = self.registration.answer == Answer::Awaited;
         if self.workload.phase() != Phase::Disconnected || !awaited || self.registration.leaving {
             self.unregister(cx);
             return;
         }
-        info!("leaving when the master has answered");
+        info!("waiting for the master's registration response before leaving");
         self.registration.leaving = true;
         cx.delay(ANSWER_WAIT_MAX, |agent, cx| agent.unregister(cx));
     }

@@ -1,4 +1,4 @@
-//! Lending what is not used, and taking it back when others need it.
+//! Oversubscription: polls the resource estimator and the QoS controller.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +15,7 @@ use crate::process::AgentProcess;
 use crate::usage::usage;
 
 impl AgentProcess {
-    /// Has the estimator and the controller asked for as long as the agent lives.
+    /// Starts polling the resource estimator and the QoS controller until the agent exits.
     pub(crate) fn start_lending(&self, cx: &Context<Self>) {
         let lending = self.setup.extensions.lending.clone();
         if let Some(estimator) = lending.estimator {
@@ -39,7 +39,7 @@ async fn estimate(agent: Pid<AgentProcess>, estimator: Arc<dyn ResourceEstimator
         match resources {
             Ok(resources) => agent.tell(move |agent, cx| agent.step(cx, Input::Oversubscribable(resources))),
             Err(reason) => {
-                warn!(reason, "the resource estimator gives no estimate: what is lent stays as it is")
+                warn!(reason, "resource estimator failed; keeping the previous estimate")
             }
         }
     }
@@ -51,16 +51,21 @@ async fn correct(agent: Pid<AgentProcess>, controller: Arc<dyn QosController>, i
         match controller.get_corrections(request).await {
             Ok(answer) => {
                 for container in answer.into_inner().kill {
-                    info!(container = container.value, "an executor has to make room for others");
+                    info!(
+                        container = container.value,
+                        "preempting an executor at the request of the QoS controller"
+                    );
                     agent.tell(move |agent, cx| agent.step(cx, Input::Preempt(container)));
                 }
             }
-            Err(status) => warn!(reason = status.message(), "the QoS controller gives no corrections"),
+            Err(status) => {
+                warn!(reason = status.message(), "failed to get corrections from the QoS controller")
+            }
         }
     }
 }
 
-/// What is used after a while; nothing once the agent has ended.
+/// Sleeps for `wait`, then returns the resource usage, or `None` if the agent has exited.
 async fn usage_after(agent: &Pid<AgentProcess>, wait: Duration) -> Option<ResourceUsage> {
     agent.node().clock().sleep(wait).await.ok()?;
     let parts = agent.ask(|agent, _cx| (agent.workload.clone(), Arc::clone(&agent.containerizer)));

@@ -1,9 +1,9 @@
 //! The agent daemon as a library.
 //!
-//! [`Agent::start`] runs an agent on a [`Node`](libprocess::Node): it registers with its master, launches
-//! executors and hands them tasks, sees to it that what they report arrives, and takes all that up again
-//! after a restart. What it decides, [`mesos_workload`] decides; here are the actor, its messages and
-//! endpoints, and the files it writes.
+//! [`Agent::start`] runs an agent on a [`Node`](libprocess::Node). The agent registers with the master,
+//! launches executors and sends them tasks, reliably delivers their status updates, and recovers its state
+//! after a restart. The decision logic is in [`mesos_workload`]; this crate contains the actor, its message
+//! handlers and HTTP endpoints, and the checkpoint I/O.
 //!
 //! ```no_run
 //! use libprocess::Node;

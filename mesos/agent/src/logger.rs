@@ -1,13 +1,14 @@
-//! What `--container_logger` and `--modules` say about the output of containers.
+//! Container log configuration from `--container_logger` and `--modules`.
 
 use mesos_containerizer::Logs;
 use mesos_modules::Catalogue;
 
-/// How large the files of containers grow, and what becomes of the older ones, if there is a logger for it.
+/// Returns the size limits and rotation settings for container logs: the logrotate logger's if it is
+/// selected, and the defaults otherwise.
 ///
 /// # Errors
 ///
-/// Names the parameter that makes no sense.
+/// Returns a message that names the invalid parameter.
 pub(crate) fn logs(has_logger: bool, catalogue: &Catalogue) -> Result<Logs, String> {
     if !has_logger {
         return Ok(Logs::default());
@@ -34,7 +35,7 @@ mod tests {
     }
 
     #[test]
-    fn parameters_count_where_the_logger_is_chosen() {
+    fn parameters_apply_only_if_the_logger_is_selected() {
         assert_eq!(read(true, "5MB").unwrap().stdout.size_max, Some(5 << 20));
         assert_eq!(read(false, "5MB"), Ok(Logs::default()));
         assert!(read(true, "1B").unwrap_err().contains("max_stdout_size"));

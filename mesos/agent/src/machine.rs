@@ -1,24 +1,24 @@
-//! What the machine has, where the operator does not say.
+//! Detection of the host's resources, for those that `--resources` omits.
 
 use std::path::Path;
 
 use mesos_resources::{ResourceError, Resources};
 
-/// The part of memory and disk that is left to the system, in MB, when there is more than twice of it.
+/// The memory and disk reserved for the system, in MB, if the host has more than twice that amount.
 const RESERVED_MEM: u64 = 1024;
 const RESERVED_DISK: u64 = 5 * 1024;
 
-/// What is assumed when nobody can tell.
+/// Fallback values for resources that cannot be detected.
 const DEFAULT_CPUS: f64 = 1.0;
 const DEFAULT_MEM: u64 = 1024;
 const DEFAULT_DISK: u64 = 10 * 1024;
 const DEFAULT_PORTS: &str = "[31000-32000]";
 
-/// The resources of the flag, and what is not among them as found out.
+/// Parses `--resources` and adds detected values for the standard resources that it omits.
 ///
 /// # Errors
 ///
-/// What cannot be read.
+/// Fails if the text cannot be parsed.
 pub(crate) fn resources(
     text: Option<&str>,
     default_role: &str,
@@ -27,7 +27,7 @@ pub(crate) fn resources(
     complete(text.unwrap_or_default(), default_role, || Found::of_machine(work_dir))
 }
 
-/// The machine as found.
+/// The resources detected on the host.
 #[derive(Debug, Clone, Copy)]
 struct Found {
     cpus: Option<f64>,
@@ -45,7 +45,7 @@ impl Found {
     }
 }
 
-/// MB of memory, from the text of `/proc/meminfo`.
+/// Parses the total memory, in MB, from the content of `/proc/meminfo`.
 fn mem_total(text: &str) -> Option<u64> {
     let line = text.lines().find_map(|line| line.strip_prefix("MemTotal:"))?;
     line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok().map(|kilobytes| kilobytes >> 10)
@@ -57,7 +57,7 @@ fn complete(
     found: impl FnOnce() -> Found,
 ) -> Result<Resources, ResourceError> {
     let mut all = Resources::parse(text, default_role)?;
-    // A resource that is given as nothing is not there, and not looked for either.
+    // Parsing drops resources that are set to zero or empty, but they must still not be detected.
     let given = |name: &str| {
         text.contains(name)
             && text.split([';', '"', '\n']).any(|part| {
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn what_the_operator_does_not_say_is_found_out() {
+    fn omitted_resources_are_detected() {
         let big = Found { cpus: Some(8.0), mem: Some(16384), disk: Some(100_000) };
         check("", big, "cpus:8;mem:15360;disk:94880;ports:[31000-32000]");
         check("cpus:2", big, "cpus:2;mem:15360;disk:94880;ports:[31000-32000]");
@@ -107,13 +107,13 @@ mod tests {
     }
 
     #[test]
-    fn a_resource_that_is_given_as_nothing_is_not_looked_for() {
+    fn resource_set_to_zero_is_not_detected() {
         let found = Found { cpus: Some(1.0), mem: Some(1000), disk: Some(8000) };
         check("cpus:1;mem:1;disk:0;ports:[]", found, "cpus:1;mem:1");
     }
 
     #[test]
-    fn memory_is_read_from_the_system() {
+    fn total_memory_is_parsed_from_meminfo() {
         assert_eq!(mem_total("MemTotal:       16384000 kB\nMemFree: 1 kB\n"), Some(16000));
         assert_eq!(mem_total("nothing"), None);
     }

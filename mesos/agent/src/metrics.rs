@@ -12,7 +12,7 @@ use tracing::warn;
 
 use crate::process::AgentProcess;
 
-/// What an agent counts and measures, for as long as this lives.
+/// The agent's metrics. They stay registered until this value is dropped.
 #[derive(Debug)]
 pub(crate) struct Metrics {
     counters: BTreeMap<&'static str, Counter>,
@@ -35,7 +35,7 @@ const COUNTERS: &[&str] = &[
     "slave/container_launch_errors",
 ];
 
-/// What a gauge shows of the model.
+/// A function that computes a gauge's value from the model.
 type Reading = fn(&Workload) -> f64;
 
 const GAUGES: &[(&str, Reading)] = &[
@@ -57,7 +57,7 @@ const GAUGES: &[(&str, Reading)] = &[
 ];
 
 impl Metrics {
-    /// Registers everything.
+    /// Registers all metrics.
     pub(crate) fn start(registry: &Registry, agent: &Pid<AgentProcess>, started: Time) -> Self {
         registry.describe(mesos_daemon::monitoring::METRICS);
         let counters = COUNTERS.iter().filter_map(|path| Some((*path, counter(registry, path)?)));
@@ -79,7 +79,7 @@ impl Metrics {
             Count::TaskEnded(TaskState::TaskKilled) => ("slave/tasks_killed", 1),
             Count::TaskEnded(TaskState::TaskLost) => ("slave/tasks_lost", 1),
             Count::TaskEnded(TaskState::TaskGone) => ("slave/tasks_gone", 1),
-            // The other ends have no counter in Mesos.
+            // Mesos has no counters for the other terminal states.
             Count::TaskEnded(_) => return,
         };
         if let Some(counter) = self.counters.get(path) {
@@ -98,7 +98,7 @@ fn gauges(registry: &Registry, agent: &Pid<AgentProcess>, started: Time) -> Vec<
         });
         match gauge {
             Ok(gauge) => gauges.push(gauge),
-            Err(error) => warn!(%error, "leaving out a metric"),
+            Err(error) => warn!(%error, "failed to register a metric"),
         }
     };
     for (path, reading) in GAUGES {
@@ -131,7 +131,7 @@ fn uptime(registry: &Registry, agent: &Pid<AgentProcess>, started: Time) -> Opti
     let seconds = move || (node.now() - started).as_secs_f64();
     registry
         .pull("slave/uptime_secs", seconds)
-        .inspect_err(|error| warn!(%error, "leaving out a metric"))
+        .inspect_err(|error| warn!(%error, "failed to register a metric"))
         .ok()
 }
 
@@ -142,7 +142,7 @@ fn max_age(registry: &Registry, agent: &Pid<AgentProcess>) -> Option<PullGauge> 
         async move { age.await.ok().map(|age| age.as_secs_f64()) }
     };
     let path = "slave/executor_directory_max_allowed_age_secs";
-    registry.pull_later(path, seconds).inspect_err(|error| warn!(%error, "leaving out a metric")).ok()
+    registry.pull_later(path, seconds).inspect_err(|error| warn!(%error, "failed to register a metric")).ok()
 }
 
 fn tasks(workload: &Workload, state: TaskState) -> f64 {
@@ -159,12 +159,12 @@ fn amount(resources: &Resources, name: &str, revocable: bool) -> f64 {
     part.get_scalar(name).map_or(0.0, |scalar| scalar.as_f64())
 }
 
-/// A counter, unless another agent of this node has it.
+/// Registers a counter. Returns `None` if another agent on this node has already registered it.
 pub(crate) fn counter(registry: &Registry, path: &str) -> Option<Counter> {
-    registry.counter(path).inspect_err(|error| warn!(%error, "leaving out a metric")).ok()
+    registry.counter(path).inspect_err(|error| warn!(%error, "failed to register a metric")).ok()
 }
 
-/// A gauge, unless another agent of this node has it.
+/// Registers a gauge. Returns `None` if another agent on this node has already registered it.
 pub(crate) fn gauge(registry: &Registry, path: &str) -> Option<Gauge> {
-    registry.gauge(path).inspect_err(|error| warn!(%error, "leaving out a metric")).ok()
+    registry.gauge(path).inspect_err(|error| warn!(%error, "failed to register a metric")).ok()
 }

@@ -1,4 +1,4 @@
-//! What the model says is to be done.
+//! Executes the effects that the model emits.
 
 use std::path::PathBuf;
 
@@ -73,7 +73,7 @@ impl AgentProcess {
                 let work = move || disk::write_files(&[File { path, content: Vec::new() }]);
                 cx.run_blocking(work, |_agent, _cx, written| {
                     if let Err(reason) = written {
-                        warn!(%reason, "failed to mark a run of an executor as completed");
+                        warn!(%reason, "failed to mark an executor run as completed");
                     }
                 });
             }
@@ -127,7 +127,7 @@ impl AgentProcess {
         let whose = id.value.clone();
         let (setup, agent) = (std::sync::Arc::clone(&self.setup), self.workload.info().clone());
         let answer = async move {
-            // The collector only fails when the agent ends.
+            // This fails only if the agent is shutting down.
             let _ = kept.await;
             for (task, question) in questions {
                 match question.await {
@@ -194,7 +194,7 @@ impl AgentProcess {
         match link {
             Link::Http(number) => {
                 if self.connections.get(number).is_none_or(|stream| !stream.send(event)) {
-                    info!(%framework, %executor, "an event was not sent: the executor is not connected");
+                    info!(%framework, %executor, "dropping an event: the executor is not connected");
                 }
             }
             Link::Pid(pid) => crate::v0::send_event(self, cx, pid, framework, event),
@@ -226,7 +226,8 @@ impl AgentProcess {
         });
     }
 
-    /// Tells the model that an executor calls; what has to be on disk first must be.
+    /// Passes an executor's subscription to the model. The caller must already have checkpointed the
+    /// subscription.
     pub(crate) fn subscribe(
         &mut self,
         cx: &mut Context<Self>,
@@ -238,7 +239,7 @@ impl AgentProcess {
         self.step(cx, Input::Subscribe { framework, executor, link, kind });
     }
 
-    /// Sends a message to the master, if there is one.
+    /// Sends a message to the leading master, if there is one.
     pub(crate) fn tell_master<M: libprocess::WireMessage>(&self, cx: &Context<Self>, message: &M) {
         if let Some(leader) = &self.leader {
             cx.send(&leader.pid, message);
@@ -246,10 +247,10 @@ impl AgentProcess {
     }
 }
 
-/// Sends a message to a process that is known by text.
+/// Sends a message to a process whose UPID is given as a string.
 pub(crate) fn send_to<M: libprocess::WireMessage>(cx: &Context<AgentProcess>, pid: &str, message: &M) {
     match pid.parse::<Upid>() {
         Ok(pid) => cx.send(&pid, message),
-        Err(error) => warn!(pid, %error, "cannot send a message"),
+        Err(error) => warn!(pid, %error, "failed to send a message: invalid PID"),
     }
 }

@@ -1,4 +1,4 @@
-//! The actor around the model.
+//! The agent's actor, which drives the model.
 
 use std::collections::{HashMap, VecDeque};
 use std::sync::Arc;
@@ -31,14 +31,14 @@ use crate::serial::Serial;
 use crate::task_status::Annotation;
 use crate::updates::{UpdateEvent, Updates};
 
-/// What agents' ids on their nodes begin with.
+/// The prefix of an agent's process ID.
 pub(crate) const AGENT_ID_PREFIX: &str = "slave";
 
-/// `/monitor/statistics` is answered so often in that time.
+/// The rate limit of `/monitor/statistics`: this many responses per `STATISTICS_PERIOD`.
 const STATISTICS_MAX: usize = 2;
 const STATISTICS_PERIOD: Duration = Duration::from_secs(1);
 
-/// What stays the same for as long as the agent runs.
+/// Configuration and components that do not change while the agent runs.
 pub(crate) struct Setup {
     pub(crate) flags: AgentFlags,
     pub(crate) authorizer: Arc<dyn Authorizer>,
@@ -46,26 +46,26 @@ pub(crate) struct Setup {
     pub(crate) detector: Arc<dyn MasterDetector>,
     pub(crate) files: Files,
     pub(crate) logging: Logging,
-    /// Gives containers the files of images, if there are to be any.
+    /// The image provisioner, if image support is enabled.
     pub(crate) provisioner: Option<Provisioner>,
     pub(crate) version: String,
     pub(crate) started: Time,
-    /// Something about the agent changed with this start: only a master that knows how to take that may
-    /// be told.
+    /// Whether the agent's configuration changed with this restart. If so, it may register only with a master
+    /// that supports agent updates.
     pub(crate) changed: bool,
-    /// The providers of the configuration, if the agent has a directory for it.
+    /// The local resource providers, if `--resource_provider_config_dir` is set.
     pub(crate) local_providers: Option<LocalProviders>,
-    /// Kinds of disks.
+    /// The disk profiles for storage providers.
     pub(crate) profiles: DiskProfiles,
-    /// What is asked about tasks, secrets and resources that can be lent.
+    /// Modules such as hooks, the secret resolver and the resource estimator.
     pub(crate) extensions: Extensions,
 }
 
-/// The agent's process: it holds the model, tells it what happens, and does what it says.
+/// The agent's actor. It owns the model, feeds it inputs and executes the resulting effects.
 pub(crate) struct AgentProcess {
     pub(crate) setup: Arc<Setup>,
     pub(crate) workload: Workload,
-    /// For waits, so that not all agents speak at once.
+    /// Randomizes delays so that agents do not all contact the master at once.
     pub(crate) draws: Xoshiro256PlusPlus,
     pub(crate) containerizer: Arc<dyn Containerizer>,
     pub(crate) updates: Updates,
@@ -76,60 +76,60 @@ pub(crate) struct AgentProcess {
     /// Event streams of executors.
     pub(crate) connections: HashMap<u64, EventStream>,
     pub(crate) next_connection: u64,
-    /// What is done for a run: writing files, launching, giving it resources.
+    /// Per-run queues of jobs: checkpointing, launching and updating resources.
     pub(crate) runs: Serial<String, RunJob>,
-    /// Updates of an executor that wait to be filled in.
+    /// Per-executor queues of status updates that are waiting for their container status.
     pub(crate) annotations: Serial<(String, String), Annotation>,
-    /// What recovery wants to be done first.
+    /// Effects from recovery, executed when the actor starts.
     pub(crate) first: Vec<Effect>,
     pub(crate) happened: VecDeque<Input>,
     pub(crate) stepping: bool,
-    /// When `/monitor/statistics` was, or will be, answered.
+    /// The times at which `/monitor/statistics` responses were or will be sent.
     pub(crate) statistics: VecDeque<Time>,
-    /// Whether executors of before the restart had their time.
+    /// Whether recovery, including executor reregistration, has finished.
     pub(crate) recovered: bool,
-    /// What resource providers subscribe at; there as soon as the agent runs.
+    /// The resource provider manager. Set when the actor starts.
     pub(crate) providers: Option<Manager>,
-    /// Told when the agent is done, or why it cannot go on.
+    /// Publishes the outcome when the agent exits.
     pub(crate) finished: watch::Sender<Option<Result<(), String>>>,
 }
 
-/// Where the agent is in making itself known.
+/// The state of registration with the master.
 #[derive(Default)]
 pub(crate) struct Registration {
-    /// What the master said to the last word.
+    /// The state of the latest registration request.
     pub(crate) answer: Answer,
-    /// The agent goes for good as soon as it has said something.
+    /// Whether to unregister as soon as the master responds.
     pub(crate) leaving: bool,
-    /// The master knows who is there, or need not know it.
+    /// Whether the agent has authenticated, or does not need to.
     pub(crate) authenticated: bool,
-    /// How often the agent has begun to make itself known: what comes of an earlier time counts for nothing.
+    /// Incremented whenever registration restarts, so that results of earlier rounds are ignored.
     pub(crate) begun: u64,
-    /// The next word to the master.
+    /// The timer for the next registration or authentication attempt.
     pub(crate) timer: Option<Timer>,
     /// The upper limits of the random delays between attempts.
     pub(crate) backoff: Backoff,
-    /// Runs out when the master is silent.
+    /// The timer that fires if the master stops sending pings.
     pub(crate) ping: Option<Timer>,
-    /// How long it may be.
+    /// The maximum time between pings from the master.
     pub(crate) ping_timeout: Duration,
-    /// That the leader knows the agent, until it is written down.
+    /// The leader's confirmation of the registration, held until the agent ID is checkpointed.
     pub(crate) confirmed: Option<Confirmed>,
-    /// An id is being written down, or that has failed and waits for the next try.
+    /// Whether the agent ID is being checkpointed, or a failed write is waiting to be retried.
     pub(crate) writing: bool,
-    /// Who the agent is on disk, if that is up to date.
+    /// The checkpointed agent ID, if the checkpoint is up to date.
     pub(crate) written: Option<AgentId>,
-    /// What the master says while it is being written.
+    /// Messages from the master that are queued until the agent ID is checkpointed.
     pub(crate) waiting: Vec<Input>,
 }
 
-/// What the leading master says to an agent that makes itself known.
+/// The state of a registration request to the leading master.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) enum Answer {
     #[default]
     NotAsked,
     Awaited,
-    /// It knows the agent by this id.
+    /// The master registered the agent with this ID.
     Given(AgentId),
 }
 
@@ -143,7 +143,7 @@ impl Process for AgentProcess {
         self.start_lending(cx);
         self.updates.report_to(cx.pid());
         self.metrics = Some(Metrics::start(cx.node().metrics(), &cx.pid(), self.setup.started));
-        info!(pid = %cx.upid(), "the agent started");
+        info!(pid = %cx.upid(), "agent started");
         for effect in std::mem::take(&mut self.first) {
             self.perform(cx, effect);
         }
@@ -159,9 +159,9 @@ impl Process for AgentProcess {
 
     fn exited(&mut self, cx: &mut Context<Self>, pid: &Upid) {
         let is_leader = self.leader.as_ref().is_some_and(|leader| leader.pid == *pid);
-        // One that is not registered is trying already, less and less often.
+        // An unregistered agent is already retrying with backoff.
         if is_leader && self.workload.phase() == Phase::Running {
-            warn!(master = %pid, "the connection to the master broke");
+            warn!(master = %pid, "lost the connection to the master");
             self.detected(cx, self.leader.clone());
         }
     }
@@ -176,9 +176,9 @@ impl Process for AgentProcess {
 }
 
 impl AgentProcess {
-    /// Tells the model what happened and does what it says.
+    /// Applies an input to the model and executes the resulting effects.
     ///
-    /// What happens meanwhile, because an effect had its result at once, comes after.
+    /// Inputs that effects produce synchronously are queued and applied afterward.
     pub(crate) fn step(&mut self, cx: &mut Context<Self>, input: Input) {
         self.happened.push_back(input);
         if std::mem::replace(&mut self.stepping, true) {
@@ -198,7 +198,7 @@ impl AgentProcess {
         self.stepping = false;
     }
 
-    /// What the update streams say.
+    /// Handles an event from the status update manager.
     pub(crate) fn update_event(&mut self, cx: &mut Context<Self>, event: UpdateEvent) {
         match event {
             UpdateEvent::Accepted(key, uuid) => {
@@ -212,7 +212,7 @@ impl AgentProcess {
         }
     }
 
-    /// Executors had their time to come back: the agent looks for its master.
+    /// Finishes recovery once executors have reregistered or timed out, and starts master detection.
     fn recovery_over(&mut self, cx: &mut Context<Self>) {
         if std::mem::replace(&mut self.recovered, true) {
             return;
@@ -231,7 +231,8 @@ impl AgentProcess {
         }));
     }
 
-    /// How long a request for `/monitor/statistics` has to wait: measuring takes effort.
+    /// Returns how long to delay a `/monitor/statistics` request. The endpoint is rate limited because
+    /// collecting statistics is expensive.
     pub(crate) fn statistics_wait(&mut self, now: Time) -> Duration {
         let mut at = now;
         if self.statistics.len() >= STATISTICS_MAX
@@ -243,21 +244,21 @@ impl AgentProcess {
         at - now
     }
 
-    /// Ends the agent, and tells its owner why.
+    /// Stops the agent with a fatal error, and reports the reason to its handle.
     pub(crate) fn exit(&mut self, cx: &mut Context<Self>, reason: String) {
-        error!(%reason, "the agent cannot go on");
+        error!(%reason, "agent is exiting after a fatal error");
         self.tell_finished(Err(reason.clone()));
         cx.fail(reason);
     }
 
-    /// Ends the agent: nothing is left to do.
+    /// Stops the agent after a completed shutdown.
     pub(crate) fn finish(&mut self, cx: &mut Context<Self>) {
-        info!("everything was shut down");
+        info!("shutdown complete");
         self.tell_finished(Ok(()));
         cx.terminate();
     }
 
-    /// The first word counts.
+    /// Publishes the agent's outcome. Only the first call has an effect.
     fn tell_finished(&self, outcome: Result<(), String>) {
         self.finished.send_if_modified(|told| {
             let first = told.is_none();

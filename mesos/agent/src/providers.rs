@@ -1,4 +1,4 @@
-//! Resource providers: what they say goes to the model, and what the model says goes to them.
+//! Connects resource providers to the model, relaying messages in both directions.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use crate::process::AgentProcess;
 /// The disk profile adaptor that reads profiles from a URI.
 pub(crate) const URI_ADAPTOR: &str = "org_apache_mesos_UriDiskProfileAdaptor";
 
-/// Whether the agent is to have the capability RESOURCE_PROVIDER.
+/// Returns whether `--agent_features` enables the `RESOURCE_PROVIDER` capability.
 pub(crate) fn is_enabled(flags: &AgentFlags) -> Result<bool, StartError> {
     use agent_info::capability::Type;
     let Some(value) = &flags.agent_features else { return Ok(false) };
@@ -31,26 +31,30 @@ pub(crate) fn is_enabled(flags: &AgentFlags) -> Result<bool, StartError> {
     let has = |wanted| features.iter().any(|feature| feature.r#type() == wanted);
     let always = [Type::MultiRole, Type::HierarchicalRole, Type::ReservationRefinement];
     if let Some(missing) = always.into_iter().find(|feature| !has(*feature)) {
-        let text = format!("{} cannot be left out", missing.as_str_name());
+        let text = format!("the {} capability is required", missing.as_str_name());
         return Err(invalid("agent_features")(text));
     }
     Ok(has(Type::ResourceProvider))
 }
 
-/// The local providers, which run once the agent has an id.
+/// Loads the local resource providers. They start once the agent has an ID.
 pub(crate) async fn load(node: &Node, flags: &AgentFlags) -> Result<Option<LocalProviders>, StartError> {
     let Some(directory) = &flags.resource_provider_config_dir else { return Ok(None) };
     if !is_enabled(flags)? {
-        warn!("--resource_provider_config_dir has no effect: --agent_features lacks RESOURCE_PROVIDER");
+        warn!(
+            "--resource_provider_config_dir has no effect: --agent_features does not include \
+             RESOURCE_PROVIDER"
+        );
     } else if flags.access.authenticate_http_readwrite && flags.jwt_secret_key.is_none() {
-        let text = "with --authenticate_http_readwrite it takes --jwt_secret_key: providers show a token";
+        let text = "--jwt_secret_key is required with --authenticate_http_readwrite, because local resource \
+             providers authenticate with a token";
         return Err(invalid("resource_provider_config_dir")(text.to_owned()));
     }
     let loaded = LocalProviders::load(node, directory).await;
     loaded.map(Some).map_err(invalid("resource_provider_config_dir"))
 }
 
-/// The profiles of disks that the flags name.
+/// Returns the disk profiles from the adaptor that the flags select.
 pub(crate) fn profiles(
     node: &Node,
     flags: &AgentFlags,
@@ -70,7 +74,7 @@ pub(crate) fn profiles(
     Ok(DiskProfiles::fetch(node, source.map_err(invalid("modules"))?))
 }
 
-/// Runs the plugins of providers in containers of their own, which outlive the agent.
+/// Runs provider plugins in standalone containers, which outlive the agent.
 struct PluginContainers {
     containerizer: Arc<dyn Containerizer>,
     layout: Layout,
@@ -90,7 +94,7 @@ impl Containers for PluginContainers {
             container: info.container,
             standalone: true,
             shared_directories: shared.to_vec(),
-            // What an operator's shell would find, too.
+            // Pass on `PATH` so that the plugin finds the same commands as the operator's shell.
             environment: std::env::var("PATH").map(|path| ("PATH".to_owned(), path)).into_iter().collect(),
             ..ContainerConfig::new(command, self.layout.container(&id.value))
         };
@@ -108,7 +112,7 @@ impl Containers for PluginContainers {
 }
 
 impl AgentProcess {
-    /// Starts what providers subscribe at.
+    /// Starts the resource provider manager.
     pub(crate) fn start_manager(&mut self, cx: &mut Context<Self>) {
         let pid = cx.pid();
         self.providers = Some(Manager::start(cx.node(), move |report| {
@@ -119,7 +123,8 @@ impl AgentProcess {
         }
     }
 
-    /// Providers can subscribe once the agent has an id: theirs are good for as long as that is.
+    /// Opens the provider registry so that providers can subscribe. This requires an agent ID, because
+    /// provider IDs are valid only as long as the agent ID is.
     pub(crate) fn open_registry(&self, cx: &mut Context<Self>, id: &AgentId, has_run_before: bool) {
         let Some(manager) = self.providers.as_ref().filter(|_| self.workload.options().resource_providers)
         else {
@@ -153,7 +158,7 @@ impl AgentProcess {
         self.step(cx, input);
     }
 
-    /// The agent has an id: its own providers may run.
+    /// Starts the local resource providers, once the agent has an ID.
     pub(crate) fn start_local_providers(&self, cx: &Context<Self>, id: &AgentId) {
         let Some(local) = self.setup.local_providers.clone() else { return };
         if !self.workload.options().resource_providers {
@@ -172,7 +177,7 @@ impl AgentProcess {
         cx.node().run(async move { local.start(options).await });
     }
 
-    /// Ends all providers, and what they subscribe at.
+    /// Stops the local resource providers and the manager.
     pub(crate) fn stop_providers(&self, cx: &Context<Self>) {
         if let Some(local) = self.setup.local_providers.clone() {
             cx.node().run(async move { local.stop().await });
@@ -191,7 +196,8 @@ impl AgentProcess {
         }
     }
 
-    /// Has providers make ready what a container is about to use, then makes the directories of volumes on it.
+    /// Asks providers to publish the resources that a container is about to use, then creates the directories
+    /// of the volumes on them.
     pub(crate) fn publish(&self, node: &Node, resources: &[Resource]) -> Future<Result<(), String>> {
         let provided: Vec<Resource> =
             resources.iter().filter(|resource| resource.provider_id.is_some()).cloned().collect();
@@ -206,7 +212,7 @@ impl AgentProcess {
             published.map_err(|error| error.to_string())??;
             let made = on.run_blocking(move || directories.iter().try_for_each(std::fs::create_dir_all));
             let made = made.await.map_err(|error| error.to_string())?;
-            made.map_err(|error| format!("cannot create the directory of a volume: {error}"))
+            made.map_err(|error| format!("failed to create the volume directory: {error}"))
         })
     }
 }

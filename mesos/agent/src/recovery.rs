@@ -1,4 +1,4 @@
-//! What an agent does with its disk when it starts: reads it, cleans up, and remembers the boot.
+//! Recovery at startup: reads the checkpoints, cleans up, and records the boot ID.
 
 use std::path::{Path, PathBuf};
 
@@ -14,18 +14,18 @@ use tracing::{info, warn};
 use crate::disk::{self, StdDisk};
 use crate::process::AgentProcess;
 
-/// What was recovered, beside the model.
+/// The results of recovery other than the model itself.
 pub(crate) struct Recovery {
     pub(crate) first: Vec<Effect>,
     pub(crate) streams: Vec<(TaskKey, Stream, PathBuf)>,
     pub(crate) changed: bool,
 }
 
-/// Reads what is on disk and takes it up.
+/// Reads the checkpoints and restores the model and the containerizer from them.
 ///
 /// # Errors
 ///
-/// Why the agent cannot start, as the operator reads it.
+/// Returns an operator-facing message that explains why the agent cannot start.
 pub(crate) async fn recover(
     node: &Node,
     workload: &mut Workload,
@@ -56,13 +56,13 @@ pub(crate) async fn recover(
     let own = workload.info().id.as_ref().map(|id| id.value.clone());
     let unknown = unknown_sandboxes(node, workload).await?;
     if !unknown.is_empty() {
-        info!(count = unknown.len(), "sending away sandboxes that nobody knows");
+        info!(count = unknown.len(), "scheduling orphaned sandboxes for garbage collection");
         first.push(Effect::Collect(unknown));
     }
     let others = node.run_blocking(move || other_agents(&layout, own.as_deref())).await;
     let others = others.map_err(|error| error.to_string())?;
     if !others.is_empty() {
-        info!(count = others.len(), "sending away what is left of other agents");
+        info!(count = others.len(), "scheduling the directories of previous agents for garbage collection");
         first.push(Effect::Collect(others));
     }
     let known = containerizer.recover(containers.collect()).await;
@@ -78,7 +78,7 @@ fn find(layout: &mesos_workload::Layout, strict: bool) -> Result<Found, Recovery
     read(&StdDisk, layout, boot_id().as_deref(), strict)
 }
 
-/// Brings the disk to where the model is.
+/// Updates the files on disk to match the recovered model.
 async fn settle_disk(
     node: &Node,
     workload: &mut Workload,
@@ -111,16 +111,17 @@ async fn settle_disk(
     Ok(())
 }
 
-/// Makes what Mesos, a reboot or damage has left a directory as we write it: with our address, and no empty checkpoints.
+/// Normalizes a checkpoint directory that Apache Mesos, a reboot or corruption left behind: records the
+/// agent's IP address and removes empty checkpoints.
 async fn adopt(node: &Node, workload: &Workload) -> Result<(), String> {
     let Some(id) = &workload.info().id else { return Ok(()) };
     let frameworks = workload.layout().agent_meta(&id.value).join("frameworks");
     let ip = records::agent_ip(workload.layout(), &id.value, workload.options());
     let work = move || {
         disk::remove_empty_checkpoints(&frameworks)?;
-        // A full disk must not keep the agent from starting, and making room.
+        // A full disk must not prevent the agent from starting, since its garbage collector frees space.
         if let Err(reason) = disk::write_files(&[ip]) {
-            warn!(%reason, "failed to remember the IP address");
+            warn!(%reason, "failed to checkpoint the IP address");
         }
         Ok(())
     };
@@ -138,7 +139,7 @@ fn updates_file(workload: &Workload, key: &TaskKey) -> Option<PathBuf> {
     Some(workload.layout().task_updates(run, &key.task))
 }
 
-/// What can wait until executors had their time: the boot is remembered.
+/// Checkpoints the boot ID. This can wait until executors have reregistered.
 pub(crate) fn remember_boot(agent: &AgentProcess, cx: &Context<AgentProcess>) {
     let path = agent.workload.layout().boot_id();
     let work = move || match boot_id() {
@@ -147,12 +148,12 @@ pub(crate) fn remember_boot(agent: &AgentProcess, cx: &Context<AgentProcess>) {
     };
     cx.run_blocking(work, |_agent, _cx, written| {
         if let Err(reason) = written {
-            warn!(%reason, "failed to remember the boot");
+            warn!(%reason, "failed to checkpoint the boot ID");
         }
     });
 }
 
-/// The directories of agents that this one is not. It has to be asked before this one can get an id.
+/// Returns the directories of previous agents. Must be called before this agent can be assigned a new ID.
 fn other_agents(layout: &mesos_workload::Layout, own: Option<&str>) -> Vec<Garbage> {
     let mut paths = directories(&layout.agents());
     paths.extend(directories(&layout.meta().join("slaves")));
@@ -160,11 +161,11 @@ fn other_agents(layout: &mesos_workload::Layout, own: Option<&str>) -> Vec<Garba
     paths.into_iter().map(|path| Garbage { path, fresh: true }).collect()
 }
 
-/// Sandboxes of frameworks and executors that do not survive a restart.
+/// Returns the sandboxes of frameworks and executors that were not recovered.
 async fn unknown_sandboxes(node: &Node, workload: &Workload) -> Result<Vec<Garbage>, String> {
     let Some(agent) = workload.info().id.as_ref().map(|id| id.value.clone()) else { return Ok(Vec::new()) };
     let layout = workload.layout().clone();
-    // What was recovered as completed has been sent away already.
+    // Sandboxes of executors recovered as completed are already scheduled for garbage collection.
     let known = workload.clone();
     let listed = node.run_blocking(move || {
         let mut unknown = Vec::new();
@@ -192,16 +193,14 @@ fn directories(path: &Path) -> Vec<PathBuf> {
     match StdDisk.directories(path) {
         Ok(names) => names.into_iter().map(|name| path.join(name)).collect(),
         Err(reason) => {
-            warn!(path = %path.display(), %reason, "cannot look for other agents");
+            warn!(path = %path.display(), %reason, "failed to list a directory for garbage collection");
             Vec::new()
         }
     }
 }
 
-/// Which boot of the machine this is.
+/// Returns the host's boot ID.
 fn boot_id() -> Option<String> {
     let id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id");
-    id.inspect_err(|error| warn!(%error, "cannot tell which boot this is"))
-        .ok()
-        .map(|id| id.trim().to_owned())
+    id.inspect_err(|error| warn!(%error, "failed to read the boot ID")).ok().map(|id| id.trim().to_owned())
 }

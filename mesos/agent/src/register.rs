@@ -1,4 +1,4 @@
-//! How the agent makes itself known to its master, and notices that the master is gone.
+//! Registration with the master, and detection of a lost master.
 
 use std::time::Duration;
 
@@ -18,20 +18,20 @@ use tracing::{debug, error, info, warn};
 use crate::disk;
 use crate::process::{AgentProcess, Answer};
 
-/// The longest wait between two words to a master that does not answer.
+/// The maximum delay between registration attempts.
 const REGISTRATION_WAIT_MAX: Duration = Duration::from_secs(60);
 
-/// What the longest wait between the first two words is at least: no factor makes the agent a flood.
+/// The minimum of the initial backoff limit, so that a small backoff factor cannot flood the master.
 const REGISTRATION_WAIT_MIN: Duration = Duration::from_millis(500);
 
-/// How long a master may be silent that did not say how long it may be.
+/// The ping timeout to use if the master does not specify one.
 const PING_TIMEOUT: Duration = Duration::from_secs(75);
 
-/// The wait before writing down who the agent is, is tried again.
+/// The delay before retrying a failed checkpoint of the agent ID.
 const WRITE_RETRY_WAIT: Duration = Duration::from_secs(1);
 
 impl AgentProcess {
-    /// Another master leads, or none, or the same one is to be told anew.
+    /// Restarts registration after a leader change or loss, or to reregister with the same leader.
     pub(crate) fn detected(&mut self, cx: &mut Context<Self>, leader: Option<Leader>) {
         self.step(cx, Input::Disconnected);
         self.updates.pause();
@@ -43,7 +43,7 @@ impl AgentProcess {
         self.registration.begun += 1;
         self.leader = leader;
         let Some(leader) = &self.leader else {
-            info!("there is no leading master");
+            info!("no leading master detected");
             return;
         };
         info!(master = %leader.pid, "detected a master");
@@ -53,8 +53,8 @@ impl AgentProcess {
         if self.setup.changed && !takes_changes(leader) {
             self.exit(
                 cx,
-                "the agent has changed with this start, and the detected master lacks the AGENT_UPDATE capability: \
-                 upgrade the masters to 1.5, or start the agent with the flags that it had"
+                "the agent's configuration has changed, but the detected master lacks the AGENT_UPDATE \
+                 capability; upgrade the masters to 1.5, or restart the agent with its previous flags"
                     .to_owned(),
             );
             return;
@@ -62,7 +62,7 @@ impl AgentProcess {
         let factor = self.setup.flags.registration_backoff_factor;
         let first = factor.saturating_mul(2).max(REGISTRATION_WAIT_MIN);
         self.registration.backoff = Backoff::new(first, REGISTRATION_WAIT_MAX);
-        // Not all agents at once.
+        // Add jitter so that agents do not all register at once.
         let wait = factor.mul_f64(self.draws.random());
         self.registration.timer = Some(cx.delay(wait, |agent, cx| agent.register(cx)));
     }
@@ -94,7 +94,7 @@ impl AgentProcess {
         self.registration.timer = Some(cx.delay(wait, |agent, cx| agent.register(cx)));
     }
 
-    /// Shows the master who this is, again and again until it has answered.
+    /// Authenticates with the master, retrying until it responds.
     fn authenticate(&mut self, cx: &mut Context<Self>, master: &Upid, timeout: Duration) {
         let Some(credential) = self.setup.identity.credential.clone() else { return };
         debug!(%master, principal = credential.principal, "authenticating");
@@ -102,7 +102,7 @@ impl AgentProcess {
         let outcome = cram_md5::authenticate(cx.node(), &master, cx.upid(), credential);
         let outcome = outcome.after(clock, timeout, |late| {
             late.discard();
-            Future::failed("the master does not answer")
+            Future::failed("timed out waiting for the master")
         });
         cx.run(outcome, move |agent, cx, outcome| {
             if agent.registration.begun != begun {
@@ -114,9 +114,10 @@ impl AgentProcess {
                     agent.registration.authenticated = true;
                     agent.register(cx);
                 }
-                Ok(false) => {
-                    agent.exit(cx, format!("master {master} refused the credential of --credential"))
-                }
+                Ok(false) => agent.exit(
+                    cx,
+                    format!("authentication failed: master {master} rejected the credential in --credential"),
+                ),
                 Err(error) => {
                     let flags = &agent.setup.flags;
                     let longest = flags
@@ -125,7 +126,7 @@ impl AgentProcess {
                     let next =
                         Backoff::new(timeout, flags.authentication_timeout_max.max(timeout)).after(timeout);
                     let wait = longest.min(REGISTRATION_WAIT_MAX).mul_f64(agent.draws.random());
-                    warn!(%master, %error, ?wait, "failed to authenticate, trying again");
+                    warn!(%master, %error, ?wait, "failed to authenticate; retrying");
                     let again = move |agent: &mut Self, cx: &mut Context<Self>| {
                         agent.registration.timer = None;
                         agent.authenticate(cx, &master, next);
@@ -158,7 +159,7 @@ impl AgentProcess {
         }
     }
 
-    /// The master knows this agent. Who it is, is on disk before it acts as that.
+    /// Handles the master's confirmation. The agent ID is checkpointed before the agent acts under it.
     fn take_id(&mut self, cx: &mut Context<Self>, confirmed: Confirmed) {
         if let Some(timer) = self.registration.timer.take() {
             timer.cancel();
@@ -168,7 +169,8 @@ impl AgentProcess {
             self.unregister(cx);
             return;
         }
-        // A master that repeats itself may have said more since the first time.
+        // Keep queued messages on a duplicate confirmation: the master may have sent them after the first
+        // one.
         if self.registration.confirmed.as_ref().is_none_or(|earlier| earlier.id != confirmed.id) {
             self.registration.waiting.clear();
             self.registration.confirmed = Some(confirmed);
@@ -178,8 +180,8 @@ impl AgentProcess {
         }
     }
 
-    /// Goes on, now that nothing is being written, with what the leader of now has said: the one before may have given
-    /// another id.
+    /// Continues with the current leader's confirmation once no write is in flight. A previous leader may
+    /// have assigned a different ID.
     fn settle_id(&mut self, cx: &mut Context<Self>) {
         self.registration.writing = false;
         let Some(confirmed) = &self.registration.confirmed else { return };
@@ -207,7 +209,7 @@ impl AgentProcess {
                 agent.settle_id(cx);
             }
             Err(reason) => {
-                error!(%reason, "failed to checkpoint the agent, trying again before it takes any task");
+                error!(%reason, "failed to checkpoint the agent info; retrying before accepting tasks");
                 cx.delay(WRITE_RETRY_WAIT, Self::settle_id);
             }
         });
@@ -234,26 +236,26 @@ impl AgentProcess {
         waiting.into_iter().for_each(|input| self.step(cx, input));
     }
 
-    /// Looks for the master anew when it is silent for too long.
+    /// Restarts the ping timer. If it fires, the agent reregisters.
     fn expect_ping(&mut self, cx: &mut Context<Self>) {
         if let Some(timer) = self.registration.ping.take() {
             timer.cancel();
         }
         let wait = self.registration.ping_timeout;
         self.registration.ping = Some(cx.delay(wait, |agent, cx| {
-            warn!("no ping from the master for too long");
+            warn!("no ping from the master within the timeout; reregistering");
             agent.detected(cx, agent.leader.clone());
         }));
     }
 
     pub(crate) fn pinged(&mut self, cx: &mut Context<Self>, from: &Upid, connected: bool) {
-        // Also while it is recovering, or shutting down: the master is to see that the agent lives.
+        // Respond even while recovering or shutting down, so that the master sees that the agent is alive.
         cx.send(from, &PongSlaveMessage {});
         if self.workload.phase() == Phase::Running {
             if connected {
                 self.expect_ping(cx);
             } else {
-                info!("the master has lost the connection to this agent");
+                info!("the master considers this agent disconnected; reregistering");
                 self.detected(cx, self.leader.clone());
             }
         }
@@ -261,15 +263,15 @@ impl AgentProcess {
 
     pub(crate) fn told_to_end(&mut self, cx: &mut Context<Self>, from: &Upid, message: ShutdownMessage) {
         if self.is_leader(from) {
-            let reason = message.message.unwrap_or_else(|| "no reason was given".to_owned());
-            warn!(master = %from, %reason, "the master asks the agent to shut down");
+            let reason = message.message.unwrap_or_else(|| "no reason given".to_owned());
+            warn!(master = %from, %reason, "shutting down at the master's request");
             self.updates.pause();
             self.step(cx, Input::Shutdown);
         }
     }
 }
 
-/// That a master knows this agent.
+/// A master's confirmation that the agent is registered.
 #[derive(Debug)]
 pub(crate) struct Confirmed {
     id: AgentId,
@@ -289,12 +291,14 @@ impl Confirmed {
     }
 }
 
-/// Whether a master can be told of an agent that is not as it was; one that nobody knows about may.
+/// Returns whether a master accepts an agent whose configuration changed. A master with unknown capabilities
+/// is assumed to.
 fn takes_changes(leader: &Leader) -> bool {
     use master_info::capability::Type;
     let Some(info) = &leader.info else {
         warn!(
-            "the agent has changed: the master must have the AGENT_UPDATE capability, which nobody can tell"
+            "the agent's configuration has changed, but the master's capabilities are unknown; assuming \
+             that it has AGENT_UPDATE"
         );
         return true;
     };

@@ -1,5 +1,5 @@
-//! What is done for one run of an executor: its files, its container, its resources. Jobs of a run go in
-//! order, those of different runs at the same time.
+//! Jobs for an executor run: checkpointing, launching its container and updating its resources. Jobs of one
+//! run execute in order; jobs of different runs execute concurrently.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,22 +15,22 @@ use crate::disk;
 use crate::process::AgentProcess;
 use crate::volumes::volumes;
 
-/// The wait before files that could not be written are tried again.
+/// The delay before retrying a failed checkpoint.
 const WRITE_RETRY_WAIT: Duration = Duration::from_secs(5);
 
-/// A job of a run.
+/// A job for an executor run.
 #[derive(Debug)]
 pub(crate) enum RunJob {
-    /// Write its files and launch its container.
+    /// Checkpoints the run and launches its container.
     Launch(Box<Launch>),
-    /// Write files, give the container resources.
+    /// Writes checkpoints and updates the container's resources.
     Prepare { run: RunKey, files: Vec<File>, resources: Option<Vec<Resource>>, tasks: Vec<TaskId> },
-    /// Write files that no run waits for, again until it succeeds.
+    /// Writes checkpoints that no run depends on, retrying until it succeeds.
     Files { key: String, files: Vec<File> },
 }
 
 impl RunJob {
-    /// What it has to wait for.
+    /// Returns the key of the queue that the job runs in.
     fn key(&self) -> &String {
         match self {
             RunJob::Launch(launch) => &launch.run.container.value,
@@ -61,7 +61,7 @@ impl AgentProcess {
                         agent.prepared(cx, run, tasks, outcome);
                     }
                     (Ok(()), Some(resources)) => agent.give_resources(cx, run, tasks, resources),
-                    // Nobody waits for files alone.
+                    // The model does not wait for checkpoint-only jobs.
                     (Ok(()), None) => agent.run_job_ended(cx, &key),
                 });
             }
@@ -76,7 +76,7 @@ impl AgentProcess {
         resources: Vec<Resource>,
     ) {
         self.attach_volumes(&run);
-        // A task may have ended while files were written, and what it had is taken away already.
+        // Use the current allocation: a task may have terminated and released its resources during the write.
         let executor = self.workload.executor_in(&run.container.value);
         let now = executor.map_or(resources, |(_, executor)| executor.allocated().to_protos());
         let published = self.publish(cx.node(), &now);
@@ -103,7 +103,7 @@ impl AgentProcess {
         self.run_job_ended(cx, &key);
     }
 
-    /// Lets a container use these resources, the volumes among them, and no others.
+    /// Restricts a container to these resources, including their persistent volumes.
     pub(crate) fn update_container(&self, container: &ContainerId, resources: Vec<Resource>) -> Future<()> {
         let volumes = volumes(self.workload.layout(), &resources);
         self.containerizer.update(container, resources, volumes)
@@ -163,7 +163,7 @@ impl AgentProcess {
             Some(match containerizer.launch(&id, config).await {
                 Ok(Launched::New) => Ok(()),
                 Ok(Launched::Already) => Err(LaunchError::Container(
-                    "a container with this id has been launched before".to_owned(),
+                    "a container with this ID has already been launched".to_owned(),
                 )),
                 Err(FutureError::Abandoned) => return None,
                 Err(error) => {
@@ -173,7 +173,7 @@ impl AgentProcess {
             })
         };
         cx.run(job, move |agent, cx, outcome| {
-            // The containerizer ends when the agent does: the next one finds out how far it came.
+            // The containerizer stops with the agent. Recovery determines how far the launch got.
             let Some(outcome) = outcome else { return };
             agent.step(cx, Input::Launched { run: run.clone(), outcome });
             agent.watch(cx, run);
@@ -189,7 +189,7 @@ impl AgentProcess {
         cx.run_blocking(work, move |agent, cx, (files, written)| match written {
             Ok(()) => agent.run_job_ended(cx, &key),
             Err(reason) => {
-                error!(%reason, "failed to checkpoint, trying again");
+                error!(%reason, "failed to checkpoint; retrying");
                 cx.delay(WRITE_RETRY_WAIT, move |agent, cx| agent.write_again(cx, key, files));
             }
         });
@@ -201,7 +201,7 @@ impl AgentProcess {
         }
     }
 
-    /// Tells the model when a container is gone.
+    /// Notifies the model when the run's container terminates.
     pub(crate) fn watch(&mut self, cx: &mut Context<Self>, run: RunKey) {
         let ended = self.containerizer.wait(&run.container);
         cx.run(ended, move |agent, cx, outcome| {
@@ -217,7 +217,7 @@ impl AgentProcess {
 }
 
 impl AgentProcess {
-    /// An executor is gone; nobody waits until all hooks know.
+    /// Notifies hooks that an executor was removed, without waiting for them.
     fn tell_hooks(&self, cx: &Context<Self>, run: &RunKey) {
         let hooks = self.setup.extensions.hooks.clone();
         if let Some((framework, executor)) = self.workload.executor_in(&run.container.value)
@@ -229,7 +229,7 @@ impl AgentProcess {
     }
 }
 
-/// The model's view of how a container ended.
+/// Converts the containerizer's termination into the model's.
 fn told(termination: mesos_containerizer::Termination) -> Termination {
     Termination {
         status: termination.status,
@@ -241,7 +241,7 @@ fn told(termination: mesos_containerizer::Termination) -> Termination {
     }
 }
 
-/// Whether something failed because there is no such container.
+/// Returns whether an operation failed because the container does not exist.
 pub(crate) fn is_unknown(error: &FutureError) -> bool {
     matches!(ContainerError::of(error), Some(ContainerError::Unknown { .. }))
 }

@@ -1,4 +1,4 @@
-//! Sandboxes, for people to look into.
+//! Exposes sandboxes through the `/files` endpoints.
 
 use std::path::{Path, PathBuf};
 
@@ -11,7 +11,7 @@ use crate::process::AgentProcess;
 use crate::volumes::volumes;
 
 impl AgentProcess {
-    /// Shows the sandbox of a run under its own path, and as the newest of its executor.
+    /// Attaches a run's sandbox under its own path and under the executor's `latest` paths.
     pub(crate) fn attach_sandbox(&mut self, run: &RunKey, directory: PathBuf) {
         let mut object = Object::any();
         if let Some(framework) = self.workload.framework(&run.framework) {
@@ -28,8 +28,8 @@ impl AgentProcess {
         self.attach_volumes(run);
     }
 
-    /// Shows the persistent volumes of a run where they are in its sandbox: the links that are there
-    /// lead out of it, and are not followed.
+    /// Attaches a run's persistent volumes at their paths in the sandbox. This is necessary because `/files`
+    /// does not follow symlinks that point outside the sandbox.
     pub(crate) fn attach_volumes(&mut self, run: &RunKey) {
         let Some(executor) = self.workload.executor(&run.framework, &run.executor) else { return };
         let resources = executor.allocated().to_protos();
@@ -43,7 +43,7 @@ impl AgentProcess {
         }
     }
 
-    /// The names under which the newest run of an executor is looked for.
+    /// Returns the paths that refer to an executor's latest run.
     fn latest_paths(&self, run: &RunKey) -> Vec<String> {
         let agent = self.workload.info().id.as_ref().map(|id| id.value.clone()).unwrap_or_default();
         let (framework, executor) = (&run.framework.value, &run.executor.value);
@@ -53,10 +53,10 @@ impl AgentProcess {
     }
 }
 
-/// Shows nothing any more of what was removed.
+/// Detaches a removed directory from `/files`.
 pub(crate) fn hide_removed(files: &Files, path: &Path) {
     files.detach(path.to_string_lossy());
-    // The directory of an executor: none of its runs is the newest any more.
+    // If this is an executor's directory, the executor no longer has a latest run.
     let parts: Vec<String> = path.iter().map(|part| part.to_string_lossy().into_owned()).collect();
     if let [.., frameworks, framework, executors, executor] = &parts[..]
         && frameworks == "frameworks"

@@ -1,12 +1,12 @@
 use std::collections::{HashMap, VecDeque};
 use std::hash::Hash;
 
-/// Jobs of which those with the same key run one after the other.
+/// Per-key job queues: jobs with the same key run one at a time, in order.
 ///
-/// It only keeps the order; whoever holds it runs the jobs, and says when one has ended.
+/// This type only tracks the order. The owner runs the jobs and reports when each one finishes.
 #[derive(Debug)]
 pub(crate) struct Serial<K, J> {
-    /// A key is here for as long as one of its jobs runs; what waits stands behind it.
+    /// The queued jobs of each key. A key is present while one of its jobs is running.
     waiting: HashMap<K, VecDeque<J>>,
 }
 
@@ -17,7 +17,7 @@ impl<K, J> Default for Serial<K, J> {
 }
 
 impl<K: Eq + Hash, J> Serial<K, J> {
-    /// Takes a job; it comes back when it is to be run at once.
+    /// Submits a job. Returns the job if it can run immediately, and queues it otherwise.
     pub(crate) fn begin(&mut self, key: K, job: J) -> Option<J> {
         match self.waiting.get_mut(&key) {
             Some(waiting) => {
@@ -31,7 +31,7 @@ impl<K: Eq + Hash, J> Serial<K, J> {
         }
     }
 
-    /// The running job of a key has ended: the one to run next, if there is one.
+    /// Marks the running job of `key` as finished, and returns the next job, if any.
     pub(crate) fn ended(&mut self, key: &K) -> Option<J> {
         let next = self.waiting.get_mut(key).and_then(VecDeque::pop_front);
         if next.is_none() {
@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn jobs_of_one_key_wait_for_each_other() {
+    fn jobs_with_the_same_key_run_in_order() {
         let mut serial = Serial::default();
         assert_eq!(serial.begin("a", 1), Some(1));
         assert_eq!(serial.begin("a", 2), None);

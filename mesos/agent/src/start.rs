@@ -31,32 +31,32 @@ use crate::recovery::{self, Recovery};
 use crate::updates::Updates;
 use crate::{docker, fetcher, images, isolation, logger, providers};
 
-/// What an agent is made of that its flags do not say.
+/// Components and settings of an agent that do not come from its flags.
 #[derive(Clone, Default)]
 pub struct Parts {
-    /// Decides who may do what. By default the access control lists of the flags do.
+    /// The authorizer. Defaults to the one that the flags configure.
     pub authorizer: Option<Arc<dyn Authorizer>>,
-    /// Finds out who the master is. By default it looks where the flag says.
+    /// The master detector. Defaults to one for `--master`.
     pub detector: Option<Arc<dyn MasterDetector>>,
-    /// What runs a task that has only a command: `mesos-executor` in the launcher's directory by default.
+    /// The executor for command tasks. Defaults to `mesos-executor` in `--launcher_dir`.
     pub command_executor: Option<Program>,
-    /// What runs task groups: `mesos-default-executor` in the launcher's directory by default.
+    /// The executor for task groups. Defaults to `mesos-default-executor` in `--launcher_dir`.
     pub default_executor: Option<Program>,
-    /// What runs Docker containers: `mesos-docker-executor` in the launcher's directory by default.
+    /// The executor for Docker containers. Defaults to `mesos-docker-executor` in `--launcher_dir`.
     pub docker_executor: Option<Helper>,
-    /// The parent of each container: the running program by default.
+    /// The parent process of each container. Defaults to the running executable.
     pub container_helper: Option<Helper>,
-    /// Runs containers. By default they are processes of this machine, kept apart as the flags say.
+    /// The containerizer. Defaults to the Mesos containerizer, with the isolation that the flags configure.
     pub containerizer: Option<Arc<dyn Containerizer>>,
-    /// What is added to tasks, who knows secrets, and who lends what is not used. By default what the flags name.
+    /// Hooks, the secret resolver, oversubscription and other modules. Defaults to those that the flags name.
     pub extensions: Option<Extensions>,
-    /// Shows sandboxes and the log. A node has one of these; without it one is started.
+    /// The `/files` service for sandboxes and the log. A node has only one; if `None`, the agent starts it.
     pub files: Option<Files>,
-    /// Sets how much is logged. A node has one of these; without it one is started.
+    /// The service that sets the log level. A node has only one; if `None`, the agent starts it.
     pub logging: Option<Logging>,
-    /// How the log is turned up, for a logging that is started.
+    /// The control for log verbosity, used if the agent starts the logging service.
     pub verbosity: Verbosity,
-    /// What this one agent draws ids and waits from. By default that is random.
+    /// The seed for this agent's generated IDs and randomized delays. Defaults to a random seed.
     pub seed: Option<[u8; 32]>,
 }
 
@@ -117,7 +117,7 @@ pub(crate) async fn spawn(
         Some(logging) => logging,
         None => logging::serve(node, parts.verbosity, Arc::clone(&authorizer))?,
     };
-    // Another daemon of this node may answer it already, with the same.
+    // Another daemon on this node may already serve the same `/version` response.
     let _ = mesos_daemon::version::serve(node);
     let work_dir = &workload.options().work_dir;
     attach_files(&files, &flags, work_dir);
@@ -238,7 +238,7 @@ fn attach_files(files: &Files, flags: &AgentFlags, work_dir: &Path) {
     }
 }
 
-/// What an agent has in the place of a master's detector that was told to look for none.
+/// The master detector of a standalone agent. It always reports that there is no leader.
 struct NoMaster;
 
 impl MasterDetector for NoMaster {
@@ -247,7 +247,7 @@ impl MasterDetector for NoMaster {
     }
 }
 
-/// The log, for people to read under `/slave/log`.
+/// Attaches the agent's log file at `/slave/log`.
 fn show_log(files: &Files, flags: &AgentFlags) {
     if let Some(path) = mesos_daemon::logging::file_of(&flags.logging, "mesos-agent") {
         let access = Access { action: Action::AccessMesosLog, object: Object::any() };
@@ -255,13 +255,14 @@ fn show_log(files: &Files, flags: &AgentFlags) {
     }
 }
 
-/// Those of executors are shown one by one, with whom they belong to.
+/// Attaches the sandboxes of standalone containers. Executor sandboxes are attached individually, with their
+/// owner as the authorization object.
 fn show_standalone_sandboxes(files: &Files, directory: PathBuf) {
     let access = Access { action: Action::AccessSandbox, object: Object::any() };
     files.attach(directory.to_string_lossy().into_owned(), directory, Some(access));
 }
 
-/// The modules of Mesos that are parts of an agent.
+/// The Apache Mesos modules that are built into the agent.
 const BUILT_IN: [&str; 2] = [providers::URI_ADAPTOR, Logs::LOGROTATE_MODULE];
 
 fn of_modules(error: ModuleError) -> StartError {

@@ -11,7 +11,7 @@ use tracing::debug;
 
 use crate::process::AgentProcess;
 
-/// An update of an executor whose container is being looked up.
+/// A status update whose container status is being looked up.
 #[derive(Debug)]
 pub(crate) struct Annotation {
     update: StatusUpdate,
@@ -58,20 +58,21 @@ impl AgentProcess {
         });
     }
 
-    /// Sends an update to the master, and notes what it will count by.
+    /// Sends a status update to the master, and records in the model that it was forwarded.
     pub(crate) fn forward(&mut self, cx: &mut Context<Self>, update: StatusUpdate) {
         if self.workload.phase() != Phase::Running {
             debug!("not sending a status update: the agent is not registered");
             return;
         }
         self.step(cx, Input::Forwarded { update: Box::new(update.clone()) });
-        // The acknowledgement comes here first.
+        // Set the agent's PID so that the acknowledgement is routed through the agent.
         let pid = Some(cx.upid().to_string());
         self.tell_master(cx, &StatusUpdateMessage { update, pid });
     }
 }
 
-/// Tells why a task failed that its executor has only seen killed: its container went beyond its bounds.
+/// Adds the resource limitation to a task failure. The executor only saw the task get killed, and does not
+/// know that the container exceeded its limits.
 fn explain(update: &mut StatusUpdate, limitation: Termination) {
     let Some(reason) = limitation.reason else { return };
     update.status.reason = Some(reason as i32);
@@ -79,13 +80,13 @@ fn explain(update: &mut StatusUpdate, limitation: Termination) {
     update.status.limitation = Some(TaskResourceLimitation { resources: limitation.limited_resources });
 }
 
-/// Adds to an update what the agent knows about the container.
+/// Adds the container status to an update.
 fn fill_in(
     update: &mut StatusUpdate,
     status: Result<ContainerStatus, FutureError>,
     address: std::net::SocketAddr,
 ) {
-    // The container may be gone by now: the update goes on without.
+    // The container may be gone by now. In that case, send the update without its status.
     let Ok(found) = status else { return };
     let filled = update.status.container_status.get_or_insert_default();
     if found.container_id.is_some() {

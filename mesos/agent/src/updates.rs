@@ -1,4 +1,4 @@
-//! The status update streams as an actor: it writes, sends and waits as `mesos-updates` says.
+//! The status update manager actor. It executes the checkpoint, forward and retry effects of `mesos-updates`.
 
 use std::collections::{HashMap, HashSet, VecDeque};
 use std::path::PathBuf;
@@ -13,28 +13,28 @@ use tracing::{debug, error, warn};
 use crate::disk::append_record;
 use crate::process::AgentProcess;
 
-/// The wait before a record that could not be written is tried again.
+/// The delay before retrying a failed record write.
 const WRITE_RETRY_WAIT: Duration = Duration::from_secs(1);
 
-/// What the update streams tell the agent.
+/// An event from the status update manager to the agent.
 #[derive(Debug)]
 pub(crate) enum UpdateEvent {
-    /// The update is safe.
+    /// The update was accepted, and checkpointed if required.
     Accepted(TaskKey, Uuid),
-    /// Send it to the master.
+    /// The update must be forwarded to the master.
     Forward(Box<StatusUpdate>),
-    /// The framework has seen an update; with `true` it was the task's last.
+    /// The framework acknowledged an update. The flag is `true` if it was the task's last.
     Acknowledged(TaskKey, bool),
 }
 
-/// A handle on the update streams of an agent.
+/// A handle to the agent's status update manager.
 #[derive(Debug, Clone)]
 pub(crate) struct Updates {
     pid: Pid<UpdatesProcess>,
 }
 
 impl Updates {
-    /// Starts the streams of an agent, with what was recovered: each with the file it goes on in.
+    /// Starts the manager with the recovered streams, each with the path of its checkpoint file.
     pub(crate) fn start(node: &Node, recovered: Vec<(TaskKey, Stream, PathBuf)>) -> Self {
         let mut process = UpdatesProcess::default();
         for (key, stream, file) in recovered {
@@ -44,37 +44,37 @@ impl Updates {
         Updates { pid: node.spawn(process) }
     }
 
-    /// Says whom to tell; before that, nothing is done.
+    /// Sets the agent that receives events. No events are sent before this call.
     pub(crate) fn report_to(&self, agent: Pid<AgentProcess>) {
         self.pid.tell(move |updates, _cx| updates.agent = Some(agent));
     }
 
-    /// A task has a new state; with a file it survives a restart.
+    /// Submits a status update. If `file` is set, the update is checkpointed there and survives a restart.
     pub(crate) fn update(&self, update: StatusUpdate, file: Option<PathBuf>) {
         self.pid.tell(move |updates, cx| updates.update(cx, update, file));
     }
 
-    /// The framework has seen an update.
+    /// Records the framework's acknowledgement of an update.
     pub(crate) fn acknowledge(&self, key: TaskKey, uuid: Uuid) {
         self.pid.tell(move |updates, cx| updates.step(cx, Input::Acknowledge { key, uuid }));
     }
 
-    /// There is no master.
+    /// Pauses forwarding while there is no master.
     pub(crate) fn pause(&self) {
         self.pid.tell(|updates, cx| updates.step(cx, Input::Pause));
     }
 
-    /// There is one.
+    /// Resumes forwarding.
     pub(crate) fn resume(&self) {
         self.pid.tell(|updates, cx| updates.step(cx, Input::Resume));
     }
 
-    /// A framework is back.
+    /// Resends the pending updates of a framework that has reconnected.
     pub(crate) fn resume_framework(&self, id: FrameworkId) {
         self.pid.tell(move |updates, cx| updates.step(cx, Input::ResumeFramework(id)));
     }
 
-    /// A framework is gone.
+    /// Closes the streams of a removed framework.
     pub(crate) fn remove_framework(&self, id: FrameworkId) {
         self.pid.tell(move |updates, cx| {
             updates.files.retain(|key, _| key.framework != id.value);
@@ -82,7 +82,7 @@ impl Updates {
         });
     }
 
-    /// Ends the actor.
+    /// Stops the actor.
     pub(crate) fn terminate(&self) {
         self.pid.terminate();
     }
@@ -92,11 +92,11 @@ impl Updates {
 struct UpdatesProcess {
     manager: Manager,
     agent: Option<Pid<AgentProcess>>,
-    /// Where the records of a stream go.
+    /// The checkpoint file of each stream.
     files: HashMap<TaskKey, PathBuf>,
-    /// Effects of a stream that wait for the one before them.
+    /// The queued effects of each stream, which are executed in order.
     queues: HashMap<TaskKey, VecDeque<Effect>>,
-    /// Streams whose record is being written.
+    /// Streams with a record write in flight.
     writing: HashSet<TaskKey>,
 }
 
@@ -116,7 +116,7 @@ impl UpdatesProcess {
         let input = Input::Update { update: Box::new(update), checkpoint };
         if let Err(refused) = self.manager.apply(input, &mut effects) {
             warn!(%key, %refused, "ignoring a status update");
-            // Whoever made it must not send it for ever.
+            // Acknowledge the update anyway, so that the sender does not retry forever.
             if let Some(uuid) = uuid {
                 self.tell(UpdateEvent::Accepted(key, uuid));
             }
@@ -145,7 +145,7 @@ impl UpdatesProcess {
         keys.iter().for_each(|key| self.drain(cx, key));
     }
 
-    /// Performs what waits for a stream, up to a record that has to be on disk first.
+    /// Executes a stream's queued effects, stopping at a record that must be written first.
     fn drain(&mut self, cx: &mut Context<Self>, key: &TaskKey) {
         while !self.writing.contains(key) {
             let Some(effect) = self.queues.get_mut(key).and_then(VecDeque::pop_front) else {
@@ -173,8 +173,8 @@ impl UpdatesProcess {
 
     fn write(&mut self, cx: &mut Context<Self>, key: TaskKey, bytes: Vec<u8>) {
         let Some(path) = self.files.get(&key).cloned() else {
-            // The framework was removed while this waited: nobody will read it.
-            debug!(%key, "dropping a record of a stream that was closed");
+            // The framework was removed while the record was queued, so it will never be read.
+            debug!(%key, "dropping a record for a closed stream");
             return;
         };
         self.writing.insert(key.clone());
@@ -188,8 +188,8 @@ impl UpdatesProcess {
                 updates.drain(cx, &key);
             }
             Err(reason) => {
-                // Nothing of this stream goes on before it is on disk.
-                error!(%key, %reason, "failed to checkpoint a status update, trying again");
+                // The stream is blocked until the record is written.
+                error!(%key, %reason, "failed to checkpoint a status update; retrying");
                 cx.delay(WRITE_RETRY_WAIT, move |updates, cx| {
                     updates.writing.remove(&key);
                     updates.write(cx, key.clone(), bytes);

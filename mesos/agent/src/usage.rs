@@ -1,11 +1,12 @@
-//! What executors have and use.
+//! Resource allocation and usage of executors.
 
 use mesos_api::v1::ResourceUsage;
 use mesos_api::v1::resource_usage::{Executor, executor::Task};
 use mesos_containerizer::Containerizer;
 use mesos_workload::Workload;
 
-/// Everything that is there, and each executor with what it has; with what it uses, if its container is running.
+/// Returns the agent's total resources and each executor's allocation, with usage statistics for running
+/// containers.
 pub(crate) async fn usage(workload: &Workload, containerizer: &dyn Containerizer) -> ResourceUsage {
     let mut usage =
         ResourceUsage { total: workload.total_with_providers().to_protos(), ..ResourceUsage::default() };

@@ -1,4 +1,4 @@
-//! The old protocol: messages of the master, of schedulers and of executors.
+//! The v0 protocol: messages from the master, schedulers and executors.
 
 use libprocess::{Context, Upid};
 use mesos_api::internal::{
@@ -18,10 +18,10 @@ use crate::disk;
 use crate::perform::send_to;
 use crate::process::AgentProcess;
 
-/// How much a master may say before the agent knows on disk who it is.
+/// The maximum number of master messages to queue while the agent ID is being checkpointed.
 const WAITING_MAX: usize = 100_000;
 
-/// Installs the handlers of all messages.
+/// Installs all message handlers.
 pub(crate) fn install(cx: &mut Context<AgentProcess>) {
     cx.install(|agent, cx, from, message: SlaveRegisteredMessage| agent.registered(cx, from, message));
     cx.install(|agent, cx, from, message: SlaveReregisteredMessage| agent.reregistered(cx, from, message));
@@ -29,7 +29,7 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
     cx.install(|agent, cx, from, message: ShutdownMessage| agent.told_to_end(cx, from, message));
     install_from_master(cx);
     install_from_executors(cx);
-    // Straight from a scheduler, too: it knows the agent from an offer.
+    // Schedulers can also send this directly, because offers include the agent's address.
     cx.install(|agent, cx, _from, message: FrameworkToExecutorMessage| {
         let (framework, executor, data) = (message.framework_id, message.executor_id, message.data);
         agent.step(cx, Input::FrameworkMessage { framework, executor, data });
@@ -41,14 +41,14 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
 
 fn install_from_master(cx: &mut Context<AgentProcess>) {
     cx.install(|agent, cx, from, mut message: RunTaskMessage| {
-        #[allow(deprecated)] // Old masters say it here.
+        #[allow(deprecated)] // Older masters set this field.
         let id = message.framework_id.take();
         message.framework.id = message.framework.id.or(id);
         agent.master_says(cx, from, || Input::RunTask {
             framework: Box::new(message.framework),
             pid: some_pid(message.pid),
             task: Box::new(message.task),
-            // Masters of 1.5.0 do not say.
+            // Mesos 1.5.0 masters do not send this field.
             launch_executor: None,
             versions: message.resource_version_uuids,
         });
@@ -58,7 +58,7 @@ fn install_from_master(cx: &mut Context<AgentProcess>) {
             framework: Box::new(message.framework),
             executor: Box::new(message.executor),
             tasks: message.task_group.tasks,
-            // Masters of 1.5.0 do not say.
+            // Mesos 1.5.0 masters do not send this field.
             launch_executor: None,
             versions: message.resource_version_uuids,
         });
@@ -117,18 +117,19 @@ fn install_from_executors(cx: &mut Context<AgentProcess>) {
     });
 }
 
-/// A scheduler that does not speak the old protocol has an empty address.
+/// Returns the PID unless it is empty or invalid. HTTP schedulers have an empty PID.
 fn some_pid(pid: Option<String>) -> Option<String> {
     pid.filter(|pid| pid.parse::<Upid>().is_ok_and(|pid| !pid.is_nobody()))
 }
 
 impl AgentProcess {
-    /// Takes a word of the master, if it is from the one that leads.
+    /// Handles a message from the master, ignoring it unless the sender is the leader.
     fn master_says(&mut self, cx: &mut Context<Self>, from: &Upid, input: impl FnOnce() -> Input) {
         if !self.is_leader(from) {
             return;
         }
-        // The master knows the agent from the moment that it says so.
+        // The master considers the agent registered once it sends the confirmation, so queue its messages
+        // until the agent ID is checkpointed.
         if self.registration.confirmed.is_some() && self.registration.waiting.len() < WAITING_MAX {
             self.registration.waiting.push(input());
         } else {
@@ -139,7 +140,7 @@ impl AgentProcess {
     pub(crate) fn is_leader(&self, from: &Upid) -> bool {
         let is_leader = self.leader.as_ref().is_some_and(|leader| leader.pid == *from);
         if !is_leader {
-            warn!(%from, "ignoring a message: it is not from the leading master");
+            warn!(%from, "ignoring a message that is not from the leading master");
         }
         is_leader
     }
@@ -150,7 +151,7 @@ impl AgentProcess {
         from: &Upid,
         message: StatusUpdateAcknowledgementMessage,
     ) {
-        // Old schedulers acknowledge by themselves.
+        // Older schedulers send acknowledgements directly to the agent.
         if from.id().starts_with("master")
             && (self.workload.phase() != Phase::Running || !self.is_leader(from))
         {
@@ -162,11 +163,12 @@ impl AgentProcess {
                 self.updates.acknowledge(TaskKey::new(&framework, &task), uuid);
                 self.step(cx, Input::Acknowledging { framework, task, uuid });
             }
-            Err(error) => warn!(%from, %error, "ignoring an acknowledgement"),
+            Err(error) => warn!(%from, %error, "ignoring an acknowledgement with an invalid UUID"),
         }
     }
 
-    /// An executor of the old protocol calls. How it is reached is written down before it is told.
+    /// Handles the registration or reregistration of a v0 executor. Its PID is checkpointed before the agent
+    /// responds.
     fn executor_calls(
         &mut self,
         cx: &mut Context<Self>,
@@ -175,7 +177,7 @@ impl AgentProcess {
         executor: ExecutorId,
         kind: Subscription,
     ) {
-        info!(%framework, %executor, %from, "an executor calls");
+        info!(%framework, %executor, %from, "received an executor registration");
         cx.link(from);
         let link = Link::Pid(from.to_string());
         let Some(file) = self.workload.subscription_file(&framework, &executor, &link) else {
@@ -186,35 +188,36 @@ impl AgentProcess {
             move || disk::write_files(&[file]),
             move |agent, cx, written| {
                 if let Err(reason) = written {
-                    // It goes on, but will not survive a restart of the agent.
-                    warn!(%framework, %executor, %reason, "failed to checkpoint how to reach an executor");
+                    // The executor keeps running, but will not survive an agent restart.
+                    warn!(%framework, %executor, %reason, "failed to checkpoint the executor's PID");
                 }
                 agent.subscribe(cx, framework, executor, link, kind);
             },
         );
     }
 
-    /// An executor of the old protocol tells the state of a task.
+    /// Handles a status update from a v0 executor.
     fn executor_updates(&mut self, cx: &mut Context<Self>, from: &Upid, update: StatusUpdate) {
         if let Some(executor) = self.executor_at(&update.framework_id, from) {
             self.step(cx, Input::Update { update: Box::new(update), executor });
         }
     }
 
-    /// Whose word it is. Others may not speak for an executor.
+    /// Returns the executor whose PID is `from`. Other processes may not send messages on an executor's
+    /// behalf.
     fn executor_at(&self, framework: &FrameworkId, from: &Upid) -> Option<ExecutorId> {
         let link = Link::Pid(from.to_string());
         let framework_here = self.workload.framework(framework);
         let found =
             framework_here.and_then(|it| it.executors.values().find(|executor| executor.link == link));
         if found.is_none() {
-            warn!(%from, %framework, "ignoring a message: it is from no executor of the framework");
+            warn!(%from, %framework, "ignoring a message that is not from an executor of the framework");
         }
         found.map(|executor| executor.info.executor_id.clone())
     }
 }
 
-/// Sends an event to an executor of the old protocol, as the message that stands for it.
+/// Sends an event to a v0 executor as the equivalent v0 message.
 pub(crate) fn send_event(
     agent: &AgentProcess,
     cx: &Context<AgentProcess>,
@@ -249,7 +252,7 @@ pub(crate) fn send_event(
                 &RunTaskMessage {
                     framework: known.info.clone(),
                     task: launch.task.clone(),
-                    // Old executors need it to be there.
+                    // Older executors require this field.
                     pid: Some(known.pid.clone().unwrap_or_default()),
                     ..Default::default()
                 },
@@ -300,7 +303,7 @@ pub(crate) fn send_event(
         }
         Type::Shutdown => send_to(cx, pid, &ShutdownExecutorMessage::default()),
         Type::LaunchGroup | Type::Error | Type::Unknown => {
-            warn!(pid, kind = event.r#type().as_str_name(), "the old protocol has no message for an event");
+            warn!(pid, kind = event.r#type().as_str_name(), "dropping an event that has no v0 equivalent");
         }
     }
 }

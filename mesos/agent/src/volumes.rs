@@ -1,4 +1,4 @@
-//! Persistent volumes among resources.
+//! Extraction of persistent volumes from resources.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use mesos_api::v1::Resource;
 use mesos_containerizer::Volume;
 use mesos_workload::Layout;
 
-/// Finds the volumes that have a directory on this agent.
+/// Returns the persistent volumes in `resources` that have a directory on this agent.
 pub(crate) fn volumes(layout: &Layout, resources: &[Resource]) -> BTreeSet<Volume> {
     let found = resources.iter().filter_map(|proto| {
         let path = &proto.disk.as_ref()?.volume.as_ref()?.container_path;

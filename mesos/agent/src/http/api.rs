@@ -1,4 +1,4 @@
-//! The v1 API of operators: `POST /api/v1`.
+//! The v1 operator API: `POST /api/v1`.
 
 mod attach;
 mod nested;
@@ -19,13 +19,13 @@ use super::view::View;
 use super::{Refused, extension, gate};
 use crate::process::AgentProcess;
 
-/// A call on its way to its handler.
+/// The context that is passed to a call's handler.
 struct Incoming {
     agent: Pid<AgentProcess>,
-    /// Its headers, and who sent it.
+    /// The request, for its headers and principal.
     request: Request,
     media: Media,
-    /// The agent when the call came in.
+    /// A snapshot of the agent, taken when the call arrived.
     view: View,
 }
 
@@ -35,7 +35,7 @@ impl Incoming {
     }
 }
 
-/// Answers a call of an operator: the first check that fails gives the answer.
+/// Handles an operator call. The first check that fails determines the response.
 pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
     let view = gate::view(&agent).await?;
     gate::is_recovered(&view)?;
@@ -50,7 +50,7 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
     let incoming = Incoming { agent, request, media, view };
     match (records, audit) {
         (Some(records), audit) => {
-            // Somebody may type for days before this is answered.
+            // An interactive session can last for days, so log the call before it completes.
             audit.into_iter().for_each(Audit::begun);
             attach::input(incoming, call, records).await
         }
@@ -65,7 +65,8 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
     }
 }
 
-/// What a call is to change, if anything. Commands and configurations may hold secrets, and are left out.
+/// Describes the object that a call modifies, if any, for the audit log. Commands and configurations are
+/// omitted because they may contain secrets.
 fn changed_by(call: &Call) -> Option<String> {
     let provider = |kind: &str, name: &str| format!("provider {kind}.{name}");
     match call.r#type() {
@@ -116,7 +117,7 @@ fn changed_by(call: &Call) -> Option<String> {
 
 async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
     match call.r#type() {
-        Type::Unknown => Err(Response::not_implemented("The call type UNKNOWN means nothing")),
+        Type::Unknown => Err(Response::not_implemented("Call type UNKNOWN is not supported")),
         Type::GetHealth => Ok(reads::health(&incoming)),
         Type::GetFlags => reads::flags(incoming).await,
         Type::GetVersion => Ok(reads::version(&incoming)),
@@ -141,7 +142,7 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
         Type::RemoveNestedContainer | Type::RemoveContainer => nested::remove(incoming, call).await,
         Type::LaunchNestedContainerSession => attach::session(incoming, call).await,
         Type::AttachContainerOutput => attach::output(incoming, call).await,
-        // One that is no stream was refused before.
+        // Non-streaming requests of this type were already rejected.
         Type::AttachContainerInput => Err(Response::unsupported_media_type("")),
         Type::PruneImages => prune_images(incoming, call.prune_images.unwrap_or_default()).await,
         Type::MarkResourceProviderGone => {
@@ -154,7 +155,7 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
     }
 }
 
-/// Ready when the images are out of sight; their files go in the background.
+/// Responds once the images are removed from the store's index. Their files are deleted in the background.
 async fn prune_images(incoming: Incoming, call: PruneImages) -> Result<Response, Refused> {
     let wanted = ext::agent_call::PruneImages { excluded_images: call.excluded_images, ..Default::default() };
     extension::prune(&incoming.view, &incoming.request, &wanted).await?;

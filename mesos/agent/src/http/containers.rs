@@ -1,4 +1,4 @@
-//! What runs in containers, and what it uses.
+//! Lists containers with their status and resource usage.
 
 use std::collections::BTreeSet;
 
@@ -11,28 +11,28 @@ use mesos_workload::ExecutorState;
 use super::view::{View, root};
 use super::{Refused, gate};
 
-/// Which containers are asked for.
+/// A filter for the containers to list.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Select {
-    /// Only this one.
+    /// Include only the container with this ID.
     pub(super) container: Option<String>,
-    /// Those inside of others, too.
+    /// Include nested containers.
     pub(super) nested: bool,
-    /// Those that belong to no executor, too.
+    /// Include standalone containers.
     pub(super) standalone: bool,
 }
 
-/// A container.
+/// A listed container.
 #[derive(Debug, Clone)]
 pub(super) struct Found {
     pub(super) id: ContainerId,
-    /// The executor that runs in it; none for nested and standalone ones.
+    /// The executor that runs in the container. `None` for nested and standalone containers.
     pub(super) owner: Option<ExecutorInfo>,
     pub(super) status: Option<ContainerStatus>,
     pub(super) usage: Option<ResourceStatistics>,
 }
 
-/// The containers that were asked for and may be seen, those of executors first.
+/// Returns the selected containers that the client is authorized to view, executor containers first.
 pub(super) async fn list(view: &View, request: &Request, select: Select) -> Result<Vec<Found>, Refused> {
     let actions = [Action::ViewContainer, Action::ViewStandaloneContainer];
     let approvers = gate::approvers(view, request, &actions).await?;
@@ -83,7 +83,7 @@ pub(super) async fn list(view: &View, request: &Request, select: Select) -> Resu
     }
     let all = ids.into_iter().map(|(id, owner)| async {
         let (status, usage) = (view.containerizer.status(&id), view.containerizer.usage(&id));
-        // One that ended meanwhile has neither.
+        // A container that has terminated in the meantime has no status or usage.
         Found { status: status.await.ok(), usage: usage.await.ok(), id, owner }
     });
     Ok(join_all(all).await)

@@ -1,4 +1,4 @@
-//! The endpoints that came before the v1 API.
+//! The endpoints that predate the v1 API.
 
 use libprocess::Pid;
 use libprocess::http::{Method, Request, Response};
@@ -22,7 +22,7 @@ fn is_get(request: &Request) -> Result<(), Refused> {
     Err(Response::method_not_allowed(&["GET"], &request.method))
 }
 
-/// JSON, or a script that hands it to a function.
+/// Returns a JSON response, or JSONP if the request has a `jsonp` parameter.
 fn answer(request: &Request, json: Vec<u8>) -> Response {
     Response::jsonp(json, request.query.get("jsonp"))
 }
@@ -77,7 +77,7 @@ fn container_json(found: &Found) -> Value {
     Value::Object(entry)
 }
 
-/// What Mesos 1.8 answers, `pending`, and beside it what it would have to be asked for in its log.
+/// Returns `pending` as Mesos 1.8 does, plus per-container state history that Mesos exposes only in its log.
 pub(super) async fn containerizer_debug(
     agent: Pid<AgentProcess>,
     request: Request,
@@ -94,7 +94,7 @@ pub(super) async fn containerizer_debug(
     Ok(answer(&request, json.to_string().into_bytes()))
 }
 
-/// What is being done for a container.
+/// Returns the container's pending operation, if any.
 fn pending(container: &ContainerSummary) -> Option<Value> {
     let (state, _) = container.states.last()?;
     let operation = match state {
@@ -127,11 +127,11 @@ pub(super) async fn statistics(agent: Pid<AgentProcess>, request: Request) -> Re
     let path = "/monitor/statistics";
     mesos_daemon::endpoint::authorize(&*view.setup.authorizer, &request, path).await?;
     let wait = gate::ask(&agent, |agent, cx| agent.statistics_wait(cx.now())).await?;
-    // A clock that is gone lets everybody through.
+    // If the clock has shut down, skip the rate limit.
     let _ = agent.node().clock().sleep(wait).await;
     let mut all = Vec::new();
     for executor in usage(&view.workload, &*view.containerizer).await.executors {
-        // One that has ended, or not begun, is left out.
+        // Omit executors that have terminated or not yet started.
         let Some(statistics) = executor.statistics else { continue };
         let info = executor.executor_info;
         all.push(json!({

@@ -1,4 +1,4 @@
-//! The v1 API for executors: `POST /api/v1/executor`.
+//! The v1 executor API: `POST /api/v1/executor`.
 
 use libprocess::Pid;
 use libprocess::http::{Principal, Request, Response};
@@ -12,10 +12,10 @@ use super::{Refused, gate};
 use crate::disk;
 use crate::process::AgentProcess;
 
-/// How much may wait for a slow executor before it is cut off.
+/// The maximum number of bytes buffered for a slow executor before it is disconnected.
 const STREAM_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// Answers a call.
+/// Handles an executor call.
 pub(super) async fn call(pid: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
     gate::is_post(&request)?;
     let call: Call = decode_call(&request)?;
@@ -39,7 +39,7 @@ pub(super) async fn call(pid: Pid<AgentProcess>, request: Request) -> Result<Res
     answer.await
 }
 
-/// How an executor gets its event stream.
+/// Handles `SUBSCRIBE` by opening the executor's event stream.
 async fn subscribe(
     pid: Pid<AgentProcess>,
     call: Call,
@@ -53,7 +53,7 @@ async fn subscribe(
     });
     let (number, file) = first.await??;
     if let Some(file) = file {
-        // That it speaks HTTP must be known after a restart, or it would be taken for lost.
+        // Checkpoint that the executor uses HTTP. Otherwise it would be considered lost after a restart.
         let written = pid.node().run_blocking(move || disk::write_files(&[file])).await;
         if let Err(reason) = written.map_err(|error| error.to_string()).flatten() {
             return Err(Response::service_unavailable(format!(
@@ -96,7 +96,8 @@ impl AgentProcess {
         Ok((self.next_connection, file))
     }
 
-    /// The state of the executor that calls, if it is one and the one that it says.
+    /// Returns the state of the calling executor, after checking that it exists and that the principal's
+    /// claims match it.
     fn known_executor(&self, call: &Call, principal: Option<&Principal>) -> Result<ExecutorState, Response> {
         if self.workload.framework(&call.framework_id).is_none() {
             return Err(Response::bad_request("Framework cannot be found"));
@@ -132,13 +133,13 @@ impl AgentProcess {
             (Type::Message, _, Some(message)) => {
                 self.step(cx, Input::ExecutorMessage { framework, executor, data: message.data });
             }
-            _ => return Response::not_implemented("the call is not known"),
+            _ => return Response::not_implemented("unknown call type"),
         }
         Response::accepted()
     }
 }
 
-/// Checks what a call says.
+/// Validates an executor call.
 fn validate(call: &Call) -> Result<(), String> {
     let expect = |present: bool, part: &str| {
         if present { Ok(()) } else { Err(format!("Expecting '{part}' to be present")) }
@@ -153,7 +154,7 @@ fn validate(call: &Call) -> Result<(), String> {
             let status = &update.status;
             let uuid = status.uuid.as_deref().ok_or("Expecting 'uuid' to be present")?;
             mesos_updates::Uuid::from_slice(uuid)
-                .map_err(|error| format!("'update.status.uuid' is no UUID: {error}"))?;
+                .map_err(|error| format!("invalid 'update.status.uuid': {error}"))?;
             if status.executor_id.as_ref().is_some_and(|id| *id != call.executor_id) {
                 return Err("ExecutorID in Call does not match the one in TaskStatus".to_owned());
             }
@@ -170,7 +171,7 @@ fn validate(call: &Call) -> Result<(), String> {
     }
 }
 
-/// The result of a check has exactly the part that its type says.
+/// Checks that a check status sets exactly the field that matches its type.
 fn check_status(status: &mesos_api::v1::TaskStatus) -> Result<(), String> {
     let Some(check) = &status.check_status else { return Ok(()) };
     let parts = (check.command.is_some(), check.http.is_some(), check.tcp.is_some());
@@ -179,9 +180,10 @@ fn check_status(status: &mesos_api::v1::TaskStatus) -> Result<(), String> {
         | (check_info::Type::Http, (false, true, false))
         | (check_info::Type::Tcp, (false, false, true)) => Ok(()),
         (check_info::Type::Unknown, _) => Err("'CheckStatusInfo' must specify 'type'".to_owned()),
-        (kind, _) => {
-            Err(format!("'CheckStatusInfo' of type {} must have that part alone", kind.as_str_name()))
-        }
+        (kind, _) => Err(format!(
+            "'CheckStatusInfo' of type {} must set only the field for that type",
+            kind.as_str_name()
+        )),
     }
 }
 
@@ -192,11 +194,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn field_that_is_wrong_is_named() {
+    fn error_names_the_invalid_field() {
         let status = TaskStatus { uuid: Some(vec![1, 2, 3]), ..TaskStatus::default() };
         let update = Some(call::Update { status });
         let call = Call { r#type: Some(Type::Update as i32), update, ..Call::default() };
-        let expected = "'update.status.uuid' is no UUID: a uuid has 16 bytes, not 3";
+        let expected = "invalid 'update.status.uuid': expected a 16-byte UUID, got 3 bytes";
         assert_eq!(validate(&call), Err(expected.to_owned()));
     }
 }

@@ -1,4 +1,4 @@
-//! What the agent answers beyond Mesos, at `/api/ext/v1`: the images that it keeps.
+//! The extension API at `/api/ext/v1`, which lists and prunes stored images. Apache Mesos does not have it.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ use super::view::View;
 use super::{Refused, gate};
 use crate::process::AgentProcess;
 
-/// Answers a call: the first check that fails gives the answer.
+/// Handles an extension call. The first check that fails determines the response.
 pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
     let view = gate::view(&agent).await?;
     gate::is_recovered(&view)?;
@@ -31,7 +31,7 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
                 "Failed to validate ext::AgentCall: Expecting 'type' to be present",
             ));
         }
-        Type::Unknown => return Err(Response::not_implemented("The call type UNKNOWN means nothing")),
+        Type::Unknown => return Err(Response::not_implemented("Call type UNKNOWN is not supported")),
         Type::ListImages => list(&view, &request).await?,
         Type::PruneImages => {
             let wanted = call.prune_images.unwrap_or_default();
@@ -50,7 +50,7 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
     Ok(media::answer(content_type, &response))
 }
 
-/// Without images there is nothing to list, and nothing to remove.
+/// Returns the provisioner, or `None` if image support is disabled and there is nothing to list or prune.
 fn provisioner(view: &View) -> Option<&Provisioner> {
     view.setup.provisioner.as_ref()
 }
@@ -65,7 +65,7 @@ async fn list(view: &View, request: &Request) -> Result<AgentResponse, Refused> 
     Ok(AgentResponse { r#type: Some(Answer::ListImages as i32), list_images, ..Default::default() })
 }
 
-/// Removes images; also for the call of this name that Mesos has.
+/// Prunes images. Also implements `PRUNE_IMAGES` of the operator API.
 pub(super) async fn prune(
     view: &View,
     request: &Request,
@@ -119,8 +119,8 @@ fn told(report: PruneReport) -> agent_response::PruneImages {
 fn reason(keeper: &Keeper) -> String {
     match keeper {
         Keeper::Excluded => "it is excluded".to_owned(),
-        Keeper::Container(id) => format!("container {id} is made of it"),
+        Keeper::Container(id) => format!("container {id} uses it"),
         Keeper::Pull(image) => format!("image {image} is being pulled"),
-        Keeper::Headroom => "enough is free without it".to_owned(),
+        Keeper::Headroom => "there is enough free disk space".to_owned(),
     }
 }

@@ -1,4 +1,4 @@
-//! What every request passes before anybody looks at what it wants.
+//! Checks and helpers shared by all request handlers.
 
 use libprocess::http::{Method, Request, Response};
 use libprocess::{Context, FutureError, Pid};
@@ -10,7 +10,7 @@ use super::Refused;
 use super::view::View;
 use crate::process::AgentProcess;
 
-/// Runs `f` in the agent's process. Without one there is nobody to answer.
+/// Runs `f` in the agent's actor. Fails with 503 if the actor has exited.
 pub(super) async fn ask<T: Send + 'static>(
     agent: &Pid<AgentProcess>,
     f: impl FnOnce(&mut AgentProcess, &mut Context<AgentProcess>) -> T + Send + 'static,
@@ -18,12 +18,12 @@ pub(super) async fn ask<T: Send + 'static>(
     agent.ask(f).await.map_err(|_| Response::service_unavailable("The agent is shutting down"))
 }
 
-/// The agent as it is now.
+/// Returns a snapshot of the agent.
 pub(super) async fn view(agent: &Pid<AgentProcess>) -> Result<View, Refused> {
     ask(agent, |agent, cx| View::of(agent, cx)).await
 }
 
-/// Executors of before a restart had their time.
+/// Fails with 503 while the agent is still waiting for executors to reregister.
 pub(super) fn is_recovered(view: &View) -> Result<(), Refused> {
     if view.workload.phase() == Phase::Recovering {
         return Err(Response::service_unavailable("Agent has not finished recovery"));
@@ -31,7 +31,7 @@ pub(super) fn is_recovered(view: &View) -> Result<(), Refused> {
     Ok(())
 }
 
-/// Calls are posted.
+/// Fails with 405 unless the method is POST.
 pub(super) fn is_post(request: &Request) -> Result<(), Refused> {
     if request.method == Method::POST {
         return Ok(());
@@ -39,12 +39,12 @@ pub(super) fn is_post(request: &Request) -> Result<(), Refused> {
     Err(Response::method_not_allowed(&["POST"], &request.method))
 }
 
-/// Who asks.
+/// Returns the authorization subject of a request.
 pub(super) fn subject(request: &Request) -> Subject {
     subject_of(request.principal.as_ref())
 }
 
-/// What the sender of a request may do.
+/// Returns the client's approvers for `actions`.
 pub(super) async fn approvers(
     view: &View,
     request: &Request,
@@ -56,23 +56,23 @@ pub(super) async fn approvers(
         .map_err(|error| Response::internal_server_error(format!("failed to authorize the request: {error}")))
 }
 
-/// Whether the sender of a request may do something that has no object.
+/// Fails with 403 unless the client is authorized for an action that has no object.
 pub(super) async fn allowed(view: &View, request: &Request, action: Action) -> Result<(), Refused> {
     let approvers = approvers(view, request, &[action]).await?;
     if approvers.allow(action, Object::any) { Ok(()) } else { Err(Response::forbidden("")) }
 }
 
-/// Does work that takes a while, such as writing out a large state, on a thread for such work.
+/// Runs slow work, such as serializing a large state, on the blocking thread pool.
 pub(super) async fn work(
     agent: &Pid<AgentProcess>,
     work: impl FnOnce() -> Response + Send + 'static,
 ) -> Result<Response, Refused> {
     let done = agent.node().run_blocking(work).await;
-    done.map_err(|_| Response::internal_server_error("the answer could not be put together"))
+    done.map_err(|_| Response::internal_server_error("failed to build the response"))
 }
 
-/// Something that was to be done failed. What was left undone because the agent ends will be asked of the
-/// next one.
+/// Converts a failed future into an error response. Work abandoned because the agent is shutting down maps to
+/// 503, so that the client retries after the restart.
 pub(super) fn failed(error: &FutureError) -> Refused {
     match error {
         FutureError::Abandoned => Response::service_unavailable("The agent is shutting down"),
@@ -87,7 +87,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_an_ending_agent_leaves_undone_may_be_asked_again() {
+    fn abandoned_work_maps_to_service_unavailable() {
         assert_eq!(failed(&FutureError::Abandoned).status, StatusCode::SERVICE_UNAVAILABLE);
         assert_eq!(failed(&FutureError::Discarded).status, StatusCode::INTERNAL_SERVER_ERROR);
     }

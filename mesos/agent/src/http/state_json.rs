@@ -1,4 +1,4 @@
-//! `/state`.
+//! JSON serialization for the `/state` endpoint.
 
 use std::collections::BTreeMap;
 
@@ -11,7 +11,7 @@ use serde::ser::{Serialize, SerializeMap, Serializer};
 
 use super::view::{View, Visibility};
 
-/// The agent, as far as one may see it.
+/// The agent's state, filtered by what the client is authorized to view.
 pub(super) struct StateJson<'a> {
     pub(super) view: &'a View,
     pub(super) visibility: &'a Visibility,

@@ -1,4 +1,4 @@
-//! A picture of the agent, and who may see what of it.
+//! Snapshots of the agent, and authorization filters for viewing them.
 
 use std::sync::Arc;
 
@@ -13,7 +13,7 @@ use mesos_workload::{Executor, Framework, Workload};
 
 use crate::process::{AgentProcess, Setup};
 
-/// The agent as it was at one moment.
+/// A snapshot of the agent.
 #[derive(Clone)]
 pub(super) struct View {
     pub(super) workload: Workload,
@@ -34,27 +34,27 @@ impl View {
         }
     }
 
-    /// Frameworks that have something here, then those that had.
+    /// Returns the active frameworks, followed by the completed ones.
     pub(super) fn frameworks(&self) -> impl Iterator<Item = &Arc<Framework>> {
         self.workload.frameworks().values().chain(self.workload.completed_frameworks())
     }
 
-    /// The executor that a container, or the root above it, belongs to.
+    /// Returns the framework and executor that own a container or its root container.
     pub(super) fn owner(&self, container: &ContainerId) -> Option<(&Framework, &Executor)> {
         self.workload.executor_in(&root(container).value)
     }
 }
 
-/// The container at the top.
+/// Returns the root of a container's hierarchy.
 pub(super) fn root(container: &ContainerId) -> &ContainerId {
     container.parent.as_deref().map_or(container, root)
 }
 
-/// What one must be allowed to see for the state of the agent. What one may not see is left out.
+/// The actions that are authorized when viewing the agent's state. Unauthorized objects are omitted.
 pub(super) const VIEW: &[Action] =
     &[Action::ViewFramework, Action::ViewTask, Action::ViewExecutor, Action::ViewRole, Action::ViewFlags];
 
-/// What the sender of one request may see.
+/// Decides which objects the client of one request may view.
 #[derive(Clone, Debug)]
 pub(super) struct Visibility(pub(super) Approvers);
 
@@ -81,7 +81,7 @@ impl Visibility {
         })
     }
 
-    /// An operation is seen by who may see the roles of all that it is about.
+    /// An operation is visible if the client may view the roles of all its resources.
     pub(super) fn operation(&self, operation: &Operation) -> bool {
         let mut visible = true;
         let mut info = operation.info.clone();

@@ -25,7 +25,7 @@ pub(super) fn options(
         .map(message)
         .transpose()
         .map_err(invalid("default_container_info"))?;
-    // Paths that are told to others, or compared, must not depend on where the agent was started.
+    // Paths that are passed to other processes or compared must not depend on the working directory.
     let work_dir = flags.work_dir.canonicalize().unwrap_or_else(|_| flags.work_dir.clone());
     Ok(Options {
         launcher_dir: flags.launcher_dir.clone(),
@@ -56,15 +56,15 @@ fn strings(value: &serde_json::Value) -> BTreeMap<String, String> {
     entries.filter_map(|(name, value)| Some((name.clone(), value.as_str()?.to_owned()))).collect()
 }
 
-/// The agent's environment without what is meant for the agent alone.
+/// Returns the agent's environment without the variables that configure only the agent.
 fn inherited(
     variables: impl Iterator<Item = (OsString, OsString)>,
     secure: bool,
 ) -> BTreeMap<String, String> {
     let own = |name: &str| name.starts_with("MESOS_") || name.starts_with("LIBPROCESS_");
-    // Executors must speak with the agent as it does.
+    // Executors need the same network and TLS settings to reach the agent.
     let shared = |name: &str| name == "LIBPROCESS_IP" || secure && name.starts_with("LIBPROCESS_SSL_");
-    // What is no text cannot be told to executors.
+    // Variables that are not valid UTF-8 cannot be passed to executors.
     let texts =
         variables.filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
     texts.filter(|(name, _)| !own(name) || shared(name)).collect()
@@ -94,7 +94,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn executors_inherit_what_is_text_and_not_for_the_agent() {
+    fn executors_inherit_utf8_variables_except_agent_settings() {
         let variables =
             ["PATH", "MESOS_MASTER", "LIBPROCESS_IP", "LIBPROCESS_PORT", "LIBPROCESS_SSL_ENABLED"];
         let variables = variables.map(|name| (name.into(), "x".into()));

@@ -1,4 +1,4 @@
-//! What the agent answers over HTTP.
+//! Tests of the agent's HTTP endpoints.
 
 use libprocess::http::Method;
 use mesos_api::v1::executor::event::Type;
@@ -20,10 +20,10 @@ tests![
 
 const JSON: (&str, &str) = ("content-type", "application/json");
 
-/// Method, headers and body of a request, and the status of its answer.
+/// The method, headers and body of a request, and the expected response status.
 type Case = (Method, Vec<(&'static str, &'static str)>, String, u16);
 
-/// Asks, and gives the status of the answer.
+/// Sends a request and returns the response status.
 async fn status_of(
     fixture: &Fixture,
     method: Method,
@@ -34,7 +34,7 @@ async fn status_of(
     fixture.request(method, path, headers, body).await.status.as_u16()
 }
 
-/// An agent with a task that its executor has.
+/// Starts an agent and launches a task on a subscribed executor.
 async fn started(fixture: &mut Fixture) -> (mesos_agent::Agent, Executor) {
     let agent = fixture.registered().await;
     fixture.master.say(&agent_pid(&agent), run_task(framework(false), task("t", "e")));
@@ -267,7 +267,7 @@ fn what_the_agent_says_of_itself() {
                 }
             }
         };
-        // The agent counts as registered when it has written down who it is.
+        // The agent counts as registered only after it has checkpointed its ID.
         tokio::time::timeout(std::time::Duration::from_secs(20), registered).await.unwrap();
         let providers = fixture.ask(r#"{"type":"GET_RESOURCE_PROVIDERS"}"#).await;
         assert_eq!(providers["type"], "GET_RESOURCE_PROVIDERS");

@@ -1,4 +1,4 @@
-//! Sessions in containers, and clients that are attached to a terminal, over HTTP. No master is needed.
+//! Tests of nested container sessions and terminal attachment over HTTP. They need no master.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -24,7 +24,7 @@ fixture::tests![
 
 const RECORDIO: &str = "application/recordio";
 
-/// The output of a container as a client gets it.
+/// The client side of a container's output stream.
 struct Stream {
     response: ClientResponse,
     content_type: ContentType,
@@ -57,11 +57,11 @@ impl Stream {
         self.records.pop_front().map(|record| self.content_type.decode(&record).unwrap())
     }
 
-    /// What is printed until one of the streams holds a text, standard output first.
+    /// Reads until either stream contains `text`, and returns the output as `[stdout, stderr]`.
     async fn until(&mut self, text: &str) -> [String; 2] {
         let mut printed = [String::new(), String::new()];
         while !printed.iter().any(|stream| stream.contains(text)) {
-            let Some(record) = self.next().await else { panic!("the end comes after {printed:?}") };
+            let Some(record) = self.next().await else { panic!("the stream closed after {printed:?}") };
             if let Some(data) = record.data {
                 let stream = usize::from(data.r#type() == data::Type::Stderr);
                 printed[stream].push_str(&String::from_utf8_lossy(data.data()));
@@ -75,7 +75,7 @@ impl Stream {
     }
 }
 
-/// The input of a container as a client writes it.
+/// The client side of a container's input stream.
 struct Input {
     writer: Writer,
     answer: tokio::task::JoinHandle<(u16, String)>,
@@ -108,7 +108,7 @@ impl Input {
         self.send(&json!({ "type": "PROCESS_IO", "process_io": process_io }));
     }
 
-    /// `text` is in base64.
+    /// Sends base64-encoded `text` to stdin.
     fn type_in(&self, text: &str) {
         self.process_io(&json!({ "type": "DATA", "data": { "type": "STDIN", "data": text } }));
     }
@@ -172,7 +172,7 @@ fn session_goes_both_ways_and_has_an_exit_status() {
             );
             input.type_in("bW9yZQo=");
             output.until("more\n").await;
-            // The end of the standard input.
+            // Empty data closes stdin.
             input.type_in("");
             output.end().await;
             assert_eq!(input.finish().await.0, 200);
@@ -212,7 +212,7 @@ fn client_that_does_not_read_holds_up_its_session_alone() {
             all.extend_from_slice(record.data.unwrap_or_default().data());
         }
         let expected: String = (1..=300_000).map(|number| format!("{number}\n")).collect();
-        assert!(all == expected.as_bytes(), "{} bytes, not {}", all.len(), expected.len());
+        assert!(all == expected.as_bytes(), "got {} bytes, expected {}", all.len(), expected.len());
         agent.stop().await;
     });
 }
@@ -265,7 +265,7 @@ fn records_that_are_no_input_are_refused() {
         let input = Input::open(&fixture, &id);
         input.writer.write("5\nhello");
         assert_eq!(input.finish().await.0, 400);
-        // None of that has harmed the session.
+        // The session still works after the rejected records.
         let input = Input::open(&fixture, &id);
         input.type_in("b2s=");
         input.type_in("");

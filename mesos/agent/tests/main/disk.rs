@@ -1,4 +1,4 @@
-//! A disk that is full for a while. These tests take root, and say so where they are not.
+//! Tests with a temporarily full disk. They require root, and report that they are skipped otherwise.
 
 use mesos_agent::Agent;
 use mesos_api::internal::StatusUpdate;
@@ -10,14 +10,14 @@ use crate::restarting::reregistered;
 
 tests![end_of_a_task_waits_until_there_is_room_as_root, agent_killed_on_a_full_disk_is_recovered_as_root];
 
-/// More than fits into what is left of a page.
+/// Returns a status too large for the unused part of a file's last page.
 fn long_status() -> String {
     let message = format!(r#"{{"message":"{}","#, "x".repeat(16 << 10));
     status("t", "TASK_FINISHED", 2).replacen('{', &message, 1)
 }
 
-/// A task that has been written down and runs, and then the disk is full: neither its end nor another
-/// task can be written down.
+/// Starts a checkpointed task and then fills the disk, so that neither its terminal update nor another task
+/// can be checkpointed.
 async fn full(fixture: &mut Fixture) -> Option<(SmallDisk, Agent, Executor)> {
     let disk = SmallDisk::mount(&fixture.work_dir(), 2)?;
     let agent = fixture.registered().await;
@@ -45,7 +45,7 @@ async fn full(fixture: &mut Fixture) -> Option<(SmallDisk, Agent, Executor)> {
     Some((disk, agent, executor))
 }
 
-/// The next update of a task, acknowledged.
+/// Waits for the next update of a task, and acknowledges it.
 async fn update_of(fixture: &mut Fixture, agent: &Agent, task: &str) -> StatusUpdate {
     loop {
         let update = fixture.master.update().await;
@@ -63,7 +63,7 @@ fn end_of_a_task_waits_until_there_is_room_as_root() {
         let finished = update_of(&mut fixture, &agent, "t").await;
         assert_eq!((finished.status.state(), finished.uuid), (TaskState::TaskFinished, Some(vec![2; 16])));
         assert_eq!(executor.kind().await, Some(Type::Acknowledged));
-        // What was made meanwhile can be taken up by the next agent.
+        // A restarted agent can recover the checkpoints written in the meantime.
         fixture.crash().await;
         let agent = fixture.agent(fixture.flags()).await;
         let message = reregistered(&mut fixture).await;

@@ -1,4 +1,4 @@
-//! An agent in a directory that is gone after the test.
+//! A test fixture that runs an agent in a temporary directory.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -19,7 +19,7 @@ use crate::master::Master;
 
 pub(crate) const AGENT_ID: &str = "S0";
 
-/// Longer than any test takes.
+/// The timeout for a whole test.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 pub(crate) struct Fixture {
@@ -30,12 +30,12 @@ pub(crate) struct Fixture {
     pub(crate) master: Master,
 }
 
-/// Runs a test on a clock that stands still.
+/// Runs a test with a paused clock.
 pub(crate) fn paused<T: Future<Output = ()>>(test: impl FnOnce(Fixture) -> T) {
     run_with(Clock::paused(Time::from_secs_f64(1.5e9)), test);
 }
 
-/// Runs a test on the system's clock.
+/// Runs a test with the system clock.
 pub(crate) fn run<T: Future<Output = ()>>(test: impl FnOnce(Fixture) -> T) {
     run_with(Clock::system(), test);
 }
@@ -50,7 +50,7 @@ fn run_with<T: Future<Output = ()>>(clock: Clock, test: impl FnOnce(Fixture) -> 
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap();
     runtime.block_on(async {
         let fixture = Fixture::start(clock, directory).await;
-        tokio::time::timeout(PATIENCE, test(fixture)).await.expect("the test takes too long");
+        tokio::time::timeout(PATIENCE, test(fixture)).await.expect("the test timed out");
     });
 }
 
@@ -63,7 +63,7 @@ impl Fixture {
         Fixture { directory, clock, node, master_node, master }
     }
 
-    /// Ends the agent's node as a crash does, and starts another in its place.
+    /// Simulates a crash: shuts down the agent's node and starts a new one at the same address.
     pub(crate) async fn crash(&mut self) {
         let address = self.node.address();
         self.node.shutdown().await;
@@ -95,13 +95,13 @@ impl Fixture {
         self.agent_with(flags, Helper { arguments: vec![LAUNCH.to_owned()], ..Helper::default() }).await
     }
 
-    /// An agent with a helper of its own.
+    /// Starts an agent with a custom container helper.
     pub(crate) async fn agent_with(&self, flags: AgentFlags, helper: Helper) -> Result<Agent, StartError> {
         let parts = Parts { container_helper: Some(helper), ..Parts::default() };
         Agent::start(&self.node, flags, parts).await
     }
 
-    /// An agent that calls at once whom the test appoints.
+    /// Starts an agent that registers without delay with whichever master the test appoints.
     pub(crate) async fn follower(&self, flags: AgentFlags) -> (Agent, Arc<StandaloneDetector>) {
         let detector = Arc::new(StandaloneDetector::default());
         let helper = Helper { arguments: vec![LAUNCH.to_owned()], ..Helper::default() };
@@ -111,7 +111,7 @@ impl Fixture {
         (Agent::start(&self.node, flags, parts).await.unwrap(), detector)
     }
 
-    /// An agent that its master knows.
+    /// Starts an agent and registers it with the master.
     pub(crate) async fn registered(&mut self) -> Agent {
         let flags = AgentFlags { registration_backoff_factor: Duration::ZERO, ..self.flags() };
         let agent = self.agent(flags).await;
@@ -123,14 +123,14 @@ impl Fixture {
         self.directory.path().join("work")
     }
 
-    /// Where the executor's run is remembered.
+    /// Returns the checkpoint directory of the executor's latest run.
     pub(crate) fn run_meta(&self, executor: &str) -> std::path::PathBuf {
         let runs =
             self.work_dir().join(format!("meta/slaves/{AGENT_ID}/frameworks/F/executors/{executor}/runs"));
         std::fs::canonicalize(runs.join("latest")).unwrap()
     }
 
-    /// A reply to a call of an operator.
+    /// Sends an operator API call and returns the JSON response.
     pub(crate) async fn ask(&self, call: &str) -> serde_json::Value {
         let response = self.post("/api/v1", call).await;
         let status = response.status;
@@ -139,7 +139,7 @@ impl Fixture {
         serde_json::from_slice(&body).unwrap()
     }
 
-    /// The JSON of an endpoint.
+    /// Sends a GET request and returns the JSON response.
     pub(crate) async fn get(&self, path: &str) -> serde_json::Value {
         let response = self.request(Method::GET, path, &[], "").await;
         assert_eq!(response.status, 200, "{path}");
@@ -162,13 +162,13 @@ impl Fixture {
         Client::new().request(method, &url, map, body.into()).await.unwrap()
     }
 
-    /// Sends a call in JSON.
+    /// Posts a JSON call.
     pub(crate) async fn post(&self, path: &str, body: &str) -> ClientResponse {
         self.request(Method::POST, path, &[(header::CONTENT_TYPE.as_str(), "application/json")], body).await
     }
 }
 
-/// An executor that the test plays.
+/// A fake HTTP executor, driven by the test.
 pub(crate) struct Executor {
     response: ClientResponse,
     decoder: recordio::Decoder,
@@ -176,19 +176,19 @@ pub(crate) struct Executor {
 }
 
 impl Executor {
-    /// Subscribes, as soon as the agent lets it.
+    /// Subscribes, retrying until the agent accepts.
     pub(crate) async fn subscribe(fixture: &Fixture, executor: &str) -> Self {
         Self::subscribe_with(fixture, executor, "{}").await
     }
 
-    /// Subscribes with what it still knows.
+    /// Subscribes with the given `subscribe` JSON, which can list unacknowledged tasks and updates.
     pub(crate) async fn subscribe_with(fixture: &Fixture, executor: &str, subscribe: &str) -> Self {
         let body = format!(
             r#"{{"type":"SUBSCRIBE","framework_id":{{"value":"F"}},"executor_id":{{"value":"{executor}"}},"subscribe":{subscribe}}}"#
         );
         let response = loop {
             let response = fixture.post("/slave(1)/api/v1/executor", &body).await;
-            // Until the agent has heard of the task.
+            // Retry until the agent has received the task.
             if response.status == 200 {
                 break response;
             }
@@ -201,7 +201,7 @@ impl Executor {
         }
     }
 
-    /// The next event; `None` at the end of the stream.
+    /// Returns the next event, or `None` at the end of the stream.
     pub(crate) async fn event(&mut self) -> Option<executor::Event> {
         while self.events.is_empty() {
             let chunk = self.response.chunk().await?.unwrap();
@@ -216,7 +216,7 @@ impl Executor {
     }
 }
 
-/// Tells the agent a state of a task as its executor does.
+/// Sends a status update to the agent on behalf of an executor.
 pub(crate) async fn tell(fixture: &Fixture, executor: &str, task: &str, state: &str, number: u8) {
     let status = status(task, state, number);
     let body = format!(
@@ -226,7 +226,7 @@ pub(crate) async fn tell(fixture: &Fixture, executor: &str, task: &str, state: &
     assert_eq!(response.status, 202);
 }
 
-/// A state of a task as its executor tells it, in JSON.
+/// Returns the JSON of a task status as an executor would send it.
 pub(crate) fn status(task: &str, state: &str, number: u8) -> String {
     let status = v1::TaskStatus {
         task_id: v1::TaskId { value: task.into() },
@@ -254,7 +254,7 @@ pub(crate) fn resources(text: &str) -> Vec<v1::Resource> {
     resources.to_protos()
 }
 
-/// A task with an executor of its own that only sleeps: the test speaks for it.
+/// Returns a task whose custom executor only sleeps. The test makes the executor's API calls.
 pub(crate) fn task(id: &str, executor: &str) -> TaskInfo {
     let command = v1::CommandInfo { value: Some("sleep 1000".into()), ..Default::default() };
     TaskInfo {
@@ -277,7 +277,7 @@ pub(crate) fn run_task(framework: FrameworkInfo, task: TaskInfo) -> mesos_api::i
     mesos_api::internal::RunTaskMessage { framework, task, ..Default::default() }
 }
 
-/// Waits until something holds that nobody tells.
+/// Polls until a condition holds.
 pub(crate) async fn until(what: impl Fn() -> bool) {
     while !what() {
         tokio::time::sleep(Duration::from_millis(5)).await;

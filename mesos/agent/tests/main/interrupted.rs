@@ -1,4 +1,4 @@
-//! Agents that are killed while they launch a task.
+//! Tests of agents that are killed during a task launch.
 
 use mesos_agent::{AgentFlags, Helper};
 use mesos_api::v1::{TaskState, task_status::Reason};
@@ -9,14 +9,14 @@ use crate::restarting::reregistered;
 
 tests![task_that_the_agent_did_not_live_to_start_has_not_run, cause_of_a_failed_launch_comes_first];
 
-/// What an agent leaves that is killed.
+/// The point in the launch at which the agent is killed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Killed {
-    /// After it wrote the executor and its task down.
+    /// After checkpointing the executor and its task.
     WithoutContainer,
-    /// After it wrote what the container's helper needs.
+    /// After writing the container helper's configuration.
     WithoutPid,
-    /// After it wrote down the helper's pid, which then has not gone on.
+    /// After checkpointing the helper's PID, but before signaling the helper to proceed.
     BeforeTheGo,
 }
 
@@ -45,7 +45,7 @@ fn task_that_the_agent_did_not_live_to_start_has_not_run() {
             let update = fixture.master.update().await;
             assert_eq!(update.status.state(), TaskState::TaskLost, "{killed:?} {:?}", update.status);
             assert_eq!(update.status.reason(), Reason::AgentRestarted, "{killed:?}");
-            let message = "The agent ended while the task was being launched; nothing of the task has run";
+            let message = "The agent exited while the task was being launched; the task never ran";
             assert_eq!(update.status.message(), message, "{killed:?}");
             fixture.master.acknowledge(&agent_pid(&agent), &update);
             agent.stop().await;

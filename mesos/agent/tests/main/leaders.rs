@@ -1,4 +1,4 @@
-//! Leaders that change while the agent writes down who it is.
+//! Tests of leader changes while the agent checkpoints its ID.
 
 use std::time::Duration;
 
@@ -22,7 +22,7 @@ fn registered(id: &str) -> SlaveRegisteredMessage {
     SlaveRegisteredMessage { slave_id: id.into(), connection: None }
 }
 
-/// Gives the agent an id, and waits until it has heard that.
+/// Assigns an ID to the agent and waits until it has processed the message.
 async fn give(fixture: &mut Fixture, agent: &Upid, id: &str) {
     while !matches!(fixture.master.next().await, (_, Heard::Register(_))) {}
     fixture.master.say(agent, registered(id));
@@ -30,7 +30,7 @@ async fn give(fixture: &mut Fixture, agent: &Upid, id: &str) {
     while !matches!(fixture.master.next().await, (_, Heard::Pong)) {}
 }
 
-/// Waits until the agent acts under an id, which must be this one and on disk.
+/// Waits until the agent reregisters, and asserts that it uses `id` and has checkpointed it.
 async fn becomes(fixture: &mut Fixture, agent: &Upid, id: &str) {
     let message = loop {
         fixture.master.say(agent, PingSlaveMessage { connected: false });
@@ -63,14 +63,14 @@ fn id_of_the_next_leader_replaces_one_that_was_written_too_late() {
         let (agent, detector) = fixture.follower(fixture.flags()).await;
         detector.appoint(Some(leader(&fixture, "first")));
         fixture.master.next().await;
-        // On its own node, both are in its mailbox at once.
+        // Send from the agent's own node, so that both messages are in its mailbox at the same time.
         let second = leader(&fixture, "second");
         fixture.node.send(fixture.master.pid.upid(), agent.upid(), &registered("S0"));
         detector.appoint(Some(second));
         until(|| fixture.work_dir().join("meta/slaves/latest").exists()).await;
         fixture.master.say(agent.upid(), PingSlaveMessage { connected: true });
         while !matches!(fixture.master.next().await, (_, Heard::Pong)) {}
-        // An agent whose disk was quicker than the detector is S0 by right.
+        // If the checkpoint finished before the leader change was detected, the agent correctly keeps S0.
         let id = if matches!(fixture.master.next().await, (_, Heard::Register(_))) { "S1" } else { "S0" };
         fixture.master.say(agent.upid(), registered(id));
         becomes(&mut fixture, agent.upid(), id).await;

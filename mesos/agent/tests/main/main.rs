@@ -1,7 +1,7 @@
-//! An agent with a master and executors that the tests play, and real containers.
+//! Integration tests of the agent with a fake master, fake executors and real containers.
 //!
-//! This program is also the helper of the containers, which a test harness could not be: a helper must
-//! not have threads. So it brings its own `main`.
+//! This binary also serves as the container helper. A helper must be single-threaded, which rules out the
+//! standard test harness, so the binary has its own `main`.
 
 mod answering;
 mod attaching;

@@ -1,4 +1,4 @@
-//! A master that does what the test says, and tells what it hears.
+//! A fake master that sends messages for the test and records the ones it receives.
 
 use libprocess::{Context, Node, Pid, Process, Upid, WireMessage};
 use mesos_api::internal::{
@@ -11,7 +11,7 @@ use tokio::sync::mpsc;
 
 use crate::fixture::AGENT_ID;
 
-/// What an agent says to its master.
+/// A message from an agent to the master.
 #[derive(Debug)]
 pub(crate) enum Heard {
     Register(RegisterSlaveMessage),
@@ -58,18 +58,18 @@ impl Master {
         Master { pid: node.spawn_as("master", MasterProcess { tell }).unwrap(), heard }
     }
 
-    /// What comes next, whatever it is.
+    /// Returns the next message of any kind.
     pub(crate) async fn next(&mut self) -> (Upid, Heard) {
-        self.heard.recv().await.expect("the master listens")
+        self.heard.recv().await.expect("the master is running")
     }
 
-    /// Says something to an agent.
+    /// Sends a message to an agent.
     pub(crate) fn say<M: WireMessage + Sync>(&self, agent: &Upid, message: M) {
         let agent = agent.clone();
         self.pid.tell(move |_master, cx| cx.send(&agent, &message));
     }
 
-    /// Waits for an agent to make itself known, and takes it in.
+    /// Waits for an agent to register or reregister, and admits it.
     pub(crate) async fn register(&mut self) -> (Upid, Heard) {
         loop {
             let (agent, heard) = self.next().await;
@@ -79,7 +79,7 @@ impl Master {
         }
     }
 
-    /// Takes an agent in if that is what it asks for.
+    /// Admits the agent if the message is a registration or reregistration. Returns whether it was.
     pub(crate) fn take_in(&self, agent: &Upid, heard: &Heard) -> bool {
         let connection = Some(MasterSlaveConnection { total_ping_timeout_seconds: Some(75.0) });
         let slave_id = AgentId { value: AGENT_ID.into() };
@@ -94,7 +94,7 @@ impl Master {
         true
     }
 
-    /// The next update, passing over other words.
+    /// Returns the next status update, skipping other messages.
     pub(crate) async fn update(&mut self) -> StatusUpdate {
         loop {
             if let (_, Heard::Update(update)) = self.next().await {
@@ -103,7 +103,7 @@ impl Master {
         }
     }
 
-    /// Acknowledges an update as its framework does.
+    /// Acknowledges a status update on behalf of its framework.
     pub(crate) fn acknowledge(&self, agent: &Upid, update: &StatusUpdate) {
         self.say(
             agent,

@@ -1,4 +1,5 @@
-//! Masters of Mesos 1.4 and 1.5, played in bytes that are made from the tables of the wire.
+//! Tests against simulated Apache Mesos 1.4 and 1.5 masters, whose messages are encoded from the wire format
+//! tables.
 
 use libprocess::{Context, Node, Process, Upid};
 use mesos_agent::{Agent, AgentFlags};
@@ -37,7 +38,7 @@ fn full(name: &str) -> String {
 struct Master {
     node: Node,
     pid: Upid,
-    /// What it says of itself in ZooKeeper.
+    /// The `MasterInfo` that the master would publish in ZooKeeper.
     info: MasterInfo,
     heard: mpsc::UnboundedReceiver<(&'static str, Vec<u8>)>,
 }
@@ -57,7 +58,7 @@ impl Master {
         self.node.send_raw(&self.pid, agent.upid(), &full(name), wire::encode(&full(name), message));
     }
 
-    /// The next message of this name. Those before it must be readable, too.
+    /// Returns the next message with this name. Skipped messages must also decode successfully.
     async fn hear(&mut self, wanted: &str) -> Value {
         loop {
             let (name, body) = self.heard.recv().await.unwrap();
@@ -68,7 +69,7 @@ impl Master {
         }
     }
 
-    /// Answers `Register` or `Reregister`, which is given.
+    /// Waits for a `Register` or `Reregister` message, confirms it, and returns it.
     async fn admit(&mut self, agent: &Agent, word: &str) -> Value {
         let message = self.hear(&format!("{word}Slave")).await;
         assert_eq!(message["version"], "1.5.3");
@@ -81,11 +82,11 @@ impl Master {
         message
     }
 
-    /// Waits for an update of this state; gives what acknowledges it.
+    /// Waits for an update with this state, and returns its acknowledgement.
     async fn update(&mut self, agent: &Agent, state: &str) -> Value {
         loop {
             let message = self.hear("StatusUpdate").await;
-            // Mesos aborts without it.
+            // Apache Mesos aborts if the PID is missing.
             assert_eq!(message["pid"], agent.upid().to_string());
             let update = &message["update"];
             assert_eq!(update["uuid"], update["status"]["uuid"]);
@@ -144,7 +145,7 @@ fn task_runs_through_a_failover_of_masters_of_mesos() {
             assert_eq!(task["status_update_state"], "TASK_RUNNING");
             assert_eq!(task["status_update_uuid"], running["uuid"]);
             assert_eq!(second.update(&agent, "TASK_RUNNING").await, running);
-            // The next update comes only if this is understood.
+            // The agent sends the next update only if it understands this acknowledgement.
             second.say(&agent, "StatusUpdateAcknowledgement", &running);
             tell(&fixture, "e", "t", "TASK_FINISHED", 0x42).await;
             second.update(&agent, "TASK_FINISHED").await;
@@ -153,7 +154,7 @@ fn task_runs_through_a_failover_of_masters_of_mesos() {
     }
 }
 
-/// Leaves the files of an agent that was registered.
+/// Leaves the checkpoints of a registered agent in the work directory.
 async fn was_registered(fixture: &mut Fixture) {
     fixture.registered().await;
     until(|| fixture.work_dir().join("meta/slaves/latest").exists()).await;
@@ -174,7 +175,7 @@ fn changed_agent_ends_at_a_master_without_agent_update_and_joins_one_with_it() {
         let reason = agent.finished().await.unwrap_err();
         assert!(format!("{reason:?}").contains("lacks the AGENT_UPDATE capability"), "{reason}");
         assert!(old.heard.is_empty());
-        // Nothing of the change is remembered, so both ways out are open.
+        // The change was not checkpointed, so both fixes work: reverting the flags and upgrading the master.
         for (version, flags, cpus) in [(V1_4, fixture.flags(), 2.0), (V1_5, grown(&fixture), 3.0)] {
             fixture.crash().await;
             let mut master = Master::start(version).await;
@@ -194,7 +195,7 @@ fn agent_of_mesos_would_find_itself_in_the_checkpoint() {
         let file = std::fs::read(fixture.work_dir().join("meta/slaves/latest/slave.info")).unwrap();
         let info = wire::decode("mesos.SlaveInfo", &file[4..]);
         assert_eq!(info["id"]["value"], "S0");
-        // It compares this, too.
+        // Apache Mesos also compares this field.
         assert_eq!(info["checkpoint"], true);
     });
 }

@@ -1,4 +1,4 @@
-//! Executors of the old protocol.
+//! Tests of executors that use the v0 protocol.
 
 use std::time::Duration;
 
@@ -97,7 +97,7 @@ impl Old {
     }
 }
 
-/// An agent with an executor that has called.
+/// Starts an agent with a registered v0 executor.
 async fn started(fixture: &mut Fixture, node: &Node, checkpoint: bool) -> (mesos_agent::Agent, Old) {
     let agent = fixture.registered().await;
     let pid = agent_pid(&agent);
@@ -106,7 +106,7 @@ async fn started(fixture: &mut Fixture, node: &Node, checkpoint: bool) -> (mesos
     loop {
         let executor_id = ExecutorId { value: "e".into() };
         old.say(&pid, RegisterExecutorMessage { framework_id: framework_id(), executor_id });
-        // One that the agent does not know yet is told to end.
+        // An executor that the agent does not know yet is shut down, so retry.
         if old.next().await == Told::Registered {
             break;
         }
@@ -152,7 +152,9 @@ fn old_executor_comes_back_after_a_crash() {
         let flags =
             AgentFlags { executor_reregistration_timeout: Duration::from_secs(10), ..fixture.flags() };
         let agent = fixture.agent(flags).await;
-        let Told::Reconnect(pid) = old.next().await else { panic!("it is not asked to come back") };
+        let Told::Reconnect(pid) = old.next().await else {
+            panic!("the executor was not asked to reconnect")
+        };
         let executor_id = ExecutorId { value: "e".into() };
         let (tasks, updates) = (Vec::new(), Vec::new());
         old.say(
@@ -162,7 +164,7 @@ fn old_executor_comes_back_after_a_crash() {
         assert_eq!(old.next().await, Told::Reregistered);
         while !matches!(fixture.master.register().await, (_, Heard::Reregister(_))) {}
         let update = fixture.master.update().await;
-        assert_eq!(update.uuid, Some(vec![1; 16]), "what was not acknowledged comes again");
+        assert_eq!(update.uuid, Some(vec![1; 16]), "the unacknowledged update is resent");
         agent.stop().await;
         node.shutdown().await;
     });

@@ -1,4 +1,4 @@
-//! How an agent makes itself known.
+//! Tests of registration with the master.
 
 use std::time::Duration;
 
@@ -42,7 +42,7 @@ fn silent_master_is_looked_for_anew() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let agent = fixture.registered().await;
-        // It may have said more before it was answered.
+        // The agent may have sent more registration attempts before the response arrived.
         fixture.master.say(&agent_pid(&agent), PingSlaveMessage { connected: true });
         while !matches!(fixture.master.next().await, (_, Heard::Pong)) {}
         fixture.clock.pause();
@@ -63,7 +63,7 @@ fn master_that_lost_the_connection_is_told_anew() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let agent = fixture.registered().await;
-        // It takes note of its registration some time after it is told.
+        // The agent applies its registration asynchronously, so keep pinging.
         loop {
             fixture.master.say(&agent_pid(&agent), PingSlaveMessage { connected: false });
             match fixture.master.next().await {
@@ -84,7 +84,7 @@ fn agent_ends_when_its_master_says_so() {
     });
 }
 
-/// What an agent says last that leaves while its master does something.
+/// Makes the agent leave while running `master`, and returns the agent's final message.
 async fn farewell(fixture: &mut Fixture, agent: &Agent, master: impl FnOnce(&Master)) -> Heard {
     let word = async {
         master(&fixture.master);
@@ -103,13 +103,13 @@ fn agent_that_leaves_while_it_is_taken_in_unregisters() {
         let unregistered = |heard: &Heard| matches!(heard, Heard::Unregister(id) if id == AGENT_ID);
         let eager =
             |fixture: &Fixture| AgentFlags { registration_backoff_factor: Duration::ZERO, ..fixture.flags() };
-        // It does not know yet by what id.
+        // The agent has no ID yet.
         let agent = fixture.agent(eager(&fixture)).await;
         let (pid, word) = fixture.master.next().await;
         let heard = farewell(&mut fixture, &agent, |master| assert!(master.take_in(&pid, &word))).await;
         assert!(unregistered(&heard), "{heard:?}");
 
-        // It knows, but cannot write it down.
+        // The agent has an ID but cannot checkpoint it.
         fixture.crash().await;
         let info = fixture.work_dir().join("meta/slaves/S0/slave.info");
         std::fs::create_dir_all(&info).unwrap();
@@ -119,7 +119,7 @@ fn agent_that_leaves_while_it_is_taken_in_unregisters() {
         let heard = farewell(&mut fixture, &agent, |_| ()).await;
         assert!(unregistered(&heard), "{heard:?}");
 
-        // It is back after a crash.
+        // The agent is reregistering after a crash.
         std::fs::remove_dir(&info).unwrap();
         fixture.crash().await;
         fixture.registered().await;

@@ -1,4 +1,4 @@
-//! What an agent takes up after a crash.
+//! Tests of recovery after a crash.
 
 use std::time::Duration;
 
@@ -24,7 +24,7 @@ tests![
     volume_outlives_a_target_that_has_lost_it,
 ];
 
-/// An agent that crashed while a task ran.
+/// Starts an agent with a running task, then crashes the agent.
 async fn crashed(fixture: &mut Fixture, checkpoint: bool) -> Executor {
     let agent = fixture.registered().await;
     fixture.master.say(&agent_pid(&agent), run_task(framework(checkpoint), task("t", "e")));
@@ -164,7 +164,7 @@ fn clean_up_ends_executors_and_then_the_agent() {
         fixture.clock.resume();
         agent.finished().await.unwrap();
         while let Ok((_, heard)) = fixture.master.heard.try_recv() {
-            assert!(!matches!(heard, Heard::Reregister(_)), "it registered");
+            assert!(!matches!(heard, Heard::Reregister(_)), "the agent must not reregister");
         }
     });
 }

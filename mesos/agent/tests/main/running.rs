@@ -1,4 +1,4 @@
-//! Tasks from the master to their executor and back.
+//! Tests of the task lifecycle, from the master to the executor and back.
 
 use std::time::Duration;
 
@@ -40,7 +40,7 @@ fn framework_id() -> FrameworkId {
     FrameworkId { value: "F".into() }
 }
 
-/// An agent with a task that its executor has.
+/// Starts an agent and launches a task on a subscribed executor.
 async fn started(fixture: &mut Fixture, checkpoint: bool) -> (mesos_agent::Agent, Executor) {
     let agent = fixture.registered().await;
     fixture.master.say(&agent_pid(&agent), run_task(framework(checkpoint), task("t", "e")));
@@ -85,7 +85,7 @@ fn task_runs_and_ends() {
         );
         while executor.kind().await != Some(Type::Shutdown) {}
         agent.leave().await;
-        assert_eq!(exited(&mut fixture).await, 9, "it was destroyed");
+        assert_eq!(exited(&mut fixture).await, 9, "the executor was destroyed");
     });
 }
 
@@ -186,7 +186,7 @@ fn executor_that_does_not_end_in_time_is_destroyed() {
         fixture.clock.advance(Duration::from_secs(5)).await;
         fixture.clock.resume();
         assert_eq!(exited(&mut fixture).await, 9);
-        assert_eq!(executor.kind().await, None, "its stream is closed");
+        assert_eq!(executor.kind().await, None, "the event stream is closed");
         agent.stop().await;
     });
 }
@@ -244,7 +244,7 @@ fn full_disk_holds_an_update_back_until_it_is_written() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let (agent, mut executor) = started(&mut fixture, true).await;
-        // A directory in the place of the file cannot be written to, whoever tries.
+        // Replace the file with a directory, so that writes fail even for root.
         let file = fixture.run_meta("e").join("tasks/t/task.updates");
         std::fs::create_dir(&file).unwrap();
         fixture.clock.pause();
@@ -252,7 +252,7 @@ fn full_disk_holds_an_update_back_until_it_is_written() {
         for _ in 0..3 {
             fixture.clock.advance(Duration::from_secs(1)).await;
         }
-        assert!(fixture.master.heard.is_empty(), "it was sent before it was written");
+        assert!(fixture.master.heard.is_empty(), "the update was sent before it was checkpointed");
         std::fs::remove_dir(&file).unwrap();
         fixture.clock.advance(Duration::from_secs(1)).await;
         fixture.clock.resume();
@@ -276,7 +276,7 @@ fn task_that_cannot_be_remembered_is_not_started() {
     });
 }
 
-/// The sandbox of the running executor has no link left to what may be destroyed now.
+/// Once the task terminates, the sandbox must not keep a link to the volume, which may now be destroyed.
 fn volume_is_shown_while_a_task_has_it() {
     run(|mut fixture| async move {
         let (agent, mut executor) = started(&mut fixture, false).await;
@@ -304,10 +304,10 @@ fn volume_is_shown_while_a_task_has_it() {
     });
 }
 
-/// The executor reports what it has seen, that something was killed; the agent knows why.
+/// The executor sees only that a process was killed. The agent adds the reason.
 fn task_whose_container_runs_out_of_memory_says_so() {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("it takes root to bound memory");
+        return mesos_testing::skip("limiting memory requires root");
     }
     run(|mut fixture| async move {
         let cgroups = format!("mesos_test_agent_{}", std::process::id());

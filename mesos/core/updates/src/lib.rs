@@ -1,13 +1,13 @@
-//! Streams of status updates: order, retry, acknowledgement.
+//! Status update streams: ordering, retries and acknowledgements.
 //!
-//! A task's updates reach its framework in the order they were made, each at least once, however often
-//! the agent, the master or the framework restart. [`Stream`] holds the rules for one task and
-//! [`Manager`] the streams of all tasks of an agent. Neither reads a clock, a disk or a socket: an
-//! [`Input`] goes in and [`Effect`]s come out, which the caller performs in their order.
+//! A task's updates reach its framework in order and at least once, across any number of agent, master or
+//! framework restarts. [`Stream`] implements the rules for one task, and [`Manager`] holds the streams of all
+//! tasks on an agent. Neither does I/O or reads a clock: each [`Input`] produces [`Effect`]s, which the
+//! caller executes in order.
 //!
-//! An effect that has to be on disk ([`Effect::Checkpoint`]) always comes before the one that tells
-//! somebody about it, so a caller that performs them in order and stops at a failure never promises
-//! what a restart would forget. [`record`] has the bytes of the checkpoint file and reads them back.
+//! An [`Effect::Checkpoint`] always precedes the effects that report the checkpointed data. A caller that
+//! executes effects in order and stops at a failure therefore never acknowledges anything that a restart
+//! would lose. [`record`] encodes and decodes the checkpoint file.
 //!
 //! ```
 //! use mesos_api::{internal::StatusUpdate, v1};
@@ -21,7 +21,7 @@
 //! manager.apply(Input::Update { update: Box::new(update), checkpoint: true }, &mut effects)?;
 //! assert!(matches!(effects[..], [Effect::Checkpoint { .. }, Effect::Accepted { .. }]));
 //!
-//! // Nothing is sent before there is a master to send to.
+//! // Nothing is forwarded until there is a master.
 //! effects.clear();
 //! manager.apply(Input::Resume, &mut effects)?;
 //! assert!(matches!(effects[..], [Effect::Forward { .. }, Effect::RetryAfter { .. }]));

@@ -7,32 +7,32 @@ use mesos_api::{
 
 use crate::{Retry, Stream, Uuid};
 
-/// Names a stream: a task id is only unique within its framework.
+/// The key of a stream. A task ID is unique only within its framework.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct TaskKey {
-    /// The framework whose task it is.
+    /// The framework ID.
     pub framework: String,
-    /// The task.
+    /// The task ID.
     pub task: String,
 }
 
 impl TaskKey {
-    /// The key of a task of a framework.
+    /// Creates the key for a framework's task.
     pub fn new(framework: &FrameworkId, task: &TaskId) -> Self {
         TaskKey { framework: framework.value.clone(), task: task.value.clone() }
     }
 
-    /// The key of the task that an update is about.
+    /// Returns the key of the task that an update refers to.
     pub fn of(update: &StatusUpdate) -> Self {
         TaskKey::new(&update.framework_id, &update.status.task_id)
     }
 
-    /// The framework's id as a message holds it.
+    /// Returns the framework ID as a protobuf message.
     pub fn framework_id(&self) -> FrameworkId {
         FrameworkId { value: self.framework.clone() }
     }
 
-    /// The task's id as a message holds it.
+    /// Returns the task ID as a protobuf message.
     pub fn task_id(&self) -> TaskId {
         TaskId { value: self.task.clone() }
     }
@@ -44,84 +44,84 @@ impl fmt::Display for TaskKey {
     }
 }
 
-/// What happens to the streams.
+/// An input to the [`Manager`].
 #[derive(Debug, Clone, PartialEq)]
 pub enum Input {
-    /// A task has a new state.
+    /// A new status update for a task.
     Update {
-        /// The update, with its uuid.
+        /// The update, including its UUID.
         update: Box<StatusUpdate>,
-        /// Whether it must survive a restart of the agent.
+        /// Whether the update must survive an agent restart.
         checkpoint: bool,
     },
-    /// The framework has seen an update.
+    /// The framework acknowledged an update.
     Acknowledge {
-        /// Whose update.
+        /// The stream of the update.
         key: TaskKey,
-        /// Which update.
+        /// The UUID of the update.
         uuid: Uuid,
     },
-    /// The wait of a [`Effect::RetryAfter`] is over.
+    /// The delay of an [`Effect::RetryAfter`] has elapsed.
     RetryDue {
-        /// The stream that asked for it.
+        /// The stream that scheduled the retry.
         key: TaskKey,
-        /// What it asked for.
+        /// The retry that was scheduled.
         retry: Retry,
     },
-    /// There is no master to send to.
+    /// Pauses forwarding because there is no master.
     Pause,
-    /// There is one again: everything in flight is sent anew.
+    /// Resumes forwarding, and resends all updates in flight.
     Resume,
-    /// The framework is back, maybe elsewhere: what it has in flight is sent anew.
+    /// The framework reconnected, possibly at a new address. Its updates in flight are resent.
     ResumeFramework(FrameworkId),
-    /// The framework is gone, nobody will acknowledge any more.
+    /// The framework was removed, so its updates will never be acknowledged.
     RemoveFramework(FrameworkId),
 }
 
-/// What the caller has to do, in order.
+/// An action for the caller to execute. Effects must be executed in order.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Effect {
-    /// Append this record to the stream's file and have it on disk before going on.
+    /// Durably append this record to the stream's file before continuing.
     Checkpoint {
-        /// Whose file.
+        /// The stream whose file to append to.
         key: TaskKey,
-        /// What to append.
+        /// The record to append.
         record: Box<StatusUpdateRecord>,
     },
-    /// The update is safe now: whoever made it may forget it.
+    /// The update was accepted, so its sender can stop retrying.
     Accepted {
-        /// Whose update.
+        /// The stream of the update.
         key: TaskKey,
-        /// Which update.
+        /// The UUID of the update.
         uuid: Uuid,
     },
-    /// Send this to the master.
+    /// Forward this update to the master.
     Forward {
-        /// Whose update.
+        /// The stream of the update.
         key: TaskKey,
-        /// What to send; the newest state of the task is filled in.
+        /// The update, with the task's latest state filled in.
         update: Box<StatusUpdate>,
     },
-    /// Come back with [`Input::RetryDue`] after `retry.wait`.
+    /// Apply [`Input::RetryDue`] after `retry.wait`.
     RetryAfter {
-        /// The stream that asks for it.
+        /// The stream that schedules the retry.
         key: TaskKey,
-        /// What to come back with.
+        /// The value to pass back.
         retry: Retry,
     },
-    /// The framework's acknowledgement counts; with `finished` the stream has ended and is closed.
+    /// The framework's acknowledgement was accepted. If `finished` is set, the stream is now closed.
     Acknowledged {
-        /// Whose update.
+        /// The stream of the update.
         key: TaskKey,
-        /// Which update.
+        /// The UUID of the update.
         uuid: Uuid,
-        /// It was the terminal one.
+        /// Whether the update was terminal.
         finished: bool,
     },
 }
 
 impl Effect {
-    /// The stream that an effect belongs to: effects of one stream must not overtake each other.
+    /// Returns the stream that the effect belongs to. Effects of one stream must not be reordered.
     pub fn key(&self) -> &TaskKey {
         match self {
             Effect::Checkpoint { key, .. }
@@ -133,47 +133,47 @@ impl Effect {
     }
 }
 
-/// Why an input was not taken. Nothing has changed then.
+/// The reason that an input was rejected. A rejected input changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum Refused {
-    /// The update cannot be identified.
-    #[error("the update has no valid uuid")]
+    /// The update's UUID is missing or invalid.
+    #[error("the update has no valid UUID")]
     NoUuid,
-    /// The task had ended before.
-    #[error("update {uuid} follows a terminal one")]
+    /// The task has already terminated.
+    #[error("update {uuid} follows a terminal update")]
     AfterTerminal {
-        /// The update that came late.
+        /// The UUID of the late update.
         uuid: Uuid,
     },
-    /// The framework acknowledges nothing, and the task goes on telling.
-    #[error("update {uuid} is one too many: {} wait to be acknowledged", crate::PENDING_MAX)]
+    /// The task keeps producing updates that the framework does not acknowledge.
+    #[error("update {uuid} exceeds the limit of {} unacknowledged updates", crate::PENDING_MAX)]
     TooMany {
-        /// The update that was dropped.
+        /// The UUID of the dropped update.
         uuid: Uuid,
     },
-    /// A stream is either checkpointed or not.
-    #[error("update {uuid} of {key} has checkpoint {found}, its stream has {expected}")]
+    /// The update's checkpoint setting differs from its stream's.
+    #[error("update {uuid} of {key} has checkpoint={found}, but its stream has checkpoint={expected}")]
     Mismatch {
-        /// Whose update.
+        /// The stream of the update.
         key: TaskKey,
-        /// Which update.
+        /// The UUID of the update.
         uuid: String,
-        /// What the stream does.
+        /// The stream's setting.
         expected: bool,
-        /// What the update asked for.
+        /// The update's setting.
         found: bool,
     },
     /// The acknowledgement is not for the update in flight.
-    #[error("unexpected acknowledgement of update {uuid}, {}", in_flight(.expected))]
+    #[error("unexpected acknowledgement of update {uuid}: {}", in_flight(.expected))]
     Unexpected {
-        /// The update it names.
+        /// The UUID in the acknowledgement.
         uuid: Uuid,
         /// The update in flight, if there is one.
         expected: Option<Uuid>,
     },
-    /// No update of this task is known.
-    #[error("there is no update stream for {0}")]
+    /// The task has no stream.
+    #[error("no status update stream for {0}")]
     UnknownStream(TaskKey),
 }
 
@@ -184,7 +184,7 @@ fn in_flight(expected: &Option<Uuid>) -> String {
     }
 }
 
-/// The streams of all tasks of an agent.
+/// The status update streams of all tasks on an agent.
 #[derive(Debug)]
 pub struct Manager {
     streams: BTreeMap<TaskKey, Stream>,
@@ -198,36 +198,36 @@ impl Default for Manager {
 }
 
 impl Manager {
-    /// A manager without streams. It is paused: there is no master yet.
+    /// Creates an empty manager. It starts paused, because there is no master yet.
     pub fn new() -> Self {
         Manager { streams: BTreeMap::new(), paused: true }
     }
 
-    /// How many tasks have a stream.
+    /// Returns the number of open streams.
     pub fn streams(&self) -> usize {
         self.streams.len()
     }
 
-    /// The stream of a task.
+    /// Returns the stream of a task.
     pub fn stream(&self, key: &TaskKey) -> Option<&Stream> {
         self.streams.get(key)
     }
 
-    /// Takes over a stream that was read back; what it has in flight waits for [`Input::Resume`].
+    /// Adds a recovered stream. Its pending updates are not sent until [`Input::Resume`].
     ///
-    /// A finished stream is dropped, as is one whose task already has one.
+    /// The stream is dropped if it is finished, or if its task already has a stream.
     pub fn recover(&mut self, key: TaskKey, stream: Stream) {
         if !stream.finished() {
             self.streams.entry(key).or_insert(stream);
         }
     }
 
-    /// Feeds one event to the streams; what the caller must now do is appended to `out`.
+    /// Applies one input, and appends the resulting effects to `out`.
     ///
     /// # Errors
     ///
-    /// Returns [`Refused`], and has changed nothing, for an update or an acknowledgement that does not
-    /// fit. A duplicate update is no error: it is accepted anew, so that its maker stops sending it.
+    /// Returns [`Refused`], without changing any state, for an invalid update or acknowledgement. A duplicate
+    /// update is not an error: it is accepted again so that its sender stops retrying.
     pub fn apply(&mut self, input: Input, out: &mut Vec<Effect>) -> Result<(), Refused> {
         match input {
             Input::Update { update, checkpoint } => self.update(*update, checkpoint, out),
@@ -324,7 +324,7 @@ mod tests {
     use crate::test::{self, record, update};
     use mesos_api::v1::TaskState::{TaskFinished, TaskRunning, TaskStarting};
 
-    /// What came out, in short: `write 1`, `ok 1`, `send 1`, `retry 10`, `acked 1`, `end 1`.
+    /// Summarizes effects as `write 1`, `ok 1`, `send 1`, `retry 10`, `acked 1` or `end 1`.
     fn short(effects: &[Effect]) -> Vec<String> {
         let first = |bytes: &[u8]| bytes.first().copied().unwrap_or(0);
         let written = |record: &StatusUpdateRecord| match &record.update {
@@ -361,7 +361,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_told_was_written_before() {
+    fn updates_are_checkpointed_before_they_are_reported() {
         let mut manager = Manager::new();
         assert_eq!(apply(&mut manager, Input::Resume), [""; 0]);
         let written = apply(&mut manager, new(1, TaskStarting, true));
@@ -381,7 +381,7 @@ mod tests {
     }
 
     #[test]
-    fn a_duplicate_is_accepted_anew_and_not_kept_twice() {
+    fn duplicate_is_accepted_again_but_stored_once() {
         let mut manager = Manager::new();
         assert_eq!(apply(&mut manager, new(1, TaskRunning, true)), ["write 1", "ok 1"]);
         assert_eq!(apply(&mut manager, new(1, TaskRunning, true)), ["ok 1"]);
@@ -389,7 +389,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_master_updates_are_kept_and_sent_when_there_is_one() {
+    fn updates_are_held_while_paused_and_resent_on_resume() {
         let mut manager = Manager::new();
         apply(&mut manager, Input::Resume);
         let mut out = Vec::new();
@@ -401,7 +401,7 @@ mod tests {
         assert_eq!(
             apply(&mut manager, Input::RetryDue { key, retry }),
             [""; 0],
-            "the retry of before the pause"
+            "a retry scheduled before the pause is ignored"
         );
     }
 
@@ -422,7 +422,7 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_is_checkpointed_or_not() {
+    fn update_with_a_different_checkpoint_setting_is_rejected() {
         let mut manager = Manager::new();
         apply(&mut manager, new(1, TaskRunning, true));
         let refused = manager.apply(new(2, TaskRunning, false), &mut Vec::new());
@@ -441,7 +441,7 @@ mod tests {
     }
 
     #[test]
-    fn framework_that_is_back_gets_its_own_updates_anew() {
+    fn resuming_a_framework_resends_only_its_updates() {
         let mut manager = Manager::new();
         apply(&mut manager, new(1, TaskRunning, true));
         let back = |id: &str| Input::ResumeFramework(FrameworkId { value: id.into() });
@@ -453,7 +453,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_acknowledges_for_a_framework_that_is_gone() {
+    fn removing_a_framework_closes_its_streams() {
         let mut manager = Manager::new();
         apply(&mut manager, new(1, TaskRunning, true));
         apply(&mut manager, Input::RemoveFramework(FrameworkId { value: "other".into() }));

@@ -1,4 +1,4 @@
-//! What holds for any order of events.
+//! Property tests over arbitrary sequences of inputs.
 
 use mesos_api::internal::StatusUpdateRecord;
 use mesos_api::v1::TaskState;
@@ -79,13 +79,13 @@ impl World {
 }
 
 proptest! {
-    /// Updates leave in the order in which they were accepted, never before they are on disk, and a
-    /// restart forgets none.
+    /// Updates are forwarded in the order in which they were accepted, never before they are checkpointed,
+    /// and none is lost in a restart.
     #[test]
     fn accepted_updates_arrive_in_order_over_any_restart(steps in prop::collection::vec(step(), 0..60)) {
         let mut world = World::default();
         for step in steps {
-            // A closed stream is not opened again: whoever made the updates is gone.
+            // A closed stream is never reopened, because the sender of its updates is gone.
             if world.finished {
                 break;
             }

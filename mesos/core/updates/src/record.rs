@@ -1,37 +1,40 @@
-//! The checkpoint format: messages behind a length of four bytes.
+//! The checkpoint format: length-prefixed protobuf messages.
 //!
-//! A file holds one message or a sequence of them, each behind its length as four bytes in the
-//! machine's byte order. `task.updates` grows by such records; a crash may leave a part of one at the
-//! end, which [`split`] leaves out and reports so that the caller can cut it off.
+//! A file holds one or more messages, each preceded by its length as a four-byte integer in native byte
+//! order. Records are appended to `task.updates`, so a crash may leave a partial record at the end. [`split`]
+//! skips it and reports its offset so that the caller can truncate the file.
 
 use mesos_api::{Message, internal::StatusUpdateRecord, protobuf};
 
-/// The longest message that is read back; a length above it is damage, not a record.
+/// The maximum record size. A larger length prefix indicates corruption.
 pub const RECORD_BYTES_MAX: usize = 64 * 1024 * 1024;
 
-/// What is wrong with a file of records.
+/// An error in a file of records.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum RecordError {
-    /// A length no record can have.
-    #[error("the record at byte {offset} claims {length} bytes, more than the {RECORD_BYTES_MAX} allowed")]
+    /// A record's length exceeds [`RECORD_BYTES_MAX`].
+    #[error(
+        "the record at byte {offset} has a length of {length} bytes, which exceeds the limit of \
+         {RECORD_BYTES_MAX}"
+    )]
     TooLong {
-        /// Where it begins.
+        /// The byte offset of the record.
         offset: usize,
-        /// What it claims.
+        /// The value of its length prefix.
         length: usize,
     },
-    /// A record that is all there but is not the message it should be.
-    #[error("the record at byte {offset} does not parse: {reason}")]
+    /// A complete record cannot be decoded as the expected message.
+    #[error("the record at byte {offset} cannot be decoded: {reason}")]
     Malformed {
-        /// Where it begins.
+        /// The byte offset of the record.
         offset: usize,
-        /// What the decoder says.
+        /// The decoder's error message.
         reason: String,
     },
 }
 
-/// One message as it stands in a file.
+/// Prefixes an encoded message with its length.
 pub fn frame(message: &[u8]) -> Vec<u8> {
     let length = u32::try_from(message.len()).unwrap_or(u32::MAX);
     let mut framed = Vec::with_capacity(message.len() + 4);
@@ -40,7 +43,7 @@ pub fn frame(message: &[u8]) -> Vec<u8> {
     framed
 }
 
-/// A message, encoded and framed.
+/// Encodes a message and prefixes it with its length.
 pub fn encode<M: Message>(message: &M) -> Vec<u8> {
     frame(&mesos_api::protobuf::encode(message))
 }
@@ -50,15 +53,15 @@ pub fn encode<M: Message>(message: &M) -> Vec<u8> {
 pub struct Split<'a> {
     /// The bodies of the complete records.
     pub records: Vec<&'a [u8]>,
-    /// Bytes up to the end of the last complete record; what follows is the part a crash left.
+    /// The number of bytes up to the end of the last complete record. Anything after it is a partial write.
     pub complete: usize,
 }
 
-/// Takes a file apart.
+/// Splits a file into records.
 ///
 /// # Errors
 ///
-/// When a length is beyond [`RECORD_BYTES_MAX`].
+/// Fails if a length prefix exceeds [`RECORD_BYTES_MAX`].
 pub fn split(bytes: &[u8]) -> Result<Split<'_>, RecordError> {
     let mut split = Split { records: Vec::new(), complete: 0 };
     while let Some((head, rest)) = bytes.get(split.complete..).and_then(<[u8]>::split_first_chunk::<4>) {
@@ -73,11 +76,11 @@ pub fn split(bytes: &[u8]) -> Result<Split<'_>, RecordError> {
     Ok(split)
 }
 
-/// The messages of a file, and how many of its bytes are whole records.
+/// Decodes all messages in a file. Also returns the total length of the complete records.
 ///
 /// # Errors
 ///
-/// When a complete record does not parse.
+/// Fails if a complete record cannot be decoded.
 pub fn decode_all<M: Message>(bytes: &[u8]) -> Result<(Vec<M>, usize), RecordError> {
     let split = split(bytes)?;
     let mut offset = 0;
@@ -91,21 +94,21 @@ pub fn decode_all<M: Message>(bytes: &[u8]) -> Result<(Vec<M>, usize), RecordErr
     Ok((messages, split.complete))
 }
 
-/// The single message of a file; `None` for an empty file or one that a crash left incomplete.
+/// Decodes the only message in a file. Returns `None` if the file is empty or its record is incomplete.
 ///
 /// # Errors
 ///
-/// When the record does not parse.
+/// Fails if the record cannot be decoded.
 pub fn decode_one<M: Message>(bytes: &[u8]) -> Result<Option<M>, RecordError> {
     let (messages, _) = decode_all(bytes)?;
     Ok(messages.into_iter().next())
 }
 
-/// The records of a `task.updates` file, and how many of its bytes are whole records.
+/// Decodes a `task.updates` file. Also returns the total length of the complete records.
 ///
 /// # Errors
 ///
-/// When a complete record does not parse.
+/// Fails if a complete record cannot be decoded.
 pub fn decode_updates(bytes: &[u8]) -> Result<(Vec<StatusUpdateRecord>, usize), RecordError> {
     decode_all(bytes)
 }
@@ -118,7 +121,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn a_torn_tail_is_left_out() {
+    fn partial_last_record_is_skipped() {
         let record = test::record(1, TaskRunning);
         let whole = [encode(&record), encode(&test::ack(1))].concat();
         for cut in 0..whole.len() {
@@ -130,25 +133,25 @@ mod tests {
     }
 
     #[test]
-    fn damage_is_told_with_its_place() {
+    fn corruption_is_reported_with_its_offset() {
         let mut bytes = encode(&test::ack(1));
         let offset = bytes.len();
         bytes.extend(frame(b"\xff\xff\xff"));
         let error = decode_updates(&bytes).unwrap_err().to_string();
-        assert!(error.starts_with(&format!("the record at byte {offset} does not parse")), "{error}");
+        assert!(error.starts_with(&format!("the record at byte {offset} cannot be decoded")), "{error}");
         let error = split(&u32::MAX.to_ne_bytes()).unwrap_err().to_string();
-        assert!(error.contains("claims 4294967295 bytes"), "{error}");
+        assert!(error.contains("has a length of 4294967295 bytes"), "{error}");
     }
 
     #[test]
-    fn a_file_of_one_message_may_be_empty() {
+    fn single_message_file_may_be_empty() {
         assert!(decode_one::<StatusUpdateRecord>(&[]).unwrap().is_none());
         assert_eq!(decode_one(&encode(&test::ack(1))).unwrap(), Some(test::ack(1)));
     }
 
     proptest! {
         #[test]
-        fn any_bytes_are_taken_apart_without_panic(bytes: Vec<u8>) {
+        fn arbitrary_bytes_are_split_without_panicking(bytes: Vec<u8>) {
             if let Ok(found) = split(&bytes) {
                 let lengths: usize = found.records.iter().map(|record| record.len() + 4).sum();
                 prop_assert_eq!(lengths, found.complete);
@@ -158,7 +161,7 @@ mod tests {
         }
 
         #[test]
-        fn what_is_framed_is_found_again(bodies in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..6)) {
+        fn framed_records_round_trip(bodies in prop::collection::vec(prop::collection::vec(any::<u8>(), 0..40), 0..6)) {
             let bytes: Vec<u8> = bodies.iter().flat_map(|body| frame(body)).collect();
             prop_assert_eq!(split(&bytes).unwrap().records, bodies);
         }

@@ -4,29 +4,29 @@ use stout::Backoff;
 
 use crate::Uuid;
 
-/// The wait before an unacknowledged update is sent for the second time.
+/// The delay before the first retry of an unacknowledged update.
 pub const RETRY_WAIT_MIN: Duration = Duration::from_secs(10);
 
-/// The wait that the doubling of waits ends at.
+/// The maximum delay between retries.
 pub const RETRY_WAIT_MAX: Duration = Duration::from_secs(10 * 60);
 
-/// One armed retry of the update in flight.
+/// A scheduled retry of the update in flight.
 ///
-/// The caller hands it back as an input once `wait` has passed. A retry that was overtaken (by an
-/// acknowledgement, by a pause, by sending anew after a resume) is recognised and ignored, so timers
-/// need not be cancelled.
+/// The caller passes it back as an input once `wait` has elapsed. A retry that was superseded (by an
+/// acknowledgement, a pause, or a resend after a resume) is detected and ignored, so timers do not need to be
+/// canceled.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Retry {
-    /// The update that is in flight.
+    /// The UUID of the update in flight.
     pub uuid: Uuid,
-    /// How long to wait from the time it was sent.
+    /// The delay, measured from when the update was sent.
     pub wait: Duration,
-    /// Which sending of the stream this belongs to; only the latest one counts.
+    /// The stream's send attempt that this retry belongs to. Only the latest attempt is valid.
     pub attempt: u64,
 }
 
 impl Retry {
-    /// The wait after this one: twice as long, up to the bound.
+    /// Returns the next delay: double the current one, up to the maximum.
     pub(crate) fn next_wait(&self) -> Duration {
         Backoff::new(RETRY_WAIT_MIN, RETRY_WAIT_MAX).after(self.wait)
     }

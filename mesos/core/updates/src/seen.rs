@@ -2,12 +2,13 @@ use std::collections::{HashSet, VecDeque};
 
 use crate::{PENDING_MAX, Uuid};
 
-/// How many updates are remembered: more than can wait, so that none of these is forgotten.
+/// The number of UUIDs to keep. It exceeds [`PENDING_MAX`] so that pending updates are never evicted.
 const SEEN_MAX: usize = 2 * PENDING_MAX;
 
-/// The updates of a task that came last.
+/// The UUIDs of a task's most recent updates, for detecting duplicates.
 ///
-/// A task that lives long makes updates without end; whoever sends one again does so soon after.
+/// A long-running task produces an unlimited number of updates, but duplicates arrive soon after the
+/// original.
 #[derive(Debug, Default)]
 pub(crate) struct Seen {
     order: VecDeque<Uuid>,
@@ -37,7 +38,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_oldest_are_forgotten() {
+    fn oldest_uuids_are_evicted() {
         let uuid = |number: usize| Uuid((number as u128).to_be_bytes());
         let mut seen = Seen::default();
         (0..SEEN_MAX + 2).for_each(|number| seen.insert(uuid(number)));

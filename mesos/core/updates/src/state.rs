@@ -1,10 +1,10 @@
-//! Which task states are final.
+//! Classification of task states.
 
 use mesos_api::v1::TaskState;
 
-/// Whether a task in this state has ended for good: no update may follow.
+/// Returns whether a state is terminal, which means that no update may follow it.
 ///
-/// `TASK_UNREACHABLE` and `TASK_UNKNOWN` are not final, an agent may come back.
+/// `TASK_UNREACHABLE` and `TASK_UNKNOWN` are not terminal, because the agent may come back.
 pub fn is_terminal(state: TaskState) -> bool {
     match state {
         TaskState::TaskFinished

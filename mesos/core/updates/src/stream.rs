@@ -5,52 +5,52 @@ use mesos_api::internal::{StatusUpdate, StatusUpdateRecord, status_update_record
 use crate::seen::Seen;
 use crate::{RETRY_WAIT_MIN, Refused, Retry, Uuid, state};
 
-/// How many updates of a task wait for their acknowledgement at most; its end is always taken.
+/// The maximum number of unacknowledged updates per task. A terminal update is always accepted.
 ///
-/// A framework that acknowledges nothing, and a task that is checked often, must not fill the memory.
+/// This limits memory use when a task has frequent checks and its framework does not acknowledge updates.
 pub const PENDING_MAX: usize = 10_000;
 
-/// The updates of one task, oldest first, and what is known about them.
+/// The status updates of one task, oldest first, and their delivery state.
 ///
-/// Only the oldest unacknowledged update is ever in flight; the rest wait behind it, so the receiver
-/// sees updates in the order they were made.
+/// Only the oldest unacknowledged update is in flight. The rest are queued behind it, so the receiver sees
+/// updates in order.
 #[derive(Debug, Default)]
 pub struct Stream {
     checkpoint: bool,
     seen: Seen,
     pending: VecDeque<(Uuid, StatusUpdate)>,
-    /// State of the newest update: what the master counts resources by.
+    /// The state in the newest update, which the master uses for resource accounting.
     latest: Option<i32>,
     terminal: bool,
     attempt: u64,
 }
 
-/// What an acknowledgement has done.
+/// The result of an acknowledgement.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Acknowledged {
-    /// What to write, when the stream is checkpointed.
+    /// The record to write, if the stream is checkpointed.
     pub record: Option<StatusUpdateRecord>,
-    /// The acknowledged update was terminal: the stream has ended.
+    /// Whether the acknowledged update was terminal, which finishes the stream.
     pub finished: bool,
 }
 
 impl Stream {
-    /// An empty stream; with `checkpoint` its updates and acknowledgements are to be written down.
+    /// Creates an empty stream. If `checkpoint` is set, it produces records of its updates and
+    /// acknowledgements.
     pub fn new(checkpoint: bool) -> Self {
         Stream { checkpoint, ..Stream::default() }
     }
 
-    /// Rebuilds a stream from what was written down before a restart.
+    /// Rebuilds a stream from its checkpointed records.
     ///
-    /// Acknowledgements of updates that the file does not hold are ignored, and so are updates that
-    /// could never have been accepted.
+    /// Acknowledgements of unknown updates are ignored, as are updates that could never have been accepted.
     pub fn replay<'a>(records: impl IntoIterator<Item = &'a StatusUpdateRecord>) -> Self {
         let mut stream = Stream::new(true);
         for record in records {
             match record.r#type() {
                 status_update_record::Type::Update => {
                     if let Some(update) = &record.update {
-                        // A refused update is one that this code would not have written.
+                        // This implementation never writes an update that it would reject, so skip it.
                         let _ = stream.update(update.clone());
                     }
                 }
@@ -65,26 +65,27 @@ impl Stream {
         stream
     }
 
-    /// Whether this stream's records go to disk.
+    /// Returns whether the stream is checkpointed.
     pub fn checkpoint(&self) -> bool {
         self.checkpoint
     }
 
-    /// Whether the terminal update was received and every update acknowledged.
+    /// Returns whether the terminal update was received and all updates were acknowledged.
     pub fn finished(&self) -> bool {
         self.terminal && self.pending.is_empty()
     }
 
-    /// How many updates wait for an acknowledgement.
+    /// Returns the number of unacknowledged updates.
     pub fn pending(&self) -> usize {
         self.pending.len()
     }
 
-    /// Appends an update. `None` means that it was received before.
+    /// Appends an update. Returns `None` for a duplicate.
     ///
     /// # Errors
     ///
-    /// When the update has no valid uuid, a terminal one came before it, or too many wait.
+    /// Fails if the update has no valid UUID, if it follows a terminal update, or if too many updates are
+    /// pending.
     pub fn update(&mut self, update: StatusUpdate) -> Result<Option<Appended>, Refused> {
         let bytes = update.uuid.as_deref().ok_or(Refused::NoUuid)?;
         let uuid = Uuid::from_slice(bytes).map_err(|_| Refused::NoUuid)?;
@@ -110,11 +111,11 @@ impl Stream {
         Ok(Some(Appended { record, first: self.pending.len() == 1 }))
     }
 
-    /// Takes the acknowledgement of the update in flight.
+    /// Acknowledges the update in flight.
     ///
     /// # Errors
     ///
-    /// When `uuid` names anything but the update in flight; nothing changes then.
+    /// Fails, without changing any state, if `uuid` does not identify the update in flight.
     pub fn acknowledge(&mut self, uuid: Uuid) -> Result<Acknowledged, Refused> {
         let expected = self.pending.front().map(|(uuid, _)| *uuid);
         if expected != Some(uuid) {
@@ -130,18 +131,19 @@ impl Stream {
         Ok(Acknowledged { record, finished: self.finished() })
     }
 
-    /// Sends the oldest update (anew), and the retry to arm; `None` when nothing waits.
+    /// Returns the oldest pending update to send or resend, and the retry to schedule. Returns `None` if no
+    /// update is pending.
     pub fn send(&mut self) -> Option<(StatusUpdate, Retry)> {
         self.send_with(RETRY_WAIT_MIN)
     }
 
-    /// The wait of a retry is over: the update to send again, unless the retry was overtaken.
+    /// Handles an expired retry. Returns the update to resend, unless the retry was superseded.
     pub fn retry_due(&mut self, retry: Retry) -> Option<(StatusUpdate, Retry)> {
         let in_flight = self.pending.front().is_some_and(|(uuid, _)| *uuid == retry.uuid);
         if in_flight && retry.attempt == self.attempt { self.send_with(retry.next_wait()) } else { None }
     }
 
-    /// Makes every armed retry void.
+    /// Invalidates all scheduled retries.
     pub fn hold(&mut self) {
         self.attempt += 1;
     }
@@ -157,12 +159,12 @@ impl Stream {
     }
 }
 
-/// What accepting a new update has done.
+/// The result of appending a new update.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Appended {
-    /// What to write, when the stream is checkpointed.
+    /// The record to write, if the stream is checkpointed.
     pub record: Option<StatusUpdateRecord>,
-    /// Nothing was waiting before it: it may be sent at once.
+    /// Whether this is the only pending update, so that it can be sent immediately.
     pub first: bool,
 }
 
@@ -177,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn only_the_oldest_update_is_in_flight_and_it_tells_the_newest_state() {
+    fn only_the_oldest_update_is_in_flight_and_carries_the_latest_state() {
         let mut stream = Stream::new(false);
         assert!(stream.update(update(1, TaskStarting)).unwrap().unwrap().first);
         assert!(!stream.update(update(2, TaskFinished)).unwrap().unwrap().first);
@@ -189,9 +191,9 @@ mod tests {
         assert_eq!(state(stream.send()), None);
     }
 
-    /// The wait doubles from ten seconds and stays at ten minutes.
+    /// The delay doubles from ten seconds up to ten minutes.
     #[test]
-    fn unacknowledged_update_is_retried_with_doubling_waits() {
+    fn unacknowledged_update_is_retried_with_exponential_backoff() {
         let mut stream = Stream::new(false);
         stream.update(update(1, TaskRunning)).unwrap();
         let mut retry = stream.send().unwrap().1;
@@ -204,22 +206,22 @@ mod tests {
     }
 
     #[test]
-    fn overtaken_retries_are_ignored() {
+    fn superseded_retries_are_ignored() {
         let mut stream = Stream::new(false);
         stream.update(update(1, TaskStarting)).unwrap();
         stream.update(update(2, TaskRunning)).unwrap();
         let first = stream.send().unwrap().1;
         let again = stream.send().unwrap().1;
-        assert_eq!(stream.retry_due(first), None, "sent anew meanwhile");
+        assert_eq!(stream.retry_due(first), None, "superseded by a resend");
         stream.hold();
-        assert_eq!(stream.retry_due(again), None, "held meanwhile");
+        assert_eq!(stream.retry_due(again), None, "superseded by a pause");
         let again = stream.send().unwrap().1;
         stream.acknowledge(Uuid([1; 16])).unwrap();
-        assert_eq!(stream.retry_due(again), None, "acknowledged meanwhile");
+        assert_eq!(stream.retry_due(again), None, "superseded by an acknowledgement");
     }
 
     #[test]
-    fn updates_that_cannot_be_kept_apart_or_come_too_late_are_refused() {
+    fn updates_without_a_uuid_or_after_a_terminal_one_are_rejected() {
         let mut stream = Stream::new(true);
         for uuid in [None, Some(vec![]), Some(vec![1; 15])] {
             assert_eq!(stream.update(StatusUpdate { uuid, ..update(1, TaskRunning) }), Err(Refused::NoUuid));
@@ -234,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn too_many_updates_are_refused_but_the_last_one_is_not() {
+    fn pending_limit_rejects_all_but_terminal_updates() {
         let mut stream = Stream::new(false);
         let numbered = |number: u32, state| StatusUpdate {
             uuid: Some(u128::from(number).to_be_bytes().to_vec()),
@@ -249,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn replay_gives_what_was_not_acknowledged() {
+    fn replay_restores_unacknowledged_updates() {
         let records =
             [record(1, TaskStarting), ack(1), record(2, TaskRunning), record(3, TaskFinished), ack(9)];
         let mut stream = Stream::replay(&records);

@@ -1,4 +1,4 @@
-//! What the tests of this crate share.
+//! Test helpers for this crate.
 
 use mesos_api::internal::{StatusUpdate, StatusUpdateRecord, status_update_record};
 use mesos_api::v1::{FrameworkId, TaskId, TaskState, TaskStatus};

@@ -1,28 +1,28 @@
 use std::fmt;
 
-/// The identity of one status update: 16 bytes, chosen by whoever made the update.
+/// The 16-byte identifier of a status update, chosen by its sender.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Uuid(pub [u8; 16]);
 
-/// The bytes that were to be a UUID are not 16.
+/// The error for a UUID that is not 16 bytes long.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("a uuid has 16 bytes, not {found}")]
+#[error("expected a 16-byte UUID, got {found} bytes")]
 pub struct BadUuid {
-    /// How many bytes there were.
+    /// The actual number of bytes.
     pub found: usize,
 }
 
 impl Uuid {
-    /// The UUID that a message's `bytes` field carries.
+    /// Parses the UUID in a protobuf `bytes` field.
     ///
     /// # Errors
     ///
-    /// When there are not exactly 16 bytes.
+    /// Fails unless there are exactly 16 bytes.
     pub fn from_slice(bytes: &[u8]) -> Result<Self, BadUuid> {
         bytes.try_into().map(Uuid).map_err(|_| BadUuid { found: bytes.len() })
     }
 
-    /// The bytes as a message's field holds them.
+    /// Returns the bytes for a protobuf `bytes` field.
     pub fn to_vec(self) -> Vec<u8> {
         self.0.to_vec()
     }
@@ -51,13 +51,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn text_is_the_usual_36_characters() {
+    fn displays_in_the_standard_hyphenated_format() {
         let uuid = Uuid([0x01, 0x23, 0x45, 0x67, 0x89, 0xab, 0xcd, 0xef, 0, 1, 2, 3, 4, 5, 6, 7]);
         assert_eq!(uuid.to_string(), "01234567-89ab-cdef-0001-020304050607");
     }
 
     #[test]
-    fn other_lengths_are_refused() {
+    fn other_lengths_are_rejected() {
         assert_eq!(Uuid::from_slice(&[0; 15]), Err(BadUuid { found: 15 }));
         assert_eq!(Uuid::from_slice(&[3; 16]), Ok(Uuid([3; 16])));
     }

@@ -1,15 +1,15 @@
-//! Attributes of the machine as an operator writes them.
+//! Parsing and formatting of agent attributes in the `--attributes` syntax.
 
 use mesos_api::v1::{Attribute, value};
 use mesos_resources::Resources;
 use stout::interval::IntervalSet;
 
-/// Reads `name:value` pairs separated by semicolons or line ends. A value is a number, ranges such as
+/// Parses `name:value` pairs separated by semicolons or newlines. A value is a number, ranges such as
 /// `[1-5,8-9]`, or text.
 ///
 /// # Errors
 ///
-/// The part that is no attribute.
+/// Returns a message that quotes the invalid attribute.
 pub fn parse(text: &str) -> Result<Vec<Attribute>, String> {
     text.split([';', '\n']).map(str::trim).filter(|part| !part.is_empty()).map(one).collect()
 }
@@ -19,14 +19,14 @@ fn one(part: &str) -> Result<Attribute, String> {
     let (name, text) = part.split_once(':').ok_or_else(|| malformed("expected 'name:value'"))?;
     let (name, text) = (name.trim(), text.trim());
     if name.is_empty() || text.is_empty() {
-        return Err(malformed("neither name nor value may be empty"));
+        return Err(malformed("the name and the value must not be empty"));
     }
     let mut attribute = Attribute { name: name.to_owned(), ..Attribute::default() };
     if let Some(number) = text.parse::<f64>().ok().filter(|number| number.is_finite()) {
         attribute.set_type(value::Type::Scalar);
         attribute.scalar = Some(value::Scalar { value: number });
     } else if text.starts_with('[') {
-        // The syntax is that of a resource.
+        // Ranges have the same syntax as in resources.
         let parsed = Resources::parse(&format!("ranges:{text}"), "*")
             .map_err(|error| malformed(&error.to_string()))?;
         let ranges = parsed.to_protos().into_iter().find_map(|resource| resource.ranges);
@@ -41,7 +41,7 @@ fn one(part: &str) -> Result<Attribute, String> {
     Ok(attribute)
 }
 
-/// An attribute as [`parse`] reads it.
+/// Formats an attribute in the syntax that [`parse`] accepts.
 #[must_use]
 pub fn written(attribute: &Attribute) -> String {
     let value = match attribute.r#type() {
@@ -56,7 +56,7 @@ pub fn written(attribute: &Attribute) -> String {
     format!("{}:{value}", attribute.name)
 }
 
-/// The numbers of an attribute that consists of ranges.
+/// Returns the values of a ranges attribute as an interval set.
 pub(crate) fn ranges(attribute: &Attribute) -> IntervalSet<u64> {
     let mut set = IntervalSet::default();
     for range in attribute.ranges.iter().flat_map(|ranges| &ranges.range) {
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_value_is_a_number_ranges_or_text() {
+    fn values_parse_as_scalar_ranges_or_text() {
         let parsed = parse("rack:abc; level:10.5;\nports:[1-5,8-9]; url:a:b").unwrap();
         let shown: Vec<String> = parsed.iter().map(mesos_api::json::to_string).collect();
         assert_eq!(

@@ -1,4 +1,4 @@
-//! The executor that an agent makes up for a task that has only a command.
+//! The command executor, which the agent generates for a task that specifies only a command.
 
 use mesos_api::v1::{
     self, CommandInfo, DurationInfo, ExecutorInfo, FrameworkInfo, Resource, TaskInfo, container_info, value,
@@ -6,20 +6,20 @@ use mesos_api::v1::{
 
 use crate::{Options, options::Program};
 
-/// What such an executor uses for itself, in cores.
+/// The CPUs allocated to the command executor itself.
 pub const EXECUTOR_CPUS: f64 = 0.1;
 
-/// What such an executor uses for itself, in MB.
+/// The memory allocated to the command executor itself, in MB.
 pub const EXECUTOR_MEM: f64 = 32.0;
 
-/// How long an executor may need beyond the task's grace period to see that the task has ended: one
-/// second to notice it and one to tell.
+/// The time that the executor gets beyond the task's grace period: one second to reap the task and one to
+/// report its termination.
 const REAP_NANOS: i64 = 2_000_000_000;
 
-/// How much of a command is shown in the executor's name.
+/// The maximum number of characters of the command shown in the executor's name.
 const COMMAND_CHARS_MAX: usize = 15;
 
-/// The executor for a task: the one it names, or one that runs its command.
+/// Returns the task's own executor, or generates a command executor for it.
 pub fn executor_for(options: &Options, framework: &FrameworkInfo, task: &TaskInfo) -> ExecutorInfo {
     if let Some(executor) = &task.executor {
         return executor.clone();
@@ -42,7 +42,7 @@ pub fn executor_for(options: &Options, framework: &FrameworkInfo, task: &TaskInf
     }
 }
 
-/// The command of an executor that runs task groups.
+/// Returns the command of the default executor, which runs task groups.
 pub fn default_executor_command(options: &Options, user: Option<&str>) -> CommandInfo {
     let mut command = run(&options.default_executor, "mesos-default-executor");
     command.arguments.push(format!("--launcher_dir={}", options.launcher_dir.display()));
@@ -66,7 +66,7 @@ fn executor_command(
             executor.arguments.push(format!("--user={user}"));
         }
     }
-    // The executor fetches for the task and passes its environment on.
+    // The executor's container fetches the task's URIs, and the task inherits the executor's environment.
     executor.uris.clone_from(&command.uris);
     executor.environment.clone_from(&command.environment);
     executor.user.clone_from(&command.user);
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn the_name_shows_the_beginning_of_the_command() {
+    fn executor_name_includes_the_truncated_command() {
         for (found, expected) in [
             (name_of(true, Some("echo hello"), &[]), "(Command: sh -c 'echo hello')"),
             (name_of(true, Some("echo hello world and all"), &[]), "(Command: sh -c 'echo hello w...')"),
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn the_executor_takes_a_little_for_itself_from_the_role_of_the_task() {
+    fn executor_overhead_is_allocated_to_the_task_role() {
         let mut task = task(CommandInfo::default());
         task.resources = vec![Resource {
             name: "cpus".into(),
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn the_grace_period_leaves_time_to_notice_and_tell_the_end() {
+    fn executor_grace_period_includes_time_to_reap_and_report() {
         let mut task = task(CommandInfo::default());
         task.kill_policy =
             Some(v1::KillPolicy { grace_period: Some(DurationInfo { nanoseconds: 3_000_000_000 }) });

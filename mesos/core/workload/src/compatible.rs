@@ -1,13 +1,14 @@
-//! Whether an agent may start with another configuration and stay the same agent.
+//! Checks whether an agent can restart with a different configuration and keep its ID.
 //!
-//! | policy | what may change |
+//! | Policy | Permitted changes |
 //! |---|---|
-//! | [`Equal`](Policy::Equal) | nothing |
-//! | [`Additive`](Policy::Additive) | resources and attributes are added, amounts and ranges grow, a domain is given |
-//! | [`Any`](Policy::Any) | all but what others find the agent by: host name, IP address and port |
+//! | [`Equal`](Policy::Equal) | None |
+//! | [`Additive`](Policy::Additive) | Adding resources, attributes or a domain; increasing amounts and ranges |
+//! | [`Any`](Policy::Any) | Anything except the agent's address: hostname, IP address and port |
 //!
-//! Whatever the policy, reservations and volumes must fit the new resources; that is checked apart. Tasks
-//! stay where the agent has become too small for them, and nothing is offered of it until they end.
+//! Under every policy, reservations and volumes must fit the new resources, which is checked separately. If
+//! the agent has become too small for its tasks, they keep running, and none of its resources are offered
+//! until they terminate.
 
 mod additive;
 mod changes;
@@ -33,10 +34,10 @@ pub enum Policy {
 }
 
 impl Policy {
-    /// All policies, each of which permits what the one before it does.
+    /// All policies, from the most restrictive to the most permissive.
     pub const ALL: [Policy; 3] = [Policy::Equal, Policy::Additive, Policy::Any];
 
-    /// As the flag has it.
+    /// Returns the policy's name as used in the flag.
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
@@ -59,37 +60,39 @@ impl std::str::FromStr for Policy {
     fn from_str(text: &str) -> Result<Self, String> {
         let found = Policy::ALL.into_iter().find(|policy| policy.name() == text);
         found.ok_or_else(|| {
-            format!("unknown reconfiguration policy '{text}', expected 'equal', 'additive' or 'any'")
+            format!("unknown reconfiguration policy '{text}': expected 'equal', 'additive' or 'any'")
         })
     }
 }
 
-/// What is not allowed to change, and which policy permits it, as the operator reads it.
+/// An operator-facing message that describes a rejected change and names the policy that would permit it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Incompatible(pub String);
 
-/// Compares the agent that was with the one that starts; the id is that of the old one already.
+/// Compares the previous agent info with the current one, which must already have the previous agent's ID.
 ///
 /// # Errors
 ///
-/// The first change that `policy` does not allow.
+/// Returns the first change that `policy` does not permit.
 pub fn check(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<(), Incompatible> {
     let Err(reason) = verdict(policy, previous, current) else { return Ok(()) };
     let permits = |policy: &Policy| verdict(*policy, previous, current).is_ok();
     let hint = match Policy::ALL.iter().find(|policy| permits(policy)) {
-        Some(policy) => format!("The agent may keep its id with `--reconfiguration_policy={policy}`."),
-        None => "No reconfiguration policy permits that.".to_owned(),
+        Some(policy) => format!("To keep the agent ID, use `--reconfiguration_policy={policy}`."),
+        None => "No reconfiguration policy permits this change.".to_owned(),
     };
     Err(Incompatible(format!("{reason}\n{hint}")))
 }
 
-/// The master shuts an agent down that comes back from another address, and running executors call the old one.
+/// Rejects a changed IP address. The master shuts down an agent that reregisters from another address, and
+/// running executors connect to the old one.
 pub(crate) fn check_ip(previous: Option<&str>, current: &str) -> Result<(), Incompatible> {
     match previous.map(str::trim) {
         Some(previous) if previous != current => Err(Incompatible(format!(
-            "IP address changed from {previous} to {current}\nNo reconfiguration policy permits that. The agent keeps \
-             its id and its tasks with `--ip={previous}` (or `--advertise_ip={previous}`, if it had that)."
+            "IP address changed from {previous} to {current}\nNo reconfiguration policy permits this \
+             change. To keep the agent's ID and tasks, use `--ip={previous}` (or \
+             `--advertise_ip={previous}`, if the agent used that flag)."
         ))),
         _ => Ok(()),
     }
@@ -112,8 +115,8 @@ fn verdict(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<
     }
 }
 
-/// The master takes an agent for another one when its host has another name, and running executors
-/// know the agent by its port.
+/// Rejects a changed hostname or port. The master treats an agent with a new hostname as a different agent,
+/// and running executors connect to the old port.
 fn same_place(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<(), String> {
     if previous.hostname != current.hostname {
         let text = format!("Hostname changed from {} to {}", previous.hostname, current.hostname);
@@ -130,7 +133,7 @@ fn refused(policy: Policy, text: &str) -> Result<(), String> {
     Err(format!("Configuration change not permitted under `{policy}` policy: {text}"))
 }
 
-/// Whether two descriptions mean the same: resources in any order and split in any way.
+/// Returns whether two agent infos are equivalent, regardless of how resources are ordered or split.
 pub fn same(a: &AgentInfo, b: &AgentInfo) -> bool {
     fn sorted(attributes: &[Attribute]) -> Vec<String> {
         let mut texts: Vec<String> = attributes.iter().map(json::to_string).collect();
@@ -154,7 +157,7 @@ fn port(info: &AgentInfo) -> i32 {
     info.port.unwrap_or(5051)
 }
 
-/// What a resource is, whatever its amount.
+/// Returns a resource without its quantity, for matching resources of the same kind.
 fn kind(resource: &Resource) -> ResourceProto {
     ResourceProto { scalar: None, ranges: None, set: None, ..resource.to_proto() }
 }

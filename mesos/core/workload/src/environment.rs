@@ -1,4 +1,4 @@
-//! What an executor finds in its environment.
+//! The environment variables of executors.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -9,7 +9,7 @@ use stout::duration;
 
 use crate::Options;
 
-/// The environment of an executor, before the containerizer and the command add theirs.
+/// Returns an executor's base environment, before the containerizer and the command add their variables.
 pub fn executor_environment(
     options: &Options,
     executor: &ExecutorInfo,
@@ -24,7 +24,7 @@ pub fn executor_environment(
     };
     let framework = executor.framework_id.as_ref().map(|id| id.value.clone()).unwrap_or_default();
     let directory = directory.to_string_lossy().into_owned();
-    // Executors must not take the agent's port.
+    // Executors must not bind the agent's port.
     set("LIBPROCESS_PORT", "0".to_owned());
     set("MESOS_FRAMEWORK_ID", framework);
     set("MESOS_EXECUTOR_ID", executor.executor_id.value.clone());
@@ -44,7 +44,7 @@ pub fn executor_environment(
     environment
 }
 
-/// How long an executor may take to end by itself.
+/// Returns the executor's shutdown grace period, or `default` if it specifies none.
 pub fn shutdown_grace_period(default: Duration, executor: &ExecutorInfo) -> Duration {
     match &executor.shutdown_grace_period {
         Some(period) => Duration::from_nanos(u64::try_from(period.nanoseconds).unwrap_or(0)),
@@ -78,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn an_executor_learns_who_it_is_and_whom_to_call() {
+    fn environment_has_the_executor_ids_and_the_agent_address() {
         let environment = environment(false);
         for (name, value) in [
             ("MESOS_FRAMEWORK_ID", "f"),
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_checkpointed_executor_waits_for_the_agent_to_come_back() {
+    fn checkpointed_executor_gets_the_recovery_variables() {
         let environment = environment(true);
         assert_eq!(environment.get("MESOS_CHECKPOINT").map(String::as_str), Some("1"));
         assert_eq!(environment.get("MESOS_RECOVERY_TIMEOUT").map(String::as_str), Some("15mins"));

@@ -1,4 +1,4 @@
-//! What happens to an agent, and what it has to do about it.
+//! The inputs and effects of the agent model.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -19,220 +19,221 @@ use mesos_updates::Uuid;
 
 use crate::{File, Link, Provided, ToProvider};
 
-/// Names an executor, and the run that is meant when a newer one may have taken its place.
+/// Identifies one run of an executor. The container ID distinguishes it from later runs.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RunKey {
-    /// The framework.
+    /// The framework ID.
     pub framework: FrameworkId,
-    /// The executor.
+    /// The executor ID.
     pub executor: ExecutorId,
-    /// The container of the run.
+    /// The container ID of the run.
     pub container: ContainerId,
 }
 
-/// How a container ended, or why it is being ended.
+/// How a container terminated, or why it is being destroyed.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Termination {
-    /// The wait status of its command.
+    /// The wait status of the container's command.
     pub status: Option<i32>,
-    /// The state its tasks get.
+    /// The state to report for its tasks.
     pub state: Option<TaskState>,
-    /// The reason its tasks get.
+    /// The reason to report for its tasks.
     pub reason: Option<Reason>,
-    /// Why, for the person who reads it.
+    /// A human-readable explanation.
     pub message: Option<String>,
-    /// The agent ended while it launched the container: nothing of it has run.
+    /// Whether the agent exited during the launch, so that the container never ran.
     pub never_ran: bool,
-    /// The resources that ran out.
+    /// The resources whose limits were exceeded.
     pub limited_resources: Vec<Resource>,
 }
 
-/// What happens.
+/// An input to the model.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Input {
-    /// A resource provider says all that it has.
+    /// A resource provider reported its full state.
     Provider(Box<Provided>),
-    /// A resource provider has gone; it may come back.
+    /// A resource provider disconnected. It may reconnect.
     ProviderGone(ResourceProviderId),
-    /// These resource providers never come back.
+    /// These resource providers were permanently removed.
     ProvidersRemoved(Vec<ResourceProviderId>),
-    /// A resource provider says what became of an operation.
+    /// A resource provider reported the status of an operation.
     ProviderStatus(ResourceProviderId, Box<UpdateOperationStatus>),
-    /// Carry out an operation on resources.
+    /// The master requests an operation on resources.
     ApplyOperation(Box<ApplyOperationMessage>),
-    /// The master knows what became of an operation.
+    /// The master acknowledged an operation status.
     AcknowledgeOperation(AcknowledgeOperationStatusMessage),
-    /// The master knows operations that the agent did not tell it.
+    /// The master asks about operations that the agent did not report.
     ReconcileOperations(ReconcileOperationsMessage),
-    /// It is time to tell again how an operation has ended, if nobody has acknowledged that.
+    /// The retry timer of a terminal operation status expired. The status is resent unless it was
+    /// acknowledged.
     TellEndAgain {
         /// The UUID of the operation.
         operation: Vec<u8>,
-        /// How often it had been told then.
+        /// The number of times that the status had been sent when the timer was set.
         told: u64,
-        /// How long the wait was.
+        /// The delay that has just elapsed.
         wait: Duration,
     },
-    /// The master gave this agent an id, or confirmed the one it has.
+    /// The master assigned an ID to this agent, or confirmed its existing one.
     Registered(AgentId),
-    /// The master compared its tasks with those that the agent told it.
+    /// The master asks to reconcile tasks that the agent did not report.
     Reconcile(Vec<ReconcileTasksMessage>),
-    /// There is no master any more.
+    /// The agent lost its master.
     Disconnected,
-    /// The executors that lived through a restart had their time to come back.
+    /// The time for recovered executors to reregister has expired.
     ReregistrationTimeout,
-    /// The master, or a signal, ends this agent: all that runs is shut down.
+    /// The master or a signal requests that the agent shut down, along with all executors.
     Shutdown,
-    /// Run a task.
+    /// The master requests a task launch.
     RunTask {
-        /// Whose task.
+        /// The framework of the task.
         framework: Box<FrameworkInfo>,
-        /// Where its scheduler listens.
+        /// The PID of the framework's scheduler.
         pid: Option<String>,
         /// The task, with a command or an executor.
         task: Box<TaskInfo>,
-        /// Whether the master counts on a new executor.
+        /// Whether the master expects a new executor to be launched.
         launch_executor: Option<bool>,
-        /// The versions of the agent's resources that the master knows.
+        /// The resource versions known to the master.
         versions: Vec<ResourceVersionUuid>,
     },
-    /// Run tasks that stand or fall together.
+    /// The master requests the atomic launch of a task group.
     RunTaskGroup {
-        /// Whose tasks.
+        /// The framework of the tasks.
         framework: Box<FrameworkInfo>,
-        /// The executor for all of them.
+        /// The executor that runs all the tasks.
         executor: Box<ExecutorInfo>,
         /// The tasks.
         tasks: Vec<TaskInfo>,
-        /// Whether the master counts on a new executor.
+        /// Whether the master expects a new executor to be launched.
         launch_executor: Option<bool>,
-        /// The versions of the agent's resources that the master knows.
+        /// The resource versions known to the master.
         versions: Vec<ResourceVersionUuid>,
     },
-    /// The authorizer has answered [`Effect::Authorize`].
+    /// [`Effect::Authorize`] has completed.
     Authorized {
-        /// Whose launch.
+        /// The framework of the launch.
         framework: FrameworkId,
-        /// Which launch.
+        /// The ID of the launch.
         launch: u64,
-        /// Labels that tasks get in the place of their own, by task id; or why they may not run.
+        /// Replacement labels by task ID, or the reason that the tasks may not run.
         outcome: Result<BTreeMap<String, v1::Labels>, String>,
     },
-    /// What can be lent beside what is lent already: revocable resources.
+    /// A new estimate of the revocable resources available in addition to those already allocated.
     Oversubscribable(Resources),
-    /// An executor is in the way of others, and has to go: the one in this container.
+    /// The QoS controller requests the preemption of the executor in this container.
     Preempt(ContainerId),
-    /// End a task.
+    /// The master requests that a task be killed.
     KillTask {
-        /// Whose task.
+        /// The framework of the task.
         framework: FrameworkId,
-        /// Which task.
+        /// The task to kill.
         task: TaskId,
-        /// How long it may take.
+        /// The kill policy, which sets the grace period.
         kill_policy: Option<KillPolicy>,
     },
-    /// End an executor.
+    /// The master requests that an executor be shut down.
     ShutdownExecutor {
-        /// Whose executor.
+        /// The framework of the executor.
         framework: FrameworkId,
-        /// Which executor.
+        /// The executor to shut down.
         executor: ExecutorId,
     },
-    /// End all of a framework.
+    /// The master requests that all executors of a framework be shut down.
     ShutdownFramework(FrameworkId),
-    /// The framework has changed, or its scheduler moved.
+    /// The framework's info or its scheduler's address changed.
     UpdateFramework {
-        /// Which framework.
+        /// The framework ID.
         framework: FrameworkId,
-        /// What it is now; old masters do not say.
+        /// The new framework info. Older masters do not send it.
         info: Option<Box<FrameworkInfo>>,
-        /// Where its scheduler listens now.
+        /// The scheduler's new PID.
         pid: Option<String>,
     },
-    /// The reservations and volumes in force from now on.
+    /// The master sent the full set of reservations and volumes to checkpoint.
     CheckpointResources(Vec<Resource>),
-    /// [`Effect::SyncResources`] is done.
+    /// [`Effect::SyncResources`] has completed.
     ResourcesSynced {
-        /// What was to be in force.
+        /// The resources that were to be committed.
         resources: Resources,
-        /// What went wrong.
+        /// The result of the sync.
         outcome: Result<(), String>,
     },
-    /// The wait after a failed [`Effect::SyncResources`] is over.
+    /// The retry delay after a failed [`Effect::SyncResources`] has elapsed.
     RetrySync,
-    /// A scheduler speaks to an executor.
+    /// A message from a scheduler to an executor.
     FrameworkMessage {
-        /// Whose executor.
+        /// The framework of the executor.
         framework: FrameworkId,
-        /// Which executor.
+        /// The recipient.
         executor: ExecutorId,
-        /// What it says.
+        /// The message payload.
         data: Vec<u8>,
     },
-    /// [`Effect::Launch`] is done.
+    /// [`Effect::Launch`] has completed.
     Launched {
-        /// Which run.
+        /// The executor run.
         run: RunKey,
-        /// What went wrong.
+        /// The result of the launch.
         outcome: Result<(), LaunchError>,
     },
-    /// The container is gone.
+    /// The container has terminated.
     Terminated {
-        /// Which run.
+        /// The executor run.
         run: RunKey,
-        /// How it ended; nothing when the containerizer does not know it.
+        /// How it terminated, or `None` if the containerizer does not know the container.
         termination: Result<Option<Termination>, String>,
     },
-    /// [`Effect::Prepare`] is done.
+    /// [`Effect::Prepare`] has completed.
     Prepared {
-        /// Which run.
+        /// The executor run.
         run: RunKey,
-        /// The tasks that were prepared for.
+        /// The tasks that the preparation was for.
         tasks: Vec<TaskId>,
-        /// What went wrong.
+        /// The result of the preparation.
         outcome: Result<(), PrepareError>,
     },
-    /// An executor has called for the first time, or again.
+    /// An executor subscribed or resubscribed.
     Subscribe {
-        /// Whose executor.
+        /// The framework of the executor.
         framework: FrameworkId,
-        /// Which executor.
+        /// The executor ID.
         executor: ExecutorId,
-        /// How it is reached.
+        /// The connection to the executor.
         link: Link,
-        /// What it says about earlier times.
+        /// The kind of subscription, with any unacknowledged tasks and updates.
         kind: Subscription,
     },
-    /// The executor's event stream broke.
+    /// The executor's event stream was disconnected.
     Unsubscribed {
-        /// Whose executor.
+        /// The framework of the executor.
         framework: FrameworkId,
-        /// Which executor.
+        /// The executor ID.
         executor: ExecutorId,
-        /// The stream that broke.
+        /// The stream that was disconnected.
         link: Link,
     },
-    /// An executor tells the new state of a task.
+    /// An executor sent a status update.
     Update {
-        /// The update as it came.
+        /// The update as received.
         update: Box<StatusUpdate>,
-        /// The executor that made it.
+        /// The executor that sent it.
         executor: ExecutorId,
     },
-    /// [`Effect::Annotate`] is done.
+    /// [`Effect::Annotate`] has completed.
     Annotated {
-        /// The update, with what is known about its container.
+        /// The update, with its container status.
         update: Box<StatusUpdate>,
-        /// The executor that made it.
+        /// The executor that sent it.
         executor: ExecutorId,
     },
-    /// An update is safe: its executor may forget it.
+    /// The status update manager accepted an update, so it can be acknowledged to the executor.
     Accepted {
-        /// Whose task.
+        /// The framework of the task.
         framework: FrameworkId,
-        /// Which task.
+        /// The task ID.
         task: TaskId,
-        /// Which update.
+        /// The UUID of the update.
         uuid: Uuid,
     },
     /// An update was sent to the master.
@@ -240,52 +241,52 @@ pub enum Input {
         /// The update.
         update: Box<StatusUpdate>,
     },
-    /// An acknowledgement has come, which the streams have yet to write down.
+    /// An acknowledgement arrived, but the status update manager has not checkpointed it yet.
     Acknowledging {
-        /// Whose task.
+        /// The framework of the task.
         framework: FrameworkId,
-        /// Which task.
+        /// The task ID.
         task: TaskId,
-        /// Which update.
+        /// The UUID of the update.
         uuid: Uuid,
     },
     /// The framework has acknowledged an update.
     Acknowledged {
-        /// Whose task.
+        /// The framework of the task.
         framework: FrameworkId,
-        /// Which task.
+        /// The task ID.
         task: TaskId,
-        /// Nothing is left to acknowledge, and the task has ended.
+        /// Whether the task has terminated and all its updates are acknowledged.
         finished: bool,
     },
-    /// An executor speaks to its scheduler.
+    /// A message from an executor to its scheduler.
     ExecutorMessage {
-        /// Whose executor.
+        /// The framework of the executor.
         framework: FrameworkId,
-        /// Which executor.
+        /// The sender.
         executor: ExecutorId,
-        /// What it says.
+        /// The message payload.
         data: Vec<u8>,
     },
-    /// The executor had its time to call.
+    /// The executor's registration timeout expired.
     RegistrationTimeout(RunKey),
-    /// The executor had its time to end by itself.
+    /// The executor's shutdown grace period expired.
     ShutdownTimeout(RunKey),
 }
 
-/// What an executor says when it calls.
+/// The kind and content of an executor's subscription.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Subscription {
-    /// Old protocol, new executor.
+    /// The first registration of a v0 executor.
     Register,
-    /// Old protocol, after the agent restarted.
+    /// The reregistration of a v0 executor after an agent restart.
     Reregister {
         /// Tasks whose first update was not acknowledged.
         tasks: Vec<TaskInfo>,
         /// Updates that were not acknowledged.
         updates: Vec<StatusUpdate>,
     },
-    /// HTTP, new or again.
+    /// The subscription or resubscription of an HTTP executor.
     Subscribe {
         /// Tasks whose first update was not acknowledged.
         tasks: Vec<TaskInfo>,
@@ -294,24 +295,24 @@ pub enum Subscription {
     },
 }
 
-/// What kept tasks from being handed to their executor.
+/// An error that prevented tasks from being delivered to their executor.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PrepareError {
-    /// The tasks cannot be remembered. They are given up, the executor goes on.
+    /// The tasks cannot be checkpointed. They are dropped, and the executor keeps running.
     #[error("failed to checkpoint: {0}")]
     Checkpoint(String),
-    /// The container does not take what they need. It is destroyed.
+    /// The container's resources cannot be updated. The container is destroyed.
     #[error("failed to update resources for container: {0}")]
     Update(String),
 }
 
-/// What kept a container from being launched.
+/// An error that prevented a container from being launched.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum LaunchError {
-    /// The executor cannot be remembered. It is given up before anything was started.
+    /// The executor cannot be checkpointed. The launch is aborted before anything is started.
     #[error("failed to checkpoint: {0}")]
     Checkpoint(String),
-    /// The containerizer could not start it.
+    /// The containerizer failed to start the container.
     #[error("{0}")]
     Container(String),
 }
@@ -319,222 +320,221 @@ pub enum LaunchError {
 /// A container to launch for an executor.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Launch {
-    /// Which run.
+    /// The executor run.
     pub run: RunKey,
-    /// What to write before anything else.
+    /// The checkpoints to write first.
     pub files: Vec<File>,
-    /// Links that shall point to the run's directories.
+    /// The symlinks to create, each with the run directory that it points to.
     pub links: Vec<(PathBuf, PathBuf)>,
-    /// The sandbox.
+    /// The sandbox directory.
     pub directory: PathBuf,
-    /// Who it runs as, when the agent switches users.
+    /// The user to run as, if `--switch_user` is set.
     pub user: Option<String>,
-    /// What to run.
+    /// The command to run.
     pub command: v1::CommandInfo,
-    /// Details of the container.
+    /// The container info.
     pub container: Option<v1::ContainerInfo>,
-    /// Whether these are the details of a task that the executor runs as a command: its image is for that.
+    /// Whether the container info comes from a command task, in which case its image applies to the task.
     pub for_command_task: bool,
-    /// What it may use to begin with.
+    /// The container's initial resources.
     pub resources: Vec<Resource>,
-    /// What its environment starts from.
+    /// The base environment.
     pub environment: BTreeMap<String, String>,
-    /// Where the container's process id is written.
+    /// The file in which to checkpoint the container's PID.
     pub pid_file: Option<PathBuf>,
 }
 
-/// A persistent volume's directory that goes.
+/// A persistent volume directory to remove.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct VolumeRemoval {
     /// The directory.
     pub path: PathBuf,
-    /// Only its content goes: it is a mount point.
+    /// Whether to remove only the contents, because the directory is a mount point.
     pub keep_root: bool,
 }
 
-/// What the caller has to do, in order.
+/// An action for the caller to execute. Effects must be executed in order.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Effect {
-    /// Tell the master all resources beside those that the agent registered with.
+    /// Send the master all resources other than those that the agent registered with.
     UpdateResources(Box<UpdateSlaveMessage>),
-    /// Make the agent known to its master anew: the two do not agree on what it has.
+    /// Reregister with the master, because it disagrees with the agent about the agent's resources.
     RegisterAnew,
-    /// Tell the master what became of an operation.
+    /// Send an operation status update to the master.
     OperationStatus(Box<UpdateOperationStatusMessage>),
-    /// Pass something on to a resource provider.
+    /// Send a message to a resource provider.
     ToProvider(ResourceProviderId, ToProvider),
-    /// Keep these paths from being collected, ask whether the tasks may run, come back with
-    /// [`Input::Authorized`].
+    /// Cancel the garbage collection of the paths, authorize the tasks, and then apply [`Input::Authorized`].
     Authorize {
-        /// Whose launch.
+        /// The framework of the launch.
         framework: Box<FrameworkInfo>,
-        /// Which launch.
+        /// The ID of the launch.
         launch: u64,
         /// The tasks.
         tasks: Vec<TaskInfo>,
-        /// Paths that are about to be used again.
+        /// Paths that are about to be reused.
         keep: Vec<PathBuf>,
     },
-    /// Launch a container, come back with [`Input::Launched`], and with [`Input::Terminated`] at its end.
+    /// Launch a container and apply [`Input::Launched`]. Apply [`Input::Terminated`] when it terminates.
     Launch(Box<Launch>),
-    /// Write the files, give the container the resources, come back with [`Input::Prepared`]. Those of
-    /// one run go in order.
+    /// Write the files, update the container's resources, and then apply [`Input::Prepared`]. These effects
+    /// must be executed in order for each run.
     Prepare {
-        /// Which run.
+        /// The executor run.
         run: RunKey,
-        /// What to write.
+        /// The checkpoints to write.
         files: Vec<File>,
-        /// What the container shall have.
+        /// The container's new resources.
         resources: Vec<Resource>,
-        /// What to come back with.
+        /// The task IDs to pass back.
         tasks: Vec<TaskId>,
     },
-    /// Write the files of a run that is not connected yet; nobody waits for it. A failure comes back
-    /// as [`Input::Prepared`].
+    /// Write the checkpoints of a run whose executor is not connected yet. Only a failure is reported, as
+    /// [`Input::Prepared`].
     Checkpoint {
-        /// Which run.
+        /// The executor run.
         run: RunKey,
-        /// What to write.
+        /// The checkpoints to write.
         files: Vec<File>,
-        /// What to come back with after a failure.
+        /// The task IDs to pass back on failure.
         tasks: Vec<TaskId>,
     },
-    /// Write what is to be remembered of a framework, again until it succeeds.
+    /// Write a framework's checkpoints, retrying until it succeeds.
     CheckpointFramework(Vec<File>),
     /// Destroy a container.
     Destroy(ContainerId),
-    /// Wait for the end of a container that was not launched just now.
+    /// Wait for a recovered container to terminate.
     Watch(RunKey),
     /// Send an event to an executor.
     Send {
-        /// Whose executor.
+        /// The framework of the executor.
         framework: FrameworkId,
-        /// Which executor.
+        /// The executor ID.
         executor: ExecutorId,
-        /// How it is reached.
+        /// The connection to the executor.
         link: Link,
-        /// What to send.
+        /// The event to send.
         event: Box<executor::Event>,
     },
     /// Close an event stream.
     Close(Link),
-    /// Tell an executor of the old protocol that it is known again.
+    /// Confirm the reregistration of a v0 executor.
     Reregistered {
-        /// Where it listens.
+        /// The executor's PID.
         pid: String,
     },
-    /// Ask an executor of the old protocol to call again.
+    /// Ask a v0 executor to reregister.
     Reconnect {
-        /// Where it listens.
+        /// The executor's PID.
         pid: String,
     },
-    /// Fill in what is known about the container, come back with [`Input::Annotated`]. Those of one
-    /// executor go in order.
+    /// Add the container status to an update, and then apply [`Input::Annotated`]. These effects must be
+    /// executed in order for each executor.
     Annotate {
         /// The update.
         update: Box<StatusUpdate>,
-        /// The executor that made it.
+        /// The executor that sent it.
         executor: ExecutorId,
-        /// Whose status to fill in.
+        /// The container whose status to add.
         container: ContainerId,
     },
-    /// Hand an update to the update streams.
+    /// Pass an update to the status update manager.
     Update {
         /// The update.
         update: Box<StatusUpdate>,
-        /// The file of its stream, when it survives a restart.
+        /// The checkpoint file of its stream, if the stream is checkpointed.
         file: Option<PathBuf>,
-        /// Give this container only that much before anybody is told.
+        /// A container to shrink to these resources before the update is passed on.
         shrink: Option<(ContainerId, Vec<Resource>)>,
     },
-    /// Send what this framework has in flight again: it is back.
+    /// Resend the updates in flight of a framework that has reconnected.
     ResumeUpdates(FrameworkId),
-    /// Nobody will acknowledge this framework's updates any more.
+    /// Close the update streams of a framework, which will not acknowledge any more updates.
     CloseStreams(FrameworkId),
-    /// Tell the master that an executor is gone.
+    /// Notify the master that an executor exited.
     Exited {
-        /// Whose executor.
+        /// The framework of the executor.
         framework: FrameworkId,
-        /// Which executor.
+        /// The executor ID.
         executor: ExecutorId,
         /// The wait status, or -1.
         status: i32,
     },
-    /// Bring a message to a framework.
+    /// Deliver an executor's message to its framework.
     ToFramework {
-        /// Whose message.
+        /// The recipient.
         framework: FrameworkId,
-        /// Who speaks.
+        /// The sender.
         executor: ExecutorId,
-        /// What it says.
+        /// The message payload.
         data: Vec<u8>,
-        /// Where the scheduler listens; through the master when nobody knows.
+        /// The scheduler's PID. If `None`, the message is sent through the master.
         pid: Option<String>,
     },
-    /// Come back with an input after a while.
+    /// Apply an input after a delay.
     After(Duration, Box<Input>),
-    /// Remove these some day.
+    /// Schedule these paths for garbage collection.
     Collect(Vec<Garbage>),
-    /// A run is over and told: leave a mark beside what is remembered of it.
+    /// Write the sentinel file that marks a run as completed and fully reported.
     Seal(PathBuf),
-    /// The sandbox is there for people to look at.
+    /// Expose the sandbox through the `/files` endpoints.
     Attach {
-        /// Which run.
+        /// The executor run.
         run: RunKey,
-        /// Its sandbox.
+        /// The sandbox directory.
         directory: PathBuf,
     },
-    /// Put reservations and volumes in force on disk, come back with [`Input::ResourcesSynced`].
+    /// Commit reservations and volumes to disk, and then apply [`Input::ResourcesSynced`].
     SyncResources {
-        /// What is in force afterwards.
+        /// The checkpointed resources after the sync.
         resources: Resources,
-        /// What to write first: how operations end by this.
+        /// The resulting operation states, to be written first.
         operations: Option<File>,
-        /// What to write before and to commit afterwards; nothing if it is in force already.
+        /// The content to write as the target and then commit, or `None` if it is already committed.
         content: Option<Vec<u8>>,
         /// Directories to create.
         create: Vec<PathBuf>,
         /// Directories to remove.
         remove: Vec<VolumeRemoval>,
     },
-    /// Count something.
+    /// Increment a metric.
     Count(Count),
-    /// Tell the operator.
+    /// Log a warning.
     Note(String),
-    /// The agent cannot go on.
+    /// Exit the agent with a fatal error.
     Fatal(String),
-    /// Everything was shut down.
+    /// Shutdown is complete.
     Finished,
 }
 
-/// Something to remove some day.
+/// A path to garbage collect.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Garbage {
-    /// What to remove.
+    /// The path to remove.
     pub path: PathBuf,
-    /// It was in use until now; otherwise its modification time says since when it is not.
+    /// Whether the path was in use until now. If not, its age is taken from its modification time.
     pub fresh: bool,
 }
 
-/// What is counted.
+/// An event that is counted in a metric.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Count {
-    /// An update that was taken.
+    /// A status update was accepted.
     ValidUpdate,
-    /// An update that was not.
+    /// A status update was rejected.
     InvalidUpdate,
-    /// A message of a framework that was delivered.
+    /// A framework message was delivered.
     ValidMessage,
-    /// A message of a framework that was not.
+    /// A framework message was dropped.
     InvalidMessage,
-    /// A task ended.
+    /// A task reached a terminal state.
     TaskEnded(TaskState),
-    /// An executor ended.
+    /// An executor terminated.
     ExecutorTerminated,
-    /// An executor had to make room for others.
+    /// An executor was preempted.
     ExecutorPreempted,
     /// A container could not be launched.
     LaunchError,
-    /// Something could not be recovered.
+    /// This many errors occurred during recovery.
     RecoveryErrors(u64),
 }

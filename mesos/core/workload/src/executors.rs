@@ -1,4 +1,4 @@
-//! What becomes of executors: they call, get their tasks, and end.
+//! The executor lifecycle: subscription, task delivery and termination.
 
 use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::{
@@ -18,7 +18,8 @@ use crate::workload::key_of;
 use crate::{File, Phase, Workload, records};
 
 impl Workload {
-    /// What has to be on disk before [`Input::Subscribe`] of an executor: how it is reached.
+    /// Returns the checkpoint of an executor's connection, if one must be written before
+    /// [`Input::Subscribe`].
     pub fn subscription_file(
         &self,
         framework: &FrameworkId,
@@ -70,7 +71,7 @@ impl Workload {
             self.executor_update(update, executor, out);
         }
         let Some(found) = self.executor_mut(framework, &executor.value) else { return };
-        // Built-in executors wait for their tasks without end.
+        // A built-in executor would wait for its tasks forever.
         if !found.was_sent_a_task() && found.queued.is_empty() {
             out.push(Effect::Note(format!(
                 "shutting down executor '{}' of framework {}: its tasks were killed before delivery",
@@ -88,7 +89,8 @@ impl Workload {
         out.push(Effect::Prepare { run, files: Vec::new(), resources, tasks });
     }
 
-    /// Why an executor that calls has to end; an inner `None` means that it was here before and may stay.
+    /// Checks whether an executor may subscribe. `Err(Some(reason))` means that it must shut down;
+    /// `Err(None)` means a duplicate reregistration, which is ignored.
     fn may_subscribe(
         &self,
         framework: &FrameworkId,
@@ -117,13 +119,13 @@ impl Workload {
             {
                 Err(None)
             }
-            (ExecutorState::Running, _) => Err(Some("it is registered already")),
+            (ExecutorState::Running, _) => Err(Some("it is already registered")),
             (ExecutorState::Terminating, _) => Err(Some("it is terminating")),
             (ExecutorState::Terminated, _) => Err(Some("it has terminated")),
         }
     }
 
-    /// What the executor still knows and the agent may not.
+    /// Returns the executor's unacknowledged tasks and updates, which the agent may not know about.
     fn unacknowledged(
         &self,
         framework: &FrameworkId,
@@ -140,7 +142,7 @@ impl Workload {
         }
     }
 
-    /// The update that a status of an executor over HTTP stands for.
+    /// Wraps a task status from an HTTP executor in a status update.
     pub fn wrap_status(&self, framework: &FrameworkId, mut status: TaskStatus, now: Time) -> StatusUpdate {
         status.agent_id.get_or_insert_with(|| self.agent_id());
         StatusUpdate {
@@ -154,7 +156,7 @@ impl Workload {
         }
     }
 
-    /// Tasks that were on their way when the agent restarted.
+    /// Drops staging tasks that never reached the executor because the agent restarted.
     fn drop_unknown_tasks(
         &mut self,
         framework: &FrameworkId,
@@ -180,7 +182,7 @@ impl Workload {
         }
     }
 
-    /// The first event of an executor.
+    /// Sends the `SUBSCRIBED` event to an executor.
     fn greet(&self, framework: &FrameworkId, executor: &ExecutorId, link: &Link, out: &mut Vec<Effect>) {
         let (Some(found), Some(run)) = (self.framework(framework), self.executor(framework, executor)) else {
             return;
@@ -233,7 +235,7 @@ impl Workload {
         }
     }
 
-    /// Tasks that could not be remembered are not started: they would be forgotten.
+    /// Drops queued tasks that could not be checkpointed, because a restart would lose track of them.
     fn give_up_queued(
         &mut self,
         key: &RunKey,
@@ -252,7 +254,7 @@ impl Workload {
         self.end_if_never_used(&key.framework, &key.executor.value, out);
     }
 
-    /// Those that still wait, and whoever stands or falls with them.
+    /// Returns those of `tasks` that are still queued, plus the other members of their task groups.
     fn with_their_groups(&mut self, key: &RunKey, tasks: &[TaskId]) -> Vec<TaskId> {
         let Some(executor) = self.run_mut(key) else { return Vec::new() };
         let mut all: Vec<TaskId> = Vec::new();
@@ -267,13 +269,13 @@ impl Workload {
         all
     }
 
-    /// Gives queued tasks to their executor, as far as they were not killed meanwhile.
+    /// Sends queued tasks to their executor, except those that were killed in the meantime.
     fn hand_out(&mut self, key: &RunKey, tasks: &[TaskId], out: &mut Vec<Effect>) {
         if self.framework(&key.framework).is_none_or(|framework| framework.terminating) {
             return;
         }
         let Some(executor) = self.run_mut(key) else { return };
-        // Who is not connected gets them when it calls again.
+        // A disconnected executor receives its tasks when it resubscribes.
         let connected = matches!(executor.link, Link::Http(_) | Link::Pid(_));
         if executor.state != ExecutorState::Running || !connected {
             return;
@@ -296,7 +298,7 @@ impl Workload {
             }
             let terminating = self.framework(&key.framework).is_none_or(|framework| framework.terminating);
             let state = self.run_mut(key).map(|executor| executor.state);
-            // It was told to end before there was somebody to tell.
+            // The executor was shut down before it could receive the shutdown event.
             if terminating || state.is_none_or(|state| state == ExecutorState::Terminating) {
                 out.push(Effect::Destroy(key.container.clone()));
             }
@@ -309,9 +311,10 @@ impl Workload {
         )));
         out.push(Effect::Destroy(key.container.clone()));
         if let Some(executor) = self.run_mut(key) {
-            // What is not on disk cannot have anything added to it there; the master will ask about it.
+            // The run is not on disk, so nothing more can be checkpointed for it. The master will reconcile
+            // it.
             executor.checkpoint &= !matches!(error, LaunchError::Checkpoint(_));
-            // One that was destroyed before it started has a reason already.
+            // A container that was destroyed before it started already has a termination reason.
             executor.pending_termination.get_or_insert(Termination {
                 state: Some(TaskState::TaskFailed),
                 reason: Some(Reason::ContainerLaunchFailed),
@@ -380,7 +383,7 @@ impl Workload {
         self.end_executor(framework, &executor.value, out);
     }
 
-    /// Tells an executor to end, and destroys its container if it does not in time.
+    /// Asks an executor to shut down, and destroys its container if the grace period expires.
     pub(crate) fn end_executor(&mut self, framework: &FrameworkId, executor: &str, out: &mut Vec<Effect>) {
         let default = self.options.shutdown_grace_period;
         let Some(executor) = self.executor_mut(framework, executor) else { return };
@@ -394,7 +397,7 @@ impl Workload {
         out.push(Effect::After(wait, Box::new(Input::ShutdownTimeout(key))));
     }
 
-    /// An executor whose only tasks were killed before it got them has nothing to wait for.
+    /// Shuts down an executor whose tasks were all killed before delivery.
     pub(crate) fn end_if_never_used(
         &mut self,
         framework: &FrameworkId,
@@ -433,7 +436,7 @@ impl Workload {
         out.push(Effect::Destroy(key.container.clone()));
     }
 
-    /// When no executor of before the restart is awaited any more, there is nothing to wait for.
+    /// Finishes recovery early once no recovered executor is still expected to reregister.
     pub(crate) fn end_recovery_if_all_are_back(&mut self) {
         let awaited = |framework: &Framework| {
             framework.executors.values().any(|executor| executor.state == ExecutorState::Registering)
@@ -445,7 +448,7 @@ impl Workload {
 
     pub(crate) fn reregistration_timeout(&mut self, out: &mut Vec<Effect>) {
         if self.phase != Phase::Recovering {
-            return; // All came back; who registers now is new.
+            return; // All recovered executors have reregistered; any that is registering now is new.
         }
         self.phase = Phase::Disconnected;
         let wait = duration::format(self.options.reregistration_timeout);

@@ -1,4 +1,4 @@
-//! When what is left of executors is removed.
+//! The garbage collection schedule for executor directories.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -6,53 +6,54 @@ use std::time::Duration;
 
 use stout::Time;
 
-/// How old something unused may get: the configured delay, less as the disk fills up.
+/// Returns the maximum age of unused directories: the configured delay, reduced as the disk fills up.
 ///
-/// `usage` is how full the disk is, between 0 and 1, and `headroom` how much of it shall stay free.
+/// `usage` is the used fraction of the disk, from 0 to 1, and `headroom` is the fraction to keep free.
 pub fn max_age(delay: Duration, headroom: f64, usage: f64) -> Duration {
     let part = (1.0 - headroom - usage).clamp(0.0, 1.0);
-    // NaN, from a disk that cannot be measured, must not remove anything.
+    // If disk usage cannot be measured (NaN), do not remove anything early.
     if part.is_nan() { delay } else { delay.mul_f64(part) }
 }
 
-/// Paths that are to be removed, and when.
+/// Paths scheduled for removal, with their deadlines.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Schedule {
     due: BTreeMap<PathBuf, Time>,
 }
 
 impl Schedule {
-    /// Nothing is to be removed.
+    /// Creates an empty schedule.
     pub fn new() -> Self {
         Schedule::default()
     }
 
-    /// Removes `path` at `time`; a later word overrides an earlier one.
+    /// Schedules `path` for removal at `time`, replacing any previous entry.
     pub fn insert(&mut self, path: PathBuf, time: Time) {
         self.due.insert(path, time);
     }
 
-    /// Keeps `path` after all; says whether it was to be removed.
+    /// Cancels the removal of `path`. Returns whether it was scheduled.
     pub fn keep(&mut self, path: &Path) -> bool {
         self.due.remove(path).is_some()
     }
 
-    /// When the next path is due.
+    /// Returns the earliest deadline.
     pub fn next(&self) -> Option<Time> {
         self.due.values().min().copied()
     }
 
-    /// How many paths wait.
+    /// Returns the number of scheduled paths.
     pub fn len(&self) -> usize {
         self.due.len()
     }
 
-    /// Whether none waits.
+    /// Returns whether the schedule is empty.
     pub fn is_empty(&self) -> bool {
         self.due.is_empty()
     }
 
-    /// Takes the paths that are due, deepest first, so that a directory goes after what is in it.
+    /// Removes and returns the paths that are due, deepest first, so that a directory comes after its
+    /// contents.
     pub fn take_due(&mut self, now: Time) -> Vec<PathBuf> {
         let mut taken: Vec<PathBuf> =
             self.due.iter().filter(|(_, time)| **time <= now).map(|(path, _)| path.clone()).collect();
@@ -63,7 +64,7 @@ impl Schedule {
         taken
     }
 
-    /// The disk is fuller than the delay accounts for: what has less than `remaining` to wait is due.
+    /// Removes and returns the paths that are due within `remaining`, to free disk space early.
     pub fn prune(&mut self, now: Time, remaining: Duration) -> Vec<PathBuf> {
         self.take_due(now + remaining)
     }
@@ -76,7 +77,7 @@ mod tests {
     const WEEK: Duration = Duration::from_secs(7 * 24 * 3600);
 
     #[test]
-    fn a_fuller_disk_keeps_less() {
+    fn max_age_decreases_with_disk_usage() {
         for (headroom, usage, expected) in [
             (0.1, 0.0, 0.9),
             (0.1, 0.5, 0.4),
@@ -92,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_due_is_taken_once_and_deepest_first() {
+    fn due_paths_are_returned_once_and_deepest_first() {
         let mut schedule = Schedule::new();
         let at = |secs| Time::EPOCH + Duration::from_secs(secs);
         schedule.insert("/w/f".into(), at(10));

@@ -1,8 +1,8 @@
 use mesos_updates::Uuid;
 
-/// Makes identities from a seed, so that the same inputs give the same outputs.
+/// A seeded ID generator, which keeps the model deterministic.
 ///
-/// A xoshiro256++ generator: identities must differ, they need not be secret.
+/// It uses xoshiro256++, because IDs must be unique but do not need to be unpredictable.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Ids([u64; 4]);
 
@@ -12,7 +12,7 @@ impl Ids {
         for (word, bytes) in state.iter_mut().zip(seed.chunks_exact(8)) {
             *word = bytes.iter().fold(0, |word, byte| word << 8 | u64::from(*byte));
         }
-        // The generator stands still at zero.
+        // An all-zero state would produce only zeros.
         state[0] |= 1;
         Ids(state)
     }
@@ -30,7 +30,7 @@ impl Ids {
         result
     }
 
-    /// A random UUID (version 4).
+    /// Returns a random (version 4) UUID.
     pub(crate) fn uuid(&mut self) -> Uuid {
         let [high, low] = [self.next(), self.next()];
         let bits = u128::from(high) << 64 | u128::from(low);
@@ -45,14 +45,14 @@ mod tests {
     use std::collections::HashSet;
 
     #[test]
-    fn the_same_seed_makes_the_same_identities() {
+    fn same_seed_generates_the_same_ids() {
         let (mut a, mut b) = (Ids::new([7; 32]), Ids::new([7; 32]));
         assert_eq!(a.uuid(), b.uuid());
         assert_ne!(Ids::new([8; 32]).uuid(), Ids::new([7; 32]).uuid());
     }
 
     #[test]
-    fn identities_are_random_uuids_and_differ() {
+    fn ids_are_unique_version_4_uuids() {
         let mut ids = Ids::new([0; 32]);
         let all: HashSet<String> = (0..1000).map(|_| ids.uuid().to_string()).collect();
         assert_eq!(all.len(), 1000);

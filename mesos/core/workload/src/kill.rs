@@ -1,4 +1,4 @@
-//! Ending tasks and frameworks.
+//! Killing tasks, and shutting down and updating frameworks.
 
 use mesos_api::v1::{
     ExecutorId, FrameworkId, FrameworkInfo, KillPolicy, TaskId, TaskState, executor, task_status::Reason,
@@ -26,7 +26,7 @@ impl Workload {
         if matches!(self.phase, Phase::Recovering | Phase::Terminating) {
             return;
         }
-        // A framework that is terminating acknowledges nothing.
+        // A terminating framework does not acknowledge updates.
         let Some(found) = self.framework(framework).filter(|framework| !framework.terminating) else {
             return;
         };
@@ -49,7 +49,7 @@ impl Workload {
                 self.kill_queued(framework, &id, task, group, now, out);
                 self.end_if_never_used(framework, &id.value, out);
             }
-            // After a restart, until it has called again.
+            // The executor has not yet reregistered after an agent restart.
             ExecutorState::Registering => {}
             ExecutorState::Running => {
                 let event = executor::Event {
@@ -78,7 +78,7 @@ impl Workload {
             let executor = launch.executor.executor_id;
             out.push(Effect::Exited { framework: framework.clone(), executor, status: -1 });
         }
-        // Launches behind it may be ready.
+        // Launches that were queued behind this one may now be ready.
         self.resume_launches(now, out);
         self.remove_framework_if_idle(framework, out);
     }
@@ -122,7 +122,7 @@ impl Workload {
         }
     }
 
-    /// Ends all that runs for a framework; nobody is told, as nobody would acknowledge.
+    /// Shuts down all executors of a framework. No updates are sent, because they would not be acknowledged.
     pub(crate) fn end_framework(&mut self, framework: &FrameworkId, out: &mut Vec<Effect>) {
         let Some(found) = self.framework_mut(framework) else { return };
         found.terminating = true;
@@ -154,7 +154,7 @@ impl Workload {
             return;
         };
         if let Some(info) = info {
-            // It keeps its id and whether it survives restarts, whatever the message says.
+            // The framework's ID and checkpoint setting cannot be changed.
             let checkpoint = framework.info.checkpoint;
             framework.info = FrameworkInfo { id: Some(id.clone()), checkpoint, ..info };
         }

@@ -1,4 +1,4 @@
-//! From the master's word to a task that waits for its executor.
+//! Task launch, from the master's request until the task is queued for its executor.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,7 +21,7 @@ use crate::updates::Fate;
 use crate::workload::key_of;
 use crate::{File, Phase, Workload, records};
 
-/// A word of the master that names tasks to run.
+/// A launch request from the master.
 struct Request {
     executor: ExecutorInfo,
     for_command_task: bool,
@@ -30,11 +30,11 @@ struct Request {
     assumed: Assumed,
 }
 
-/// What the master takes for granted when it wants tasks run.
+/// The master's assumptions about the agent in a launch request.
 pub(crate) struct Assumed {
-    /// Whether there has to be a new executor.
+    /// Whether a new executor must be launched.
     pub(crate) launch_executor: Option<bool>,
-    /// The versions of the resources that it has offered.
+    /// The versions of the resources that the master offered.
     pub(crate) versions: Vec<ResourceVersionUuid>,
 }
 
@@ -50,7 +50,9 @@ impl Workload {
     ) {
         if task.executor.is_some() == task.command.is_some() {
             let id = &task.task_id.value;
-            out.push(Effect::Note(format!("ignoring task '{id}': it needs either a command or an executor")));
+            out.push(Effect::Note(format!(
+                "ignoring task '{id}': it must have exactly one of a command and an executor"
+            )));
             return;
         }
         let executor = executor_for(&self.options, &framework, &task);
@@ -69,7 +71,7 @@ impl Workload {
         out: &mut Vec<Effect>,
     ) {
         if tasks.is_empty() {
-            out.push(Effect::Note("ignoring a task group without tasks".to_owned()));
+            out.push(Effect::Note("ignoring an empty task group".to_owned()));
             return;
         }
         let request = Request { executor, for_command_task: false, tasks, group: true, assumed };
@@ -86,7 +88,7 @@ impl Workload {
     ) {
         let names = names(&request.tasks);
         let Some(id) = framework.id.clone() else {
-            out.push(Effect::Note(format!("ignoring {names}: the framework has no id")));
+            out.push(Effect::Note(format!("ignoring {names}: the framework has no ID")));
             return;
         };
         if let Some(task) = request.tasks.iter().find(|task| Some(&task.agent_id) != self.info.id.as_ref()) {
@@ -101,12 +103,12 @@ impl Workload {
             out.push(Effect::Note(format!("ignoring {names}: {error}")));
             return;
         }
-        // Whatever is wrong with resources is known before the framework is made.
+        // Validate the resources before the framework is added.
         let normalized = normalize_request(&mut request, &framework);
         let keep = self.take_in(&framework, pid, &request);
         let Some(found) = self.framework_mut(&id) else { return };
         if found.terminating {
-            // Nobody would acknowledge an update.
+            // An update would never be acknowledged.
             out.push(Effect::Note(format!("ignoring {names}: framework {} is terminating", id.value)));
             return;
         }
@@ -140,7 +142,7 @@ impl Workload {
         }
     }
 
-    /// Makes the framework if it is new; returns the paths that are used again.
+    /// Adds the framework if it is new, and returns the paths that are about to be reused.
     fn take_in(
         &mut self,
         framework: &FrameworkInfo,
@@ -155,7 +157,7 @@ impl Workload {
             keep.push(self.layout.framework(&agent, &id));
             keep.push(self.layout.framework_meta(&agent, &id));
             let mut new = Framework::new(framework.clone(), pid);
-            // It was here before: what it had is still shown.
+            // Keep the completed executors from the framework's previous time on this agent.
             if let Some(at) = self.completed.iter().position(|old| old.id().value == id)
                 && let Some(old) = self.completed.remove(at)
             {
@@ -180,7 +182,7 @@ impl Workload {
         out: &mut Vec<Effect>,
     ) {
         let Some(found) = self.framework_mut(framework) else { return };
-        // A launch that is not there any more was killed meanwhile.
+        // If the launch is no longer pending, it was killed in the meantime.
         if let Some(pending) = found.launches.iter_mut().find(|pending| pending.id == launch) {
             pending.outcome = Some(outcome.map(|mut changed| {
                 for task in &mut pending.tasks {
@@ -199,7 +201,7 @@ impl Workload {
         }
     }
 
-    /// Hands over what has been authorized, in order for each executor.
+    /// Delivers authorized launches, preserving their order for each executor.
     fn resume_framework(&mut self, framework: &FrameworkId, now: Time, out: &mut Vec<Effect>) {
         while !self.is_syncing() {
             let Some(found) = self.framework_mut(framework) else { return };
@@ -240,7 +242,7 @@ impl Workload {
         self.remove_framework_if_idle(framework, out);
     }
 
-    /// Ends tasks that never reached an executor.
+    /// Sends terminal updates for tasks that never reached an executor.
     fn drop_launch(
         &mut self,
         framework: &FrameworkId,
@@ -258,7 +260,7 @@ impl Workload {
         }
     }
 
-    /// The master counts on an executor that there will not be.
+    /// Notifies the master that an executor that it expects will not be launched.
     fn never_launched(&self, framework: &FrameworkId, executor: &ExecutorId, out: &mut Vec<Effect>) {
         out.push(Effect::Exited { framework: framework.clone(), executor: executor.clone(), status: -1 });
     }
@@ -311,7 +313,7 @@ impl Workload {
         self.drop_launch(framework, &launch, fate, now, out);
     }
 
-    /// The master does not know of an executor that is here.
+    /// Handles a request to launch an executor that already exists, unknown to the master.
     fn already_there(
         &mut self,
         framework: &FrameworkId,
@@ -328,14 +330,14 @@ impl Workload {
         }
     }
 
-    /// Whose reservations or volumes the agent does not know, if any.
+    /// Returns which part of a launch, if any, uses reservations or volumes that the agent does not know.
     fn unknown_resources(&self, launch: &PendingLaunch) -> Option<&'static str> {
         let known = |resources: &[Resource]| {
             let mut needed = collect(resources).filter(|resource| resource.needs_checkpointing());
             needed.unallocate();
             needed.iter().all(|one| {
                 let one: Resources = std::iter::once(one.clone()).collect();
-                // A volume that is yet to be destroyed is not the one that the master means.
+                // A volume that is pending destruction is not the one that the master refers to.
                 self.checkpointed.contains(&one) && self.stays(&one.persistent_volumes())
             })
         };
@@ -348,7 +350,7 @@ impl Workload {
         }
     }
 
-    /// Whether anything that a launch uses has changed since the master offered it.
+    /// Returns whether any resources of a launch have changed version since the master offered them.
     fn is_outdated(&self, launch: &PendingLaunch) -> bool {
         let of_tasks = launch.tasks.iter().flat_map(|task| &task.resources);
         let used: BTreeSet<Option<&ResourceProviderId>> = of_tasks
@@ -397,7 +399,7 @@ impl Workload {
             completing: Default::default(),
             pending_termination: None,
         };
-        // The executor names its framework, whoever forgot to.
+        // Fill in the framework ID if the executor info omits it.
         executor.info.framework_id.get_or_insert_with(|| framework.clone());
         let mut files = Vec::new();
         if checkpoint {
@@ -433,7 +435,7 @@ impl Workload {
         } else {
             executor.info.command.clone().unwrap_or_default()
         };
-        // An executor may have no resources of its own: the container starts with those of the task.
+        // An executor may have no resources of its own, so the container also starts with the task's.
         let mut resources = collect(&executor.info.resources);
         if let (false, [task]) = (group, tasks) {
             resources += collect(&task.resources);
@@ -466,7 +468,7 @@ impl Workload {
         }
     }
 
-    /// Gives tasks to an executor that is there.
+    /// Queues tasks for an existing executor.
     fn hand_over(&mut self, framework: &FrameworkId, launch: PendingLaunch, out: &mut Vec<Effect>) {
         let agent = self.agent_id().value;
         let Some(executor) = self.executor_mut(framework, &launch.executor.executor_id.value) else { return };
@@ -497,12 +499,12 @@ impl Workload {
         tasks.iter().map(|task| records::task(&self.layout, run, &staging(task))).collect()
     }
 
-    /// How a task ends that was never started.
+    /// Returns the terminal state for a task that was never started.
     pub(crate) fn lost_state(&self, framework: &FrameworkId) -> TaskState {
         if self.is_partition_aware(framework) { TaskState::TaskDropped } else { TaskState::TaskLost }
     }
 
-    /// How a task ends that was started and is no more.
+    /// Returns the terminal state for a task that was started but no longer exists.
     pub(crate) fn gone_state(&self, framework: &FrameworkId) -> TaskState {
         if self.is_partition_aware(framework) { TaskState::TaskGone } else { TaskState::TaskLost }
     }

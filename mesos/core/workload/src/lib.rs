@@ -1,17 +1,21 @@
-//! The model of an agent: executors, tasks, checkpoints, recovery.
+//! The agent's state machine: executors, tasks, checkpoints and recovery.
 //!
-//! [`Workload`] holds what an agent knows and decides what it does. It has one door,
+//! [`Workload`] holds an agent's state and makes its decisions. Its entry point is [`Workload::apply`], which
+//! takes an [`Input`] (a message from the master, a call from an executor, a container termination or a
+//! timer) and produces [`Effect`]s for the caller to execute in order. It does not spawn processes, do I/O or
+//! read a clock, so any launch, kill or recovery scenario can be replayed from a list of inputs.
 //! [`Workload::apply`]: an [`Input`] goes in (a word of the master, a call of an executor, the end of a
 //! container, a timer), and [`Effect`]s come out, which the caller performs in order. It forks nothing,
 //! writes nothing and reads no clock, so every rule about launching, killing and recovering tasks can be
 //! replayed from a list of inputs.
 //!
-//! - [`model`]: frameworks, executors and tasks as they are kept;
-//! - [`events`]: what goes in and comes out;
-//! - [`paths`] and [`records`]: where what is written lies, and its bytes;
-//! - [`recovery`]: what is made of it after a restart; [`compatible`]: whether it is still the same agent;
-//! - [`attributes`]: those of a machine as an operator writes them;
-//! - [`gc`]: when what is left of executors is removed.
+//! - [`model`]: the state of frameworks, executors and tasks;
+//! - [`events`]: inputs and effects;
+//! - [`paths`] and [`records`]: the locations and contents of checkpoints;
+//! - [`recovery`]: recovery after a restart;
+//! - [`compatible`]: the configuration changes that are permitted across a restart;
+//! - [`attributes`]: parsing of agent attributes;
+//! - [`gc`]: the garbage collection schedule.
 //!
 //! ```
 //! use mesos_api::v1::{AgentId, AgentInfo};
@@ -22,7 +26,7 @@
 //! let mut workload = Workload::new(Options::new("/var/lib/mesos", "10.0.0.1:5051"), info, [7; 32]);
 //! let mut effects: Vec<Effect> = Vec::new();
 //!
-//! // Nothing was running before: there is nobody to wait for.
+//! // There are no recovered executors to wait for.
 //! assert!(!workload.reconnect(&mut effects));
 //! workload.apply(Input::Registered(AgentId { value: "S0".into() }), Time::EPOCH, &mut effects);
 //! assert_eq!(workload.phase(), Phase::Running);

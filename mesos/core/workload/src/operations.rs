@@ -1,9 +1,11 @@
-//! Operations that end with the agent: those on its own resources, and those that no resource provider can carry out.
+//! Operations that the agent completes itself: those on its own resources, and those that no resource
+//! provider can apply.
 //!
-//! How one has ended that its framework has given an id, is told to the master again and again until that is acknowledged, also
-//! after a restart. It is written down together with the reservations and volumes that it has led to, before anybody hears of
-//! it. Of all others the master is told once, in a status without a UUID: Mesos 1.5 does so, and its masters, which take no
-//! ids, cannot acknowledge anything else. A master that has missed it asks.
+//! If the framework gave an operation an ID, its terminal status is resent to the master until it is
+//! acknowledged, even across restarts. The status is checkpointed, together with the resulting reservations
+//! and volumes, before it is first sent. For all other operations, the status is sent once and has no UUID.
+//! This matches Mesos 1.5, whose masters do not accept operation IDs and cannot acknowledge any other kind of
+//! status. A master that misses the status reconciles the operation.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,17 +25,18 @@ use crate::events::{Effect, Input};
 use crate::sync::Change;
 use crate::{File, Phase, Workload, records};
 
-/// Why the operations of a provider end without it.
+/// The status message for the operations of a removed provider.
 pub(crate) const PROVIDER_REMOVED: &str = "the resource provider was marked gone";
 
-/// An operation that has ended here, until everybody knows who is to know.
+/// A terminal operation, kept until its status has been sent and, if required, acknowledged.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Ended {
-    /// The operation; its latest status says how it ended.
+    /// The operation. Its latest status is terminal.
     operation: Operation,
-    /// Whether that is on disk, and what it has led to in force. It is told from then on.
+    /// Whether the status is checkpointed and the operation's result is committed. The status is not sent
+    /// before then.
     pub(crate) written: bool,
-    /// How often it was told: only the newest retry counts.
+    /// The number of times that the status was sent. Only the latest retry is valid.
     told: u64,
 }
 
@@ -42,17 +45,18 @@ impl Ended {
         Arc::new(Self { operation, written, told: 0 })
     }
 
-    /// What the master only asked about: there is nothing to remember, or to show.
+    /// Returns `false` for an operation known only from the master's reconciliation request. Such an
+    /// operation is neither checkpointed nor listed.
     fn is_known(&self) -> bool {
         self.operation.info.r#type.is_some()
     }
 
-    /// Whether it is to be told after a restart, too.
+    /// Returns whether the status must also be resent after a restart.
     pub(crate) fn is_kept(&self) -> bool {
         self.is_known() && self.operation.latest_status.uuid.is_some()
     }
 
-    /// The operation as others see it: it is under way until its end is on disk.
+    /// Returns the operation as reported to others: pending until its terminal status is checkpointed.
     fn shown(&self) -> Operation {
         let mut operation = self.operation.clone();
         if !self.written {
@@ -78,7 +82,7 @@ fn status(
     }
 }
 
-/// The operation of a message, under way.
+/// Creates a pending operation from the master's message.
 pub(crate) fn pending(message: &ApplyOperationMessage) -> Operation {
     let mut operation = Operation {
         framework_id: message.framework_id.clone(),
@@ -91,7 +95,7 @@ pub(crate) fn pending(message: &ApplyOperationMessage) -> Operation {
 }
 
 impl Workload {
-    /// The operations that are not over, or whose end is not acknowledged: of the agent, and of its providers.
+    /// Returns the pending and unacknowledged operations of the agent and its providers.
     pub fn operations(&self) -> impl Iterator<Item = Operation> + '_ {
         let provided = self.providers.values().flat_map(|provider| provider.operations.values().cloned());
         let all = self.own_operations().chain(provided);
@@ -102,7 +106,7 @@ impl Workload {
         self.ended.values().filter(|ended| ended.is_known()).map(|ended| ended.shown())
     }
 
-    /// Reservations and volumes of the agent's own resources.
+    /// Applies a reservation or volume operation to the agent's own resources.
     pub(crate) fn apply_to_own(&mut self, message: &ApplyOperationMessage, out: &mut Vec<Effect>) {
         if message.resource_version_uuid.uuid.value != self.resource_version {
             let reason = "the resources have changed since they were offered";
@@ -124,14 +128,15 @@ impl Workload {
                 let reason = Some(error.to_string());
                 self.end_operation(pending(message), OperationState::OperationFailed, reason);
                 self.put_in_force(out);
-                // The master has counted on it: it must hear what there is. What it has sent meanwhile is void.
+                // The master applied the operation speculatively, so it needs the actual resources. The new
+                // version invalidates anything that it has sent since.
                 self.resource_version = self.ids.uuid().to_vec();
                 out.push(Effect::RegisterAnew);
             }
         }
     }
 
-    /// Nothing has come of an operation, and nothing will.
+    /// Marks an operation as dropped without applying it.
     pub(crate) fn drop_operation(
         &mut self,
         message: &ApplyOperationMessage,
@@ -154,8 +159,9 @@ impl Workload {
         operation.info.id.is_some().then(|| Uuid { value: self.ids.uuid().to_vec() })
     }
 
-    /// Takes over an operation of a provider that was removed. One that is under way ends; of one that has ended, which
-    /// stays as it is, the UUID is given: it can be told at once.
+    /// Takes over an operation of a removed provider. A pending operation becomes
+    /// `OPERATION_GONE_BY_OPERATOR`. A terminal one is unchanged, and its UUID is returned because its status
+    /// can be sent immediately.
     pub(crate) fn inherit(&mut self, operation: Operation) -> Option<Vec<u8>> {
         let uuid = operation.uuid.value.clone();
         if self.ended.contains_key(&uuid) {
@@ -172,7 +178,7 @@ impl Workload {
         Some(uuid)
     }
 
-    /// The master asks about an operation that never got here, or whose provider is no more.
+    /// Responds to the reconciliation of an operation that never arrived or whose provider was removed.
     pub(crate) fn end_unknown(
         &mut self,
         asked: Asked,
@@ -191,8 +197,8 @@ impl Workload {
         self.tell_end(&key, RETRY_WAIT_MIN, out);
     }
 
-    /// Tells the master how an operation has ended, and again after a while if that is to be acknowledged. One that is not on
-    /// disk waits for that.
+    /// Sends an operation's terminal status to the master, and schedules a retry if it requires an
+    /// acknowledgement. Does nothing until the status is checkpointed.
     pub(crate) fn tell_end(&mut self, uuid: &[u8], wait: Duration, out: &mut Vec<Effect>) {
         let ended = self.ended.get_mut(uuid).filter(|ended| ended.written);
         let Some(ended) = ended.map(Arc::make_mut) else { return };
@@ -225,14 +231,15 @@ impl Workload {
         }
     }
 
-    /// There is a master that may not have heard of them.
+    /// Resends all terminal statuses, for a master that may not have received them.
     pub(crate) fn tell_all_ends(&mut self, out: &mut Vec<Effect>) {
         for uuid in self.ended.keys().cloned().collect::<Vec<_>>() {
             self.tell_end(&uuid, RETRY_WAIT_MIN, out);
         }
     }
 
-    /// Somebody has acknowledged how an operation ended. Says whether it is one that ended here.
+    /// Handles the acknowledgement of an operation status. Returns whether the agent itself completed the
+    /// operation.
     pub(crate) fn end_acknowledged(
         &mut self,
         message: &AcknowledgeOperationStatusMessage,
@@ -248,11 +255,12 @@ impl Workload {
         true
     }
 
-    /// The file with what there is to tell, as it is to be when `resources` are in force and the operations `later` are not.
+    /// Returns the checkpoint of unacknowledged terminal operations, as of when `resources` are committed and
+    /// the operations in `later` are not.
     pub(crate) fn ended_file(&self, resources: &Resources, later: &BTreeSet<&Vec<u8>>) -> File {
         let mut file = EndedOperations { resources: resources.to_protos(), ..EndedOperations::default() };
         for (_, ended) in self.ended.iter().filter(|(uuid, ended)| ended.is_kept() && !later.contains(uuid)) {
-            // One that has changed nothing has ended, whatever is in force.
+            // An operation that changed no resources is terminal regardless of which resources are committed.
             let finished = ended.operation.latest_status.state() == OperationState::OperationFinished;
             let list = if ended.written || !finished { &mut file.operations } else { &mut file.unsettled };
             list.push(ended.operation.clone());
@@ -260,15 +268,15 @@ impl Workload {
         records::ended_operations(&self.layout, &self.agent_id().value, &file)
     }
 
-    /// Takes up what there was to tell before a restart.
+    /// Restores the unacknowledged terminal operations after a restart.
     pub(crate) fn recover_operations(&mut self, found: EndedOperations, in_force: &Resources) {
         if !self.options.resource_providers {
-            // No master would ask for it.
+            // Without the capability, no master would ask for them.
             return;
         }
         let resources = Resources::from_protos(found.resources);
         let settled = resources.is_ok_and(|resources| resources == *in_force);
-        // What was never in force is void, also if the same comes in force later.
+        // Discard operations that were never committed, even if identical resources are committed later.
         self.ended_changed |= !settled && !found.unsettled.is_empty();
         let unsettled = found.unsettled.into_iter().filter(|_| settled);
         for operation in found.operations.into_iter().chain(unsettled) {

@@ -4,29 +4,29 @@ use std::time::Duration;
 
 use mesos_api::v1;
 
-/// A program and what stands before its own arguments.
+/// An executable and its leading arguments.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Program {
-    /// The file to execute.
+    /// The path of the executable.
     pub path: PathBuf,
-    /// Its arguments, without the name.
+    /// The arguments, excluding the program name.
     pub arguments: Vec<String>,
 }
 
-/// What holds for all executors of an agent.
+/// Settings that apply to all executors of an agent.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Options {
     /// `--work_dir`.
     pub work_dir: PathBuf,
     /// `--launcher_dir`.
     pub launcher_dir: PathBuf,
-    /// What runs a task that has only a command.
+    /// The executor for command tasks.
     pub command_executor: Program,
-    /// What runs task groups.
+    /// The executor for task groups.
     pub default_executor: Program,
-    /// The agent's address as a process: `slave(1)@10.0.0.1:5051`.
+    /// The agent's PID, such as `slave(1)@10.0.0.1:5051`.
     pub pid: String,
-    /// The agent's address for HTTP: `10.0.0.1:5051`.
+    /// The agent's HTTP address, such as `10.0.0.1:5051`.
     pub endpoint: String,
     /// `--executor_registration_timeout`.
     pub registration_timeout: Duration,
@@ -40,7 +40,7 @@ pub struct Options {
     pub recovery_timeout: Duration,
     /// `--executor_environment_variables`.
     pub environment: Option<BTreeMap<String, String>>,
-    /// What executors inherit when the flag is not given.
+    /// The environment that executors inherit if `--executor_environment_variables` is unset.
     pub inherited_environment: BTreeMap<String, String>,
     /// `--http_command_executor`.
     pub http_command_executor: bool,
@@ -52,21 +52,22 @@ pub struct Options {
     pub default_container_info: Option<v1::ContainerInfo>,
     /// `--max_completed_executors_per_framework`.
     pub completed_executors_max: usize,
-    /// How many completed frameworks are remembered.
+    /// The maximum number of completed frameworks to keep.
     pub completed_frameworks_max: usize,
-    /// `--recover=cleanup`: executors of before a restart are ended, then the agent.
+    /// `--recover=cleanup`: shut down the recovered executors, and then exit.
     pub cleanup: bool,
-    /// Whether it has the capability RESOURCE_PROVIDER: the master tells it then which operations to carry out.
+    /// Whether the agent has the `RESOURCE_PROVIDER` capability, in which case the master sends it operations
+    /// to apply.
     pub resource_providers: bool,
 }
 
 impl Options {
-    /// The IP address of the endpoint.
+    /// Returns the IP address of the endpoint.
     pub(crate) fn ip(&self) -> &str {
         self.endpoint.rsplit_once(':').map_or(&*self.endpoint, |(ip, _port)| ip).trim_matches(['[', ']'])
     }
 
-    /// The defaults of Mesos, for an agent at `endpoint` with `work_dir`.
+    /// Creates options with the Mesos defaults, for an agent at `endpoint` that uses `work_dir`.
     pub fn new(work_dir: impl Into<PathBuf>, endpoint: &str) -> Self {
         Options {
             work_dir: work_dir.into(),

@@ -1,4 +1,4 @@
-//! Resources that are lent while those who have them do not need them.
+//! Oversubscription: offering allocated but unused resources as revocable.
 
 use mesos_api::v1::{ContainerId, task_status::Reason};
 use mesos_resources::Resources;
@@ -9,12 +9,13 @@ use crate::model::ExecutorState;
 use crate::workload::key_of;
 
 impl Workload {
-    /// What is lent, and what can be lent: revocable resources.
+    /// Returns the total revocable resources, both allocated and available.
     pub fn oversubscribed(&self) -> Resources {
         self.oversubscribed.clone().unwrap_or_default()
     }
 
-    /// The master counts with what is lent, too: tasks that it does not know of yet may be on their way.
+    /// Applies a new estimate. The total sent to the master includes allocated revocable resources, because
+    /// tasks that the master does not know about yet may be in flight.
     pub(crate) fn oversubscribable(&mut self, resources: Resources, out: &mut Vec<Effect>) {
         let mut lent = self.used().revocable();
         lent.unallocate();
@@ -25,7 +26,7 @@ impl Workload {
         }
     }
 
-    /// Ends an executor, so that others have what they were promised.
+    /// Destroys an executor so that others get their guaranteed resources.
     pub(crate) fn preempt(&mut self, container: &ContainerId, out: &mut Vec<Effect>) {
         let Some((framework, executor)) = self.executor_in(&container.value) else { return };
         let (key, state) = (key_of(executor), self.gone_state(&framework.id()));

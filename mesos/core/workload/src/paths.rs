@@ -1,240 +1,240 @@
-//! Where everything of an agent lies below its work directory.
+//! The layout of an agent's work directory.
 
 use std::path::{Path, PathBuf};
 
 use mesos_api::v1::{self, resource::disk_info::source};
 use mesos_resources::Resource;
 
-/// The longest id that becomes a directory name.
+/// The maximum length of an ID that is used as a directory name.
 pub const ID_BYTES_MAX: usize = 255;
 
-/// The name of the link to the newest run, and to the newest agent.
+/// The name of the symlinks to the latest run and the latest agent.
 pub const LATEST: &str = "latest";
 
-/// Why an id cannot be used.
+/// The error for an invalid ID.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("'{id}' is no usable id: {problem}")]
+#[error("invalid ID '{id}': {problem}")]
 pub struct BadId {
-    /// The id.
+    /// The invalid ID.
     pub id: String,
-    /// The rule that it breaks.
+    /// The rule that it violates.
     pub problem: &'static str,
 }
 
-/// Checks an id that came from outside before a path is made of it.
+/// Validates an untrusted ID before it is used in a path.
 ///
 /// # Errors
 ///
-/// When it is empty, too long, `.` or `..`, or holds a separator or a control character.
+/// Fails if the ID is empty, too long, `.` or `..`, or contains a path separator or a control character.
 pub fn check_id(id: &str) -> Result<(), BadId> {
     let problem = if id.is_empty() {
-        "it is empty"
+        "must not be empty"
     } else if id.len() > ID_BYTES_MAX {
-        "it is longer than 255 bytes"
+        "must not be longer than 255 bytes"
     } else if id == "." || id == ".." {
-        "it is a directory of its own meaning"
+        "must not be '.' or '..'"
     } else if id.chars().any(|c| c.is_control() || c == '/' || c == '\\') {
-        "it holds a separator or a control character"
+        "must not contain path separators or control characters"
     } else {
         return Ok(());
     };
     Err(BadId { id: id.to_owned(), problem })
 }
 
-/// The ids that name one run of an executor.
+/// The IDs that identify one run of an executor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RunId<'a> {
-    /// The agent.
+    /// The agent ID.
     pub agent: &'a str,
-    /// The framework.
+    /// The framework ID.
     pub framework: &'a str,
-    /// The executor.
+    /// The executor ID.
     pub executor: &'a str,
-    /// The container of the run.
+    /// The container ID of the run.
     pub container: &'a str,
 }
 
-/// The directories and files of an agent.
+/// The paths of an agent's directories and files.
 ///
-/// The same tree stands twice: the sandboxes below `slaves/`, and what the agent remembers below
-/// `meta/slaves/`. Existing tools look for both, so names are those of Mesos.
+/// There are two parallel trees: sandboxes under `slaves/`, and checkpoints under `meta/slaves/`. Existing
+/// tools depend on both, so the names match Apache Mesos.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Layout {
     work_dir: PathBuf,
 }
 
 impl Layout {
-    /// The layout below `work_dir`.
+    /// Creates the layout rooted at `work_dir`.
     pub fn new(work_dir: impl Into<PathBuf>) -> Self {
         Layout { work_dir: work_dir.into() }
     }
 
-    /// The work directory itself.
+    /// Returns the work directory.
     pub fn work_dir(&self) -> &Path {
         &self.work_dir
     }
 
-    /// What the agent remembers.
+    /// Returns the root directory of the checkpoints.
     pub fn meta(&self) -> PathBuf {
         self.work_dir.join("meta")
     }
 
-    /// The sandboxes, and what is remembered, as trees of the same shape.
+    /// Returns the roots of the sandbox tree and the checkpoint tree.
     fn roots(&self) -> [PathBuf; 2] {
         [self.work_dir.clone(), self.meta()]
     }
 
-    /// Which boot of the machine the rest was written in.
+    /// Returns the file with the ID of the boot during which the checkpoints were written.
     pub fn boot_id(&self) -> PathBuf {
         self.meta().join("boot_id")
     }
 
-    /// The reservations and volumes in force.
+    /// Returns the file with the committed reservations and volumes.
     pub fn resources_info(&self) -> PathBuf {
         self.meta().join("resources/resources.info")
     }
 
-    /// The reservations and volumes that are being put in force.
+    /// Returns the file with the reservations and volumes that are being committed.
     pub fn resources_target(&self) -> PathBuf {
         self.meta().join("resources/resources.target")
     }
 
-    /// The sandboxes of all agents that this directory has had.
+    /// Returns the sandbox root for all agents that have used this work directory.
     pub fn agents(&self) -> PathBuf {
         self.work_dir.join("slaves")
     }
 
-    /// The link to the agent that the next start becomes again.
+    /// Returns the symlink to the agent that the next start recovers.
     pub fn latest_agent(&self) -> PathBuf {
         self.meta().join("slaves").join(LATEST)
     }
 
-    /// The sandboxes of one agent.
+    /// Returns the sandbox directory of an agent.
     pub fn agent(&self, agent: &str) -> PathBuf {
         agent_in(&self.work_dir, agent)
     }
 
-    /// What is remembered of one agent.
+    /// Returns the checkpoint directory of an agent.
     pub fn agent_meta(&self, agent: &str) -> PathBuf {
         agent_in(&self.meta(), agent)
     }
 
-    /// The IP address that the agent is known by. Mesos has no such file.
+    /// Returns the file with the agent's IP address. Apache Mesos does not have this file.
     pub fn agent_ip(&self, agent: &str) -> PathBuf {
         self.agent_meta(agent).join("slave.ip")
     }
 
-    /// The agent's own description.
+    /// Returns the file with the `AgentInfo`.
     pub fn agent_info(&self, agent: &str) -> PathBuf {
         self.agent_meta(agent).join("slave.info")
     }
 
-    /// How operations on resources have ended, until that is acknowledged.
+    /// Returns the file with the unacknowledged terminal operations.
     pub fn ended_operations(&self, agent: &str) -> PathBuf {
         self.agent_meta(agent).join("operations.ended")
     }
 
-    /// The sandboxes of a framework.
+    /// Returns the sandbox directory of a framework.
     pub fn framework(&self, agent: &str, framework: &str) -> PathBuf {
         framework_in(&self.work_dir, agent, framework)
     }
 
-    /// What is remembered of a framework.
+    /// Returns the checkpoint directory of a framework.
     pub fn framework_meta(&self, agent: &str, framework: &str) -> PathBuf {
         framework_in(&self.meta(), agent, framework)
     }
 
-    /// The framework's description.
+    /// Returns the file with the `FrameworkInfo`.
     pub fn framework_info(&self, agent: &str, framework: &str) -> PathBuf {
         self.framework_meta(agent, framework).join("framework.info")
     }
 
-    /// Where the framework's scheduler listens.
+    /// Returns the file with the PID of the framework's scheduler.
     pub fn framework_pid(&self, agent: &str, framework: &str) -> PathBuf {
         self.framework_meta(agent, framework).join("framework.pid")
     }
 
-    /// The sandboxes of an executor's runs.
+    /// Returns the directory with the sandboxes of an executor's runs.
     pub fn executor(&self, agent: &str, framework: &str, executor: &str) -> PathBuf {
         executor_in(&self.work_dir, agent, framework, executor)
     }
 
-    /// What is remembered of an executor.
+    /// Returns the checkpoint directory of an executor.
     pub fn executor_meta(&self, agent: &str, framework: &str, executor: &str) -> PathBuf {
         executor_in(&self.meta(), agent, framework, executor)
     }
 
-    /// The executor's description.
+    /// Returns the file with the `ExecutorInfo`.
     pub fn executor_info(&self, agent: &str, framework: &str, executor: &str) -> PathBuf {
         self.executor_meta(agent, framework, executor).join("executor.info")
     }
 
-    /// Whether the agent made up the executor for a command task.
+    /// Returns the file that records whether the agent generated the executor for a command task.
     pub fn executor_generated(&self, agent: &str, framework: &str, executor: &str) -> PathBuf {
         self.executor_meta(agent, framework, executor).join("executor_generated_for_command_task")
     }
 
-    /// The sandbox of a run.
+    /// Returns the sandbox of a run.
     pub fn run(&self, id: RunId<'_>) -> PathBuf {
         run_in(&self.work_dir, id)
     }
 
-    /// What is remembered of a run.
+    /// Returns the checkpoint directory of a run.
     pub fn run_meta(&self, id: RunId<'_>) -> PathBuf {
         run_in(&self.meta(), id)
     }
 
-    /// The links to the newest run, in the sandboxes and in what is remembered.
+    /// Returns the symlinks to the latest run in the sandbox tree and the checkpoint tree.
     pub fn latest_runs(&self, agent: &str, framework: &str, executor: &str) -> [PathBuf; 2] {
         self.roots().map(|root| executor_in(&root, agent, framework, executor).join("runs").join(LATEST))
     }
 
-    /// Exists once the run has ended and everything about it was told.
+    /// Returns the sentinel file, which exists once the run has terminated and been fully reported.
     pub fn sentinel(&self, id: RunId<'_>) -> PathBuf {
         self.run_meta(id).join("executor.sentinel")
     }
 
-    /// The process id of the run's container.
+    /// Returns the file with the process ID of the run's container.
     pub fn forked_pid(&self, id: RunId<'_>) -> PathBuf {
         self.run_meta(id).join("pids/forked.pid")
     }
 
-    /// Where an executor of the old protocol listens.
+    /// Returns the file with the libprocess PID of a v0 executor.
     pub fn libprocess_pid(&self, id: RunId<'_>) -> PathBuf {
         self.run_meta(id).join("pids/libprocess.pid")
     }
 
-    /// Exists when the executor speaks HTTP.
+    /// Returns the marker file that exists if the executor uses HTTP.
     pub fn http_marker(&self, id: RunId<'_>) -> PathBuf {
         self.run_meta(id).join("http.marker")
     }
 
-    /// The tasks of a run.
+    /// Returns the directory with the task checkpoints of a run.
     pub fn tasks(&self, id: RunId<'_>) -> PathBuf {
         self.run_meta(id).join("tasks")
     }
 
-    /// A task's description.
+    /// Returns the file with the `Task`.
     pub fn task_info(&self, id: RunId<'_>, task: &str) -> PathBuf {
         self.tasks(id).join(task).join("task.info")
     }
 
-    /// A task's updates and their acknowledgements.
+    /// Returns the file with a task's status updates and acknowledgements.
     pub fn task_updates(&self, id: RunId<'_>, task: &str) -> PathBuf {
         self.tasks(id).join(task).join("task.updates")
     }
 
-    /// The sandbox of a standalone container.
+    /// Returns the sandbox of a standalone container.
     pub fn container(&self, container: &str) -> PathBuf {
         self.work_dir.join("containers").join(container)
     }
 
-    /// The directory of a persistent volume; `None` when the resource is not one that has a directory.
+    /// Returns the directory of a persistent volume, or `None` if the resource does not have one.
     pub fn volume(&self, volume: &Resource) -> Option<PathBuf> {
         let role = volume.reservation_role()?;
         let id = volume.persistence_id()?;
         check_id(id).ok()?;
-        // A role may hold slashes but no spaces.
+        // A role may contain slashes but not spaces, so this mapping is unambiguous.
         let below = |root: &Path| root.join("volumes/roles").join(role.replace('/', " ")).join(id);
         let Some(disk) = volume.disk().and_then(|disk| disk.source.as_ref()) else {
             return Some(below(&self.work_dir));
@@ -253,7 +253,7 @@ impl Layout {
     }
 }
 
-/// The names under which people ask for the newest sandbox of an executor, of different releases.
+/// Returns the virtual paths of an executor's latest sandbox, in the forms used by different Mesos releases.
 pub fn virtual_latest(framework: &str, executor: &str) -> [String; 2] {
     [
         format!("/frameworks/{framework}/executors/{executor}/runs/{LATEST}"),
@@ -261,7 +261,7 @@ pub fn virtual_latest(framework: &str, executor: &str) -> [String; 2] {
     ]
 }
 
-/// A container id as text: parents first, joined by dots.
+/// Formats a container ID as its ancestors and itself, root first, joined by dots.
 pub fn container_text(id: &v1::ContainerId) -> String {
     match &id.parent {
         Some(parent) => format!("{}.{}", container_text(parent), id.value),
@@ -292,7 +292,7 @@ mod tests {
     const RUN: RunId<'_> = RunId { agent: "S0", framework: "F", executor: "E", container: "C" };
 
     #[test]
-    fn names_are_those_that_existing_tools_look_for() {
+    fn paths_match_apache_mesos() {
         let layout = Layout::new("/w");
         for (found, expected) in [
             (layout.boot_id(), "/w/meta/boot_id"),
@@ -312,7 +312,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_that_leave_their_directory_are_refused() {
+    fn ids_that_escape_their_directory_are_rejected() {
         for id in ["", ".", "..", "a/b", "a\\b", "a\nb", &"x".repeat(256)] {
             assert!(check_id(id).is_err(), "{id:?}");
         }

@@ -1,7 +1,7 @@
-//! Resource providers, and the operations that the master wants carried out on an agent.
+//! Resource providers, and the operations that the master applies on an agent.
 //!
-//! What an operation does to a provider's disks is that provider's matter: it remembers them, and says what became of them.
-//! For the agent's own resources, see `operations`.
+//! A provider is responsible for operations on its own disks: it checkpoints them and reports their status.
+//! For operations on the agent's own resources, see `operations`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,27 +23,27 @@ use crate::events::Effect;
 use crate::operations::{PROVIDER_REMOVED, pending};
 use crate::{Phase, Workload};
 
-/// A resource provider, as its agent knows it.
+/// The agent's state for a resource provider.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Provided {
-    /// Who it is.
+    /// The provider's info.
     pub info: ResourceProviderInfo,
     /// The version of its resources.
     pub version: Uuid,
-    /// What it has; nothing while it is away.
+    /// Its total resources. Empty while it is disconnected.
     pub total: Resources,
-    /// Its operations that are not over, by UUID.
+    /// Its pending and unacknowledged operations, by UUID.
     pub operations: BTreeMap<Vec<u8>, Operation>,
 }
 
-/// What is passed on to a provider.
+/// A message to a resource provider.
 #[derive(Debug, Clone, PartialEq)]
 pub enum ToProvider {
-    /// Carry out an operation.
+    /// Apply an operation.
     Apply(Box<ApplyOperation>),
-    /// The master knows a status.
+    /// The master acknowledged an operation status.
     Acknowledge(AcknowledgeOperationStatus),
-    /// The master asks about operations.
+    /// The master requests the reconciliation of these operations.
     Reconcile(Vec<Uuid>),
 }
 
@@ -53,8 +53,8 @@ fn unallocated(resources: &[Resource]) -> Resources {
     resources
 }
 
-/// What there is after a reservation or a persistent volume is made or goes; nothing if it does not fit, or for any other
-/// operation.
+/// Returns `total` after a reservation or persistent volume operation. Returns `None` if the operation does
+/// not apply, or is of another type.
 fn applied(total: &Resources, operation: &offer::Operation) -> Option<Resources> {
     let mut operation = operation.clone();
     format::unallocate_all(&mut operation);
@@ -62,35 +62,36 @@ fn applied(total: &Resources, operation: &offer::Operation) -> Option<Resources>
 }
 
 impl Workload {
-    /// The resource providers, by id. Those that are away have nothing.
+    /// Returns the resource providers, by ID. Disconnected providers have no resources.
     pub fn providers(&self) -> &BTreeMap<String, Arc<Provided>> {
         &self.providers
     }
 
-    /// Whether tasks or executors have resources of the provider of this type and name, or it carries out an operation.
+    /// Returns whether the provider with this type and name has resources in use by tasks or executors, or
+    /// has a pending operation.
     pub fn uses_provider(&self, kind: &str, name: &str) -> bool {
         let used = self.used();
         let mut named =
             self.providers.iter().filter(|(_, it)| it.info.r#type == kind && it.info.name == name);
         named.any(|(id, provider)| {
-            // One that is away may never end its operations, and must be removable all the same.
+            // A disconnected provider may never finish its operations, but must still be removable.
             let works = !provider.total.is_empty()
                 && provider.operations.values().any(|it| !is_over(it.latest_status.state()));
             works || used.iter().any(|resource| resource.provider_id() == Some(id.as_str()))
         })
     }
 
-    /// Whether tasks or executors have resources of this provider.
+    /// Returns whether any task or executor uses resources of this provider.
     pub fn uses_resources_of(&self, id: &ResourceProviderId) -> bool {
         self.used().iter().any(|resource| resource.provider_id() == Some(id.value.as_str()))
     }
 
-    /// All resources: the agent's own, and those of its providers.
+    /// Returns the agent's own resources plus those of its providers.
     pub fn total_with_providers(&self) -> Resources {
         self.providers.values().fold(self.total.clone(), |total, provider| total + &provider.total)
     }
 
-    /// What the master is told of resources beside those that the agent registers with.
+    /// Builds the message that reports all resources other than those that the agent registers with.
     fn all_resources(&self) -> UpdateSlaveMessage {
         let provider = |provider: &Arc<Provided>| ResourceProvider {
             info: Some(provider.info.clone()),
@@ -117,7 +118,8 @@ impl Workload {
         }
     }
 
-    /// Tells the master, if there is one; if not, it is told when there is.
+    /// Sends the resource update to the master. If the agent is not registered, it is sent after
+    /// registration.
     pub(crate) fn tell_resources(&self, out: &mut Vec<Effect>) {
         let has_more = self.options.resource_providers || self.oversubscribed.is_some();
         if self.phase == Phase::Running && has_more {
@@ -138,7 +140,7 @@ impl Workload {
         }
     }
 
-    /// Nobody else will end the operations of these providers, or say again how they have ended.
+    /// Removes providers and takes over their operations, which nothing else would complete or report.
     pub(crate) fn providers_removed(&mut self, ids: Vec<ResourceProviderId>, out: &mut Vec<Effect>) {
         let mut left = Vec::new();
         for id in ids {
@@ -147,18 +149,20 @@ impl Workload {
             Arc::make_mut(&mut self.removed_providers).insert(id.value);
         }
         let over: Vec<_> = left.into_iter().filter_map(|operation| self.inherit(operation)).collect();
-        // The master asks then about the operations that only it knows, since the agent was started anew.
+        // The master then reconciles the operations that only it knows about, because the agent has
+        // restarted.
         self.tell_resources(out);
         over.iter().for_each(|uuid| self.tell_end(uuid, RETRY_WAIT_MIN, out));
         self.put_in_force(out);
     }
 
-    /// The master wants resources changed.
+    /// Handles an operation from the master.
     pub(crate) fn apply_operation(&mut self, message: ApplyOperationMessage, out: &mut Vec<Effect>) {
         let uuid = &message.operation_uuid.value;
         let is_provided = |provider: &Arc<Provided>| provider.operations.contains_key(uuid);
         let is_known = self.ended.contains_key(uuid) || self.providers.values().any(is_provided);
-        // What came before the agent has told its master what it has, that master does not count on any more.
+        // Ignore operations that arrive before registration: the master discards them when the agent reports
+        // its state.
         if is_known || self.phase != Phase::Running {
             return;
         }
@@ -168,7 +172,7 @@ impl Workload {
             Ok(Some(id)) => match self.check_provided(&id, &message) {
                 Err(reason) => {
                     self.drop_operation(&message, reason, out);
-                    // The master may have counted on it.
+                    // The master may have applied the operation speculatively.
                     self.tell_resources(out);
                 }
                 Ok(()) => self.pass_to_provider(id, message, out),
@@ -176,10 +180,10 @@ impl Workload {
         }
     }
 
-    /// Checks that a provider has what the master thinks that it has.
+    /// Checks that the provider has the resources that the master expects.
     fn check_provided(&self, id: &str, message: &ApplyOperationMessage) -> Result<(), String> {
         let Some(provider) = self.providers.get(id) else {
-            return Err(format!("the resource provider {id} is not there"));
+            return Err(format!("the resource provider {id} is not subscribed"));
         };
         if provider.version != message.resource_version_uuid.uuid {
             return Err("the resources have changed since they were offered".to_owned());
@@ -193,7 +197,8 @@ impl Workload {
 
     fn pass_to_provider(&mut self, id: String, message: ApplyOperationMessage, out: &mut Vec<Effect>) {
         if let Some(provider) = self.providers.get_mut(&id).map(Arc::make_mut) {
-            // The master counts on reservations and persistent volumes: so does who looks at the agent.
+            // The master applies reservations and persistent volumes speculatively, so the agent's view must
+            // match.
             if let Some(total) = applied(&provider.total, &message.operation_info) {
                 provider.total = total;
             }
@@ -208,7 +213,8 @@ impl Workload {
         out.push(Effect::ToProvider(ResourceProviderId { value: id }, ToProvider::Apply(Box::new(apply))));
     }
 
-    /// A provider says what became of an operation. The first end of it counts, and changes what the provider has.
+    /// Handles an operation status from a provider. Only the first terminal status is applied to the
+    /// provider's resources.
     pub(crate) fn provider_status(
         &mut self,
         id: &ResourceProviderId,
@@ -217,15 +223,16 @@ impl Workload {
     ) {
         let mut others = self.providers.iter().filter(|(other, _)| **other != id.value);
         if others.any(|(_, other)| other.operations.contains_key(&update.operation_uuid.value)) {
-            return out
-                .push(Effect::Note(format!("ignoring what provider {id} says of another's operation")));
+            return out.push(Effect::Note(format!(
+                "ignoring a status from provider {id} for another provider's operation"
+            )));
         }
         if let Some(provider) = self.providers.get_mut(&id.value).map(Arc::make_mut)
             && let Some(operation) = provider.operations.get_mut(&update.operation_uuid.value)
             && !is_over(operation.latest_status.state())
         {
             operation.latest_status = update.status.clone();
-            // A provider may repeat a state any number of times: only the newest of them is kept.
+            // A provider may repeat a state any number of times, so keep only the newest status.
             operation.statuses.retain(|it| it.state != update.status.state);
             operation.statuses.push(update.status.clone());
             if update.status.state() == OperationState::OperationFinished
@@ -235,9 +242,9 @@ impl Workload {
                 let conversion = Conversion::new(unallocated(std::slice::from_ref(consumed)), converted);
                 match provider.total.convert(&conversion) {
                     Ok(total) => provider.total = total,
-                    Err(error) => {
-                        out.push(Effect::Note(format!("an operation of provider {id} does not fit: {error}")))
-                    }
+                    Err(error) => out.push(Effect::Note(format!(
+                        "failed to apply an operation of provider {id}: {error}"
+                    ))),
                 }
             }
         }
@@ -245,11 +252,11 @@ impl Workload {
             && is_over(update.status.state())
             && let Some(provider) = self.providers.get_mut(&id.value).map(Arc::make_mut)
         {
-            // Nobody is to acknowledge it.
+            // A status without a UUID is never acknowledged.
             provider.operations.remove(&update.operation_uuid.value);
         }
-        // The master first has to know what there is: it hears this status with that, and the provider says it again until it
-        // is acknowledged.
+        // The master must first learn the provider's resources. It receives this status along with them, and
+        // the provider retries the status until it is acknowledged.
         let is_too_early = !self.providers.contains_key(&id.value) && update.status.uuid.is_some();
         if self.phase == Phase::Running && !is_too_early {
             out.push(Effect::OperationStatus(Box::new(UpdateOperationStatusMessage {
@@ -270,7 +277,7 @@ impl Workload {
         if self.end_acknowledged(&message, out) {
             return;
         }
-        // A master that knows the operation no more cannot say whose it is.
+        // A master that no longer knows the operation cannot name its provider.
         let all = || self.providers.keys().map(|id| id.as_str().into()).collect();
         for id in message.resource_provider_id.clone().map_or_else(all, |id| vec![id]) {
             self.acknowledge_to_provider(id, message.clone(), out);
@@ -297,14 +304,15 @@ impl Workload {
         out.push(Effect::ToProvider(id, ToProvider::Acknowledge(acknowledged)));
     }
 
-    /// The master knows operations that the agent did not tell it. Those of the agent never got here; providers answer
-    /// themselves.
+    /// Reconciles operations that the master knows but the agent did not report. Operations on the agent's
+    /// own resources never arrived; providers respond for their own.
     pub(crate) fn reconcile_operations(
         &mut self,
         message: ReconcileOperationsMessage,
         out: &mut Vec<Effect>,
     ) {
-        // Such an operation has crossed our last report, by which the master has undone what it had counted on.
+        // Such an operation raced with the agent's last resource update, which made the master undo its
+        // speculative result.
         let has_crossed = message.operations.iter().any(|asked| {
             self.providers.values().any(|it| it.operations.contains_key(&asked.operation_uuid.value))
         });

@@ -1,4 +1,4 @@
-//! What is written down, and where.
+//! The paths and contents of checkpoint files.
 
 use std::path::{Path, PathBuf};
 
@@ -9,12 +9,12 @@ use mesos_updates::record;
 
 use crate::{Executor, Framework, Layout, Link, Options, paths::RunId};
 
-/// A file and the content that replaces what it held.
+/// A file path and the content to replace the file with.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct File {
-    /// Where.
+    /// The path of the file.
     pub path: PathBuf,
-    /// What.
+    /// The new content.
     pub content: Vec<u8>,
 }
 
@@ -24,26 +24,26 @@ impl File {
     }
 }
 
-/// The description of the agent; its id must be set.
+/// Returns the checkpoint of the `AgentInfo`, or `None` if it has no ID.
 pub fn agent(layout: &Layout, info: &AgentInfo) -> Option<File> {
     let id = info.id.as_ref()?;
     Some(File::new(layout.agent_info(&id.value), record::encode(info)))
 }
 
-/// The IP address that master and executors know the agent by.
+/// Returns the checkpoint of the IP address that the master and executors use for the agent.
 pub fn agent_ip(layout: &Layout, agent: &str, options: &Options) -> File {
     File::new(layout.agent_ip(agent), options.ip().into())
 }
 
-/// Whether this file in the directory of an agent is written with a content, or not at all.
+/// Returns whether this checkpoint file always has content if it exists.
 pub fn is_never_empty(path: &Path) -> bool {
     path.extension().is_some_and(|end| end == "info" || end == "pid" || end == "updates")
 }
 
-/// What is remembered of a framework: its description, and where its scheduler listens.
+/// Returns the checkpoints of a framework: its info and its scheduler's PID.
 ///
-/// The address is never empty, as an empty file would count as damaged: a scheduler without one
-/// is `@0.0.0.0:0`.
+/// The PID is never empty, because an empty file is treated as corrupt. A scheduler without a PID is stored
+/// as `@0.0.0.0:0`.
 pub fn framework(layout: &Layout, agent: &str, framework: &Framework) -> Vec<File> {
     let id = framework.id().value;
     let pid = framework.pid.clone().unwrap_or_else(|| NO_PID.to_owned());
@@ -53,10 +53,10 @@ pub fn framework(layout: &Layout, agent: &str, framework: &Framework) -> Vec<Fil
     ]
 }
 
-/// How a process that does not exist is written.
+/// The placeholder for a missing PID.
 pub(crate) const NO_PID: &str = "@0.0.0.0:0";
 
-/// What is remembered of an executor.
+/// Returns the checkpoints of an executor.
 pub fn executor(layout: &Layout, agent: &str, executor: &Executor) -> Vec<File> {
     let framework = &executor.framework_id.value;
     let generated = if executor.for_command_task { "1" } else { "0" };
@@ -66,12 +66,12 @@ pub fn executor(layout: &Layout, agent: &str, executor: &Executor) -> Vec<File> 
     ]
 }
 
-/// What is remembered of a task.
+/// Returns the checkpoint of a task.
 pub fn task(layout: &Layout, run: RunId<'_>, task: &Task) -> File {
     File::new(layout.task_info(run, &task.task_id.value), record::encode(task))
 }
 
-/// How an executor is reached after a restart of the agent.
+/// Returns the checkpoint that records how to reach an executor after an agent restart.
 pub fn link(layout: &Layout, run: RunId<'_>, link: &Link) -> Option<File> {
     match link {
         Link::Http(_) | Link::AwaitingHttp => Some(File::new(layout.http_marker(run), Vec::new())),
@@ -80,24 +80,25 @@ pub fn link(layout: &Layout, run: RunId<'_>, link: &Link) -> Option<File> {
     }
 }
 
-/// What there is to tell of operations that have ended.
+/// Returns the checkpoint of unacknowledged terminal operations.
 pub(crate) fn ended_operations(layout: &Layout, agent: &str, ended: &EndedOperations) -> File {
     File::new(layout.ended_operations(agent), record::encode(ended))
 }
 
-/// The reservations and volumes in force, one record each.
+/// Encodes reservations and volumes, one record per resource.
 pub fn resources(resources: &Resources) -> Vec<u8> {
     resources.to_protos().iter().flat_map(record::encode::<Resource>).collect()
 }
 
-/// Where the copy of a file of reservations and volumes lies.
+/// Returns the path of the backup copy of a resources file.
 pub fn copy_path(path: &Path) -> PathBuf {
     let mut copy = path.as_os_str().to_owned();
     copy.push(".copy");
     copy.into()
 }
 
-/// The copy by which damage to such a file is found. It is one record, so that it shows when it is cut itself.
+/// Returns the backup copy used to detect corruption of a resources file. The copy is a single record, so
+/// that its own truncation is detectable.
 pub fn copy(file: &File) -> File {
     File::new(copy_path(&file.path), record::frame(&file.content))
 }

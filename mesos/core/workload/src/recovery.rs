@@ -1,7 +1,8 @@
-//! What an agent does with what it finds on disk when it starts.
+//! Recovery of checkpointed state at agent startup.
 //!
-//! [`read`] makes sense of the files, through a [`Disk`] that its caller provides; [`Workload::recover`](crate::Workload::recover)
-//! decides who the agent is now and what it takes up again.
+//! [`read`] parses the checkpoints through a caller-provided [`Disk`].
+//! [`Workload::recover`](crate::Workload::recover) then decides whether the agent keeps its ID and which
+//! executors it restores.
 
 mod disk;
 mod found;

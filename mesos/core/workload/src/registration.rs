@@ -1,4 +1,4 @@
-//! What an agent tells its master about itself.
+//! The agent's registration and reregistration messages.
 
 use mesos_api::internal::{RegisterSlaveMessage, ReregisterSlaveMessage, archive};
 use mesos_api::v1::{self, Task, TaskState, agent_info};
@@ -6,17 +6,17 @@ use mesos_api::v1::{self, Task, TaskState, agent_info};
 use crate::Workload;
 use crate::model::{Executor, ExecutorState, Framework, new_task};
 
-/// The word by which an agent makes itself known.
+/// The message with which an agent registers with the master.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Registration {
-    /// It has no id yet.
+    /// The first registration of an agent that has no ID yet.
     First(Box<RegisterSlaveMessage>),
-    /// It has one, and says what runs on it.
+    /// The reregistration of an agent that has an ID, including its executors and tasks.
     Again(Box<ReregisterSlaveMessage>),
 }
 
 impl Workload {
-    /// What the agent is able to do.
+    /// Returns the agent's capabilities.
     pub fn capabilities(&self) -> Vec<agent_info::Capability> {
         use agent_info::capability::Type;
         let always = [Type::MultiRole, Type::HierarchicalRole, Type::ReservationRefinement];
@@ -26,10 +26,10 @@ impl Workload {
         all.map(|capability| agent_info::Capability { r#type: Some(capability as i32) }).collect()
     }
 
-    /// The word for the master, as things stand.
+    /// Builds the registration message for the current state.
     pub fn registration(&self, version: &str) -> Registration {
         let uuid = v1::Uuid { value: self.resource_version.clone() };
-        // What is being put in force counts: the master is not told of it again.
+        // Include resources that are still being committed, because the master is not notified of them later.
         let checkpointed_resources = self.wanted_resources().to_protos();
         if self.info.id.is_none() {
             return Registration::First(Box::new(RegisterSlaveMessage {
@@ -58,7 +58,7 @@ impl Workload {
                 let ended = ended.filter(|task| !executor.completing.contains(&task.task_id.value));
                 message.tasks.extend(executor.launched.values().chain(ended).cloned());
                 message.tasks.extend(executor.queued.iter().map(staging));
-                // The master does not count those that the agent made up.
+                // The master does not track generated command executors.
                 if !executor.for_command_task && executor.state != ExecutorState::Terminated {
                     message.executor_infos.push(executor.info.clone());
                 }

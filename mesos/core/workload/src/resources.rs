@@ -1,16 +1,16 @@
-//! Resources as messages carry them.
+//! Helpers for resources in protobuf messages.
 
 use mesos_api::v1::{FrameworkInfo, Resource, framework_info::capability::Type, resource::AllocationInfo};
 use mesos_resources::{ResourceError, Resources};
 
 use crate::model::has_capability;
 
-/// Sums resources that were checked when they came in; one that is not valid counts as nothing.
+/// Sums resources that were validated on arrival. Invalid ones are ignored.
 pub(crate) fn collect(resources: &[Resource]) -> Resources {
     resources.iter().filter_map(|one| Resources::from_protos([one.clone()]).ok()).sum()
 }
 
-/// The roles that a framework uses.
+/// Returns the roles of a framework.
 pub fn framework_roles(info: &FrameworkInfo) -> Vec<&str> {
     if has_capability(info, Type::MultiRole) {
         info.roles.iter().map(String::as_str).collect()
@@ -19,12 +19,12 @@ pub fn framework_roles(info: &FrameworkInfo) -> Vec<&str> {
     }
 }
 
-/// Checks resources, brings them into the newer form, and says to which role they are given where a
-/// master of before 1.3 did not.
+/// Validates resources, upgrades them to the current format, and fills in the allocation role, which masters
+/// before 1.3 do not set.
 ///
 /// # Errors
 ///
-/// When a resource is not valid, or nobody can say for which role it is.
+/// Fails if a resource is invalid or its role cannot be determined.
 pub(crate) fn normalize(
     resources: &mut Vec<Resource>,
     framework: &FrameworkInfo,
@@ -38,16 +38,16 @@ pub(crate) fn normalize(
     Ok(())
 }
 
-/// Why resources of a task cannot be used.
+/// The reason that a task's resources are invalid.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum NormalizeError {
-    /// The framework has several roles, or none.
+    /// The resource has no allocation role, and the framework does not have exactly one role.
     #[error("resource '{name}' is not allocated to one of the framework's roles")]
     NoRole {
-        /// The resource.
+        /// The name of the resource.
         name: String,
     },
-    /// The resource breaks a rule.
+    /// The resource is invalid.
     #[error(transparent)]
     Invalid(#[from] ResourceError),
 }

@@ -1,4 +1,4 @@
-//! Reservations and volumes: what the master decided, put in force on disk.
+//! Commits the reservations and volumes that the master requests to disk.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -13,32 +13,32 @@ use stout::Time;
 use crate::events::{Effect, Input, VolumeRemoval};
 use crate::{Layout, Workload, records};
 
-/// The wait before a failed attempt is repeated.
+/// The delay before retrying a failed sync.
 pub const SYNC_RETRY_WAIT: Duration = Duration::from_secs(5);
 
-/// Reservations and volumes that are being put in force.
+/// A commit of reservations and volumes that is in progress.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Sync {
-    /// What is in force afterwards.
+    /// The checkpointed resources after the commit.
     pub target: Resources,
-    /// An attempt failed and the next one waits: nobody waits for it.
+    /// Whether the last attempt failed and a retry is scheduled. Launches do not wait for a failed sync.
     pub failed: bool,
-    /// The UUIDs of the operations that have ended when it is done.
+    /// The UUIDs of the operations that this commit completes.
     pub operations: Vec<Vec<u8>>,
-    /// Whether the file with what there is to tell of operations is written, too.
+    /// Whether the checkpoint of terminal operations is also written.
     pub writes_ends: bool,
 }
 
-/// Reservations and volumes that wait to be put in force.
+/// A queued change of reservations and volumes.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Change {
-    /// What is in force afterwards.
+    /// The checkpointed resources after the change.
     pub(crate) target: Resources,
-    /// The UUIDs of the operations that have led to it.
+    /// The UUIDs of the operations that caused the change.
     pub(crate) operations: Vec<Vec<u8>>,
 }
 
-/// What to do on disk so that `target` is in force where `current` was: directories to create and to remove.
+/// Returns the volume directories to create and remove in order to go from `current` to `target`.
 pub fn volume_changes(
     layout: &Layout,
     current: &Resources,
@@ -59,8 +59,8 @@ fn only(resource: &mesos_resources::Resource) -> Resources {
 }
 
 impl Workload {
-    /// Has a change wait for its turn. It takes the place of the one before, unless that destroys a volume which this one has
-    /// again: together they would change nothing, and the new volume would have the data of the old one.
+    /// Queues a change. It is merged with the previous one, unless that destroys a volume that this one
+    /// recreates: merging them would be a no-op, and the new volume would keep the old one's data.
     pub(crate) fn want(&mut self, mut change: Change) {
         if let Some(mut last) = self.changes.pop_back() {
             let is_made_anew = |volume: Resources| !last.target.contains(&volume) && self.stays(&volume);
@@ -74,19 +74,19 @@ impl Workload {
         self.changes.push_back(change);
     }
 
-    /// Whether a volume is in force, and no change destroys it that is under way or waits.
+    /// Returns whether a volume is committed and no in-progress or queued change destroys it.
     pub(crate) fn stays(&self, volume: &Resources) -> bool {
         self.checkpointed.contains(volume) && self.targets().all(|target| target.contains(volume))
     }
 
-    /// What is going to be in force, one after the other.
+    /// Returns the targets of the in-progress and queued changes, in order.
     fn targets(&self) -> impl DoubleEndedIterator<Item = &Resources> {
         let waiting = self.changes.iter().map(|change| &change.target);
         self.syncing.iter().map(|sync| &sync.target).chain(waiting)
     }
 
-    /// Puts the changes in force that wait, and writes down how operations have ended. One after the other: what comes
-    /// meanwhile is done next.
+    /// Commits the queued changes and checkpoints terminal operations. Only one sync runs at a time; changes
+    /// that arrive in the meantime are committed next.
     pub(crate) fn put_in_force(&mut self, out: &mut Vec<Effect>) {
         while self.syncing.is_none() {
             let next = self.changes.pop_front();
@@ -100,7 +100,8 @@ impl Workload {
     fn begin_sync(&mut self, target: Resources, out: &mut Vec<Effect>) {
         let later: BTreeSet<_> = self.changes.iter().flat_map(|change| &change.operations).collect();
         let is_new = target != self.checkpointed;
-        // The file names the resources: as long as there is something in it, it must keep up.
+        // The operations checkpoint includes the resources, so it must be kept in sync with them while it is
+        // not empty.
         let writes_ends = self.ended_changed || is_new && self.ended.values().any(|ended| ended.is_kept());
         let new = self.ended.iter().filter(|(uuid, ended)| !ended.written && !later.contains(uuid));
         let operations: Vec<_> = new.map(|(uuid, _)| uuid.clone()).collect();
@@ -117,7 +118,7 @@ impl Workload {
         out.push(Effect::SyncResources { resources: target, operations: file, content, create, remove });
     }
 
-    /// These operations have ended, and that is on disk.
+    /// Marks terminal operations as checkpointed, and sends their statuses.
     fn tell_new_ends(&mut self, operations: Vec<Vec<u8>>, out: &mut Vec<Effect>) {
         for uuid in operations {
             if let Some(ended) = self.ended.get_mut(&uuid) {
@@ -127,7 +128,8 @@ impl Workload {
         }
     }
 
-    /// The master says what there is to be, as it does to agents that carry out no operations.
+    /// Handles the full set of checkpointed resources, which the master sends to agents that do not apply
+    /// operations themselves.
     pub(crate) fn checkpoint_resources(&mut self, resources: Vec<Resource>, out: &mut Vec<Effect>) {
         match self.check_checkpointed(resources) {
             Ok(target) => {
@@ -141,7 +143,7 @@ impl Workload {
     fn check_checkpointed(&self, resources: Vec<Resource>) -> Result<Resources, String> {
         let target = Resources::from_protos(resources).map_err(|error| error.to_string())?;
         if target.iter().any(|resource| resource.provider_id().is_some()) {
-            return Err("resource providers remember their own".to_owned());
+            return Err("resource providers checkpoint their own resources".to_owned());
         }
         match apply_checkpointed(&self.configured(), &target) {
             Ok(_) => Ok(target),
@@ -173,7 +175,7 @@ impl Workload {
             }
             Err(error) => {
                 out.push(Effect::Note(format!(
-                    "failed to checkpoint resources {resources}, trying again in {} s: {error}",
+                    "failed to checkpoint resources {resources}, retrying in {} s: {error}",
                     SYNC_RETRY_WAIT.as_secs()
                 )));
                 self.ended_changed |= sync.writes_ends;
@@ -186,7 +188,7 @@ impl Workload {
 
     pub(crate) fn retry_sync(&mut self, out: &mut Vec<Effect>) {
         if let Some(sync) = self.syncing.take_if(|sync| sync.failed) {
-            // What has come since may take back what cannot be done.
+            // Merge with the newer changes, which may undo the one that keeps failing.
             let since = std::mem::take(&mut self.changes);
             self.want(Change { target: sync.target, operations: sync.operations });
             since.into_iter().for_each(|change| self.want(change));
@@ -194,18 +196,18 @@ impl Workload {
         }
     }
 
-    /// The reservations and volumes that are in force once all is done that the master asked for.
+    /// Returns the reservations and volumes that result once all requested changes are committed.
     pub(crate) fn wanted_resources(&self) -> Resources {
         self.targets().next_back().unwrap_or(&self.checkpointed).clone()
     }
 
-    /// Whether a launch has to wait until what it may use is known.
+    /// Returns whether launches must wait for a resource change to be committed.
     pub(crate) fn is_syncing(&self) -> bool {
         let changes = |sync: &Sync| !self.changes.is_empty() || sync.target != self.checkpointed;
         self.syncing.as_ref().is_some_and(|sync| !sync.failed && changes(sync))
     }
 
-    /// The resources of the command line.
+    /// Returns the resources from the command line.
     pub(crate) fn configured(&self) -> Resources {
         crate::resources::collect(&self.info.resources)
     }

@@ -1,14 +1,13 @@
-//! How tasks end whose executor is gone.
+//! Determines the terminal status of tasks whose executor has terminated.
 
 use mesos_api::v1::{TaskResourceLimitation, TaskState, task_status::Reason};
 
 use crate::Termination;
 
-/// What is told of tasks whose executor was never started.
-pub(crate) const NEVER_RAN: &str =
-    "The agent ended while the task was being launched; nothing of the task has run";
+/// The status message for tasks whose executor was never started.
+pub(crate) const NEVER_RAN: &str = "The agent exited while the task was being launched; the task never ran";
 
-/// How tasks end whose executor is gone.
+/// The terminal status for the tasks of a terminated executor.
 pub(crate) struct TaskEnd {
     pub(crate) state: TaskState,
     pub(crate) reason: Reason,
@@ -17,8 +16,8 @@ pub(crate) struct TaskEnd {
 }
 
 impl TaskEnd {
-    /// What the end of the container and the agent's own reason say; nothing if the agent ended while
-    /// it launched the executor.
+    /// Combines the container's termination with the agent's own reason for destroying it. Returns `None` if
+    /// the agent exited while launching the executor.
     pub(crate) fn new(
         termination: &Result<Option<Termination>, String>,
         pending: Option<&Termination>,
@@ -26,7 +25,7 @@ impl TaskEnd {
         let found = termination.as_ref().ok().and_then(Option::as_ref);
         let never_ran = match termination {
             Ok(Some(found)) => found.never_ran,
-            // Without a container there is only what the agent found on its own disk.
+            // Without a container, only the agent's checkpoints are available.
             Ok(None) => pending.is_some_and(|pending| pending.never_ran),
             Err(_) => false,
         };
@@ -40,7 +39,7 @@ impl TaskEnd {
         let mut messages: Vec<String> =
             pending.and_then(|pending| pending.message.clone()).into_iter().collect();
         match termination {
-            // Who ended it said why.
+            // The agent's own reason is sufficient.
             Ok(None) | Err(_) if !messages.is_empty() => {}
             Ok(None) => messages.push("Abnormal executor termination: unknown container".to_owned()),
             Err(error) => messages.push(format!("Abnormal executor termination: {error}")),
@@ -57,8 +56,8 @@ impl TaskEnd {
         })
     }
 
-    /// The end of tasks that were on their way when the agent ended: as Mesos tells it of those that
-    /// an executor did not get because the agent restarted.
+    /// Returns the status for tasks that were being launched when the agent exited. It matches what Mesos
+    /// reports for tasks that an executor did not receive because the agent restarted.
     pub(crate) fn never_ran(lost: TaskState) -> Self {
         let (reason, message) = (Reason::AgentRestarted, NEVER_RAN.to_owned());
         TaskEnd { state: lost, reason, message, limitation: None }

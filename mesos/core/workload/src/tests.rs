@@ -1,4 +1,5 @@
-//! The rules about launching, killing, ending and recovering, as lists of inputs and effects.
+//! Tests of launching, killing, termination and recovery, written as sequences of inputs and expected
+//! effects.
 
 mod damaged_resources;
 mod ending;

@@ -1,4 +1,4 @@
-//! Status updates on their way from executors, or the agent itself, to the update streams.
+//! Routes status updates from executors and the agent itself to the status update manager.
 
 use mesos_api::internal::{ReconcileTasksMessage, StatusUpdate};
 use mesos_api::v1::{
@@ -16,16 +16,16 @@ use crate::model::{ExecutorState, has_capability};
 use crate::workload::key_of;
 use crate::{Phase, Workload};
 
-/// Whether an update survives a restart.
+/// Whether an update is checkpointed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Keep {
-    /// If its executor does.
+    /// Checkpointed if its executor is.
     LikeItsExecutor,
-    /// Not: the task is not on disk.
+    /// Never checkpointed, because the task is not on disk.
     Never,
 }
 
-/// What becomes of a task, as its framework reads it.
+/// The state, reason and message of an agent-generated status update.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Fate<'a> {
     pub(crate) state: TaskState,
@@ -34,7 +34,7 @@ pub(crate) struct Fate<'a> {
 }
 
 impl Workload {
-    /// An update that the agent makes itself.
+    /// Creates an agent-generated status update.
     pub(crate) fn agent_update(
         &mut self,
         framework: &FrameworkId,
@@ -67,7 +67,7 @@ impl Workload {
         }
     }
 
-    /// An update as an executor sent it.
+    /// Handles a status update from an executor.
     pub(crate) fn executor_update(
         &mut self,
         mut update: StatusUpdate,
@@ -92,7 +92,7 @@ impl Workload {
         if update.status.state() == TaskState::TaskStaging {
             let id = &executor.value;
             out.push(Effect::Note(format!(
-                "executor '{id}' sent TASK_STAGING, which is not allowed: it ends"
+                "shutting down executor '{id}': it sent TASK_STAGING, which is not allowed"
             )));
             self.end_executor(&framework, id, out);
             return;
@@ -108,8 +108,8 @@ impl Workload {
     }
 
     fn check_update(&self, update: &StatusUpdate) -> Result<Uuid, String> {
-        let uuid = update.uuid.as_deref().ok_or("it has no uuid")?;
-        let uuid = Uuid::from_slice(uuid).map_err(|error| format!("its uuid is none: {error}"))?;
+        let uuid = update.uuid.as_deref().ok_or("it has no UUID")?;
+        let uuid = Uuid::from_slice(uuid).map_err(|error| format!("its UUID is invalid: {error}"))?;
         if update.slave_id != self.info.id || update.status.agent_id != self.info.id {
             return Err("it is for another agent".to_owned());
         }
@@ -123,7 +123,8 @@ impl Workload {
     }
 
     pub(crate) fn annotated(&mut self, update: StatusUpdate, executor: &ExecutorId, out: &mut Vec<Effect>) {
-        // Whoever sent it is told once the streams have it, or now if they will not get it.
+        // The sender gets its acknowledgement once the manager accepts the update, or now if the update is
+        // rejected.
         let (framework, task) = (update.framework_id.clone(), update.status.task_id.clone());
         let uuid = update.uuid.as_deref().and_then(|bytes| Uuid::from_slice(bytes).ok());
         let taken = self.status_update(update, out);
@@ -132,7 +133,8 @@ impl Workload {
         }
     }
 
-    /// Records the new state of a task and hands the update to the streams; says whether it did.
+    /// Records a task's new state and passes the update to the status update manager. Returns `false` if the
+    /// update was rejected.
     pub(crate) fn status_update(&mut self, update: StatusUpdate, out: &mut Vec<Effect>) -> bool {
         self.take_update(update, Keep::LikeItsExecutor, out)
     }
@@ -143,7 +145,7 @@ impl Workload {
         let layout = self.layout.clone();
         let terminal = is_terminal(update.status.state());
         let Some(executor) = self.holder_mut(&framework, &task) else {
-            // The master knows the task, or does not count on it: it decides.
+            // The agent does not know the task, so forward the update and let the master decide.
             out.push(Effect::Count(Count::ValidUpdate));
             out.push(Effect::Update { update: Box::new(update), file: None, shrink: None });
             return true;
@@ -160,7 +162,8 @@ impl Workload {
         let key = key_of(executor);
         let kept = executor.checkpoint && keep == Keep::LikeItsExecutor;
         let file = kept.then(|| layout.task_updates(run_id(&agent, &key), &task.value));
-        // The master may offer what the task had as soon as it knows.
+        // Shrink the container first, because the master may reoffer the task's resources as soon as it sees
+        // the update.
         let living = executor.state != ExecutorState::Terminated;
         let shrink = (terminal && living).then(|| (key.container, executor.allocated().to_protos()));
         out.push(Effect::Count(Count::ValidUpdate));
@@ -206,7 +209,7 @@ impl Workload {
         out.push(send(framework, executor, &found.link, event));
     }
 
-    /// The master counts by what was forwarded last, also after a restart of its own.
+    /// Records the last forwarded update, which the master relies on, including after a failover.
     pub(crate) fn forwarded(&mut self, update: &StatusUpdate) {
         if let Some(executor) = self.holder_mut(&update.framework_id, &update.status.task_id) {
             let id = &update.status.task_id.value;
@@ -218,7 +221,8 @@ impl Workload {
         }
     }
 
-    /// An end that is acknowledged is not sent again. A master who heard of the task after that would wait for it for ever.
+    /// Excludes a task from reregistration once its terminal update is acknowledged. That update is not
+    /// resent, so a master that learned of the task afterward would wait for it forever.
     pub(crate) fn acknowledging(&mut self, framework: &FrameworkId, task: &TaskId, uuid: Uuid) {
         let Some(executor) = self.holder_mut(framework, task) else { return };
         let Some(ended) = executor.terminated.get(&task.value) else { return };
@@ -246,7 +250,7 @@ impl Workload {
         self.remove_framework_if_idle(framework, out);
     }
 
-    /// Ends tasks for the master that it counts on and that are not here.
+    /// Sends terminal updates for tasks that the master expects but the agent does not have.
     pub(crate) fn reconcile(
         &mut self,
         messages: Vec<ReconcileTasksMessage>,
@@ -260,7 +264,7 @@ impl Workload {
             for status in message.statuses {
                 let state = match status.state() {
                     _ if !aware => TaskState::TaskLost,
-                    // TASK_DROPPED would say that nothing of it has run.
+                    // TASK_DROPPED would imply that the task never ran.
                     TaskState::TaskStarting | TaskState::TaskRunning | TaskState::TaskKilling => {
                         TaskState::TaskGone
                     }

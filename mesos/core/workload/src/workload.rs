@@ -14,23 +14,23 @@ use crate::paths::{Layout, RunId, container_text};
 use crate::sync::{Change, Sync};
 use crate::{Options, Provided};
 
-/// How an agent stands to its master.
+/// The agent's lifecycle phase.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
-    /// Executors of before a restart have time to come back.
+    /// The agent is waiting for recovered executors to reregister.
     Recovering,
-    /// There is no master, or it does not know this agent yet.
+    /// There is no master, or the agent has not registered with it yet.
     Disconnected,
-    /// The master gives it work.
+    /// The agent is registered and accepts tasks.
     Running,
-    /// Everything is being shut down.
+    /// The agent is shutting down.
     Terminating,
 }
 
-/// The model of an agent: its frameworks, executors and tasks, and what becomes of them.
+/// The agent's state machine: its frameworks, executors and tasks, and their lifecycles.
 ///
-/// Cloning it is cheap and gives a picture that later inputs do not change: frameworks and executors are
-/// shared until one of the two copies changes them.
+/// Cloning is cheap and produces a snapshot that later inputs do not affect, because frameworks and executors
+/// are copy-on-write.
 #[derive(Debug, Clone)]
 pub struct Workload {
     pub(crate) options: Options,
@@ -42,25 +42,25 @@ pub struct Workload {
     pub(crate) checkpointed: Resources,
     pub(crate) total: Resources,
     pub(crate) syncing: Option<Sync>,
-    /// What is put in force after that, in this order.
+    /// The changes to commit after the one in progress, in order.
     pub(crate) changes: VecDeque<Change>,
     pub(crate) resource_version: Vec<u8>,
     pub(crate) ids: Ids,
     pub(crate) launches: u64,
     pub(crate) providers: BTreeMap<String, Arc<Provided>>,
-    /// The ids of providers that never come back.
+    /// The IDs of permanently removed providers.
     pub(crate) removed_providers: Arc<BTreeSet<String>>,
-    /// What is lent and can be lent, if anybody has said so.
+    /// The total revocable resources, or `None` if there has been no estimate.
     pub(crate) oversubscribed: Option<Resources>,
-    /// Operations that have ended here, by UUID, until that is acknowledged.
+    /// Unacknowledged terminal operations, by UUID.
     pub(crate) ended: BTreeMap<Vec<u8>, Arc<Ended>>,
-    /// Whether what is on disk of them is outdated.
+    /// Whether the checkpoint of terminal operations is out of date.
     pub(crate) ended_changed: bool,
 }
 
 impl Workload {
-    /// An agent without any work. `info.resources` are those of the command line, `seed` is what all
-    /// identities are made from.
+    /// Creates an empty model. `info.resources` are the resources from the command line, and `seed`
+    /// determines all generated IDs.
     pub fn new(options: Options, info: AgentInfo, seed: [u8; 32]) -> Self {
         let mut ids = Ids::new(seed);
         let total = crate::resources::collect(&info.resources);
@@ -86,62 +86,62 @@ impl Workload {
         }
     }
 
-    /// How it was set up.
+    /// Returns the model's options.
     pub fn options(&self) -> &Options {
         &self.options
     }
 
-    /// Where its files are.
+    /// Returns the layout of the work directory.
     pub fn layout(&self) -> &Layout {
         &self.layout
     }
 
-    /// The agent's description, with its id once it has one.
+    /// Returns the agent info, which includes the ID once the agent has one.
     pub fn info(&self) -> &AgentInfo {
         &self.info
     }
 
-    /// How it stands to its master.
+    /// Returns the agent's lifecycle phase.
     pub fn phase(&self) -> Phase {
         self.phase
     }
 
-    /// The frameworks that have something here, by id.
+    /// Returns the active frameworks, by ID.
     pub fn frameworks(&self) -> &BTreeMap<String, Arc<Framework>> {
         &self.frameworks
     }
 
-    /// The frameworks that had, oldest first.
+    /// Returns the completed frameworks, oldest first.
     pub fn completed_frameworks(&self) -> &VecDeque<Arc<Framework>> {
         &self.completed
     }
 
-    /// The reservations and volumes in force.
+    /// Returns the committed reservations and volumes.
     pub fn checkpointed_resources(&self) -> &Resources {
         &self.checkpointed
     }
 
-    /// All resources, with reservations and volumes.
+    /// Returns the agent's own resources, with reservations and volumes applied.
     pub fn total(&self) -> &Resources {
         &self.total
     }
 
-    /// What is used, tasks on their way included.
+    /// Returns the allocated resources, including those of pending launches.
     pub fn used(&self) -> Resources {
         self.frameworks.values().map(|framework| framework.allocated()).sum()
     }
 
-    /// A framework that has something here.
+    /// Returns an active framework.
     pub fn framework(&self, id: &FrameworkId) -> Option<&Framework> {
         self.frameworks.get(&id.value).map(Arc::as_ref)
     }
 
-    /// An executor that is not gone.
+    /// Returns an executor that has not completed.
     pub fn executor(&self, framework: &FrameworkId, executor: &ExecutorId) -> Option<&Executor> {
         self.framework(framework)?.executors.get(&executor.value).map(Arc::as_ref)
     }
 
-    /// The executor whose root container this is.
+    /// Returns the executor that runs in a root container, and its framework.
     pub fn executor_in(&self, container: &str) -> Option<(&Framework, &Executor)> {
         self.frameworks.values().find_map(|framework| {
             let executor =
@@ -150,7 +150,7 @@ impl Workload {
         })
     }
 
-    /// All tasks that have not ended.
+    /// Returns all launched tasks that have not terminated.
     pub fn live_tasks(&self) -> impl Iterator<Item = (&Framework, &Executor, &mesos_api::v1::Task)> {
         self.frameworks.values().flat_map(|framework| {
             framework.executors.values().flat_map(move |executor| {
@@ -159,7 +159,7 @@ impl Workload {
         })
     }
 
-    /// Feeds one event to the model; what the caller must now do is appended to `out`.
+    /// Applies one input to the model, and appends the resulting effects to `out`.
     pub fn apply(&mut self, input: Input, now: Time, out: &mut Vec<Effect>) {
         match input {
             Input::Registered(id) => self.registered(id, out),
@@ -252,13 +252,13 @@ impl Workload {
         self.framework_mut(framework)?.executors.get_mut(executor).map(Arc::make_mut)
     }
 
-    /// The executor, if it is still this run of it.
+    /// Returns the executor if `run` is still its current run.
     pub(crate) fn run_mut(&mut self, run: &RunKey) -> Option<&mut Executor> {
         self.executor_mut(&run.framework, &run.executor.value)
             .filter(|executor| executor.container_id == run.container)
     }
 
-    /// The executor that holds a task.
+    /// Returns the executor of a task.
     pub(crate) fn holder_mut(&mut self, framework: &FrameworkId, task: &TaskId) -> Option<&mut Executor> {
         let framework = self.framework_mut(framework)?;
         let id = framework.executor_of(&task.value)?.id().to_owned();
@@ -269,7 +269,7 @@ impl Workload {
         self.framework(framework).is_some_and(|framework| framework.has(Type::PartitionAware))
     }
 
-    /// Paths below an executor that nobody uses any more.
+    /// Returns the paths of an executor that can be garbage collected.
     pub(crate) fn executor_garbage(&self, executor: &Executor, whole: bool, fresh: bool) -> Vec<Garbage> {
         let agent = self.agent_id().value;
         let framework = &executor.framework_id.value;
@@ -288,12 +288,12 @@ impl Workload {
         paths.into_iter().map(|path| Garbage { path, fresh }).collect()
     }
 
-    /// Moves an executor that has ended to the completed ones.
+    /// Moves a terminated executor to its framework's completed executors.
     pub(crate) fn remove_executor(&mut self, framework: &FrameworkId, executor: &str, out: &mut Vec<Effect>) {
         let completed_max = self.options.completed_executors_max;
         let Some(found) = self.framework_mut(framework) else { return };
         let Some(executor) = found.executors.remove(executor) else { return };
-        // Somebody is about to launch the executor again: its directory is in use.
+        // If the executor is about to be relaunched, its directory is still in use.
         let whole = !found.launches.iter().any(|launch| launch.executor.executor_id.value == executor.id());
         found.completed.push_back(Arc::clone(&executor));
         while found.completed.len() > completed_max {
@@ -314,7 +314,7 @@ impl Workload {
         out.push(Effect::Collect(self.executor_garbage(&executor, whole, true)));
     }
 
-    /// Drops a framework once nothing runs or waits for it.
+    /// Removes a framework that has no executors and no pending launches.
     pub(crate) fn remove_framework_if_idle(&mut self, id: &FrameworkId, out: &mut Vec<Effect>) {
         if !self.frameworks.get(&id.value).is_some_and(|framework| framework.is_idle()) {
             return;
@@ -343,7 +343,7 @@ impl Workload {
     fn registered(&mut self, id: AgentId, out: &mut Vec<Effect>) {
         if let Some(known) = self.info.id.as_ref().filter(|known| **known != id) {
             out.push(Effect::Fatal(format!(
-                "registered but got wrong id {}, expected {}",
+                "registered but got wrong ID {}, expected {}",
                 id.value, known.value
             )));
             return;

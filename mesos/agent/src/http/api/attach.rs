@@ -1,4 +1,4 @@
-//! The calls that read what a container prints and write what it reads: streams in both directions.
+//! Streaming calls that attach to the input and output of a container.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -24,22 +24,22 @@ use super::nested::{authorize, config, container_of, launched, not_found};
 use super::{Incoming, gate};
 use crate::http::Refused;
 
-/// So much of the output may wait for a client: it goes no faster than that reads.
+/// The maximum amount of output buffered for a client. Beyond it, a slow client applies backpressure.
 const PENDING_BYTES_MAX: usize = 1 << 20;
 
-/// How long a client that was refused may take to be forgotten.
+/// How long to wait for the container to release the input of a rejected client.
 const LEAVE_WAIT_MAX: Duration = Duration::from_secs(1);
 
-/// A way to a container that somebody asks for.
+/// Attaches to the I/O of the requested container.
 async fn attachment(incoming: &Incoming, id: &ContainerId) -> Result<Attachment, Refused> {
     incoming.view.containerizer.attach(id).await.map_err(|error| match ContainerError::of(&error) {
-        // Mesos looks for the executor only, and fails then.
+        // Mesos returns 404 only if the executor is unknown, and otherwise fails with an internal error.
         Some(ContainerError::Unknown { .. }) if incoming.view.owner(id).is_none() => not_found(id),
         _ => gate::failed(&error),
     })
 }
 
-/// What is to be answered when there is no way to go on.
+/// Converts an attach error into an error response.
 fn refused(error: AttachError) -> Refused {
     let text = error.to_string();
     match error {
@@ -49,19 +49,20 @@ fn refused(error: AttachError) -> Refused {
     }
 }
 
-/// `ATTACH_CONTAINER_OUTPUT`: what the container prints from now on.
+/// Handles `ATTACH_CONTAINER_OUTPUT`: streams the container's output from now on.
 pub(super) async fn output(incoming: Incoming, call: Call) -> Result<Response, Refused> {
     let id = container_of(&call)?;
     authorize(&incoming, Action::AttachContainerOutput, &id, None).await?;
     let output = attachment(&incoming, &id).await?.output().await.map_err(refused)?;
     let relay = Relay::of(&incoming);
     let (stream, response) = relay.open();
-    // It ends with the stream.
+    // The task exits when the stream closes.
     let _running = incoming.agent.node().run(relay.run(output, stream));
     Ok(incoming.media.answer.label(response))
 }
 
-/// `LAUNCH_NESTED_CONTAINER_SESSION`: a container that lives no longer than the answer.
+/// Handles `LAUNCH_NESTED_CONTAINER_SESSION`: launches a container that is destroyed when the response stream
+/// closes.
 pub(super) async fn session(incoming: Incoming, call: Call) -> Result<Response, Refused> {
     let id = container_of(&call)?;
     let launch = call.launch_nested_container_session.unwrap_or_default();
@@ -77,13 +78,13 @@ pub(super) async fn session(incoming: Incoming, call: Call) -> Result<Response, 
     let (answer, answered) = oneshot::channel();
     let session =
         Session { containerizer: Arc::clone(&incoming.view.containerizer), id, relay: Relay::of(&incoming) };
-    // Whoever asks may leave at any time, also while the container is being launched.
+    // Run in a separate task, because the client may disconnect at any time, even during the launch.
     let _running = incoming.agent.node().run(session.run(config, answer));
     let response = answered.await.map_err(|_| gate::failed(&FutureError::Abandoned))??;
     Ok(incoming.media.answer.label(response))
 }
 
-/// A session on its way.
+/// A nested container session in progress.
 struct Session {
     containerizer: Arc<dyn Containerizer>,
     id: ContainerId,
@@ -111,7 +112,7 @@ impl Session {
         match attached.await {
             Ok(output) => {
                 let (stream, response) = self.relay.open();
-                // Without anybody to get the answer the stream has ended.
+                // If the client is gone, dropping the response closes the stream.
                 let _ = answer.send(Ok(response));
                 self.relay.run(output, stream).await;
             }
@@ -119,14 +120,14 @@ impl Session {
                 let _ = answer.send(Err(refused));
             }
         }
-        info!(container = ?self.id.value, "a session has ended");
+        info!(container = ?self.id.value, "nested container session finished");
         if let Err(error) = self.containerizer.destroy(&self.id).await {
-            warn!(container = ?self.id.value, %error, "the container of a session cannot be destroyed");
+            warn!(container = ?self.id.value, %error, "failed to destroy the session's container");
         }
     }
 }
 
-/// Hands the output of a container to a client.
+/// Relays a container's output to a client.
 struct Relay {
     content_type: ContentType,
     clock: Clock,
@@ -146,7 +147,7 @@ impl Relay {
         EventStream::open(self.content_type, PENDING_BYTES_MAX)
     }
 
-    /// Ready when the container has ended, or the client is gone.
+    /// Relays output until the container exits or the client disconnects.
     async fn run(self, mut output: ContainerOutput, stream: EventStream) {
         let mut closed = std::pin::pin!(stream.closed());
         let mut heartbeat = self.clock.sleep(self.heartbeat_interval);
@@ -193,8 +194,8 @@ fn record(output: Output) -> ProcessIo {
     ProcessIo { r#type: Some(process_io::Type::Data as i32), data: Some(data), ..ProcessIo::default() }
 }
 
-/// `ATTACH_CONTAINER_INPUT`: the first record names the container, all others are for it. Answered when
-/// all was written, or the container has ended.
+/// Handles `ATTACH_CONTAINER_INPUT`. The first record identifies the container, and the others carry its
+/// input. Responds once all input is written or the container exits.
 pub(super) async fn input(incoming: Incoming, call: Call, records: Records) -> Result<Response, Refused> {
     let attach = call.attach_container_input.clone().unwrap_or_default();
     if attach.r#type() != attach_container_input::Type::ContainerId {
@@ -205,7 +206,7 @@ pub(super) async fn input(incoming: Incoming, call: Call, records: Records) -> R
     let mut input = attachment(&incoming, &id).await?.input().await.map_err(refused)?;
     let written = write_all(&mut input, records).await;
     if written.is_err() {
-        // Whoever comes next is to find the place free.
+        // Release the input so that the next client can attach.
         let leave = async { input.finish().await.is_ok() && input.answer().await.is_ok() };
         let _ = tokio::time::timeout(LEAVE_WAIT_MAX, leave).await;
     }
@@ -215,7 +216,7 @@ pub(super) async fn input(incoming: Incoming, call: Call, records: Records) -> R
 async fn write_all(input: &mut ContainerInput, mut records: Records) -> Result<(), Refused> {
     loop {
         let record = tokio::select! {
-            // What is still to come is for nobody.
+            // The container has already responded, so any remaining input is discarded.
             answer = input.answer() => return answer.map_err(refused),
             record = records.next::<Call>() => record?,
         };
@@ -232,18 +233,18 @@ async fn write_all(input: &mut ContainerInput, mut records: Records) -> Result<(
             return input.answer().await.map_err(refused);
         }
     }
-    // One that has ended meanwhile has answered.
+    // If the container has exited in the meantime, its response is already available.
     let _ = input.finish().await;
     input.answer().await.map_err(refused)
 }
 
-/// What one record says.
+/// The content of one input record.
 #[derive(Debug, PartialEq)]
 enum Typed {
-    /// Nothing means the end.
+    /// Bytes for stdin. Empty data means EOF.
     Data(Vec<u8>),
     Size(WindowSize),
-    /// The client is still there.
+    /// A heartbeat from the client.
     Nothing,
 }
 
@@ -305,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn records_are_data_sizes_and_signs_of_life() {
+    fn parses_data_window_size_and_heartbeat_records() {
         let data = r#"{"type":"DATA","data":{"type":"STDIN","data":"aGk="}}"#;
         assert_eq!(read(data), Ok(Typed::Data(b"hi".to_vec())));
         assert_eq!(read(r#"{"type":"DATA","data":{"type":"STDIN","data":""}}"#), Ok(Typed::Data(Vec::new())));
@@ -317,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_record_lacks_is_named() {
+    fn error_names_the_missing_record_field() {
         for (process_io, named) in [
             ("{}", "'process_io.type'"),
             (r#"{"type":"DATA"}"#, "'process_io.data'"),

@@ -1,5 +1,4 @@
-//! The calls about containers: those of executors, nested and standalone ones. Those that are attached to are next
-//! door.
+//! Calls that manage executor, nested and standalone containers. The streaming calls are in `attach`.
 
 use libprocess::FutureError;
 use libprocess::http::Response;
@@ -17,7 +16,7 @@ use super::{Incoming, validation};
 use crate::http::containers::{self, Select};
 use crate::http::{Refused, gate};
 
-/// What is asked of a container, for nested ones and for others.
+/// An operation on a nested or standalone container.
 #[derive(Debug, Clone, Copy)]
 enum Deed {
     Launch,
@@ -41,7 +40,7 @@ impl Deed {
     }
 }
 
-/// The container of a call; validation saw to it that there is one.
+/// Returns the container ID of a call. Validation guarantees that there is one.
 pub(super) fn container_of(call: &Call) -> Result<ContainerId, Refused> {
     let id = validation::container_id(call);
     id.cloned().ok_or_else(|| Response::bad_request("Expecting 'container_id' to be present"))
@@ -68,7 +67,7 @@ pub(super) async fn authorize(
         return Err(Response::forbidden(""));
     }
     match command {
-        // One that names no user runs as that of the container around it.
+        // A command without a user runs as the user of the parent container.
         Some(command) if command.user.is_some() && !gate::subject(&incoming.request).claims.is_empty() => {
             may_run(incoming, id, command).await
         }
@@ -76,9 +75,9 @@ pub(super) async fn authorize(
     }
 }
 
-/// An executor runs things as those users as whom its framework may run tasks.
+/// Checks that the executor's framework is authorized to run tasks as the command's user.
 async fn may_run(incoming: &Incoming, id: &ContainerId, command: &CommandInfo) -> Result<(), Refused> {
-    // What has no executor is started for a resource provider.
+    // A container without an executor is launched for a resource provider.
     let Some((framework, _)) = incoming.view.owner(id) else { return Ok(()) };
     let subject = Subject::maybe_named(framework.info.principal.as_deref());
     let task = TaskInfo { command: Some(command.clone()), ..TaskInfo::default() };
@@ -93,7 +92,7 @@ pub(super) fn not_found(id: &ContainerId) -> Refused {
     Response::not_found().with_text(format!("Container {} cannot be found", container_text(id)))
 }
 
-/// What a launch asks for.
+/// The parameters of a launch call.
 struct Wanted {
     command: CommandInfo,
     container: Option<ContainerInfo>,
@@ -122,7 +121,7 @@ pub(super) async fn launch(incoming: Incoming, call: Call) -> Result<Response, R
     Ok(Response::accepted())
 }
 
-/// What the agent adds to what was asked for.
+/// Builds the container configuration from the request and the agent's settings.
 pub(super) fn config(
     incoming: &Incoming,
     id: &ContainerId,
@@ -136,7 +135,8 @@ pub(super) fn config(
     ContainerConfig { user, container, standalone, ..ContainerConfig::new(command, directory) }
 }
 
-/// Whether a container is new; what was wrong with it is most likely the fault of who asked for it.
+/// Returns whether the container was newly launched. Launch errors map to 400, because the request is the
+/// most likely cause.
 pub(super) fn launched(launched: Result<Launched, FutureError>) -> Result<bool, Refused> {
     match launched {
         Ok(Launched::New) => Ok(true),
@@ -146,7 +146,8 @@ pub(super) fn launched(launched: Result<Launched, FutureError>) -> Result<bool, 
     }
 }
 
-/// A standalone container uses what nobody else counts on; a nested one a part of what its root has.
+/// Validates the resources of a launch. A standalone container may not use reserved or revocable resources or
+/// volumes; a nested container uses part of its root container's resources.
 fn check_resources(id: &ContainerId, resources: &[Resource]) -> Result<(), String> {
     if resources.is_empty() {
         return Ok(());
@@ -159,7 +160,8 @@ fn check_resources(id: &ContainerId, resources: &[Resource]) -> Result<(), Strin
     for resource in &all {
         if resource.is_reserved() || resource.is_revocable() || resource.is_persistent_volume() {
             return Err(format!(
-                "Resource {resource} cannot be used by a standalone container: it is reserved, revocable or a volume"
+                "Resource {resource} cannot be used by a standalone container: it is reserved, revocable \
+                 or a persistent volume"
             ));
         }
     }
@@ -195,7 +197,7 @@ pub(super) async fn kill(incoming: Incoming, call: Call) -> Result<Response, Ref
     let nested = call.kill_nested_container.and_then(|kill| kill.signal);
     let number = nested.or(call.kill_container.and_then(|kill| kill.signal));
     let signal = number.map_or(Ok(Signal::SIGKILL), Signal::try_from);
-    let signal = signal.map_err(|_| Response::bad_request("there is no such signal"))?;
+    let signal = signal.map_err(|_| Response::bad_request("invalid signal number"))?;
     let found = incoming.view.containerizer.kill(&id, signal).await.map_err(|error| gate::failed(&error))?;
     if found { Ok(Response::ok()) } else { Err(not_found(&id)) }
 }

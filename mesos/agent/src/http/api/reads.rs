@@ -1,4 +1,4 @@
-//! The calls that show the agent itself.
+//! Calls about the agent itself: health, flags, metrics, logging, files and resource providers.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -27,7 +27,7 @@ fn of(r#type: Type) -> Message {
     Message { r#type: Some(r#type as i32), ..Message::default() }
 }
 
-/// An agent that answers is healthy.
+/// Always reports healthy, since the agent was able to respond.
 pub(super) fn health(incoming: &Incoming) -> Response {
     incoming.answer(&Message { get_health: Some(GetHealth { healthy: true }), ..of(Type::GetHealth) })
 }
@@ -61,13 +61,13 @@ pub(super) async fn flags(incoming: Incoming) -> Result<Response, Refused> {
     Ok(incoming.answer(&Message { get_flags: Some(get_flags), ..of(Type::GetFlags) }))
 }
 
-/// All metrics of the process. Those that are not there within the timeout are left out.
+/// Returns all metrics of the process. Metrics that are not ready within the timeout are omitted.
 pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Response, Refused> {
     endpoint::authorize(&*incoming.view.setup.authorizer, &incoming.request, endpoint::METRICS).await?;
     let timeout = match call.timeout.map(|timeout| u64::try_from(timeout.nanoseconds)) {
         None => None,
         Some(Ok(nanoseconds)) => Some(Duration::from_nanos(nanoseconds)),
-        Some(Err(_)) => return Err(Response::bad_request("'get_metrics.timeout' is negative")),
+        Some(Err(_)) => return Err(Response::bad_request("'get_metrics.timeout' must not be negative")),
     };
     let snapshot = incoming.agent.node().metrics().snapshot(timeout).await;
     let metrics = snapshot.into_iter().map(|(name, value)| Metric { name, value: Some(value) });
@@ -86,7 +86,7 @@ pub(super) async fn set_logging_level(
     call: SetLoggingLevel,
 ) -> Result<Response, Refused> {
     let Ok(nanoseconds) = u64::try_from(call.duration.nanoseconds) else {
-        return Err(Response::bad_request("'set_logging_level.duration' is negative"));
+        return Err(Response::bad_request("'set_logging_level.duration' must not be negative"));
     };
     gate::allowed(&incoming.view, &incoming.request, Action::SetLogLevel).await?;
     let set = incoming.view.setup.logging.set_level(call.level, Duration::from_nanos(nanoseconds)).await;
@@ -109,11 +109,12 @@ pub(super) async fn read_file(incoming: Incoming, call: ReadFile) -> Result<Resp
     Ok(incoming.answer(&Message { read_file, ..of(Type::ReadFile) }))
 }
 
-/// Adds, changes or removes a provider of the agent's configuration.
+/// Adds, updates or removes the configuration of a local resource provider.
 pub(super) async fn resource_provider_config(incoming: Incoming, call: Call) -> Result<Response, Refused> {
     gate::allowed(&incoming.view, &incoming.request, Action::ModifyResourceProviderConfig).await?;
     let Some(providers) = &incoming.view.setup.local_providers else {
-        let text = "The agent has no directory for this: it needs the flag --resource_provider_config_dir";
+        let text = "Resource provider configurations cannot be modified: the agent was started without \
+             --resource_provider_config_dir";
         return Err(Response::internal_server_error(text));
     };
     let changed = match call.r#type() {
@@ -142,14 +143,14 @@ pub(super) async fn resource_provider_config(incoming: Incoming, call: Call) -> 
     }
 }
 
-/// Removes a provider that is away, for good.
+/// Permanently removes a disconnected resource provider.
 pub(super) async fn mark_resource_provider_gone(
     incoming: Incoming,
     call: MarkResourceProviderGone,
 ) -> Result<Response, Refused> {
     gate::allowed(&incoming.view, &incoming.request, Action::ModifyResourceProviderConfig).await?;
     let id = call.resource_provider_id;
-    // The authorizer may have taken its time.
+    // Read the current state, because authorization may have taken a while.
     let (manager, is_used) = gate::ask(&incoming.agent, {
         let id = id.clone();
         move |agent, _cx| (agent.providers.clone(), agent.workload.uses_resources_of(&id))
@@ -161,12 +162,14 @@ pub(super) async fn mark_resource_provider_gone(
             "The resource provider {id} is in use by a task or an executor"
         )));
     }
-    // It would be back at once as a new one, and offer the volumes that it had to anybody.
+    // A local provider would immediately resubscribe with a new ID and offer its old volumes to any
+    // framework.
     if let Some(local) = &incoming.view.setup.local_providers
         && let Some((kind, name)) = manager.name_of(&id).await
         && local.has(&kind, &name).await
     {
-        let text = format!("The agent runs the resource provider '{name}': remove its configuration first");
+        let text =
+            format!("The resource provider '{name}' is run by the agent; remove its configuration first");
         return Err(Response::conflict(text));
     }
     match manager.remove(id).await.map_err(|error| gate::failed(&error))? {

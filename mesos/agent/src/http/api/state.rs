@@ -1,4 +1,4 @@
-//! The calls that show frameworks, executors and tasks.
+//! Calls that return frameworks, executors, tasks and operations.
 
 use libprocess::http::Response;
 use mesos_api::v1::agent::Response as Message;
@@ -14,7 +14,7 @@ use super::Incoming;
 use crate::http::view::{VIEW, View, Visibility};
 use crate::http::{Refused, gate};
 
-/// Puts an answer together from what its asker may see.
+/// Builds a response from the state that the client is authorized to view.
 pub(super) async fn answer(
     incoming: Incoming,
     of: impl FnOnce(&View, &Visibility) -> Message + Send + 'static,

@@ -1,11 +1,11 @@
-//! What a call has to say.
+//! Validation of operator API calls.
 
 use mesos_api::v1::ContainerId;
 use mesos_api::v1::agent::Call;
 use mesos_api::v1::agent::call::{AttachContainerInput, Type, attach_container_input};
 use mesos_workload::paths::check_id;
 
-/// Checks that a call has the part that its type needs, and what is said there about containers.
+/// Checks that a call has the field that its type requires, and that its container ID is valid.
 pub(super) fn call(call: &Call) -> Result<(), String> {
     parts(call)?;
     if let Some(attach) = &call.attach_container_input {
@@ -28,7 +28,7 @@ pub(super) fn call(call: &Call) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks the first record of a stream of input, which names the container.
+/// Validates the first record of an input stream, which identifies the container.
 fn input(attach: &AttachContainerInput) -> Result<(), String> {
     match attach.r#type {
         None => Err("Expecting 'attach_container_input.type' to be present".to_owned()),
@@ -45,7 +45,7 @@ fn input(attach: &AttachContainerInput) -> Result<(), String> {
     }
 }
 
-/// Checks that a call has the part that its type needs.
+/// Checks that a call has the field that its type requires.
 fn parts(call: &Call) -> Result<(), String> {
     mesos_daemon::check_call!(call, Type,
         none: Unknown GetHealth GetFlags GetVersion GetLoggingLevel GetState GetContainers
@@ -72,7 +72,7 @@ fn parts(call: &Call) -> Result<(), String> {
     )
 }
 
-/// The container that a call is about.
+/// Returns the ID of the container that a call refers to.
 pub(super) fn container_id(call: &Call) -> Option<&ContainerId> {
     match call.r#type() {
         Type::LaunchNestedContainer => call.launch_nested_container.as_ref().map(|it| &it.container_id),
@@ -94,10 +94,11 @@ pub(super) fn container_id(call: &Call) -> Option<&ContainerId> {
     }
 }
 
-/// How deep containers may be nested in a request; more is a mistake, or malice.
+/// The maximum container nesting depth in a request. Anything deeper is a mistake or an attack.
 const DEPTH_MAX: usize = 32;
 
-/// Checks an id and those above it: they become directories, and parts of each other's names.
+/// Validates a container ID and its ancestors, which are used as directory names and joined into compound
+/// names.
 fn check_container_id(id: &ContainerId) -> Result<(), String> {
     let mut next = Some(id);
     for _ in 0..DEPTH_MAX {
@@ -108,7 +109,7 @@ fn check_container_id(id: &ContainerId) -> Result<(), String> {
         }
         next = id.parent.as_deref();
     }
-    Err(format!("containers are nested more than {DEPTH_MAX} deep"))
+    Err(format!("container nesting exceeds the maximum depth of {DEPTH_MAX}"))
 }
 
 #[cfg(test)]
@@ -120,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn each_call_needs_its_part() {
+    fn calls_with_missing_or_invalid_fields_are_rejected() {
         for (json, expected) in [
             ("{}", "Expecting 'type' to be present"),
             (r#"{"type":"GET_METRICS"}"#, "Expecting 'get_metrics' to be present"),
@@ -144,7 +145,7 @@ mod tests {
             ),
             (
                 r#"{"type":"KILL_CONTAINER","kill_container":{"container_id":{"value":"a","parent":{"value":".."}}}}"#,
-                "'..' is no usable id: it is a directory of its own meaning",
+                "invalid ID '..': must not be '.' or '..'",
             ),
         ] {
             assert_eq!(check(json), Err(expected.to_owned()), "{json}");

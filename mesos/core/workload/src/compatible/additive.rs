@@ -1,4 +1,4 @@
-//! Changes that only add.
+//! Checks for the `additive` reconfiguration policy.
 
 use std::collections::BTreeSet;
 

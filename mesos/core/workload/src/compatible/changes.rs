@@ -1,4 +1,4 @@
-//! What is different about an agent, for people.
+//! Human-readable differences between two agent infos.
 
 use mesos_api::json;
 use mesos_api::v1::{AgentInfo, Attribute};
@@ -6,7 +6,7 @@ use mesos_api::v1::{AgentInfo, Attribute};
 use super::{kind, port, resources};
 use crate::attributes::written;
 
-/// Each change as a few words: what, from what, to what.
+/// Returns a short description of each change, with the old and new values.
 pub(super) fn list(previous: &AgentInfo, current: &AgentInfo) -> Vec<String> {
     let mut changes = Vec::new();
     let both = [previous, current];
@@ -36,7 +36,7 @@ pub(super) fn list(previous: &AgentInfo, current: &AgentInfo) -> Vec<String> {
     changes
 }
 
-/// The attributes that one has more often than the other.
+/// Returns the multiset difference of the attributes in `of` and `than`.
 fn more(of: &AgentInfo, than: &AgentInfo) -> Vec<String> {
     let mut others: Vec<&Attribute> = than.attributes.iter().collect();
     let mut more = Vec::new();

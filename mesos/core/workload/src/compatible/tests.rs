@@ -27,7 +27,7 @@ fn additive_text(previous: &AgentInfo, current: &AgentInfo) -> String {
 }
 
 #[test]
-fn additive_allows_what_only_adds() {
+fn additive_allows_only_additions() {
     let old = || info("cpus:2;ports:[1-10]", "rack:a;zones:[1-5];n:3");
     for (current, expected) in [
         (old(), "allowed"),
@@ -65,7 +65,7 @@ fn additive_allows_what_only_adds() {
 }
 
 #[test]
-fn additive_keeps_hostname_port_and_domain() {
+fn additive_rejects_changed_hostname_port_and_domain() {
     let old = info("cpus:1", "");
     let with = |change: fn(&mut AgentInfo)| {
         let mut info = old.clone();
@@ -93,7 +93,7 @@ fn equal_ignores_order_and_splitting_and_nothing_else() {
 }
 
 #[test]
-fn refusal_names_what_changed_and_the_policy_that_permits_it() {
+fn error_names_the_change_and_the_policy_that_permits_it() {
     let old = info("cpus:2;mem:5", "a:x;b:y");
     let text = |policy, new: &AgentInfo| check(policy, &old, new).unwrap_err().to_string();
     let grown = info("cpus:3;mem:5;gpus:1", "a:x;b:y;c:[1-2]");
@@ -112,12 +112,12 @@ fn refusal_names_what_changed_and_the_policy_that_permits_it() {
     assert_eq!(check(Policy::Any, &old, &shrunk), Ok(()));
     let moved = AgentInfo { hostname: "i".to_owned(), ..old.clone() };
     for policy in Policy::ALL {
-        assert!(text(policy, &moved).ends_with("No reconfiguration policy permits that."));
+        assert!(text(policy, &moved).ends_with("No reconfiguration policy permits this change."));
     }
 }
 
 #[test]
-fn policies_are_called_as_the_flag_has_them() {
+fn policy_names_round_trip() {
     for policy in Policy::ALL {
         assert_eq!(policy.to_string().parse(), Ok(policy));
     }

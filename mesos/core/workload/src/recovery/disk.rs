@@ -1,39 +1,39 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-/// The part of a file system that recovery looks at.
+/// The read-only file system interface that recovery uses.
 ///
-/// Errors are texts for people: what was tried, on what, and what was found.
+/// Errors are human-readable messages that name the operation, the path and the cause.
 pub trait Disk {
-    /// The content of a file; `None` when there is none.
+    /// Returns the content of a file, or `None` if it does not exist.
     ///
     /// # Errors
     ///
-    /// When it is there and cannot be read.
+    /// Fails if the file exists but cannot be read.
     fn read(&self, path: &Path) -> Result<Option<Vec<u8>>, String>;
 
-    /// The names of the directories in a directory, in order; none when it does not exist. Links and
-    /// files are left out.
+    /// Returns the sorted names of a directory's subdirectories, or an empty list if it does not exist.
+    /// Symlinks and files are omitted.
     ///
     /// # Errors
     ///
-    /// When it is there and cannot be read.
+    /// Fails if the directory exists but cannot be read.
     fn directories(&self, path: &Path) -> Result<Vec<String>, String>;
 
-    /// The last part of what a link points to; `None` when there is no link.
+    /// Returns the last component of a symlink's target, or `None` if the link does not exist.
     ///
     /// # Errors
     ///
-    /// When it cannot be followed.
+    /// Fails if the link cannot be read.
     fn link(&self, path: &Path) -> Result<Option<String>, String>;
 }
 
-/// Files and links held in memory, for tests and tools.
+/// An in-memory [`Disk`] for tests and tools.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct MemoryDisk {
     /// Files by path.
     pub files: BTreeMap<PathBuf, Vec<u8>>,
-    /// Links by path, and what they point to.
+    /// Symlink targets, by link path.
     pub links: BTreeMap<PathBuf, PathBuf>,
 }
 

@@ -5,102 +5,102 @@ use mesos_resources::Resources;
 
 use crate::Link;
 
-/// Everything that was found on disk.
+/// All checkpointed state that was read from disk.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Found {
-    /// The machine was started anew since it was written: no process of then lives.
+    /// Whether the host has rebooted since the state was written, so that none of its processes survive.
     pub rebooted: bool,
-    /// No crash can have left a file empty: an agent of ours has run here, and the machine has stayed up since.
-    /// Agents of Mesos do not wait for the disk.
+    /// Whether a crash cannot have left a file empty: this implementation wrote the checkpoints, and the host
+    /// has not rebooted since. Apache Mesos agents do not sync their writes to disk.
     pub written_whole: bool,
-    /// Reservations and volumes.
+    /// The checkpointed reservations and volumes.
     pub resources: FoundResources,
-    /// The agent that was.
+    /// The previous agent.
     pub agent: Option<FoundAgent>,
-    /// How much could not be read, when that is tolerated.
+    /// The number of read errors that were tolerated in non-strict mode.
     pub errors: u64,
-    /// What to tell the operator.
+    /// Warnings to log.
     pub notes: Vec<String>,
-    /// Files that end in the middle of a record or in damage, and how much of them is whole.
+    /// Files that end in a partial or corrupt record, each with the length to truncate it to.
     pub truncate: Vec<(std::path::PathBuf, u64)>,
 }
 
-/// Reservations and volumes.
+/// The checkpointed reservations and volumes.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct FoundResources {
-    /// What was in force.
+    /// The committed resources.
     pub info: Resources,
-    /// What was being put in force.
+    /// The resources that were being committed.
     pub target: Option<Resources>,
 }
 
-/// The agent that was.
+/// The checkpointed state of the previous agent.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct FoundAgent {
-    /// Its id: the name of its directory.
+    /// The agent ID, from the directory name.
     pub id: String,
-    /// Its description.
+    /// The agent info.
     pub info: Option<AgentInfo>,
-    /// Its IP address. Agents of Mesos do not write it down.
+    /// The agent's IP address. Apache Mesos agents do not checkpoint it.
     pub ip: Option<String>,
-    /// Its frameworks.
+    /// The agent's frameworks.
     pub frameworks: Vec<FoundFramework>,
-    /// Operations whose end it was still telling.
+    /// Terminal operations whose status was not yet acknowledged.
     pub operations: EndedOperations,
 }
 
-/// A framework.
+/// The checkpointed state of a framework.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct FoundFramework {
-    /// Its id: the name of its directory.
+    /// The framework ID, from the directory name.
     pub id: String,
-    /// Its description.
+    /// The framework info.
     pub info: Option<FrameworkInfo>,
-    /// Where its scheduler listened.
+    /// The scheduler's PID.
     pub pid: Option<String>,
-    /// Its executors.
+    /// The framework's executors.
     pub executors: Vec<FoundExecutor>,
 }
 
-/// An executor.
+/// The checkpointed state of an executor.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct FoundExecutor {
-    /// Its id: the name of its directory.
+    /// The executor ID, from the directory name.
     pub id: String,
-    /// Its description.
+    /// The executor info.
     pub info: Option<ExecutorInfo>,
-    /// Whether the agent made it up.
+    /// Whether the agent generated the executor for a command task.
     pub for_command_task: bool,
-    /// The container of its newest run.
+    /// The container ID of the latest run.
     pub latest: Option<String>,
-    /// Its runs.
+    /// The executor's runs.
     pub runs: Vec<FoundRun>,
 }
 
-/// A run of an executor.
+/// The checkpointed state of an executor run.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct FoundRun {
-    /// Its container: the name of its directory.
+    /// The container ID, from the directory name.
     pub id: String,
-    /// It had ended and everything was told.
+    /// Whether the run had terminated and been fully reported.
     pub completed: bool,
-    /// The process of its container.
+    /// The process ID of the container.
     pub forked_pid: Option<u32>,
-    /// There was no such process yet: the agent ended before it had one.
+    /// Whether the agent exited before it forked the container's process.
     pub never_forked: bool,
-    /// How it was reached.
+    /// The connection to the executor.
     pub link: Link,
-    /// Its tasks.
+    /// The run's tasks.
     pub tasks: Vec<FoundTask>,
 }
 
-/// A task.
+/// The checkpointed state of a task.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct FoundTask {
-    /// Its id: the name of its directory.
+    /// The task ID, from the directory name.
     pub id: String,
-    /// Its description.
+    /// The task as checkpointed.
     pub info: Option<Task>,
-    /// Its updates and their acknowledgements, in order.
+    /// The task's status updates and acknowledgements, in order.
     pub records: Vec<StatusUpdateRecord>,
 }

@@ -13,49 +13,50 @@ use crate::Link;
 use crate::paths::{LATEST, Layout, RunId};
 use crate::records::{NO_PID, is_never_empty};
 
-/// Why an agent cannot take up what it finds.
+/// An error that prevents recovery.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum RecoveryError {
-    /// A file or directory cannot be read or makes no sense.
+    /// A file or directory is unreadable or corrupt.
     #[error("failed to read {what} from '{path}': {reason}")]
     Read {
-        /// What it should hold.
+        /// A description of the expected content.
         what: &'static str,
-        /// Where.
+        /// The path of the file or directory.
         path: String,
-        /// What was found.
+        /// The cause of the failure.
         reason: String,
     },
-    /// The agent's configuration does not fit.
+    /// The agent's configuration is incompatible with its checkpointed info.
     #[error("{0}")]
     Incompatible(String),
-    /// Reservations and volumes do not fit the agent's resources.
+    /// The checkpointed reservations and volumes do not fit the agent's resources.
     #[error(
-        "Checkpointed resources {checkpointed} are incompatible with agent resources {configured}: {reason}. No \
-         reconfiguration policy permits that: start the agent with the `--resources` that it had, and destroy the \
-         volumes and give up the reservations first"
+        "Checkpointed resources {checkpointed} are incompatible with agent resources {configured}: \
+         {reason}. No reconfiguration policy permits this change. Restart the agent with its previous \
+         `--resources`, then destroy the volumes and unreserve the resources before changing the flag"
     )]
     Resources {
-        /// What is remembered.
+        /// The checkpointed resources.
         checkpointed: String,
-        /// What the command line says.
+        /// The resources from the command line.
         configured: String,
-        /// What does not fit.
+        /// The cause of the mismatch.
         reason: String,
     },
 }
 
-/// Reads everything that an agent remembers.
+/// Reads all of an agent's checkpoints.
 ///
-/// `boot_id` is that of the running system. With `strict` the first thing that cannot be read is an
-/// error; otherwise it is counted, and what depends on it left out. What is missing was being
-/// written when the agent died, and is no error, unless reservations or volumes would be lost by it.
-/// So was what is empty, unless the files were [written whole](Found::written_whole).
+/// `boot_id` is the ID of the current boot. With `strict`, the first unreadable checkpoint is an error;
+/// otherwise it is counted, and the state that depends on it is skipped. A missing file was being written
+/// when the agent died, and is not an error unless reservations or volumes would be lost. The same applies to
+/// an empty file, unless the checkpoints were [written atomically](Found::written_whole).
 ///
 /// # Errors
 ///
-/// With `strict`, what cannot be read; otherwise only a directory that cannot be listed.
+/// With `strict`, fails on any unreadable checkpoint. Otherwise, fails only if a directory cannot be listed
+/// or a symlink cannot be read.
 pub fn read(
     disk: &dyn Disk,
     layout: &Layout,
@@ -64,7 +65,7 @@ pub fn read(
 ) -> Result<Found, RecoveryError> {
     let mut reader = Reader { disk, layout, strict, found: Found::default() };
     reader.found.resources = reader.resources()?;
-    let written = reader.text("the boot id", &layout.boot_id())?;
+    let written = reader.text("the boot ID", &layout.boot_id())?;
     reader.found.rebooted = match (written.as_deref().map(str::trim), boot_id) {
         (Some(written), Some(running)) => written != running.trim(),
         _ => false,
@@ -82,7 +83,7 @@ struct Reader<'a> {
 }
 
 impl Reader<'_> {
-    /// Counts something unreadable, or gives up.
+    /// Fails with a read error in strict mode. Otherwise counts the error and returns `None`.
     fn tolerate<T>(
         &mut self,
         what: &'static str,
@@ -102,9 +103,9 @@ impl Reader<'_> {
         match self.disk.read(path) {
             Ok(Some(bytes)) if bytes.is_empty() => {
                 if self.found.written_whole && is_never_empty(path) {
-                    return self.tolerate(what, path, damaged("it is empty"));
+                    return self.tolerate(what, path, damaged("the file is empty"));
                 }
-                self.found.notes.push(format!("found {what} empty at '{}'", path.display()));
+                self.found.notes.push(format!("ignoring empty checkpoint of {what} at '{}'", path.display()));
                 Ok(None)
             }
             Ok(bytes) => Ok(bytes),
@@ -116,7 +117,7 @@ impl Reader<'_> {
         match self.bytes(what, path)?.map(String::from_utf8) {
             None => Ok(None),
             Some(Ok(text)) => Ok(Some(text)),
-            Some(Err(_)) => self.tolerate(what, path, damaged("it is not text")),
+            Some(Err(_)) => self.tolerate(what, path, damaged("the file is not valid UTF-8")),
         }
     }
 
@@ -128,13 +129,13 @@ impl Reader<'_> {
         let Some(bytes) = self.bytes(what, path)? else { return Ok(None) };
         match record::decode_one(&bytes) {
             Ok(Some(message)) => Ok(Some(message)),
-            // These files are replaced whole: a part of one is damage.
-            Ok(None) => self.tolerate(what, path, damaged("it ends inside the message")),
+            // These files are replaced atomically, so a partial one is corrupt.
+            Ok(None) => self.tolerate(what, path, damaged("the file is truncated")),
             Err(error) => self.tolerate(what, path, not_understood(&error)),
         }
     }
 
-    /// A message whose resources may be in the form of before reservations could be refined.
+    /// Reads a message and upgrades its resources from the format that predates reservation refinement.
     fn upgraded<M: Message + HasResources>(
         &mut self,
         what: &'static str,
@@ -167,7 +168,7 @@ impl Reader<'_> {
                 agent.frameworks.push(self.framework(&agent.id, id)?);
             }
             let path = self.layout.ended_operations(&agent.id);
-            agent.operations = self.message("ended operations", &path)?.unwrap_or_default();
+            agent.operations = self.message("terminal operations", &path)?.unwrap_or_default();
         }
         Ok(agent)
     }
@@ -208,7 +209,7 @@ impl Reader<'_> {
         let path = self.layout.executor_info(agent, framework, &executor.id);
         executor.info = self.upgraded::<ExecutorInfo>("executor info", &path)?;
         let path = self.layout.executor_generated(agent, framework, &executor.id);
-        executor.for_command_task = match self.text("the kind of executor", &path)? {
+        executor.for_command_task = match self.text("the executor type", &path)? {
             Some(text) => text.trim() == "1",
             None => executor.info.as_ref().is_some_and(looks_made_up),
         };
@@ -228,7 +229,11 @@ impl Reader<'_> {
         found.never_forked = matches!(self.disk.read(&path), Ok(None));
         let Some(pid) = self.text("executor forked pid", &path)? else { return Ok(found) };
         let Ok(pid) = pid.trim().parse() else {
-            self.tolerate::<()>("executor forked pid", &path, damaged(&format!("'{pid}' is no process id")))?;
+            self.tolerate::<()>(
+                "executor forked pid",
+                &path,
+                damaged(&format!("'{pid}' is not a valid process ID")),
+            )?;
             return Ok(found);
         };
         found.forked_pid = Some(pid);
@@ -251,7 +256,8 @@ impl Reader<'_> {
     }
 }
 
-/// The records of a file before the first that is damaged or not all there, their length in bytes, and the damage.
+/// Returns the records that precede the first corrupt or partial one, their total length in bytes, and the
+/// decoding error, if any.
 fn readable<M: Message>(mut bytes: &[u8]) -> (Vec<M>, usize, Option<RecordError>) {
     let mut damage = None;
     loop {
@@ -269,21 +275,23 @@ fn readable<M: Message>(mut bytes: &[u8]) -> (Vec<M>, usize, Option<RecordError>
     }
 }
 
-/// What no crash leaves behind, and the ways out.
+/// Formats the message for corruption that a crash cannot explain, including the possible fixes.
 fn damaged(finding: &str) -> String {
     format!(
-        "{finding}. Restore the file, or go on without it by --no-strict, which may end the tasks that it is about"
+        "{finding}. Restore the file, or use --no-strict to skip it, which may terminate the affected tasks"
     )
 }
 
-/// Files do not say who wrote them: a value that only a newer version knows looks like damage.
+/// Formats the message for a decoding error. Checkpoints do not record the version that wrote them, so a
+/// value from a newer version is indistinguishable from corruption.
 fn not_understood(error: &RecordError) -> String {
     format!(
-        "{error}; it is damaged, or of a newer version: start that one, or go on without it by --no-strict"
+        "{error}; the file is corrupt or was written by a newer version: start that version, or use \
+         --no-strict to skip the file"
     )
 }
 
-/// Agents of before 1.5.1 did not write whether they had made up an executor.
+/// Guesses whether the agent generated an executor. Agents before 1.5.1 did not checkpoint this.
 fn looks_made_up(info: &ExecutorInfo) -> bool {
     let program = info.command.as_ref().and_then(|command| command.value.as_deref()).unwrap_or_default();
     program.ends_with("mesos-executor")

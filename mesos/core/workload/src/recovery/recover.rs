@@ -14,44 +14,44 @@ use crate::resources::normalize;
 use crate::workload::key_of;
 use crate::{Phase, Workload};
 
-/// A container that should still be running.
+/// A container that is expected to still be running.
 #[derive(Debug, Clone, PartialEq)]
 pub struct RecoveredContainer {
-    /// Its id.
+    /// The container ID.
     pub container: ContainerId,
-    /// The process of its command.
+    /// The process ID of its command.
     pub pid: u32,
-    /// Its sandbox.
+    /// The sandbox directory.
     pub directory: std::path::PathBuf,
-    /// What it may use.
+    /// The container's resources.
     pub resources: Vec<mesos_api::v1::Resource>,
 }
 
-/// What an agent takes up again, beside what is in the model then.
+/// The results of recovery other than the model itself.
 #[derive(Debug, Default)]
 pub struct Recovered {
-    /// For the containerizer.
+    /// The containers for the containerizer to recover.
     pub containers: Vec<RecoveredContainer>,
-    /// For the update streams.
+    /// The streams for the status update manager to recover.
     pub streams: Vec<(TaskKey, Stream)>,
-    /// The old agent is given up: the link to it has to go.
+    /// Whether the previous agent ID is discarded, in which case its `latest` symlink must be removed.
     pub forget_agent: bool,
-    /// Something about the agent has changed: the master must be able to take that.
+    /// Whether the agent info has changed, in which case the master must support agent updates.
     pub changed: bool,
-    /// Reservations and volumes to put in force before anything else.
+    /// Reservations and volumes to commit before anything else.
     pub sync: Option<Resources>,
 }
 
 impl Workload {
-    /// Takes up what was found: decides whether this is still the same agent, and rebuilds its frameworks,
+    /// Restores the checkpointed state: decides whether the agent keeps its ID, and rebuilds its frameworks,
     /// executors and tasks.
     ///
-    /// The effects send paths away that nobody uses any more; when the containerizer has recovered too,
-    /// [`Workload::reconnect`] goes on.
+    /// The effects schedule unused paths for garbage collection. Call [`Workload::reconnect`] once the
+    /// containerizer has also recovered.
     ///
     /// # Errors
     ///
-    /// When the agent may not start with this configuration, or not with these reservations.
+    /// Fails if the agent's configuration is incompatible with its checkpointed info or reservations.
     pub fn recover(
         &mut self,
         found: Found,
@@ -72,7 +72,7 @@ impl Workload {
                 configured: configured.to_string(),
                 reason: error.to_string(),
             })?;
-        // Until the target is in force, what was is remembered.
+        // Keep the previously committed resources until the target is committed.
         self.checkpointed = if recovered.sync.is_some() { found.resources.info } else { resources };
         let Some(agent) = found.agent else { return Ok(recovered) };
         let Some(info) = &agent.info else { return Ok(recovered) };
@@ -93,15 +93,15 @@ impl Workload {
         Ok(recovered)
     }
 
-    /// The target of an interrupted change of reservations is in force now.
+    /// Records that the target of an interrupted resource change is now committed.
     pub fn resources_recovered(&mut self, resources: Resources) {
         self.checkpointed = resources;
     }
 
-    /// Takes up the executors once the containerizer knows their containers: asks them to come back, or,
-    /// for a clean-up, ends them.
+    /// Asks the recovered executors to reregister, or shuts them down in cleanup mode. Call it after the
+    /// containerizer has recovered their containers.
     ///
-    /// Says whether there is anything to wait for; if not, recovery is over.
+    /// Returns whether there are executors to wait for. If not, recovery is finished.
     pub fn reconnect(&mut self, out: &mut Vec<Effect>) -> bool {
         let ids: Vec<FrameworkId> = self.frameworks.values().map(|framework| framework.id()).collect();
         for id in &ids {
@@ -266,7 +266,7 @@ fn recover_task(
     out: &mut Vec<Effect>,
 ) {
     let Some(mut task) = found.info.clone() else {
-        out.push(Effect::Note(format!("task '{}' cannot be recovered: it was not written", found.id)));
+        out.push(Effect::Note(format!("task '{}' cannot be recovered: it was not checkpointed", found.id)));
         return;
     };
     if let Err(error) = normalize(&mut task.resources, framework) {

@@ -1,4 +1,4 @@
-//! Files of reservations and volumes that are not as they were written.
+//! Tests of corrupt checkpoints of reservations and volumes.
 
 use std::path::{Path, PathBuf};
 
@@ -20,7 +20,7 @@ fn volumes(ids: &[&str]) -> Resources {
     Resources::from_protos(ids.iter().map(named)).unwrap()
 }
 
-/// Files with these volumes, as this agent writes them or, without copies, one of Mesos.
+/// Creates resource files with these volumes: with backup copies, or without them as Apache Mesos does.
 fn disk(files: &[(&str, &[&str])], copies: bool) -> MemoryDisk {
     let mut disk = MemoryDisk::default();
     for (path, ids) in files {
@@ -39,7 +39,7 @@ fn find(disk: &MemoryDisk, strict: bool) -> Result<Found, RecoveryError> {
     read(disk, &Layout::new("/w"), None, strict)
 }
 
-/// What is found without `strict` where a strict start ends at this file.
+/// Asserts that strict recovery fails on this file, and returns the result of non-strict recovery.
 fn despite(disk: &MemoryDisk, path: &str) -> Found {
     let error = find(disk, true).unwrap_err().to_string();
     assert!(error.contains(path), "{error}");
@@ -49,7 +49,7 @@ fn despite(disk: &MemoryDisk, path: &str) -> Found {
 }
 
 #[test]
-fn target_that_is_cut_anywhere_is_not_put_in_force() {
+fn truncated_target_is_never_committed() {
     for copies in [true, false] {
         let mut disk = disk(&[(INFO, &["a", "c"]), (TARGET, &["a", "b", "c"])], copies);
         assert_eq!(find(&disk, true).unwrap().resources.target, Some(volumes(&["a", "b", "c"])));
@@ -61,7 +61,7 @@ fn target_that_is_cut_anywhere_is_not_put_in_force() {
 }
 
 #[test]
-fn changed_bit_anywhere_is_noticed() {
+fn flipped_bit_is_detected_at_any_offset() {
     for path in [INFO, TARGET] {
         let mut disk = disk(&[(path, &["a", "b"])], true);
         for place in 0..bytes(&mut disk, path).len() {
@@ -74,7 +74,7 @@ fn changed_bit_anywhere_is_noticed() {
 }
 
 #[test]
-fn volume_is_deleted_only_by_a_target_with_a_whole_copy() {
+fn volume_is_deleted_only_by_a_target_with_an_intact_copy() {
     let mut disk = disk(&[(INFO, &["a"]), (TARGET, &[])], true);
     assert_eq!(find(&disk, true).unwrap().resources.target, Some(Resources::new()));
     while bytes(&mut disk, &format!("{TARGET}.copy")).pop().is_some() {
@@ -83,7 +83,7 @@ fn volume_is_deleted_only_by_a_target_with_a_whole_copy() {
 }
 
 #[test]
-fn resources_in_force_that_are_cut_are_told_and_taken_from_their_copy() {
+fn truncated_resources_are_reported_and_restored_from_the_copy() {
     let mut disk = disk(&[(INFO, &["a", "b"])], true);
     while bytes(&mut disk, INFO).pop().is_some() {
         assert_eq!(despite(&disk, INFO).resources.info, volumes(&["a", "b"]));
@@ -91,7 +91,7 @@ fn resources_in_force_that_are_cut_are_told_and_taken_from_their_copy() {
 }
 
 #[test]
-fn without_a_copy_what_is_before_the_cut_is_kept() {
+fn without_a_copy_records_before_the_truncation_are_kept() {
     let mut disk = disk(&[(INFO, &["a", "b"])], false);
     bytes(&mut disk, INFO).pop();
     assert_eq!(despite(&disk, INFO).resources.info, volumes(&["a"]));

@@ -1,4 +1,4 @@
-//! What becomes of tasks whose executor ends, and of updates nobody expects.
+//! Tests of executor termination and unexpected status updates.
 
 use mesos_api::internal::ReconcileTasksMessage;
 use mesos_api::v1::{Resource, TaskState, TaskState::*, TaskStatus, task_status::Reason};
@@ -14,7 +14,7 @@ fn ended(status: i32) -> Result<Option<Termination>, String> {
     Ok(Some(Termination { status: Some(status), ..Termination::default() }))
 }
 
-/// How a task ends whose executor ends so.
+/// Asserts the terminal status of a task whose executor terminates with `termination`.
 fn check(termination: Result<Option<Termination>, String>, state: TaskState, reason: Reason, message: &str) {
     let mut world = World::running(framework(false), task("t", "e"));
     let run = world.run_key("e");
@@ -23,7 +23,7 @@ fn check(termination: Result<Option<Termination>, String>, state: TaskState, rea
 }
 
 #[test]
-fn tasks_end_as_their_container_does() {
+fn task_status_reflects_the_container_termination() {
     check(ended(7 << 8), TaskFailed, Reason::ExecutorTerminated, "Executor terminated");
     check(
         Ok(Some(Termination {
@@ -46,7 +46,7 @@ fn tasks_end_as_their_container_does() {
 }
 
 #[test]
-fn the_resources_that_ran_out_are_told() {
+fn exceeded_resources_are_reported() {
     let mut world = World::running(framework(false), task("t", "e"));
     let run = world.run_key("e");
     let limited: Vec<Resource> = resources("mem:64");
@@ -77,16 +77,16 @@ fn an_executor_is_kept_until_its_last_update_is_acknowledged() {
 }
 
 #[test]
-fn the_master_does_not_count_executors_of_commands() {
+fn exit_of_a_command_executor_is_not_reported() {
     let mut world = registered();
     world.run(framework(false), command_task("t"));
     let run = world.run_key("t");
     world.apply(Input::Terminated { run, termination: ended(0) });
-    assert_eq!(world.words(), ["update t TASK_FAILED"], "nothing about an exited executor");
+    assert_eq!(world.words(), ["update t TASK_FAILED"], "no executor exit is reported");
 }
 
 #[test]
-fn tasks_of_a_container_that_does_not_start_fail_with_the_reason() {
+fn launch_failure_fails_tasks_with_the_cause() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     let run = world.run_key("e");
@@ -102,7 +102,7 @@ fn tasks_of_a_container_that_does_not_start_fail_with_the_reason() {
 }
 
 #[test]
-fn what_cannot_be_remembered_is_not_started_and_that_is_told_although_the_disk_is_full() {
+fn checkpoint_failure_aborts_the_launch_and_is_reported_without_checkpointing() {
     let mut world = registered();
     world.run(framework(true), task("t", "e"));
     let run = world.run_key("e");
@@ -114,7 +114,7 @@ fn what_cannot_be_remembered_is_not_started_and_that_is_told_although_the_disk_i
 }
 
 #[test]
-fn an_executor_that_never_calls_is_given_up() {
+fn executor_is_destroyed_after_the_registration_timeout() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     let run = world.run_key("e");
@@ -128,11 +128,11 @@ fn an_executor_that_never_calls_is_given_up() {
     let mut world = World::running(framework(false), task("t", "e"));
     let run = world.run_key("e");
     world.apply(Input::RegistrationTimeout(run));
-    assert_eq!(world.words(), [""; 0], "it has called");
+    assert_eq!(world.words(), [""; 0], "the executor has registered");
 }
 
 #[test]
-fn a_launch_that_fails_because_it_was_given_up_is_no_other_reason() {
+fn launch_failure_does_not_override_an_earlier_termination_reason() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     let run = world.run_key("e");
@@ -146,17 +146,17 @@ fn a_launch_that_fails_because_it_was_given_up_is_no_other_reason() {
 }
 
 #[test]
-fn updates_of_queued_tasks_that_their_executor_cannot_know_are_refused() {
+fn non_terminal_update_of_a_queued_task_is_rejected() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     world.subscribe("e");
     world.tell("e", "t", TaskRunning);
-    // It is acknowledged, so that it does not come again.
+    // The update is still acknowledged, so that it is not retried.
     assert_eq!(world.words(), ["send ACKNOWLEDGED"]);
 }
 
 #[test]
-fn an_update_is_acknowledged_to_its_executor_once_it_is_safe() {
+fn update_is_acknowledged_to_the_executor_once_accepted() {
     let mut world = World::running(framework(true), task("t", "e"));
     world.tell("e", "t", TaskRunning);
     let uuid = Uuid([1; 16]);
@@ -168,7 +168,7 @@ fn an_update_is_acknowledged_to_its_executor_once_it_is_safe() {
 }
 
 #[test]
-fn what_comes_after_the_end_of_a_task_is_acknowledged_and_forgotten() {
+fn update_after_a_terminal_one_is_acknowledged_and_dropped() {
     let mut world = World::running(framework(false), task("t", "e"));
     world.tell("e", "t", TaskFinished);
     world.tell("e", "t", TaskRunning);
@@ -176,7 +176,7 @@ fn what_comes_after_the_end_of_a_task_is_acknowledged_and_forgotten() {
 }
 
 #[test]
-fn updates_that_cannot_be_right_are_ignored() {
+fn invalid_updates_are_ignored() {
     let mut world = World::running(framework(false), task("t", "e"));
     let mut check = |change: fn(&mut mesos_api::internal::StatusUpdate)| {
         let mut update = executor_update("t", TaskRunning, 3);
@@ -192,7 +192,7 @@ fn updates_that_cannot_be_right_are_ignored() {
 }
 
 #[test]
-fn an_executor_that_says_staging_is_ended() {
+fn executor_that_sends_task_staging_is_shut_down() {
     let mut world = World::running(framework(false), task("t", "e"));
     let update = Box::new(executor_update("t", TaskStaging, 3));
     world.apply(Input::Update { update, executor: executor_id("e") });
@@ -200,14 +200,14 @@ fn an_executor_that_says_staging_is_ended() {
 }
 
 #[test]
-fn an_update_of_a_task_nobody_knows_goes_to_the_master() {
+fn update_of_an_unknown_task_is_forwarded() {
     let mut world = World::running(framework(true), task("t", "e"));
     world.tell("e", "x", TaskRunning);
-    assert_eq!(world.words(), ["update x TASK_RUNNING"], "it is not kept");
+    assert_eq!(world.words(), ["update x TASK_RUNNING"], "the update is not checkpointed");
 }
 
 #[test]
-fn the_last_of_equal_states_is_kept() {
+fn repeated_state_keeps_only_the_last_status() {
     let mut world = World::running(framework(false), task("t", "e"));
     for _ in 0..3 {
         world.tell("e", "t", TaskRunning);
@@ -217,7 +217,7 @@ fn the_last_of_equal_states_is_kept() {
 }
 
 #[test]
-fn the_master_is_told_of_tasks_that_are_not_here() {
+fn reconciliation_reports_unknown_tasks() {
     for (framework, state) in [(framework(false), TaskLost), (aware(framework(false)), TaskDropped)] {
         let mut world = World::running(framework.clone(), task("t", "e"));
         let status = |id: &str| TaskStatus { task_id: task_id(id), ..TaskStatus::default() };
@@ -232,7 +232,7 @@ fn the_master_is_told_of_tasks_that_are_not_here() {
 }
 
 #[test]
-fn messages_reach_only_who_is_there() {
+fn messages_are_delivered_only_to_known_recipients() {
     let mut world = World::running(framework(false), task("t", "e"));
     let message = |executor: &str| Input::FrameworkMessage {
         framework: framework_id(),
@@ -249,7 +249,7 @@ fn messages_reach_only_who_is_there() {
 }
 
 #[test]
-fn tasks_on_their_way_when_the_agent_restarted_are_lost() {
+fn tasks_in_flight_during_an_agent_restart_are_lost() {
     let mut world = World::running(framework(true), task("t", "e"));
     let kind = Subscription::Reregister { tasks: Vec::new(), updates: Vec::new() };
     let executor = world.workload.executor_mut(&framework_id(), "e").unwrap();
@@ -268,7 +268,7 @@ fn tasks_on_their_way_when_the_agent_restarted_are_lost() {
 }
 
 #[test]
-fn a_framework_that_moved_gets_what_is_in_flight() {
+fn framework_update_resends_updates_in_flight() {
     let mut world = World::running(framework(true), task("t", "e"));
     let pid = Some("scheduler-1@10.0.0.2:1".to_owned());
     let mut info = framework(false);
@@ -276,12 +276,12 @@ fn a_framework_that_moved_gets_what_is_in_flight() {
     world.apply(Input::UpdateFramework { framework: framework_id(), info: Some(Box::new(info)), pid });
     assert_eq!(world.words(), ["checkpoint framework", "resume"]);
     let framework = world.workload.framework(&framework_id()).unwrap();
-    assert!(framework.checkpoint(), "whether it survives restarts does not change");
+    assert!(framework.checkpoint(), "the checkpoint setting does not change");
     assert_eq!(framework.info.hostname(), "elsewhere");
 }
 
 #[test]
-fn an_agent_that_is_given_another_id_cannot_go_on() {
+fn agent_exits_if_registered_with_a_different_id() {
     let mut world = registered();
     world.apply(Input::Registered(mesos_api::v1::AgentId { value: "S1".into() }));
     assert_eq!(world.words(), ["fatal"]);
@@ -290,10 +290,11 @@ fn an_agent_that_is_given_another_id_cannot_go_on() {
 }
 
 #[test]
-fn master_is_not_told_of_a_task_whose_end_is_acknowledged_however_slow_the_disk() {
+fn reregistration_omits_an_acknowledged_task_before_the_acknowledgement_is_checkpointed() {
     let mut world = World::running(framework(true), task("t", "e"));
     world.tell("e", "t", TaskFinished);
-    // What was forwarded last, which update is acknowledged, and how many tasks a master is told of then.
+    // The last forwarded update, the acknowledged update, and the expected number of tasks in the
+    // reregistration.
     for (state, forwarded, acknowledged, told) in
         [(TaskRunning, 2, 2, 1), (TaskFinished, 1, 2, 1), (TaskFinished, 1, 1, 0)]
     {

@@ -1,4 +1,4 @@
-//! Ending tasks, executors and frameworks.
+//! Tests of killing tasks and shutting down executors and frameworks.
 
 use mesos_api::v1::{DurationInfo, FrameworkId, KillPolicy, TaskState::*, task_status::Reason};
 
@@ -11,7 +11,7 @@ fn kill(world: &mut World, task: &str) {
 
 const KILLED: Option<Reason> = Some(Reason::TaskKilledDuringLaunch);
 
-/// A task that waits to be authorized is killed at once, and its framework told.
+/// A task that is being authorized is killed immediately, and its framework is notified.
 #[test]
 fn mesos_7863() {
     let mut world = registered();
@@ -21,25 +21,25 @@ fn mesos_7863() {
     assert_eq!(world.updates(), [("t".into(), TaskKilled, KILLED, message.into())]);
     assert!(world.workload.frameworks().is_empty());
     world.allow(1);
-    assert_eq!(world.words(), [""; 0], "the answer comes too late");
+    assert_eq!(world.words(), [""; 0], "the late authorization result is ignored");
 }
 
 #[test]
-fn a_group_is_killed_as_one() {
+fn task_group_is_killed_atomically() {
     let message = "A task within the task group was killed before delivery to the executor";
     let expected = ["a", "b"].map(|id| (id.to_owned(), TaskKilled, KILLED, message.to_owned()));
     let mut world = registered();
     world.start_group(&["a", "b"]);
     kill(&mut world, "b");
-    assert_eq!(world.updates(), expected, "while it waits to be authorized");
+    assert_eq!(world.updates(), expected, "while being authorized");
     world.start_group(&["a", "b"]);
     world.allow(2);
     kill(&mut world, "a");
-    assert_eq!(world.updates(), expected, "while it waits for its executor");
+    assert_eq!(world.updates(), expected, "while queued for the executor");
 }
 
 #[test]
-fn tasks_behind_a_killed_one_go_on() {
+fn killing_a_pending_task_unblocks_later_launches() {
     let mut world = registered();
     world.start(framework(false), task("a", "e"));
     world.start(framework(false), task("b", "e"));
@@ -49,7 +49,7 @@ fn tasks_behind_a_killed_one_go_on() {
 }
 
 #[test]
-fn an_executor_whose_tasks_were_all_killed_is_not_kept() {
+fn executor_whose_tasks_were_all_killed_is_shut_down() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     kill(&mut world, "t");
@@ -58,7 +58,7 @@ fn an_executor_whose_tasks_were_all_killed_is_not_kept() {
     assert_eq!(world.words(), ["send SHUTDOWN", "after 5"]);
 }
 
-/// An executor that lost its only task before it got it ends.
+/// An executor is shut down if its only task is killed before delivery.
 #[test]
 fn mesos_8411() {
     let mut world = registered();
@@ -78,7 +78,7 @@ fn a_running_task_is_killed_by_its_executor() {
 }
 
 #[test]
-fn a_task_that_nobody_knows_is_lost() {
+fn killing_an_unknown_task_reports_it_lost() {
     for (framework, state) in [(framework(false), TaskLost), (aware(framework(false)), TaskDropped)] {
         let mut world = World::running(framework, task("t", "e"));
         kill(&mut world, "x");
@@ -87,18 +87,18 @@ fn a_task_that_nobody_knows_is_lost() {
     }
     let mut world = registered();
     kill(&mut world, "x");
-    assert_eq!(world.words(), [""; 0], "nobody would acknowledge for a framework that is not here");
+    assert_eq!(world.words(), [""; 0], "no update is sent for an unknown framework");
 }
 
 #[test]
-fn an_executor_that_does_not_end_in_time_is_destroyed() {
+fn executor_is_destroyed_after_the_grace_period() {
     let mut world = World::running(framework(false), task("t", "e"));
     let run = world.run_key("e");
     let shutdown = || Input::ShutdownExecutor { framework: framework_id(), executor: executor_id("e") };
     world.apply(shutdown());
     assert_eq!(world.words(), ["send SHUTDOWN", "after 5"]);
     world.apply(shutdown());
-    assert_eq!(world.words(), [""; 0], "it was told");
+    assert_eq!(world.words(), [""; 0], "the shutdown was already sent");
     world.apply(Input::ShutdownTimeout(run.clone()));
     assert_eq!(world.words(), ["destroy"]);
     world.apply(Input::Terminated { run: run.clone(), termination: Ok(Some(Default::default())) });
@@ -107,7 +107,7 @@ fn an_executor_that_does_not_end_in_time_is_destroyed() {
 }
 
 #[test]
-fn an_executor_may_ask_for_more_time() {
+fn executor_can_override_the_grace_period() {
     let mut world = registered();
     let mut task = task("t", "e");
     task.executor.as_mut().unwrap().shutdown_grace_period = Some(DurationInfo { nanoseconds: 9_000_000_000 });
@@ -117,7 +117,7 @@ fn an_executor_may_ask_for_more_time() {
 }
 
 #[test]
-fn a_framework_that_ends_takes_all_with_it_and_is_told_nothing() {
+fn framework_shutdown_stops_its_executors_without_updates() {
     let mut world = World::running(framework(false), task("a", "e"));
     world.start(framework(false), task("b", "f"));
     let run = world.run_key("e");
@@ -134,7 +134,7 @@ fn a_framework_that_ends_takes_all_with_it_and_is_told_nothing() {
 }
 
 #[test]
-fn an_agent_that_ends_waits_for_its_executors() {
+fn agent_shutdown_waits_for_executors() {
     let mut world = World::running(framework(false), task("a", "e"));
     let run = world.run_key("e");
     world.apply(Input::Shutdown);
@@ -144,7 +144,7 @@ fn an_agent_that_ends_waits_for_its_executors() {
 }
 
 #[test]
-fn an_executor_that_was_told_to_end_while_it_was_launched_is_destroyed() {
+fn executor_shut_down_during_launch_is_destroyed() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     let run = world.run_key("e");

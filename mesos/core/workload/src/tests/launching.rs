@@ -1,4 +1,4 @@
-//! From the master's word to a task that its executor has.
+//! Tests of task launch, from the master's request to delivery to the executor.
 
 use mesos_api::internal::ResourceVersionUuid;
 use mesos_api::v1::{AgentId, TaskState::*, Uuid, task_status::Reason};
@@ -11,11 +11,11 @@ fn launch_of(world: &World) -> &Launch {
         Effect::Launch(launch) => Some(launch),
         _ => None,
     });
-    launch.expect("something is launched")
+    launch.expect("a Launch effect")
 }
 
 #[test]
-fn a_task_goes_from_the_master_to_its_executor_and_its_states_back() {
+fn task_is_delivered_to_its_executor_and_updates_are_forwarded() {
     let mut world = registered();
     world.start(framework(false), task("t", "e"));
     assert_eq!(world.words(), ["authorize 1"]);
@@ -32,14 +32,14 @@ fn a_task_goes_from_the_master_to_its_executor_and_its_states_back() {
     let Some(Effect::Update { shrink: Some((_, left)), .. }) = world.effects.last() else {
         panic!("{:?}", world.effects)
     };
-    assert_eq!(left.len(), 2, "only what the executor itself uses is left");
+    assert_eq!(left.len(), 2, "only the executor's own resources remain");
     world.acknowledge("t", true);
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
     assert_eq!((executor.completed.len(), executor.has_incomplete_tasks()), (1, false));
 }
 
 #[test]
-fn what_survives_a_restart_is_written_before_the_container_starts() {
+fn checkpoints_are_written_before_the_container_starts() {
     let mut world = registered();
     world.run(framework(true), task("t", "e"));
     let launch = launch_of(&world);
@@ -75,25 +75,25 @@ fn without_checkpoint_nothing_is_written() {
 }
 
 #[test]
-fn a_command_gets_an_executor_of_its_own() {
+fn command_task_gets_a_generated_executor() {
     let mut world = registered();
     world.run(framework(false), command_task("t"));
     let launch = launch_of(&world);
     assert_eq!(launch.run.executor.value, "t");
     let executor = world.workload.executor(&framework_id(), &executor_id("t")).unwrap();
     assert!(executor.for_command_task);
-    assert_eq!(executor.allocated().cpus(), Some(1.1), "the executor takes a little for itself");
+    assert_eq!(executor.allocated().cpus(), Some(1.1), "includes the executor's overhead");
 }
 
 #[test]
-fn tasks_of_an_executor_start_in_order_whatever_is_authorized_first() {
+fn tasks_start_in_order_regardless_of_authorization_order() {
     let mut world = registered();
     for id in ["a", "b", "c"] {
         world.start(framework(false), task(id, "e"));
     }
     world.allow(3);
     world.allow(2);
-    assert_eq!(world.words(), [""; 0], "the first one is not there");
+    assert_eq!(world.words(), [""; 0], "the first task is not authorized yet");
     world.allow(1);
     assert_eq!(world.words(), ["launch e", "after 60"]);
     world.subscribe("e");
@@ -103,7 +103,7 @@ fn tasks_of_an_executor_start_in_order_whatever_is_authorized_first() {
 }
 
 #[test]
-fn a_group_goes_to_its_executor_as_one() {
+fn task_group_is_delivered_in_one_event() {
     let mut world = registered();
     world.start_group(&["a", "b"]);
     world.allow(1);
@@ -112,7 +112,7 @@ fn a_group_goes_to_its_executor_as_one() {
     assert_eq!(world.words(), ["send LAUNCH_GROUP a+b"]);
 }
 
-/// A running executor gets more tasks once its container may use more.
+/// A running executor receives more tasks only after its container's resources are updated.
 #[test]
 fn mesos_998() {
     let mut world = World::running(framework(true), task("a", "e"));
@@ -123,7 +123,7 @@ fn mesos_998() {
 }
 
 #[test]
-fn tasks_for_an_executor_that_has_not_called_are_written_and_wait() {
+fn tasks_for_an_unregistered_executor_are_checkpointed_and_queued() {
     let mut world = registered();
     world.run(framework(true), task("a", "e"));
     world.run(framework(true), task("b", "e"));
@@ -131,7 +131,7 @@ fn tasks_for_an_executor_that_has_not_called_are_written_and_wait() {
 }
 
 #[test]
-fn who_may_not_run_it_is_told() {
+fn unauthorized_tasks_get_task_error() {
     let mut world = registered();
     world.start(framework(false), task("t", "e"));
     let outcome = Err("not you".to_owned());
@@ -146,7 +146,7 @@ fn who_may_not_run_it_is_told() {
 }
 
 #[test]
-fn what_makes_no_sense_is_ignored() {
+fn malformed_launches_are_ignored() {
     let check = |change: fn(&mut mesos_api::v1::TaskInfo)| {
         let mut world = registered();
         let mut task = task("t", "e");
@@ -163,7 +163,7 @@ fn what_makes_no_sense_is_ignored() {
 }
 
 #[test]
-fn resources_that_are_not_valid_end_the_task() {
+fn invalid_resources_cause_task_error() {
     let mut world = registered();
     let mut task = task("t", "e");
     task.resources[0].scalar = None;
@@ -174,7 +174,7 @@ fn resources_that_are_not_valid_end_the_task() {
 }
 
 #[test]
-fn old_masters_leave_the_role_to_the_agent() {
+fn agent_fills_in_the_allocation_role_for_old_masters() {
     let mut world = registered();
     let mut task = task("t", "e");
     task.resources.iter_mut().for_each(|resource| resource.allocation_info = None);
@@ -184,7 +184,7 @@ fn old_masters_leave_the_role_to_the_agent() {
 }
 
 #[test]
-fn an_executor_that_is_ending_takes_nothing() {
+fn terminating_executor_accepts_no_tasks() {
     for (framework, state) in [(framework(false), TaskLost), (aware(framework(false)), TaskDropped)] {
         let mut world = World::running(framework.clone(), task("a", "e"));
         world.apply(Input::ShutdownExecutor { framework: framework_id(), executor: executor_id("e") });
@@ -195,7 +195,7 @@ fn an_executor_that_is_ending_takes_nothing() {
 }
 
 #[test]
-fn a_task_that_cannot_be_written_is_given_up_and_its_executor_goes_on() {
+fn task_checkpoint_failure_drops_the_task_but_keeps_the_executor() {
     let mut world = World::running(framework(true), task("a", "e"));
     world.run(framework(true), task("b", "e"));
     let (run, tasks) = (world.run_key("e"), vec![super::world::task_id("b")]);
@@ -206,7 +206,7 @@ fn a_task_that_cannot_be_written_is_given_up_and_its_executor_goes_on() {
 }
 
 #[test]
-fn a_container_that_does_not_take_its_resources_is_destroyed() {
+fn container_is_destroyed_if_its_resource_update_fails() {
     let mut world = World::running(aware(framework(false)), task("a", "e"));
     let run = world.run_key("e");
     let outcome = Err(PrepareError::Update("no more".into()));
@@ -219,7 +219,7 @@ fn a_container_that_does_not_take_its_resources_is_destroyed() {
 }
 
 #[test]
-fn an_agent_that_is_not_running_takes_no_task() {
+fn recovering_or_terminating_agent_ignores_tasks() {
     let mut world = super::world::fresh();
     world.start(framework(false), task("t", "e"));
     assert_eq!(world.words(), [""; 0]);
@@ -232,7 +232,7 @@ fn an_agent_that_is_not_running_takes_no_task() {
 }
 
 #[test]
-fn a_second_subscription_takes_the_place_of_the_first() {
+fn second_subscription_replaces_the_first() {
     let mut world = World::running(framework(false), task("t", "e"));
     let kind = Subscription::Subscribe { tasks: vec![task("t", "e")], updates: Vec::new() };
     let (framework, executor) = (framework_id(), executor_id("e"));
@@ -241,11 +241,11 @@ fn a_second_subscription_takes_the_place_of_the_first() {
     let (framework, executor) = (framework_id(), executor_id("e"));
     world.apply(Input::Unsubscribed { framework, executor, link: Link::Http(1) });
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
-    assert_eq!(executor.link, Link::Http(2), "the old stream is not missed");
+    assert_eq!(executor.link, Link::Http(2), "closing the old stream has no effect");
 }
 
 #[test]
-fn tasks_for_an_executor_whose_stream_broke_wait_until_it_calls_again() {
+fn tasks_for_a_disconnected_executor_wait_until_it_resubscribes() {
     let mut world = World::running(framework(false), task("a", "e"));
     let (framework_id, executor_id) = (framework_id(), executor_id("e"));
     world.apply(Input::Unsubscribed {
@@ -269,7 +269,7 @@ fn tasks_for_an_executor_whose_stream_broke_wait_until_it_calls_again() {
 }
 
 #[test]
-fn who_is_not_expected_is_told_to_end() {
+fn unexpected_executor_is_shut_down() {
     let mut world = World::running(framework(false), task("t", "e"));
     let check = |world: &mut World, framework: &str, executor: &str, kind| {
         world.apply(Input::Subscribe {
@@ -291,7 +291,7 @@ fn who_is_not_expected_is_told_to_end() {
 }
 
 #[test]
-fn a_master_that_counts_on_an_executor_is_told_that_there_will_be_none() {
+fn master_is_notified_if_an_expected_executor_is_not_launched() {
     let mut world = registered();
     world.apply(Input::RunTask {
         framework: Box::new(framework(false)),
@@ -306,7 +306,7 @@ fn a_master_that_counts_on_an_executor_is_told_that_there_will_be_none() {
 }
 
 #[test]
-fn a_task_on_resources_that_have_changed_since_they_were_offered_is_dropped() {
+fn task_with_an_outdated_resource_version_is_dropped() {
     let mut world = registered();
     let current = world.workload.resource_version.clone();
     for (version, expected) in [(vec![9; 16], Some((TaskLost, Some(Reason::InvalidOffers)))), (current, None)]
@@ -326,7 +326,7 @@ fn a_task_on_resources_that_have_changed_since_they_were_offered_is_dropped() {
 }
 
 #[test]
-fn a_master_that_counts_on_no_new_executor_gets_none() {
+fn no_executor_is_launched_if_the_master_expects_none() {
     let mut world = registered();
     world.apply(Input::RunTask {
         framework: Box::new(framework(false)),

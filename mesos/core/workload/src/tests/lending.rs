@@ -1,4 +1,4 @@
-//! Resources that are lent, and executors that have to make room.
+//! Tests of revocable resources and preemption.
 
 use mesos_api::v1::{Resource, TaskState::*, task_status::Reason};
 use mesos_resources::Resources;
@@ -16,7 +16,7 @@ fn lendable(text: &str) -> Input {
     Input::Oversubscribable(Resources::from_protos(revocable(text)).unwrap())
 }
 
-/// The CPUs that the master is told of, and whether it is told anything else.
+/// Returns the revocable CPUs reported to the master, and whether the message also includes operations.
 fn told(world: &World) -> Option<(f64, bool)> {
     let message = world.effects.iter().find_map(|effect| match effect {
         Effect::UpdateResources(message) => Some(message),
@@ -29,34 +29,34 @@ fn told(world: &World) -> Option<(f64, bool)> {
 }
 
 #[test]
-fn master_is_told_what_is_lent_and_can_be_lent_when_it_changes() {
+fn revocable_total_is_reported_when_it_changes() {
     let mut world = registered();
     world.apply(lendable("cpus:2"));
     assert_eq!(told(&world), Some((2.0, false)));
     world.apply(lendable("cpus:2"));
-    assert_eq!(told(&world), None, "it knows that");
+    assert_eq!(told(&world), None, "the total is unchanged");
     let mut task = task("t", "e");
     task.resources = revocable("cpus:0.5");
     world.run(framework(false), task);
     world.apply(lendable("cpus:1.5"));
-    assert_eq!(told(&world), None, "a part of it is lent now");
+    assert_eq!(told(&world), None, "the difference is now allocated");
     world.apply(lendable("cpus:1"));
     assert_eq!(told(&world), Some((1.5, false)));
-    // The next master knows nothing.
+    // A new master needs the total again.
     world.apply(Input::Disconnected);
     world.apply(Input::Registered("S0".into()));
     assert_eq!(told(&world), Some((1.5, false)));
 }
 
 #[test]
-fn executor_that_is_in_the_way_ends_with_the_reason() {
+fn preempted_executor_terminates_with_the_preemption_reason() {
     let mut world = World::running(framework(false), task("t", "e"));
     world.tell("e", "t", TaskRunning);
     let run = world.run_key("e");
     world.apply(Input::Preempt(run.container.clone()));
     assert_eq!(world.words(), ["destroy"]);
     world.apply(Input::Preempt(run.container.clone()));
-    assert_eq!(world.words(), [""; 0], "it is ending");
+    assert_eq!(world.words(), [""; 0], "the executor is already terminating");
     world.apply(Input::Terminated { run, termination: Ok(Some(Default::default())) });
     let (task, state, reason, message) = world.updates().remove(0);
     assert_eq!((task.as_str(), reason), ("t", Some(Reason::ContainerPreempted)));

@@ -1,4 +1,5 @@
-//! Operations on the agent's own resources: how they have ended is told until that is acknowledged.
+//! Tests of operations on the agent's own resources, whose terminal status is resent until it is
+//! acknowledged.
 
 use mesos_api::internal::{AcknowledgeOperationStatusMessage, ApplyOperationMessage, ResourceVersionUuid};
 use mesos_api::v1::offer::operation::{Create, Destroy, Reserve, Type};
@@ -10,14 +11,14 @@ use super::reservations::{removed_and_created, synced, volume};
 use super::world::{World, framework_id, registered};
 use crate::{Effect, Input, Registration};
 
-/// An agent that can carry out operations.
+/// Returns an agent with the `RESOURCE_PROVIDER` capability, which applies operations itself.
 pub(super) fn capable() -> World {
     let mut world = registered();
     world.workload.options.resource_providers = true;
     world
 }
 
-/// The master wants processors reserved for "web".
+/// Returns an operation that reserves CPUs for the role "web".
 pub(super) fn reserve(world: &World, cpus: u32) -> ApplyOperationMessage {
     let made = ReservationInfo {
         r#type: Some(reservation_info::Type::Dynamic.into()),
@@ -43,22 +44,22 @@ fn apply(world: &mut World, message: ApplyOperationMessage) {
     world.apply(Input::ApplyOperation(Box::new(message)));
 }
 
-/// The input that comes after a while.
+/// Returns the input that was scheduled with a delay.
 fn later(world: &World) -> Input {
     let later = world.effects.iter().find_map(|effect| match effect {
         Effect::After(_, input) => Some((**input).clone()),
         _ => None,
     });
-    later.expect("something is to come")
+    later.expect("an After effect")
 }
 
-/// The UUID of the status that the master is told.
+/// Returns the UUID of the status sent to the master.
 fn told(world: &World) -> Uuid {
     let told = world.effects.iter().find_map(|effect| match effect {
         Effect::OperationStatus(update) => update.status.uuid.clone(),
         _ => None,
     });
-    told.expect("a status is told")
+    told.expect("an OperationStatus effect")
 }
 
 fn acknowledge(world: &mut World, status_uuid: Uuid) {
@@ -74,7 +75,7 @@ pub(super) fn states(world: &World) -> Vec<OperationState> {
 }
 
 #[test]
-fn end_is_on_disk_before_it_is_told_until_it_is_acknowledged() {
+fn terminal_status_is_checkpointed_then_resent_until_acknowledged() {
     let mut world = capable();
     let message = reserve(&world, 1);
     apply(&mut world, message.clone());
@@ -88,14 +89,14 @@ fn end_is_on_disk_before_it_is_told_until_it_is_acknowledged() {
     assert_eq!(states(&world), [OperationState::OperationFinished]);
     let (status, first) = (told(&world), later(&world));
     apply(&mut world, message);
-    assert_eq!(world.words(), [""; 0], "it is carried out once");
+    assert_eq!(world.words(), [""; 0], "the operation is applied only once");
     world.apply(first.clone());
     assert_eq!(world.words(), ["operation OPERATION_FINISHED", "after 20"]);
     assert_eq!(told(&world), status);
     world.apply(first);
-    assert_eq!(world.words(), [""; 0], "only the newest wait counts");
+    assert_eq!(world.words(), [""; 0], "only the latest retry is valid");
     acknowledge(&mut world, [9; 16].into());
-    assert_eq!(world.words(), [""; 0], "there is no such status");
+    assert_eq!(world.words(), [""; 0], "the status UUID is unknown");
     acknowledge(&mut world, status);
     let [Effect::SyncResources { operations: Some(_), content: None, .. }] = &world.effects[..] else {
         panic!("{:?}", world.effects)
@@ -103,9 +104,9 @@ fn end_is_on_disk_before_it_is_told_until_it_is_acknowledged() {
     assert!(states(&world).is_empty());
 }
 
-/// Masters of 1.5 cannot acknowledge it.
+/// Mesos 1.5 masters cannot acknowledge such a status.
 #[test]
-fn end_of_an_operation_without_an_id_is_told_once() {
+fn status_of_an_operation_without_an_id_is_sent_once() {
     let mut world = capable();
     let mut message = reserve(&world, 1);
     message.operation_info.id = None;
@@ -122,22 +123,22 @@ fn end_of_an_operation_without_an_id_is_told_once() {
     assert_eq!(world.words(), ["operation OPERATION_DROPPED"]);
 }
 
-/// What the master has counted on is no news to it.
+/// The master has already applied the operation speculatively.
 #[test]
-fn what_is_being_put_in_force_is_told_to_a_master_that_asks() {
+fn reregistration_includes_resources_that_are_being_committed() {
     let mut world = capable();
     let message = reserve(&world, 1);
     apply(&mut world, message.clone());
     world.apply(Input::Disconnected);
     let Registration::Again(known) = world.workload.registration("1.5.0") else { panic!() };
     assert_eq!(known.checkpointed_resources.len(), 1);
-    // That one is not in what the agent has just said.
+    // This operation is not part of the reregistration, so it is ignored.
     apply(&mut world, ApplyOperationMessage { operation_uuid: [2; 16].into(), ..message });
     assert_eq!((world.words().len(), states(&world).len()), (0, 1));
 }
 
 #[test]
-fn another_master_is_told_too() {
+fn terminal_status_is_resent_to_a_new_master() {
     let mut world = capable();
     let message = reserve(&world, 1);
     apply(&mut world, message);
@@ -145,13 +146,13 @@ fn another_master_is_told_too() {
     let retry = later(&world);
     world.apply(Input::Disconnected);
     world.apply(retry);
-    assert_eq!(world.words(), [""; 0], "there is nobody to tell");
+    assert_eq!(world.words(), [""; 0], "there is no master");
     world.apply(Input::Registered(AgentId::from("S0")));
     assert_eq!(world.words(), ["update resources", "operation OPERATION_FINISHED", "after 10"]);
 }
 
 #[test]
-fn nothing_is_told_while_the_disk_is_full() {
+fn no_status_is_sent_while_the_disk_is_full() {
     let mut world = capable();
     let message = reserve(&world, 1);
     apply(&mut world, message);
@@ -163,21 +164,21 @@ fn nothing_is_told_while_the_disk_is_full() {
     assert_eq!(world.words(), ["operation OPERATION_FINISHED", "after 10"]);
 }
 
-/// The master has counted on it.
+/// The master has applied the operation speculatively, and needs the actual resources.
 #[test]
-fn master_hears_what_there_is_when_an_operation_fails() {
+fn agent_reregisters_when_an_operation_fails() {
     let mut world = capable();
     let (message, version) = (reserve(&world, 100), world.workload.resource_version.clone());
     apply(&mut world, message);
-    assert_eq!(world.words(), ["sync", "register anew"]);
+    assert_eq!(world.words(), ["sync", "reregister"]);
     synced(&mut world, Ok(()));
     assert_eq!(world.words(), ["operation OPERATION_FAILED", "after 10"]);
     assert!(world.workload.checkpointed_resources().is_empty());
-    assert_ne!(world.workload.resource_version, version, "what the master has sent meanwhile is void");
+    assert_ne!(world.workload.resource_version, version, "operations sent in the meantime are invalidated");
 }
 
 #[test]
-fn operation_on_what_was_offered_before_a_restart_is_dropped() {
+fn operation_with_an_outdated_resource_version_is_dropped() {
     let mut world = capable();
     let mut message = reserve(&world, 1);
     message.resource_version_uuid.uuid = [9; 16].into();
@@ -188,14 +189,14 @@ fn operation_on_what_was_offered_before_a_restart_is_dropped() {
 }
 
 #[test]
-fn operations_that_come_together_are_all_told() {
+fn concurrent_operations_are_all_reported() {
     let mut world = capable();
     let (first, mut second) = (reserve(&world, 1), reserve(&world, 2));
     second.operation_uuid = [2; 16].into();
     apply(&mut world, first);
     let sync = world.effects.clone();
     apply(&mut world, second);
-    assert_eq!(world.words(), [""; 0], "one after the other");
+    assert_eq!(world.words(), [""; 0], "only one sync runs at a time");
     world.effects = sync;
     synced(&mut world, Ok(()));
     assert_eq!(world.words(), ["operation OPERATION_FINISHED", "after 10", "sync"]);
@@ -205,7 +206,7 @@ fn operations_that_come_together_are_all_told() {
 }
 
 #[test]
-fn volume_that_is_destroyed_and_created_while_the_disk_is_busy_is_removed_in_between() {
+fn volume_destroyed_and_recreated_during_a_sync_is_removed_in_between() {
     let mut world = capable();
     world.apply(Input::CheckpointResources(volume()));
     synced(&mut world, Ok(()));
@@ -225,7 +226,7 @@ fn volume_that_is_destroyed_and_created_while_the_disk_is_busy_is_removed_in_bet
     apply(&mut world, destroy);
     apply(&mut world, create);
     world.effects = sync;
-    // After a crash, an operation counts as done if it is in the file.
+    // After a crash, an operation counts as finished if it is in the checkpoint.
     let writes_create = |effect: &Effect| {
         let Effect::SyncResources { operations: Some(file), .. } = effect else { return false };
         file.content.windows(16).any(|bytes| bytes == [3; 16])

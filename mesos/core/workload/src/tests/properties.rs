@@ -1,4 +1,4 @@
-//! What holds for any order of events.
+//! Property tests over arbitrary sequences of inputs.
 
 use std::collections::BTreeMap;
 
@@ -48,7 +48,7 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// What the world around the agent still has to do.
+/// The effects that the agent's environment has yet to complete.
 #[derive(Default)]
 struct Around {
     launches: Vec<u64>,
@@ -142,7 +142,8 @@ impl Around {
     }
 }
 
-/// Every task is in one place, and what is used is the sum of what its parts use.
+/// Checks the invariants: each task is in exactly one collection, and a framework's allocation includes those
+/// of its executors.
 fn check(world: &World) {
     for framework in world.workload.frameworks().values() {
         assert!(!framework.is_idle(), "an idle framework is kept");
@@ -156,7 +157,7 @@ fn check(world: &World) {
             assert_eq!(seen.len(), all, "a task is in two places");
             sum += executor.allocated();
             if executor.state == ExecutorState::Terminated {
-                assert!(executor.has_incomplete_tasks(), "an executor without tasks is kept after its end");
+                assert!(executor.has_incomplete_tasks(), "a terminated executor without tasks is kept");
                 assert!(executor.queued.is_empty() && executor.launched.is_empty() || framework.terminating);
             }
         }
@@ -167,14 +168,14 @@ fn check(world: &World) {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(400))]
 
-    /// Whatever happens in whatever order, the model stays whole, and everything it starts ends.
+    /// For any sequence of inputs, the invariants hold and everything that is started is eventually removed.
     #[test]
-    fn the_model_stays_whole(steps in prop::collection::vec(step(), 0..80)) {
+    fn invariants_hold_for_any_input_sequence(steps in prop::collection::vec(step(), 0..80)) {
         let mut world = registered();
         let mut around = Around::default();
         for step in steps {
             let Some(input) = around.input(step) else { continue };
-            // The master does not launch a task twice while it lives.
+            // The master never reuses the ID of a live task.
             if let Input::RunTask { task, .. } = &input
                 && world.workload.framework(&framework_id()).is_some_and(|found| found.has_task(&task.task_id.value))
             {
@@ -191,7 +192,7 @@ proptest! {
             around.take_note(&world.effects);
             check(&world);
         }
-        // All containers end, and everybody acknowledges.
+        // Terminate all containers and acknowledge all updates.
         world.apply(Input::Registered(mesos_api::v1::AgentId { value: "S0".into() }));
         while let Some(launch) = around.launches.pop() {
             world.allow(launch);

@@ -1,4 +1,4 @@
-//! What resource providers have, and the operations on it.
+//! Tests of resource providers and operations on their resources.
 
 use std::collections::BTreeMap;
 
@@ -28,7 +28,7 @@ fn id() -> ResourceProviderId {
     ResourceProviderId { value: "p".into() }
 }
 
-/// An agent with a provider that has a pool of 100 MB.
+/// Returns an agent with a provider that has a 100 MB storage pool.
 fn provided() -> World {
     let mut world = registered();
     world.workload.options.resource_providers = true;
@@ -45,7 +45,7 @@ fn create(world: &mut World) {
     create_of(world, disk("RAW", 40), [1; 16]);
 }
 
-/// The master wants a volume made of a disk that it saw in a version of what the provider has.
+/// Applies a `CREATE_VOLUME` operation on `source`, at the given resource version of the provider.
 fn create_of(world: &mut World, source: Resource, version: [u8; 16]) {
     let create = CreateVolume { source, ..CreateVolume::default() };
     let operation_info = offer::Operation {
@@ -78,7 +78,7 @@ fn disks(world: &World) -> Resources {
 }
 
 #[test]
-fn master_is_told_what_providers_have_and_when_they_go() {
+fn provider_resources_and_disconnects_are_reported() {
     let mut world = provided();
     let told = |world: &World| {
         let message = world.effects.iter().find_map(|effect| match effect {
@@ -90,18 +90,18 @@ fn master_is_told_what_providers_have_and_when_they_go() {
     };
     assert_eq!(told(&world), [1]);
     world.apply(Input::ProviderGone(id()));
-    // It is still known, and has nothing.
+    // The provider is still listed, but has no resources.
     assert_eq!(told(&world), [0]);
 }
 
 #[test]
-fn disk_is_converted_when_its_provider_says_so_and_once() {
+fn disk_is_converted_once_when_the_operation_finishes() {
     let mut world = provided();
     create(&mut world);
     assert_eq!(world.words(), ["to provider p"]);
     assert_eq!(disks(&world), Resources::from_protos([disk("RAW", 100)]).unwrap());
     create(&mut world);
-    assert_eq!(world.words(), [""; 0], "it is under way");
+    assert_eq!(world.words(), [""; 0], "the operation is already pending");
     for _ in 0..2 {
         world.apply(ended(OperationState::OperationFinished));
         assert_eq!(world.words(), ["operation OPERATION_FINISHED"]);
@@ -118,7 +118,7 @@ fn disk_is_converted_when_its_provider_says_so_and_once() {
 }
 
 #[test]
-fn disk_stays_what_it_is_when_the_operation_fails() {
+fn disk_is_unchanged_when_the_operation_fails() {
     let mut world = provided();
     create(&mut world);
     world.apply(ended(OperationState::OperationFailed));
@@ -127,7 +127,7 @@ fn disk_stays_what_it_is_when_the_operation_fails() {
 }
 
 #[test]
-fn no_provider_ends_the_operation_of_another() {
+fn provider_cannot_complete_the_operation_of_another() {
     let mut world = provided();
     create(&mut world);
     let Input::ProviderStatus(_, update) = ended(OperationState::OperationFailed) else { panic!() };
@@ -137,7 +137,7 @@ fn no_provider_ends_the_operation_of_another() {
 }
 
 #[test]
-fn operations_that_nobody_knows_are_dropped_by_whoever_had_them() {
+fn unknown_operations_are_dropped_or_passed_to_their_provider() {
     let mut world = provided();
     let asked = |operation_id: Option<&str>, resource_provider_id| reconcile::Operation {
         operation_uuid: Uuid::from([9; 16]),
@@ -147,7 +147,7 @@ fn operations_that_nobody_knows_are_dropped_by_whoever_had_them() {
     let operations = vec![asked(None, None), asked(Some("o"), Some(id()))];
     world.apply(Input::ReconcileOperations(ReconcileOperationsMessage { operations }));
     assert_eq!(world.words(), ["operation OPERATION_DROPPED", "to provider p"]);
-    // Somebody will acknowledge that.
+    // An operation with an ID requires an acknowledgement.
     let operations = vec![asked(Some("o"), None)];
     world.apply(Input::ReconcileOperations(ReconcileOperationsMessage { operations }));
     assert_eq!(world.words(), ["operation OPERATION_DROPPED", "after 10"]);
@@ -155,7 +155,7 @@ fn operations_that_nobody_knows_are_dropped_by_whoever_had_them() {
 }
 
 #[test]
-fn operation_on_a_disk_that_is_not_there_any_more_never_gets_to_the_provider() {
+fn operation_on_an_unavailable_disk_is_not_sent_to_the_provider() {
     let dropped = |change: fn(&mut World)| {
         let mut world = provided();
         change(&mut world);
@@ -170,14 +170,14 @@ fn operation_on_a_disk_that_is_not_there_any_more_never_gets_to_the_provider() {
 }
 
 #[test]
-fn operation_of_a_provider_that_is_removed_ends_with_it() {
+fn removing_a_provider_marks_its_operations_gone() {
     let mut world = provided();
     create(&mut world);
     world.apply(Input::ProviderGone(id()));
     world.apply(Input::ProvidersRemoved(vec![id()]));
     assert_eq!(world.words(), ["update resources", "operation OPERATION_GONE_BY_OPERATOR"]);
     assert!(world.workload.providers().is_empty() && world.workload.operations().count() == 0);
-    // So does one that only the master knows.
+    // The same applies to an operation that only the master knows.
     let asked = reconcile::Operation {
         operation_uuid: Uuid::from([9; 16]),
         resource_provider_id: Some(id()),
@@ -188,7 +188,7 @@ fn operation_of_a_provider_that_is_removed_ends_with_it() {
 }
 
 #[test]
-fn end_that_a_removed_provider_has_told_is_told_until_it_is_acknowledged() {
+fn terminal_status_of_a_removed_provider_is_resent_until_acknowledged() {
     let mut world = provided();
     create(&mut world);
     world.apply(ended(OperationState::OperationFinished));

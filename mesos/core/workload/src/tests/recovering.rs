@@ -1,4 +1,4 @@
-//! What is taken up after a restart.
+//! Tests of recovery after a restart.
 
 mod damage;
 
@@ -14,14 +14,14 @@ use crate::compatible::Policy;
 use crate::recovery::{Found, MemoryDisk, Recovered, RecoveryError, read};
 use crate::{Effect, ExecutorState, Input, Layout, Link, Phase, Registration, Termination, records};
 
-/// An agent whose files are kept.
+/// A model together with an in-memory disk that receives its checkpoints.
 struct Kept {
     world: World,
     disk: MemoryDisk,
 }
 
 impl Kept {
-    /// An agent with a task that its executor has, as its disk would be then.
+    /// Returns an agent with a launched task, and the corresponding checkpoints.
     fn running() -> Self {
         let mut kept = Kept { world: registered(), disk: MemoryDisk::default() };
         kept.write_agent();
@@ -43,7 +43,7 @@ impl Kept {
         self.disk.links.insert(layout.latest_agent(), layout.agent_meta("S0"));
     }
 
-    /// Does what the effects say about files.
+    /// Writes the files in the current effects to the disk.
     fn keep(&mut self) {
         for effect in self.world.effects.clone() {
             let files = match effect {
@@ -59,7 +59,7 @@ impl Kept {
         }
     }
 
-    /// The container runs, and its executor has called over HTTP.
+    /// Writes the checkpoints of a running container whose executor has subscribed over HTTP.
     fn started(&mut self) {
         let run = self.world.run_key("e");
         let directory = format!("/w/meta/slaves/S0/frameworks/F/executors/e/runs/{}", run.container.value);
@@ -79,7 +79,7 @@ impl Kept {
         self.path("task.info").with_file_name("task.updates")
     }
 
-    /// Appends what the update streams would have.
+    /// Appends the records that the status update manager would write.
     fn update(&mut self, state: mesos_api::v1::TaskState, number: u8, acknowledged: bool) {
         use mesos_api::internal::{StatusUpdateRecord, status_update_record::Type};
         let update = Some(super::world::executor_update("t", state, number));
@@ -101,7 +101,7 @@ impl Kept {
         read(&self.disk, &Layout::new("/w"), Some("boot"), strict)
     }
 
-    /// A new agent that finds this disk.
+    /// Starts a new agent that recovers from this disk.
     fn restart(&self, info: impl FnOnce(&mut AgentInfo)) -> Result<(World, Recovered), RecoveryError> {
         self.restart_with(info, true)
     }
@@ -120,7 +120,7 @@ impl Kept {
 }
 
 #[test]
-fn a_running_task_is_taken_up() {
+fn running_task_is_recovered() {
     let mut kept = Kept::running();
     kept.update(TaskRunning, 1, false);
     let (mut world, recovered) = kept.restart(|_| {}).unwrap();
@@ -144,15 +144,17 @@ fn a_running_task_is_taken_up() {
         kind: crate::Subscription::Subscribe { tasks: Vec::new(), updates: Vec::new() },
     });
     assert_eq!(world.words(), ["send SUBSCRIBED", "prepare "]);
-    assert_eq!(world.workload.phase(), Phase::Disconnected, "nobody else is awaited");
+    assert_eq!(world.workload.phase(), Phase::Disconnected, "no other executor is expected");
     world.apply(Input::ReregistrationTimeout);
     assert_eq!(world.words(), [""; 0]);
-    let Registration::Again(message) = world.workload.registration("1.5.3") else { panic!("it has an id") };
+    let Registration::Again(message) = world.workload.registration("1.5.3") else {
+        panic!("expected a reregistration")
+    };
     assert_eq!((message.tasks.len(), message.executor_infos.len(), message.frameworks.len()), (1, 1, 1));
 }
 
 #[test]
-fn an_executor_that_does_not_come_back_is_given_up() {
+fn executor_that_does_not_reregister_is_destroyed() {
     for (aware_of_partitions, state) in [(false, TaskLost), (true, TaskGone)] {
         let mut kept = Kept::running();
         if aware_of_partitions {
@@ -171,7 +173,8 @@ fn an_executor_that_does_not_come_back_is_given_up() {
     }
 }
 
-/// How the task ends that an agent was launching when it was killed, given how far it came.
+/// Returns the terminal status of a task whose launch was interrupted by a crash. `change` sets how far the
+/// launch got.
 fn interrupted_launch(
     change: impl Fn(&mut Kept, PathBuf),
     partitions: bool,
@@ -194,7 +197,7 @@ fn interrupted_launch(
 }
 
 #[test]
-fn task_that_the_agent_did_not_live_to_start_has_never_run() {
+fn task_interrupted_before_start_is_reported_as_never_run() {
     let not_forked = |_: &mut Kept, _| ();
     let forked = |kept: &mut Kept, path| drop(kept.disk.files.insert(path, b"123".to_vec()));
     let stopped = || Some(Termination { never_ran: true, message: Some("x".into()), ..Default::default() });
@@ -207,21 +210,21 @@ fn task_that_the_agent_did_not_live_to_start_has_never_run() {
 }
 
 #[test]
-fn task_that_may_have_run_is_not_told_as_never_run() {
+fn task_that_may_have_run_is_not_reported_as_never_run() {
     let failed = |message: &str| (TaskFailed, Some(Reason::ExecutorTerminated), message.to_owned());
     let unknown = failed("Abnormal executor termination: unknown container");
     let forked = |kept: &mut Kept, path| drop(kept.disk.files.insert(path, b"123".to_vec()));
     assert_eq!(interrupted_launch(forked, true, None), unknown);
     let killed = || Some(Termination { status: Some(9), ..Termination::default() });
     assert_eq!(interrupted_launch(|_, _| (), true, killed()), failed("Executor terminated"));
-    // What is not there after a reboot says nothing.
+    // After a reboot, a missing PID file proves nothing.
     let rebooted =
         |kept: &mut Kept, _| drop(kept.disk.files.insert("/w/meta/boot_id".into(), b"another".to_vec()));
     assert_eq!(interrupted_launch(rebooted, true, None), unknown);
 }
 
 #[test]
-fn tasks_that_ended_are_told_until_that_is_acknowledged() {
+fn terminal_update_is_pending_until_acknowledged() {
     let mut kept = Kept::running();
     kept.update(TaskRunning, 1, true);
     kept.update(TaskFinished, 2, false);
@@ -229,7 +232,7 @@ fn tasks_that_ended_are_told_until_that_is_acknowledged() {
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
     assert!(executor.terminated.contains_key("t"));
     assert_eq!(recovered.streams[0].1.pending(), 1);
-    // Then it is over.
+    // Once the update is acknowledged, the task is completed.
     let mut kept = Kept::running();
     kept.update(TaskFinished, 2, true);
     let (world, recovered) = kept.restart(|_| {}).unwrap();
@@ -239,7 +242,7 @@ fn tasks_that_ended_are_told_until_that_is_acknowledged() {
 }
 
 #[test]
-fn a_clean_up_ends_the_executors_and_then_the_agent() {
+fn cleanup_shuts_down_executors_and_then_the_agent() {
     let kept = Kept::running();
     let mut world = fresh();
     world.workload.options.cleanup = true;
@@ -254,7 +257,7 @@ fn a_clean_up_ends_the_executors_and_then_the_agent() {
 }
 
 #[test]
-fn forgotten_task_is_dropped_only_if_it_never_started() {
+fn unknown_task_is_dropped_only_if_it_never_started() {
     for (known, told) in [(TaskStaging, TaskDropped), (TaskStarting, TaskGone), (TaskRunning, TaskGone)] {
         let mut world = registered();
         world.apply(Input::Reconcile(vec![mesos_api::internal::ReconcileTasksMessage {
@@ -267,7 +270,7 @@ fn forgotten_task_is_dropped_only_if_it_never_started() {
 }
 
 #[test]
-fn an_agent_at_another_address_does_not_start_unless_the_machine_did() {
+fn changed_ip_address_is_rejected_unless_the_host_rebooted() {
     let mut kept = Kept::running();
     kept.disk.files.insert(kept.path("slave.ip"), b"10.0.0.2".to_vec());
     for policy in Policy::ALL {
@@ -280,23 +283,25 @@ fn an_agent_at_another_address_does_not_start_unless_the_machine_did() {
 }
 
 #[test]
-fn a_changed_agent_does_not_start_unless_the_machine_did() {
+fn changed_agent_info_is_rejected_unless_the_host_rebooted() {
     let more = |info: &mut AgentInfo| info.resources = Resources::parse("cpus:8", "*").unwrap().to_protos();
     let mut kept = Kept::running();
-    let Err(RecoveryError::Incompatible(text)) = kept.restart(more) else { panic!("it starts") };
+    let Err(RecoveryError::Incompatible(text)) = kept.restart(more) else {
+        panic!("expected an incompatibility error")
+    };
     assert!(text.starts_with("Incompatible agent info detected"), "{text}");
     kept.disk.files.insert("/w/meta/boot_id".into(), b"another\n".to_vec());
     let (world, recovered) = kept.restart(more).unwrap();
     assert!(recovered.forget_agent && world.workload.info().id.is_none());
     assert!(world.workload.frameworks().is_empty());
-    // The same agent stays the same over a reboot; its containers are gone.
+    // An unchanged agent keeps its ID across a reboot, but its containers are gone.
     let (world, recovered) = kept.restart(|_| {}).unwrap();
     assert_eq!(world.workload.info().id.as_ref().unwrap().value, "S0");
     assert!(recovered.containers.is_empty());
 }
 
 #[test]
-fn what_is_missing_or_left_empty_by_mesos_was_being_written() {
+fn missing_files_and_empty_files_from_apache_mesos_are_tolerated() {
     let check = |end: &str, executors: usize| {
         for empty in [true, false] {
             let mut kept = Kept::running();
@@ -321,7 +326,7 @@ fn what_is_missing_or_left_empty_by_mesos_was_being_written() {
 }
 
 #[test]
-fn what_is_damaged_ends_a_strict_start_and_is_counted_otherwise() {
+fn corruption_fails_strict_recovery_and_is_counted_otherwise() {
     for end in ["slave.info", "framework.info", "executor.info", "task.info", "forked.pid"] {
         let mut kept = Kept::running();
         let path = kept.path(end);
@@ -337,7 +342,7 @@ fn what_is_damaged_ends_a_strict_start_and_is_counted_otherwise() {
 }
 
 #[test]
-fn a_torn_update_is_cut_off() {
+fn partial_update_record_is_truncated() {
     let mut kept = Kept::running();
     kept.update(TaskRunning, 1, false);
     let path = kept.updates_path();
@@ -349,7 +354,7 @@ fn a_torn_update_is_cut_off() {
 }
 
 #[test]
-fn updates_before_a_damaged_one_are_kept_and_the_file_is_cut_there() {
+fn updates_before_a_corrupt_record_are_kept_and_the_file_is_truncated() {
     let (malformed, too_long) = (record::frame(b"\xff\xff\xff"), vec![0xff; 4]);
     for damage in [malformed.clone(), too_long.clone(), [malformed, too_long].concat()] {
         let mut kept = Kept::running();
@@ -367,7 +372,7 @@ fn updates_before_a_damaged_one_are_kept_and_the_file_is_cut_there() {
 }
 
 #[test]
-fn fields_and_files_of_a_newer_version_are_passed_over() {
+fn fields_and_files_of_a_newer_version_are_ignored() {
     let mut kept = Kept::running();
     kept.update(TaskRunning, 1, false);
     let before = kept.read(true).unwrap();
@@ -382,7 +387,7 @@ fn fields_and_files_of_a_newer_version_are_passed_over() {
 }
 
 #[test]
-fn state_of_a_newer_version_is_not_taken_for_another() {
+fn unknown_task_state_of_a_newer_version_is_an_error() {
     let mut kept = Kept::running();
     let path = kept.path("task.info");
     let task: mesos_api::v1::Task = record::decode_one(&kept.disk.files[&path]).unwrap().unwrap();
@@ -395,7 +400,7 @@ fn state_of_a_newer_version_is_not_taken_for_another() {
 }
 
 #[test]
-fn an_interrupted_change_of_reservations_is_made_good() {
+fn interrupted_reservation_change_is_completed() {
     let reserved = |amount: &str| -> Resources { format!("cpus(web):{amount}").parse().unwrap() };
     let mut kept = Kept::running();
     kept.disk.files.insert("/w/meta/resources/resources.info".into(), Vec::new());
@@ -413,13 +418,13 @@ fn an_interrupted_change_of_reservations_is_made_good() {
     assert_eq!(world.workload.total().reserved_to("web").cpus(), Some(1.0));
     let volume: Resources = reserved("1");
     kept.disk.files.insert("/w/meta/resources/resources.target".into(), records::resources(&volume));
-    // A static reservation is none that could be made at run time.
+    // A static reservation cannot be created at run time.
     assert!(matches!(kept.restart(|_| {}), Err(RecoveryError::Resources { .. })));
 }
 
-/// What was written of an operation counts if what it led to is in force.
+/// A checkpointed operation is recovered only if its resulting resources were committed.
 #[test]
-fn ends_of_operations_are_told_after_a_restart() {
+fn terminal_operations_are_resent_after_a_restart() {
     let mut kept = Kept { world: operations::capable(), disk: MemoryDisk::default() };
     kept.write_agent();
     let message = operations::reserve(&kept.world, 1);
@@ -437,7 +442,8 @@ fn ends_of_operations_are_told_after_a_restart() {
         world.workload.recover(kept.read(true).unwrap(), Policy::Equal, &mut world.effects).unwrap();
         world
     };
-    // The agent was killed between the two: the master is told that the operation never got here.
+    // The agent was killed between the two writes, so the master is informed that the operation never
+    // arrived.
     assert!(operations::states(&restart(&kept)).is_empty());
     kept.disk.files.insert("/w/meta/resources/resources.target".into(), target);
     let mut world = restart(&kept);
@@ -448,7 +454,7 @@ fn ends_of_operations_are_told_after_a_restart() {
 }
 
 #[test]
-fn completed_and_older_runs_are_sent_away() {
+fn completed_and_older_runs_are_garbage_collected() {
     let mut kept = Kept::running();
     let run = kept.world.run_key("e").container.value;
     let runs = PathBuf::from("/w/meta/slaves/S0/frameworks/F/executors/e/runs");

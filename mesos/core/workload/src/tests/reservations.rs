@@ -1,4 +1,4 @@
-//! Reservations and volumes that are put in force.
+//! Tests of committing reservations and volumes.
 
 use mesos_api::v1::{Resource, TaskInfo, TaskState::*, task_status::Reason};
 use mesos_resources::Resources;
@@ -27,11 +27,11 @@ pub(super) fn synced(world: &mut World, outcome: Result<(), String>) {
         Effect::SyncResources { resources, .. } => Some(resources.clone()),
         _ => None,
     });
-    world.apply(Input::ResourcesSynced { resources: resources.expect("it is synced"), outcome });
+    world.apply(Input::ResourcesSynced { resources: resources.expect("a SyncResources effect"), outcome });
 }
 
 #[test]
-fn a_volume_gets_its_directory_and_loses_it() {
+fn volume_directory_is_created_and_removed() {
     let mut world = registered();
     world.apply(Input::CheckpointResources(volume()));
     let [Effect::SyncResources { create, remove, content, .. }] = &world.effects[..] else {
@@ -53,7 +53,7 @@ fn a_volume_gets_its_directory_and_loses_it() {
 }
 
 #[test]
-fn what_does_not_fit_the_agent_is_ignored() {
+fn resources_that_do_not_apply_to_the_agent_are_ignored() {
     let mut world = registered();
     let mut large = volume();
     large[0].scalar = Some(mesos_api::v1::value::Scalar { value: 1e6 });
@@ -66,7 +66,7 @@ fn what_does_not_fit_the_agent_is_ignored() {
 }
 
 #[test]
-fn a_task_waits_for_the_volume_that_came_before_it() {
+fn task_waits_for_its_volume_to_be_committed() {
     let mut world = registered();
     world.apply(Input::CheckpointResources(volume()));
     let sync = world.effects[0].clone();
@@ -79,7 +79,7 @@ fn a_task_waits_for_the_volume_that_came_before_it() {
 }
 
 #[test]
-fn a_task_with_a_volume_nobody_made_is_dropped() {
+fn task_with_an_unknown_volume_is_dropped() {
     let mut world = registered();
     let mut with_volume = task("t", "e");
     with_volume.resources.extend(volume());
@@ -92,7 +92,7 @@ fn a_task_with_a_volume_nobody_made_is_dropped() {
 }
 
 #[test]
-fn a_full_disk_is_tried_again_and_holds_up_nobody_else() {
+fn failed_sync_is_retried_and_does_not_block_launches() {
     let mut world = registered();
     world.apply(Input::CheckpointResources(volume()));
     synced(&mut world, Err("the disk is full".into()));
@@ -106,12 +106,12 @@ fn a_full_disk_is_tried_again_and_holds_up_nobody_else() {
 }
 
 #[test]
-fn the_newest_word_of_the_master_counts() {
+fn latest_checkpointed_resources_take_precedence() {
     let mut world = registered();
     world.apply(Input::CheckpointResources(volume()));
     let sync = world.effects[0].clone();
     world.apply(Input::CheckpointResources(Vec::new()));
-    assert_eq!(world.words(), [""; 0], "one after the other");
+    assert_eq!(world.words(), [""; 0], "only one sync runs at a time");
     world.effects = vec![sync];
     synced(&mut world, Ok(()));
     assert_eq!(world.words(), ["sync"]);
@@ -119,7 +119,7 @@ fn the_newest_word_of_the_master_counts() {
     assert!(world.workload.checkpointed_resources().is_empty());
 }
 
-/// How many directories are removed and created by what is being put in force.
+/// Returns the number of directories that the current sync removes and creates.
 pub(super) fn removed_and_created(world: &World) -> Option<(usize, usize)> {
     world.effects.iter().find_map(|effect| match effect {
         Effect::SyncResources { remove, create, .. } => Some((remove.len(), create.len())),
@@ -128,13 +128,13 @@ pub(super) fn removed_and_created(world: &World) -> Option<(usize, usize)> {
 }
 
 #[test]
-fn a_volume_that_is_made_anew_while_the_disk_fails_gives_no_task_the_old_data() {
+fn volume_recreated_during_a_failing_sync_does_not_expose_old_data() {
     let mut world = registered();
     world.apply(Input::CheckpointResources(volume()));
     synced(&mut world, Ok(()));
     world.apply(Input::CheckpointResources(Vec::new()));
     synced(&mut world, Err("the disk is full".into()));
-    // However often: once is enough for the data to go.
+    // However often the volume is recreated, removing the data once is enough.
     for resources in [volume(), Vec::new(), volume()] {
         world.apply(Input::CheckpointResources(resources));
     }

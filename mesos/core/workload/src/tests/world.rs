@@ -1,4 +1,4 @@
-//! An agent whose effects the tests look at.
+//! A test harness that applies inputs to the model and inspects its effects.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -25,7 +25,7 @@ pub(super) fn fresh() -> World {
     World { workload, now: Time::EPOCH, effects: Vec::new() }
 }
 
-/// An agent that its master knows as S0.
+/// Returns an agent that is registered as S0.
 pub(super) fn registered() -> World {
     let mut world = fresh();
     assert!(!world.workload.reconnect(&mut world.effects));
@@ -34,7 +34,7 @@ pub(super) fn registered() -> World {
 }
 
 impl World {
-    /// Applies an input; its effects are the only ones then.
+    /// Applies an input, replacing the recorded effects with its own.
     pub(super) fn apply(&mut self, input: Input) -> &[Effect] {
         self.effects.clear();
         self.now += Duration::from_secs(1);
@@ -42,10 +42,10 @@ impl World {
         &self.effects
     }
 
-    /// Runs a task and lets it be authorized.
+    /// Launches a task and authorizes it.
     pub(super) fn run(&mut self, framework: FrameworkInfo, task: TaskInfo) {
         self.start(framework.clone(), task);
-        let launch = self.authorize().expect("it is authorized");
+        let launch = self.authorize().expect("an Authorize effect");
         self.apply(Input::Authorized {
             framework: framework.id.unwrap(),
             launch,
@@ -53,7 +53,7 @@ impl World {
         });
     }
 
-    /// Runs a task, which waits to be authorized.
+    /// Launches a task and leaves its authorization pending.
     pub(super) fn start(&mut self, framework: FrameworkInfo, task: TaskInfo) {
         self.apply(Input::RunTask {
             framework: Box::new(framework),
@@ -74,7 +74,7 @@ impl World {
         });
     }
 
-    /// The launch that is to be authorized.
+    /// Returns the ID of the launch that awaits authorization.
     pub(super) fn authorize(&self) -> Option<u64> {
         self.effects.iter().find_map(|effect| match effect {
             Effect::Authorize { launch, .. } => Some(*launch),
@@ -86,7 +86,7 @@ impl World {
         self.apply(Input::Authorized { framework: framework_id(), launch, outcome: Ok(BTreeMap::new()) });
     }
 
-    /// An executor calls for the first time, over HTTP.
+    /// Subscribes an HTTP executor for the first time.
     pub(super) fn subscribe(&mut self, executor: &str) {
         let kind = Subscription::Subscribe { tasks: Vec::new(), updates: Vec::new() };
         self.apply(Input::Subscribe {
@@ -97,17 +97,17 @@ impl World {
         });
     }
 
-    /// What an executor's queued tasks needed is done.
+    /// Completes the pending `Prepare` effect successfully.
     pub(super) fn prepared(&mut self) {
         let prepare = self.effects.iter().find_map(|effect| match effect {
             Effect::Prepare { run, tasks, .. } => Some((run.clone(), tasks.clone())),
             _ => None,
         });
-        let (run, tasks) = prepare.expect("something is prepared");
+        let (run, tasks) = prepare.expect("a Prepare effect");
         self.apply(Input::Prepared { run, tasks, outcome: Ok(()) });
     }
 
-    /// A task that its executor has, of a framework.
+    /// Returns an agent that has delivered `task` to its executor.
     pub(super) fn running(framework: FrameworkInfo, task: TaskInfo) -> World {
         let mut world = registered();
         let executor = task.executor.as_ref().unwrap().executor_id.value.clone();
@@ -118,11 +118,12 @@ impl World {
     }
 
     pub(super) fn run_key(&self, executor: &str) -> RunKey {
-        let found = self.workload.executor(&framework_id(), &executor_id(executor)).expect("it is there");
+        let found =
+            self.workload.executor(&framework_id(), &executor_id(executor)).expect("the executor exists");
         crate::workload::key_of(found)
     }
 
-    /// An executor tells the state of a task, and the streams take it.
+    /// Sends a status update from an executor and completes its annotation.
     pub(super) fn tell(&mut self, executor: &str, task: &str, state: TaskState) {
         let update = executor_update(task, state, 1);
         self.apply(Input::Update { update: Box::new(update), executor: executor_id(executor) });
@@ -130,7 +131,7 @@ impl World {
             Effect::Annotate { update, .. } => Some(update.clone()),
             _ => None,
         });
-        let update = annotate.expect("it is annotated");
+        let update = annotate.expect("an Annotate effect");
         self.apply(Input::Annotated { update, executor: executor_id(executor) });
     }
 
@@ -138,12 +139,12 @@ impl World {
         self.apply(Input::Acknowledged { framework: framework_id(), task: task_id(task), finished });
     }
 
-    /// What came out, one word each.
+    /// Returns a short summary of each effect.
     pub(super) fn words(&self) -> Vec<String> {
         self.effects.iter().filter_map(word).collect()
     }
 
-    /// The updates that came out: task, state, reason, message.
+    /// Returns the task, state, reason and message of each status update effect.
     pub(super) fn updates(&self) -> Vec<(String, TaskState, Option<Reason>, String)> {
         let all = self.effects.iter().filter_map(|effect| match effect {
             Effect::Update { update, .. } => Some(&update.status),
@@ -157,7 +158,7 @@ impl World {
     }
 }
 
-/// An effect in a word; what only counts or tells is left out.
+/// Summarizes an effect. Returns `None` for effects that tests ignore, such as metrics and logging.
 fn word(effect: &Effect) -> Option<String> {
     Some(match effect {
         Effect::Authorize { launch, .. } => format!("authorize {launch}"),
@@ -187,7 +188,7 @@ fn word(effect: &Effect) -> Option<String> {
         Effect::Fatal(_) => "fatal".to_owned(),
         Effect::Finished => "finished".to_owned(),
         Effect::UpdateResources(_) => "update resources".to_owned(),
-        Effect::RegisterAnew => "register anew".to_owned(),
+        Effect::RegisterAnew => "reregister".to_owned(),
         Effect::OperationStatus(update) => {
             format!("operation {}", update.status.state().as_str_name())
         }
@@ -256,7 +257,7 @@ pub(super) fn framework(checkpoint: bool) -> FrameworkInfo {
     }
 }
 
-/// One that tells lost tasks apart.
+/// Adds the `PARTITION_AWARE` capability to a framework.
 pub(super) fn aware(framework: FrameworkInfo) -> FrameworkInfo {
     let partition_aware =
         v1::framework_info::Capability { r#type: Some(capability::Type::PartitionAware as i32) };
@@ -279,7 +280,7 @@ pub(super) fn executor_info(id: &str) -> ExecutorInfo {
     }
 }
 
-/// A task with an executor of its framework.
+/// Returns a task with a custom executor.
 pub(super) fn task(id: &str, executor: &str) -> TaskInfo {
     TaskInfo {
         name: id.into(),
@@ -291,7 +292,7 @@ pub(super) fn task(id: &str, executor: &str) -> TaskInfo {
     }
 }
 
-/// A task that has only a command.
+/// Returns a command task.
 pub(super) fn command_task(id: &str) -> TaskInfo {
     let command = CommandInfo { value: Some("echo hello".into()), ..CommandInfo::default() };
     TaskInfo { executor: None, command: Some(command), ..task(id, "") }

@@ -1,7 +1,8 @@
-//! Reading reservations and volumes.
+//! Reads the checkpointed reservations and volumes.
 //!
-//! A volume that the target does not name is deleted, and a file that has lost whole records, or all of them, looks like one
-//! that never had them. So each of the two files is held against its copy. Agents of Mesos write no copies.
+//! A volume that is missing from the target is deleted, and a file that has lost some or all of its records
+//! looks like one that never had them. Each of the two files is therefore compared with its backup copy.
+//! Apache Mesos agents do not write copies.
 
 use std::path::Path;
 
@@ -15,13 +16,13 @@ use crate::{records, volume_changes};
 
 const WHAT: &str = "checkpointed resources";
 
-/// What a file of resources says.
+/// The content of a resources file.
 enum Content {
-    /// Its copy says the same.
+    /// The file matches its backup copy.
     Confirmed(Resources),
-    /// It has no whole copy.
+    /// The file has no intact backup copy.
     Unconfirmed(Resources),
-    /// It cannot be trusted.
+    /// The file is corrupt. `saved` holds the resources that could be salvaged.
     Damaged { saved: Resources, reason: String },
 }
 
@@ -32,7 +33,8 @@ impl Reader<'_> {
             None => Resources::new(),
             Some(Content::Confirmed(info) | Content::Unconfirmed(info)) => info,
             Some(Content::Damaged { saved, reason }) => {
-                let reason = format!("{reason}. Restore the file; --no-strict goes on with '{saved}'");
+                let reason =
+                    format!("{reason}. Restore the file, or use --no-strict to continue with '{saved}'");
                 self.tolerate::<()>(WHAT, &path, reason)?;
                 saved
             }
@@ -49,14 +51,17 @@ impl Reader<'_> {
                 let (_, removed) = volume_changes(self.layout, info, &target);
                 let Some(volume) = removed.first() else { return Ok(Some(target)) };
                 let volume = volume.path.display();
-                format!("it would delete the volume '{volume}', and no copy shows that it is whole")
+                format!(
+                    "applying it would delete the volume '{volume}', and there is no backup copy to \
+                     verify that the file is complete"
+                )
             }
             Some(Content::Damaged { reason, .. }) => reason,
         };
         self.tolerate(
             WHAT,
             &path,
-            format!("{reason}. Remove the file to give this change up; all volumes stay"),
+            format!("{reason}. Remove the file to discard this change and keep all volumes"),
         )
     }
 
@@ -69,11 +74,12 @@ impl Reader<'_> {
         let framed = self.disk.read(&copy_path).ok().flatten().unwrap_or_default();
         let copy = record::split(&framed).ok().and_then(|split| split.records.first().copied());
         if let Some(copy) = copy.filter(|copy| *copy != bytes) {
-            // Unless the file was only cut, nobody knows which of the two is right from where they part.
+            // Unless the file was merely truncated, neither version can be trusted past the first difference.
             let same = copy.iter().zip(&bytes).take_while(|(one, other)| one == other).count();
             let (saved, _) = decode(if same == bytes.len() { copy } else { &bytes[..same] });
             let reason = format!(
-                "it differs from '{}' (remove that if an agent of Mesos has run here since)",
+                "the file differs from its backup copy '{}' (remove the copy if an Apache Mesos agent has \
+                 used this directory since it was written)",
                 copy_path.display()
             );
             return Some(Content::Damaged { saved, reason });
@@ -86,10 +92,12 @@ impl Reader<'_> {
     }
 }
 
-/// The resources that can be read, and what is wrong with the rest. No reservation at all is an empty file.
+/// Returns the decodable resources and the error in the remainder, if any. An empty file means that there are
+/// no reservations.
 fn decode(bytes: &[u8]) -> (Resources, Option<String>) {
     let (list, complete, damage) = readable::<Resource>(bytes);
-    let cut = (complete < bytes.len()).then(|| format!("it ends inside the record at byte {complete}"));
+    let cut =
+        (complete < bytes.len()).then(|| format!("the file is truncated in the record at byte {complete}"));
     match Resources::from_protos(list) {
         Ok(resources) => (resources, damage.as_ref().map(not_understood).or(cut)),
         Err(error) => (Resources::new(), Some(error.to_string())),

@@ -1,4 +1,5 @@
-//! Reading a task's updates: the one file that grows, so that a crash may leave a part of a record at its end.
+//! Reads a task's status updates. This is the only append-only checkpoint, so a crash may leave a partial
+//! record at its end.
 
 use std::path::PathBuf;
 
@@ -15,30 +16,31 @@ impl Reader<'_> {
         let (records, complete, error) = readable(&bytes);
         let Some(rest) = bytes.get(complete..).filter(|rest| !rest.is_empty()) else { return Ok(records) };
         let damage = match error {
-            // When the power fails, the new length of a file may be on disk without its new content.
+            // After a power failure, a file's new length may be on disk without its new content.
             _ if self.found.rebooted && rest.iter().all(|byte| *byte == 0) => None,
             Some(error) => Some(not_understood(&error)),
-            None if rest.get(4..).and_then(leading_record).is_some() => {
-                Some(damaged(&format!("the record at byte {complete} is whole, but its length is wrong")))
-            }
+            None if rest.get(4..).and_then(leading_record).is_some() => Some(damaged(&format!(
+                "the record at byte {complete} is complete, but its length prefix is wrong"
+            ))),
             None if complete == 0 && self.found.written_whole => {
-                Some(damaged("it ends inside its first record"))
+                Some(damaged("the file is truncated in its first record"))
             }
             None => None,
         };
         if let Some(reason) = damage {
             self.tolerate::<()>(WHAT, &path, reason)?;
         }
-        self.found.notes.push(format!("cutting the last {} bytes off '{}'", rest.len(), path.display()));
-        // What is appended behind the rest could never be read.
+        self.found.notes.push(format!("truncating the last {} bytes of '{}'", rest.len(), path.display()));
+        // Records appended after the partial one could never be read.
         self.found.truncate.push((path, complete as u64));
         Ok(records)
     }
 }
 
-/// The record that `bytes` begin with, if it is all there.
+/// Returns the record at the start of `bytes`, if it is complete.
 ///
-/// The format has no checksum, but it says each length twice: a record is its type and one field, which has a length, too.
+/// The format has no checksum, but each length is stored twice: a record consists of its type and one field,
+/// which has its own length prefix.
 fn leading_record(bytes: &[u8]) -> Option<StatusUpdateRecord> {
     let [_tag_of_type, _type, _tag_of_field, field @ ..] = bytes else { return None };
     let digits = 1 + field.iter().take(4).position(|byte| byte & 0x80 == 0)?;

@@ -1,4 +1,4 @@
-//! What a crash leaves is told apart from what none does.
+//! Tests that recovery distinguishes the effects of a crash from corruption.
 
 use std::path::Path;
 
@@ -7,13 +7,14 @@ use mesos_updates::record;
 
 use super::Kept;
 
-/// An agent whose task has two acknowledged updates, their file, and where its records begin.
+/// Returns an agent whose task has two acknowledged updates, the content of the updates file, and the record
+/// offsets.
 fn updated() -> (Kept, Vec<u8>, Vec<usize>) {
     let mut kept = Kept::running();
     kept.update(TaskStarting, 1, true);
     kept.update(TaskRunning, 2, true);
     let (mut records, _) = record::decode_updates(&kept.disk.files[&kept.updates_path()]).unwrap();
-    // Its length takes more than one byte.
+    // Make the record large enough for a multi-byte length.
     records[2].update.as_mut().unwrap().status.data = Some(vec![7; 200]);
     let (mut bytes, mut starts) = (Vec::new(), Vec::new());
     for one in &records {
@@ -37,7 +38,7 @@ fn assert_refused_until_reboot(mut kept: Kept, path: &Path) {
 }
 
 #[test]
-fn empty_file_is_damage_unless_the_machine_went_down() {
+fn empty_file_is_corrupt_unless_the_host_rebooted() {
     for end in [
         "slave.info",
         "framework.info",
@@ -55,7 +56,7 @@ fn empty_file_is_damage_unless_the_machine_went_down() {
 }
 
 #[test]
-fn zeros_after_the_updates_are_damage_unless_the_machine_went_down() {
+fn trailing_zeros_are_corrupt_unless_the_host_rebooted() {
     let (mut kept, bytes, _) = updated();
     let path = kept.updates_path();
     kept.disk.files.insert(path.clone(), [bytes, vec![0; 24]].concat());
@@ -63,7 +64,7 @@ fn zeros_after_the_updates_are_damage_unless_the_machine_went_down() {
 }
 
 #[test]
-fn length_beyond_the_end_of_the_file_is_not_taken_for_a_torn_update() {
+fn length_beyond_the_end_of_the_file_is_not_mistaken_for_a_partial_write() {
     let (mut kept, bytes, starts) = updated();
     let path = kept.updates_path();
     for start in starts {
@@ -75,7 +76,7 @@ fn length_beyond_the_end_of_the_file_is_not_taken_for_a_torn_update() {
 }
 
 #[test]
-fn a_crash_may_tear_any_update_but_the_first_at_any_byte() {
+fn partial_write_is_tolerated_in_any_record_but_the_first() {
     let (mut kept, bytes, starts) = updated();
     let path = kept.updates_path();
     for length in 0..bytes.len() {
