@@ -72,15 +72,15 @@ impl Agent {
 
     /// Stops the agent. Checkpointed executors keep running; all others are destroyed.
     pub async fn stop(&self) {
-        self.end_executors(|executor| !executor.checkpoint).await;
+        self.stop_with_executors(|executor| !executor.checkpoint).await;
     }
 
     /// Stops the agent and destroys all executors without a grace period.
     pub async fn kill(&self) {
-        self.end_executors(|_| true).await;
+        self.stop_with_executors(|_| true).await;
     }
 
-    async fn end_executors(&self, which: fn(&Executor) -> bool) {
+    async fn stop_with_executors(&self, which: fn(&Executor) -> bool) {
         let ended = self.pid.ask_future(move |agent, _cx| agent.destroy_executors(which)).await;
         // The agent may have exited already.
         drop(ended);

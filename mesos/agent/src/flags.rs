@@ -54,7 +54,7 @@ stout::flags! {
             attributes: Option<String>,
         }
 
-        "Identity" {
+        "Authentication" {
             /// Path to a file with the credential that the agent uses to authenticate with the master. The
             /// file contains either JSON, or a principal and a secret on one line.
             credential: Option<PathBuf>,

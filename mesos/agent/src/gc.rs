@@ -15,7 +15,7 @@ use tracing::{info, warn};
 
 use crate::flags::AgentFlags;
 use crate::metrics::{counter, gauge};
-use crate::sandbox::hide_removed;
+use crate::sandbox::detach_removed;
 
 /// The minimum time that a standalone container's exit status stays available, regardless of disk usage.
 const STANDALONE_AGE_MIN: Duration = Duration::from_secs(600);
@@ -182,18 +182,18 @@ impl GcProcess {
             for (path, removed) in paths.iter().zip(outcomes) {
                 gc.removing.remove(path);
                 if removed {
-                    hide_removed(&gc.options.files, path);
+                    detach_removed(&gc.options.files, path);
                 }
                 let counter = if removed { &gc.succeeded } else { &gc.failed };
                 counter.iter().for_each(Counter::inc);
             }
-            gc.answer();
+            gc.complete_promises();
             gc.rearm(cx);
         });
     }
 
     /// Completes the promises whose paths are no longer being removed.
-    fn answer(&mut self) {
+    fn complete_promises(&mut self) {
         for (busy, promise) in std::mem::take(&mut self.promises) {
             if busy.iter().any(|path| self.removing.contains(path)) {
                 self.promises.push((busy, promise));

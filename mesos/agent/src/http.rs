@@ -4,11 +4,11 @@
 //! the connection tasks.
 
 mod api;
+mod common;
 mod containers;
 mod endpoints;
 mod executor_api;
 mod extension;
-mod gate;
 mod state_json;
 mod view;
 
@@ -26,10 +26,10 @@ use crate::access::{EXECUTOR, READONLY, READWRITE};
 use crate::process::AgentProcess;
 
 /// The idle timeout for a client that is attached to a container's input.
-const INPUT_SILENCE_MAX: Duration = Duration::from_secs(30 * 24 * 3600);
+const INPUT_IDLE_TIMEOUT: Duration = Duration::from_secs(30 * 24 * 3600);
 
 /// The error response with which a handler returns early.
-pub(crate) type Refused = Response;
+pub(crate) type ErrorResponse = Response;
 
 /// Installs all routes.
 pub(crate) fn install(cx: &mut Context<AgentProcess>) {
@@ -38,7 +38,7 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
     let operators =
         Route::new("/api/v1").help("Operator HTTP API (v1).").realm(READWRITE).stream_body_of(RECORDIO);
     // An interactive client may be idle for a long time. Disconnects are detected by other means.
-    route_with(cx, operators.body_silence_max(INPUT_SILENCE_MAX), api::call);
+    route_with(cx, operators.body_silence_max(INPUT_IDLE_TIMEOUT), api::call);
     route(
         cx,
         READWRITE,
@@ -86,21 +86,21 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
     route(cx, READWRITE, "/log-levels", levels::HELP, log_levels);
 }
 
-async fn log_levels(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
+async fn log_levels(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
     let (node, authorizer) =
-        gate::ask(&agent, |agent, cx| (cx.node().clone(), Arc::clone(&agent.setup.authorizer))).await?;
+        common::ask(&agent, |agent, cx| (cx.node().clone(), Arc::clone(&agent.setup.authorizer))).await?;
     levels::answer(&node, &*authorizer, &request).await
 }
 
 /// Passes a call to the resource provider manager if the client is authorized to modify resource providers.
-async fn provider_call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
+async fn provider_call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
     // Local providers authenticate with a token, or not at all if authentication is disabled.
     let principal = request.principal.as_ref();
     if principal.is_some_and(|principal| !principal.claims.contains_key("cid_prefix")) {
-        let view = gate::view(&agent).await?;
-        gate::allowed(&view, &request, Action::ModifyResourceProviderConfig).await?;
+        let view = common::view(&agent).await?;
+        common::allowed(&view, &request, Action::ModifyResourceProviderConfig).await?;
     }
-    let manager = gate::ask(&agent, |agent, _cx| agent.providers.clone()).await?;
+    let manager = common::ask(&agent, |agent, _cx| agent.providers.clone()).await?;
     match manager {
         Some(manager) => Ok(manager.answer(request).await),
         None => Err(Response::service_unavailable("The agent is starting")),
@@ -114,7 +114,7 @@ fn route<F>(
     help: &'static str,
     handler: impl Fn(libprocess::Pid<AgentProcess>, Request) -> F + Send + Sync + 'static,
 ) where
-    F: Future<Output = Result<Response, Refused>> + Send + 'static,
+    F: Future<Output = Result<Response, ErrorResponse>> + Send + 'static,
 {
     route_with(cx, Route::new(path).help(help).realm(realm), handler);
 }
@@ -124,13 +124,13 @@ fn route_with<F>(
     route: Route,
     handler: impl Fn(libprocess::Pid<AgentProcess>, Request) -> F + Send + Sync + 'static,
 ) where
-    F: Future<Output = Result<Response, Refused>> + Send + 'static,
+    F: Future<Output = Result<Response, ErrorResponse>> + Send + 'static,
 {
     let agent = cx.pid();
     cx.serve_with(route, move |request: Request| {
         requests::logged(request, |request| {
-            let answer = handler(agent.clone(), request);
-            Reply::later(async move { answer.await.unwrap_or_else(|refused| refused) })
+            let response = handler(agent.clone(), request);
+            Reply::later(async move { response.await.unwrap_or_else(|error| error) })
         })
     });
 }

@@ -74,13 +74,13 @@ impl Metrics {
             Count::ExecutorPreempted => ("slave/executors_preempted", 1),
             Count::LaunchError => ("slave/container_launch_errors", 1),
             Count::RecoveryErrors(errors) => ("slave/recovery_errors", errors),
-            Count::TaskEnded(TaskState::TaskFinished) => ("slave/tasks_finished", 1),
-            Count::TaskEnded(TaskState::TaskFailed) => ("slave/tasks_failed", 1),
-            Count::TaskEnded(TaskState::TaskKilled) => ("slave/tasks_killed", 1),
-            Count::TaskEnded(TaskState::TaskLost) => ("slave/tasks_lost", 1),
-            Count::TaskEnded(TaskState::TaskGone) => ("slave/tasks_gone", 1),
+            Count::TaskTerminated(TaskState::TaskFinished) => ("slave/tasks_finished", 1),
+            Count::TaskTerminated(TaskState::TaskFailed) => ("slave/tasks_failed", 1),
+            Count::TaskTerminated(TaskState::TaskKilled) => ("slave/tasks_killed", 1),
+            Count::TaskTerminated(TaskState::TaskLost) => ("slave/tasks_lost", 1),
+            Count::TaskTerminated(TaskState::TaskGone) => ("slave/tasks_gone", 1),
             // Mesos has no counters for the other terminal states.
-            Count::TaskEnded(_) => return,
+            Count::TaskTerminated(_) => return,
         };
         if let Some(counter) = self.counters.get(path) {
             counter.add(by);

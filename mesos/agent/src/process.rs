@@ -24,10 +24,10 @@ use tracing::{error, info, warn};
 use crate::access::Identity;
 use crate::flags::AgentFlags;
 use crate::gc::GarbageCollector;
+use crate::job_queues::JobQueues;
 use crate::metrics::Metrics;
-use crate::register::Confirmed;
+use crate::registration::Confirmed;
 use crate::runs::RunJob;
-use crate::serial::Serial;
 use crate::task_status::Annotation;
 use crate::updates::{UpdateEvent, Updates};
 
@@ -66,7 +66,7 @@ pub(crate) struct AgentProcess {
     pub(crate) setup: Arc<Setup>,
     pub(crate) workload: Workload,
     /// Randomizes delays so that agents do not all contact the master at once.
-    pub(crate) draws: Xoshiro256PlusPlus,
+    pub(crate) rng: Xoshiro256PlusPlus,
     pub(crate) containerizer: Arc<dyn Containerizer>,
     pub(crate) updates: Updates,
     pub(crate) gc: GarbageCollector,
@@ -77,12 +77,12 @@ pub(crate) struct AgentProcess {
     pub(crate) connections: HashMap<u64, EventStream>,
     pub(crate) next_connection: u64,
     /// Per-run queues of jobs: checkpointing, launching and updating resources.
-    pub(crate) runs: Serial<String, RunJob>,
+    pub(crate) runs: JobQueues<String, RunJob>,
     /// Per-executor queues of status updates that are waiting for their container status.
-    pub(crate) annotations: Serial<(String, String), Annotation>,
+    pub(crate) annotations: JobQueues<(String, String), Annotation>,
     /// Effects from recovery, executed when the actor starts.
-    pub(crate) first: Vec<Effect>,
-    pub(crate) happened: VecDeque<Input>,
+    pub(crate) initial_effects: Vec<Effect>,
+    pub(crate) pending_inputs: VecDeque<Input>,
     pub(crate) stepping: bool,
     /// The times at which `/monitor/statistics` responses were or will be sent.
     pub(crate) statistics: VecDeque<Time>,
@@ -98,13 +98,13 @@ pub(crate) struct AgentProcess {
 #[derive(Default)]
 pub(crate) struct Registration {
     /// The state of the latest registration request.
-    pub(crate) answer: Answer,
+    pub(crate) status: RegistrationStatus,
     /// Whether to unregister as soon as the master responds.
     pub(crate) leaving: bool,
     /// Whether the agent has authenticated, or does not need to.
     pub(crate) authenticated: bool,
     /// Incremented whenever registration restarts, so that results of earlier rounds are ignored.
-    pub(crate) begun: u64,
+    pub(crate) generation: u64,
     /// The timer for the next registration or authentication attempt.
     pub(crate) timer: Option<Timer>,
     /// The upper limits of the random delays between attempts.
@@ -125,12 +125,12 @@ pub(crate) struct Registration {
 
 /// The state of a registration request to the leading master.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) enum Answer {
+pub(crate) enum RegistrationStatus {
     #[default]
-    NotAsked,
+    NotRequested,
     Awaited,
     /// The master registered the agent with this ID.
-    Given(AgentId),
+    Registered(AgentId),
 }
 
 impl Process for AgentProcess {
@@ -140,11 +140,11 @@ impl Process for AgentProcess {
         crate::v0::install(cx);
         crate::http::install(cx);
         self.start_manager(cx);
-        self.start_lending(cx);
+        self.start_oversubscription(cx);
         self.updates.report_to(cx.pid());
         self.metrics = Some(Metrics::start(cx.node().metrics(), &cx.pid(), self.setup.started));
         info!(pid = %cx.upid(), "agent started");
-        for effect in std::mem::take(&mut self.first) {
+        for effect in std::mem::take(&mut self.initial_effects) {
             self.perform(cx, effect);
         }
         let mut effects = Vec::new();
@@ -153,7 +153,7 @@ impl Process for AgentProcess {
             self.perform(cx, effect);
         }
         if !waiting {
-            self.recovery_over(cx);
+            self.finish_recovery(cx);
         }
     }
 
@@ -171,7 +171,7 @@ impl Process for AgentProcess {
         self.updates.terminate();
         self.gc.terminate();
         self.stop_providers(cx);
-        self.tell_finished(Ok(()));
+        self.publish_outcome(Ok(()));
     }
 }
 
@@ -180,19 +180,19 @@ impl AgentProcess {
     ///
     /// Inputs that effects produce synchronously are queued and applied afterward.
     pub(crate) fn step(&mut self, cx: &mut Context<Self>, input: Input) {
-        self.happened.push_back(input);
+        self.pending_inputs.push_back(input);
         if std::mem::replace(&mut self.stepping, true) {
             return;
         }
         let mut effects = Vec::new();
-        while let Some(input) = self.happened.pop_front() {
+        while let Some(input) = self.pending_inputs.pop_front() {
             let recovering = self.workload.phase() == Phase::Recovering;
             self.workload.apply(input, cx.now(), &mut effects);
             for effect in effects.drain(..) {
                 self.perform(cx, effect);
             }
             if recovering && self.workload.phase() != Phase::Recovering {
-                self.recovery_over(cx);
+                self.finish_recovery(cx);
             }
         }
         self.stepping = false;
@@ -213,12 +213,12 @@ impl AgentProcess {
     }
 
     /// Finishes recovery once executors have reregistered or timed out, and starts master detection.
-    fn recovery_over(&mut self, cx: &mut Context<Self>) {
+    fn finish_recovery(&mut self, cx: &mut Context<Self>) {
         if std::mem::replace(&mut self.recovered, true) {
             return;
         }
         info!("finished recovery");
-        crate::recovery::remember_boot(self, cx);
+        crate::recovery::checkpoint_boot_id(self, cx);
         if self.workload.phase() == Phase::Terminating {
             return;
         }
@@ -247,22 +247,22 @@ impl AgentProcess {
     /// Stops the agent with a fatal error, and reports the reason to its handle.
     pub(crate) fn exit(&mut self, cx: &mut Context<Self>, reason: String) {
         error!(%reason, "agent is exiting after a fatal error");
-        self.tell_finished(Err(reason.clone()));
+        self.publish_outcome(Err(reason.clone()));
         cx.fail(reason);
     }
 
     /// Stops the agent after a completed shutdown.
     pub(crate) fn finish(&mut self, cx: &mut Context<Self>) {
         info!("shutdown complete");
-        self.tell_finished(Ok(()));
+        self.publish_outcome(Ok(()));
         cx.terminate();
     }
 
     /// Publishes the agent's outcome. Only the first call has an effect.
-    fn tell_finished(&self, outcome: Result<(), String>) {
-        self.finished.send_if_modified(|told| {
-            let first = told.is_none();
-            told.get_or_insert(outcome);
+    fn publish_outcome(&self, outcome: Result<(), String>) {
+        self.finished.send_if_modified(|current| {
+            let first = current.is_none();
+            current.get_or_insert(outcome);
             first
         });
     }

@@ -116,7 +116,7 @@ impl AgentProcess {
     pub(crate) fn start_manager(&mut self, cx: &mut Context<Self>) {
         let pid = cx.pid();
         self.providers = Some(Manager::start(cx.node(), move |report| {
-            pid.tell(move |agent, cx| agent.provider_reports(cx, report));
+            pid.tell(move |agent, cx| agent.handle_provider_report(cx, report));
         }));
         if let Some(id) = self.workload.info().id.clone() {
             self.open_registry(cx, &id, true);
@@ -138,7 +138,7 @@ impl AgentProcess {
         });
     }
 
-    fn provider_reports(&mut self, cx: &mut Context<Self>, report: Report) {
+    fn handle_provider_report(&mut self, cx: &mut Context<Self>, report: Report) {
         let input = match report {
             Report::State(state) => {
                 let operations = state.operations.into_iter();
@@ -187,9 +187,9 @@ impl AgentProcess {
         }
     }
 
-    pub(crate) fn tell_provider(&self, id: ResourceProviderId, word: ToProvider) {
+    pub(crate) fn send_to_provider(&self, id: ResourceProviderId, event: ToProvider) {
         let Some(manager) = &self.providers else { return };
-        match word {
+        match event {
             ToProvider::Apply(apply) => manager.apply(id, *apply),
             ToProvider::Acknowledge(acknowledged) => manager.acknowledge(id, acknowledged),
             ToProvider::Reconcile(uuids) => manager.reconcile(id, uuids),

@@ -7,7 +7,7 @@ use mesos_containerizer::Containerizer;
 use mesos_updates::{Stream, TaskKey};
 use mesos_workload::compatible::Policy;
 use mesos_workload::paths::RunId;
-use mesos_workload::recovery::{Found, Recovered, RecoveryError, read};
+use mesos_workload::recovery::{CheckpointedState, Recovered, RecoveryError, read};
 use mesos_workload::{Effect, File, Garbage, Workload, records};
 use tracing::{info, warn};
 
@@ -16,7 +16,7 @@ use crate::process::AgentProcess;
 
 /// The results of recovery other than the model itself.
 pub(crate) struct Recovery {
-    pub(crate) first: Vec<Effect>,
+    pub(crate) initial_effects: Vec<Effect>,
     pub(crate) streams: Vec<(TaskKey, Stream, PathBuf)>,
     pub(crate) changed: bool,
 }
@@ -40,12 +40,13 @@ pub(crate) async fn recover(
     };
     let found = found.await.map_err(|error| error.to_string())?.map_err(|error| error.to_string())?;
     let truncate = found.truncate.clone();
-    let in_order = found.written_whole && found.errors == 0;
-    let mut first = Vec::new();
-    let recovered = workload.recover(found, policy, &mut first).map_err(|error| error.to_string())?;
-    settle_disk(node, workload, &recovered, truncate).await?;
+    let in_order = found.written_atomically && found.errors == 0;
+    let mut initial_effects = Vec::new();
+    let recovered =
+        workload.recover(found, policy, &mut initial_effects).map_err(|error| error.to_string())?;
+    sync_disk(node, workload, &recovered, truncate).await?;
     if !in_order {
-        adopt(node, workload).await?;
+        normalize_checkpoints(node, workload).await?;
     }
     let containers = recovered.containers.into_iter().map(|container| mesos_containerizer::Recovered {
         container_id: container.container,
@@ -57,13 +58,13 @@ pub(crate) async fn recover(
     let unknown = unknown_sandboxes(node, workload).await?;
     if !unknown.is_empty() {
         info!(count = unknown.len(), "scheduling orphaned sandboxes for garbage collection");
-        first.push(Effect::Collect(unknown));
+        initial_effects.push(Effect::Collect(unknown));
     }
     let others = node.run_blocking(move || other_agents(&layout, own.as_deref())).await;
     let others = others.map_err(|error| error.to_string())?;
     if !others.is_empty() {
         info!(count = others.len(), "scheduling the directories of previous agents for garbage collection");
-        first.push(Effect::Collect(others));
+        initial_effects.push(Effect::Collect(others));
     }
     let known = containerizer.recover(containers.collect()).await;
     known.map_err(|error| format!("failed to recover the containers: {error}"))?;
@@ -71,15 +72,15 @@ pub(crate) async fn recover(
         let file = updates_file(workload, &key)?;
         Some((key, stream, file))
     });
-    Ok(Recovery { first, streams: streams.collect(), changed: recovered.changed })
+    Ok(Recovery { initial_effects, streams: streams.collect(), changed: recovered.changed })
 }
 
-fn find(layout: &mesos_workload::Layout, strict: bool) -> Result<Found, RecoveryError> {
+fn find(layout: &mesos_workload::Layout, strict: bool) -> Result<CheckpointedState, RecoveryError> {
     read(&StdDisk, layout, boot_id().as_deref(), strict)
 }
 
 /// Updates the files on disk to match the recovered model.
-async fn settle_disk(
+async fn sync_disk(
     node: &Node,
     workload: &mut Workload,
     recovered: &Recovered,
@@ -113,7 +114,7 @@ async fn settle_disk(
 
 /// Normalizes a checkpoint directory that Apache Mesos, a reboot or corruption left behind: records the
 /// agent's IP address and removes empty checkpoints.
-async fn adopt(node: &Node, workload: &Workload) -> Result<(), String> {
+async fn normalize_checkpoints(node: &Node, workload: &Workload) -> Result<(), String> {
     let Some(id) = &workload.info().id else { return Ok(()) };
     let frameworks = workload.layout().agent_meta(&id.value).join("frameworks");
     let ip = records::agent_ip(workload.layout(), &id.value, workload.options());
@@ -140,7 +141,7 @@ fn updates_file(workload: &Workload, key: &TaskKey) -> Option<PathBuf> {
 }
 
 /// Checkpoints the boot ID. This can wait until executors have reregistered.
-pub(crate) fn remember_boot(agent: &AgentProcess, cx: &Context<AgentProcess>) {
+pub(crate) fn checkpoint_boot_id(agent: &AgentProcess, cx: &Context<AgentProcess>) {
     let path = agent.workload.layout().boot_id();
     let work = move || match boot_id() {
         Some(id) => disk::write_files(&[File { path, content: id.into_bytes() }]),

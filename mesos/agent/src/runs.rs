@@ -52,7 +52,7 @@ impl AgentProcess {
         let key = job.key().clone();
         match job {
             RunJob::Launch(launch) => self.launch(cx, *launch, key),
-            RunJob::Files { files, .. } => self.write_again(cx, key, files),
+            RunJob::Files { files, .. } => self.write_with_retry(cx, key, files),
             RunJob::Prepare { run, files, resources, tasks } => {
                 let work = move || disk::write_files(&files);
                 cx.run_blocking(work, move |agent, cx, written| match (written, resources) {
@@ -60,15 +60,15 @@ impl AgentProcess {
                         let outcome = Err(PrepareError::Checkpoint(reason));
                         agent.prepared(cx, run, tasks, outcome);
                     }
-                    (Ok(()), Some(resources)) => agent.give_resources(cx, run, tasks, resources),
+                    (Ok(()), Some(resources)) => agent.update_resources(cx, run, tasks, resources),
                     // The model does not wait for checkpoint-only jobs.
-                    (Ok(()), None) => agent.run_job_ended(cx, &key),
+                    (Ok(()), None) => agent.finish_run_job(cx, &key),
                 });
             }
         }
     }
 
-    fn give_resources(
+    fn update_resources(
         &mut self,
         cx: &mut Context<Self>,
         run: RunKey,
@@ -100,7 +100,7 @@ impl AgentProcess {
     ) {
         let key = run.container.value.clone();
         self.step(cx, Input::Prepared { run, tasks, outcome });
-        self.run_job_ended(cx, &key);
+        self.finish_run_job(cx, &key);
     }
 
     /// Restricts a container to these resources, including their persistent volumes.
@@ -139,8 +139,8 @@ impl AgentProcess {
         };
         let (containerizer, id) = (self.containerizer.clone(), run.container.clone());
         let published = self.publish(cx.node(), &config.resources);
-        let whose = self.workload.executor_in(&id.value);
-        let whose = whose.map(|(framework, executor)| (framework.info.clone(), executor.info.clone()));
+        let owner = self.workload.executor_in(&id.value);
+        let owner = owner.map(|(framework, executor)| (framework.info.clone(), executor.info.clone()));
         let setup = Arc::clone(&self.setup);
         let job = async move {
             match written.await {
@@ -155,7 +155,7 @@ impl AgentProcess {
                 Ok(Err(reason)) => return Some(Err(LaunchError::Container(reason))),
                 Err(error) => return Some(Err(LaunchError::Container(error.to_string()))),
             }
-            if let Some((framework, executor)) = whose
+            if let Some((framework, executor)) = owner
                 && let Err(reason) = setup.extend_executor(&mut config, &id, &executor, &framework).await
             {
                 return Some(Err(LaunchError::Container(reason)));
@@ -177,26 +177,26 @@ impl AgentProcess {
             let Some(outcome) = outcome else { return };
             agent.step(cx, Input::Launched { run: run.clone(), outcome });
             agent.watch(cx, run);
-            agent.run_job_ended(cx, &key);
+            agent.finish_run_job(cx, &key);
         });
     }
 
-    fn write_again(&mut self, cx: &mut Context<Self>, key: String, files: Vec<File>) {
+    fn write_with_retry(&mut self, cx: &mut Context<Self>, key: String, files: Vec<File>) {
         let work = move || {
             let written = disk::write_files(&files);
             (files, written)
         };
         cx.run_blocking(work, move |agent, cx, (files, written)| match written {
-            Ok(()) => agent.run_job_ended(cx, &key),
+            Ok(()) => agent.finish_run_job(cx, &key),
             Err(reason) => {
                 error!(%reason, "failed to checkpoint; retrying");
-                cx.delay(WRITE_RETRY_WAIT, move |agent, cx| agent.write_again(cx, key, files));
+                cx.delay(WRITE_RETRY_WAIT, move |agent, cx| agent.write_with_retry(cx, key, files));
             }
         });
     }
 
-    fn run_job_ended(&mut self, cx: &mut Context<Self>, key: &String) {
-        if let Some(next) = self.runs.ended(key) {
+    fn finish_run_job(&mut self, cx: &mut Context<Self>, key: &String) {
+        if let Some(next) = self.runs.finish(key) {
             self.do_run_job(cx, next);
         }
     }
@@ -206,11 +206,11 @@ impl AgentProcess {
         let ended = self.containerizer.wait(&run.container);
         cx.run(ended, move |agent, cx, outcome| {
             let termination = match outcome {
-                Ok(termination) => Ok(termination.map(told)),
+                Ok(termination) => Ok(termination.map(to_model_termination)),
                 Err(FutureError::Abandoned) => return,
                 Err(error) => Err(error.to_string()),
             };
-            agent.tell_hooks(cx, &run);
+            agent.notify_hooks(cx, &run);
             agent.step(cx, Input::Terminated { run, termination });
         });
     }
@@ -218,7 +218,7 @@ impl AgentProcess {
 
 impl AgentProcess {
     /// Notifies hooks that an executor was removed, without waiting for them.
-    fn tell_hooks(&self, cx: &Context<Self>, run: &RunKey) {
+    fn notify_hooks(&self, cx: &Context<Self>, run: &RunKey) {
         let hooks = self.setup.extensions.hooks.clone();
         if let Some((framework, executor)) = self.workload.executor_in(&run.container.value)
             && !hooks.is_empty()
@@ -230,7 +230,7 @@ impl AgentProcess {
 }
 
 /// Converts the containerizer's termination into the model's.
-fn told(termination: mesos_containerizer::Termination) -> Termination {
+fn to_model_termination(termination: mesos_containerizer::Termination) -> Termination {
     Termination {
         status: termination.status,
         state: termination.state,

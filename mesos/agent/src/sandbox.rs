@@ -54,7 +54,7 @@ impl AgentProcess {
 }
 
 /// Detaches a removed directory from `/files`.
-pub(crate) fn hide_removed(files: &Files, path: &Path) {
+pub(crate) fn detach_removed(files: &Files, path: &Path) {
     files.detach(path.to_string_lossy());
     // If this is an executor's directory, the executor no longer has a latest run.
     let parts: Vec<String> = path.iter().map(|part| part.to_string_lossy().into_owned()).collect();

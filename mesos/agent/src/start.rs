@@ -97,9 +97,10 @@ pub(crate) async fn spawn(
         }
     };
     let containerizer = docker::compose(node, &flags, &options, parts.docker_executor, containerizer).await?;
-    let mut draws = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
-    let mut workload = Workload::new(options, info, draws.random());
-    let Recovery { first, streams, changed } = recover(node, &flags, &mut workload, &*containerizer).await?;
+    let mut rng = Xoshiro256PlusPlus::from_seed(parts.seed.unwrap_or_else(rand::random));
+    let mut workload = Workload::new(options, info, rng.random());
+    let Recovery { initial_effects, streams, changed } =
+        recover(node, &flags, &mut workload, &*containerizer).await?;
 
     let authorizer = match parts.authorizer {
         Some(authorizer) => authorizer,
@@ -125,7 +126,7 @@ pub(crate) async fn spawn(
 
     let local_providers = providers::load(node, &flags).await?;
     let profiles = providers::profiles(node, &flags, &catalogue, &extensions)?;
-    let (tell_finished, finished) = watch::channel(None);
+    let (finished_sender, finished) = watch::channel(None);
     let setup = Setup {
         flags,
         authorizer,
@@ -145,7 +146,7 @@ pub(crate) async fn spawn(
     let process = AgentProcess {
         setup: Arc::new(setup),
         workload,
-        draws,
+        rng,
         containerizer,
         updates: Updates::start(node, streams),
         gc: GarbageCollector::start(node, gc),
@@ -156,13 +157,13 @@ pub(crate) async fn spawn(
         next_connection: 0,
         runs: Default::default(),
         annotations: Default::default(),
-        first,
-        happened: VecDeque::new(),
+        initial_effects,
+        pending_inputs: VecDeque::new(),
         stepping: false,
         statistics: VecDeque::new(),
         recovered: false,
         providers: None,
-        finished: tell_finished,
+        finished: finished_sender,
     };
     Ok((node.spawn_as(&id, process)?, finished))
 }
@@ -232,9 +233,9 @@ fn gc_options(flags: &AgentFlags, work_dir: &Path, files: &Files) -> GcOptions {
 
 /// Serves the log and the sandboxes of standalone containers under `/files`. `work_dir` is the canonical path.
 fn attach_files(files: &Files, flags: &AgentFlags, work_dir: &Path) {
-    show_log(files, flags);
+    attach_log(files, flags);
     for work_dir in [&flags.work_dir, work_dir] {
-        show_standalone_sandboxes(files, work_dir.join("containers"));
+        attach_standalone_sandboxes(files, work_dir.join("containers"));
     }
 }
 
@@ -242,13 +243,13 @@ fn attach_files(files: &Files, flags: &AgentFlags, work_dir: &Path) {
 struct NoMaster;
 
 impl MasterDetector for NoMaster {
-    fn watch(&self, mut tell: Tell) {
-        tell(Ok(None));
+    fn watch(&self, mut notify: Tell) {
+        notify(Ok(None));
     }
 }
 
 /// Attaches the agent's log file at `/slave/log`.
-fn show_log(files: &Files, flags: &AgentFlags) {
+fn attach_log(files: &Files, flags: &AgentFlags) {
     if let Some(path) = mesos_daemon::logging::file_of(&flags.logging, "mesos-agent") {
         let access = Access { action: Action::AccessMesosLog, object: Object::any() };
         files.attach("/slave/log", path, Some(access));
@@ -257,7 +258,7 @@ fn show_log(files: &Files, flags: &AgentFlags) {
 
 /// Attaches the sandboxes of standalone containers. Executor sandboxes are attached individually, with their
 /// owner as the authorization object.
-fn show_standalone_sandboxes(files: &Files, directory: PathBuf) {
+fn attach_standalone_sandboxes(files: &Files, directory: PathBuf) {
     let access = Access { action: Action::AccessSandbox, object: Object::any() };
     files.attach(directory.to_string_lossy().into_owned(), directory, Some(access));
 }

@@ -48,11 +48,11 @@ impl AgentProcess {
         };
         cx.run(found, move |agent, cx, (status, limitation)| {
             if let Some(limitation) = limitation {
-                explain(&mut update, limitation);
+                add_limitation(&mut update, limitation);
             }
-            fill_in(&mut update, status, cx.node().address());
+            add_container_status(&mut update, status, cx.node().address());
             agent.step(cx, Input::Annotated { update: Box::new(update), executor });
-            if let Some(next) = agent.annotations.ended(&key) {
+            if let Some(next) = agent.annotations.finish(&key) {
                 agent.annotate(cx, next, key);
             }
         });
@@ -67,13 +67,13 @@ impl AgentProcess {
         self.step(cx, Input::Forwarded { update: Box::new(update.clone()) });
         // Set the agent's PID so that the acknowledgement is routed through the agent.
         let pid = Some(cx.upid().to_string());
-        self.tell_master(cx, &StatusUpdateMessage { update, pid });
+        self.send_to_master(cx, &StatusUpdateMessage { update, pid });
     }
 }
 
 /// Adds the resource limitation to a task failure. The executor only saw the task get killed, and does not
 /// know that the container exceeded its limits.
-fn explain(update: &mut StatusUpdate, limitation: Termination) {
+fn add_limitation(update: &mut StatusUpdate, limitation: Termination) {
     let Some(reason) = limitation.reason else { return };
     update.status.reason = Some(reason as i32);
     update.status.message = limitation.message;
@@ -81,7 +81,7 @@ fn explain(update: &mut StatusUpdate, limitation: Termination) {
 }
 
 /// Adds the container status to an update.
-fn fill_in(
+fn add_container_status(
     update: &mut StatusUpdate,
     status: Result<ContainerStatus, FutureError>,
     address: std::net::SocketAddr,

@@ -118,7 +118,7 @@ impl UpdatesProcess {
             warn!(%key, %refused, "ignoring a status update");
             // Acknowledge the update anyway, so that the sender does not retry forever.
             if let Some(uuid) = uuid {
-                self.tell(UpdateEvent::Accepted(key, uuid));
+                self.notify_agent(UpdateEvent::Accepted(key, uuid));
             }
             return;
         }
@@ -154,8 +154,8 @@ impl UpdatesProcess {
             };
             match effect {
                 Effect::Checkpoint { key, record } => self.write(cx, key, record::encode(&*record)),
-                Effect::Accepted { key, uuid } => self.tell(UpdateEvent::Accepted(key, uuid)),
-                Effect::Forward { update, .. } => self.tell(UpdateEvent::Forward(update)),
+                Effect::Accepted { key, uuid } => self.notify_agent(UpdateEvent::Accepted(key, uuid)),
+                Effect::Forward { update, .. } => self.notify_agent(UpdateEvent::Forward(update)),
                 Effect::RetryAfter { key, retry } => {
                     cx.delay(retry.wait, move |updates, cx| {
                         updates.step(cx, Input::RetryDue { key, retry });
@@ -165,7 +165,7 @@ impl UpdatesProcess {
                     if finished {
                         self.files.remove(&key);
                     }
-                    self.tell(UpdateEvent::Acknowledged(key, finished));
+                    self.notify_agent(UpdateEvent::Acknowledged(key, finished));
                 }
             }
         }
@@ -199,7 +199,7 @@ impl UpdatesProcess {
         });
     }
 
-    fn tell(&self, event: UpdateEvent) {
+    fn notify_agent(&self, event: UpdateEvent) {
         if let Some(agent) = &self.agent {
             agent.tell(move |agent, cx| agent.update_event(cx, event));
         }

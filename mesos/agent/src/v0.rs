@@ -15,7 +15,7 @@ use mesos_workload::{Input, Link, Phase, Subscription};
 use tracing::{info, warn};
 
 use crate::disk;
-use crate::perform::send_to;
+use crate::effects::send_to;
 use crate::process::AgentProcess;
 
 /// The maximum number of master messages to queue while the agent ID is being checkpointed.
@@ -26,7 +26,7 @@ pub(crate) fn install(cx: &mut Context<AgentProcess>) {
     cx.install(|agent, cx, from, message: SlaveRegisteredMessage| agent.registered(cx, from, message));
     cx.install(|agent, cx, from, message: SlaveReregisteredMessage| agent.reregistered(cx, from, message));
     cx.install(|agent, cx, from, message: PingSlaveMessage| agent.pinged(cx, from, message.connected));
-    cx.install(|agent, cx, from, message: ShutdownMessage| agent.told_to_end(cx, from, message));
+    cx.install(|agent, cx, from, message: ShutdownMessage| agent.handle_shutdown(cx, from, message));
     install_from_master(cx);
     install_from_executors(cx);
     // Schedulers can also send this directly, because offers include the agent's address.
@@ -44,7 +44,7 @@ fn install_from_master(cx: &mut Context<AgentProcess>) {
         #[allow(deprecated)] // Older masters set this field.
         let id = message.framework_id.take();
         message.framework.id = message.framework.id.or(id);
-        agent.master_says(cx, from, || Input::RunTask {
+        agent.handle_master_message(cx, from, || Input::RunTask {
             framework: Box::new(message.framework),
             pid: some_pid(message.pid),
             task: Box::new(message.task),
@@ -54,7 +54,7 @@ fn install_from_master(cx: &mut Context<AgentProcess>) {
         });
     });
     cx.install(|agent, cx, from, message: RunTaskGroupMessage| {
-        agent.master_says(cx, from, || Input::RunTaskGroup {
+        agent.handle_master_message(cx, from, || Input::RunTaskGroup {
             framework: Box::new(message.framework),
             executor: Box::new(message.executor),
             tasks: message.task_group.tasks,
@@ -64,7 +64,7 @@ fn install_from_master(cx: &mut Context<AgentProcess>) {
         });
     });
     cx.install(|agent, cx, from, message: KillTaskMessage| {
-        agent.master_says(cx, from, || Input::KillTask {
+        agent.handle_master_message(cx, from, || Input::KillTask {
             framework: message.framework_id,
             task: message.task_id,
             kill_policy: message.kill_policy,
@@ -72,42 +72,48 @@ fn install_from_master(cx: &mut Context<AgentProcess>) {
     });
     cx.install(|agent, cx, from, message: ShutdownExecutorMessage| {
         let (Some(framework), Some(executor)) = (message.framework_id, message.executor_id) else { return };
-        agent.master_says(cx, from, || Input::ShutdownExecutor { framework, executor });
+        agent.handle_master_message(cx, from, || Input::ShutdownExecutor { framework, executor });
     });
     cx.install(|agent, cx, from, message: ShutdownFrameworkMessage| {
-        agent.master_says(cx, from, || Input::ShutdownFramework(message.framework_id));
+        agent.handle_master_message(cx, from, || Input::ShutdownFramework(message.framework_id));
     });
     cx.install(|agent, cx, from, message: UpdateFrameworkMessage| {
-        agent.master_says(cx, from, || Input::UpdateFramework {
+        agent.handle_master_message(cx, from, || Input::UpdateFramework {
             framework: message.framework_id,
             info: message.framework_info.map(Box::new),
             pid: some_pid(message.pid),
         });
     });
     cx.install(|agent, cx, from, message: CheckpointResourcesMessage| {
-        agent.master_says(cx, from, || Input::CheckpointResources(message.resources));
+        agent.handle_master_message(cx, from, || Input::CheckpointResources(message.resources));
     });
     cx.install(|agent, cx, from, message: ApplyOperationMessage| {
-        agent.master_says(cx, from, || Input::ApplyOperation(Box::new(message)));
+        agent.handle_master_message(cx, from, || Input::ApplyOperation(Box::new(message)));
     });
     cx.install(|agent, cx, from, message: AcknowledgeOperationStatusMessage| {
-        agent.master_says(cx, from, || Input::AcknowledgeOperation(message));
+        agent.handle_master_message(cx, from, || Input::AcknowledgeOperation(message));
     });
     cx.install(|agent, cx, from, message: ReconcileOperationsMessage| {
-        agent.master_says(cx, from, || Input::ReconcileOperations(message));
+        agent.handle_master_message(cx, from, || Input::ReconcileOperations(message));
     });
 }
 
 fn install_from_executors(cx: &mut Context<AgentProcess>) {
     cx.install(|agent, cx, from, message: RegisterExecutorMessage| {
-        agent.executor_calls(cx, from, message.framework_id, message.executor_id, Subscription::Register);
+        agent.handle_executor_registration(
+            cx,
+            from,
+            message.framework_id,
+            message.executor_id,
+            Subscription::Register,
+        );
     });
     cx.install(|agent, cx, from, message: ReregisterExecutorMessage| {
         let kind = Subscription::Reregister { tasks: message.tasks, updates: message.updates };
-        agent.executor_calls(cx, from, message.framework_id, message.executor_id, kind);
+        agent.handle_executor_registration(cx, from, message.framework_id, message.executor_id, kind);
     });
     cx.install(|agent, cx, from, message: StatusUpdateMessage| {
-        agent.executor_updates(cx, from, message.update)
+        agent.handle_executor_update(cx, from, message.update)
     });
     cx.install(|agent, cx, from, message: ExecutorToFrameworkMessage| {
         let (framework, data) = (message.framework_id, message.data);
@@ -124,7 +130,7 @@ fn some_pid(pid: Option<String>) -> Option<String> {
 
 impl AgentProcess {
     /// Handles a message from the master, ignoring it unless the sender is the leader.
-    fn master_says(&mut self, cx: &mut Context<Self>, from: &Upid, input: impl FnOnce() -> Input) {
+    fn handle_master_message(&mut self, cx: &mut Context<Self>, from: &Upid, input: impl FnOnce() -> Input) {
         if !self.is_leader(from) {
             return;
         }
@@ -169,7 +175,7 @@ impl AgentProcess {
 
     /// Handles the registration or reregistration of a v0 executor. Its PID is checkpointed before the agent
     /// responds.
-    fn executor_calls(
+    fn handle_executor_registration(
         &mut self,
         cx: &mut Context<Self>,
         from: &Upid,
@@ -197,7 +203,7 @@ impl AgentProcess {
     }
 
     /// Handles a status update from a v0 executor.
-    fn executor_updates(&mut self, cx: &mut Context<Self>, from: &Upid, update: StatusUpdate) {
+    fn handle_executor_update(&mut self, cx: &mut Context<Self>, from: &Upid, update: StatusUpdate) {
         if let Some(executor) = self.executor_at(&update.framework_id, from) {
             self.step(cx, Input::Update { update: Box::new(update), executor });
         }

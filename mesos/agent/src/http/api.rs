@@ -1,8 +1,8 @@
 //! The v1 operator API: `POST /api/v1`.
 
+mod agent_calls;
 mod attach;
 mod nested;
-mod reads;
 mod state;
 mod validation;
 
@@ -16,7 +16,7 @@ use mesos_daemon::requests::Audit;
 use mesos_daemon::streaming::Media;
 
 use super::view::View;
-use super::{Refused, extension, gate};
+use super::{ErrorResponse, common, extension};
 use crate::process::AgentProcess;
 
 /// The context that is passed to a call's handler.
@@ -30,23 +30,23 @@ struct Incoming {
 }
 
 impl Incoming {
-    fn answer(&self, response: &mesos_api::v1::agent::Response) -> Response {
+    fn respond(&self, response: &mesos_api::v1::agent::Response) -> Response {
         answer(self.media.answer.message(), response)
     }
 }
 
 /// Handles an operator call. The first check that fails determines the response.
-pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
-    let view = gate::view(&agent).await?;
-    gate::is_recovered(&view)?;
-    gate::is_post(&request)?;
+pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
+    let view = common::view(&agent).await?;
+    common::is_recovered(&view)?;
+    common::is_post(&request)?;
     let media = Media::negotiate(&request)?;
     let (call, records): (Call, _) = media.read_call(&request).await?;
     validation::call(&call)
         .map_err(|error| Response::bad_request(format!("Failed to validate agent::Call: {error}")))?;
     let kind = call.r#type();
     media.check_call(kind.as_str_name(), kind == Type::AttachContainerInput)?;
-    let audit = changed_by(&call).map(|object| Audit::new(&request, kind.as_str_name(), object));
+    let audit = modified_object(&call).map(|object| Audit::new(&request, kind.as_str_name(), object));
     let incoming = Incoming { agent, request, media, view };
     match (records, audit) {
         (Some(records), audit) => {
@@ -56,8 +56,8 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
         }
         (None, Some(audit)) => {
             let done = async {
-                let answer = dispatch(incoming, call).await?;
-                if answer.status.is_success() { Ok(answer) } else { Err(answer) }
+                let response = dispatch(incoming, call).await?;
+                if response.status.is_success() { Ok(response) } else { Err(response) }
             };
             audit.of(done).await
         }
@@ -67,7 +67,7 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
 
 /// Describes the object that a call modifies, if any, for the audit log. Commands and configurations are
 /// omitted because they may contain secrets.
-fn changed_by(call: &Call) -> Option<String> {
+fn modified_object(call: &Call) -> Option<String> {
     let provider = |kind: &str, name: &str| format!("provider {kind}.{name}");
     match call.r#type() {
         Type::Unknown
@@ -115,26 +115,26 @@ fn changed_by(call: &Call) -> Option<String> {
     }
 }
 
-async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
+async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     match call.r#type() {
         Type::Unknown => Err(Response::not_implemented("Call type UNKNOWN is not supported")),
-        Type::GetHealth => Ok(reads::health(&incoming)),
-        Type::GetFlags => reads::flags(incoming).await,
-        Type::GetVersion => Ok(reads::version(&incoming)),
-        Type::GetMetrics => reads::metrics(incoming, call.get_metrics.unwrap_or_default()).await,
-        Type::GetLoggingLevel => reads::logging_level(incoming).await,
+        Type::GetHealth => Ok(agent_calls::health(&incoming)),
+        Type::GetFlags => agent_calls::flags(incoming).await,
+        Type::GetVersion => Ok(agent_calls::version(&incoming)),
+        Type::GetMetrics => agent_calls::metrics(incoming, call.get_metrics.unwrap_or_default()).await,
+        Type::GetLoggingLevel => agent_calls::logging_level(incoming).await,
         Type::SetLoggingLevel => {
-            reads::set_logging_level(incoming, call.set_logging_level.unwrap_or_default()).await
+            agent_calls::set_logging_level(incoming, call.set_logging_level.unwrap_or_default()).await
         }
-        Type::ListFiles => reads::list_files(incoming, call.list_files.unwrap_or_default()).await,
-        Type::ReadFile => reads::read_file(incoming, call.read_file.unwrap_or_default()).await,
-        Type::GetAgent => Ok(reads::agent(&incoming)),
-        Type::GetResourceProviders => Ok(reads::resource_providers(&incoming)),
-        Type::GetState => state::answer(incoming, state::of_state).await,
-        Type::GetFrameworks => state::answer(incoming, state::of_frameworks).await,
-        Type::GetExecutors => state::answer(incoming, state::of_executors).await,
-        Type::GetTasks => state::answer(incoming, state::of_tasks).await,
-        Type::GetOperations => state::answer(incoming, state::of_operations).await,
+        Type::ListFiles => agent_calls::list_files(incoming, call.list_files.unwrap_or_default()).await,
+        Type::ReadFile => agent_calls::read_file(incoming, call.read_file.unwrap_or_default()).await,
+        Type::GetAgent => Ok(agent_calls::agent(&incoming)),
+        Type::GetResourceProviders => Ok(agent_calls::resource_providers(&incoming)),
+        Type::GetState => state::respond(incoming, state::of_state).await,
+        Type::GetFrameworks => state::respond(incoming, state::of_frameworks).await,
+        Type::GetExecutors => state::respond(incoming, state::of_executors).await,
+        Type::GetTasks => state::respond(incoming, state::of_tasks).await,
+        Type::GetOperations => state::respond(incoming, state::of_operations).await,
         Type::GetContainers => nested::list(incoming, call.get_containers.unwrap_or_default()).await,
         Type::LaunchNestedContainer | Type::LaunchContainer => nested::launch(incoming, call).await,
         Type::WaitNestedContainer | Type::WaitContainer => nested::wait(incoming, call).await,
@@ -146,17 +146,20 @@ async fn dispatch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
         Type::AttachContainerInput => Err(Response::unsupported_media_type("")),
         Type::PruneImages => prune_images(incoming, call.prune_images.unwrap_or_default()).await,
         Type::MarkResourceProviderGone => {
-            reads::mark_resource_provider_gone(incoming, call.mark_resource_provider_gone.unwrap_or_default())
-                .await
+            agent_calls::mark_resource_provider_gone(
+                incoming,
+                call.mark_resource_provider_gone.unwrap_or_default(),
+            )
+            .await
         }
         Type::AddResourceProviderConfig
         | Type::UpdateResourceProviderConfig
-        | Type::RemoveResourceProviderConfig => reads::resource_provider_config(incoming, call).await,
+        | Type::RemoveResourceProviderConfig => agent_calls::resource_provider_config(incoming, call).await,
     }
 }
 
-/// Responds once the images are removed from the store's index. Their files are deleted in the background.
-async fn prune_images(incoming: Incoming, call: PruneImages) -> Result<Response, Refused> {
+/// Responds once the images are no longer visible. Their files are deleted in the background.
+async fn prune_images(incoming: Incoming, call: PruneImages) -> Result<Response, ErrorResponse> {
     let wanted = ext::agent_call::PruneImages { excluded_images: call.excluded_images, ..Default::default() };
     extension::prune(&incoming.view, &incoming.request, &wanted).await?;
     Ok(Response::ok())

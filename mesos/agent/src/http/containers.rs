@@ -9,11 +9,11 @@ use mesos_api::v1::{ContainerId, ContainerStatus, ExecutorInfo, ResourceStatisti
 use mesos_workload::ExecutorState;
 
 use super::view::{View, root};
-use super::{Refused, gate};
+use super::{ErrorResponse, common};
 
 /// A filter for the containers to list.
 #[derive(Debug, Clone, Default)]
-pub(super) struct Select {
+pub(super) struct ContainerFilter {
     /// Include only the container with this ID.
     pub(super) container: Option<String>,
     /// Include nested containers.
@@ -24,7 +24,7 @@ pub(super) struct Select {
 
 /// A listed container.
 #[derive(Debug, Clone)]
-pub(super) struct Found {
+pub(super) struct ListedContainer {
     pub(super) id: ContainerId,
     /// The executor that runs in the container. `None` for nested and standalone containers.
     pub(super) owner: Option<ExecutorInfo>,
@@ -33,9 +33,13 @@ pub(super) struct Found {
 }
 
 /// Returns the selected containers that the client is authorized to view, executor containers first.
-pub(super) async fn list(view: &View, request: &Request, select: Select) -> Result<Vec<Found>, Refused> {
+pub(super) async fn list(
+    view: &View,
+    request: &Request,
+    select: ContainerFilter,
+) -> Result<Vec<ListedContainer>, ErrorResponse> {
     let actions = [Action::ViewContainer, Action::ViewStandaloneContainer];
-    let approvers = gate::approvers(view, request, &actions).await?;
+    let approvers = common::approvers(view, request, &actions).await?;
     let wanted = |id: &ContainerId| select.container.as_ref().is_none_or(|wanted| id.value == *wanted);
     let mut ids: Vec<(ContainerId, Option<ExecutorInfo>)> = Vec::new();
     let mut seen = BTreeSet::new();
@@ -56,7 +60,7 @@ pub(super) async fn list(view: &View, request: &Request, select: Select) -> Resu
             }
         }
     }
-    let living = view.containerizer.containers().await.map_err(|error| gate::failed(&error))?;
+    let living = view.containerizer.containers().await.map_err(|error| common::failed(&error))?;
     let standalone: BTreeSet<String> = living
         .iter()
         .filter(|container| container.standalone)
@@ -84,7 +88,7 @@ pub(super) async fn list(view: &View, request: &Request, select: Select) -> Resu
     let all = ids.into_iter().map(|(id, owner)| async {
         let (status, usage) = (view.containerizer.status(&id), view.containerizer.usage(&id));
         // A container that has terminated in the meantime has no status or usage.
-        Found { status: status.await.ok(), usage: usage.await.ok(), id, owner }
+        ListedContainer { status: status.await.ok(), usage: usage.await.ok(), id, owner }
     });
     Ok(join_all(all).await)
 }

@@ -8,14 +8,14 @@ use mesos_containerizer::{ContainerState, ContainerSummary};
 use mesos_workload::paths::container_text;
 use serde_json::{Map, Value, json};
 
-use super::containers::{self, Found, Select};
+use super::containers::{self, ContainerFilter, ListedContainer};
 use super::state_json::StateJson;
 use super::view::{VIEW, Visibility};
-use super::{Refused, gate};
+use super::{ErrorResponse, common};
 use crate::process::AgentProcess;
 use crate::usage::usage;
 
-fn is_get(request: &Request) -> Result<(), Refused> {
+fn is_get(request: &Request) -> Result<(), ErrorResponse> {
     if request.method == Method::GET {
         return Ok(());
     }
@@ -23,42 +23,47 @@ fn is_get(request: &Request) -> Result<(), Refused> {
 }
 
 /// Returns a JSON response, or JSONP if the request has a `jsonp` parameter.
-fn answer(request: &Request, json: Vec<u8>) -> Response {
+fn json_response(request: &Request, json: Vec<u8>) -> Response {
     Response::jsonp(json, request.query.get("jsonp"))
 }
 
-pub(super) async fn state(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
-    let view = gate::view(&agent).await?;
-    gate::is_recovered(&view)?;
-    let visibility = Visibility(gate::approvers(&view, &request, VIEW).await?);
-    gate::work(&agent, move || {
+pub(super) async fn state(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
+    let view = common::view(&agent).await?;
+    common::is_recovered(&view)?;
+    let visibility = Visibility(common::approvers(&view, &request, VIEW).await?);
+    common::work(&agent, move || {
         match serde_json::to_vec(&StateJson { view: &view, visibility: &visibility }) {
-            Ok(json) => answer(&request, json),
+            Ok(json) => json_response(&request, json),
             Err(error) => Response::internal_server_error(error.to_string()),
         }
     })
     .await
 }
 
-pub(super) async fn flags(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
+pub(super) async fn flags(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
     is_get(&request)?;
-    let view = gate::view(&agent).await?;
-    gate::allowed(&view, &request, Action::ViewFlags).await?;
+    let view = common::view(&agent).await?;
+    common::allowed(&view, &request, Action::ViewFlags).await?;
     let flags = json!({ "flags": stout::flags::to_json(&view.setup.flags) });
-    Ok(answer(&request, flags.to_string().into_bytes()))
+    Ok(json_response(&request, flags.to_string().into_bytes()))
 }
 
-pub(super) async fn containers(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
-    let view = gate::view(&agent).await?;
-    gate::is_recovered(&view)?;
+pub(super) async fn containers(
+    agent: Pid<AgentProcess>,
+    request: Request,
+) -> Result<Response, ErrorResponse> {
+    let view = common::view(&agent).await?;
+    common::is_recovered(&view)?;
     mesos_daemon::endpoint::authorize(&*view.setup.authorizer, &request, "/containers").await?;
     let container = request.query.get("container_id").map(str::to_owned);
-    let found = containers::list(&view, &request, Select { container, ..Select::default() }).await?;
+    let found =
+        containers::list(&view, &request, ContainerFilter { container, ..ContainerFilter::default() })
+            .await?;
     let all: Vec<Value> = found.iter().map(container_json).collect();
-    Ok(answer(&request, Value::Array(all).to_string().into_bytes()))
+    Ok(json_response(&request, Value::Array(all).to_string().into_bytes()))
 }
 
-fn container_json(found: &Found) -> Value {
+fn container_json(found: &ListedContainer) -> Value {
     let mut entry = Map::new();
     if let Some(executor) = &found.owner {
         let framework = executor.framework_id.as_ref().map_or("", |id| &id.value);
@@ -81,17 +86,17 @@ fn container_json(found: &Found) -> Value {
 pub(super) async fn containerizer_debug(
     agent: Pid<AgentProcess>,
     request: Request,
-) -> Result<Response, Refused> {
+) -> Result<Response, ErrorResponse> {
     is_get(&request)?;
-    let view = gate::view(&agent).await?;
+    let view = common::view(&agent).await?;
     let path = "/containerizer/debug";
     mesos_daemon::endpoint::authorize(&*view.setup.authorizer, &request, path).await?;
-    let containers = view.containerizer.containers().await.map_err(|error| gate::failed(&error))?;
+    let containers = view.containerizer.containers().await.map_err(|error| common::failed(&error))?;
     let json = json!({
         "pending": containers.iter().filter_map(pending).collect::<Vec<_>>(),
-        "containers": containers.iter().map(life).collect::<Vec<_>>(),
+        "containers": containers.iter().map(container_history).collect::<Vec<_>>(),
     });
-    Ok(answer(&request, json.to_string().into_bytes()))
+    Ok(json_response(&request, json.to_string().into_bytes()))
 }
 
 /// Returns the container's pending operation, if any.
@@ -107,7 +112,7 @@ fn pending(container: &ContainerSummary) -> Option<Value> {
     Some(json!({ "operation": operation, "args": args }))
 }
 
-fn life(container: &ContainerSummary) -> Value {
+fn container_history(container: &ContainerSummary) -> Value {
     let states = container.states.iter();
     let states: Vec<_> =
         states.map(|(state, spent)| json!({ "state": state.name(), "secs": spent.as_secs_f64() })).collect();
@@ -122,11 +127,14 @@ fn life(container: &ContainerSummary) -> Value {
     })
 }
 
-pub(super) async fn statistics(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
-    let view = gate::view(&agent).await?;
+pub(super) async fn statistics(
+    agent: Pid<AgentProcess>,
+    request: Request,
+) -> Result<Response, ErrorResponse> {
+    let view = common::view(&agent).await?;
     let path = "/monitor/statistics";
     mesos_daemon::endpoint::authorize(&*view.setup.authorizer, &request, path).await?;
-    let wait = gate::ask(&agent, |agent, cx| agent.statistics_wait(cx.now())).await?;
+    let wait = common::ask(&agent, |agent, cx| agent.statistics_wait(cx.now())).await?;
     // If the clock has shut down, skip the rate limit.
     let _ = agent.node().clock().sleep(wait).await;
     let mut all = Vec::new();
@@ -142,5 +150,5 @@ pub(super) async fn statistics(agent: Pid<AgentProcess>, request: Request) -> Re
             "statistics": v0::to_value(&statistics),
         }));
     }
-    Ok(answer(&request, Value::Array(all).to_string().into_bytes()))
+    Ok(json_response(&request, Value::Array(all).to_string().into_bytes()))
 }

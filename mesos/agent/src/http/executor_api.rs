@@ -8,7 +8,7 @@ use mesos_daemon::media::{acceptable, decode_call};
 use mesos_daemon::stream::EventStream;
 use mesos_workload::{ExecutorState, File, Input, Link, Phase, Subscription};
 
-use super::{Refused, gate};
+use super::{ErrorResponse, common};
 use crate::disk;
 use crate::process::AgentProcess;
 
@@ -16,8 +16,8 @@ use crate::process::AgentProcess;
 const STREAM_BYTES_MAX: usize = 64 * 1024 * 1024;
 
 /// Handles an executor call.
-pub(super) async fn call(pid: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
-    gate::is_post(&request)?;
+pub(super) async fn call(pid: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
+    common::is_post(&request)?;
     let call: Call = decode_call(&request)?;
     validate(&call)
         .map_err(|error| Response::bad_request(format!("Failed to validate Executor::Call: {error}")))?;
@@ -26,17 +26,17 @@ pub(super) async fn call(pid: Pid<AgentProcess>, request: Request) -> Result<Res
         let media = acceptable(&request)?;
         return subscribe(pid, call, principal, media).await;
     }
-    let answer = gate::ask(&pid, move |agent, cx| {
+    let response = common::ask(&pid, move |agent, cx| {
         if agent.workload.phase() == Phase::Recovering {
             return Response::service_unavailable("Agent has not finished recovery");
         }
         match agent.known_executor(&call, principal.as_ref()) {
-            Err(refused) => refused,
+            Err(error) => error,
             Ok(ExecutorState::Registering) => Response::forbidden("Executor is not subscribed"),
-            Ok(_) => agent.take_call(cx, call),
+            Ok(_) => agent.handle_call(cx, call),
         }
     });
-    answer.await
+    response.await
 }
 
 /// Handles `SUBSCRIBE` by opening the executor's event stream.
@@ -46,8 +46,8 @@ async fn subscribe(
     principal: Option<Principal>,
     media: ContentType,
 ) -> Result<Response, Response> {
-    let who = (call.framework_id.clone(), call.executor_id.clone());
-    let first = gate::ask(&pid, {
+    let ids = (call.framework_id.clone(), call.executor_id.clone());
+    let first = common::ask(&pid, {
         let call = call.clone();
         move |agent, _cx| agent.prepare_stream(&call, principal.as_ref())
     });
@@ -64,8 +64,8 @@ async fn subscribe(
     let (stream, response) = EventStream::open(media, STREAM_BYTES_MAX);
     let subscribe = call.subscribe.unwrap_or_default();
     let closed = stream.closed();
-    let done = gate::ask(&pid, move |agent, cx| {
-        let (framework, executor) = who;
+    let done = common::ask(&pid, move |agent, cx| {
+        let (framework, executor) = ids;
         let link = Link::Http(number);
         agent.connections.insert(number, stream);
         cx.run(closed, {
@@ -122,7 +122,7 @@ impl AgentProcess {
         Ok(executor.state)
     }
 
-    fn take_call(&mut self, cx: &mut libprocess::Context<Self>, call: Call) -> Response {
+    fn handle_call(&mut self, cx: &mut libprocess::Context<Self>, call: Call) -> Response {
         let kind = call.r#type();
         let (framework, executor) = (call.framework_id, call.executor_id);
         match (kind, call.update, call.message) {

@@ -6,7 +6,7 @@ use libprocess::Pid;
 use libprocess::http::{Request, Response};
 use mesos_access::Action;
 use mesos_api::ext::v1::agent_call::{PruneImages, Type};
-use mesos_api::ext::v1::agent_response::{self, ListImages, Type as Answer};
+use mesos_api::ext::v1::agent_response::{self, ListImages, Type as ResponseType};
 use mesos_api::ext::v1::{AgentCall, AgentResponse, HeldLayer, StoredImage};
 use mesos_daemon::media;
 use mesos_daemon::requests::Audit;
@@ -15,14 +15,14 @@ use mesos_images::{ImageName, Source};
 use mesos_provisioner::{ImageSummary, Provisioner, Prune, PruneReport};
 
 use super::view::View;
-use super::{Refused, gate};
+use super::{ErrorResponse, common};
 use crate::process::AgentProcess;
 
 /// Handles an extension call. The first check that fails determines the response.
-pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, Refused> {
-    let view = gate::view(&agent).await?;
-    gate::is_recovered(&view)?;
-    gate::is_post(&request)?;
+pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<Response, ErrorResponse> {
+    let view = common::view(&agent).await?;
+    common::is_recovered(&view)?;
+    common::is_post(&request)?;
     let call: AgentCall = media::decode_call(&request)?;
     let content_type = media::acceptable(&request)?;
     let response = match call.r#type() {
@@ -41,8 +41,8 @@ pub(super) async fn call(agent: Pid<AgentProcess>, request: Request) -> Result<R
                 false => Audit::new(&request, "PRUNE_IMAGES", "images".to_owned()).of(pruned).await?,
             };
             AgentResponse {
-                r#type: Some(Answer::PruneImages as i32),
-                prune_images: Some(told(report)),
+                r#type: Some(ResponseType::PruneImages as i32),
+                prune_images: Some(prune_response(report)),
                 ..Default::default()
             }
         }
@@ -55,14 +55,14 @@ fn provisioner(view: &View) -> Option<&Provisioner> {
     view.setup.provisioner.as_ref()
 }
 
-async fn list(view: &View, request: &Request) -> Result<AgentResponse, Refused> {
-    gate::allowed(view, request, Action::ViewFlags).await?;
+async fn list(view: &View, request: &Request) -> Result<AgentResponse, ErrorResponse> {
+    common::allowed(view, request, Action::ViewFlags).await?;
     let images = match provisioner(view) {
-        Some(provisioner) => provisioner.images().await.map_err(|error| gate::failed(&error))?,
+        Some(provisioner) => provisioner.images().await.map_err(|error| common::failed(&error))?,
         None => Vec::new(),
     };
     let list_images = Some(ListImages { images: images.into_iter().map(stored).collect() });
-    Ok(AgentResponse { r#type: Some(Answer::ListImages as i32), list_images, ..Default::default() })
+    Ok(AgentResponse { r#type: Some(ResponseType::ListImages as i32), list_images, ..Default::default() })
 }
 
 /// Prunes images. Also implements `PRUNE_IMAGES` of the operator API.
@@ -70,14 +70,14 @@ pub(super) async fn prune(
     view: &View,
     request: &Request,
     wanted: &PruneImages,
-) -> Result<PruneReport, Refused> {
+) -> Result<PruneReport, ErrorResponse> {
     let source: &Source = &view.setup.flags.docker_registry;
     let excluded = names(&wanted.excluded_images, source)
         .map_err(|error| Response::bad_request(format!("Failed to validate the call: {error}")))?;
-    gate::allowed(view, request, Action::PruneImages).await?;
+    common::allowed(view, request, Action::PruneImages).await?;
     let Some(provisioner) = provisioner(view) else { return Ok(PruneReport::default()) };
     let prune = Prune { excluded, wanted: wanted.wanted_bytes, dry_run: wanted.dry_run() };
-    provisioner.prune(prune).await.map_err(|error| gate::failed(&error))
+    provisioner.prune(prune).await.map_err(|error| common::failed(&error))
 }
 
 fn stored(image: ImageSummary) -> StoredImage {
@@ -93,7 +93,7 @@ fn stored(image: ImageSummary) -> StoredImage {
     }
 }
 
-fn told(report: PruneReport) -> agent_response::PruneImages {
+fn prune_response(report: PruneReport) -> agent_response::PruneImages {
     let image = |name: ImageName, bytes: u64, reasons: BTreeSet<Keeper>| StoredImage {
         name: name.to_string(),
         bytes: Some(bytes),

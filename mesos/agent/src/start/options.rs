@@ -9,7 +9,7 @@ use mesos_workload::{Options, Program, attributes};
 
 use crate::error::{StartError, invalid};
 use crate::flags::{AgentFlags, message};
-use crate::{machine, providers};
+use crate::{host_resources, providers};
 
 pub(super) fn options(
     flags: &AgentFlags,
@@ -71,7 +71,8 @@ fn inherited(
 }
 
 pub(super) fn agent_info(node: &Node, flags: &AgentFlags) -> Result<AgentInfo, StartError> {
-    let resources = machine::resources(flags.resources.as_deref(), &flags.default_role, &flags.work_dir);
+    let resources =
+        host_resources::resources(flags.resources.as_deref(), &flags.default_role, &flags.work_dir);
     let resources = resources.map_err(|error| invalid("resources")(error.to_string()))?;
     let attributes = attributes::parse(flags.attributes.as_deref().unwrap_or_default());
     let domain: Option<DomainInfo> =

@@ -5,10 +5,12 @@ use mesos_api::internal::StatusUpdate;
 use mesos_api::v1::{TaskState, executor::event::Type, task_status::Reason};
 use mesos_testing::SmallDisk;
 
-use crate::fixture::{Executor, Fixture, agent_pid, framework, run, run_task, status, task, tell, tests};
-use crate::restarting::reregistered;
+use crate::fixture::{
+    Executor, Fixture, agent_pid, framework, run, run_task, send_update, status, task, tests,
+};
+use crate::recovery::reregistered;
 
-tests![end_of_a_task_waits_until_there_is_room_as_root, agent_killed_on_a_full_disk_is_recovered_as_root];
+tests![terminal_update_waits_for_free_disk_space_as_root, agent_killed_on_a_full_disk_is_recovered_as_root];
 
 /// Returns a status too large for the unused part of a file's last page.
 fn long_status() -> String {
@@ -21,11 +23,11 @@ fn long_status() -> String {
 async fn full(fixture: &mut Fixture) -> Option<(SmallDisk, Agent, Executor)> {
     let disk = SmallDisk::mount(&fixture.work_dir(), 2)?;
     let agent = fixture.registered().await;
-    fixture.master.say(&agent_pid(&agent), run_task(framework(true), task("t", "e")));
+    fixture.master.send(&agent_pid(&agent), run_task(framework(true), task("t", "e")));
     let mut executor = Executor::subscribe(fixture, "e").await;
     assert_eq!(executor.kind().await, Some(Type::Subscribed));
     assert_eq!(executor.kind().await, Some(Type::Launch));
-    tell(fixture, "e", "t", "TASK_RUNNING", 1).await;
+    send_update(fixture, "e", "t", "TASK_RUNNING", 1).await;
     assert_eq!(executor.kind().await, Some(Type::Acknowledged));
     let running = update_of(fixture, &agent, "t").await;
     assert_eq!(running.status.state(), TaskState::TaskRunning);
@@ -35,7 +37,7 @@ async fn full(fixture: &mut Fixture) -> Option<(SmallDisk, Agent, Executor)> {
         long_status()
     );
     assert_eq!(fixture.post("/slave(1)/api/v1/executor", &call).await.status, 202);
-    fixture.master.say(&agent_pid(&agent), run_task(framework(true), task("unlucky", "f")));
+    fixture.master.send(&agent_pid(&agent), run_task(framework(true), task("unlucky", "f")));
     let refused = update_of(fixture, &agent, "unlucky").await;
     assert_eq!(
         (refused.status.state(), refused.status.reason()),
@@ -56,7 +58,7 @@ async fn update_of(fixture: &mut Fixture, agent: &Agent, task: &str) -> StatusUp
     }
 }
 
-fn end_of_a_task_waits_until_there_is_room_as_root() {
+fn terminal_update_waits_for_free_disk_space_as_root() {
     run(|mut fixture| async move {
         let Some((disk, agent, mut executor)) = full(&mut fixture).await else { return };
         disk.free();

@@ -20,7 +20,7 @@ use crate::master::Master;
 pub(crate) const AGENT_ID: &str = "S0";
 
 /// The timeout for a whole test.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TEST_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) struct Fixture {
     pub(crate) directory: TempDir,
@@ -50,7 +50,7 @@ fn run_with<T: Future<Output = ()>>(clock: Clock, test: impl FnOnce(Fixture) -> 
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap();
     runtime.block_on(async {
         let fixture = Fixture::start(clock, directory).await;
-        tokio::time::timeout(PATIENCE, test(fixture)).await.expect("the test timed out");
+        tokio::time::timeout(TEST_TIMEOUT, test(fixture)).await.expect("the test timed out");
     });
 }
 
@@ -217,7 +217,7 @@ impl Executor {
 }
 
 /// Sends a status update to the agent on behalf of an executor.
-pub(crate) async fn tell(fixture: &Fixture, executor: &str, task: &str, state: &str, number: u8) {
+pub(crate) async fn send_update(fixture: &Fixture, executor: &str, task: &str, state: &str, number: u8) {
     let status = status(task, state, number);
     let body = format!(
         r#"{{"type":"UPDATE","framework_id":{{"value":"F"}},"executor_id":{{"value":"{executor}"}},"update":{{"status":{status}}}}}"#

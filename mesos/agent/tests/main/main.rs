@@ -3,34 +3,34 @@
 //! This binary also serves as the container helper. A helper must be single-threaded, which rules out the
 //! standard test harness, so the binary has its own `main`.
 
-mod answering;
-mod attaching;
+mod apache_masters;
+mod attach;
 mod disk;
 mod fixture;
-mod interrupted;
-mod leaders;
+mod http_api;
+mod interrupted_launch;
+mod leader_changes;
 mod master;
-mod masters_of_mesos;
-mod old_executors;
-mod registering;
-mod restarting;
-mod running;
+mod recovery;
+mod registration;
+mod tasks;
+mod v0_executors;
 
 use std::process::ExitCode;
 
 fn main() -> ExitCode {
     mesos_testing::main(mesos_containerizer::launch_main, || {
         [
-            registering::tests(),
-            leaders::tests(),
-            masters_of_mesos::tests(),
-            running::tests(),
-            restarting::tests(),
-            interrupted::tests(),
+            registration::tests(),
+            leader_changes::tests(),
+            apache_masters::tests(),
+            tasks::tests(),
+            recovery::tests(),
+            interrupted_launch::tests(),
             disk::tests(),
-            answering::tests(),
-            attaching::tests(),
-            old_executors::tests(),
+            http_api::tests(),
+            attach::tests(),
+            v0_executors::tests(),
         ]
         .concat()
     })

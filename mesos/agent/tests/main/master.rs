@@ -13,7 +13,7 @@ use crate::fixture::AGENT_ID;
 
 /// A message from an agent to the master.
 #[derive(Debug)]
-pub(crate) enum Heard {
+pub(crate) enum Received {
     Register(RegisterSlaveMessage),
     Reregister(ReregisterSlaveMessage),
     Unregister(String),
@@ -25,69 +25,69 @@ pub(crate) enum Heard {
 
 pub(crate) struct Master {
     pub(crate) pid: Pid<MasterProcess>,
-    pub(crate) heard: mpsc::UnboundedReceiver<(Upid, Heard)>,
+    pub(crate) received: mpsc::UnboundedReceiver<(Upid, Received)>,
 }
 
 pub(crate) struct MasterProcess {
-    tell: mpsc::UnboundedSender<(Upid, Heard)>,
+    sender: mpsc::UnboundedSender<(Upid, Received)>,
 }
 
 impl Process for MasterProcess {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         fn on<M: WireMessage>(
             cx: &mut Context<MasterProcess>,
-            heard: impl Fn(M) -> Heard + Send + Sync + 'static,
+            received: impl Fn(M) -> Received + Send + Sync + 'static,
         ) {
             cx.install(move |master: &mut MasterProcess, _cx, from, message: M| {
-                let _ = master.tell.send((from.clone(), heard(message)));
+                let _ = master.sender.send((from.clone(), received(message)));
             });
         }
-        on(cx, Heard::Register);
-        on(cx, Heard::Reregister);
-        on(cx, |message: UnregisterSlaveMessage| Heard::Unregister(message.slave_id.value));
-        on(cx, |message: StatusUpdateMessage| Heard::Update(message.update));
-        on(cx, Heard::Exited);
-        on(cx, Heard::Message);
-        on(cx, |_: PongSlaveMessage| Heard::Pong);
+        on(cx, Received::Register);
+        on(cx, Received::Reregister);
+        on(cx, |message: UnregisterSlaveMessage| Received::Unregister(message.slave_id.value));
+        on(cx, |message: StatusUpdateMessage| Received::Update(message.update));
+        on(cx, Received::Exited);
+        on(cx, Received::Message);
+        on(cx, |_: PongSlaveMessage| Received::Pong);
     }
 }
 
 impl Master {
     pub(crate) fn start(node: &Node) -> Self {
-        let (tell, heard) = mpsc::unbounded_channel();
-        Master { pid: node.spawn_as("master", MasterProcess { tell }).unwrap(), heard }
+        let (sender, received) = mpsc::unbounded_channel();
+        Master { pid: node.spawn_as("master", MasterProcess { sender }).unwrap(), received }
     }
 
     /// Returns the next message of any kind.
-    pub(crate) async fn next(&mut self) -> (Upid, Heard) {
-        self.heard.recv().await.expect("the master is running")
+    pub(crate) async fn next(&mut self) -> (Upid, Received) {
+        self.received.recv().await.expect("the master is running")
     }
 
     /// Sends a message to an agent.
-    pub(crate) fn say<M: WireMessage + Sync>(&self, agent: &Upid, message: M) {
+    pub(crate) fn send<M: WireMessage + Sync>(&self, agent: &Upid, message: M) {
         let agent = agent.clone();
         self.pid.tell(move |_master, cx| cx.send(&agent, &message));
     }
 
     /// Waits for an agent to register or reregister, and admits it.
-    pub(crate) async fn register(&mut self) -> (Upid, Heard) {
+    pub(crate) async fn register(&mut self) -> (Upid, Received) {
         loop {
-            let (agent, heard) = self.next().await;
-            if self.take_in(&agent, &heard) {
-                return (agent, heard);
+            let (agent, received) = self.next().await;
+            if self.admit(&agent, &received) {
+                return (agent, received);
             }
         }
     }
 
     /// Admits the agent if the message is a registration or reregistration. Returns whether it was.
-    pub(crate) fn take_in(&self, agent: &Upid, heard: &Heard) -> bool {
+    pub(crate) fn admit(&self, agent: &Upid, received: &Received) -> bool {
         let connection = Some(MasterSlaveConnection { total_ping_timeout_seconds: Some(75.0) });
         let slave_id = AgentId { value: AGENT_ID.into() };
-        match heard {
-            Heard::Register(_) => self.say(agent, SlaveRegisteredMessage { slave_id, connection }),
-            Heard::Reregister(_) => {
+        match received {
+            Received::Register(_) => self.send(agent, SlaveRegisteredMessage { slave_id, connection }),
+            Received::Reregister(_) => {
                 let reconciliations = Vec::new();
-                self.say(agent, SlaveReregisteredMessage { slave_id, connection, reconciliations });
+                self.send(agent, SlaveReregisteredMessage { slave_id, connection, reconciliations });
             }
             _ => return false,
         }
@@ -97,7 +97,7 @@ impl Master {
     /// Returns the next status update, skipping other messages.
     pub(crate) async fn update(&mut self) -> StatusUpdate {
         loop {
-            if let (_, Heard::Update(update)) = self.next().await {
+            if let (_, Received::Update(update)) = self.next().await {
                 return update;
             }
         }
@@ -105,7 +105,7 @@ impl Master {
 
     /// Acknowledges a status update on behalf of its framework.
     pub(crate) fn acknowledge(&self, agent: &Upid, update: &StatusUpdate) {
-        self.say(
+        self.send(
             agent,
             StatusUpdateAcknowledgementMessage {
                 slave_id: AgentId { value: AGENT_ID.into() },

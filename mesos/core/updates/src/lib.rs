@@ -25,15 +25,15 @@
 //! effects.clear();
 //! manager.apply(Input::Resume, &mut effects)?;
 //! assert!(matches!(effects[..], [Effect::Forward { .. }, Effect::RetryAfter { .. }]));
-//! # Ok::<(), mesos_updates::Refused>(())
+//! # Ok::<(), mesos_updates::Rejected>(())
 //! ```
 
 #![forbid(unsafe_code)]
 
 mod manager;
+mod recent_uuids;
 pub mod record;
 mod retry;
-mod seen;
 pub mod state;
 mod stream;
 mod uuid;
@@ -43,7 +43,7 @@ mod properties;
 #[cfg(test)]
 mod test;
 
-pub use manager::{Effect, Input, Manager, Refused, TaskKey};
+pub use manager::{Effect, Input, Manager, Rejected, TaskKey};
 pub use retry::{RETRY_WAIT_MAX, RETRY_WAIT_MIN, Retry};
 pub use stream::{Acknowledged, Appended, PENDING_MAX, Stream};
-pub use uuid::{BadUuid, Uuid};
+pub use uuid::{InvalidUuid, Uuid};

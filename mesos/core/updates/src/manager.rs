@@ -136,7 +136,7 @@ impl Effect {
 /// The reason that an input was rejected. A rejected input changes nothing.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
-pub enum Refused {
+pub enum Rejected {
     /// The update's UUID is missing or invalid.
     #[error("the update has no valid UUID")]
     NoUuid,
@@ -226,9 +226,9 @@ impl Manager {
     ///
     /// # Errors
     ///
-    /// Returns [`Refused`], without changing any state, for an invalid update or acknowledgement. A duplicate
+    /// Returns [`Rejected`], without changing any state, for an invalid update or acknowledgement. A duplicate
     /// update is not an error: it is accepted again so that its sender stops retrying.
-    pub fn apply(&mut self, input: Input, out: &mut Vec<Effect>) -> Result<(), Refused> {
+    pub fn apply(&mut self, input: Input, out: &mut Vec<Effect>) -> Result<(), Rejected> {
         match input {
             Input::Update { update, checkpoint } => self.update(*update, checkpoint, out),
             Input::Acknowledge { key, uuid } => self.acknowledge(key, uuid, out),
@@ -240,7 +240,7 @@ impl Manager {
             }
             Input::Pause => {
                 self.paused = true;
-                self.streams.values_mut().for_each(Stream::hold);
+                self.streams.values_mut().for_each(Stream::cancel_retries);
                 Ok(())
             }
             Input::Resume => {
@@ -269,14 +269,14 @@ impl Manager {
         update: StatusUpdate,
         checkpoint: bool,
         out: &mut Vec<Effect>,
-    ) -> Result<(), Refused> {
+    ) -> Result<(), Rejected> {
         let key = TaskKey::of(&update);
-        let bytes = update.uuid.as_deref().ok_or(Refused::NoUuid)?;
-        let uuid = Uuid::from_slice(bytes).map_err(|_| Refused::NoUuid)?;
+        let bytes = update.uuid.as_deref().ok_or(Rejected::NoUuid)?;
+        let uuid = Uuid::from_slice(bytes).map_err(|_| Rejected::NoUuid)?;
         let stream = self.streams.entry(key.clone()).or_insert_with(|| Stream::new(checkpoint));
         if stream.checkpoint() != checkpoint {
             let expected = stream.checkpoint();
-            return Err(Refused::Mismatch { key, uuid: uuid.to_string(), expected, found: checkpoint });
+            return Err(Rejected::Mismatch { key, uuid: uuid.to_string(), expected, found: checkpoint });
         }
         let appended = stream.update(update)?;
         let Some(appended) = appended else {
@@ -293,9 +293,9 @@ impl Manager {
         Ok(())
     }
 
-    fn acknowledge(&mut self, key: TaskKey, uuid: Uuid, out: &mut Vec<Effect>) -> Result<(), Refused> {
+    fn acknowledge(&mut self, key: TaskKey, uuid: Uuid, out: &mut Vec<Effect>) -> Result<(), Rejected> {
         let Some(stream) = self.streams.get_mut(&key) else {
-            return Err(Refused::UnknownStream(key));
+            return Err(Rejected::UnknownStream(key));
         };
         let done = stream.acknowledge(uuid)?;
         if let Some(record) = done.record {
@@ -325,7 +325,7 @@ mod tests {
     use mesos_api::v1::TaskState::{TaskFinished, TaskRunning, TaskStarting};
 
     /// Summarizes effects as `write 1`, `ok 1`, `send 1`, `retry 10`, `acked 1` or `end 1`.
-    fn short(effects: &[Effect]) -> Vec<String> {
+    fn summarize(effects: &[Effect]) -> Vec<String> {
         let first = |bytes: &[u8]| bytes.first().copied().unwrap_or(0);
         let written = |record: &StatusUpdateRecord| match &record.update {
             Some(update) => format!("write {}", first(update.uuid.as_deref().unwrap_or_default())),
@@ -349,7 +349,7 @@ mod tests {
     fn apply(manager: &mut Manager, input: Input) -> Vec<String> {
         let mut out = Vec::new();
         manager.apply(input, &mut out).unwrap();
-        short(&out)
+        summarize(&out)
     }
 
     fn new(number: u8, state: mesos_api::v1::TaskState, checkpoint: bool) -> Input {
@@ -411,11 +411,11 @@ mod tests {
         apply(&mut manager, new(1, TaskRunning, true));
         let mut out = Vec::new();
         let wrong = manager.apply(ack(2), &mut out).unwrap_err();
-        assert_eq!(wrong, Refused::Unexpected { uuid: Uuid([2; 16]), expected: Some(Uuid([1; 16])) });
+        assert_eq!(wrong, Rejected::Unexpected { uuid: Uuid([2; 16]), expected: Some(Uuid([1; 16])) });
         let mut other = test::key();
         other.task.push('x');
         let unknown = Input::Acknowledge { key: other.clone(), uuid: Uuid([1; 16]) };
-        assert_eq!(manager.apply(unknown, &mut out), Err(Refused::UnknownStream(other)));
+        assert_eq!(manager.apply(unknown, &mut out), Err(Rejected::UnknownStream(other)));
         assert!(out.is_empty());
         assert_eq!(apply(&mut manager, ack(1)), ["write ack 1", "acked 1"]);
         assert!(manager.apply(ack(1), &mut out).is_err(), "acknowledged twice");
@@ -425,8 +425,8 @@ mod tests {
     fn update_with_a_different_checkpoint_setting_is_rejected() {
         let mut manager = Manager::new();
         apply(&mut manager, new(1, TaskRunning, true));
-        let refused = manager.apply(new(2, TaskRunning, false), &mut Vec::new());
-        assert!(matches!(refused, Err(Refused::Mismatch { expected: true, found: false, .. })));
+        let rejected = manager.apply(new(2, TaskRunning, false), &mut Vec::new());
+        assert!(matches!(rejected, Err(Rejected::Mismatch { expected: true, found: false, .. })));
     }
 
     #[test]

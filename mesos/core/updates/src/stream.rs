@@ -2,8 +2,8 @@ use std::collections::VecDeque;
 
 use mesos_api::internal::{StatusUpdate, StatusUpdateRecord, status_update_record};
 
-use crate::seen::Seen;
-use crate::{RETRY_WAIT_MIN, Refused, Retry, Uuid, state};
+use crate::recent_uuids::RecentUuids;
+use crate::{RETRY_WAIT_MIN, Rejected, Retry, Uuid, state};
 
 /// The maximum number of unacknowledged updates per task. A terminal update is always accepted.
 ///
@@ -17,7 +17,7 @@ pub const PENDING_MAX: usize = 10_000;
 #[derive(Debug, Default)]
 pub struct Stream {
     checkpoint: bool,
-    seen: Seen,
+    seen: RecentUuids,
     pending: VecDeque<(Uuid, StatusUpdate)>,
     /// The state in the newest update, which the master uses for resource accounting.
     latest: Option<i32>,
@@ -86,18 +86,18 @@ impl Stream {
     ///
     /// Fails if the update has no valid UUID, if it follows a terminal update, or if too many updates are
     /// pending.
-    pub fn update(&mut self, update: StatusUpdate) -> Result<Option<Appended>, Refused> {
-        let bytes = update.uuid.as_deref().ok_or(Refused::NoUuid)?;
-        let uuid = Uuid::from_slice(bytes).map_err(|_| Refused::NoUuid)?;
+    pub fn update(&mut self, update: StatusUpdate) -> Result<Option<Appended>, Rejected> {
+        let bytes = update.uuid.as_deref().ok_or(Rejected::NoUuid)?;
+        let uuid = Uuid::from_slice(bytes).map_err(|_| Rejected::NoUuid)?;
         if self.seen.contains(uuid) {
             return Ok(None);
         }
         if self.terminal {
-            return Err(Refused::AfterTerminal { uuid });
+            return Err(Rejected::AfterTerminal { uuid });
         }
         let terminal = state::is_terminal(update.status.state());
         if self.pending.len() >= PENDING_MAX && !terminal {
-            return Err(Refused::TooMany { uuid });
+            return Err(Rejected::TooMany { uuid });
         }
         self.seen.insert(uuid);
         self.terminal = terminal;
@@ -116,10 +116,10 @@ impl Stream {
     /// # Errors
     ///
     /// Fails, without changing any state, if `uuid` does not identify the update in flight.
-    pub fn acknowledge(&mut self, uuid: Uuid) -> Result<Acknowledged, Refused> {
+    pub fn acknowledge(&mut self, uuid: Uuid) -> Result<Acknowledged, Rejected> {
         let expected = self.pending.front().map(|(uuid, _)| *uuid);
         if expected != Some(uuid) {
-            return Err(Refused::Unexpected { uuid, expected });
+            return Err(Rejected::Unexpected { uuid, expected });
         }
         self.pending.pop_front();
         self.attempt += 1;
@@ -144,7 +144,7 @@ impl Stream {
     }
 
     /// Invalidates all scheduled retries.
-    pub fn hold(&mut self) {
+    pub fn cancel_retries(&mut self) {
         self.attempt += 1;
     }
 
@@ -213,7 +213,7 @@ mod tests {
         let first = stream.send().unwrap().1;
         let again = stream.send().unwrap().1;
         assert_eq!(stream.retry_due(first), None, "superseded by a resend");
-        stream.hold();
+        stream.cancel_retries();
         assert_eq!(stream.retry_due(again), None, "superseded by a pause");
         let again = stream.send().unwrap().1;
         stream.acknowledge(Uuid([1; 16])).unwrap();
@@ -224,13 +224,13 @@ mod tests {
     fn updates_without_a_uuid_or_after_a_terminal_one_are_rejected() {
         let mut stream = Stream::new(true);
         for uuid in [None, Some(vec![]), Some(vec![1; 15])] {
-            assert_eq!(stream.update(StatusUpdate { uuid, ..update(1, TaskRunning) }), Err(Refused::NoUuid));
+            assert_eq!(stream.update(StatusUpdate { uuid, ..update(1, TaskRunning) }), Err(Rejected::NoUuid));
         }
         stream.update(update(1, TaskFinished)).unwrap();
         assert_eq!(stream.update(update(1, TaskFinished)), Ok(None), "a duplicate");
         assert_eq!(
             stream.update(update(2, TaskRunning)),
-            Err(Refused::AfterTerminal { uuid: Uuid([2; 16]) })
+            Err(Rejected::AfterTerminal { uuid: Uuid([2; 16]) })
         );
         assert_eq!(stream.pending(), 1);
     }
@@ -245,8 +245,8 @@ mod tests {
         for number in 0..PENDING_MAX as u32 {
             stream.update(numbered(number, TaskRunning)).unwrap();
         }
-        let refused = stream.update(numbered(1 << 20, TaskRunning));
-        assert!(matches!(refused, Err(Refused::TooMany { .. })));
+        let rejected = stream.update(numbered(1 << 20, TaskRunning));
+        assert!(matches!(rejected, Err(Rejected::TooMany { .. })));
         assert!(stream.update(numbered(1 << 21, TaskFinished)).unwrap().is_some());
     }
 

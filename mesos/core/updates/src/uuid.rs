@@ -7,7 +7,7 @@ pub struct Uuid(pub [u8; 16]);
 /// The error for a UUID that is not 16 bytes long.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("expected a 16-byte UUID, got {found} bytes")]
-pub struct BadUuid {
+pub struct InvalidUuid {
     /// The actual number of bytes.
     pub found: usize,
 }
@@ -18,8 +18,8 @@ impl Uuid {
     /// # Errors
     ///
     /// Fails unless there are exactly 16 bytes.
-    pub fn from_slice(bytes: &[u8]) -> Result<Self, BadUuid> {
-        bytes.try_into().map(Uuid).map_err(|_| BadUuid { found: bytes.len() })
+    pub fn from_slice(bytes: &[u8]) -> Result<Self, InvalidUuid> {
+        bytes.try_into().map(Uuid).map_err(|_| InvalidUuid { found: bytes.len() })
     }
 
     /// Returns the bytes for a protobuf `bytes` field.
@@ -58,7 +58,7 @@ mod tests {
 
     #[test]
     fn other_lengths_are_rejected() {
-        assert_eq!(Uuid::from_slice(&[0; 15]), Err(BadUuid { found: 15 }));
+        assert_eq!(Uuid::from_slice(&[0; 15]), Err(InvalidUuid { found: 15 }));
         assert_eq!(Uuid::from_slice(&[3; 16]), Ok(Uuid([3; 16])));
     }
 }

@@ -43,7 +43,7 @@ fn one(part: &str) -> Result<Attribute, String> {
 
 /// Formats an attribute in the syntax that [`parse`] accepts.
 #[must_use]
-pub fn written(attribute: &Attribute) -> String {
+pub fn format_attribute(attribute: &Attribute) -> String {
     let value = match attribute.r#type() {
         value::Type::Scalar => attribute.scalar.as_ref().map_or(0.0, |scalar| scalar.value).to_string(),
         value::Type::Ranges => ranges(attribute).to_string(),
@@ -84,8 +84,8 @@ mod tests {
                 r#"{"name":"url","type":"TEXT","text":{"value":"a:b"}}"#,
             ]
         );
-        let written: Vec<String> = parsed.iter().map(written).collect();
-        assert_eq!(parse(&written.join(";")), Ok(parsed));
+        let formatted: Vec<String> = parsed.iter().map(format_attribute).collect();
+        assert_eq!(parse(&formatted.join(";")), Ok(parsed));
         for text in ["rack", ":a", "a:", "p:[1-", "s:{a}"] {
             assert!(parse(text).is_err(), "{text}");
         }

@@ -30,7 +30,7 @@ pub fn executor_for(options: &Options, framework: &FrameworkInfo, task: &TaskInf
         executor_id: v1::ExecutorId { value: task.task_id.value.clone() },
         framework_id: framework.id.clone(),
         container: task.container.clone(),
-        name: Some(format!("Command Executor (Task: {}) {}", task.task_id.value, shown(&command))),
+        name: Some(format!("Command Executor (Task: {}) {}", task.task_id.value, describe_command(&command))),
         source: Some(task.task_id.value.clone()),
         labels: task.labels.clone(),
         discovery: task.discovery.clone(),
@@ -84,7 +84,7 @@ fn run(program: &Program, name: &str) -> CommandInfo {
     }
 }
 
-fn shown(command: &CommandInfo) -> String {
+fn describe_command(command: &CommandInfo) -> String {
     let shell = command.shell.unwrap_or(true);
     match (&command.value, shell) {
         (None, true) => "(Command: NO COMMAND)".to_owned(),

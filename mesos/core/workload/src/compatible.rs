@@ -76,8 +76,8 @@ pub struct Incompatible(pub String);
 ///
 /// Returns the first change that `policy` does not permit.
 pub fn check(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<(), Incompatible> {
-    let Err(reason) = verdict(policy, previous, current) else { return Ok(()) };
-    let permits = |policy: &Policy| verdict(*policy, previous, current).is_ok();
+    let Err(reason) = check_policy(policy, previous, current) else { return Ok(()) };
+    let permits = |policy: &Policy| check_policy(*policy, previous, current).is_ok();
     let hint = match Policy::ALL.iter().find(|policy| permits(policy)) {
         Some(policy) => format!("To keep the agent ID, use `--reconfiguration_policy={policy}`."),
         None => "No reconfiguration policy permits this change.".to_owned(),
@@ -98,7 +98,7 @@ pub(crate) fn check_ip(previous: Option<&str>, current: &str) -> Result<(), Inco
     }
 }
 
-fn verdict(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<(), String> {
+fn check_policy(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<(), String> {
     match policy {
         Policy::Equal if same(previous, current) => Ok(()),
         Policy::Equal => {
@@ -111,25 +111,25 @@ fn verdict(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<
             ))
         }
         Policy::Additive => additive::check(previous, current),
-        Policy::Any => same_place(policy, previous, current),
+        Policy::Any => check_address(policy, previous, current),
     }
 }
 
 /// Rejects a changed hostname or port. The master treats an agent with a new hostname as a different agent,
 /// and running executors connect to the old port.
-fn same_place(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<(), String> {
+fn check_address(policy: Policy, previous: &AgentInfo, current: &AgentInfo) -> Result<(), String> {
     if previous.hostname != current.hostname {
         let text = format!("Hostname changed from {} to {}", previous.hostname, current.hostname);
-        return refused(policy, &text);
+        return not_permitted(policy, &text);
     }
     let ports = [previous, current].map(port);
     if ports[0] != ports[1] {
-        return refused(policy, &format!("Port changed from {} to {}", ports[0], ports[1]));
+        return not_permitted(policy, &format!("Port changed from {} to {}", ports[0], ports[1]));
     }
     Ok(())
 }
 
-fn refused(policy: Policy, text: &str) -> Result<(), String> {
+fn not_permitted(policy: Policy, text: &str) -> Result<(), String> {
     Err(format!("Configuration change not permitted under `{policy}` policy: {text}"))
 }
 

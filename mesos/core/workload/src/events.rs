@@ -66,11 +66,11 @@ pub enum Input {
     ReconcileOperations(ReconcileOperationsMessage),
     /// The retry timer of a terminal operation status expired. The status is resent unless it was
     /// acknowledged.
-    TellEndAgain {
+    RetryOperationStatus {
         /// The UUID of the operation.
         operation: Vec<u8>,
         /// The number of times that the status had been sent when the timer was set.
-        told: u64,
+        attempts: u64,
         /// The delay that has just elapsed.
         wait: Duration,
     },
@@ -359,7 +359,7 @@ pub enum Effect {
     /// Send the master all resources other than those that the agent registered with.
     UpdateResources(Box<UpdateSlaveMessage>),
     /// Reregister with the master, because it disagrees with the agent about the agent's resources.
-    RegisterAnew,
+    Reregister,
     /// Send an operation status update to the master.
     OperationStatus(Box<UpdateOperationStatusMessage>),
     /// Send a message to a resource provider.
@@ -476,7 +476,7 @@ pub enum Effect {
     /// Schedule these paths for garbage collection.
     Collect(Vec<Garbage>),
     /// Write the sentinel file that marks a run as completed and fully reported.
-    Seal(PathBuf),
+    MarkCompleted(PathBuf),
     /// Expose the sandbox through the `/files` endpoints.
     Attach {
         /// The executor run.
@@ -500,9 +500,9 @@ pub enum Effect {
     /// Increment a metric.
     Count(Count),
     /// Log a warning.
-    Note(String),
+    Log(String),
     /// Exit the agent with a fatal error.
-    Fatal(String),
+    Exit(String),
     /// Shutdown is complete.
     Finished,
 }
@@ -528,7 +528,7 @@ pub enum Count {
     /// A framework message was dropped.
     InvalidMessage,
     /// A task reached a terminal state.
-    TaskEnded(TaskState),
+    TaskTerminated(TaskState),
     /// An executor terminated.
     ExecutorTerminated,
     /// An executor was preempted.

@@ -12,8 +12,8 @@ use crate::environment::shutdown_grace_period;
 use crate::events::{Count, Effect, Input, LaunchError, PrepareError, RunKey, Subscription, Termination};
 use crate::launch::run_id;
 use crate::model::{Executor, ExecutorState, Framework, Link, new_task};
-use crate::task_end::TaskEnd;
-use crate::updates::{Fate, Keep};
+use crate::terminal_status::TerminalStatus;
+use crate::updates::{CheckpointPolicy, StatusDetails};
 use crate::workload::key_of;
 use crate::{File, Phase, Workload, records};
 
@@ -47,7 +47,7 @@ impl Workload {
         if let Err(why) = self.may_subscribe(framework, executor, &kind) {
             let Some(why) = why else { return };
             let id = &executor.value;
-            out.push(Effect::Note(format!(
+            out.push(Effect::Log(format!(
                 "shutting down executor '{id}' of framework {}: {why}",
                 framework.value
             )));
@@ -73,18 +73,18 @@ impl Workload {
         let Some(found) = self.executor_mut(framework, &executor.value) else { return };
         // A built-in executor would wait for its tasks forever.
         if !found.was_sent_a_task() && found.queued.is_empty() {
-            out.push(Effect::Note(format!(
+            out.push(Effect::Log(format!(
                 "shutting down executor '{}' of framework {}: its tasks were killed before delivery",
                 executor.value, framework.value
             )));
-            self.end_executor(framework, &executor.value, out);
+            self.stop_executor(framework, &executor.value, out);
             return;
         }
         let resources = found.allocated().to_protos();
         let tasks = found.queued.iter().map(|task| task.task_id.clone()).collect();
         let run = key_of(found);
         if !is_reregistration {
-            self.greet(framework, executor, &link, out);
+            self.send_subscribed(framework, executor, &link, out);
         }
         out.push(Effect::Prepare { run, files: Vec::new(), resources, tasks });
     }
@@ -176,14 +176,20 @@ impl Workload {
         let state = self.lost_state(framework);
         for id in lost {
             let message = "Task launched during agent restart";
-            let fate = Fate { state, reason: Reason::AgentRestarted, message };
-            let update = self.agent_update(framework, Some(executor), &id, fate, now);
+            let details = StatusDetails { state, reason: Reason::AgentRestarted, message };
+            let update = self.agent_update(framework, Some(executor), &id, details, now);
             self.status_update(update, out);
         }
     }
 
     /// Sends the `SUBSCRIBED` event to an executor.
-    fn greet(&self, framework: &FrameworkId, executor: &ExecutorId, link: &Link, out: &mut Vec<Effect>) {
+    fn send_subscribed(
+        &self,
+        framework: &FrameworkId,
+        executor: &ExecutorId,
+        link: &Link,
+        out: &mut Vec<Effect>,
+    ) {
         let (Some(found), Some(run)) = (self.framework(framework), self.executor(framework, executor)) else {
             return;
         };
@@ -217,8 +223,8 @@ impl Workload {
         out: &mut Vec<Effect>,
     ) {
         match outcome {
-            Ok(()) => self.hand_out(key, tasks, out),
-            Err(PrepareError::Checkpoint(error)) => self.give_up_queued(key, tasks, &error, now, out),
+            Ok(()) => self.send_queued_tasks(key, tasks, out),
+            Err(PrepareError::Checkpoint(error)) => self.drop_queued_tasks(key, tasks, &error, now, out),
             Err(error @ PrepareError::Update(_)) => {
                 let state = self.gone_state(&key.framework);
                 let Some(executor) = self.run_mut(key) else { return };
@@ -236,7 +242,7 @@ impl Workload {
     }
 
     /// Drops queued tasks that could not be checkpointed, because a restart would lose track of them.
-    fn give_up_queued(
+    fn drop_queued_tasks(
         &mut self,
         key: &RunKey,
         tasks: &[TaskId],
@@ -246,12 +252,12 @@ impl Workload {
     ) {
         let state = self.lost_state(&key.framework);
         let message = format!("Failed to checkpoint the task: {error}");
-        let fate = Fate { state, reason: Reason::ContainerLaunchFailed, message: &message };
+        let details = StatusDetails { state, reason: Reason::ContainerLaunchFailed, message: &message };
         for id in self.with_their_groups(key, tasks) {
-            let update = self.agent_update(&key.framework, Some(&key.executor), &id, fate, now);
-            self.take_update(update, Keep::Never, out);
+            let update = self.agent_update(&key.framework, Some(&key.executor), &id, details, now);
+            self.record_update(update, CheckpointPolicy::Never, out);
         }
-        self.end_if_never_used(&key.framework, &key.executor.value, out);
+        self.stop_if_never_used(&key.framework, &key.executor.value, out);
     }
 
     /// Returns those of `tasks` that are still queued, plus the other members of their task groups.
@@ -270,7 +276,7 @@ impl Workload {
     }
 
     /// Sends queued tasks to their executor, except those that were killed in the meantime.
-    fn hand_out(&mut self, key: &RunKey, tasks: &[TaskId], out: &mut Vec<Effect>) {
+    fn send_queued_tasks(&mut self, key: &RunKey, tasks: &[TaskId], out: &mut Vec<Effect>) {
         if self.framework(&key.framework).is_none_or(|framework| framework.terminating) {
             return;
         }
@@ -284,9 +290,9 @@ impl Workload {
         for id in tasks {
             if let Some(group) = executor.queued_group(&id.value).map(<[String]>::to_vec) {
                 let members = group.iter().filter_map(|member| executor.dequeue(member)).collect();
-                out.push(send(&key.framework, &key.executor, &link, give_group(executor, members)));
+                out.push(send(&key.framework, &key.executor, &link, launch_group_event(executor, members)));
             } else if let Some(task) = executor.dequeue(&id.value) {
-                out.push(send(&key.framework, &key.executor, &link, give_task(executor, task)));
+                out.push(send(&key.framework, &key.executor, &link, launch_event(executor, task)));
             }
         }
     }
@@ -305,7 +311,7 @@ impl Workload {
             return;
         };
         out.push(Effect::Count(Count::LaunchError));
-        out.push(Effect::Note(format!(
+        out.push(Effect::Log(format!(
             "container {} of executor '{}' of framework {} failed to start: {error}",
             key.container.value, key.executor.value, key.framework.value
         )));
@@ -340,13 +346,13 @@ impl Workload {
         let mut tasks: Vec<TaskId> = live.map(|task| task.task_id.clone()).collect();
         tasks.extend(executor.queued.iter().map(|task| task.task_id.clone()));
         let for_command_task = executor.for_command_task;
-        let end = TaskEnd::new(&termination, executor.pending_termination.as_ref());
-        let end = end.unwrap_or_else(|| TaskEnd::never_ran(self.lost_state(&key.framework)));
+        let end = TerminalStatus::new(&termination, executor.pending_termination.as_ref());
+        let end = end.unwrap_or_else(|| TerminalStatus::never_ran(self.lost_state(&key.framework)));
         out.push(Effect::Count(Count::ExecutorTerminated));
         let terminating = self.framework(&key.framework).is_none_or(|framework| framework.terminating);
         if !terminating {
             for id in &tasks {
-                let update = self.end_update(key, id, &end, now);
+                let update = self.terminal_update(key, id, &end, now);
                 self.status_update(update, out);
             }
         }
@@ -362,10 +368,16 @@ impl Workload {
         self.remove_framework_if_idle(&key.framework, out);
     }
 
-    fn end_update(&mut self, key: &RunKey, task: &TaskId, end: &TaskEnd, now: Time) -> StatusUpdate {
+    fn terminal_update(
+        &mut self,
+        key: &RunKey,
+        task: &TaskId,
+        end: &TerminalStatus,
+        now: Time,
+    ) -> StatusUpdate {
         let (framework, executor) = (&key.framework, Some(&key.executor));
-        let fate = Fate { state: end.state, reason: end.reason, message: &end.message };
-        let mut update = self.agent_update(framework, executor, task, fate, now);
+        let details = StatusDetails { state: end.state, reason: end.reason, message: &end.message };
+        let mut update = self.agent_update(framework, executor, task, details, now);
         update.status.limitation = end.limitation.clone();
         update
     }
@@ -380,11 +392,11 @@ impl Workload {
         if matches!(self.phase, Phase::Recovering | Phase::Disconnected) || terminating {
             return;
         }
-        self.end_executor(framework, &executor.value, out);
+        self.stop_executor(framework, &executor.value, out);
     }
 
     /// Asks an executor to shut down, and destroys its container if the grace period expires.
-    pub(crate) fn end_executor(&mut self, framework: &FrameworkId, executor: &str, out: &mut Vec<Effect>) {
+    pub(crate) fn stop_executor(&mut self, framework: &FrameworkId, executor: &str, out: &mut Vec<Effect>) {
         let default = self.options.shutdown_grace_period;
         let Some(executor) = self.executor_mut(framework, executor) else { return };
         if !matches!(executor.state, ExecutorState::Registering | ExecutorState::Running) {
@@ -398,7 +410,7 @@ impl Workload {
     }
 
     /// Shuts down an executor whose tasks were all killed before delivery.
-    pub(crate) fn end_if_never_used(
+    pub(crate) fn stop_if_never_used(
         &mut self,
         framework: &FrameworkId,
         executor: &str,
@@ -406,7 +418,7 @@ impl Workload {
     ) {
         let Some(found) = self.executor_mut(framework, executor) else { return };
         if found.state == ExecutorState::Running && !found.was_sent_a_task() && found.queued.is_empty() {
-            self.end_executor(framework, executor, out);
+            self.stop_executor(framework, executor, out);
         }
     }
 
@@ -437,7 +449,7 @@ impl Workload {
     }
 
     /// Finishes recovery early once no recovered executor is still expected to reregister.
-    pub(crate) fn end_recovery_if_all_are_back(&mut self) {
+    pub(crate) fn finish_recovery_if_all_reregistered(&mut self) {
         let awaited = |framework: &Framework| {
             framework.executors.values().any(|executor| executor.state == ExecutorState::Registering)
         };
@@ -492,8 +504,8 @@ fn shutdown_event() -> executor::Event {
     executor::Event { r#type: Some(executor::event::Type::Shutdown as i32), ..Default::default() }
 }
 
-fn give_task(executor: &mut Executor, task: TaskInfo) -> executor::Event {
-    note_launched(executor, &task);
+fn launch_event(executor: &mut Executor, task: TaskInfo) -> executor::Event {
+    record_launched(executor, &task);
     executor::Event {
         r#type: Some(executor::event::Type::Launch as i32),
         launch: Some(executor::event::Launch { task }),
@@ -501,8 +513,8 @@ fn give_task(executor: &mut Executor, task: TaskInfo) -> executor::Event {
     }
 }
 
-fn give_group(executor: &mut Executor, tasks: Vec<TaskInfo>) -> executor::Event {
-    tasks.iter().for_each(|task| note_launched(executor, task));
+fn launch_group_event(executor: &mut Executor, tasks: Vec<TaskInfo>) -> executor::Event {
+    tasks.iter().for_each(|task| record_launched(executor, task));
     executor::Event {
         r#type: Some(executor::event::Type::LaunchGroup as i32),
         launch_group: Some(executor::event::LaunchGroup { task_group: TaskGroupInfo { tasks } }),
@@ -510,7 +522,7 @@ fn give_group(executor: &mut Executor, tasks: Vec<TaskInfo>) -> executor::Event 
     }
 }
 
-fn note_launched(executor: &mut Executor, task: &TaskInfo) {
+fn record_launched(executor: &mut Executor, task: &TaskInfo) {
     let record = new_task(task, TaskState::TaskStaging, &executor.framework_id);
     executor.launched.insert(task.task_id.value.clone(), record);
 }

@@ -8,7 +8,7 @@ use stout::Time;
 use crate::events::Effect;
 use crate::executors::send;
 use crate::model::ExecutorState;
-use crate::updates::Fate;
+use crate::updates::StatusDetails;
 use crate::{Phase, Workload, records};
 
 const KILLED: &str = "Killed before delivery to the executor";
@@ -36,8 +36,9 @@ impl Workload {
         }
         let Some(executor) = found.executor_of(&task.value) else {
             let state = self.lost_state(framework);
-            let fate = Fate { state, reason: Reason::ExecutorTerminated, message: "Cannot find executor" };
-            let update = self.agent_update(framework, None, task, fate, now);
+            let details =
+                StatusDetails { state, reason: Reason::ExecutorTerminated, message: "Cannot find executor" };
+            let update = self.agent_update(framework, None, task, details, now);
             self.status_update(update, out);
             return;
         };
@@ -47,7 +48,7 @@ impl Workload {
             ExecutorState::Registering | ExecutorState::Running if executor.is_queued(&task.value) => {
                 let group = executor.queued_group(&task.value).map(<[String]>::to_vec);
                 self.kill_queued(framework, &id, task, group, now, out);
-                self.end_if_never_used(framework, &id.value, out);
+                self.stop_if_never_used(framework, &id.value, out);
             }
             // The executor has not yet reregistered after an agent restart.
             ExecutorState::Registering => {}
@@ -111,19 +112,20 @@ impl Workload {
         now: Time,
         out: &mut Vec<Effect>,
     ) {
-        let fate = Fate { state: TaskState::TaskKilled, reason: Reason::TaskKilledDuringLaunch, message };
-        let update = self.agent_update(framework, executor, task, fate, now);
+        let details =
+            StatusDetails { state: TaskState::TaskKilled, reason: Reason::TaskKilledDuringLaunch, message };
+        let update = self.agent_update(framework, executor, task, details, now);
         self.status_update(update, out);
     }
 
     pub(crate) fn shutdown_framework(&mut self, framework: &FrameworkId, out: &mut Vec<Effect>) {
         if !matches!(self.phase, Phase::Recovering | Phase::Disconnected) {
-            self.end_framework(framework, out);
+            self.stop_framework(framework, out);
         }
     }
 
     /// Shuts down all executors of a framework. No updates are sent, because they would not be acknowledged.
-    pub(crate) fn end_framework(&mut self, framework: &FrameworkId, out: &mut Vec<Effect>) {
+    pub(crate) fn stop_framework(&mut self, framework: &FrameworkId, out: &mut Vec<Effect>) {
         let Some(found) = self.framework_mut(framework) else { return };
         found.terminating = true;
         found.launches.clear();
@@ -131,7 +133,9 @@ impl Workload {
             found.executors.iter().map(|(id, executor)| (id.clone(), executor.state)).collect();
         for (id, state) in states {
             match state {
-                ExecutorState::Registering | ExecutorState::Running => self.end_executor(framework, &id, out),
+                ExecutorState::Registering | ExecutorState::Running => {
+                    self.stop_executor(framework, &id, out)
+                }
                 ExecutorState::Terminated => self.remove_executor(framework, &id, out),
                 ExecutorState::Terminating => {}
             }

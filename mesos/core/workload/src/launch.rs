@@ -17,7 +17,7 @@ use crate::events::{Effect, Input, Launch, RunKey};
 use crate::model::{Executor, ExecutorState, Framework, Link, PendingLaunch, new_task};
 use crate::paths::{RunId, check_id};
 use crate::resources::{collect, normalize};
-use crate::updates::Fate;
+use crate::updates::StatusDetails;
 use crate::workload::key_of;
 use crate::{File, Phase, Workload, records};
 
@@ -27,11 +27,11 @@ struct Request {
     for_command_task: bool,
     tasks: Vec<TaskInfo>,
     group: bool,
-    assumed: Assumed,
+    assumed: MasterAssumptions,
 }
 
 /// The master's assumptions about the agent in a launch request.
-pub(crate) struct Assumed {
+pub(crate) struct MasterAssumptions {
     /// Whether a new executor must be launched.
     pub(crate) launch_executor: Option<bool>,
     /// The versions of the resources that the master offered.
@@ -44,13 +44,13 @@ impl Workload {
         framework: FrameworkInfo,
         pid: Option<String>,
         task: TaskInfo,
-        assumed: Assumed,
+        assumed: MasterAssumptions,
         now: Time,
         out: &mut Vec<Effect>,
     ) {
         if task.executor.is_some() == task.command.is_some() {
             let id = &task.task_id.value;
-            out.push(Effect::Note(format!(
+            out.push(Effect::Log(format!(
                 "ignoring task '{id}': it must have exactly one of a command and an executor"
             )));
             return;
@@ -66,12 +66,12 @@ impl Workload {
         framework: FrameworkInfo,
         executor: ExecutorInfo,
         tasks: Vec<TaskInfo>,
-        assumed: Assumed,
+        assumed: MasterAssumptions,
         now: Time,
         out: &mut Vec<Effect>,
     ) {
         if tasks.is_empty() {
-            out.push(Effect::Note("ignoring an empty task group".to_owned()));
+            out.push(Effect::Log("ignoring an empty task group".to_owned()));
             return;
         }
         let request = Request { executor, for_command_task: false, tasks, group: true, assumed };
@@ -88,28 +88,28 @@ impl Workload {
     ) {
         let names = names(&request.tasks);
         let Some(id) = framework.id.clone() else {
-            out.push(Effect::Note(format!("ignoring {names}: the framework has no ID")));
+            out.push(Effect::Log(format!("ignoring {names}: the framework has no ID")));
             return;
         };
         if let Some(task) = request.tasks.iter().find(|task| Some(&task.agent_id) != self.info.id.as_ref()) {
-            out.push(Effect::Note(format!("ignoring {names}: it is for agent {}", task.agent_id.value)));
+            out.push(Effect::Log(format!("ignoring {names}: it is for agent {}", task.agent_id.value)));
             return;
         }
         if matches!(self.phase, Phase::Recovering | Phase::Terminating) {
-            out.push(Effect::Note(format!("ignoring {names}: the agent is not running")));
+            out.push(Effect::Log(format!("ignoring {names}: the agent is not running")));
             return;
         }
         if let Err(error) = check_request(&id, &request) {
-            out.push(Effect::Note(format!("ignoring {names}: {error}")));
+            out.push(Effect::Log(format!("ignoring {names}: {error}")));
             return;
         }
         // Validate the resources before the framework is added.
         let normalized = normalize_request(&mut request, &framework);
-        let keep = self.take_in(&framework, pid, &request);
+        let keep = self.add_framework_if_new(&framework, pid, &request);
         let Some(found) = self.framework_mut(&id) else { return };
         if found.terminating {
             // An update would never be acknowledged.
-            out.push(Effect::Note(format!("ignoring {names}: framework {} is terminating", id.value)));
+            out.push(Effect::Log(format!("ignoring {names}: framework {} is terminating", id.value)));
             return;
         }
         self.launches += 1;
@@ -136,14 +136,14 @@ impl Workload {
             Err(error) => {
                 let launch = self.launches;
                 let reason = if request.group { Reason::TaskGroupInvalid } else { Reason::TaskInvalid };
-                let fate = Fate { state: TaskState::TaskError, reason, message: &error };
-                self.refuse(&id, launch, fate, now, out);
+                let details = StatusDetails { state: TaskState::TaskError, reason, message: &error };
+                self.reject_launch(&id, launch, details, now, out);
             }
         }
     }
 
     /// Adds the framework if it is new, and returns the paths that are about to be reused.
-    fn take_in(
+    fn add_framework_if_new(
         &mut self,
         framework: &FrameworkInfo,
         pid: Option<String>,
@@ -218,8 +218,8 @@ impl Workload {
                 Some(Err(error)) => {
                     let reason =
                         if launch.group { Reason::TaskGroupUnauthorized } else { Reason::TaskUnauthorized };
-                    let fate = Fate { state: TaskState::TaskError, reason, message: &error };
-                    self.drop_launch(framework, &launch, fate, now, out);
+                    let details = StatusDetails { state: TaskState::TaskError, reason, message: &error };
+                    self.drop_launch(framework, &launch, details, now, out);
                 }
                 _ => self.deliver(framework, launch, now, out),
             }
@@ -227,18 +227,18 @@ impl Workload {
         }
     }
 
-    fn refuse(
+    fn reject_launch(
         &mut self,
         framework: &FrameworkId,
         launch: u64,
-        fate: Fate<'_>,
+        details: StatusDetails<'_>,
         now: Time,
         out: &mut Vec<Effect>,
     ) {
         let Some(found) = self.framework_mut(framework) else { return };
         let Some(at) = found.launches.iter().position(|pending| pending.id == launch) else { return };
         let launch = found.launches.remove(at);
-        self.drop_launch(framework, &launch, fate, now, out);
+        self.drop_launch(framework, &launch, details, now, out);
         self.remove_framework_if_idle(framework, out);
     }
 
@@ -247,12 +247,12 @@ impl Workload {
         &mut self,
         framework: &FrameworkId,
         launch: &PendingLaunch,
-        fate: Fate<'_>,
+        details: StatusDetails<'_>,
         now: Time,
         out: &mut Vec<Effect>,
     ) {
         for task in &launch.tasks {
-            let update = self.agent_update(framework, None, &task.task_id, fate, now);
+            let update = self.agent_update(framework, None, &task.task_id, details, now);
             self.status_update(update, out);
         }
         if launch.launch_executor == Some(true) {
@@ -277,17 +277,17 @@ impl Workload {
         if self.phase == Phase::Terminating {
             return;
         }
-        if let Some(whose) = self.unknown_resources(&launch) {
+        if let Some(part) = self.unknown_resources(&launch) {
             let message =
-                format!("The checkpointed resources being used by the {whose} are unknown to the agent");
-            let fate = Fate { state: lost, reason: Reason::ResourcesUnknown, message: &message };
-            self.drop_launch(framework, &launch, fate, now, out);
+                format!("The checkpointed resources being used by the {part} are unknown to the agent");
+            let details = StatusDetails { state: lost, reason: Reason::ResourcesUnknown, message: &message };
+            self.drop_launch(framework, &launch, details, now, out);
             return;
         }
         if self.is_outdated(&launch) {
             let message = "Task assumes outdated resource state";
-            let fate = Fate { state: lost, reason: Reason::InvalidOffers, message };
-            self.drop_launch(framework, &launch, fate, now, out);
+            let details = StatusDetails { state: lost, reason: Reason::InvalidOffers, message };
+            self.drop_launch(framework, &launch, details, now, out);
             return;
         }
         let executor = found.executors.get(&launch.executor.executor_id.value);
@@ -299,22 +299,22 @@ impl Workload {
             }
             (None, Some(false)) => "No executor is expected to launch and there is none running",
             (Some(state), Some(true)) => {
-                self.already_there(framework, &launch.executor.executor_id, state, out);
+                self.handle_existing_executor(framework, &launch.executor.executor_id, state, out);
                 "Master wants to launch executor, but there already exists one"
             }
             (Some(ExecutorState::Terminating), _) => "Executor terminating",
             (Some(ExecutorState::Terminated), _) => "Executor terminated",
             (Some(ExecutorState::Registering | ExecutorState::Running), _) => {
-                return self.hand_over(framework, launch, out);
+                return self.queue_for_executor(framework, launch, out);
             }
         };
         let launch = PendingLaunch { launch_executor: None, ..launch };
-        let fate = Fate { state: lost, reason: Reason::ExecutorTerminated, message };
-        self.drop_launch(framework, &launch, fate, now, out);
+        let details = StatusDetails { state: lost, reason: Reason::ExecutorTerminated, message };
+        self.drop_launch(framework, &launch, details, now, out);
     }
 
     /// Handles a request to launch an executor that already exists, unknown to the master.
-    fn already_there(
+    fn handle_existing_executor(
         &mut self,
         framework: &FrameworkId,
         executor: &ExecutorId,
@@ -325,7 +325,7 @@ impl Workload {
             ExecutorState::Terminated => self.never_launched(framework, executor, out),
             ExecutorState::Terminating => {}
             ExecutorState::Registering | ExecutorState::Running => {
-                self.end_executor(framework, &executor.value, out);
+                self.stop_executor(framework, &executor.value, out);
             }
         }
     }
@@ -338,7 +338,7 @@ impl Workload {
             needed.iter().all(|one| {
                 let one: Resources = std::iter::once(one.clone()).collect();
                 // A volume that is pending destruction is not the one that the master refers to.
-                self.checkpointed.contains(&one) && self.stays(&one.persistent_volumes())
+                self.checkpointed.contains(&one) && self.is_retained(&one.persistent_volumes())
             })
         };
         if !launch.tasks.iter().all(|task| known(&task.resources)) {
@@ -469,7 +469,7 @@ impl Workload {
     }
 
     /// Queues tasks for an existing executor.
-    fn hand_over(&mut self, framework: &FrameworkId, launch: PendingLaunch, out: &mut Vec<Effect>) {
+    fn queue_for_executor(&mut self, framework: &FrameworkId, launch: PendingLaunch, out: &mut Vec<Effect>) {
         let agent = self.agent_id().value;
         let Some(executor) = self.executor_mut(framework, &launch.executor.executor_id.value) else { return };
         executor.enqueue(&launch.tasks, launch.group);
@@ -527,7 +527,7 @@ fn names(tasks: &[TaskInfo]) -> String {
     }
 }
 
-fn check_request(framework: &FrameworkId, request: &Request) -> Result<(), crate::paths::BadId> {
+fn check_request(framework: &FrameworkId, request: &Request) -> Result<(), crate::paths::InvalidId> {
     check_id(&framework.value)?;
     check_id(&request.executor.executor_id.value)?;
     request.tasks.iter().try_for_each(|task| check_id(&task.task_id.value))

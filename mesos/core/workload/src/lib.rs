@@ -4,10 +4,6 @@
 //! takes an [`Input`] (a message from the master, a call from an executor, a container termination or a
 //! timer) and produces [`Effect`]s for the caller to execute in order. It does not spawn processes, do I/O or
 //! read a clock, so any launch, kill or recovery scenario can be replayed from a list of inputs.
-//! [`Workload::apply`]: an [`Input`] goes in (a word of the master, a call of an executor, the end of a
-//! container, a timer), and [`Effect`]s come out, which the caller performs in order. It forks nothing,
-//! writes nothing and reads no clock, so every rule about launching, killing and recovering tasks can be
-//! replayed from a list of inputs.
 //!
 //! - [`model`]: the state of frameworks, executors and tasks;
 //! - [`events`]: inputs and effects;
@@ -55,7 +51,7 @@ pub mod recovery;
 mod registration;
 mod resources;
 mod sync;
-mod task_end;
+mod terminal_status;
 mod updates;
 mod workload;
 

@@ -234,10 +234,12 @@ impl Executor {
 
     /// Returns whether a task was ever sent to the executor.
     pub fn was_sent_a_task(&self) -> bool {
-        let spoke = |task: &Task| {
+        let has_executor_status = |task: &Task| {
             task.statuses.iter().any(|status| status.source() == v1::task_status::Source::Executor)
         };
-        !self.launched.is_empty() || self.terminated.values().any(spoke) || self.completed.iter().any(spoke)
+        !self.launched.is_empty()
+            || self.terminated.values().any(has_executor_status)
+            || self.completed.iter().any(has_executor_status)
     }
 
     /// Returns the resources allocated to the executor and its tasks.
@@ -283,23 +285,23 @@ impl Executor {
     /// # Errors
     ///
     /// Fails if the task is unknown or has terminated, or if it is queued and the status is not terminal.
-    pub(crate) fn set_task_status(&mut self, status: &v1::TaskStatus) -> Result<(), StatusRefused> {
+    pub(crate) fn set_task_status(&mut self, status: &v1::TaskStatus) -> Result<(), StatusRejected> {
         let id = &status.task_id.value;
         let terminal = is_terminal(status.state());
         let mut task = if self.is_queued(id) {
             if !terminal {
-                return Err(StatusRefused::Queued);
+                return Err(StatusRejected::Queued);
             }
             match self.dequeue(id) {
                 Some(info) => new_task(&info, status.state(), &self.framework_id),
-                None => return Err(StatusRefused::Unknown),
+                None => return Err(StatusRejected::Unknown),
             }
         } else if let Some(task) = self.launched.remove(id) {
             task
         } else if let Some(task) = self.terminated.get(id) {
-            return Err(StatusRefused::Ended(task.state()));
+            return Err(StatusRejected::Terminated(task.state()));
         } else {
-            return Err(StatusRefused::Unknown);
+            return Err(StatusRejected::Unknown);
         };
         // Health checks repeat a state many times, so keep only the newest status.
         if task.statuses.last().is_some_and(|last| last.state == status.state) {
@@ -318,13 +320,13 @@ impl Executor {
 
 /// The reason that a task status was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-pub enum StatusRefused {
+pub enum StatusRejected {
     /// The task has not been sent to the executor, so only a terminal status is valid.
     #[error("the task is still queued, so only a terminal status is valid")]
     Queued,
     /// The task has already terminated.
     #[error("the task has already terminated with state {}", .0.as_str_name())]
-    Ended(v1::TaskState),
+    Terminated(v1::TaskState),
     /// No executor has the task.
     #[error("the task is unknown")]
     Unknown,

@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use mesos_api::ext::v1::EndedOperations;
-use mesos_api::internal::reconcile_operations_message::Operation as Asked;
+use mesos_api::internal::reconcile_operations_message::Operation as ReconciledOperation;
 use mesos_api::internal::{
     AcknowledgeOperationStatusMessage, ApplyOperationMessage, UpdateOperationStatusMessage,
 };
@@ -30,19 +30,19 @@ pub(crate) const PROVIDER_REMOVED: &str = "the resource provider was marked gone
 
 /// A terminal operation, kept until its status has been sent and, if required, acknowledged.
 #[derive(Debug, Clone, PartialEq)]
-pub(crate) struct Ended {
+pub(crate) struct TerminalOperation {
     /// The operation. Its latest status is terminal.
     operation: Operation,
     /// Whether the status is checkpointed and the operation's result is committed. The status is not sent
     /// before then.
     pub(crate) written: bool,
     /// The number of times that the status was sent. Only the latest retry is valid.
-    told: u64,
+    attempts: u64,
 }
 
-impl Ended {
+impl TerminalOperation {
     fn new(operation: Operation, written: bool) -> Arc<Self> {
-        Arc::new(Self { operation, written, told: 0 })
+        Arc::new(Self { operation, written, attempts: 0 })
     }
 
     /// Returns `false` for an operation known only from the master's reconciliation request. Such an
@@ -52,12 +52,12 @@ impl Ended {
     }
 
     /// Returns whether the status must also be resent after a restart.
-    pub(crate) fn is_kept(&self) -> bool {
+    pub(crate) fn is_checkpointed(&self) -> bool {
         self.is_known() && self.operation.latest_status.uuid.is_some()
     }
 
     /// Returns the operation as reported to others: pending until its terminal status is checkpointed.
-    fn shown(&self) -> Operation {
+    fn reported(&self) -> Operation {
         let mut operation = self.operation.clone();
         if !self.written {
             operation.statuses.clear();
@@ -103,7 +103,10 @@ impl Workload {
     }
 
     pub(crate) fn own_operations(&self) -> impl Iterator<Item = Operation> + '_ {
-        self.ended.values().filter(|ended| ended.is_known()).map(|ended| ended.shown())
+        self.terminal_operations
+            .values()
+            .filter(|terminal| terminal.is_known())
+            .map(|terminal| terminal.reported())
     }
 
     /// Applies a reservation or volume operation to the agent's own resources.
@@ -115,23 +118,23 @@ impl Workload {
         }
         let mut operation = message.operation_info.clone();
         format::unallocate_all(&mut operation);
-        let wanted = self.wanted_resources();
+        let wanted = self.target_resources();
         let total = apply_checkpointed(&self.configured(), &wanted).and_then(|total| total.apply(&operation));
         match total {
             Ok(total) => {
                 let target = total.filter(|resource| resource.needs_checkpointing());
-                self.end_operation(pending(message), OperationState::OperationFinished, None);
-                self.want(Change { target, operations: vec![message.operation_uuid.value.clone()] });
-                self.put_in_force(out);
+                self.complete_operation(pending(message), OperationState::OperationFinished, None);
+                self.queue_change(Change { target, operations: vec![message.operation_uuid.value.clone()] });
+                self.commit_changes(out);
             }
             Err(error) => {
                 let reason = Some(error.to_string());
-                self.end_operation(pending(message), OperationState::OperationFailed, reason);
-                self.put_in_force(out);
+                self.complete_operation(pending(message), OperationState::OperationFailed, reason);
+                self.commit_changes(out);
                 // The master applied the operation speculatively, so it needs the actual resources. The new
                 // version invalidates anything that it has sent since.
                 self.resource_version = self.ids.uuid().to_vec();
-                out.push(Effect::RegisterAnew);
+                out.push(Effect::Reregister);
             }
         }
     }
@@ -143,16 +146,22 @@ impl Workload {
         reason: String,
         out: &mut Vec<Effect>,
     ) {
-        self.end_operation(pending(message), OperationState::OperationDropped, Some(reason));
-        self.put_in_force(out);
+        self.complete_operation(pending(message), OperationState::OperationDropped, Some(reason));
+        self.commit_changes(out);
     }
 
-    fn end_operation(&mut self, mut operation: Operation, state: OperationState, reason: Option<String>) {
+    fn complete_operation(
+        &mut self,
+        mut operation: Operation,
+        state: OperationState,
+        reason: Option<String>,
+    ) {
         let uuid = self.status_uuid(&operation);
-        self.ended_changed |= uuid.is_some();
+        self.terminal_operations_dirty |= uuid.is_some();
         operation.latest_status = status(&operation, state, reason, uuid);
         operation.statuses = vec![operation.latest_status.clone()];
-        self.ended.insert(operation.uuid.value.clone(), Ended::new(operation, false));
+        self.terminal_operations
+            .insert(operation.uuid.value.clone(), TerminalOperation::new(operation, false));
     }
 
     fn status_uuid(&mut self, operation: &Operation) -> Option<Uuid> {
@@ -164,50 +173,50 @@ impl Workload {
     /// can be sent immediately.
     pub(crate) fn inherit(&mut self, operation: Operation) -> Option<Vec<u8>> {
         let uuid = operation.uuid.value.clone();
-        if self.ended.contains_key(&uuid) {
+        if self.terminal_operations.contains_key(&uuid) {
             return None;
         }
         if !is_over(operation.latest_status.state()) {
             let reason = Some(PROVIDER_REMOVED.to_owned());
-            self.end_operation(operation, OperationState::OperationGoneByOperator, reason);
+            self.complete_operation(operation, OperationState::OperationGoneByOperator, reason);
             return None;
         }
-        let ended = Ended::new(operation, true);
-        self.ended_changed |= ended.is_kept();
-        self.ended.insert(uuid.clone(), ended);
+        let terminal = TerminalOperation::new(operation, true);
+        self.terminal_operations_dirty |= terminal.is_checkpointed();
+        self.terminal_operations.insert(uuid.clone(), terminal);
         Some(uuid)
     }
 
     /// Responds to the reconciliation of an operation that never arrived or whose provider was removed.
-    pub(crate) fn end_unknown(
+    pub(crate) fn reconcile_unknown_operation(
         &mut self,
-        asked: Asked,
+        requested: ReconciledOperation,
         state: OperationState,
         reason: &str,
         out: &mut Vec<Effect>,
     ) {
-        let key = asked.operation_uuid.value.clone();
-        if !self.ended.contains_key(&key) {
-            let info = offer::Operation { id: asked.operation_id, ..offer::Operation::default() };
-            let mut operation = Operation { uuid: asked.operation_uuid, info, ..Operation::default() };
+        let key = requested.operation_uuid.value.clone();
+        if !self.terminal_operations.contains_key(&key) {
+            let info = offer::Operation { id: requested.operation_id, ..offer::Operation::default() };
+            let mut operation = Operation { uuid: requested.operation_uuid, info, ..Operation::default() };
             let uuid = self.status_uuid(&operation);
             operation.latest_status = status(&operation, state, Some(reason.to_owned()), uuid);
-            self.ended.insert(key.clone(), Ended::new(operation, true));
+            self.terminal_operations.insert(key.clone(), TerminalOperation::new(operation, true));
         }
-        self.tell_end(&key, RETRY_WAIT_MIN, out);
+        self.send_terminal_status(&key, RETRY_WAIT_MIN, out);
     }
 
     /// Sends an operation's terminal status to the master, and schedules a retry if it requires an
     /// acknowledgement. Does nothing until the status is checkpointed.
-    pub(crate) fn tell_end(&mut self, uuid: &[u8], wait: Duration, out: &mut Vec<Effect>) {
-        let ended = self.ended.get_mut(uuid).filter(|ended| ended.written);
-        let Some(ended) = ended.map(Arc::make_mut) else { return };
-        ended.told += 1;
-        let (told, operation) = (ended.told, ended.operation.clone());
+    pub(crate) fn send_terminal_status(&mut self, uuid: &[u8], wait: Duration, out: &mut Vec<Effect>) {
+        let terminal = self.terminal_operations.get_mut(uuid).filter(|terminal| terminal.written);
+        let Some(terminal) = terminal.map(Arc::make_mut) else { return };
+        terminal.attempts += 1;
+        let (attempts, operation) = (terminal.attempts, terminal.operation.clone());
         let status = operation.latest_status;
         let is_awaited = status.uuid.is_some();
         if !is_awaited {
-            self.ended.remove(uuid);
+            self.terminal_operations.remove(uuid);
         }
         if self.phase != Phase::Running {
             return;
@@ -220,67 +229,78 @@ impl Workload {
             operation_uuid: operation.uuid,
         })));
         if is_awaited {
-            let retry = Input::TellEndAgain { operation: uuid.to_vec(), told, wait };
+            let retry = Input::RetryOperationStatus { operation: uuid.to_vec(), attempts, wait };
             out.push(Effect::After(wait, Box::new(retry)));
         }
     }
 
-    pub(crate) fn tell_end_again(&mut self, uuid: &[u8], told: u64, wait: Duration, out: &mut Vec<Effect>) {
-        if self.ended.get(uuid).is_some_and(|ended| ended.told == told) {
-            self.tell_end(uuid, Backoff::new(RETRY_WAIT_MIN, RETRY_WAIT_MAX).after(wait), out);
+    pub(crate) fn retry_terminal_status(
+        &mut self,
+        uuid: &[u8],
+        attempts: u64,
+        wait: Duration,
+        out: &mut Vec<Effect>,
+    ) {
+        if self.terminal_operations.get(uuid).is_some_and(|terminal| terminal.attempts == attempts) {
+            self.send_terminal_status(uuid, Backoff::new(RETRY_WAIT_MIN, RETRY_WAIT_MAX).after(wait), out);
         }
     }
 
     /// Resends all terminal statuses, for a master that may not have received them.
-    pub(crate) fn tell_all_ends(&mut self, out: &mut Vec<Effect>) {
-        for uuid in self.ended.keys().cloned().collect::<Vec<_>>() {
-            self.tell_end(&uuid, RETRY_WAIT_MIN, out);
+    pub(crate) fn resend_terminal_statuses(&mut self, out: &mut Vec<Effect>) {
+        for uuid in self.terminal_operations.keys().cloned().collect::<Vec<_>>() {
+            self.send_terminal_status(&uuid, RETRY_WAIT_MIN, out);
         }
     }
 
     /// Handles the acknowledgement of an operation status. Returns whether the agent itself completed the
     /// operation.
-    pub(crate) fn end_acknowledged(
+    pub(crate) fn acknowledge_terminal_status(
         &mut self,
         message: &AcknowledgeOperationStatusMessage,
         out: &mut Vec<Effect>,
     ) -> bool {
         let uuid = &message.operation_uuid.value;
-        let Some(ended) = self.ended.get(uuid) else { return false };
-        if ended.operation.latest_status.uuid.as_ref() == Some(&message.status_uuid) {
-            self.ended_changed |= ended.is_kept();
-            self.ended.remove(uuid);
-            self.put_in_force(out);
+        let Some(terminal) = self.terminal_operations.get(uuid) else { return false };
+        if terminal.operation.latest_status.uuid.as_ref() == Some(&message.status_uuid) {
+            self.terminal_operations_dirty |= terminal.is_checkpointed();
+            self.terminal_operations.remove(uuid);
+            self.commit_changes(out);
         }
         true
     }
 
     /// Returns the checkpoint of unacknowledged terminal operations, as of when `resources` are committed and
     /// the operations in `later` are not.
-    pub(crate) fn ended_file(&self, resources: &Resources, later: &BTreeSet<&Vec<u8>>) -> File {
+    pub(crate) fn terminal_operations_file(&self, resources: &Resources, later: &BTreeSet<&Vec<u8>>) -> File {
         let mut file = EndedOperations { resources: resources.to_protos(), ..EndedOperations::default() };
-        for (_, ended) in self.ended.iter().filter(|(uuid, ended)| ended.is_kept() && !later.contains(uuid)) {
+        for (_, terminal) in self
+            .terminal_operations
+            .iter()
+            .filter(|(uuid, terminal)| terminal.is_checkpointed() && !later.contains(uuid))
+        {
             // An operation that changed no resources is terminal regardless of which resources are committed.
-            let finished = ended.operation.latest_status.state() == OperationState::OperationFinished;
-            let list = if ended.written || !finished { &mut file.operations } else { &mut file.unsettled };
-            list.push(ended.operation.clone());
+            let finished = terminal.operation.latest_status.state() == OperationState::OperationFinished;
+            let list = if terminal.written || !finished { &mut file.operations } else { &mut file.unsettled };
+            list.push(terminal.operation.clone());
         }
-        records::ended_operations(&self.layout, &self.agent_id().value, &file)
+        records::terminal_operations(&self.layout, &self.agent_id().value, &file)
     }
 
     /// Restores the unacknowledged terminal operations after a restart.
-    pub(crate) fn recover_operations(&mut self, found: EndedOperations, in_force: &Resources) {
+    pub(crate) fn recover_operations(&mut self, found: EndedOperations, committed: &Resources) {
         if !self.options.resource_providers {
             // Without the capability, no master would ask for them.
             return;
         }
         let resources = Resources::from_protos(found.resources);
-        let settled = resources.is_ok_and(|resources| resources == *in_force);
+        let settled = resources.is_ok_and(|resources| resources == *committed);
         // Discard operations that were never committed, even if identical resources are committed later.
-        self.ended_changed |= !settled && !found.unsettled.is_empty();
+        self.terminal_operations_dirty |= !settled && !found.unsettled.is_empty();
         let unsettled = found.unsettled.into_iter().filter(|_| settled);
         for operation in found.operations.into_iter().chain(unsettled) {
-            self.ended.insert(operation.uuid.value.clone(), Ended::new(operation, true));
+            self.terminal_operations
+                .insert(operation.uuid.value.clone(), TerminalOperation::new(operation, true));
         }
     }
 }

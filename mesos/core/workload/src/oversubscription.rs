@@ -17,12 +17,12 @@ impl Workload {
     /// Applies a new estimate. The total sent to the master includes allocated revocable resources, because
     /// tasks that the master does not know about yet may be in flight.
     pub(crate) fn oversubscribable(&mut self, resources: Resources, out: &mut Vec<Effect>) {
-        let mut lent = self.used().revocable();
-        lent.unallocate();
-        let oversubscribed = resources.revocable() + lent;
+        let mut allocated = self.used().revocable();
+        allocated.unallocate();
+        let oversubscribed = resources.revocable() + allocated;
         if self.oversubscribed.as_ref() != Some(&oversubscribed) {
             self.oversubscribed = Some(oversubscribed);
-            self.tell_resources(out);
+            self.send_resource_update(out);
         }
     }
 

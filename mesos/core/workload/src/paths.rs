@@ -14,7 +14,7 @@ pub const LATEST: &str = "latest";
 /// The error for an invalid ID.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("invalid ID '{id}': {problem}")]
-pub struct BadId {
+pub struct InvalidId {
     /// The invalid ID.
     pub id: String,
     /// The rule that it violates.
@@ -26,7 +26,7 @@ pub struct BadId {
 /// # Errors
 ///
 /// Fails if the ID is empty, too long, `.` or `..`, or contains a path separator or a control character.
-pub fn check_id(id: &str) -> Result<(), BadId> {
+pub fn check_id(id: &str) -> Result<(), InvalidId> {
     let problem = if id.is_empty() {
         "must not be empty"
     } else if id.len() > ID_BYTES_MAX {
@@ -38,7 +38,7 @@ pub fn check_id(id: &str) -> Result<(), BadId> {
     } else {
         return Ok(());
     };
-    Err(BadId { id: id.to_owned(), problem })
+    Err(InvalidId { id: id.to_owned(), problem })
 }
 
 /// The IDs that identify one run of an executor.
@@ -130,7 +130,7 @@ impl Layout {
     }
 
     /// Returns the file with the unacknowledged terminal operations.
-    pub fn ended_operations(&self, agent: &str) -> PathBuf {
+    pub fn terminal_operations(&self, agent: &str) -> PathBuf {
         self.agent_meta(agent).join("operations.ended")
     }
 

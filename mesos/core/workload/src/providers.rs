@@ -99,14 +99,14 @@ impl Workload {
             operations: Operations { operations: provider.operations.values().cloned().collect() },
             resource_version_uuid: provider.version.clone(),
         };
-        let lent = UpdateSlaveMessage {
+        let revocable_update = UpdateSlaveMessage {
             slave_id: self.agent_id(),
             oversubscribed_resources: self.oversubscribed.iter().flat_map(Resources::to_protos).collect(),
             update_oversubscribed_resources: Some(self.oversubscribed.is_some()),
             ..UpdateSlaveMessage::default()
         };
         if !self.options.resource_providers {
-            return lent;
+            return revocable_update;
         }
         UpdateSlaveMessage {
             operations: Some(Operations { operations: self.own_operations().collect() }),
@@ -114,29 +114,29 @@ impl Workload {
             resource_providers: Some(ResourceProviders {
                 providers: self.providers.values().map(provider).collect(),
             }),
-            ..lent
+            ..revocable_update
         }
     }
 
     /// Sends the resource update to the master. If the agent is not registered, it is sent after
     /// registration.
-    pub(crate) fn tell_resources(&self, out: &mut Vec<Effect>) {
+    pub(crate) fn send_resource_update(&self, out: &mut Vec<Effect>) {
         let has_more = self.options.resource_providers || self.oversubscribed.is_some();
         if self.phase == Phase::Running && has_more {
             out.push(Effect::UpdateResources(Box::new(self.all_resources())));
         }
     }
 
-    pub(crate) fn provider_says(&mut self, provided: Provided, out: &mut Vec<Effect>) {
+    pub(crate) fn update_provider(&mut self, provided: Provided, out: &mut Vec<Effect>) {
         let Some(id) = provided.info.id.clone() else { return };
         self.providers.insert(id.value, Arc::new(provided));
-        self.tell_resources(out);
+        self.send_resource_update(out);
     }
 
-    pub(crate) fn provider_gone(&mut self, id: &ResourceProviderId, out: &mut Vec<Effect>) {
+    pub(crate) fn provider_disconnected(&mut self, id: &ResourceProviderId, out: &mut Vec<Effect>) {
         if let Some(provider) = self.providers.get_mut(&id.value).map(Arc::make_mut) {
             provider.total = Resources::new();
-            self.tell_resources(out);
+            self.send_resource_update(out);
         }
     }
 
@@ -151,16 +151,17 @@ impl Workload {
         let over: Vec<_> = left.into_iter().filter_map(|operation| self.inherit(operation)).collect();
         // The master then reconciles the operations that only it knows about, because the agent has
         // restarted.
-        self.tell_resources(out);
-        over.iter().for_each(|uuid| self.tell_end(uuid, RETRY_WAIT_MIN, out));
-        self.put_in_force(out);
+        self.send_resource_update(out);
+        over.iter().for_each(|uuid| self.send_terminal_status(uuid, RETRY_WAIT_MIN, out));
+        self.commit_changes(out);
     }
 
     /// Handles an operation from the master.
     pub(crate) fn apply_operation(&mut self, message: ApplyOperationMessage, out: &mut Vec<Effect>) {
         let uuid = &message.operation_uuid.value;
         let is_provided = |provider: &Arc<Provided>| provider.operations.contains_key(uuid);
-        let is_known = self.ended.contains_key(uuid) || self.providers.values().any(is_provided);
+        let is_known =
+            self.terminal_operations.contains_key(uuid) || self.providers.values().any(is_provided);
         // Ignore operations that arrive before registration: the master discards them when the agent reports
         // its state.
         if is_known || self.phase != Phase::Running {
@@ -173,7 +174,7 @@ impl Workload {
                 Err(reason) => {
                     self.drop_operation(&message, reason, out);
                     // The master may have applied the operation speculatively.
-                    self.tell_resources(out);
+                    self.send_resource_update(out);
                 }
                 Ok(()) => self.pass_to_provider(id, message, out),
             },
@@ -223,7 +224,7 @@ impl Workload {
     ) {
         let mut others = self.providers.iter().filter(|(other, _)| **other != id.value);
         if others.any(|(_, other)| other.operations.contains_key(&update.operation_uuid.value)) {
-            return out.push(Effect::Note(format!(
+            return out.push(Effect::Log(format!(
                 "ignoring a status from provider {id} for another provider's operation"
             )));
         }
@@ -242,9 +243,8 @@ impl Workload {
                 let conversion = Conversion::new(unallocated(std::slice::from_ref(consumed)), converted);
                 match provider.total.convert(&conversion) {
                     Ok(total) => provider.total = total,
-                    Err(error) => out.push(Effect::Note(format!(
-                        "failed to apply an operation of provider {id}: {error}"
-                    ))),
+                    Err(error) => out
+                        .push(Effect::Log(format!("failed to apply an operation of provider {id}: {error}"))),
                 }
             }
         }
@@ -274,7 +274,7 @@ impl Workload {
         message: AcknowledgeOperationStatusMessage,
         out: &mut Vec<Effect>,
     ) {
-        if self.end_acknowledged(&message, out) {
+        if self.acknowledge_terminal_status(&message, out) {
             return;
         }
         // A master that no longer knows the operation cannot name its provider.
@@ -313,34 +313,39 @@ impl Workload {
     ) {
         // Such an operation raced with the agent's last resource update, which made the master undo its
         // speculative result.
-        let has_crossed = message.operations.iter().any(|asked| {
-            self.providers.values().any(|it| it.operations.contains_key(&asked.operation_uuid.value))
+        let has_crossed = message.operations.iter().any(|requested| {
+            self.providers.values().any(|it| it.operations.contains_key(&requested.operation_uuid.value))
         });
         if has_crossed {
-            self.tell_resources(out);
+            self.send_resource_update(out);
         }
         let mut of_provider: BTreeMap<ResourceProviderId, Vec<Uuid>> = BTreeMap::new();
         for operation in message.operations {
             match operation.resource_provider_id.clone() {
                 Some(id) if self.removed_providers.contains(&id.value) => {
-                    self.end_unknown(
+                    self.reconcile_unknown_operation(
                         operation,
                         OperationState::OperationGoneByOperator,
                         PROVIDER_REMOVED,
                         out,
                     );
                 }
-                Some(id) if !self.ended.contains_key(&operation.operation_uuid.value) => {
+                Some(id) if !self.terminal_operations.contains_key(&operation.operation_uuid.value) => {
                     of_provider.entry(id).or_default().push(operation.operation_uuid);
                 }
                 _ => {
                     let reason = "the agent does not know the operation";
-                    self.end_unknown(operation, OperationState::OperationDropped, reason, out);
+                    self.reconcile_unknown_operation(
+                        operation,
+                        OperationState::OperationDropped,
+                        reason,
+                        out,
+                    );
                 }
             }
         }
-        let asked =
+        let requested =
             of_provider.into_iter().map(|(id, uuids)| Effect::ToProvider(id, ToProvider::Reconcile(uuids)));
-        out.extend(asked);
+        out.extend(requested);
     }
 }

@@ -81,8 +81,8 @@ pub fn link(layout: &Layout, run: RunId<'_>, link: &Link) -> Option<File> {
 }
 
 /// Returns the checkpoint of unacknowledged terminal operations.
-pub(crate) fn ended_operations(layout: &Layout, agent: &str, ended: &EndedOperations) -> File {
-    File::new(layout.ended_operations(agent), record::encode(ended))
+pub(crate) fn terminal_operations(layout: &Layout, agent: &str, terminal: &EndedOperations) -> File {
+    File::new(layout.terminal_operations(agent), record::encode(terminal))
 }
 
 /// Encodes reservations and volumes, one record per resource.

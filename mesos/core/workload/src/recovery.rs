@@ -5,11 +5,14 @@
 //! executors it restores.
 
 mod disk;
-mod found;
 mod reader;
 mod recover;
+mod state;
 
 pub use disk::{Disk, MemoryDisk};
-pub use found::{Found, FoundAgent, FoundExecutor, FoundFramework, FoundResources, FoundRun, FoundTask};
 pub use reader::{RecoveryError, read};
 pub use recover::{Recovered, RecoveredContainer};
+pub use state::{
+    CheckpointedAgent, CheckpointedExecutor, CheckpointedFramework, CheckpointedResources, CheckpointedRun,
+    CheckpointedState, CheckpointedTask,
+};

@@ -30,7 +30,7 @@ impl Workload {
     pub fn registration(&self, version: &str) -> Registration {
         let uuid = v1::Uuid { value: self.resource_version.clone() };
         // Include resources that are still being committed, because the master is not notified of them later.
-        let checkpointed_resources = self.wanted_resources().to_protos();
+        let checkpointed_resources = self.target_resources().to_protos();
         if self.info.id.is_none() {
             return Registration::First(Box::new(RegisterSlaveMessage {
                 slave: self.info.clone(),
@@ -54,9 +54,9 @@ impl Workload {
             let staging = |task| new_task(task, TaskState::TaskStaging, &id);
             message.tasks.extend(framework.pending_tasks().map(staging));
             for executor in framework.executors.values() {
-                let ended = executor.terminated.values();
-                let ended = ended.filter(|task| !executor.completing.contains(&task.task_id.value));
-                message.tasks.extend(executor.launched.values().chain(ended).cloned());
+                let terminal = executor.terminated.values();
+                let terminal = terminal.filter(|task| !executor.completing.contains(&task.task_id.value));
+                message.tasks.extend(executor.launched.values().chain(terminal).cloned());
                 message.tasks.extend(executor.queued.iter().map(staging));
                 // The master does not track generated command executors.
                 if !executor.for_command_task && executor.state != ExecutorState::Terminated {

@@ -26,7 +26,7 @@ pub struct Sync {
     /// The UUIDs of the operations that this commit completes.
     pub operations: Vec<Vec<u8>>,
     /// Whether the checkpoint of terminal operations is also written.
-    pub writes_ends: bool,
+    pub writes_operations: bool,
 }
 
 /// A queued change of reservations and volumes.
@@ -61,10 +61,11 @@ fn only(resource: &mesos_resources::Resource) -> Resources {
 impl Workload {
     /// Queues a change. It is merged with the previous one, unless that destroys a volume that this one
     /// recreates: merging them would be a no-op, and the new volume would keep the old one's data.
-    pub(crate) fn want(&mut self, mut change: Change) {
+    pub(crate) fn queue_change(&mut self, mut change: Change) {
         if let Some(mut last) = self.changes.pop_back() {
-            let is_made_anew = |volume: Resources| !last.target.contains(&volume) && self.stays(&volume);
-            if change.target.persistent_volumes().iter().map(only).any(is_made_anew) {
+            let is_recreated =
+                |volume: Resources| !last.target.contains(&volume) && self.is_retained(&volume);
+            if change.target.persistent_volumes().iter().map(only).any(is_recreated) {
                 self.changes.push_back(last);
             } else {
                 last.operations.append(&mut change.operations);
@@ -75,7 +76,7 @@ impl Workload {
     }
 
     /// Returns whether a volume is committed and no in-progress or queued change destroys it.
-    pub(crate) fn stays(&self, volume: &Resources) -> bool {
+    pub(crate) fn is_retained(&self, volume: &Resources) -> bool {
         self.checkpointed.contains(volume) && self.targets().all(|target| target.contains(volume))
     }
 
@@ -87,7 +88,7 @@ impl Workload {
 
     /// Commits the queued changes and checkpoints terminal operations. Only one sync runs at a time; changes
     /// that arrive in the meantime are committed next.
-    pub(crate) fn put_in_force(&mut self, out: &mut Vec<Effect>) {
+    pub(crate) fn commit_changes(&mut self, out: &mut Vec<Effect>) {
         while self.syncing.is_none() {
             let next = self.changes.pop_front();
             self.begin_sync(next.map_or_else(|| self.checkpointed.clone(), |change| change.target), out);
@@ -102,29 +103,35 @@ impl Workload {
         let is_new = target != self.checkpointed;
         // The operations checkpoint includes the resources, so it must be kept in sync with them while it is
         // not empty.
-        let writes_ends = self.ended_changed || is_new && self.ended.values().any(|ended| ended.is_kept());
-        let new = self.ended.iter().filter(|(uuid, ended)| !ended.written && !later.contains(uuid));
+        let writes_operations = self.terminal_operations_dirty
+            || is_new && self.terminal_operations.values().any(|terminal| terminal.is_checkpointed());
+        let new = self
+            .terminal_operations
+            .iter()
+            .filter(|(uuid, terminal)| !terminal.written && !later.contains(uuid));
         let operations: Vec<_> = new.map(|(uuid, _)| uuid.clone()).collect();
-        if !is_new && !writes_ends {
-            self.tell_new_ends(operations, out);
+        if !is_new && !writes_operations {
+            self.send_new_terminal_statuses(operations, out);
             return;
         }
-        let file = writes_ends.then(|| self.ended_file(&target, &later));
-        self.ended_changed =
-            later.iter().filter_map(|uuid| self.ended.get(*uuid)).any(|ended| ended.is_kept());
+        let file = writes_operations.then(|| self.terminal_operations_file(&target, &later));
+        self.terminal_operations_dirty = later
+            .iter()
+            .filter_map(|uuid| self.terminal_operations.get(*uuid))
+            .any(|terminal| terminal.is_checkpointed());
         let (create, remove) = volume_changes(&self.layout, &self.checkpointed, &target);
         let content = is_new.then(|| records::resources(&target));
-        self.syncing = Some(Sync { target: target.clone(), failed: false, operations, writes_ends });
+        self.syncing = Some(Sync { target: target.clone(), failed: false, operations, writes_operations });
         out.push(Effect::SyncResources { resources: target, operations: file, content, create, remove });
     }
 
     /// Marks terminal operations as checkpointed, and sends their statuses.
-    fn tell_new_ends(&mut self, operations: Vec<Vec<u8>>, out: &mut Vec<Effect>) {
+    fn send_new_terminal_statuses(&mut self, operations: Vec<Vec<u8>>, out: &mut Vec<Effect>) {
         for uuid in operations {
-            if let Some(ended) = self.ended.get_mut(&uuid) {
-                Arc::make_mut(ended).written = true;
+            if let Some(terminal) = self.terminal_operations.get_mut(&uuid) {
+                Arc::make_mut(terminal).written = true;
             }
-            self.tell_end(&uuid, RETRY_WAIT_MIN, out);
+            self.send_terminal_status(&uuid, RETRY_WAIT_MIN, out);
         }
     }
 
@@ -133,10 +140,10 @@ impl Workload {
     pub(crate) fn checkpoint_resources(&mut self, resources: Vec<Resource>, out: &mut Vec<Effect>) {
         match self.check_checkpointed(resources) {
             Ok(target) => {
-                self.want(Change { target, operations: Vec::new() });
-                self.put_in_force(out);
+                self.queue_change(Change { target, operations: Vec::new() });
+                self.commit_changes(out);
             }
-            Err(error) => out.push(Effect::Note(format!("ignoring checkpointed resources: {error}"))),
+            Err(error) => out.push(Effect::Log(format!("ignoring checkpointed resources: {error}"))),
         }
     }
 
@@ -167,18 +174,18 @@ impl Workload {
                         self.checkpointed = resources;
                     }
                     Err(error) => {
-                        out.push(Effect::Note(format!("cannot use checkpointed resources: {error}")))
+                        out.push(Effect::Log(format!("cannot use checkpointed resources: {error}")))
                     }
                 }
-                self.tell_new_ends(sync.operations, out);
-                self.put_in_force(out);
+                self.send_new_terminal_statuses(sync.operations, out);
+                self.commit_changes(out);
             }
             Err(error) => {
-                out.push(Effect::Note(format!(
+                out.push(Effect::Log(format!(
                     "failed to checkpoint resources {resources}, retrying in {} s: {error}",
                     SYNC_RETRY_WAIT.as_secs()
                 )));
-                self.ended_changed |= sync.writes_ends;
+                self.terminal_operations_dirty |= sync.writes_operations;
                 self.syncing = Some(Sync { failed: true, ..sync });
                 out.push(Effect::After(SYNC_RETRY_WAIT, Box::new(Input::RetrySync)));
             }
@@ -190,14 +197,14 @@ impl Workload {
         if let Some(sync) = self.syncing.take_if(|sync| sync.failed) {
             // Merge with the newer changes, which may undo the one that keeps failing.
             let since = std::mem::take(&mut self.changes);
-            self.want(Change { target: sync.target, operations: sync.operations });
-            since.into_iter().for_each(|change| self.want(change));
-            self.put_in_force(out);
+            self.queue_change(Change { target: sync.target, operations: sync.operations });
+            since.into_iter().for_each(|change| self.queue_change(change));
+            self.commit_changes(out);
         }
     }
 
     /// Returns the reservations and volumes that result once all requested changes are committed.
-    pub(crate) fn wanted_resources(&self) -> Resources {
+    pub(crate) fn target_resources(&self) -> Resources {
         self.targets().next_back().unwrap_or(&self.checkpointed).clone()
     }
 

@@ -1,14 +1,14 @@
 //! Tests of launching, killing, termination and recovery, written as sequences of inputs and expected
 //! effects.
 
-mod damaged_resources;
-mod ending;
-mod killing;
-mod launching;
-mod lending;
+mod corrupt_resources;
+mod kill;
+mod launch;
 mod operations;
+mod oversubscription;
 mod properties;
 mod providers;
-mod recovering;
+mod recovery;
 mod reservations;
+mod termination;
 mod world;

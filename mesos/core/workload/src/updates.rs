@@ -18,16 +18,16 @@ use crate::{Phase, Workload};
 
 /// Whether an update is checkpointed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Keep {
+pub(crate) enum CheckpointPolicy {
     /// Checkpointed if its executor is.
-    LikeItsExecutor,
+    SameAsExecutor,
     /// Never checkpointed, because the task is not on disk.
     Never,
 }
 
 /// The state, reason and message of an agent-generated status update.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Fate<'a> {
+pub(crate) struct StatusDetails<'a> {
     pub(crate) state: TaskState,
     pub(crate) reason: Reason,
     pub(crate) message: &'a str,
@@ -40,7 +40,7 @@ impl Workload {
         framework: &FrameworkId,
         executor: Option<&ExecutorId>,
         task: &TaskId,
-        fate: Fate<'_>,
+        details: StatusDetails<'_>,
         now: Time,
     ) -> StatusUpdate {
         let uuid = self.ids.uuid().to_vec();
@@ -51,10 +51,10 @@ impl Workload {
             slave_id: self.info.id.clone(),
             status: TaskStatus {
                 task_id: task.clone(),
-                state: fate.state as i32,
-                message: Some(fate.message.to_owned()),
+                state: details.state as i32,
+                message: Some(details.message.to_owned()),
                 source: Some(Source::Agent as i32),
-                reason: Some(fate.reason as i32),
+                reason: Some(details.reason as i32),
                 agent_id: self.info.id.clone(),
                 executor_id: executor.cloned(),
                 timestamp: Some(timestamp),
@@ -79,7 +79,7 @@ impl Workload {
             Err(why) => {
                 out.push(Effect::Count(Count::InvalidUpdate));
                 let task = &update.status.task_id.value;
-                out.push(Effect::Note(format!("ignoring an update of task '{task}': {why}")));
+                out.push(Effect::Log(format!("ignoring an update of task '{task}': {why}")));
                 return;
             }
         };
@@ -91,10 +91,10 @@ impl Workload {
         let framework = update.framework_id.clone();
         if update.status.state() == TaskState::TaskStaging {
             let id = &executor.value;
-            out.push(Effect::Note(format!(
+            out.push(Effect::Log(format!(
                 "shutting down executor '{id}': it sent TASK_STAGING, which is not allowed"
             )));
-            self.end_executor(&framework, id, out);
+            self.stop_executor(&framework, id, out);
             return;
         }
         let Some(found) = self.executor_mut(&framework, &executor.value) else {
@@ -136,15 +136,20 @@ impl Workload {
     /// Records a task's new state and passes the update to the status update manager. Returns `false` if the
     /// update was rejected.
     pub(crate) fn status_update(&mut self, update: StatusUpdate, out: &mut Vec<Effect>) -> bool {
-        self.take_update(update, Keep::LikeItsExecutor, out)
+        self.record_update(update, CheckpointPolicy::SameAsExecutor, out)
     }
 
-    pub(crate) fn take_update(&mut self, update: StatusUpdate, keep: Keep, out: &mut Vec<Effect>) -> bool {
+    pub(crate) fn record_update(
+        &mut self,
+        update: StatusUpdate,
+        keep: CheckpointPolicy,
+        out: &mut Vec<Effect>,
+    ) -> bool {
         let (framework, task) = (update.framework_id.clone(), update.status.task_id.clone());
         let agent = self.agent_id().value;
         let layout = self.layout.clone();
         let terminal = is_terminal(update.status.state());
-        let Some(executor) = self.holder_mut(&framework, &task) else {
+        let Some(executor) = self.task_executor_mut(&framework, &task) else {
             // The agent does not know the task, so forward the update and let the master decide.
             out.push(Effect::Count(Count::ValidUpdate));
             out.push(Effect::Update { update: Box::new(update), file: None, shrink: None });
@@ -153,14 +158,11 @@ impl Workload {
         if let Err(error) = executor.set_task_status(&update.status) {
             let state = update.status.state().as_str_name();
             out.push(Effect::Count(Count::InvalidUpdate));
-            out.push(Effect::Note(format!(
-                "ignoring an update of task '{}' to {state}: {error}",
-                task.value
-            )));
+            out.push(Effect::Log(format!("ignoring an update of task '{}' to {state}: {error}", task.value)));
             return false;
         }
         let key = key_of(executor);
-        let kept = executor.checkpoint && keep == Keep::LikeItsExecutor;
+        let kept = executor.checkpoint && keep == CheckpointPolicy::SameAsExecutor;
         let file = kept.then(|| layout.task_updates(run_id(&agent, &key), &task.value));
         // Shrink the container first, because the master may reoffer the task's resources as soon as it sees
         // the update.
@@ -168,7 +170,7 @@ impl Workload {
         let shrink = (terminal && living).then(|| (key.container, executor.allocated().to_protos()));
         out.push(Effect::Count(Count::ValidUpdate));
         if terminal {
-            out.push(Effect::Count(Count::TaskEnded(update.status.state())));
+            out.push(Effect::Count(Count::TaskTerminated(update.status.state())));
         }
         out.push(Effect::Update { update: Box::new(update), file, shrink });
         true
@@ -183,8 +185,8 @@ impl Workload {
     ) {
         let Some(found) = self.framework(framework) else { return };
         let key = (task.value.clone(), uuid);
-        let maker = found.executors.values().find(|executor| executor.unaccepted.contains(&key));
-        if let Some(executor) = maker.map(|maker| maker.info.executor_id.clone()) {
+        let sender = found.executors.values().find(|executor| executor.unaccepted.contains(&key));
+        if let Some(executor) = sender.map(|sender| sender.info.executor_id.clone()) {
             self.accepted_by(framework, &executor, task, uuid, out);
         }
     }
@@ -211,7 +213,7 @@ impl Workload {
 
     /// Records the last forwarded update, which the master relies on, including after a failover.
     pub(crate) fn forwarded(&mut self, update: &StatusUpdate) {
-        if let Some(executor) = self.holder_mut(&update.framework_id, &update.status.task_id) {
+        if let Some(executor) = self.task_executor_mut(&update.framework_id, &update.status.task_id) {
             let id = &update.status.task_id.value;
             let tasks = [&mut executor.launched, &mut executor.terminated];
             for task in tasks.into_iter().filter_map(|tasks| tasks.get_mut(id)) {
@@ -224,7 +226,7 @@ impl Workload {
     /// Excludes a task from reregistration once its terminal update is acknowledged. That update is not
     /// resent, so a master that learned of the task afterward would wait for it forever.
     pub(crate) fn acknowledging(&mut self, framework: &FrameworkId, task: &TaskId, uuid: Uuid) {
-        let Some(executor) = self.holder_mut(framework, task) else { return };
+        let Some(executor) = self.task_executor_mut(framework, task) else { return };
         let Some(ended) = executor.terminated.get(&task.value) else { return };
         if ended.status_update_uuid == Some(uuid.to_vec()) && is_terminal(ended.status_update_state()) {
             executor.completing.insert(task.value.clone());
@@ -238,7 +240,7 @@ impl Workload {
         finished: bool,
         out: &mut Vec<Effect>,
     ) {
-        if let Some(executor) = self.holder_mut(framework, task) {
+        if let Some(executor) = self.task_executor_mut(framework, task) {
             if finished {
                 executor.complete(&task.value);
             }
@@ -275,8 +277,8 @@ impl Workload {
                     continue;
                 }
                 let message = "Reconciliation: task unknown to the agent";
-                let fate = Fate { state, reason: Reason::Reconciliation, message };
-                let update = self.agent_update(&framework, None, &task, fate, now);
+                let details = StatusDetails { state, reason: Reason::Reconciliation, message };
+                let update = self.agent_update(&framework, None, &task, details, now);
                 out.push(Effect::Update { update: Box::new(update), file: None, shrink: None });
             }
         }

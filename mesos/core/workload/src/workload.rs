@@ -7,9 +7,9 @@ use stout::Time;
 
 use crate::events::{Effect, Garbage, Input, RunKey};
 use crate::ids::Ids;
-use crate::launch::Assumed;
+use crate::launch::MasterAssumptions;
 use crate::model::{Executor, Framework};
-use crate::operations::Ended;
+use crate::operations::TerminalOperation;
 use crate::paths::{Layout, RunId, container_text};
 use crate::sync::{Change, Sync};
 use crate::{Options, Provided};
@@ -53,9 +53,9 @@ pub struct Workload {
     /// The total revocable resources, or `None` if there has been no estimate.
     pub(crate) oversubscribed: Option<Resources>,
     /// Unacknowledged terminal operations, by UUID.
-    pub(crate) ended: BTreeMap<Vec<u8>, Arc<Ended>>,
+    pub(crate) terminal_operations: BTreeMap<Vec<u8>, Arc<TerminalOperation>>,
     /// Whether the checkpoint of terminal operations is out of date.
-    pub(crate) ended_changed: bool,
+    pub(crate) terminal_operations_dirty: bool,
 }
 
 impl Workload {
@@ -81,8 +81,8 @@ impl Workload {
             providers: BTreeMap::new(),
             removed_providers: Arc::default(),
             oversubscribed: None,
-            ended: BTreeMap::new(),
-            ended_changed: false,
+            terminal_operations: BTreeMap::new(),
+            terminal_operations_dirty: false,
         }
     }
 
@@ -172,10 +172,17 @@ impl Workload {
             Input::ReregistrationTimeout => self.reregistration_timeout(out),
             Input::Shutdown => self.shutdown(out),
             Input::RunTask { framework, pid, task, launch_executor, versions } => {
-                self.run_task(*framework, pid, *task, Assumed { launch_executor, versions }, now, out);
+                self.run_task(
+                    *framework,
+                    pid,
+                    *task,
+                    MasterAssumptions { launch_executor, versions },
+                    now,
+                    out,
+                );
             }
             Input::RunTaskGroup { framework, executor, tasks, launch_executor, versions } => {
-                let assumed = Assumed { launch_executor, versions };
+                let assumed = MasterAssumptions { launch_executor, versions };
                 self.run_group(*framework, *executor, tasks, assumed, now, out);
             }
             Input::Authorized { framework, launch, outcome } => {
@@ -194,15 +201,15 @@ impl Workload {
                 self.update_framework(&framework, info.map(|info| *info), pid, out);
             }
             Input::CheckpointResources(resources) => self.checkpoint_resources(resources, out),
-            Input::Provider(provided) => self.provider_says(*provided, out),
-            Input::ProviderGone(id) => self.provider_gone(&id, out),
+            Input::Provider(provided) => self.update_provider(*provided, out),
+            Input::ProviderGone(id) => self.provider_disconnected(&id, out),
             Input::ProvidersRemoved(ids) => self.providers_removed(ids, out),
             Input::ProviderStatus(id, update) => self.provider_status(&id, *update, out),
             Input::ApplyOperation(message) => self.apply_operation(*message, out),
             Input::AcknowledgeOperation(message) => self.acknowledge_operation(message, out),
             Input::ReconcileOperations(message) => self.reconcile_operations(message, out),
-            Input::TellEndAgain { operation, told, wait } => {
-                self.tell_end_again(&operation, told, wait, out);
+            Input::RetryOperationStatus { operation, attempts, wait } => {
+                self.retry_terminal_status(&operation, attempts, wait, out);
             }
             Input::ResourcesSynced { resources, outcome } => {
                 self.resources_synced(resources, outcome, now, out);
@@ -214,12 +221,12 @@ impl Workload {
             Input::Launched { run, outcome } => self.launched(&run, outcome, out),
             Input::Terminated { run, termination } => {
                 self.terminated(&run, termination, now, out);
-                self.end_recovery_if_all_are_back();
+                self.finish_recovery_if_all_reregistered();
             }
             Input::Prepared { run, tasks, outcome } => self.prepared(&run, &tasks, outcome, now, out),
             Input::Subscribe { framework, executor, link, kind } => {
                 self.subscribe(&framework, &executor, link, kind, now, out);
-                self.end_recovery_if_all_are_back();
+                self.finish_recovery_if_all_reregistered();
             }
             Input::Unsubscribed { framework, executor, link } => {
                 self.unsubscribed(&framework, &executor, &link);
@@ -259,7 +266,11 @@ impl Workload {
     }
 
     /// Returns the executor of a task.
-    pub(crate) fn holder_mut(&mut self, framework: &FrameworkId, task: &TaskId) -> Option<&mut Executor> {
+    pub(crate) fn task_executor_mut(
+        &mut self,
+        framework: &FrameworkId,
+        task: &TaskId,
+    ) -> Option<&mut Executor> {
         let framework = self.framework_mut(framework)?;
         let id = framework.executor_of(&task.value)?.id().to_owned();
         framework.executors.get_mut(&id).map(Arc::make_mut)
@@ -308,7 +319,7 @@ impl Workload {
                 executor: executor.id(),
                 container: &container,
             };
-            out.push(Effect::Seal(self.layout.sentinel(run)));
+            out.push(Effect::MarkCompleted(self.layout.sentinel(run)));
         }
         out.push(Effect::Close(executor.link.clone()));
         out.push(Effect::Collect(self.executor_garbage(&executor, whole, true)));
@@ -342,7 +353,7 @@ impl Workload {
 
     fn registered(&mut self, id: AgentId, out: &mut Vec<Effect>) {
         if let Some(known) = self.info.id.as_ref().filter(|known| **known != id) {
-            out.push(Effect::Fatal(format!(
+            out.push(Effect::Exit(format!(
                 "registered but got wrong ID {}, expected {}",
                 id.value, known.value
             )));
@@ -351,8 +362,8 @@ impl Workload {
         if self.phase == Phase::Disconnected {
             self.info.id = Some(id);
             self.phase = Phase::Running;
-            self.tell_resources(out);
-            self.tell_all_ends(out);
+            self.send_resource_update(out);
+            self.resend_terminal_statuses(out);
         }
     }
 
@@ -360,7 +371,7 @@ impl Workload {
         self.phase = Phase::Terminating;
         let ids: Vec<FrameworkId> = self.frameworks.values().map(|framework| framework.id()).collect();
         for id in &ids {
-            self.end_framework(id, out);
+            self.stop_framework(id, out);
         }
         self.finish_if_done(out);
     }

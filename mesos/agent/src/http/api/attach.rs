@@ -21,26 +21,26 @@ use tokio::sync::oneshot;
 use tracing::{info, warn};
 
 use super::nested::{authorize, config, container_of, launched, not_found};
-use super::{Incoming, gate};
-use crate::http::Refused;
+use super::{Incoming, common};
+use crate::http::ErrorResponse;
 
 /// The maximum amount of output buffered for a client. Beyond it, a slow client applies backpressure.
 const PENDING_BYTES_MAX: usize = 1 << 20;
 
 /// How long to wait for the container to release the input of a rejected client.
-const LEAVE_WAIT_MAX: Duration = Duration::from_secs(1);
+const DETACH_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// Attaches to the I/O of the requested container.
-async fn attachment(incoming: &Incoming, id: &ContainerId) -> Result<Attachment, Refused> {
+async fn attachment(incoming: &Incoming, id: &ContainerId) -> Result<Attachment, ErrorResponse> {
     incoming.view.containerizer.attach(id).await.map_err(|error| match ContainerError::of(&error) {
         // Mesos returns 404 only if the executor is unknown, and otherwise fails with an internal error.
         Some(ContainerError::Unknown { .. }) if incoming.view.owner(id).is_none() => not_found(id),
-        _ => gate::failed(&error),
+        _ => common::failed(&error),
     })
 }
 
 /// Converts an attach error into an error response.
-fn refused(error: AttachError) -> Refused {
+fn attach_error_response(error: AttachError) -> ErrorResponse {
     let text = error.to_string();
     match error {
         AttachError::Busy => Response::conflict(text),
@@ -50,10 +50,10 @@ fn refused(error: AttachError) -> Refused {
 }
 
 /// Handles `ATTACH_CONTAINER_OUTPUT`: streams the container's output from now on.
-pub(super) async fn output(incoming: Incoming, call: Call) -> Result<Response, Refused> {
+pub(super) async fn output(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
     authorize(&incoming, Action::AttachContainerOutput, &id, None).await?;
-    let output = attachment(&incoming, &id).await?.output().await.map_err(refused)?;
+    let output = attachment(&incoming, &id).await?.output().await.map_err(attach_error_response)?;
     let relay = Relay::of(&incoming);
     let (stream, response) = relay.open();
     // The task exits when the stream closes.
@@ -63,7 +63,7 @@ pub(super) async fn output(incoming: Incoming, call: Call) -> Result<Response, R
 
 /// Handles `LAUNCH_NESTED_CONTAINER_SESSION`: launches a container that is destroyed when the response stream
 /// closes.
-pub(super) async fn session(incoming: Incoming, call: Call) -> Result<Response, Refused> {
+pub(super) async fn session(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
     let launch = call.launch_nested_container_session.unwrap_or_default();
     let command = launch.command.unwrap_or_default();
@@ -75,12 +75,12 @@ pub(super) async fn session(incoming: Incoming, call: Call) -> Result<Response, 
         ..config(&incoming, &id, command, launch.container)
     };
     incoming.view.setup.resolve_secrets(&mut config).await.map_err(Response::bad_request)?;
-    let (answer, answered) = oneshot::channel();
+    let (sender, receiver) = oneshot::channel();
     let session =
         Session { containerizer: Arc::clone(&incoming.view.containerizer), id, relay: Relay::of(&incoming) };
     // Run in a separate task, because the client may disconnect at any time, even during the launch.
-    let _running = incoming.agent.node().run(session.run(config, answer));
-    let response = answered.await.map_err(|_| gate::failed(&FutureError::Abandoned))??;
+    let _running = incoming.agent.node().run(session.run(config, sender));
+    let response = receiver.await.map_err(|_| common::failed(&FutureError::Abandoned))??;
     Ok(incoming.media.answer.label(response))
 }
 
@@ -92,32 +92,32 @@ struct Session {
 }
 
 impl Session {
-    async fn run(self, config: ContainerConfig, answer: oneshot::Sender<Result<Response, Refused>>) {
+    async fn run(self, config: ContainerConfig, sender: oneshot::Sender<Result<Response, ErrorResponse>>) {
         match launched(self.containerizer.launch(&self.id, config).await) {
             Ok(true) => {}
             Ok(false) => {
-                let _ = answer.send(Ok(Response::accepted()));
+                let _ = sender.send(Ok(Response::accepted()));
                 return;
             }
-            Err(refused) => {
-                let _ = answer.send(Err(refused));
+            Err(error) => {
+                let _ = sender.send(Err(error));
                 return;
             }
         }
         let attached = async {
             let attachment =
-                self.containerizer.attach(&self.id).await.map_err(|error| gate::failed(&error))?;
-            attachment.output().await.map_err(refused)
+                self.containerizer.attach(&self.id).await.map_err(|error| common::failed(&error))?;
+            attachment.output().await.map_err(attach_error_response)
         };
         match attached.await {
             Ok(output) => {
                 let (stream, response) = self.relay.open();
                 // If the client is gone, dropping the response closes the stream.
-                let _ = answer.send(Ok(response));
+                let _ = sender.send(Ok(response));
                 self.relay.run(output, stream).await;
             }
-            Err(refused) => {
-                let _ = answer.send(Err(refused));
+            Err(error) => {
+                let _ = sender.send(Err(error));
             }
         }
         info!(container = ?self.id.value, "nested container session finished");
@@ -196,59 +196,63 @@ fn record(output: Output) -> ProcessIo {
 
 /// Handles `ATTACH_CONTAINER_INPUT`. The first record identifies the container, and the others carry its
 /// input. Responds once all input is written or the container exits.
-pub(super) async fn input(incoming: Incoming, call: Call, records: Records) -> Result<Response, Refused> {
+pub(super) async fn input(
+    incoming: Incoming,
+    call: Call,
+    records: Records,
+) -> Result<Response, ErrorResponse> {
     let attach = call.attach_container_input.clone().unwrap_or_default();
     if attach.r#type() != attach_container_input::Type::ContainerId {
         return Err(Response::bad_request("Expecting 'attach_container_input.type' to be CONTAINER_ID"));
     }
     let id = container_of(&call)?;
     authorize(&incoming, Action::AttachContainerInput, &id, None).await?;
-    let mut input = attachment(&incoming, &id).await?.input().await.map_err(refused)?;
+    let mut input = attachment(&incoming, &id).await?.input().await.map_err(attach_error_response)?;
     let written = write_all(&mut input, records).await;
     if written.is_err() {
         // Release the input so that the next client can attach.
         let leave = async { input.finish().await.is_ok() && input.answer().await.is_ok() };
-        let _ = tokio::time::timeout(LEAVE_WAIT_MAX, leave).await;
+        let _ = tokio::time::timeout(DETACH_TIMEOUT, leave).await;
     }
     written.map(|()| Response::ok())
 }
 
-async fn write_all(input: &mut ContainerInput, mut records: Records) -> Result<(), Refused> {
+async fn write_all(input: &mut ContainerInput, mut records: Records) -> Result<(), ErrorResponse> {
     loop {
         let record = tokio::select! {
             // The container has already responded, so any remaining input is discarded.
-            answer = input.answer() => return answer.map_err(refused),
+            result = input.answer() => return result.map_err(attach_error_response),
             record = records.next::<Call>() => record?,
         };
         let written = match record {
             None => break,
-            Some(call) => match typed(&call).map_err(Response::bad_request)? {
-                Typed::Data(data) if data.is_empty() => input.close().await,
-                Typed::Data(data) => input.write(&data).await,
-                Typed::Size(size) => input.resize(size).await,
-                Typed::Nothing => Ok(()),
+            Some(call) => match parse_input_record(&call).map_err(Response::bad_request)? {
+                InputRecord::Data(data) if data.is_empty() => input.close().await,
+                InputRecord::Data(data) => input.write(&data).await,
+                InputRecord::Size(size) => input.resize(size).await,
+                InputRecord::Heartbeat => Ok(()),
             },
         };
         if written.is_err() {
-            return input.answer().await.map_err(refused);
+            return input.answer().await.map_err(attach_error_response);
         }
     }
     // If the container has exited in the meantime, its response is already available.
     let _ = input.finish().await;
-    input.answer().await.map_err(refused)
+    input.answer().await.map_err(attach_error_response)
 }
 
 /// The content of one input record.
 #[derive(Debug, PartialEq)]
-enum Typed {
+enum InputRecord {
     /// Bytes for stdin. Empty data means EOF.
     Data(Vec<u8>),
     Size(WindowSize),
     /// A heartbeat from the client.
-    Nothing,
+    Heartbeat,
 }
 
-fn typed(call: &Call) -> Result<Typed, String> {
+fn parse_input_record(call: &Call) -> Result<InputRecord, String> {
     let missing = |what: &str| format!("Expecting '{what}' to be present");
     if call.r#type() != Type::AttachContainerInput {
         return Err("Expecting 'type' to be ATTACH_CONTAINER_INPUT".to_owned());
@@ -273,7 +277,7 @@ fn typed(call: &Call) -> Result<Typed, String> {
             if data.r#type() != data::Type::Stdin {
                 return Err("Expecting 'process_io.data.type' to be 'STDIN'".to_owned());
             }
-            data.data.clone().map(Typed::Data).ok_or_else(|| missing("process_io.data.data"))
+            data.data.clone().map(InputRecord::Data).ok_or_else(|| missing("process_io.data.data"))
         }
         Some(process_io::Type::Control) => {
             let control = process_io.control.as_ref().ok_or_else(|| missing("process_io.control"))?;
@@ -283,11 +287,11 @@ fn typed(call: &Call) -> Result<Typed, String> {
                 Some(control::Type::Heartbeat) if control.heartbeat.is_none() => {
                     Err(missing("process_io.control.heartbeat"))
                 }
-                Some(control::Type::Heartbeat) => Ok(Typed::Nothing),
+                Some(control::Type::Heartbeat) => Ok(InputRecord::Heartbeat),
                 Some(control::Type::TtyInfo) => {
                     let info = control.tty_info.as_ref();
                     let info = info.ok_or_else(|| missing("process_io.control.tty_info"))?;
-                    WindowSize::of(info).map(Typed::Size).ok_or_else(|| missing("tty_info.window_size"))
+                    WindowSize::of(info).map(InputRecord::Size).ok_or_else(|| missing("tty_info.window_size"))
                 }
             }
         }
@@ -298,23 +302,26 @@ fn typed(call: &Call) -> Result<Typed, String> {
 mod tests {
     use super::*;
 
-    fn read(process_io: &str) -> Result<Typed, String> {
+    fn read(process_io: &str) -> Result<InputRecord, String> {
         let json = format!(
             r#"{{"type":"ATTACH_CONTAINER_INPUT","attach_container_input":{{"type":"PROCESS_IO","process_io":{process_io}}}}}"#
         );
-        typed(&mesos_api::json::from_str(&json).unwrap())
+        parse_input_record(&mesos_api::json::from_str(&json).unwrap())
     }
 
     #[test]
     fn parses_data_window_size_and_heartbeat_records() {
         let data = r#"{"type":"DATA","data":{"type":"STDIN","data":"aGk="}}"#;
-        assert_eq!(read(data), Ok(Typed::Data(b"hi".to_vec())));
-        assert_eq!(read(r#"{"type":"DATA","data":{"type":"STDIN","data":""}}"#), Ok(Typed::Data(Vec::new())));
+        assert_eq!(read(data), Ok(InputRecord::Data(b"hi".to_vec())));
+        assert_eq!(
+            read(r#"{"type":"DATA","data":{"type":"STDIN","data":""}}"#),
+            Ok(InputRecord::Data(Vec::new()))
+        );
         let size = r#"{"type":"CONTROL","control":{"type":"TTY_INFO","tty_info":{"window_size":{"rows":2,"columns":3}}}}"#;
-        assert_eq!(read(size), Ok(Typed::Size(WindowSize { rows: 2, columns: 3 })));
+        assert_eq!(read(size), Ok(InputRecord::Size(WindowSize { rows: 2, columns: 3 })));
         let heartbeat =
             r#"{"type":"CONTROL","control":{"type":"HEARTBEAT","heartbeat":{"interval":{"nanoseconds":1}}}}"#;
-        assert_eq!(read(heartbeat), Ok(Typed::Nothing));
+        assert_eq!(read(heartbeat), Ok(InputRecord::Heartbeat));
     }
 
     #[test]
@@ -332,7 +339,7 @@ mod tests {
             assert!(problem.contains(named), "{process_io}: {problem}");
         }
         let first = r#"{"type":"ATTACH_CONTAINER_INPUT","attach_container_input":{"type":"CONTAINER_ID","container_id":{"value":"a"}}}"#;
-        let problem = typed(&mesos_api::json::from_str(first).unwrap()).unwrap_err();
+        let problem = parse_input_record(&mesos_api::json::from_str(first).unwrap()).unwrap_err();
         assert!(problem.contains("instead of: 'CONTAINER_ID'"), "{problem}");
     }
 }

@@ -13,35 +13,35 @@ use mesos_workload::paths::container_text;
 use nix::sys::signal::Signal;
 
 use super::{Incoming, validation};
-use crate::http::containers::{self, Select};
-use crate::http::{Refused, gate};
+use crate::http::containers::{self, ContainerFilter};
+use crate::http::{ErrorResponse, common};
 
 /// An operation on a nested or standalone container.
 #[derive(Debug, Clone, Copy)]
-enum Deed {
+enum ContainerOperation {
     Launch,
     Wait,
     Kill,
     Remove,
 }
 
-impl Deed {
+impl ContainerOperation {
     fn action(self, id: &ContainerId) -> Action {
         match (self, id.parent.is_some()) {
-            (Deed::Launch, true) => Action::LaunchNestedContainer,
-            (Deed::Launch, false) => Action::LaunchStandaloneContainer,
-            (Deed::Wait, true) => Action::WaitNestedContainer,
-            (Deed::Wait, false) => Action::WaitStandaloneContainer,
-            (Deed::Kill, true) => Action::KillNestedContainer,
-            (Deed::Kill, false) => Action::KillStandaloneContainer,
-            (Deed::Remove, true) => Action::RemoveNestedContainer,
-            (Deed::Remove, false) => Action::RemoveStandaloneContainer,
+            (ContainerOperation::Launch, true) => Action::LaunchNestedContainer,
+            (ContainerOperation::Launch, false) => Action::LaunchStandaloneContainer,
+            (ContainerOperation::Wait, true) => Action::WaitNestedContainer,
+            (ContainerOperation::Wait, false) => Action::WaitStandaloneContainer,
+            (ContainerOperation::Kill, true) => Action::KillNestedContainer,
+            (ContainerOperation::Kill, false) => Action::KillStandaloneContainer,
+            (ContainerOperation::Remove, true) => Action::RemoveNestedContainer,
+            (ContainerOperation::Remove, false) => Action::RemoveStandaloneContainer,
         }
     }
 }
 
 /// Returns the container ID of a call. Validation guarantees that there is one.
-pub(super) fn container_of(call: &Call) -> Result<ContainerId, Refused> {
+pub(super) fn container_of(call: &Call) -> Result<ContainerId, ErrorResponse> {
     let id = validation::container_id(call);
     id.cloned().ok_or_else(|| Response::bad_request("Expecting 'container_id' to be present"))
 }
@@ -51,8 +51,8 @@ pub(super) async fn authorize(
     action: Action,
     id: &ContainerId,
     command: Option<&CommandInfo>,
-) -> Result<(), Refused> {
-    let approvers = gate::approvers(&incoming.view, &incoming.request, &[action]).await?;
+) -> Result<(), ErrorResponse> {
+    let approvers = common::approvers(&incoming.view, &incoming.request, &[action]).await?;
     let object = || {
         let mut object = Object::any().with_container(id.clone());
         if let Some((framework, executor)) = incoming.view.owner(id) {
@@ -68,7 +68,7 @@ pub(super) async fn authorize(
     }
     match command {
         // A command without a user runs as the user of the parent container.
-        Some(command) if command.user.is_some() && !gate::subject(&incoming.request).claims.is_empty() => {
+        Some(command) if command.user.is_some() && !common::subject(&incoming.request).claims.is_empty() => {
             may_run(incoming, id, command).await
         }
         _ => Ok(()),
@@ -76,7 +76,7 @@ pub(super) async fn authorize(
 }
 
 /// Checks that the executor's framework is authorized to run tasks as the command's user.
-async fn may_run(incoming: &Incoming, id: &ContainerId, command: &CommandInfo) -> Result<(), Refused> {
+async fn may_run(incoming: &Incoming, id: &ContainerId, command: &CommandInfo) -> Result<(), ErrorResponse> {
     // A container without an executor is launched for a resource provider.
     let Some((framework, _)) = incoming.view.owner(id) else { return Ok(()) };
     let subject = Subject::maybe_named(framework.info.principal.as_deref());
@@ -88,30 +88,34 @@ async fn may_run(incoming: &Incoming, id: &ContainerId, command: &CommandInfo) -
     }
 }
 
-pub(super) fn not_found(id: &ContainerId) -> Refused {
+pub(super) fn not_found(id: &ContainerId) -> ErrorResponse {
     Response::not_found().with_text(format!("Container {} cannot be found", container_text(id)))
 }
 
 /// The parameters of a launch call.
-struct Wanted {
+struct LaunchRequest {
     command: CommandInfo,
     container: Option<ContainerInfo>,
     resources: Vec<Resource>,
 }
 
-fn wanted(call: Call) -> Wanted {
+fn launch_request(call: Call) -> LaunchRequest {
     if let Some(launch) = call.launch_container {
         let command = launch.command.unwrap_or_default();
-        return Wanted { command, container: launch.container, resources: launch.resources };
+        return LaunchRequest { command, container: launch.container, resources: launch.resources };
     }
     let launch = call.launch_nested_container.unwrap_or_default();
-    Wanted { command: launch.command.unwrap_or_default(), container: launch.container, resources: Vec::new() }
+    LaunchRequest {
+        command: launch.command.unwrap_or_default(),
+        container: launch.container,
+        resources: Vec::new(),
+    }
 }
 
-pub(super) async fn launch(incoming: Incoming, call: Call) -> Result<Response, Refused> {
+pub(super) async fn launch(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
-    let Wanted { command, container, resources } = wanted(call);
-    authorize(&incoming, Deed::Launch.action(&id), &id, Some(&command)).await?;
+    let LaunchRequest { command, container, resources } = launch_request(call);
+    authorize(&incoming, ContainerOperation::Launch.action(&id), &id, Some(&command)).await?;
     check_resources(&id, &resources).map_err(Response::bad_request)?;
     let mut config = ContainerConfig { resources, ..config(&incoming, &id, command, container) };
     incoming.view.setup.resolve_secrets(&mut config).await.map_err(Response::bad_request)?;
@@ -137,11 +141,11 @@ pub(super) fn config(
 
 /// Returns whether the container was newly launched. Launch errors map to 400, because the request is the
 /// most likely cause.
-pub(super) fn launched(launched: Result<Launched, FutureError>) -> Result<bool, Refused> {
+pub(super) fn launched(launched: Result<Launched, FutureError>) -> Result<bool, ErrorResponse> {
     match launched {
         Ok(Launched::New) => Ok(true),
         Ok(Launched::Already) => Ok(false),
-        Err(error @ FutureError::Abandoned) => Err(gate::failed(&error)),
+        Err(error @ FutureError::Abandoned) => Err(common::failed(&error)),
         Err(error) => Err(Response::bad_request(error.to_string())),
     }
 }
@@ -168,19 +172,20 @@ fn check_resources(id: &ContainerId, resources: &[Resource]) -> Result<(), Strin
     Ok(())
 }
 
-pub(super) async fn wait(incoming: Incoming, call: Call) -> Result<Response, Refused> {
+pub(super) async fn wait(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
-    authorize(&incoming, Deed::Wait.action(&id), &id, None).await?;
-    let ended = incoming.view.containerizer.wait(&id).await.map_err(|error| gate::failed(&error))?;
-    let ended = ended.ok_or_else(|| not_found(&id))?;
-    Ok(incoming.answer(&ended_message(call.r#type(), ended)))
+    authorize(&incoming, ContainerOperation::Wait.action(&id), &id, None).await?;
+    let termination = incoming.view.containerizer.wait(&id).await.map_err(|error| common::failed(&error))?;
+    let termination = termination.ok_or_else(|| not_found(&id))?;
+    Ok(incoming.respond(&wait_response(call.r#type(), termination)))
 }
 
-fn ended_message(kind: Type, ended: Termination) -> Message {
-    let limitation = (!ended.limited_resources.is_empty())
-        .then_some(TaskResourceLimitation { resources: ended.limited_resources });
-    let (exit_status, message) = (ended.status, ended.message);
-    let (state, reason) = (ended.state.map(|state| state as i32), ended.reason.map(|reason| reason as i32));
+fn wait_response(kind: Type, termination: Termination) -> Message {
+    let limitation = (!termination.limited_resources.is_empty())
+        .then_some(TaskResourceLimitation { resources: termination.limited_resources });
+    let (exit_status, message) = (termination.status, termination.message);
+    let (state, reason) =
+        (termination.state.map(|state| state as i32), termination.reason.map(|reason| reason as i32));
     if kind == Type::WaitNestedContainer {
         let wait = WaitNestedContainer { exit_status, state, reason, limitation, message };
         let r#type = Some(response::Type::WaitNestedContainer as i32);
@@ -191,20 +196,21 @@ fn ended_message(kind: Type, ended: Termination) -> Message {
     Message { r#type, wait_container: Some(wait), ..Message::default() }
 }
 
-pub(super) async fn kill(incoming: Incoming, call: Call) -> Result<Response, Refused> {
+pub(super) async fn kill(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
-    authorize(&incoming, Deed::Kill.action(&id), &id, None).await?;
+    authorize(&incoming, ContainerOperation::Kill.action(&id), &id, None).await?;
     let nested = call.kill_nested_container.and_then(|kill| kill.signal);
     let number = nested.or(call.kill_container.and_then(|kill| kill.signal));
     let signal = number.map_or(Ok(Signal::SIGKILL), Signal::try_from);
     let signal = signal.map_err(|_| Response::bad_request("invalid signal number"))?;
-    let found = incoming.view.containerizer.kill(&id, signal).await.map_err(|error| gate::failed(&error))?;
+    let found =
+        incoming.view.containerizer.kill(&id, signal).await.map_err(|error| common::failed(&error))?;
     if found { Ok(Response::ok()) } else { Err(not_found(&id)) }
 }
 
-pub(super) async fn remove(incoming: Incoming, call: Call) -> Result<Response, Refused> {
+pub(super) async fn remove(incoming: Incoming, call: Call) -> Result<Response, ErrorResponse> {
     let id = container_of(&call)?;
-    authorize(&incoming, Deed::Remove.action(&id), &id, None).await?;
+    authorize(&incoming, ContainerOperation::Remove.action(&id), &id, None).await?;
     match incoming.view.containerizer.remove(&id).await {
         Ok(()) => Ok(Response::ok()),
         Err(error) => match ContainerError::of(&error) {
@@ -212,13 +218,13 @@ pub(super) async fn remove(incoming: Incoming, call: Call) -> Result<Response, R
                 "{} container has not terminated yet",
                 if id.parent.is_some() { "Nested" } else { "Standalone" }
             ))),
-            _ => Err(gate::failed(&error)),
+            _ => Err(common::failed(&error)),
         },
     }
 }
 
-pub(super) async fn list(incoming: Incoming, call: GetContainers) -> Result<Response, Refused> {
-    let select = Select {
+pub(super) async fn list(incoming: Incoming, call: GetContainers) -> Result<Response, ErrorResponse> {
+    let select = ContainerFilter {
         container: None,
         nested: call.show_nested.unwrap_or(false),
         standalone: call.show_standalone.unwrap_or(false),
@@ -240,5 +246,5 @@ pub(super) async fn list(incoming: Incoming, call: GetContainers) -> Result<Resp
         get_containers: (!containers.is_empty()).then_some(response::GetContainers { containers }),
         ..Message::default()
     };
-    Ok(incoming.answer(&message))
+    Ok(incoming.respond(&message))
 }

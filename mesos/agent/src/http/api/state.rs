@@ -12,16 +12,16 @@ use mesos_workload::{Executor, Framework};
 
 use super::Incoming;
 use crate::http::view::{VIEW, View, Visibility};
-use crate::http::{Refused, gate};
+use crate::http::{ErrorResponse, common};
 
 /// Builds a response from the state that the client is authorized to view.
-pub(super) async fn answer(
+pub(super) async fn respond(
     incoming: Incoming,
     of: impl FnOnce(&View, &Visibility) -> Message + Send + 'static,
-) -> Result<Response, Refused> {
-    let visibility = Visibility(gate::approvers(&incoming.view, &incoming.request, VIEW).await?);
+) -> Result<Response, ErrorResponse> {
+    let visibility = Visibility(common::approvers(&incoming.view, &incoming.request, VIEW).await?);
     let (view, form) = (incoming.view, incoming.media.answer.message());
-    gate::work(&incoming.agent, move || media::answer(form, &of(&view, &visibility))).await
+    common::work(&incoming.agent, move || media::answer(form, &of(&view, &visibility))).await
 }
 
 fn message(r#type: Type) -> Message {

@@ -6,16 +6,16 @@ use mesos_api::json;
 use mesos_api::v1::{AgentInfo, Attribute, value};
 use mesos_resources::{Resource, Resources};
 
-use super::{Policy, kind, resources, same_place};
+use super::{Policy, check_address, kind, resources};
 use crate::attributes::ranges;
 
 pub(super) fn check(previous: &AgentInfo, current: &AgentInfo) -> Result<(), String> {
-    same_place(Policy::Additive, previous, current)?;
+    check_address(Policy::Additive, previous, current)?;
     if let Some(domain) = &previous.domain
         && current.domain.as_ref() != Some(domain)
     {
         let now = current.domain.as_ref().map_or_else(|| "none".to_owned(), json::to_string);
-        return refused(&format!("Domain changed from {} to {now}", json::to_string(domain)));
+        return not_permitted(&format!("Domain changed from {} to {now}", json::to_string(domain)));
     }
     let now = resources(current);
     for resource in resources(previous).iter() {
@@ -29,11 +29,11 @@ pub(super) fn check(previous: &AgentInfo, current: &AgentInfo) -> Result<(), Str
 
 fn check_resource(old: &Resource, current: &Resources) -> Result<(), String> {
     let Some(new) = current.iter().find(|new| kind(new) == kind(old)) else {
-        return refused(&format!("Resource not found: {old}"));
+        return not_permitted(&format!("Resource not found: {old}"));
     };
     if let (Some(before), Some(after)) = (old.scalar(), new.scalar()) {
         if before > after {
-            return refused(&format!(
+            return not_permitted(&format!(
                 "Value of scalar resource '{}' decreased from {before} to {after}",
                 old.name()
             ));
@@ -42,7 +42,7 @@ fn check_resource(old: &Resource, current: &Resources) -> Result<(), String> {
     }
     if !new.contains(old) {
         let what = if old.ranges().is_some() { "range" } else { "set" };
-        return refused(&format!(
+        return not_permitted(&format!(
             "Previous value of {what} resource '{}' ({old}) not included in current ({new})",
             old.name()
         ));
@@ -53,18 +53,21 @@ fn check_resource(old: &Resource, current: &Resources) -> Result<(), String> {
 fn check_attribute(old: &Attribute, current: &[Attribute]) -> Result<(), String> {
     let name = &old.name;
     let Some(new) = current.iter().find(|new| new.name == *name) else {
-        return refused(&format!("Couldn't find attribute {}", json::to_string(old)));
+        return not_permitted(&format!("Couldn't find attribute {}", json::to_string(old)));
     };
     if old.r#type != new.r#type {
         let types = [old, new].map(|attribute| attribute.r#type().as_str_name());
-        return refused(&format!("Type of attribute '{name}' changed from {} to {}", types[0], types[1]));
+        return not_permitted(&format!(
+            "Type of attribute '{name}' changed from {} to {}",
+            types[0], types[1]
+        ));
     }
     match old.r#type() {
         value::Type::Scalar => {
             let values =
                 [old, new].map(|attribute| attribute.scalar.as_ref().map_or(0.0, |scalar| scalar.value));
             if values[0] != values[1] {
-                return refused(&format!(
+                return not_permitted(&format!(
                     "Value of scalar attribute '{name}' changed from {} to {}",
                     values[0], values[1]
                 ));
@@ -82,7 +85,7 @@ fn check_attribute(old: &Attribute, current: &[Attribute]) -> Result<(), String>
         value::Type::Text => {
             let values = [old, new].map(|attribute| attribute.text.as_ref().map_or("", |text| &text.value));
             if values[0] != values[1] {
-                return refused(&format!(
+                return not_permitted(&format!(
                     "Value of text attribute '{name}' changed from {} to {}",
                     values[0], values[1]
                 ));
@@ -93,13 +96,13 @@ fn check_attribute(old: &Attribute, current: &[Attribute]) -> Result<(), String>
                 attribute.set.iter().flat_map(|set| &set.item).collect()
             });
             if values[0] != values[1] {
-                return refused(&format!("Value of set attribute '{name}' changed"));
+                return not_permitted(&format!("Value of set attribute '{name}' changed"));
             }
         }
     }
     Ok(())
 }
 
-fn refused(text: &str) -> Result<(), String> {
-    super::refused(Policy::Additive, text)
+fn not_permitted(text: &str) -> Result<(), String> {
+    super::not_permitted(Policy::Additive, text)
 }

@@ -4,7 +4,7 @@ use mesos_api::json;
 use mesos_api::v1::{AgentInfo, Attribute};
 
 use super::{kind, port, resources};
-use crate::attributes::written;
+use crate::attributes::format_attribute;
 
 /// Returns a short description of each change, with the old and new values.
 pub(super) fn list(previous: &AgentInfo, current: &AgentInfo) -> Vec<String> {
@@ -43,7 +43,7 @@ fn more(of: &AgentInfo, than: &AgentInfo) -> Vec<String> {
     for attribute in &of.attributes {
         match others.iter().position(|other| *other == attribute) {
             Some(position) => drop(others.swap_remove(position)),
-            None => more.push(written(attribute)),
+            None => more.push(format_attribute(attribute)),
         }
     }
     more

@@ -8,7 +8,10 @@ use mesos_api::v1::{AgentInfo, ExecutorInfo, FrameworkInfo, Task};
 use mesos_resources::format::{HasResources, upgrade_all};
 use mesos_updates::record::{self, RecordError};
 
-use super::{Disk, Found, FoundAgent, FoundExecutor, FoundFramework, FoundRun, FoundTask};
+use super::{
+    CheckpointedAgent, CheckpointedExecutor, CheckpointedFramework, CheckpointedRun, CheckpointedState,
+    CheckpointedTask, Disk,
+};
 use crate::Link;
 use crate::paths::{LATEST, Layout, RunId};
 use crate::records::{NO_PID, is_never_empty};
@@ -51,7 +54,7 @@ pub enum RecoveryError {
 /// `boot_id` is the ID of the current boot. With `strict`, the first unreadable checkpoint is an error;
 /// otherwise it is counted, and the state that depends on it is skipped. A missing file was being written
 /// when the agent died, and is not an error unless reservations or volumes would be lost. The same applies to
-/// an empty file, unless the checkpoints were [written atomically](Found::written_whole).
+/// an empty file, unless the checkpoints were [written atomically](CheckpointedState::written_atomically).
 ///
 /// # Errors
 ///
@@ -62,8 +65,8 @@ pub fn read(
     layout: &Layout,
     boot_id: Option<&str>,
     strict: bool,
-) -> Result<Found, RecoveryError> {
-    let mut reader = Reader { disk, layout, strict, found: Found::default() };
+) -> Result<CheckpointedState, RecoveryError> {
+    let mut reader = Reader { disk, layout, strict, found: CheckpointedState::default() };
     reader.found.resources = reader.resources()?;
     let written = reader.text("the boot ID", &layout.boot_id())?;
     reader.found.rebooted = match (written.as_deref().map(str::trim), boot_id) {
@@ -79,7 +82,7 @@ struct Reader<'a> {
     disk: &'a dyn Disk,
     layout: &'a Layout,
     strict: bool,
-    found: Found,
+    found: CheckpointedState,
 }
 
 impl Reader<'_> {
@@ -95,17 +98,19 @@ impl Reader<'_> {
             return Err(error);
         }
         self.found.errors += 1;
-        self.found.notes.push(error.to_string());
+        self.found.warnings.push(error.to_string());
         Ok(None)
     }
 
     fn bytes(&mut self, what: &'static str, path: &Path) -> Result<Option<Vec<u8>>, RecoveryError> {
         match self.disk.read(path) {
             Ok(Some(bytes)) if bytes.is_empty() => {
-                if self.found.written_whole && is_never_empty(path) {
-                    return self.tolerate(what, path, damaged("the file is empty"));
+                if self.found.written_atomically && is_never_empty(path) {
+                    return self.tolerate(what, path, corruption_message("the file is empty"));
                 }
-                self.found.notes.push(format!("ignoring empty checkpoint of {what} at '{}'", path.display()));
+                self.found
+                    .warnings
+                    .push(format!("ignoring empty checkpoint of {what} at '{}'", path.display()));
                 Ok(None)
             }
             Ok(bytes) => Ok(bytes),
@@ -117,7 +122,7 @@ impl Reader<'_> {
         match self.bytes(what, path)?.map(String::from_utf8) {
             None => Ok(None),
             Some(Ok(text)) => Ok(Some(text)),
-            Some(Err(_)) => self.tolerate(what, path, damaged("the file is not valid UTF-8")),
+            Some(Err(_)) => self.tolerate(what, path, corruption_message("the file is not valid UTF-8")),
         }
     }
 
@@ -130,8 +135,8 @@ impl Reader<'_> {
         match record::decode_one(&bytes) {
             Ok(Some(message)) => Ok(Some(message)),
             // These files are replaced atomically, so a partial one is corrupt.
-            Ok(None) => self.tolerate(what, path, damaged("the file is truncated")),
-            Err(error) => self.tolerate(what, path, not_understood(&error)),
+            Ok(None) => self.tolerate(what, path, corruption_message("the file is truncated")),
+            Err(error) => self.tolerate(what, path, decode_error_message(&error)),
         }
     }
 
@@ -156,10 +161,10 @@ impl Reader<'_> {
         self.disk.link(path).map_err(failed)
     }
 
-    fn agent(&mut self, id: String) -> Result<FoundAgent, RecoveryError> {
-        let mut agent = FoundAgent { id, ..FoundAgent::default() };
+    fn agent(&mut self, id: String) -> Result<CheckpointedAgent, RecoveryError> {
+        let mut agent = CheckpointedAgent { id, ..CheckpointedAgent::default() };
         agent.ip = self.text("the agent's IP address", &self.layout.agent_ip(&agent.id))?;
-        self.found.written_whole = agent.ip.is_some() && !self.found.rebooted;
+        self.found.written_atomically = agent.ip.is_some() && !self.found.rebooted;
         let path = self.layout.agent_info(&agent.id);
         agent.info = self.upgraded::<AgentInfo>("agent info", &path)?;
         if agent.info.is_some() {
@@ -167,14 +172,14 @@ impl Reader<'_> {
             for id in self.list("frameworks", &directory)? {
                 agent.frameworks.push(self.framework(&agent.id, id)?);
             }
-            let path = self.layout.ended_operations(&agent.id);
+            let path = self.layout.terminal_operations(&agent.id);
             agent.operations = self.message("terminal operations", &path)?.unwrap_or_default();
         }
         Ok(agent)
     }
 
-    fn framework(&mut self, agent: &str, id: String) -> Result<FoundFramework, RecoveryError> {
-        let mut framework = FoundFramework { id, ..FoundFramework::default() };
+    fn framework(&mut self, agent: &str, id: String) -> Result<CheckpointedFramework, RecoveryError> {
+        let mut framework = CheckpointedFramework { id, ..CheckpointedFramework::default() };
         let path = self.layout.framework_info(agent, &framework.id);
         framework.info = self.message::<FrameworkInfo>("framework info", &path)?;
         if framework.info.is_none() {
@@ -191,8 +196,13 @@ impl Reader<'_> {
         Ok(framework)
     }
 
-    fn executor(&mut self, agent: &str, framework: &str, id: String) -> Result<FoundExecutor, RecoveryError> {
-        let mut executor = FoundExecutor { id, ..FoundExecutor::default() };
+    fn executor(
+        &mut self,
+        agent: &str,
+        framework: &str,
+        id: String,
+    ) -> Result<CheckpointedExecutor, RecoveryError> {
+        let mut executor = CheckpointedExecutor { id, ..CheckpointedExecutor::default() };
         let directory = self.layout.executor_meta(agent, framework, &executor.id).join("runs");
         executor.latest = self.link("the latest run", &directory.join(LATEST))?;
         for container in self.list("runs", &directory)? {
@@ -211,13 +221,13 @@ impl Reader<'_> {
         let path = self.layout.executor_generated(agent, framework, &executor.id);
         executor.for_command_task = match self.text("the executor type", &path)? {
             Some(text) => text.trim() == "1",
-            None => executor.info.as_ref().is_some_and(looks_made_up),
+            None => executor.info.as_ref().is_some_and(looks_generated),
         };
         Ok(executor)
     }
 
-    fn run(&mut self, run: RunId<'_>) -> Result<FoundRun, RecoveryError> {
-        let mut found = FoundRun { id: run.container.to_owned(), ..FoundRun::default() };
+    fn run(&mut self, run: RunId<'_>) -> Result<CheckpointedRun, RecoveryError> {
+        let mut found = CheckpointedRun { id: run.container.to_owned(), ..CheckpointedRun::default() };
         found.completed = self.exists(&self.layout.sentinel(run));
         for id in self.list("tasks", &self.layout.tasks(run))? {
             found.tasks.push(self.task(run, id)?);
@@ -232,7 +242,7 @@ impl Reader<'_> {
             self.tolerate::<()>(
                 "executor forked pid",
                 &path,
-                damaged(&format!("'{pid}' is not a valid process ID")),
+                corruption_message(&format!("'{pid}' is not a valid process ID")),
             )?;
             return Ok(found);
         };
@@ -245,8 +255,8 @@ impl Reader<'_> {
         Ok(found)
     }
 
-    fn task(&mut self, run: RunId<'_>, id: String) -> Result<FoundTask, RecoveryError> {
-        let mut task = FoundTask { id, ..FoundTask::default() };
+    fn task(&mut self, run: RunId<'_>, id: String) -> Result<CheckpointedTask, RecoveryError> {
+        let mut task = CheckpointedTask { id, ..CheckpointedTask::default() };
         task.info = self.upgraded::<Task>("task info", &self.layout.task_info(run, &task.id))?;
         if task.info.is_none() {
             return Ok(task);
@@ -259,24 +269,24 @@ impl Reader<'_> {
 /// Returns the records that precede the first corrupt or partial one, their total length in bytes, and the
 /// decoding error, if any.
 fn readable<M: Message>(mut bytes: &[u8]) -> (Vec<M>, usize, Option<RecordError>) {
-    let mut damage = None;
+    let mut corruption = None;
     loop {
         match record::decode_all(bytes) {
-            Ok((records, complete)) => return (records, complete, damage),
+            Ok((records, complete)) => return (records, complete, corruption),
             Err(error) => {
                 let end = match error {
                     RecordError::TooLong { offset, .. } | RecordError::Malformed { offset, .. } => offset,
                     _ => 0,
                 };
                 bytes = bytes.get(..end).unwrap_or_default();
-                damage = Some(error);
+                corruption = Some(error);
             }
         }
     }
 }
 
 /// Formats the message for corruption that a crash cannot explain, including the possible fixes.
-fn damaged(finding: &str) -> String {
+fn corruption_message(finding: &str) -> String {
     format!(
         "{finding}. Restore the file, or use --no-strict to skip it, which may terminate the affected tasks"
     )
@@ -284,7 +294,7 @@ fn damaged(finding: &str) -> String {
 
 /// Formats the message for a decoding error. Checkpoints do not record the version that wrote them, so a
 /// value from a newer version is indistinguishable from corruption.
-fn not_understood(error: &RecordError) -> String {
+fn decode_error_message(error: &RecordError) -> String {
     format!(
         "{error}; the file is corrupt or was written by a newer version: start that version, or use \
          --no-strict to skip the file"
@@ -292,7 +302,7 @@ fn not_understood(error: &RecordError) -> String {
 }
 
 /// Guesses whether the agent generated an executor. Agents before 1.5.1 did not checkpoint this.
-fn looks_made_up(info: &ExecutorInfo) -> bool {
+fn looks_generated(info: &ExecutorInfo) -> bool {
     let program = info.command.as_ref().and_then(|command| command.value.as_deref()).unwrap_or_default();
     program.ends_with("mesos-executor")
         && info.name.as_deref().unwrap_or_default().starts_with("Command Executor")

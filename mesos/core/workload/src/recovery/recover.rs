@@ -5,7 +5,10 @@ use mesos_api::v1::{AgentId, ContainerId, FrameworkId, TaskState};
 use mesos_resources::{Resources, apply_checkpointed};
 use mesos_updates::{Stream, TaskKey, state::is_terminal};
 
-use super::{Found, FoundAgent, FoundExecutor, FoundFramework, FoundRun, FoundTask, RecoveryError};
+use super::{
+    CheckpointedAgent, CheckpointedExecutor, CheckpointedFramework, CheckpointedRun, CheckpointedState,
+    CheckpointedTask, RecoveryError,
+};
 use crate::compatible::{Policy, check, check_ip, same};
 use crate::events::{Count, Effect, Garbage, Input, Termination};
 use crate::model::{Executor, ExecutorState, Framework, Link};
@@ -54,12 +57,12 @@ impl Workload {
     /// Fails if the agent's configuration is incompatible with its checkpointed info or reservations.
     pub fn recover(
         &mut self,
-        found: Found,
+        found: CheckpointedState,
         policy: Policy,
         out: &mut Vec<Effect>,
     ) -> Result<Recovered, RecoveryError> {
         let mut recovered = Recovered::default();
-        out.extend(found.notes.into_iter().map(Effect::Note));
+        out.extend(found.warnings.into_iter().map(Effect::Log));
         if found.errors > 0 {
             out.push(Effect::Count(Count::RecoveryErrors(found.errors)));
         }
@@ -84,7 +87,7 @@ impl Workload {
                 self.recover_agent(agent, &mut recovered, out);
             }
             Err(error) if found.rebooted => {
-                out.push(Effect::Note(format!("starting as a new agent: {error}")));
+                out.push(Effect::Log(format!("starting as a new agent: {error}")));
                 self.info.id = None;
                 recovered.forget_agent = true;
             }
@@ -113,7 +116,7 @@ impl Workload {
                     (Link::Pid(pid), false) => out.push(Effect::Reconnect { pid: pid.clone() }),
                     (Link::AwaitingHttp | Link::Http(_) | Link::None, false) => {}
                     (Link::Pid(_) | Link::AwaitingHttp | Link::Http(_), true) => {
-                        self.end_executor(id, executor.id(), out);
+                        self.stop_executor(id, executor.id(), out);
                     }
                     (Link::None, true) => {
                         out.push(Effect::Destroy(executor.container_id.clone()));
@@ -135,15 +138,20 @@ impl Workload {
         true
     }
 
-    fn recover_agent(&mut self, agent: FoundAgent, recovered: &mut Recovered, out: &mut Vec<Effect>) {
-        let in_force = recovered.sync.clone().unwrap_or_else(|| self.checkpointed.clone());
-        self.recover_operations(agent.operations, &in_force);
+    fn recover_agent(&mut self, agent: CheckpointedAgent, recovered: &mut Recovered, out: &mut Vec<Effect>) {
+        let committed = recovered.sync.clone().unwrap_or_else(|| self.checkpointed.clone());
+        self.recover_operations(agent.operations, &committed);
         for framework in agent.frameworks {
             self.recover_framework(framework, recovered, out);
         }
     }
 
-    fn recover_framework(&mut self, found: FoundFramework, recovered: &mut Recovered, out: &mut Vec<Effect>) {
+    fn recover_framework(
+        &mut self,
+        found: CheckpointedFramework,
+        recovered: &mut Recovered,
+        out: &mut Vec<Effect>,
+    ) {
         let agent = self.agent_id().value;
         let id = FrameworkId { value: found.id.clone() };
         let info = found.info.filter(|_| !found.executors.is_empty());
@@ -166,7 +174,7 @@ impl Workload {
     fn recover_executor(
         &mut self,
         framework: &FrameworkId,
-        found: FoundExecutor,
+        found: CheckpointedExecutor,
         recovered: &mut Recovered,
         out: &mut Vec<Effect>,
     ) {
@@ -181,7 +189,7 @@ impl Workload {
                 self.layout.executor(&agent, &framework.value, &id),
                 self.layout.executor_meta(&agent, &framework.value, &id),
             ];
-            out.push(Effect::Note(format!("executor '{id}' of framework {framework} cannot be recovered")));
+            out.push(Effect::Log(format!("executor '{id}' of framework {framework} cannot be recovered")));
             out.push(Effect::Collect(paths.into_iter().map(old).collect()));
             return;
         };
@@ -192,7 +200,7 @@ impl Workload {
         let Some(owner) = self.framework(framework) else { return };
         let framework_info = owner.info.clone();
         if let Err(error) = normalize(&mut info.resources, &framework_info) {
-            out.push(Effect::Note(format!("resources of executor '{id}' cannot be recovered: {error}")));
+            out.push(Effect::Log(format!("resources of executor '{id}' cannot be recovered: {error}")));
             info.resources.clear();
         }
         let command_user = info.command.as_ref().and_then(|command| command.user.clone());
@@ -228,7 +236,7 @@ impl Workload {
             return;
         }
         out.push(Effect::Attach { run: key_of(&executor), directory: executor.directory.clone() });
-        note_recovered(&executor, &run, recovered);
+        record_recovered(&executor, &run, recovered);
         if let Some(owner) = self.framework_mut(framework) {
             owner.executors.insert(id, Arc::new(executor));
         }
@@ -244,7 +252,7 @@ impl Workload {
     }
 }
 
-fn note_recovered(executor: &Executor, run: &FoundRun, recovered: &mut Recovered) {
+fn record_recovered(executor: &Executor, run: &CheckpointedRun, recovered: &mut Recovered) {
     if let Some(pid) = run.forked_pid {
         recovered.containers.push(RecoveredContainer {
             container: executor.container_id.clone(),
@@ -261,16 +269,16 @@ fn note_recovered(executor: &Executor, run: &FoundRun, recovered: &mut Recovered
 
 fn recover_task(
     executor: &mut Executor,
-    found: &FoundTask,
+    found: &CheckpointedTask,
     framework: &mesos_api::v1::FrameworkInfo,
     out: &mut Vec<Effect>,
 ) {
     let Some(mut task) = found.info.clone() else {
-        out.push(Effect::Note(format!("task '{}' cannot be recovered: it was not checkpointed", found.id)));
+        out.push(Effect::Log(format!("task '{}' cannot be recovered: it was not checkpointed", found.id)));
         return;
     };
     if let Err(error) = normalize(&mut task.resources, framework) {
-        out.push(Effect::Note(format!("resources of task '{}' cannot be recovered: {error}", found.id)));
+        out.push(Effect::Log(format!("resources of task '{}' cannot be recovered: {error}", found.id)));
         task.resources.clear();
     }
     task.set_state(TaskState::TaskStaging);

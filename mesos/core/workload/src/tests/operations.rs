@@ -54,12 +54,12 @@ fn later(world: &World) -> Input {
 }
 
 /// Returns the UUID of the status sent to the master.
-fn told(world: &World) -> Uuid {
-    let told = world.effects.iter().find_map(|effect| match effect {
+fn sent_status_uuid(world: &World) -> Uuid {
+    let sent_status_uuid = world.effects.iter().find_map(|effect| match effect {
         Effect::OperationStatus(update) => update.status.uuid.clone(),
         _ => None,
     });
-    told.expect("an OperationStatus effect")
+    sent_status_uuid.expect("an OperationStatus effect")
 }
 
 fn acknowledge(world: &mut World, status_uuid: Uuid) {
@@ -84,19 +84,19 @@ fn terminal_status_is_checkpointed_then_resent_until_acknowledged() {
     };
     assert_eq!(states(&world), [OperationState::OperationPending]);
     synced(&mut world, Ok(()));
-    assert_eq!(world.words(), ["operation OPERATION_FINISHED", "after 10"]);
+    assert_eq!(world.summary(), ["operation OPERATION_FINISHED", "after 10"]);
     assert_eq!(world.workload.total().reserved_to("web").cpus(), Some(1.0));
     assert_eq!(states(&world), [OperationState::OperationFinished]);
-    let (status, first) = (told(&world), later(&world));
+    let (status, first) = (sent_status_uuid(&world), later(&world));
     apply(&mut world, message);
-    assert_eq!(world.words(), [""; 0], "the operation is applied only once");
+    assert_eq!(world.summary(), [""; 0], "the operation is applied only once");
     world.apply(first.clone());
-    assert_eq!(world.words(), ["operation OPERATION_FINISHED", "after 20"]);
-    assert_eq!(told(&world), status);
+    assert_eq!(world.summary(), ["operation OPERATION_FINISHED", "after 20"]);
+    assert_eq!(sent_status_uuid(&world), status);
     world.apply(first);
-    assert_eq!(world.words(), [""; 0], "only the latest retry is valid");
+    assert_eq!(world.summary(), [""; 0], "only the latest retry is valid");
     acknowledge(&mut world, [9; 16].into());
-    assert_eq!(world.words(), [""; 0], "the status UUID is unknown");
+    assert_eq!(world.summary(), [""; 0], "the status UUID is unknown");
     acknowledge(&mut world, status);
     let [Effect::SyncResources { operations: Some(_), content: None, .. }] = &world.effects[..] else {
         panic!("{:?}", world.effects)
@@ -120,7 +120,7 @@ fn status_of_an_operation_without_an_id_is_sent_once() {
     assert!(states(&world).is_empty());
     message.resource_version_uuid.uuid = [9; 16].into();
     apply(&mut world, message);
-    assert_eq!(world.words(), ["operation OPERATION_DROPPED"]);
+    assert_eq!(world.summary(), ["operation OPERATION_DROPPED"]);
 }
 
 /// The master has already applied the operation speculatively.
@@ -134,7 +134,7 @@ fn reregistration_includes_resources_that_are_being_committed() {
     assert_eq!(known.checkpointed_resources.len(), 1);
     // This operation is not part of the reregistration, so it is ignored.
     apply(&mut world, ApplyOperationMessage { operation_uuid: [2; 16].into(), ..message });
-    assert_eq!((world.words().len(), states(&world).len()), (0, 1));
+    assert_eq!((world.summary().len(), states(&world).len()), (0, 1));
 }
 
 #[test]
@@ -146,9 +146,9 @@ fn terminal_status_is_resent_to_a_new_master() {
     let retry = later(&world);
     world.apply(Input::Disconnected);
     world.apply(retry);
-    assert_eq!(world.words(), [""; 0], "there is no master");
+    assert_eq!(world.summary(), [""; 0], "there is no master");
     world.apply(Input::Registered(AgentId::from("S0")));
-    assert_eq!(world.words(), ["update resources", "operation OPERATION_FINISHED", "after 10"]);
+    assert_eq!(world.summary(), ["update resources", "operation OPERATION_FINISHED", "after 10"]);
 }
 
 #[test]
@@ -157,11 +157,11 @@ fn no_status_is_sent_while_the_disk_is_full() {
     let message = reserve(&world, 1);
     apply(&mut world, message);
     synced(&mut world, Err("the disk is full".into()));
-    assert_eq!(world.words(), ["after 5"]);
+    assert_eq!(world.summary(), ["after 5"]);
     world.apply(Input::RetrySync);
-    assert_eq!(world.words(), ["sync"]);
+    assert_eq!(world.summary(), ["sync"]);
     synced(&mut world, Ok(()));
-    assert_eq!(world.words(), ["operation OPERATION_FINISHED", "after 10"]);
+    assert_eq!(world.summary(), ["operation OPERATION_FINISHED", "after 10"]);
 }
 
 /// The master has applied the operation speculatively, and needs the actual resources.
@@ -170,9 +170,9 @@ fn agent_reregisters_when_an_operation_fails() {
     let mut world = capable();
     let (message, version) = (reserve(&world, 100), world.workload.resource_version.clone());
     apply(&mut world, message);
-    assert_eq!(world.words(), ["sync", "reregister"]);
+    assert_eq!(world.summary(), ["sync", "reregister"]);
     synced(&mut world, Ok(()));
-    assert_eq!(world.words(), ["operation OPERATION_FAILED", "after 10"]);
+    assert_eq!(world.summary(), ["operation OPERATION_FAILED", "after 10"]);
     assert!(world.workload.checkpointed_resources().is_empty());
     assert_ne!(world.workload.resource_version, version, "operations sent in the meantime are invalidated");
 }
@@ -184,7 +184,7 @@ fn operation_with_an_outdated_resource_version_is_dropped() {
     message.resource_version_uuid.uuid = [9; 16].into();
     apply(&mut world, message);
     synced(&mut world, Ok(()));
-    assert_eq!(world.words(), ["operation OPERATION_DROPPED", "after 10"]);
+    assert_eq!(world.summary(), ["operation OPERATION_DROPPED", "after 10"]);
     assert!(world.workload.checkpointed_resources().is_empty());
 }
 
@@ -196,12 +196,12 @@ fn concurrent_operations_are_all_reported() {
     apply(&mut world, first);
     let sync = world.effects.clone();
     apply(&mut world, second);
-    assert_eq!(world.words(), [""; 0], "only one sync runs at a time");
+    assert_eq!(world.summary(), [""; 0], "only one sync runs at a time");
     world.effects = sync;
     synced(&mut world, Ok(()));
-    assert_eq!(world.words(), ["operation OPERATION_FINISHED", "after 10", "sync"]);
+    assert_eq!(world.summary(), ["operation OPERATION_FINISHED", "after 10", "sync"]);
     synced(&mut world, Ok(()));
-    assert_eq!(world.words(), ["operation OPERATION_FINISHED", "after 10"]);
+    assert_eq!(world.summary(), ["operation OPERATION_FINISHED", "after 10"]);
     assert_eq!(world.workload.total().reserved_to("web").cpus(), Some(3.0));
 }
 
@@ -234,8 +234,9 @@ fn volume_destroyed_and_recreated_during_a_sync_is_removed_in_between() {
     for (finished, next) in [(1, Some((1, 0))), (2, Some((0, 1))), (3, None)] {
         synced(&mut world, Ok(()));
         assert_eq!(removed_and_created(&world), next);
-        let ended = states(&world).into_iter().filter(|state| *state == OperationState::OperationFinished);
-        assert_eq!(ended.count(), finished);
+        let finished_operations =
+            states(&world).into_iter().filter(|state| *state == OperationState::OperationFinished);
+        assert_eq!(finished_operations.count(), finished);
         assert_eq!(world.effects.iter().any(writes_create), finished == 2);
     }
 }

@@ -13,7 +13,7 @@ use crate::{Effect, ExecutorState, Input, Link, RunKey, Subscription, Terminatio
 enum Step {
     Run(u8, u8),
     Group(u8),
-    Answer(bool),
+    Authorized(bool),
     Subscribe(u8),
     Prepared,
     Update(u8, u8, u8),
@@ -32,7 +32,7 @@ fn step() -> impl Strategy<Value = Step> {
     prop_oneof![
         4 => (0u8..5, 0u8..2).prop_map(|(task, executor)| Step::Run(task, executor)),
         1 => (0u8..5).prop_map(Step::Group),
-        5 => prop::bool::weighted(0.9).prop_map(Step::Answer),
+        5 => prop::bool::weighted(0.9).prop_map(Step::Authorized),
         3 => (0u8..2).prop_map(Step::Subscribe),
         4 => Just(Step::Prepared),
         4 => (0u8..2, 0u8..5, 0u8..3).prop_map(|(executor, task, state)| Step::Update(executor, task, state)),
@@ -50,7 +50,7 @@ fn step() -> impl Strategy<Value = Step> {
 
 /// The effects that the agent's environment has yet to complete.
 #[derive(Default)]
-struct Around {
+struct Environment {
     launches: Vec<u64>,
     prepares: Vec<(RunKey, Vec<TaskId>)>,
     annotations: Vec<Effect>,
@@ -59,8 +59,8 @@ struct Around {
     numbers: u8,
 }
 
-impl Around {
-    fn take_note(&mut self, effects: &[Effect]) {
+impl Environment {
+    fn record(&mut self, effects: &[Effect]) {
         for effect in effects {
             match effect {
                 Effect::Authorize { launch, .. } => self.launches.push(*launch),
@@ -92,7 +92,7 @@ impl Around {
                 launch_executor: None,
                 versions: Vec::new(),
             },
-            Step::Answer(yes) => {
+            Step::Authorized(yes) => {
                 let launch = self.launches.pop()?;
                 let outcome = if yes { Ok(BTreeMap::new()) } else { Err("no".to_owned()) };
                 Input::Authorized { framework: framework_id(), launch, outcome }
@@ -172,9 +172,9 @@ proptest! {
     #[test]
     fn invariants_hold_for_any_input_sequence(steps in prop::collection::vec(step(), 0..80)) {
         let mut world = registered();
-        let mut around = Around::default();
+        let mut environment = Environment::default();
         for step in steps {
-            let Some(input) = around.input(step) else { continue };
+            let Some(input) = environment.input(step) else { continue };
             // The master never reuses the ID of a live task.
             if let Input::RunTask { task, .. } = &input
                 && world.workload.framework(&framework_id()).is_some_and(|found| found.has_task(&task.task_id.value))
@@ -189,18 +189,18 @@ proptest! {
                 continue;
             }
             world.apply(input);
-            around.take_note(&world.effects);
+            environment.record(&world.effects);
             check(&world);
         }
         // Terminate all containers and acknowledge all updates.
         world.apply(Input::Registered(mesos_api::v1::AgentId { value: "S0".into() }));
-        while let Some(launch) = around.launches.pop() {
+        while let Some(launch) = environment.launches.pop() {
             world.allow(launch);
-            around.take_note(&world.effects);
+            environment.record(&world.effects);
         }
-        while let Some((_, run)) = around.containers.pop_first() {
+        while let Some((_, run)) = environment.containers.pop_first() {
             world.apply(Input::Terminated { run, termination: Ok(None) });
-            around.take_note(&world.effects);
+            environment.record(&world.effects);
         }
         let tasks: Vec<String> = (0..15).map(|number| format!("t{number}")).collect();
         for task in &tasks {

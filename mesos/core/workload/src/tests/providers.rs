@@ -62,7 +62,7 @@ fn create_of(world: &mut World, source: Resource, version: [u8; 16]) {
     })));
 }
 
-fn ended(state: OperationState) -> Input {
+fn terminal_status(state: OperationState) -> Input {
     let mut status = OperationStatus { uuid: Some(Uuid::from([3; 16])), ..OperationStatus::default() };
     status.set_state(state);
     if state == OperationState::OperationFinished {
@@ -80,7 +80,7 @@ fn disks(world: &World) -> Resources {
 #[test]
 fn provider_resources_and_disconnects_are_reported() {
     let mut world = provided();
-    let told = |world: &World| {
+    let reported = |world: &World| {
         let message = world.effects.iter().find_map(|effect| match effect {
             Effect::UpdateResources(message) => Some(message.clone()),
             _ => None,
@@ -88,23 +88,23 @@ fn provider_resources_and_disconnects_are_reported() {
         let providers = message.unwrap().resource_providers.unwrap().providers;
         providers.iter().map(|provider| provider.total_resources.len()).collect::<Vec<_>>()
     };
-    assert_eq!(told(&world), [1]);
+    assert_eq!(reported(&world), [1]);
     world.apply(Input::ProviderGone(id()));
     // The provider is still listed, but has no resources.
-    assert_eq!(told(&world), [0]);
+    assert_eq!(reported(&world), [0]);
 }
 
 #[test]
 fn disk_is_converted_once_when_the_operation_finishes() {
     let mut world = provided();
     create(&mut world);
-    assert_eq!(world.words(), ["to provider p"]);
+    assert_eq!(world.summary(), ["to provider p"]);
     assert_eq!(disks(&world), Resources::from_protos([disk("RAW", 100)]).unwrap());
     create(&mut world);
-    assert_eq!(world.words(), [""; 0], "the operation is already pending");
+    assert_eq!(world.summary(), [""; 0], "the operation is already pending");
     for _ in 0..2 {
-        world.apply(ended(OperationState::OperationFinished));
-        assert_eq!(world.words(), ["operation OPERATION_FINISHED"]);
+        world.apply(terminal_status(OperationState::OperationFinished));
+        assert_eq!(world.summary(), ["operation OPERATION_FINISHED"]);
         let expected = Resources::from_protos([disk("RAW", 60), disk("MOUNT", 40)]).unwrap();
         assert_eq!(disks(&world), expected);
     }
@@ -121,8 +121,8 @@ fn disk_is_converted_once_when_the_operation_finishes() {
 fn disk_is_unchanged_when_the_operation_fails() {
     let mut world = provided();
     create(&mut world);
-    world.apply(ended(OperationState::OperationFailed));
-    assert_eq!(world.words(), ["operation OPERATION_FAILED"]);
+    world.apply(terminal_status(OperationState::OperationFailed));
+    assert_eq!(world.summary(), ["operation OPERATION_FAILED"]);
     assert_eq!(disks(&world), Resources::from_protos([disk("RAW", 100)]).unwrap());
 }
 
@@ -130,7 +130,7 @@ fn disk_is_unchanged_when_the_operation_fails() {
 fn provider_cannot_complete_the_operation_of_another() {
     let mut world = provided();
     create(&mut world);
-    let Input::ProviderStatus(_, update) = ended(OperationState::OperationFailed) else { panic!() };
+    let Input::ProviderStatus(_, update) = terminal_status(OperationState::OperationFailed) else { panic!() };
     let status = OperationStatus { uuid: None, ..update.status.clone() };
     world.apply(Input::ProviderStatus("other".into(), Box::new(UpdateOperationStatus { status, ..*update })));
     assert!(!world.effects.iter().any(|effect| matches!(effect, Effect::OperationStatus(_))));
@@ -139,18 +139,18 @@ fn provider_cannot_complete_the_operation_of_another() {
 #[test]
 fn unknown_operations_are_dropped_or_passed_to_their_provider() {
     let mut world = provided();
-    let asked = |operation_id: Option<&str>, resource_provider_id| reconcile::Operation {
+    let requested = |operation_id: Option<&str>, resource_provider_id| reconcile::Operation {
         operation_uuid: Uuid::from([9; 16]),
         resource_provider_id,
         operation_id: operation_id.map(Into::into),
     };
-    let operations = vec![asked(None, None), asked(Some("o"), Some(id()))];
+    let operations = vec![requested(None, None), requested(Some("o"), Some(id()))];
     world.apply(Input::ReconcileOperations(ReconcileOperationsMessage { operations }));
-    assert_eq!(world.words(), ["operation OPERATION_DROPPED", "to provider p"]);
+    assert_eq!(world.summary(), ["operation OPERATION_DROPPED", "to provider p"]);
     // An operation with an ID requires an acknowledgement.
-    let operations = vec![asked(Some("o"), None)];
+    let operations = vec![requested(Some("o"), None)];
     world.apply(Input::ReconcileOperations(ReconcileOperationsMessage { operations }));
-    assert_eq!(world.words(), ["operation OPERATION_DROPPED", "after 10"]);
+    assert_eq!(world.summary(), ["operation OPERATION_DROPPED", "after 10"]);
     assert_eq!(world.workload.operations().count(), 0);
 }
 
@@ -159,7 +159,7 @@ fn operation_on_an_unavailable_disk_is_not_sent_to_the_provider() {
     let dropped = |change: fn(&mut World)| {
         let mut world = provided();
         change(&mut world);
-        assert_eq!(world.words(), ["operation OPERATION_DROPPED", "update resources"]);
+        assert_eq!(world.summary(), ["operation OPERATION_DROPPED", "update resources"]);
     };
     dropped(|world| create_of(world, disk("RAW", 40), [9; 16]));
     dropped(|world| create_of(world, disk("RAW", 101), [1; 16]));
@@ -175,25 +175,25 @@ fn removing_a_provider_marks_its_operations_gone() {
     create(&mut world);
     world.apply(Input::ProviderGone(id()));
     world.apply(Input::ProvidersRemoved(vec![id()]));
-    assert_eq!(world.words(), ["update resources", "operation OPERATION_GONE_BY_OPERATOR"]);
+    assert_eq!(world.summary(), ["update resources", "operation OPERATION_GONE_BY_OPERATOR"]);
     assert!(world.workload.providers().is_empty() && world.workload.operations().count() == 0);
     // The same applies to an operation that only the master knows.
-    let asked = reconcile::Operation {
+    let requested = reconcile::Operation {
         operation_uuid: Uuid::from([9; 16]),
         resource_provider_id: Some(id()),
         operation_id: Some("o".into()),
     };
-    world.apply(Input::ReconcileOperations(ReconcileOperationsMessage { operations: vec![asked] }));
-    assert_eq!(world.words(), ["operation OPERATION_GONE_BY_OPERATOR", "after 10"]);
+    world.apply(Input::ReconcileOperations(ReconcileOperationsMessage { operations: vec![requested] }));
+    assert_eq!(world.summary(), ["operation OPERATION_GONE_BY_OPERATOR", "after 10"]);
 }
 
 #[test]
 fn terminal_status_of_a_removed_provider_is_resent_until_acknowledged() {
     let mut world = provided();
     create(&mut world);
-    world.apply(ended(OperationState::OperationFinished));
+    world.apply(terminal_status(OperationState::OperationFinished));
     world.apply(Input::ProvidersRemoved(vec![id()]));
-    assert_eq!(world.words()[..3], ["update resources", "operation OPERATION_FINISHED", "after 10"]);
+    assert_eq!(world.summary()[..3], ["update resources", "operation OPERATION_FINISHED", "after 10"]);
     assert_eq!(world.workload.operations().count(), 1);
     world.apply(Input::AcknowledgeOperation(AcknowledgeOperationStatusMessage {
         resource_provider_id: Some(id()),

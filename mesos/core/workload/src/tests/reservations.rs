@@ -43,7 +43,7 @@ fn volume_directory_is_created_and_removed() {
     assert_eq!(world.workload.total().reserved_to("web/a").disk(), Some(100.0));
     assert_eq!(world.workload.total().disk(), Some(1000.0));
     world.apply(Input::CheckpointResources(volume()));
-    assert_eq!(world.words(), [""; 0], "nothing changes");
+    assert_eq!(world.summary(), [""; 0], "nothing changes");
     world.apply(Input::CheckpointResources(Vec::new()));
     let [Effect::SyncResources { create, remove, .. }] = &world.effects[..] else {
         panic!("{:?}", world.effects)
@@ -61,7 +61,7 @@ fn resources_that_do_not_apply_to_the_agent_are_ignored() {
     invalid[0].scalar = None;
     for resources in [large, invalid, resources("cpus:1")] {
         world.apply(Input::CheckpointResources(resources));
-        assert!(matches!(world.effects[..], [Effect::Note(_)]), "{:?}", world.effects);
+        assert!(matches!(world.effects[..], [Effect::Log(_)]), "{:?}", world.effects);
     }
 }
 
@@ -72,10 +72,10 @@ fn task_waits_for_its_volume_to_be_committed() {
     let sync = world.effects[0].clone();
     world.start(framework(false), task_with_volume());
     world.allow(1);
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
     world.effects = vec![sync];
     synced(&mut world, Ok(()));
-    assert_eq!(world.words(), ["launch e", "after 60"]);
+    assert_eq!(world.summary(), ["launch e", "after 60"]);
 }
 
 #[test]
@@ -96,11 +96,11 @@ fn failed_sync_is_retried_and_does_not_block_launches() {
     let mut world = registered();
     world.apply(Input::CheckpointResources(volume()));
     synced(&mut world, Err("the disk is full".into()));
-    assert_eq!(world.words(), ["after 5"]);
+    assert_eq!(world.summary(), ["after 5"]);
     world.run(framework(false), task("t", "e"));
-    assert_eq!(world.words(), ["launch e", "after 60"]);
+    assert_eq!(world.summary(), ["launch e", "after 60"]);
     world.apply(Input::RetrySync);
-    assert_eq!(world.words(), ["sync"]);
+    assert_eq!(world.summary(), ["sync"]);
     synced(&mut world, Ok(()));
     assert_eq!(world.workload.checkpointed_resources().len(), 1);
 }
@@ -111,10 +111,10 @@ fn latest_checkpointed_resources_take_precedence() {
     world.apply(Input::CheckpointResources(volume()));
     let sync = world.effects[0].clone();
     world.apply(Input::CheckpointResources(Vec::new()));
-    assert_eq!(world.words(), [""; 0], "only one sync runs at a time");
+    assert_eq!(world.summary(), [""; 0], "only one sync runs at a time");
     world.effects = vec![sync];
     synced(&mut world, Ok(()));
-    assert_eq!(world.words(), ["sync"]);
+    assert_eq!(world.summary(), ["sync"]);
     synced(&mut world, Ok(()));
     assert!(world.workload.checkpointed_resources().is_empty());
 }

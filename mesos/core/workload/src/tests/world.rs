@@ -124,7 +124,7 @@ impl World {
     }
 
     /// Sends a status update from an executor and completes its annotation.
-    pub(super) fn tell(&mut self, executor: &str, task: &str, state: TaskState) {
+    pub(super) fn send_update(&mut self, executor: &str, task: &str, state: TaskState) {
         let update = executor_update(task, state, 1);
         self.apply(Input::Update { update: Box::new(update), executor: executor_id(executor) });
         let annotate = self.effects.iter().find_map(|effect| match effect {
@@ -140,8 +140,8 @@ impl World {
     }
 
     /// Returns a short summary of each effect.
-    pub(super) fn words(&self) -> Vec<String> {
-        self.effects.iter().filter_map(word).collect()
+    pub(super) fn summary(&self) -> Vec<String> {
+        self.effects.iter().filter_map(summarize).collect()
     }
 
     /// Returns the task, state, reason and message of each status update effect.
@@ -159,7 +159,7 @@ impl World {
 }
 
 /// Summarizes an effect. Returns `None` for effects that tests ignore, such as metrics and logging.
-fn word(effect: &Effect) -> Option<String> {
+fn summarize(effect: &Effect) -> Option<String> {
     Some(match effect {
         Effect::Authorize { launch, .. } => format!("authorize {launch}"),
         Effect::Launch(launch) => format!("launch {}", launch.run.executor.value),
@@ -168,7 +168,7 @@ fn word(effect: &Effect) -> Option<String> {
         Effect::CheckpointFramework(_) => "checkpoint framework".to_owned(),
         Effect::Destroy(_) => "destroy".to_owned(),
         Effect::Watch(_) => "watch".to_owned(),
-        Effect::Send { event, .. } => format!("send {}", event_word(event)),
+        Effect::Send { event, .. } => format!("send {}", summarize_event(event)),
         Effect::Close(Link::Http(_)) => "close".to_owned(),
         Effect::Reregistered { .. } => "reregistered".to_owned(),
         Effect::Reconnect { .. } => "reconnect".to_owned(),
@@ -183,17 +183,17 @@ fn word(effect: &Effect) -> Option<String> {
         Effect::ToFramework { .. } => "to framework".to_owned(),
         Effect::After(wait, _) => format!("after {}", wait.as_secs()),
         Effect::Collect(garbage) => format!("collect {}", garbage.len()),
-        Effect::Seal(_) => "seal".to_owned(),
+        Effect::MarkCompleted(_) => "seal".to_owned(),
         Effect::SyncResources { .. } => "sync".to_owned(),
-        Effect::Fatal(_) => "fatal".to_owned(),
+        Effect::Exit(_) => "exit".to_owned(),
         Effect::Finished => "finished".to_owned(),
         Effect::UpdateResources(_) => "update resources".to_owned(),
-        Effect::RegisterAnew => "reregister".to_owned(),
+        Effect::Reregister => "reregister".to_owned(),
         Effect::OperationStatus(update) => {
             format!("operation {}", update.status.state().as_str_name())
         }
         Effect::ToProvider(id, _) => format!("to provider {}", id.value),
-        Effect::Close(_) | Effect::Attach { .. } | Effect::Count(_) | Effect::Note(_) => return None,
+        Effect::Close(_) | Effect::Attach { .. } | Effect::Count(_) | Effect::Log(_) => return None,
     })
 }
 
@@ -201,7 +201,7 @@ fn ids(tasks: &[TaskId]) -> String {
     tasks.iter().map(|id| id.value.as_str()).collect::<Vec<_>>().join("+")
 }
 
-fn event_word(event: &executor::Event) -> String {
+fn summarize_event(event: &executor::Event) -> String {
     let kind = event.r#type().as_str_name();
     if let Some(launch) = &event.launch {
         return format!("{kind} {}", launch.task.task_id.value);

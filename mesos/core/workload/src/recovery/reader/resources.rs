@@ -10,8 +10,8 @@ use mesos_api::v1::Resource;
 use mesos_resources::Resources;
 use mesos_updates::record;
 
-use super::{Reader, RecoveryError, not_understood, readable};
-use crate::recovery::FoundResources;
+use super::{Reader, RecoveryError, decode_error_message, readable};
+use crate::recovery::CheckpointedResources;
 use crate::{records, volume_changes};
 
 const WHAT: &str = "checkpointed resources";
@@ -23,23 +23,23 @@ enum Content {
     /// The file has no intact backup copy.
     Unconfirmed(Resources),
     /// The file is corrupt. `saved` holds the resources that could be salvaged.
-    Damaged { saved: Resources, reason: String },
+    Corrupt { saved: Resources, reason: String },
 }
 
 impl Reader<'_> {
-    pub(super) fn resources(&mut self) -> Result<FoundResources, RecoveryError> {
+    pub(super) fn resources(&mut self) -> Result<CheckpointedResources, RecoveryError> {
         let path = self.layout.resources_info();
         let info = match self.content(&path) {
             None => Resources::new(),
             Some(Content::Confirmed(info) | Content::Unconfirmed(info)) => info,
-            Some(Content::Damaged { saved, reason }) => {
+            Some(Content::Corrupt { saved, reason }) => {
                 let reason =
                     format!("{reason}. Restore the file, or use --no-strict to continue with '{saved}'");
                 self.tolerate::<()>(WHAT, &path, reason)?;
                 saved
             }
         };
-        Ok(FoundResources { target: self.target(&info)?, info })
+        Ok(CheckpointedResources { target: self.target(&info)?, info })
     }
 
     fn target(&mut self, info: &Resources) -> Result<Option<Resources>, RecoveryError> {
@@ -56,7 +56,7 @@ impl Reader<'_> {
                      verify that the file is complete"
                 )
             }
-            Some(Content::Damaged { reason, .. }) => reason,
+            Some(Content::Corrupt { reason, .. }) => reason,
         };
         self.tolerate(
             WHAT,
@@ -68,7 +68,7 @@ impl Reader<'_> {
     fn content(&self, path: &Path) -> Option<Content> {
         let bytes = match self.disk.read(path) {
             Ok(bytes) => bytes?,
-            Err(reason) => return Some(Content::Damaged { saved: Resources::new(), reason }),
+            Err(reason) => return Some(Content::Corrupt { saved: Resources::new(), reason }),
         };
         let copy_path = records::copy_path(path);
         let framed = self.disk.read(&copy_path).ok().flatten().unwrap_or_default();
@@ -82,10 +82,10 @@ impl Reader<'_> {
                  used this directory since it was written)",
                 copy_path.display()
             );
-            return Some(Content::Damaged { saved, reason });
+            return Some(Content::Corrupt { saved, reason });
         }
         Some(match decode(&bytes) {
-            (saved, Some(reason)) => Content::Damaged { saved, reason },
+            (saved, Some(reason)) => Content::Corrupt { saved, reason },
             (resources, None) if copy.is_some() => Content::Confirmed(resources),
             (resources, None) => Content::Unconfirmed(resources),
         })
@@ -95,11 +95,11 @@ impl Reader<'_> {
 /// Returns the decodable resources and the error in the remainder, if any. An empty file means that there are
 /// no reservations.
 fn decode(bytes: &[u8]) -> (Resources, Option<String>) {
-    let (list, complete, damage) = readable::<Resource>(bytes);
+    let (list, complete, corruption) = readable::<Resource>(bytes);
     let cut =
         (complete < bytes.len()).then(|| format!("the file is truncated in the record at byte {complete}"));
     match Resources::from_protos(list) {
-        Ok(resources) => (resources, damage.as_ref().map(not_understood).or(cut)),
+        Ok(resources) => (resources, corruption.as_ref().map(decode_error_message).or(cut)),
         Err(error) => (Resources::new(), Some(error.to_string())),
     }
 }

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use mesos_api::internal::StatusUpdateRecord;
 use mesos_api::protobuf;
 
-use super::{Reader, RecoveryError, damaged, not_understood, readable};
+use super::{Reader, RecoveryError, corruption_message, decode_error_message, readable};
 
 const WHAT: &str = "status updates";
 
@@ -15,22 +15,22 @@ impl Reader<'_> {
         let Some(bytes) = self.bytes(WHAT, &path)? else { return Ok(Vec::new()) };
         let (records, complete, error) = readable(&bytes);
         let Some(rest) = bytes.get(complete..).filter(|rest| !rest.is_empty()) else { return Ok(records) };
-        let damage = match error {
+        let corruption = match error {
             // After a power failure, a file's new length may be on disk without its new content.
             _ if self.found.rebooted && rest.iter().all(|byte| *byte == 0) => None,
-            Some(error) => Some(not_understood(&error)),
-            None if rest.get(4..).and_then(leading_record).is_some() => Some(damaged(&format!(
+            Some(error) => Some(decode_error_message(&error)),
+            None if rest.get(4..).and_then(leading_record).is_some() => Some(corruption_message(&format!(
                 "the record at byte {complete} is complete, but its length prefix is wrong"
             ))),
-            None if complete == 0 && self.found.written_whole => {
-                Some(damaged("the file is truncated in its first record"))
+            None if complete == 0 && self.found.written_atomically => {
+                Some(corruption_message("the file is truncated in its first record"))
             }
             None => None,
         };
-        if let Some(reason) = damage {
+        if let Some(reason) = corruption {
             self.tolerate::<()>(WHAT, &path, reason)?;
         }
-        self.found.notes.push(format!("truncating the last {} bytes of '{}'", rest.len(), path.display()));
+        self.found.warnings.push(format!("truncating the last {} bytes of '{}'", rest.len(), path.display()));
         // Records appended after the partial one could never be read.
         self.found.truncate.push((path, complete as u64));
         Ok(records)

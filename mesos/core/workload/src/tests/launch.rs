@@ -18,17 +18,17 @@ fn launch_of(world: &World) -> &Launch {
 fn task_is_delivered_to_its_executor_and_updates_are_forwarded() {
     let mut world = registered();
     world.start(framework(false), task("t", "e"));
-    assert_eq!(world.words(), ["authorize 1"]);
+    assert_eq!(world.summary(), ["authorize 1"]);
     world.allow(1);
-    assert_eq!(world.words(), ["launch e", "after 60"]);
+    assert_eq!(world.summary(), ["launch e", "after 60"]);
     world.subscribe("e");
-    assert_eq!(world.words(), ["send SUBSCRIBED", "prepare t"]);
+    assert_eq!(world.summary(), ["send SUBSCRIBED", "prepare t"]);
     world.prepared();
-    assert_eq!(world.words(), ["send LAUNCH t"]);
-    world.tell("e", "t", TaskRunning);
-    assert_eq!(world.words(), ["update t TASK_RUNNING"]);
-    world.tell("e", "t", TaskFinished);
-    assert_eq!(world.words(), ["update t TASK_FINISHED"]);
+    assert_eq!(world.summary(), ["send LAUNCH t"]);
+    world.send_update("e", "t", TaskRunning);
+    assert_eq!(world.summary(), ["update t TASK_RUNNING"]);
+    world.send_update("e", "t", TaskFinished);
+    assert_eq!(world.summary(), ["update t TASK_FINISHED"]);
     let Some(Effect::Update { shrink: Some((_, left)), .. }) = world.effects.last() else {
         panic!("{:?}", world.effects)
     };
@@ -61,8 +61,8 @@ fn checkpoints_are_written_before_the_container_starts() {
     assert_eq!(launch.environment["MESOS_CHECKPOINT"], "1");
     world.subscribe("e");
     world.prepared();
-    world.tell("e", "t", TaskRunning);
-    assert_eq!(world.words(), ["keep t TASK_RUNNING"]);
+    world.send_update("e", "t", TaskRunning);
+    assert_eq!(world.summary(), ["keep t TASK_RUNNING"]);
 }
 
 #[test]
@@ -93,13 +93,13 @@ fn tasks_start_in_order_regardless_of_authorization_order() {
     }
     world.allow(3);
     world.allow(2);
-    assert_eq!(world.words(), [""; 0], "the first task is not authorized yet");
+    assert_eq!(world.summary(), [""; 0], "the first task is not authorized yet");
     world.allow(1);
-    assert_eq!(world.words(), ["launch e", "after 60"]);
+    assert_eq!(world.summary(), ["launch e", "after 60"]);
     world.subscribe("e");
-    assert_eq!(world.words(), ["send SUBSCRIBED", "prepare a+b+c"]);
+    assert_eq!(world.summary(), ["send SUBSCRIBED", "prepare a+b+c"]);
     world.prepared();
-    assert_eq!(world.words(), ["send LAUNCH a", "send LAUNCH b", "send LAUNCH c"]);
+    assert_eq!(world.summary(), ["send LAUNCH a", "send LAUNCH b", "send LAUNCH c"]);
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn task_group_is_delivered_in_one_event() {
     world.allow(1);
     world.subscribe("e");
     world.prepared();
-    assert_eq!(world.words(), ["send LAUNCH_GROUP a+b"]);
+    assert_eq!(world.summary(), ["send LAUNCH_GROUP a+b"]);
 }
 
 /// A running executor receives more tasks only after its container's resources are updated.
@@ -117,9 +117,9 @@ fn task_group_is_delivered_in_one_event() {
 fn mesos_998() {
     let mut world = World::running(framework(true), task("a", "e"));
     world.run(framework(true), task("b", "e"));
-    assert_eq!(world.words(), ["prepare b"]);
+    assert_eq!(world.summary(), ["prepare b"]);
     world.prepared();
-    assert_eq!(world.words(), ["send LAUNCH b"]);
+    assert_eq!(world.summary(), ["send LAUNCH b"]);
 }
 
 #[test]
@@ -127,7 +127,7 @@ fn tasks_for_an_unregistered_executor_are_checkpointed_and_queued() {
     let mut world = registered();
     world.run(framework(true), task("a", "e"));
     world.run(framework(true), task("b", "e"));
-    assert_eq!(world.words(), ["checkpoint b"]);
+    assert_eq!(world.summary(), ["checkpoint b"]);
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn unauthorized_tasks_get_task_error() {
     let outcome = Err("not you".to_owned());
     world.apply(Input::Authorized { framework: framework_id(), launch: 1, outcome });
     assert_eq!(world.updates(), [("t".into(), TaskError, Some(Reason::TaskUnauthorized), "not you".into())]);
-    assert_eq!(world.words(), ["update t TASK_ERROR", "close streams", "collect 1"]);
+    assert_eq!(world.summary(), ["update t TASK_ERROR", "close streams", "collect 1"]);
     world.start_group(&["a", "b"]);
     let outcome = Err("not you".to_owned());
     world.apply(Input::Authorized { framework: framework_id(), launch: 2, outcome });
@@ -152,8 +152,8 @@ fn malformed_launches_are_ignored() {
         let mut task = task("t", "e");
         change(&mut task);
         world.start(framework(false), task);
-        assert_eq!(world.words(), [""; 0]);
-        assert!(matches!(world.effects[..], [Effect::Note(_)]));
+        assert_eq!(world.summary(), [""; 0]);
+        assert!(matches!(world.effects[..], [Effect::Log(_)]));
     };
     check(|task| task.executor = None);
     check(|task| task.command = Some(Default::default()));
@@ -179,7 +179,7 @@ fn agent_fills_in_the_allocation_role_for_old_masters() {
     let mut task = task("t", "e");
     task.resources.iter_mut().for_each(|resource| resource.allocation_info = None);
     world.start(framework(false), task);
-    assert_eq!(world.words(), ["authorize 1"]);
+    assert_eq!(world.summary(), ["authorize 1"]);
     assert_eq!(world.workload.used().allocations().map(|(role, _)| role).collect::<Vec<_>>(), ["*"]);
 }
 
@@ -201,7 +201,7 @@ fn task_checkpoint_failure_drops_the_task_but_keeps_the_executor() {
     let (run, tasks) = (world.run_key("e"), vec![super::world::task_id("b")]);
     let outcome = Err(PrepareError::Checkpoint("the disk is full".into()));
     world.apply(Input::Prepared { run, tasks, outcome });
-    assert_eq!(world.words(), ["update b TASK_LOST"]);
+    assert_eq!(world.summary(), ["update b TASK_LOST"]);
     assert!(world.updates()[0].3.contains("the disk is full"));
 }
 
@@ -211,7 +211,7 @@ fn container_is_destroyed_if_its_resource_update_fails() {
     let run = world.run_key("e");
     let outcome = Err(PrepareError::Update("no more".into()));
     world.apply(Input::Prepared { run: run.clone(), tasks: Vec::new(), outcome });
-    assert_eq!(world.words(), ["destroy"]);
+    assert_eq!(world.summary(), ["destroy"]);
     world.apply(Input::Terminated { run, termination: Ok(Some(Default::default())) });
     let message = "Failed to update resources for container: no more";
     let expected = ("a".into(), TaskGone, Some(Reason::ContainerUpdateFailed), message.into());
@@ -222,12 +222,12 @@ fn container_is_destroyed_if_its_resource_update_fails() {
 fn recovering_or_terminating_agent_ignores_tasks() {
     let mut world = super::world::fresh();
     world.start(framework(false), task("t", "e"));
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
     let mut world = registered();
     world.apply(Input::Shutdown);
-    assert_eq!(world.words(), ["finished"]);
+    assert_eq!(world.summary(), ["finished"]);
     world.start(framework(false), task("t", "e"));
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
     assert_eq!(world.workload.phase(), Phase::Terminating);
 }
 
@@ -237,7 +237,7 @@ fn second_subscription_replaces_the_first() {
     let kind = Subscription::Subscribe { tasks: vec![task("t", "e")], updates: Vec::new() };
     let (framework, executor) = (framework_id(), executor_id("e"));
     world.apply(Input::Subscribe { framework, executor, link: Link::Http(2), kind });
-    assert_eq!(world.words(), ["close", "send SUBSCRIBED", "prepare "]);
+    assert_eq!(world.summary(), ["close", "send SUBSCRIBED", "prepare "]);
     let (framework, executor) = (framework_id(), executor_id("e"));
     world.apply(Input::Unsubscribed { framework, executor, link: Link::Http(1) });
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
@@ -255,7 +255,7 @@ fn tasks_for_a_disconnected_executor_wait_until_it_resubscribes() {
     });
     world.run(framework(false), task("b", "e"));
     world.prepared();
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
     let kind = Subscription::Subscribe { tasks: vec![task("a", "e")], updates: Vec::new() };
     world.apply(Input::Subscribe {
         framework: framework_id,
@@ -263,9 +263,9 @@ fn tasks_for_a_disconnected_executor_wait_until_it_resubscribes() {
         link: Link::Http(2),
         kind,
     });
-    assert_eq!(world.words(), ["send SUBSCRIBED", "prepare b"]);
+    assert_eq!(world.summary(), ["send SUBSCRIBED", "prepare b"]);
     world.prepared();
-    assert_eq!(world.words(), ["send LAUNCH b"]);
+    assert_eq!(world.summary(), ["send LAUNCH b"]);
 }
 
 #[test]
@@ -278,7 +278,7 @@ fn unexpected_executor_is_shut_down() {
             link: Link::Http(9),
             kind,
         });
-        assert_eq!(world.words(), ["send SHUTDOWN", "close"]);
+        assert_eq!(world.summary(), ["send SHUTDOWN", "close"]);
     };
     let subscribe = || Subscription::Subscribe { tasks: Vec::new(), updates: Vec::new() };
     check(&mut world, "G", "e", subscribe());
@@ -302,7 +302,7 @@ fn master_is_notified_if_an_expected_executor_is_not_launched() {
     });
     let outcome = Err("no".to_owned());
     world.apply(Input::Authorized { framework: framework_id(), launch: 1, outcome });
-    assert_eq!(world.words(), ["update t TASK_ERROR", "exited e -1", "close streams", "collect 1"]);
+    assert_eq!(world.summary(), ["update t TASK_ERROR", "exited e -1", "close streams", "collect 1"]);
 }
 
 #[test]

@@ -6,32 +6,32 @@ use mesos_agent::{AgentFlags, StartError};
 use mesos_api::v1::{TaskState, executor::event::Type, task_status::Reason};
 
 use crate::fixture::{
-    Executor, Fixture, agent_pid, framework, paused, processes_with, run, run_task, status, task, tell,
-    tests, until,
+    Executor, Fixture, agent_pid, framework, paused, processes_with, run, run_task, send_update, status,
+    task, tests, until,
 };
-use crate::master::Heard;
+use crate::master::Received;
 
 tests![
-    executor_lives_through_a_crash_and_no_update_is_lost,
-    executor_that_does_not_come_back_is_destroyed,
+    executor_survives_an_agent_crash_and_no_update_is_lost,
+    executor_that_does_not_reregister_is_destroyed,
     framework_without_checkpoint_loses_its_executors,
-    executor_that_died_meanwhile_is_noticed,
+    executor_that_died_during_the_restart_is_detected,
     changed_agent_does_not_start,
-    added_resources_are_taken_with_the_additive_policy,
-    clean_up_ends_executors_and_then_the_agent,
-    damaged_agent_info_ends_a_strict_start,
+    additive_policy_accepts_added_resources,
+    cleanup_shuts_down_executors_and_then_the_agent,
+    corrupt_agent_info_fails_strict_recovery,
     reservations_and_volumes_are_kept,
-    volume_outlives_a_target_that_has_lost_it,
+    volume_survives_a_truncated_target_file,
 ];
 
 /// Starts an agent with a running task, then crashes the agent.
 async fn crashed(fixture: &mut Fixture, checkpoint: bool) -> Executor {
     let agent = fixture.registered().await;
-    fixture.master.say(&agent_pid(&agent), run_task(framework(checkpoint), task("t", "e")));
+    fixture.master.send(&agent_pid(&agent), run_task(framework(checkpoint), task("t", "e")));
     let mut executor = Executor::subscribe(fixture, "e").await;
     assert_eq!(executor.kind().await, Some(Type::Subscribed));
     assert_eq!(executor.kind().await, Some(Type::Launch));
-    tell(fixture, "e", "t", "TASK_RUNNING", 1).await;
+    send_update(fixture, "e", "t", "TASK_RUNNING", 1).await;
     assert_eq!(executor.kind().await, Some(Type::Acknowledged));
     fixture.crash().await;
     executor
@@ -39,13 +39,13 @@ async fn crashed(fixture: &mut Fixture, checkpoint: bool) -> Executor {
 
 pub(crate) async fn reregistered(fixture: &mut Fixture) -> mesos_api::internal::ReregisterSlaveMessage {
     loop {
-        if let (_, Heard::Reregister(message)) = fixture.master.register().await {
+        if let (_, Received::Reregister(message)) = fixture.master.register().await {
             return message;
         }
     }
 }
 
-fn executor_lives_through_a_crash_and_no_update_is_lost() {
+fn executor_survives_an_agent_crash_and_no_update_is_lost() {
     run(|mut fixture| async move {
         crashed(&mut fixture, true).await;
         let agent = fixture.agent(fixture.flags()).await;
@@ -54,7 +54,7 @@ fn executor_lives_through_a_crash_and_no_update_is_lost() {
         let mut executor = Executor::subscribe_with(&fixture, "e", &unacknowledged).await;
         assert_eq!(executor.kind().await, Some(Type::Subscribed));
         assert_eq!(executor.kind().await, Some(Type::Acknowledged));
-        while let Ok(before) = fixture.master.heard.try_recv() {
+        while let Ok(before) = fixture.master.received.try_recv() {
             drop(before);
         }
         let message = reregistered(&mut fixture).await;
@@ -69,7 +69,7 @@ fn executor_lives_through_a_crash_and_no_update_is_lost() {
     });
 }
 
-fn executor_that_does_not_come_back_is_destroyed() {
+fn executor_that_does_not_reregister_is_destroyed() {
     run(|mut fixture| async move {
         crashed(&mut fixture, true).await;
         let flags =
@@ -97,7 +97,7 @@ fn framework_without_checkpoint_loses_its_executors() {
     });
 }
 
-fn executor_that_died_meanwhile_is_noticed() {
+fn executor_that_died_during_the_restart_is_detected() {
     run(|mut fixture| async move {
         crashed(&mut fixture, true).await;
         let pid = std::fs::read_to_string(fixture.run_meta("e").join("pids/forked.pid")).unwrap();
@@ -135,7 +135,7 @@ fn changed_agent_does_not_start() {
     });
 }
 
-fn added_resources_are_taken_with_the_additive_policy() {
+fn additive_policy_accepts_added_resources() {
     run(|mut fixture| async move {
         fixture.registered().await;
         until(|| fixture.work_dir().join("meta/slaves/latest").exists()).await;
@@ -153,7 +153,7 @@ fn added_resources_are_taken_with_the_additive_policy() {
     });
 }
 
-fn clean_up_ends_executors_and_then_the_agent() {
+fn cleanup_shuts_down_executors_and_then_the_agent() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         crashed(&mut fixture, true).await;
@@ -163,13 +163,13 @@ fn clean_up_ends_executors_and_then_the_agent() {
         fixture.clock.advance(Duration::from_secs(5)).await;
         fixture.clock.resume();
         agent.finished().await.unwrap();
-        while let Ok((_, heard)) = fixture.master.heard.try_recv() {
-            assert!(!matches!(heard, Heard::Reregister(_)), "the agent must not reregister");
+        while let Ok((_, received)) = fixture.master.received.try_recv() {
+            assert!(!matches!(received, Received::Reregister(_)), "the agent must not reregister");
         }
     });
 }
 
-fn damaged_agent_info_ends_a_strict_start() {
+fn corrupt_agent_info_fails_strict_recovery() {
     run(|mut fixture| async move {
         fixture.registered().await;
         let info = fixture.work_dir().join("meta/slaves/S0/slave.info");
@@ -198,7 +198,7 @@ fn reservations_and_volumes_are_kept() {
         let agent = fixture.registered().await;
         let resources = vec![mesos_api::json::from_slice(VOLUME.as_bytes()).unwrap()];
         let message = mesos_api::internal::CheckpointResourcesMessage { resources: resources.clone() };
-        fixture.master.say(&agent_pid(&agent), message);
+        fixture.master.send(&agent_pid(&agent), message);
         let meta = fixture.work_dir().join("meta/resources");
         until(|| meta.join("resources.info").exists()).await;
         assert!(fixture.work_dir().join("volumes/roles/web/v").is_dir());
@@ -212,12 +212,12 @@ fn reservations_and_volumes_are_kept() {
     });
 }
 
-fn volume_outlives_a_target_that_has_lost_it() {
+fn volume_survives_a_truncated_target_file() {
     run(|mut fixture| async move {
         let agent = fixture.registered().await;
         let resources = vec![mesos_api::json::from_slice(VOLUME.as_bytes()).unwrap()];
         let message = mesos_api::internal::CheckpointResourcesMessage { resources: resources.clone() };
-        fixture.master.say(&agent_pid(&agent), message);
+        fixture.master.send(&agent_pid(&agent), message);
         let meta = fixture.work_dir().join("meta/resources");
         until(|| meta.join("resources.info.copy").exists()).await;
         fixture.crash().await;

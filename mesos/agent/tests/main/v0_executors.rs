@@ -13,12 +13,12 @@ use mesos_api::v1::{AgentId, ExecutorId, FrameworkId, TaskId, TaskState, TaskSta
 use tokio::sync::mpsc;
 
 use crate::fixture::{Fixture, agent_pid, framework, run, run_task, task, tests};
-use crate::master::Heard;
+use crate::master::Received;
 
-tests![old_executor_runs_a_task, old_executor_comes_back_after_a_crash];
+tests![v0_executor_runs_a_task, v0_executor_reregisters_after_an_agent_crash];
 
 #[derive(Debug, PartialEq, Clone)]
-enum Told {
+enum FromAgent {
     Registered,
     Reregistered,
     Reconnect(Upid),
@@ -28,54 +28,54 @@ enum Told {
     Shutdown,
 }
 
-struct OldExecutor {
-    tell: mpsc::UnboundedSender<Told>,
+struct V0Executor {
+    sender: mpsc::UnboundedSender<FromAgent>,
 }
 
-impl Process for OldExecutor {
+impl Process for V0Executor {
     const ID_PREFIX: &'static str = "executor";
 
     fn initialize(&mut self, cx: &mut Context<Self>) {
         fn on<M: WireMessage>(
-            cx: &mut Context<OldExecutor>,
-            told: impl Fn(&Upid, M) -> Told + Send + Sync + 'static,
+            cx: &mut Context<V0Executor>,
+            received: impl Fn(&Upid, M) -> FromAgent + Send + Sync + 'static,
         ) {
-            cx.install(move |executor: &mut OldExecutor, _cx, from, message: M| {
-                let _ = executor.tell.send(told(from, message));
+            cx.install(move |executor: &mut V0Executor, _cx, from, message: M| {
+                let _ = executor.sender.send(received(from, message));
             });
         }
-        on(cx, |_, _: ExecutorRegisteredMessage| Told::Registered);
-        on(cx, |_, _: ExecutorReregisteredMessage| Told::Reregistered);
-        on(cx, |from, _: ReconnectExecutorMessage| Told::Reconnect(from.clone()));
-        on(cx, |_, message: RunTaskMessage| Told::Run(message.task.task_id.value));
-        on(cx, |_, message: KillTaskMessage| Told::Kill(message.task_id.value));
-        on(cx, |_, message: StatusUpdateAcknowledgementMessage| Told::Acknowledged(message.uuid));
-        on(cx, |_, _: ShutdownExecutorMessage| Told::Shutdown);
+        on(cx, |_, _: ExecutorRegisteredMessage| FromAgent::Registered);
+        on(cx, |_, _: ExecutorReregisteredMessage| FromAgent::Reregistered);
+        on(cx, |from, _: ReconnectExecutorMessage| FromAgent::Reconnect(from.clone()));
+        on(cx, |_, message: RunTaskMessage| FromAgent::Run(message.task.task_id.value));
+        on(cx, |_, message: KillTaskMessage| FromAgent::Kill(message.task_id.value));
+        on(cx, |_, message: StatusUpdateAcknowledgementMessage| FromAgent::Acknowledged(message.uuid));
+        on(cx, |_, _: ShutdownExecutorMessage| FromAgent::Shutdown);
     }
 }
 
-struct Old {
-    pid: Pid<OldExecutor>,
-    told: mpsc::UnboundedReceiver<Told>,
+struct ExecutorHandle {
+    pid: Pid<V0Executor>,
+    received: mpsc::UnboundedReceiver<FromAgent>,
 }
 
 fn framework_id() -> FrameworkId {
     FrameworkId { value: "F".into() }
 }
 
-impl Old {
+impl ExecutorHandle {
     fn start(node: &Node) -> Self {
-        let (tell, told) = mpsc::unbounded_channel();
-        Old { pid: node.spawn(OldExecutor { tell }), told }
+        let (sender, received) = mpsc::unbounded_channel();
+        ExecutorHandle { pid: node.spawn(V0Executor { sender }), received }
     }
 
-    fn say<M: WireMessage + Sync>(&self, agent: &Upid, message: M) {
+    fn send<M: WireMessage + Sync>(&self, agent: &Upid, message: M) {
         let agent = agent.clone();
         self.pid.tell(move |_executor, cx| cx.send(&agent, &message));
     }
 
-    async fn next(&mut self) -> Told {
-        self.told.recv().await.unwrap()
+    async fn next(&mut self) -> FromAgent {
+        self.received.recv().await.unwrap()
     }
 
     fn update(&self, agent: &Upid, state: TaskState, number: u8) {
@@ -93,36 +93,40 @@ impl Old {
             uuid: Some(vec![number; 16]),
             ..StatusUpdate::default()
         };
-        self.say(agent, StatusUpdateMessage { update, pid: Some(self.pid.upid().to_string()) });
+        self.send(agent, StatusUpdateMessage { update, pid: Some(self.pid.upid().to_string()) });
     }
 }
 
 /// Starts an agent with a registered v0 executor.
-async fn started(fixture: &mut Fixture, node: &Node, checkpoint: bool) -> (mesos_agent::Agent, Old) {
+async fn started(
+    fixture: &mut Fixture,
+    node: &Node,
+    checkpoint: bool,
+) -> (mesos_agent::Agent, ExecutorHandle) {
     let agent = fixture.registered().await;
     let pid = agent_pid(&agent);
-    fixture.master.say(&pid, run_task(framework(checkpoint), task("t", "e")));
-    let mut old = Old::start(node);
+    fixture.master.send(&pid, run_task(framework(checkpoint), task("t", "e")));
+    let mut v0_executor = ExecutorHandle::start(node);
     loop {
         let executor_id = ExecutorId { value: "e".into() };
-        old.say(&pid, RegisterExecutorMessage { framework_id: framework_id(), executor_id });
+        v0_executor.send(&pid, RegisterExecutorMessage { framework_id: framework_id(), executor_id });
         // An executor that the agent does not know yet is shut down, so retry.
-        if old.next().await == Told::Registered {
+        if v0_executor.next().await == FromAgent::Registered {
             break;
         }
         tokio::time::sleep(Duration::from_millis(2)).await;
     }
-    assert_eq!(old.next().await, Told::Run("t".into()));
-    (agent, old)
+    assert_eq!(v0_executor.next().await, FromAgent::Run("t".into()));
+    (agent, v0_executor)
 }
 
-fn old_executor_runs_a_task() {
+fn v0_executor_runs_a_task() {
     run(|mut fixture| async move {
         let node = Node::builder().start().await.unwrap();
-        let (agent, mut old) = started(&mut fixture, &node, false).await;
+        let (agent, mut v0_executor) = started(&mut fixture, &node, false).await;
         let pid = agent_pid(&agent);
-        old.update(&pid, TaskState::TaskRunning, 1);
-        assert_eq!(old.next().await, Told::Acknowledged(vec![1; 16]));
+        v0_executor.update(&pid, TaskState::TaskRunning, 1);
+        assert_eq!(v0_executor.next().await, FromAgent::Acknowledged(vec![1; 16]));
         let update = fixture.master.update().await;
         assert_eq!(update.status.executor_id.as_ref().unwrap().value, "e");
         fixture.master.acknowledge(&pid, &update);
@@ -131,38 +135,38 @@ fn old_executor_runs_a_task() {
             task_id: TaskId { value: "t".into() },
             kill_policy: None,
         };
-        fixture.master.say(&pid, kill);
-        assert_eq!(old.next().await, Told::Kill("t".into()));
-        old.update(&pid, TaskState::TaskKilled, 2);
-        assert_eq!(old.next().await, Told::Acknowledged(vec![2; 16]));
+        fixture.master.send(&pid, kill);
+        assert_eq!(v0_executor.next().await, FromAgent::Kill("t".into()));
+        v0_executor.update(&pid, TaskState::TaskKilled, 2);
+        assert_eq!(v0_executor.next().await, FromAgent::Acknowledged(vec![2; 16]));
         assert_eq!(fixture.master.update().await.status.state(), TaskState::TaskKilled);
         agent.stop().await;
         node.shutdown().await;
     });
 }
 
-fn old_executor_comes_back_after_a_crash() {
+fn v0_executor_reregisters_after_an_agent_crash() {
     run(|mut fixture| async move {
         let node = Node::builder().start().await.unwrap();
-        let (agent, mut old) = started(&mut fixture, &node, true).await;
+        let (agent, mut v0_executor) = started(&mut fixture, &node, true).await;
         let pid = agent_pid(&agent);
-        old.update(&pid, TaskState::TaskRunning, 1);
-        assert_eq!(old.next().await, Told::Acknowledged(vec![1; 16]));
+        v0_executor.update(&pid, TaskState::TaskRunning, 1);
+        assert_eq!(v0_executor.next().await, FromAgent::Acknowledged(vec![1; 16]));
         fixture.crash().await;
         let flags =
             AgentFlags { executor_reregistration_timeout: Duration::from_secs(10), ..fixture.flags() };
         let agent = fixture.agent(flags).await;
-        let Told::Reconnect(pid) = old.next().await else {
+        let FromAgent::Reconnect(pid) = v0_executor.next().await else {
             panic!("the executor was not asked to reconnect")
         };
         let executor_id = ExecutorId { value: "e".into() };
         let (tasks, updates) = (Vec::new(), Vec::new());
-        old.say(
+        v0_executor.send(
             &pid,
             ReregisterExecutorMessage { executor_id, framework_id: framework_id(), tasks, updates },
         );
-        assert_eq!(old.next().await, Told::Reregistered);
-        while !matches!(fixture.master.register().await, (_, Heard::Reregister(_))) {}
+        assert_eq!(v0_executor.next().await, FromAgent::Reregistered);
+        while !matches!(fixture.master.register().await, (_, Received::Reregister(_))) {}
         let update = fixture.master.update().await;
         assert_eq!(update.uuid, Some(vec![1; 16]), "the unacknowledged update is resent");
         agent.stop().await;

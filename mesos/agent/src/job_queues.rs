@@ -5,18 +5,18 @@ use std::hash::Hash;
 ///
 /// This type only tracks the order. The owner runs the jobs and reports when each one finishes.
 #[derive(Debug)]
-pub(crate) struct Serial<K, J> {
+pub(crate) struct JobQueues<K, J> {
     /// The queued jobs of each key. A key is present while one of its jobs is running.
     waiting: HashMap<K, VecDeque<J>>,
 }
 
-impl<K, J> Default for Serial<K, J> {
+impl<K, J> Default for JobQueues<K, J> {
     fn default() -> Self {
-        Serial { waiting: HashMap::new() }
+        JobQueues { waiting: HashMap::new() }
     }
 }
 
-impl<K: Eq + Hash, J> Serial<K, J> {
+impl<K: Eq + Hash, J> JobQueues<K, J> {
     /// Submits a job. Returns the job if it can run immediately, and queues it otherwise.
     pub(crate) fn begin(&mut self, key: K, job: J) -> Option<J> {
         match self.waiting.get_mut(&key) {
@@ -32,7 +32,7 @@ impl<K: Eq + Hash, J> Serial<K, J> {
     }
 
     /// Marks the running job of `key` as finished, and returns the next job, if any.
-    pub(crate) fn ended(&mut self, key: &K) -> Option<J> {
+    pub(crate) fn finish(&mut self, key: &K) -> Option<J> {
         let next = self.waiting.get_mut(key).and_then(VecDeque::pop_front);
         if next.is_none() {
             self.waiting.remove(key);
@@ -47,15 +47,15 @@ mod tests {
 
     #[test]
     fn jobs_with_the_same_key_run_in_order() {
-        let mut serial = Serial::default();
-        assert_eq!(serial.begin("a", 1), Some(1));
-        assert_eq!(serial.begin("a", 2), None);
-        assert_eq!(serial.begin("b", 3), Some(3));
-        assert_eq!(serial.begin("a", 4), None);
-        assert_eq!(serial.ended(&"a"), Some(2));
-        assert_eq!(serial.ended(&"b"), None);
-        assert_eq!(serial.ended(&"a"), Some(4));
-        assert_eq!(serial.ended(&"a"), None);
-        assert_eq!(serial.begin("a", 5), Some(5));
+        let mut queues = JobQueues::default();
+        assert_eq!(queues.begin("a", 1), Some(1));
+        assert_eq!(queues.begin("a", 2), None);
+        assert_eq!(queues.begin("b", 3), Some(3));
+        assert_eq!(queues.begin("a", 4), None);
+        assert_eq!(queues.finish(&"a"), Some(2));
+        assert_eq!(queues.finish(&"b"), None);
+        assert_eq!(queues.finish(&"a"), Some(4));
+        assert_eq!(queues.finish(&"a"), None);
+        assert_eq!(queues.begin("a", 5), Some(5));
     }
 }

@@ -6,27 +6,27 @@ use mesos_agent::{Agent, AgentFlags};
 use mesos_api::internal::{PingSlaveMessage, ShutdownMessage};
 
 use crate::fixture::{AGENT_ID, Fixture, agent_pid, paused, run, tests};
-use crate::master::{Heard, Master};
+use crate::master::{Master, Received};
 
 tests![
-    registration_is_repeated_until_the_master_answers,
-    silent_master_is_looked_for_anew,
-    master_that_lost_the_connection_is_told_anew,
-    agent_ends_when_its_master_says_so,
-    agent_that_leaves_while_it_is_taken_in_unregisters,
-    agent_that_leaves_waits_for_its_master_for_a_time,
+    registration_is_retried_until_the_master_responds,
+    agent_reregisters_after_a_ping_timeout,
+    agent_reregisters_if_the_master_considers_it_disconnected,
+    agent_exits_on_a_shutdown_message,
+    agent_that_leaves_during_registration_unregisters,
+    leaving_agent_waits_for_the_master_until_a_timeout,
 ];
 
-fn registration_is_repeated_until_the_master_answers() {
+fn registration_is_retried_until_the_master_responds() {
     paused(|mut fixture| async move {
         fixture.agent(fixture.flags()).await;
         for _ in 0..3 {
-            while fixture.master.heard.is_empty() {
+            while fixture.master.received.is_empty() {
                 fixture.clock.advance(Duration::from_millis(100)).await;
                 tokio::task::yield_now().await;
             }
-            let (_, heard) = fixture.master.next().await;
-            let Heard::Register(message) = heard else { panic!("{heard:?}") };
+            let (_, received) = fixture.master.next().await;
+            let Received::Register(message) = received else { panic!("{received:?}") };
             assert_eq!(message.version.as_deref(), Some(mesos_daemon::version::MESOS_VERSION));
             assert!(message.slave.id.is_none());
         }
@@ -38,19 +38,19 @@ fn registration_is_repeated_until_the_master_answers() {
     });
 }
 
-fn silent_master_is_looked_for_anew() {
+fn agent_reregisters_after_a_ping_timeout() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let agent = fixture.registered().await;
         // The agent may have sent more registration attempts before the response arrived.
-        fixture.master.say(&agent_pid(&agent), PingSlaveMessage { connected: true });
-        while !matches!(fixture.master.next().await, (_, Heard::Pong)) {}
+        fixture.master.send(&agent_pid(&agent), PingSlaveMessage { connected: true });
+        while !matches!(fixture.master.next().await, (_, Received::Pong)) {}
         fixture.clock.pause();
         let before = fixture.clock.now();
         let message = loop {
             fixture.clock.advance(Duration::from_secs(5)).await;
             tokio::time::sleep(Duration::from_millis(2)).await;
-            if let Ok((_, Heard::Reregister(message))) = fixture.master.heard.try_recv() {
+            if let Ok((_, Received::Reregister(message))) = fixture.master.received.try_recv() {
                 break message;
             }
         };
@@ -59,65 +59,67 @@ fn silent_master_is_looked_for_anew() {
     });
 }
 
-fn master_that_lost_the_connection_is_told_anew() {
+fn agent_reregisters_if_the_master_considers_it_disconnected() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let agent = fixture.registered().await;
         // The agent applies its registration asynchronously, so keep pinging.
         loop {
-            fixture.master.say(&agent_pid(&agent), PingSlaveMessage { connected: false });
+            fixture.master.send(&agent_pid(&agent), PingSlaveMessage { connected: false });
             match fixture.master.next().await {
-                (_, Heard::Reregister(_)) => break,
-                (_, Heard::Pong | Heard::Register(_)) => {}
-                (_, heard) => panic!("{heard:?}"),
+                (_, Received::Reregister(_)) => break,
+                (_, Received::Pong | Received::Register(_)) => {}
+                (_, received) => panic!("{received:?}"),
             }
         }
     });
 }
 
-fn agent_ends_when_its_master_says_so() {
+fn agent_exits_on_a_shutdown_message() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let agent = fixture.registered().await;
-        fixture.master.say(&agent_pid(&agent), ShutdownMessage { message: Some("gone".into()) });
+        fixture.master.send(&agent_pid(&agent), ShutdownMessage { message: Some("gone".into()) });
         agent.finished().await.unwrap();
     });
 }
 
 /// Makes the agent leave while running `master`, and returns the agent's final message.
-async fn farewell(fixture: &mut Fixture, agent: &Agent, master: impl FnOnce(&Master)) -> Heard {
-    let word = async {
+async fn leave_and_receive(fixture: &mut Fixture, agent: &Agent, master: impl FnOnce(&Master)) -> Received {
+    let request = async {
         master(&fixture.master);
         loop {
             match fixture.master.next().await {
-                (_, Heard::Register(_) | Heard::Reregister(_) | Heard::Pong) => {}
-                (_, heard) => return heard,
+                (_, Received::Register(_) | Received::Reregister(_) | Received::Pong) => {}
+                (_, received) => return received,
             }
         }
     };
-    tokio::join!(agent.leave(), word).1
+    tokio::join!(agent.leave(), request).1
 }
 
-fn agent_that_leaves_while_it_is_taken_in_unregisters() {
+fn agent_that_leaves_during_registration_unregisters() {
     run(|mut fixture| async move {
-        let unregistered = |heard: &Heard| matches!(heard, Heard::Unregister(id) if id == AGENT_ID);
+        let unregistered =
+            |received: &Received| matches!(received, Received::Unregister(id) if id == AGENT_ID);
         let eager =
             |fixture: &Fixture| AgentFlags { registration_backoff_factor: Duration::ZERO, ..fixture.flags() };
         // The agent has no ID yet.
         let agent = fixture.agent(eager(&fixture)).await;
-        let (pid, word) = fixture.master.next().await;
-        let heard = farewell(&mut fixture, &agent, |master| assert!(master.take_in(&pid, &word))).await;
-        assert!(unregistered(&heard), "{heard:?}");
+        let (pid, request) = fixture.master.next().await;
+        let received =
+            leave_and_receive(&mut fixture, &agent, |master| assert!(master.admit(&pid, &request))).await;
+        assert!(unregistered(&received), "{received:?}");
 
         // The agent has an ID but cannot checkpoint it.
         fixture.crash().await;
         let info = fixture.work_dir().join("meta/slaves/S0/slave.info");
         std::fs::create_dir_all(&info).unwrap();
         let agent = fixture.registered().await;
-        fixture.master.say(&agent_pid(&agent), PingSlaveMessage { connected: true });
-        while !matches!(fixture.master.next().await, (_, Heard::Pong)) {}
-        let heard = farewell(&mut fixture, &agent, |_| ()).await;
-        assert!(unregistered(&heard), "{heard:?}");
+        fixture.master.send(&agent_pid(&agent), PingSlaveMessage { connected: true });
+        while !matches!(fixture.master.next().await, (_, Received::Pong)) {}
+        let received = leave_and_receive(&mut fixture, &agent, |_| ()).await;
+        assert!(unregistered(&received), "{received:?}");
 
         // The agent is reregistering after a crash.
         std::fs::remove_dir(&info).unwrap();
@@ -126,18 +128,19 @@ fn agent_that_leaves_while_it_is_taken_in_unregisters() {
         crate::fixture::until(|| fixture.work_dir().join("meta/slaves/latest").exists()).await;
         fixture.crash().await;
         let agent = fixture.agent(eager(&fixture)).await;
-        let (pid, word) = loop {
-            let (pid, word) = fixture.master.next().await;
-            if matches!(word, Heard::Reregister(_)) {
-                break (pid, word);
+        let (pid, request) = loop {
+            let (pid, request) = fixture.master.next().await;
+            if matches!(request, Received::Reregister(_)) {
+                break (pid, request);
             }
         };
-        let heard = farewell(&mut fixture, &agent, |master| assert!(master.take_in(&pid, &word))).await;
-        assert!(unregistered(&heard), "{heard:?}");
+        let received =
+            leave_and_receive(&mut fixture, &agent, |master| assert!(master.admit(&pid, &request))).await;
+        assert!(unregistered(&received), "{received:?}");
     });
 }
 
-fn agent_that_leaves_waits_for_its_master_for_a_time() {
+fn leaving_agent_waits_for_the_master_until_a_timeout() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let agent = fixture.agent(fixture.flags()).await;

@@ -10,7 +10,7 @@ use super::world::{
 };
 use crate::{Effect, Input, LaunchError, Link, Phase, Registration, Subscription, Termination};
 
-fn ended(status: i32) -> Result<Option<Termination>, String> {
+fn exited_with(status: i32) -> Result<Option<Termination>, String> {
     Ok(Some(Termination { status: Some(status), ..Termination::default() }))
 }
 
@@ -24,7 +24,7 @@ fn check(termination: Result<Option<Termination>, String>, state: TaskState, rea
 
 #[test]
 fn task_status_reflects_the_container_termination() {
-    check(ended(7 << 8), TaskFailed, Reason::ExecutorTerminated, "Executor terminated");
+    check(exited_with(7 << 8), TaskFailed, Reason::ExecutorTerminated, "Executor terminated");
     check(
         Ok(Some(Termination {
             state: Some(TaskFailed),
@@ -69,10 +69,10 @@ fn exceeded_resources_are_reported() {
 fn an_executor_is_kept_until_its_last_update_is_acknowledged() {
     let mut world = World::running(framework(true), task("t", "e"));
     let run = world.run_key("e");
-    world.apply(Input::Terminated { run, termination: ended(7 << 8) });
-    assert_eq!(world.words(), ["keep t TASK_FAILED", "exited e 1792"]);
+    world.apply(Input::Terminated { run, termination: exited_with(7 << 8) });
+    assert_eq!(world.summary(), ["keep t TASK_FAILED", "exited e 1792"]);
     world.acknowledge("t", true);
-    assert_eq!(world.words(), ["seal", "close", "collect 4", "close streams", "collect 2"]);
+    assert_eq!(world.summary(), ["seal", "close", "collect 4", "close streams", "collect 2"]);
     assert!(world.workload.frameworks().is_empty());
 }
 
@@ -81,8 +81,8 @@ fn exit_of_a_command_executor_is_not_reported() {
     let mut world = registered();
     world.run(framework(false), command_task("t"));
     let run = world.run_key("t");
-    world.apply(Input::Terminated { run, termination: ended(0) });
-    assert_eq!(world.words(), ["update t TASK_FAILED"], "no executor exit is reported");
+    world.apply(Input::Terminated { run, termination: exited_with(0) });
+    assert_eq!(world.summary(), ["update t TASK_FAILED"], "no executor exit is reported");
 }
 
 #[test]
@@ -94,7 +94,7 @@ fn launch_failure_fails_tasks_with_the_cause() {
         run: run.clone(),
         outcome: Err(LaunchError::Container("no such user".into())),
     });
-    assert_eq!(world.words(), ["destroy"]);
+    assert_eq!(world.summary(), ["destroy"]);
     world.apply(Input::Terminated { run, termination: Ok(None) });
     let message = "Failed to launch container: no such user";
     let expected = ("t".into(), TaskFailed, Some(Reason::ContainerLaunchFailed), message.into());
@@ -109,7 +109,7 @@ fn checkpoint_failure_aborts_the_launch_and_is_reported_without_checkpointing() 
     let outcome = Err(LaunchError::Checkpoint("the disk is full".into()));
     world.apply(Input::Launched { run: run.clone(), outcome });
     world.apply(Input::Terminated { run, termination: Ok(None) });
-    assert_eq!(world.words()[0], "update t TASK_FAILED");
+    assert_eq!(world.summary()[0], "update t TASK_FAILED");
     assert_eq!(world.updates()[0].3, "Failed to launch container: failed to checkpoint: the disk is full");
 }
 
@@ -119,8 +119,8 @@ fn executor_is_destroyed_after_the_registration_timeout() {
     world.run(framework(false), task("t", "e"));
     let run = world.run_key("e");
     world.apply(Input::RegistrationTimeout(run.clone()));
-    assert_eq!(world.words(), ["destroy"]);
-    world.apply(Input::Terminated { run: run.clone(), termination: ended(9) });
+    assert_eq!(world.summary(), ["destroy"]);
+    world.apply(Input::Terminated { run: run.clone(), termination: exited_with(9) });
     let message = "Executor did not register within 1mins";
     let expected = ("t".into(), TaskFailed, Some(Reason::ExecutorRegistrationTimeout), message.into());
     assert_eq!(world.updates(), [expected]);
@@ -128,7 +128,7 @@ fn executor_is_destroyed_after_the_registration_timeout() {
     let mut world = World::running(framework(false), task("t", "e"));
     let run = world.run_key("e");
     world.apply(Input::RegistrationTimeout(run));
-    assert_eq!(world.words(), [""; 0], "the executor has registered");
+    assert_eq!(world.summary(), [""; 0], "the executor has registered");
 }
 
 #[test]
@@ -150,29 +150,29 @@ fn non_terminal_update_of_a_queued_task_is_rejected() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     world.subscribe("e");
-    world.tell("e", "t", TaskRunning);
+    world.send_update("e", "t", TaskRunning);
     // The update is still acknowledged, so that it is not retried.
-    assert_eq!(world.words(), ["send ACKNOWLEDGED"]);
+    assert_eq!(world.summary(), ["send ACKNOWLEDGED"]);
 }
 
 #[test]
 fn update_is_acknowledged_to_the_executor_once_accepted() {
     let mut world = World::running(framework(true), task("t", "e"));
-    world.tell("e", "t", TaskRunning);
+    world.send_update("e", "t", TaskRunning);
     let uuid = Uuid([1; 16]);
     let accepted = || Input::Accepted { framework: framework_id(), task: task_id("t"), uuid };
     world.apply(accepted());
-    assert_eq!(world.words(), ["send ACKNOWLEDGED"]);
+    assert_eq!(world.summary(), ["send ACKNOWLEDGED"]);
     world.apply(accepted());
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
 }
 
 #[test]
 fn update_after_a_terminal_one_is_acknowledged_and_dropped() {
     let mut world = World::running(framework(false), task("t", "e"));
-    world.tell("e", "t", TaskFinished);
-    world.tell("e", "t", TaskRunning);
-    assert_eq!(world.words(), ["send ACKNOWLEDGED"]);
+    world.send_update("e", "t", TaskFinished);
+    world.send_update("e", "t", TaskRunning);
+    assert_eq!(world.summary(), ["send ACKNOWLEDGED"]);
 }
 
 #[test]
@@ -182,7 +182,7 @@ fn invalid_updates_are_ignored() {
         let mut update = executor_update("t", TaskRunning, 3);
         change(&mut update);
         world.apply(Input::Update { update: Box::new(update), executor: executor_id("e") });
-        assert_eq!(world.words(), [""; 0]);
+        assert_eq!(world.summary(), [""; 0]);
     };
     check(|update| update.uuid = None);
     check(|update| update.uuid = Some(vec![1; 3]));
@@ -196,21 +196,21 @@ fn executor_that_sends_task_staging_is_shut_down() {
     let mut world = World::running(framework(false), task("t", "e"));
     let update = Box::new(executor_update("t", TaskStaging, 3));
     world.apply(Input::Update { update, executor: executor_id("e") });
-    assert_eq!(world.words(), ["send SHUTDOWN", "after 5"]);
+    assert_eq!(world.summary(), ["send SHUTDOWN", "after 5"]);
 }
 
 #[test]
 fn update_of_an_unknown_task_is_forwarded() {
     let mut world = World::running(framework(true), task("t", "e"));
-    world.tell("e", "x", TaskRunning);
-    assert_eq!(world.words(), ["update x TASK_RUNNING"], "the update is not checkpointed");
+    world.send_update("e", "x", TaskRunning);
+    assert_eq!(world.summary(), ["update x TASK_RUNNING"], "the update is not checkpointed");
 }
 
 #[test]
 fn repeated_state_keeps_only_the_last_status() {
     let mut world = World::running(framework(false), task("t", "e"));
     for _ in 0..3 {
-        world.tell("e", "t", TaskRunning);
+        world.send_update("e", "t", TaskRunning);
     }
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
     assert_eq!(executor.launched["t"].statuses.len(), 1);
@@ -240,12 +240,12 @@ fn messages_are_delivered_only_to_known_recipients() {
         data: b"hello".to_vec(),
     };
     world.apply(message("e"));
-    assert_eq!(world.words(), ["send MESSAGE"]);
+    assert_eq!(world.summary(), ["send MESSAGE"]);
     world.apply(message("x"));
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
     let (framework, executor) = (framework_id(), executor_id("e"));
     world.apply(Input::ExecutorMessage { framework, executor, data: Vec::new() });
-    assert_eq!(world.words(), ["to framework"]);
+    assert_eq!(world.summary(), ["to framework"]);
 }
 
 #[test]
@@ -264,7 +264,7 @@ fn tasks_in_flight_during_an_agent_restart_are_lost() {
     let updates = world.updates();
     let message = "Task launched during agent restart";
     assert_eq!(updates, [("t".into(), TaskLost, Some(Reason::AgentRestarted), message.into())]);
-    assert_eq!(world.words()[..2], ["close".to_owned(), "reregistered".into()]);
+    assert_eq!(world.summary()[..2], ["close".to_owned(), "reregistered".into()]);
 }
 
 #[test]
@@ -274,7 +274,7 @@ fn framework_update_resends_updates_in_flight() {
     let mut info = framework(false);
     info.hostname = Some("elsewhere".into());
     world.apply(Input::UpdateFramework { framework: framework_id(), info: Some(Box::new(info)), pid });
-    assert_eq!(world.words(), ["checkpoint framework", "resume"]);
+    assert_eq!(world.summary(), ["checkpoint framework", "resume"]);
     let framework = world.workload.framework(&framework_id()).unwrap();
     assert!(framework.checkpoint(), "the checkpoint setting does not change");
     assert_eq!(framework.info.hostname(), "elsewhere");
@@ -284,7 +284,7 @@ fn framework_update_resends_updates_in_flight() {
 fn agent_exits_if_registered_with_a_different_id() {
     let mut world = registered();
     world.apply(Input::Registered(mesos_api::v1::AgentId { value: "S1".into() }));
-    assert_eq!(world.words(), ["fatal"]);
+    assert_eq!(world.summary(), ["exit"]);
     world.apply(Input::Disconnected);
     assert_eq!(world.workload.phase(), Phase::Disconnected);
 }
@@ -292,16 +292,16 @@ fn agent_exits_if_registered_with_a_different_id() {
 #[test]
 fn reregistration_omits_an_acknowledged_task_before_the_acknowledgement_is_checkpointed() {
     let mut world = World::running(framework(true), task("t", "e"));
-    world.tell("e", "t", TaskFinished);
+    world.send_update("e", "t", TaskFinished);
     // The last forwarded update, the acknowledged update, and the expected number of tasks in the
     // reregistration.
-    for (state, forwarded, acknowledged, told) in
+    for (state, forwarded, acknowledged, reported) in
         [(TaskRunning, 2, 2, 1), (TaskFinished, 1, 2, 1), (TaskFinished, 1, 1, 0)]
     {
         world.apply(Input::Forwarded { update: Box::new(executor_update("t", state, forwarded)) });
         let uuid = Uuid::from_slice(&[acknowledged; 16]).unwrap();
         world.apply(Input::Acknowledging { framework: framework_id(), task: task_id("t"), uuid });
         let Registration::Again(message) = world.workload.registration("1.5.0") else { panic!("no id") };
-        assert_eq!(message.tasks.len(), told, "{state:?}, {acknowledged}");
+        assert_eq!(message.tasks.len(), reported, "{state:?}, {acknowledged}");
     }
 }

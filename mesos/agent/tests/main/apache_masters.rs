@@ -8,12 +8,12 @@ use mesos_testing::wire;
 use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
-use crate::fixture::{Executor, Fixture, run, tell, tests, until};
+use crate::fixture::{Executor, Fixture, run, send_update, tests, until};
 
 tests![
-    task_runs_through_a_failover_of_masters_of_mesos,
-    changed_agent_ends_at_a_master_without_agent_update_and_joins_one_with_it,
-    agent_of_mesos_would_find_itself_in_the_checkpoint,
+    task_survives_a_failover_between_apache_masters,
+    reconfigured_agent_requires_a_master_with_agent_update,
+    agent_info_checkpoint_is_readable_by_apache_mesos,
 ];
 
 const V1_4: &str = "1.4.1";
@@ -40,28 +40,28 @@ struct Master {
     pid: Upid,
     /// The `MasterInfo` that the master would publish in ZooKeeper.
     info: MasterInfo,
-    heard: mpsc::UnboundedReceiver<(&'static str, Vec<u8>)>,
+    received: mpsc::UnboundedReceiver<(&'static str, Vec<u8>)>,
 }
 
 impl Master {
     async fn start(version: &str) -> Self {
         let node = Node::builder().start().await.unwrap();
-        let (tell, heard) = mpsc::unbounded_channel();
-        let pid = node.spawn_as("master", Listener(tell)).unwrap().upid().clone();
+        let (sender, received) = mpsc::unbounded_channel();
+        let pid = node.spawn_as("master", Listener(sender)).unwrap().upid().clone();
         let info = json!({"id": version, "ip": 16_777_343, "port": node.address().port(), "pid": pid.to_string(),
             "version": version, "capabilities": (version == V1_5).then(|| json!([{"type": "AGENT_UPDATE"}]))});
         let info = mesos_api::json::from_str(&info.to_string()).unwrap();
-        Self { node, pid, info, heard }
+        Self { node, pid, info, received }
     }
 
-    fn say(&self, agent: &Agent, name: &str, message: &Value) {
+    fn send(&self, agent: &Agent, name: &str, message: &Value) {
         self.node.send_raw(&self.pid, agent.upid(), &full(name), wire::encode(&full(name), message));
     }
 
     /// Returns the next message with this name. Skipped messages must also decode successfully.
-    async fn hear(&mut self, wanted: &str) -> Value {
+    async fn receive(&mut self, wanted: &str) -> Value {
         loop {
-            let (name, body) = self.heard.recv().await.unwrap();
+            let (name, body) = self.received.recv().await.unwrap();
             let message = wire::decode(&full(name), &body);
             if name == wanted {
                 return message;
@@ -70,22 +70,22 @@ impl Master {
     }
 
     /// Waits for a `Register` or `Reregister` message, confirms it, and returns it.
-    async fn admit(&mut self, agent: &Agent, word: &str) -> Value {
-        let message = self.hear(&format!("{word}Slave")).await;
+    async fn admit(&mut self, agent: &Agent, kind: &str) -> Value {
+        let message = self.receive(&format!("{kind}Slave")).await;
         assert_eq!(message["version"], "1.5.3");
         for capability in ["MULTI_ROLE", "HIERARCHICAL_ROLE", "RESERVATION_REFINEMENT"] {
             assert!(message["agent_capabilities"].as_array().unwrap().contains(&json!({"type": capability})));
         }
-        let answer = json!({"slave_id": {"value": "S0"}, "connection": {"total_ping_timeout_seconds": 75}});
-        self.say(agent, &format!("Slave{word}ed"), &answer);
-        self.say(agent, "PingSlave", &json!({"connected": true}));
+        let response = json!({"slave_id": {"value": "S0"}, "connection": {"total_ping_timeout_seconds": 75}});
+        self.send(agent, &format!("Slave{kind}ed"), &response);
+        self.send(agent, "PingSlave", &json!({"connected": true}));
         message
     }
 
     /// Waits for an update with this state, and returns its acknowledgement.
     async fn update(&mut self, agent: &Agent, state: &str) -> Value {
         loop {
-            let message = self.hear("StatusUpdate").await;
+            let message = self.receive("StatusUpdate").await;
             // Apache Mesos aborts if the PID is missing.
             assert_eq!(message["pid"], agent.upid().to_string());
             let update = &message["update"];
@@ -117,21 +117,21 @@ fn run_task(version: &str, registration: &Value) -> Value {
     })
 }
 
-fn task_runs_through_a_failover_of_masters_of_mesos() {
+fn task_survives_a_failover_between_apache_masters() {
     for (before, after) in [(V1_4, V1_5), (V1_5, V1_4)] {
         run(|fixture| async move {
             let (mut first, mut second) = (Master::start(before).await, Master::start(after).await);
             let (agent, detector) = fixture.follower(fixture.flags()).await;
             detector.appoint(Some(first.info.clone()));
             let registration = first.admit(&agent, "Register").await;
-            first.hear("PongSlave").await;
-            first.say(&agent, "CheckpointResources", &json!({"resources": [reserved()]}));
+            first.receive("PongSlave").await;
+            first.send(&agent, "CheckpointResources", &json!({"resources": [reserved()]}));
             let launch = run_task(before, &registration);
-            first.say(&agent, "RunTask", &launch);
+            first.send(&agent, "RunTask", &launch);
             let mut executor = Executor::subscribe(&fixture, "e").await;
             assert_eq!(executor.kind().await, Some(Type::Subscribed));
             assert_eq!(executor.kind().await, Some(Type::Launch));
-            tell(&fixture, "e", "t", "TASK_RUNNING", 0x41).await;
+            send_update(&fixture, "e", "t", "TASK_RUNNING", 0x41).await;
             let running = first.update(&agent, "TASK_RUNNING").await;
 
             detector.appoint(Some(second.info.clone()));
@@ -146,8 +146,8 @@ fn task_runs_through_a_failover_of_masters_of_mesos() {
             assert_eq!(task["status_update_uuid"], running["uuid"]);
             assert_eq!(second.update(&agent, "TASK_RUNNING").await, running);
             // The agent sends the next update only if it understands this acknowledgement.
-            second.say(&agent, "StatusUpdateAcknowledgement", &running);
-            tell(&fixture, "e", "t", "TASK_FINISHED", 0x42).await;
+            second.send(&agent, "StatusUpdateAcknowledgement", &running);
+            send_update(&fixture, "e", "t", "TASK_FINISHED", 0x42).await;
             second.update(&agent, "TASK_FINISHED").await;
             agent.stop().await;
         });
@@ -161,7 +161,7 @@ async fn was_registered(fixture: &mut Fixture) {
     fixture.crash().await;
 }
 
-fn changed_agent_ends_at_a_master_without_agent_update_and_joins_one_with_it() {
+fn reconfigured_agent_requires_a_master_with_agent_update() {
     run(|mut fixture| async move {
         was_registered(&mut fixture).await;
         let grown = |fixture: &Fixture| AgentFlags {
@@ -174,7 +174,7 @@ fn changed_agent_ends_at_a_master_without_agent_update_and_joins_one_with_it() {
         detector.appoint(Some(old.info.clone()));
         let reason = agent.finished().await.unwrap_err();
         assert!(format!("{reason:?}").contains("lacks the AGENT_UPDATE capability"), "{reason}");
-        assert!(old.heard.is_empty());
+        assert!(old.received.is_empty());
         // The change was not checkpointed, so both fixes work: reverting the flags and upgrading the master.
         for (version, flags, cpus) in [(V1_4, fixture.flags(), 2.0), (V1_5, grown(&fixture), 3.0)] {
             fixture.crash().await;
@@ -182,14 +182,14 @@ fn changed_agent_ends_at_a_master_without_agent_update_and_joins_one_with_it() {
             let (_agent, detector) = fixture.follower(flags).await;
             detector.appoint(Some(master.info.clone()));
             assert_eq!(
-                master.hear("ReregisterSlave").await["slave"]["resources"][0]["scalar"]["value"],
+                master.receive("ReregisterSlave").await["slave"]["resources"][0]["scalar"]["value"],
                 cpus
             );
         }
     });
 }
 
-fn agent_of_mesos_would_find_itself_in_the_checkpoint() {
+fn agent_info_checkpoint_is_readable_by_apache_mesos() {
     run(|mut fixture| async move {
         was_registered(&mut fixture).await;
         let file = std::fs::read(fixture.work_dir().join("meta/slaves/latest/slave.info")).unwrap();

@@ -7,11 +7,11 @@ use mesos_api::internal::{PingSlaveMessage, SlaveRegisteredMessage};
 use mesos_api::v1::MasterInfo;
 
 use crate::fixture::{Fixture, run, tests, until};
-use crate::master::Heard;
+use crate::master::Received;
 
 tests![
-    answer_of_the_next_leader_counts_while_an_id_is_being_written,
-    id_of_the_next_leader_replaces_one_that_was_written_too_late,
+    new_leader_replaces_an_id_that_is_being_checkpointed,
+    new_leader_replaces_an_id_checkpointed_after_the_leader_change,
 ];
 
 fn leader(fixture: &Fixture, id: &str) -> MasterInfo {
@@ -23,18 +23,18 @@ fn registered(id: &str) -> SlaveRegisteredMessage {
 }
 
 /// Assigns an ID to the agent and waits until it has processed the message.
-async fn give(fixture: &mut Fixture, agent: &Upid, id: &str) {
-    while !matches!(fixture.master.next().await, (_, Heard::Register(_))) {}
-    fixture.master.say(agent, registered(id));
-    fixture.master.say(agent, PingSlaveMessage { connected: true });
-    while !matches!(fixture.master.next().await, (_, Heard::Pong)) {}
+async fn assign_id(fixture: &mut Fixture, agent: &Upid, id: &str) {
+    while !matches!(fixture.master.next().await, (_, Received::Register(_))) {}
+    fixture.master.send(agent, registered(id));
+    fixture.master.send(agent, PingSlaveMessage { connected: true });
+    while !matches!(fixture.master.next().await, (_, Received::Pong)) {}
 }
 
 /// Waits until the agent reregisters, and asserts that it uses `id` and has checkpointed it.
-async fn becomes(fixture: &mut Fixture, agent: &Upid, id: &str) {
+async fn assert_reregisters_as(fixture: &mut Fixture, agent: &Upid, id: &str) {
     let message = loop {
-        fixture.master.say(agent, PingSlaveMessage { connected: false });
-        if let (_, Heard::Reregister(message)) = fixture.master.next().await {
+        fixture.master.send(agent, PingSlaveMessage { connected: false });
+        if let (_, Received::Reregister(message)) = fixture.master.next().await {
             break message;
         }
         tokio::time::sleep(Duration::from_millis(5)).await;
@@ -44,21 +44,21 @@ async fn becomes(fixture: &mut Fixture, agent: &Upid, id: &str) {
     assert!(info.ends_with(format!("{id}/slave.info")), "{info:?}");
 }
 
-fn answer_of_the_next_leader_counts_while_an_id_is_being_written() {
+fn new_leader_replaces_an_id_that_is_being_checkpointed() {
     run(|mut fixture| async move {
         let (agent, detector) = fixture.follower(fixture.flags()).await;
         let obstacle = fixture.work_dir().join("meta/slaves/S0/slave.info");
         std::fs::create_dir_all(&obstacle).unwrap();
         for (master, id) in [("first", "S0"), ("second", "S1")] {
             detector.appoint(Some(leader(&fixture, master)));
-            give(&mut fixture, agent.upid(), id).await;
+            assign_id(&mut fixture, agent.upid(), id).await;
         }
         std::fs::remove_dir(&obstacle).unwrap();
-        becomes(&mut fixture, agent.upid(), "S1").await;
+        assert_reregisters_as(&mut fixture, agent.upid(), "S1").await;
     });
 }
 
-fn id_of_the_next_leader_replaces_one_that_was_written_too_late() {
+fn new_leader_replaces_an_id_checkpointed_after_the_leader_change() {
     run(|mut fixture| async move {
         let (agent, detector) = fixture.follower(fixture.flags()).await;
         detector.appoint(Some(leader(&fixture, "first")));
@@ -68,11 +68,11 @@ fn id_of_the_next_leader_replaces_one_that_was_written_too_late() {
         fixture.node.send(fixture.master.pid.upid(), agent.upid(), &registered("S0"));
         detector.appoint(Some(second));
         until(|| fixture.work_dir().join("meta/slaves/latest").exists()).await;
-        fixture.master.say(agent.upid(), PingSlaveMessage { connected: true });
-        while !matches!(fixture.master.next().await, (_, Heard::Pong)) {}
+        fixture.master.send(agent.upid(), PingSlaveMessage { connected: true });
+        while !matches!(fixture.master.next().await, (_, Received::Pong)) {}
         // If the checkpoint finished before the leader change was detected, the agent correctly keeps S0.
-        let id = if matches!(fixture.master.next().await, (_, Heard::Register(_))) { "S1" } else { "S0" };
-        fixture.master.say(agent.upid(), registered(id));
-        becomes(&mut fixture, agent.upid(), id).await;
+        let id = if matches!(fixture.master.next().await, (_, Received::Register(_))) { "S1" } else { "S0" };
+        fixture.master.send(agent.upid(), registered(id));
+        assert_reregisters_as(&mut fixture, agent.upid(), id).await;
     });
 }

@@ -48,13 +48,16 @@ impl AgentProcess {
             Effect::Annotate { update, executor, container } => {
                 self.begin_annotation(cx, *update, executor, container);
             }
-            Effect::Update { update, file, shrink } => self.hand_to_updates(cx, *update, file, shrink),
+            Effect::Update { update, file, shrink } => self.submit_update(cx, *update, file, shrink),
             Effect::ResumeUpdates(framework) => self.updates.resume_framework(framework),
             Effect::CloseStreams(framework) => self.updates.remove_framework(framework),
             Effect::Exited { framework, executor, status } => {
                 let slave_id = self.workload.info().id.clone().unwrap_or_default();
                 let (framework_id, executor_id) = (framework, executor);
-                self.tell_master(cx, &ExitedExecutorMessage { slave_id, framework_id, executor_id, status });
+                self.send_to_master(
+                    cx,
+                    &ExitedExecutorMessage { slave_id, framework_id, executor_id, status },
+                );
             }
             Effect::ToFramework { framework, executor, data, pid } => {
                 let slave_id = self.workload.info().id.clone().unwrap_or_default();
@@ -62,14 +65,14 @@ impl AgentProcess {
                 let message = ExecutorToFrameworkMessage { slave_id, framework_id, executor_id, data };
                 match pid {
                     Some(pid) => send_to(cx, &pid, &message),
-                    None => self.tell_master(cx, &message),
+                    None => self.send_to_master(cx, &message),
                 }
             }
             Effect::After(wait, input) => {
                 cx.delay(wait, move |agent, cx| agent.step(cx, *input));
             }
             Effect::Collect(garbage) => self.gc.collect(garbage),
-            Effect::Seal(path) => {
+            Effect::MarkCompleted(path) => {
                 let work = move || disk::write_files(&[File { path, content: Vec::new() }]);
                 cx.run_blocking(work, |_agent, _cx, written| {
                     if let Err(reason) = written {
@@ -87,17 +90,17 @@ impl AgentProcess {
                     move |agent, cx, outcome| agent.step(cx, Input::ResourcesSynced { resources, outcome }),
                 );
             }
-            Effect::UpdateResources(message) => self.tell_master(cx, &*message),
-            Effect::OperationStatus(message) => self.tell_master(cx, &*message),
-            Effect::RegisterAnew => self.detected(cx, self.leader.clone()),
-            Effect::ToProvider(id, word) => self.tell_provider(id, word),
+            Effect::UpdateResources(message) => self.send_to_master(cx, &*message),
+            Effect::OperationStatus(message) => self.send_to_master(cx, &*message),
+            Effect::Reregister => self.detected(cx, self.leader.clone()),
+            Effect::ToProvider(id, message) => self.send_to_provider(id, message),
             Effect::Count(count) => {
                 if let Some(metrics) = &self.metrics {
                     metrics.count(count);
                 }
             }
-            Effect::Note(text) => warn!("{text}"),
-            Effect::Fatal(reason) => self.exit(cx, reason),
+            Effect::Log(text) => warn!("{text}"),
+            Effect::Exit(reason) => self.exit(cx, reason),
             Effect::Finished => self.finish(cx),
         }
     }
@@ -114,7 +117,7 @@ impl AgentProcess {
         let subject = Subject::maybe_named(framework.principal.clone());
         let id = framework.id.clone().unwrap_or_default();
         let framework = std::sync::Arc::new(framework);
-        let questions: Vec<_> = tasks
+        let decisions: Vec<_> = tasks
             .iter()
             .map(|task| {
                 let name = task.task_id.value.clone();
@@ -124,23 +127,25 @@ impl AgentProcess {
                 (name, self.setup.authorizer.authorize(&subject, Action::RunTask, object))
             })
             .collect();
-        let whose = id.value.clone();
+        let framework_id = id.value.clone();
         let (setup, agent) = (std::sync::Arc::clone(&self.setup), self.workload.info().clone());
-        let answer = async move {
+        let authorization = async move {
             // This fails only if the agent is shutting down.
             let _ = kept.await;
-            for (task, question) in questions {
-                match question.await {
+            for (task, decision) in decisions {
+                match decision.await {
                     Ok(true) => {}
                     Ok(false) => {
-                        return Err(format!("Framework {whose} is not authorized to launch task '{task}'"));
+                        return Err(format!(
+                            "Framework {framework_id} is not authorized to launch task '{task}'"
+                        ));
                     }
                     Err(error) => return Err(format!("Failed to authorize task '{task}': {error}")),
                 }
             }
             setup.extensions.hooks.decorate_tasks(&tasks, &framework, &agent).await
         };
-        cx.run(answer, move |agent, cx, outcome| {
+        cx.run(authorization, move |agent, cx, outcome| {
             agent.step(cx, Input::Authorized { framework: id, launch, outcome });
         });
     }
@@ -154,7 +159,7 @@ impl AgentProcess {
         });
     }
 
-    fn hand_to_updates(
+    fn submit_update(
         &mut self,
         cx: &mut Context<Self>,
         update: StatusUpdate,
@@ -240,7 +245,7 @@ impl AgentProcess {
     }
 
     /// Sends a message to the leading master, if there is one.
-    pub(crate) fn tell_master<M: libprocess::WireMessage>(&self, cx: &Context<Self>, message: &M) {
+    pub(crate) fn send_to_master<M: libprocess::WireMessage>(&self, cx: &Context<Self>, message: &M) {
         if let Some(leader) = &self.leader {
             cx.send(&leader.pid, message);
         }

@@ -21,7 +21,7 @@ use mesos_resource_provider::{ConfigError, RemovalError};
 use mesos_workload::Provided;
 
 use super::Incoming;
-use crate::http::{Refused, gate};
+use crate::http::{ErrorResponse, common};
 
 fn of(r#type: Type) -> Message {
     Message { r#type: Some(r#type as i32), ..Message::default() }
@@ -29,17 +29,17 @@ fn of(r#type: Type) -> Message {
 
 /// Always reports healthy, since the agent was able to respond.
 pub(super) fn health(incoming: &Incoming) -> Response {
-    incoming.answer(&Message { get_health: Some(GetHealth { healthy: true }), ..of(Type::GetHealth) })
+    incoming.respond(&Message { get_health: Some(GetHealth { healthy: true }), ..of(Type::GetHealth) })
 }
 
 pub(super) fn version(incoming: &Incoming) -> Response {
     let get_version = GetVersion { version_info: version_info() };
-    incoming.answer(&Message { get_version: Some(get_version), ..of(Type::GetVersion) })
+    incoming.respond(&Message { get_version: Some(get_version), ..of(Type::GetVersion) })
 }
 
 pub(super) fn agent(incoming: &Incoming) -> Response {
     let get_agent = GetAgent { agent_info: Some(incoming.view.workload.info().clone()) };
-    incoming.answer(&Message { get_agent: Some(get_agent), ..of(Type::GetAgent) })
+    incoming.respond(&Message { get_agent: Some(get_agent), ..of(Type::GetAgent) })
 }
 
 pub(super) fn resource_providers(incoming: &Incoming) -> Response {
@@ -49,20 +49,20 @@ pub(super) fn resource_providers(incoming: &Incoming) -> Response {
     };
     let get_resource_providers =
         Some(GetResourceProviders { resource_providers: providers.map(provider).collect() });
-    incoming.answer(&Message { get_resource_providers, ..of(Type::GetResourceProviders) })
+    incoming.respond(&Message { get_resource_providers, ..of(Type::GetResourceProviders) })
 }
 
-pub(super) async fn flags(incoming: Incoming) -> Result<Response, Refused> {
-    gate::allowed(&incoming.view, &incoming.request, Action::ViewFlags).await?;
+pub(super) async fn flags(incoming: Incoming) -> Result<Response, ErrorResponse> {
+    common::allowed(&incoming.view, &incoming.request, Action::ViewFlags).await?;
     let values = stout::flags::to_json(&incoming.view.setup.flags);
     let flags =
         values.into_iter().map(|(name, value)| Flag { name, value: value.as_str().map(str::to_owned) });
     let get_flags = GetFlags { flags: flags.collect() };
-    Ok(incoming.answer(&Message { get_flags: Some(get_flags), ..of(Type::GetFlags) }))
+    Ok(incoming.respond(&Message { get_flags: Some(get_flags), ..of(Type::GetFlags) }))
 }
 
 /// Returns all metrics of the process. Metrics that are not ready within the timeout are omitted.
-pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Response, Refused> {
+pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Response, ErrorResponse> {
     endpoint::authorize(&*incoming.view.setup.authorizer, &incoming.request, endpoint::METRICS).await?;
     let timeout = match call.timeout.map(|timeout| u64::try_from(timeout.nanoseconds)) {
         None => None,
@@ -72,46 +72,49 @@ pub(super) async fn metrics(incoming: Incoming, call: GetMetrics) -> Result<Resp
     let snapshot = incoming.agent.node().metrics().snapshot(timeout).await;
     let metrics = snapshot.into_iter().map(|(name, value)| Metric { name, value: Some(value) });
     let get_metrics = response::GetMetrics { metrics: metrics.collect() };
-    Ok(incoming.answer(&Message { get_metrics: Some(get_metrics), ..of(Type::GetMetrics) }))
+    Ok(incoming.respond(&Message { get_metrics: Some(get_metrics), ..of(Type::GetMetrics) }))
 }
 
-pub(super) async fn logging_level(incoming: Incoming) -> Result<Response, Refused> {
-    let level = incoming.view.setup.logging.level().await.map_err(|error| gate::failed(&error))?;
+pub(super) async fn logging_level(incoming: Incoming) -> Result<Response, ErrorResponse> {
+    let level = incoming.view.setup.logging.level().await.map_err(|error| common::failed(&error))?;
     let get_logging_level = Some(GetLoggingLevel { level });
-    Ok(incoming.answer(&Message { get_logging_level, ..of(Type::GetLoggingLevel) }))
+    Ok(incoming.respond(&Message { get_logging_level, ..of(Type::GetLoggingLevel) }))
 }
 
 pub(super) async fn set_logging_level(
     incoming: Incoming,
     call: SetLoggingLevel,
-) -> Result<Response, Refused> {
+) -> Result<Response, ErrorResponse> {
     let Ok(nanoseconds) = u64::try_from(call.duration.nanoseconds) else {
         return Err(Response::bad_request("'set_logging_level.duration' must not be negative"));
     };
-    gate::allowed(&incoming.view, &incoming.request, Action::SetLogLevel).await?;
+    common::allowed(&incoming.view, &incoming.request, Action::SetLogLevel).await?;
     let set = incoming.view.setup.logging.set_level(call.level, Duration::from_nanos(nanoseconds)).await;
-    set.map_err(|error| gate::failed(&error))?;
+    set.map_err(|error| common::failed(&error))?;
     Ok(Response::ok())
 }
 
-pub(super) async fn list_files(incoming: Incoming, call: ListFiles) -> Result<Response, Refused> {
-    let listed = incoming.view.setup.files.browse(call.path, gate::subject(&incoming.request)).await;
-    let file_infos = listed.map_err(|error| gate::failed(&error))?.map_err(Response::from)?;
+pub(super) async fn list_files(incoming: Incoming, call: ListFiles) -> Result<Response, ErrorResponse> {
+    let listed = incoming.view.setup.files.browse(call.path, common::subject(&incoming.request)).await;
+    let file_infos = listed.map_err(|error| common::failed(&error))?.map_err(Response::from)?;
     let list_files = Some(response::ListFiles { file_infos });
-    Ok(incoming.answer(&Message { list_files, ..of(Type::ListFiles) }))
+    Ok(incoming.respond(&Message { list_files, ..of(Type::ListFiles) }))
 }
 
-pub(super) async fn read_file(incoming: Incoming, call: ReadFile) -> Result<Response, Refused> {
-    let subject = gate::subject(&incoming.request);
+pub(super) async fn read_file(incoming: Incoming, call: ReadFile) -> Result<Response, ErrorResponse> {
+    let subject = common::subject(&incoming.request);
     let read = incoming.view.setup.files.read(call.path, call.offset, call.length, subject).await;
-    let chunk = read.map_err(|error| gate::failed(&error))?.map_err(Response::from)?;
+    let chunk = read.map_err(|error| common::failed(&error))?.map_err(Response::from)?;
     let read_file = Some(response::ReadFile { size: chunk.size, data: chunk.data });
-    Ok(incoming.answer(&Message { read_file, ..of(Type::ReadFile) }))
+    Ok(incoming.respond(&Message { read_file, ..of(Type::ReadFile) }))
 }
 
 /// Adds, updates or removes the configuration of a local resource provider.
-pub(super) async fn resource_provider_config(incoming: Incoming, call: Call) -> Result<Response, Refused> {
-    gate::allowed(&incoming.view, &incoming.request, Action::ModifyResourceProviderConfig).await?;
+pub(super) async fn resource_provider_config(
+    incoming: Incoming,
+    call: Call,
+) -> Result<Response, ErrorResponse> {
+    common::allowed(&incoming.view, &incoming.request, Action::ModifyResourceProviderConfig).await?;
     let Some(providers) = &incoming.view.setup.local_providers else {
         let text = "Resource provider configurations cannot be modified: the agent was started without \
              --resource_provider_config_dir";
@@ -147,11 +150,11 @@ pub(super) async fn resource_provider_config(incoming: Incoming, call: Call) -> 
 pub(super) async fn mark_resource_provider_gone(
     incoming: Incoming,
     call: MarkResourceProviderGone,
-) -> Result<Response, Refused> {
-    gate::allowed(&incoming.view, &incoming.request, Action::ModifyResourceProviderConfig).await?;
+) -> Result<Response, ErrorResponse> {
+    common::allowed(&incoming.view, &incoming.request, Action::ModifyResourceProviderConfig).await?;
     let id = call.resource_provider_id;
     // Read the current state, because authorization may have taken a while.
-    let (manager, is_used) = gate::ask(&incoming.agent, {
+    let (manager, is_used) = common::ask(&incoming.agent, {
         let id = id.clone();
         move |agent, _cx| (agent.providers.clone(), agent.workload.uses_resources_of(&id))
     })
@@ -172,7 +175,7 @@ pub(super) async fn mark_resource_provider_gone(
             format!("The resource provider '{name}' is run by the agent; remove its configuration first");
         return Err(Response::conflict(text));
     }
-    match manager.remove(id).await.map_err(|error| gate::failed(&error))? {
+    match manager.remove(id).await.map_err(|error| common::failed(&error))? {
         Ok(()) => Ok(Response::ok()),
         Err(error @ RemovalError::Unknown(_)) => Err(Response::not_found().with_text(error.to_string())),
         Err(error @ RemovalError::Connected(_)) => Err(Response::conflict(error.to_string())),

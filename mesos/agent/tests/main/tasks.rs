@@ -12,24 +12,24 @@ use mesos_api::v1::{
 use mesos_agent::AgentFlags;
 
 use crate::fixture::{
-    Executor, Fixture, agent_pid, framework, paused, run, run_task, task, tell, tests, until,
+    Executor, Fixture, agent_pid, framework, paused, run, run_task, send_update, task, tests, until,
 };
-use crate::master::Heard;
+use crate::master::Received;
 
 tests![
-    task_runs_and_ends,
+    task_runs_and_finishes,
     unacknowledged_update_is_sent_again,
-    executor_that_ends_takes_its_tasks_with_it,
-    executor_that_never_calls_is_given_up,
+    executor_exit_fails_its_tasks,
+    executor_that_never_registers_times_out,
     update_is_on_disk_before_it_is_acknowledged,
     task_is_killed_through_its_executor,
-    executor_that_does_not_end_in_time_is_destroyed,
+    executor_is_destroyed_after_the_grace_period,
     sandbox_of_a_running_executor_can_be_read,
-    messages_go_both_ways,
-    full_disk_holds_an_update_back_until_it_is_written,
-    task_that_cannot_be_remembered_is_not_started,
-    volume_is_shown_while_a_task_has_it,
-    task_whose_container_runs_out_of_memory_says_so,
+    framework_messages_are_delivered_in_both_directions,
+    update_is_delayed_until_its_checkpoint_succeeds,
+    task_that_cannot_be_checkpointed_is_not_started,
+    volume_is_linked_into_the_sandbox_while_a_task_uses_it,
+    out_of_memory_task_reports_the_limitation,
 ];
 
 fn id(value: &str) -> TaskId {
@@ -43,7 +43,7 @@ fn framework_id() -> FrameworkId {
 /// Starts an agent and launches a task on a subscribed executor.
 async fn started(fixture: &mut Fixture, checkpoint: bool) -> (mesos_agent::Agent, Executor) {
     let agent = fixture.registered().await;
-    fixture.master.say(&agent_pid(&agent), run_task(framework(checkpoint), task("t", "e")));
+    fixture.master.send(&agent_pid(&agent), run_task(framework(checkpoint), task("t", "e")));
     let mut executor = Executor::subscribe(fixture, "e").await;
     assert_eq!(executor.kind().await, Some(Type::Subscribed));
     assert_eq!(executor.kind().await, Some(Type::Launch));
@@ -52,17 +52,17 @@ async fn started(fixture: &mut Fixture, checkpoint: bool) -> (mesos_agent::Agent
 
 async fn exited(fixture: &mut Fixture) -> i32 {
     loop {
-        if let (_, Heard::Exited(exited)) = fixture.master.next().await {
+        if let (_, Received::Exited(exited)) = fixture.master.next().await {
             return exited.status;
         }
     }
 }
 
-fn task_runs_and_ends() {
+fn task_runs_and_finishes() {
     run(|mut fixture| async move {
         let (agent, mut executor) = started(&mut fixture, false).await;
         let pid = agent_pid(&agent);
-        tell(&fixture, "e", "t", "TASK_RUNNING", 1).await;
+        send_update(&fixture, "e", "t", "TASK_RUNNING", 1).await;
         assert_eq!(executor.kind().await, Some(Type::Acknowledged));
         let update = fixture.master.update().await;
         assert_eq!(update.status.state(), TaskState::TaskRunning);
@@ -71,12 +71,12 @@ fn task_runs_and_ends() {
         let status = update.status.container_status.clone().unwrap();
         assert!(status.executor_pid.is_some() && status.container_id.is_some(), "{status:?}");
         assert_eq!(status.network_infos[0].ip_addresses[0].ip_address.as_deref(), Some("127.0.0.1"));
-        tell(&fixture, "e", "t", "TASK_FINISHED", 2).await;
+        send_update(&fixture, "e", "t", "TASK_FINISHED", 2).await;
         fixture.master.acknowledge(&pid, &update);
         let update = fixture.master.update().await;
         assert_eq!(update.status.state(), TaskState::TaskFinished);
         fixture.master.acknowledge(&pid, &update);
-        fixture.master.say(
+        fixture.master.send(
             &pid,
             ShutdownExecutorMessage {
                 framework_id: Some(framework_id()),
@@ -93,7 +93,7 @@ fn unacknowledged_update_is_sent_again() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let (agent, _executor) = started(&mut fixture, false).await;
-        tell(&fixture, "e", "t", "TASK_RUNNING", 1).await;
+        send_update(&fixture, "e", "t", "TASK_RUNNING", 1).await;
         let first = fixture.master.update().await;
         fixture.clock.pause();
         for wait in [10, 20] {
@@ -105,12 +105,12 @@ fn unacknowledged_update_is_sent_again() {
     });
 }
 
-fn executor_that_ends_takes_its_tasks_with_it() {
+fn executor_exit_fails_its_tasks() {
     run(|mut fixture| async move {
         let agent = fixture.registered().await;
         let mut task = task("t", "e");
         task.executor.as_mut().unwrap().command.as_mut().unwrap().value = Some("exit 7".into());
-        fixture.master.say(&agent_pid(&agent), run_task(framework(false), task));
+        fixture.master.send(&agent_pid(&agent), run_task(framework(false), task));
         let update = fixture.master.update().await;
         assert_eq!(
             (update.status.state(), update.status.reason()),
@@ -122,11 +122,11 @@ fn executor_that_ends_takes_its_tasks_with_it() {
     });
 }
 
-fn executor_that_never_calls_is_given_up() {
+fn executor_that_never_registers_times_out() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let agent = fixture.registered().await;
-        fixture.master.say(&agent_pid(&agent), run_task(framework(false), task("t", "e")));
+        fixture.master.send(&agent_pid(&agent), run_task(framework(false), task("t", "e")));
         loop {
             let state = fixture.get("/state").await;
             if state["frameworks"][0]["executors"][0]["id"] == "e" {
@@ -149,7 +149,7 @@ fn update_is_on_disk_before_it_is_acknowledged() {
         let run = fixture.run_meta("e");
         assert!(run.join("tasks/t/task.info").exists() && run.join("pids/forked.pid").exists());
         assert!(run.join("http.marker").exists());
-        tell(&fixture, "e", "t", "TASK_FINISHED", 1).await;
+        send_update(&fixture, "e", "t", "TASK_FINISHED", 1).await;
         assert_eq!(executor.kind().await, Some(Type::Acknowledged));
         let written = std::fs::read(run.join("tasks/t/task.updates")).unwrap();
         let (records, _) = mesos_updates::record::decode_updates(&written).unwrap();
@@ -169,18 +169,18 @@ fn task_is_killed_through_its_executor() {
     run(|mut fixture| async move {
         let (agent, mut executor) = started(&mut fixture, false).await;
         let kill = KillTaskMessage { framework_id: framework_id(), task_id: id("t"), kill_policy: None };
-        fixture.master.say(&agent_pid(&agent), kill);
+        fixture.master.send(&agent_pid(&agent), kill);
         let event = executor.event().await.unwrap();
         assert_eq!(event.kill.unwrap().task_id, id("t"));
         agent.stop().await;
     });
 }
 
-fn executor_that_does_not_end_in_time_is_destroyed() {
+fn executor_is_destroyed_after_the_grace_period() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let (agent, mut executor) = started(&mut fixture, false).await;
-        fixture.master.say(&agent_pid(&agent), ShutdownFrameworkMessage { framework_id: framework_id() });
+        fixture.master.send(&agent_pid(&agent), ShutdownFrameworkMessage { framework_id: framework_id() });
         assert_eq!(executor.kind().await, Some(Type::Shutdown));
         fixture.clock.pause();
         fixture.clock.advance(Duration::from_secs(5)).await;
@@ -197,7 +197,7 @@ fn sandbox_of_a_running_executor_can_be_read() {
         let mut task = task("t", "e");
         task.executor.as_mut().unwrap().command.as_mut().unwrap().value =
             Some("echo hello; sleep 1000".into());
-        fixture.master.say(&agent_pid(&agent), run_task(framework(false), task));
+        fixture.master.send(&agent_pid(&agent), run_task(framework(false), task));
         let path = "/frameworks/F/executors/e/runs/latest/stdout";
         let call = format!(r#"{{"type":"READ_FILE","read_file":{{"path":"{path}","offset":0}}}}"#);
         loop {
@@ -215,10 +215,10 @@ fn sandbox_of_a_running_executor_can_be_read() {
     });
 }
 
-fn messages_go_both_ways() {
+fn framework_messages_are_delivered_in_both_directions() {
     run(|mut fixture| async move {
         let (agent, mut executor) = started(&mut fixture, false).await;
-        fixture.master.say(
+        fixture.master.send(
             &agent_pid(&agent),
             mesos_api::internal::FrameworkToExecutorMessage {
                 slave_id: mesos_api::v1::AgentId { value: "S0".into() },
@@ -231,7 +231,7 @@ fn messages_go_both_ways() {
         let body = r#"{"type":"MESSAGE","framework_id":{"value":"F"},"executor_id":{"value":"e"},"message":{"data":"cG9uZw=="}}"#;
         assert_eq!(fixture.post("/api/v1/executor", body).await.status, 202);
         let message = loop {
-            if let (_, Heard::Message(message)) = fixture.master.next().await {
+            if let (_, Received::Message(message)) = fixture.master.next().await {
                 break message;
             }
         };
@@ -240,7 +240,7 @@ fn messages_go_both_ways() {
     });
 }
 
-fn full_disk_holds_an_update_back_until_it_is_written() {
+fn update_is_delayed_until_its_checkpoint_succeeds() {
     paused(|mut fixture| async move {
         fixture.clock.resume();
         let (agent, mut executor) = started(&mut fixture, true).await;
@@ -248,11 +248,11 @@ fn full_disk_holds_an_update_back_until_it_is_written() {
         let file = fixture.run_meta("e").join("tasks/t/task.updates");
         std::fs::create_dir(&file).unwrap();
         fixture.clock.pause();
-        tell(&fixture, "e", "t", "TASK_RUNNING", 1).await;
+        send_update(&fixture, "e", "t", "TASK_RUNNING", 1).await;
         for _ in 0..3 {
             fixture.clock.advance(Duration::from_secs(1)).await;
         }
-        assert!(fixture.master.heard.is_empty(), "the update was sent before it was checkpointed");
+        assert!(fixture.master.received.is_empty(), "the update was sent before it was checkpointed");
         std::fs::remove_dir(&file).unwrap();
         fixture.clock.advance(Duration::from_secs(1)).await;
         fixture.clock.resume();
@@ -262,13 +262,13 @@ fn full_disk_holds_an_update_back_until_it_is_written() {
     });
 }
 
-fn task_that_cannot_be_remembered_is_not_started() {
+fn task_that_cannot_be_checkpointed_is_not_started() {
     run(|mut fixture| async move {
         let agent = fixture.registered().await;
         let directory = fixture.work_dir().join("meta/slaves/S0");
         until(|| directory.is_dir()).await;
         std::fs::write(directory.join("frameworks"), "in the way").unwrap();
-        fixture.master.say(&agent_pid(&agent), run_task(framework(true), task("t", "e")));
+        fixture.master.send(&agent_pid(&agent), run_task(framework(true), task("t", "e")));
         let update = fixture.master.update().await;
         assert_eq!(update.status.reason(), Reason::ContainerLaunchFailed);
         assert!(update.status.message().contains("failed to checkpoint"), "{}", update.status.message());
@@ -277,7 +277,7 @@ fn task_that_cannot_be_remembered_is_not_started() {
 }
 
 /// Once the task terminates, the sandbox must not keep a link to the volume, which may now be destroyed.
-fn volume_is_shown_while_a_task_has_it() {
+fn volume_is_linked_into_the_sandbox_while_a_task_uses_it() {
     run(|mut fixture| async move {
         let (agent, mut executor) = started(&mut fixture, false).await;
         let volume = r#"{"name":"disk","type":"SCALAR","scalar":{"value":10},
@@ -286,18 +286,18 @@ fn volume_is_shown_while_a_task_has_it() {
         let mut volume: mesos_api::v1::Resource = mesos_api::json::from_slice(volume.as_bytes()).unwrap();
         let resources = vec![volume.clone()];
         let message = mesos_api::internal::CheckpointResourcesMessage { resources };
-        fixture.master.say(&agent_pid(&agent), message);
+        fixture.master.send(&agent_pid(&agent), message);
         let directory = fixture.work_dir().join("volumes/roles/web/v");
         until(|| directory.is_dir()).await;
         let mut second = task("second", "e");
         volume.allocation_info.get_or_insert_default().role = Some("web".into());
         second.resources.push(volume);
-        fixture.master.say(&agent_pid(&agent), run_task(framework(false), second));
+        fixture.master.send(&agent_pid(&agent), run_task(framework(false), second));
         assert_eq!(executor.kind().await, Some(Type::Launch));
         let runs = fixture.work_dir().join("slaves/S0/frameworks/F/executors/e/runs");
         let link = runs.join("latest/data");
         assert_eq!(std::fs::read_link(&link).unwrap(), directory.canonicalize().unwrap());
-        tell(&fixture, "e", "second", "TASK_FINISHED", 1).await;
+        send_update(&fixture, "e", "second", "TASK_FINISHED", 1).await;
         assert_eq!(fixture.master.update().await.status.state(), TaskState::TaskFinished);
         assert!(link.symlink_metadata().is_err() && link.parent().unwrap().is_dir());
         agent.stop().await;
@@ -305,7 +305,7 @@ fn volume_is_shown_while_a_task_has_it() {
 }
 
 /// The executor sees only that a process was killed. The agent adds the reason.
-fn task_whose_container_runs_out_of_memory_says_so() {
+fn out_of_memory_task_reports_the_limitation() {
     if !nix::unistd::geteuid().is_root() {
         return mesos_testing::skip("limiting memory requires root");
     }
@@ -322,7 +322,7 @@ fn task_whose_container_runs_out_of_memory_says_so() {
         let mut greedy = task("t", "e");
         let command = greedy.executor.as_mut().unwrap().command.as_mut().unwrap();
         command.value = Some("tail /dev/zero; sleep 600".into());
-        fixture.master.say(&agent_pid(&agent), run_task(framework(false), greedy));
+        fixture.master.send(&agent_pid(&agent), run_task(framework(false), greedy));
         let update = fixture.master.update().await;
         let reason = (update.status.state(), update.status.reason());
         assert_eq!(reason, (TaskState::TaskFailed, Reason::ContainerLimitationMemory), "{update:?}");

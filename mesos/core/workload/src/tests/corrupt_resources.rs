@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use mesos_resources::Resources;
 
 use super::reservations::volume;
-use crate::recovery::{Found, MemoryDisk, RecoveryError, read};
+use crate::recovery::{CheckpointedState, MemoryDisk, RecoveryError, read};
 use crate::{File, Layout, records};
 
 const INFO: &str = "/w/meta/resources/resources.info";
@@ -35,12 +35,12 @@ fn bytes<'a>(disk: &'a mut MemoryDisk, path: &str) -> &'a mut Vec<u8> {
     disk.files.get_mut(Path::new(path)).unwrap()
 }
 
-fn find(disk: &MemoryDisk, strict: bool) -> Result<Found, RecoveryError> {
+fn find(disk: &MemoryDisk, strict: bool) -> Result<CheckpointedState, RecoveryError> {
     read(disk, &Layout::new("/w"), None, strict)
 }
 
 /// Asserts that strict recovery fails on this file, and returns the result of non-strict recovery.
-fn despite(disk: &MemoryDisk, path: &str) -> Found {
+fn read_despite_corruption(disk: &MemoryDisk, path: &str) -> CheckpointedState {
     let error = find(disk, true).unwrap_err().to_string();
     assert!(error.contains(path), "{error}");
     let found = find(disk, false).unwrap();
@@ -54,7 +54,7 @@ fn truncated_target_is_never_committed() {
         let mut disk = disk(&[(INFO, &["a", "c"]), (TARGET, &["a", "b", "c"])], copies);
         assert_eq!(find(&disk, true).unwrap().resources.target, Some(volumes(&["a", "b", "c"])));
         while bytes(&mut disk, TARGET).pop().is_some() {
-            let found = despite(&disk, TARGET).resources;
+            let found = read_despite_corruption(&disk, TARGET).resources;
             assert_eq!((found.info, found.target), (volumes(&["a", "c"]), None));
         }
     }
@@ -66,7 +66,7 @@ fn flipped_bit_is_detected_at_any_offset() {
         let mut disk = disk(&[(path, &["a", "b"])], true);
         for place in 0..bytes(&mut disk, path).len() {
             bytes(&mut disk, path)[place] ^= 1;
-            let found = despite(&disk, path).resources;
+            let found = read_despite_corruption(&disk, path).resources;
             assert!(found.target.is_none() && volumes(&["a", "b"]).contains(&found.info));
             bytes(&mut disk, path)[place] ^= 1;
         }
@@ -78,7 +78,7 @@ fn volume_is_deleted_only_by_a_target_with_an_intact_copy() {
     let mut disk = disk(&[(INFO, &["a"]), (TARGET, &[])], true);
     assert_eq!(find(&disk, true).unwrap().resources.target, Some(Resources::new()));
     while bytes(&mut disk, &format!("{TARGET}.copy")).pop().is_some() {
-        assert_eq!(despite(&disk, TARGET).resources.target, None);
+        assert_eq!(read_despite_corruption(&disk, TARGET).resources.target, None);
     }
 }
 
@@ -86,7 +86,7 @@ fn volume_is_deleted_only_by_a_target_with_an_intact_copy() {
 fn truncated_resources_are_reported_and_restored_from_the_copy() {
     let mut disk = disk(&[(INFO, &["a", "b"])], true);
     while bytes(&mut disk, INFO).pop().is_some() {
-        assert_eq!(despite(&disk, INFO).resources.info, volumes(&["a", "b"]));
+        assert_eq!(read_despite_corruption(&disk, INFO).resources.info, volumes(&["a", "b"]));
     }
 }
 
@@ -94,5 +94,5 @@ fn truncated_resources_are_reported_and_restored_from_the_copy() {
 fn without_a_copy_records_before_the_truncation_are_kept() {
     let mut disk = disk(&[(INFO, &["a", "b"])], false);
     bytes(&mut disk, INFO).pop();
-    assert_eq!(despite(&disk, INFO).resources.info, volumes(&["a"]));
+    assert_eq!(read_despite_corruption(&disk, INFO).resources.info, volumes(&["a"]));
 }

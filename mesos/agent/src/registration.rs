@@ -16,7 +16,7 @@ use stout::Backoff;
 use tracing::{debug, error, info, warn};
 
 use crate::disk;
-use crate::process::{AgentProcess, Answer};
+use crate::process::{AgentProcess, RegistrationStatus};
 
 /// The maximum delay between registration attempts.
 const REGISTRATION_WAIT_MAX: Duration = Duration::from_secs(60);
@@ -38,9 +38,9 @@ impl AgentProcess {
         self.cancel_timers();
         self.registration.confirmed = None;
         self.registration.waiting.clear();
-        self.registration.answer = Answer::NotAsked;
+        self.registration.status = RegistrationStatus::NotRequested;
         self.registration.authenticated = self.setup.identity.credential.is_none();
-        self.registration.begun += 1;
+        self.registration.generation += 1;
         self.leader = leader;
         let Some(leader) = &self.leader else {
             info!("no leading master detected");
@@ -50,7 +50,7 @@ impl AgentProcess {
         if self.workload.phase() == Phase::Terminating {
             return;
         }
-        if self.setup.changed && !takes_changes(leader) {
+        if self.setup.changed && !supports_agent_update(leader) {
             self.exit(
                 cx,
                 "the agent's configuration has changed, but the detected master lacks the AGENT_UPDATE \
@@ -63,7 +63,7 @@ impl AgentProcess {
         let first = factor.saturating_mul(2).max(REGISTRATION_WAIT_MIN);
         self.registration.backoff = Backoff::new(first, REGISTRATION_WAIT_MAX);
         // Add jitter so that agents do not all register at once.
-        let wait = factor.mul_f64(self.draws.random());
+        let wait = factor.mul_f64(self.rng.random());
         self.registration.timer = Some(cx.delay(wait, |agent, cx| agent.register(cx)));
     }
 
@@ -85,12 +85,12 @@ impl AgentProcess {
         }
         debug!(master = %leader.pid, "registering");
         cx.link(&leader.pid);
-        self.registration.answer = Answer::Awaited;
+        self.registration.status = RegistrationStatus::Awaited;
         match self.workload.registration(&self.setup.version) {
             mesos_workload::Registration::First(message) => cx.send(&leader.pid, &*message),
             mesos_workload::Registration::Again(message) => cx.send(&leader.pid, &*message),
         }
-        let wait = self.registration.backoff.advance().mul_f64(self.draws.random());
+        let wait = self.registration.backoff.advance().mul_f64(self.rng.random());
         self.registration.timer = Some(cx.delay(wait, |agent, cx| agent.register(cx)));
     }
 
@@ -98,14 +98,14 @@ impl AgentProcess {
     fn authenticate(&mut self, cx: &mut Context<Self>, master: &Upid, timeout: Duration) {
         let Some(credential) = self.setup.identity.credential.clone() else { return };
         debug!(%master, principal = credential.principal, "authenticating");
-        let (clock, begun, master) = (cx.node().clock(), self.registration.begun, master.clone());
+        let (clock, generation, master) = (cx.node().clock(), self.registration.generation, master.clone());
         let outcome = cram_md5::authenticate(cx.node(), &master, cx.upid(), credential);
         let outcome = outcome.after(clock, timeout, |late| {
             late.discard();
             Future::failed("timed out waiting for the master")
         });
         cx.run(outcome, move |agent, cx, outcome| {
-            if agent.registration.begun != begun {
+            if agent.registration.generation != generation {
                 return;
             }
             match outcome {
@@ -125,7 +125,7 @@ impl AgentProcess {
                         .mul_f64(timeout.as_secs_f64() / flags.authentication_timeout_min.as_secs_f64());
                     let next =
                         Backoff::new(timeout, flags.authentication_timeout_max.max(timeout)).after(timeout);
-                    let wait = longest.min(REGISTRATION_WAIT_MAX).mul_f64(agent.draws.random());
+                    let wait = longest.min(REGISTRATION_WAIT_MAX).mul_f64(agent.rng.random());
                     warn!(%master, %error, ?wait, "failed to authenticate; retrying");
                     let again = move |agent: &mut Self, cx: &mut Context<Self>| {
                         agent.registration.timer = None;
@@ -144,7 +144,7 @@ impl AgentProcess {
         message: SlaveRegisteredMessage,
     ) {
         if self.is_leader(from) {
-            self.take_id(cx, Confirmed::new(message.slave_id, message.connection, Vec::new()));
+            self.handle_confirmation(cx, Confirmed::new(message.slave_id, message.connection, Vec::new()));
         }
     }
 
@@ -155,16 +155,19 @@ impl AgentProcess {
         message: SlaveReregisteredMessage,
     ) {
         if self.is_leader(from) {
-            self.take_id(cx, Confirmed::new(message.slave_id, message.connection, message.reconciliations));
+            self.handle_confirmation(
+                cx,
+                Confirmed::new(message.slave_id, message.connection, message.reconciliations),
+            );
         }
     }
 
     /// Handles the master's confirmation. The agent ID is checkpointed before the agent acts under it.
-    fn take_id(&mut self, cx: &mut Context<Self>, confirmed: Confirmed) {
+    fn handle_confirmation(&mut self, cx: &mut Context<Self>, confirmed: Confirmed) {
         if let Some(timer) = self.registration.timer.take() {
             timer.cancel();
         }
-        self.registration.answer = Answer::Given(confirmed.id.clone());
+        self.registration.status = RegistrationStatus::Registered(confirmed.id.clone());
         if self.registration.leaving {
             self.unregister(cx);
             return;
@@ -261,7 +264,7 @@ impl AgentProcess {
         }
     }
 
-    pub(crate) fn told_to_end(&mut self, cx: &mut Context<Self>, from: &Upid, message: ShutdownMessage) {
+    pub(crate) fn handle_shutdown(&mut self, cx: &mut Context<Self>, from: &Upid, message: ShutdownMessage) {
         if self.is_leader(from) {
             let reason = message.message.unwrap_or_else(|| "no reason given".to_owned());
             warn!(master = %from, %reason, "shutting down at the master's request");
@@ -285,15 +288,15 @@ impl Confirmed {
         connection: Option<MasterSlaveConnection>,
         reconciliations: Vec<ReconcileTasksMessage>,
     ) -> Self {
-        let told = connection.and_then(|connection| connection.total_ping_timeout_seconds);
-        let timeout = told.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
+        let seconds = connection.and_then(|connection| connection.total_ping_timeout_seconds);
+        let timeout = seconds.and_then(|seconds| Duration::try_from_secs_f64(seconds).ok());
         Confirmed { id, ping_timeout: timeout.unwrap_or(PING_TIMEOUT), reconciliations }
     }
 }
 
 /// Returns whether a master accepts an agent whose configuration changed. A master with unknown capabilities
 /// is assumed to.
-fn takes_changes(leader: &Leader) -> bool {
+fn supports_agent_update(leader: &Leader) -> bool {
     use master_info::capability::Type;
     let Some(info) = &leader.info else {
         warn!(

@@ -8,14 +8,14 @@ use crate::Termination;
 pub(crate) const NEVER_RAN: &str = "The agent exited while the task was being launched; the task never ran";
 
 /// The terminal status for the tasks of a terminated executor.
-pub(crate) struct TaskEnd {
+pub(crate) struct TerminalStatus {
     pub(crate) state: TaskState,
     pub(crate) reason: Reason,
     pub(crate) message: String,
     pub(crate) limitation: Option<TaskResourceLimitation>,
 }
 
-impl TaskEnd {
+impl TerminalStatus {
     /// Combines the container's termination with the agent's own reason for destroying it. Returns `None` if
     /// the agent exited while launching the executor.
     pub(crate) fn new(
@@ -48,7 +48,7 @@ impl TaskEnd {
         let limited = found.map(|found| found.limited_resources.as_slice()).unwrap_or_default();
         let limitation =
             (!limited.is_empty()).then(|| TaskResourceLimitation { resources: limited.to_vec() });
-        Some(TaskEnd {
+        Some(TerminalStatus {
             state,
             reason: reason.unwrap_or(Reason::ExecutorTerminated),
             message: if messages.is_empty() { "Executor terminated".to_owned() } else { messages.join("; ") },
@@ -60,6 +60,6 @@ impl TaskEnd {
     /// reports for tasks that an executor did not receive because the agent restarted.
     pub(crate) fn never_ran(lost: TaskState) -> Self {
         let (reason, message) = (Reason::AgentRestarted, NEVER_RAN.to_owned());
-        TaskEnd { state: lost, reason, message, limitation: None }
+        TerminalStatus { state: lost, reason, message, limitation: None }
     }
 }

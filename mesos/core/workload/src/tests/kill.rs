@@ -21,7 +21,7 @@ fn mesos_7863() {
     assert_eq!(world.updates(), [("t".into(), TaskKilled, KILLED, message.into())]);
     assert!(world.workload.frameworks().is_empty());
     world.allow(1);
-    assert_eq!(world.words(), [""; 0], "the late authorization result is ignored");
+    assert_eq!(world.summary(), [""; 0], "the late authorization result is ignored");
 }
 
 #[test]
@@ -45,7 +45,7 @@ fn killing_a_pending_task_unblocks_later_launches() {
     world.start(framework(false), task("b", "e"));
     world.allow(2);
     kill(&mut world, "a");
-    assert_eq!(world.words(), ["update a TASK_KILLED", "launch e", "after 60"]);
+    assert_eq!(world.summary(), ["update a TASK_KILLED", "launch e", "after 60"]);
 }
 
 #[test]
@@ -53,9 +53,9 @@ fn executor_whose_tasks_were_all_killed_is_shut_down() {
     let mut world = registered();
     world.run(framework(false), task("t", "e"));
     kill(&mut world, "t");
-    assert_eq!(world.words(), ["update t TASK_KILLED"]);
+    assert_eq!(world.summary(), ["update t TASK_KILLED"]);
     world.subscribe("e");
-    assert_eq!(world.words(), ["send SHUTDOWN", "after 5"]);
+    assert_eq!(world.summary(), ["send SHUTDOWN", "after 5"]);
 }
 
 /// An executor is shut down if its only task is killed before delivery.
@@ -65,7 +65,7 @@ fn mesos_8411() {
     world.run(framework(false), task("t", "e"));
     world.subscribe("e");
     kill(&mut world, "t");
-    assert_eq!(world.words(), ["update t TASK_KILLED", "send SHUTDOWN", "after 5"]);
+    assert_eq!(world.summary(), ["update t TASK_KILLED", "send SHUTDOWN", "after 5"]);
 }
 
 #[test]
@@ -87,7 +87,7 @@ fn killing_an_unknown_task_reports_it_lost() {
     }
     let mut world = registered();
     kill(&mut world, "x");
-    assert_eq!(world.words(), [""; 0], "no update is sent for an unknown framework");
+    assert_eq!(world.summary(), [""; 0], "no update is sent for an unknown framework");
 }
 
 #[test]
@@ -96,14 +96,14 @@ fn executor_is_destroyed_after_the_grace_period() {
     let run = world.run_key("e");
     let shutdown = || Input::ShutdownExecutor { framework: framework_id(), executor: executor_id("e") };
     world.apply(shutdown());
-    assert_eq!(world.words(), ["send SHUTDOWN", "after 5"]);
+    assert_eq!(world.summary(), ["send SHUTDOWN", "after 5"]);
     world.apply(shutdown());
-    assert_eq!(world.words(), [""; 0], "the shutdown was already sent");
+    assert_eq!(world.summary(), [""; 0], "the shutdown was already sent");
     world.apply(Input::ShutdownTimeout(run.clone()));
-    assert_eq!(world.words(), ["destroy"]);
+    assert_eq!(world.summary(), ["destroy"]);
     world.apply(Input::Terminated { run: run.clone(), termination: Ok(Some(Default::default())) });
     world.apply(Input::ShutdownTimeout(run));
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
 }
 
 #[test]
@@ -113,7 +113,7 @@ fn executor_can_override_the_grace_period() {
     task.executor.as_mut().unwrap().shutdown_grace_period = Some(DurationInfo { nanoseconds: 9_000_000_000 });
     world.run(framework(false), task);
     world.apply(Input::ShutdownExecutor { framework: framework_id(), executor: executor_id("e") });
-    assert_eq!(world.words(), ["send SHUTDOWN", "after 9"]);
+    assert_eq!(world.summary(), ["send SHUTDOWN", "after 9"]);
 }
 
 #[test]
@@ -122,15 +122,15 @@ fn framework_shutdown_stops_its_executors_without_updates() {
     world.start(framework(false), task("b", "f"));
     let run = world.run_key("e");
     world.apply(Input::ShutdownFramework(framework_id()));
-    assert_eq!(world.words(), ["send SHUTDOWN", "after 5"]);
+    assert_eq!(world.summary(), ["send SHUTDOWN", "after 5"]);
     world.start(framework(false), task("c", "e"));
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
     world.apply(Input::Terminated { run, termination: Ok(Some(Default::default())) });
-    assert_eq!(world.words(), ["exited e -1", "close", "collect 2", "close streams", "collect 1"]);
+    assert_eq!(world.summary(), ["exited e -1", "close", "collect 2", "close streams", "collect 1"]);
     assert_eq!(world.workload.completed_frameworks().len(), 1);
     let unknown = FrameworkId { value: "G".into() };
     world.apply(Input::ShutdownFramework(unknown));
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
 }
 
 #[test]
@@ -138,9 +138,9 @@ fn agent_shutdown_waits_for_executors() {
     let mut world = World::running(framework(false), task("a", "e"));
     let run = world.run_key("e");
     world.apply(Input::Shutdown);
-    assert_eq!(world.words(), ["send SHUTDOWN", "after 5"]);
+    assert_eq!(world.summary(), ["send SHUTDOWN", "after 5"]);
     world.apply(Input::Terminated { run, termination: Ok(None) });
-    assert_eq!(world.words().last().map(String::as_str), Some("finished"));
+    assert_eq!(world.summary().last().map(String::as_str), Some("finished"));
 }
 
 #[test]
@@ -152,5 +152,5 @@ fn executor_shut_down_during_launch_is_destroyed() {
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
     assert_eq!(executor.state, ExecutorState::Terminating);
     world.apply(Input::Launched { run, outcome: Ok(()) });
-    assert_eq!(world.words(), ["destroy"]);
+    assert_eq!(world.summary(), ["destroy"]);
 }

@@ -7,27 +7,27 @@ use crate::Link;
 
 /// All checkpointed state that was read from disk.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct Found {
+pub struct CheckpointedState {
     /// Whether the host has rebooted since the state was written, so that none of its processes survive.
     pub rebooted: bool,
     /// Whether a crash cannot have left a file empty: this implementation wrote the checkpoints, and the host
     /// has not rebooted since. Apache Mesos agents do not sync their writes to disk.
-    pub written_whole: bool,
+    pub written_atomically: bool,
     /// The checkpointed reservations and volumes.
-    pub resources: FoundResources,
+    pub resources: CheckpointedResources,
     /// The previous agent.
-    pub agent: Option<FoundAgent>,
+    pub agent: Option<CheckpointedAgent>,
     /// The number of read errors that were tolerated in non-strict mode.
     pub errors: u64,
     /// Warnings to log.
-    pub notes: Vec<String>,
+    pub warnings: Vec<String>,
     /// Files that end in a partial or corrupt record, each with the length to truncate it to.
     pub truncate: Vec<(std::path::PathBuf, u64)>,
 }
 
 /// The checkpointed reservations and volumes.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct FoundResources {
+pub struct CheckpointedResources {
     /// The committed resources.
     pub info: Resources,
     /// The resources that were being committed.
@@ -36,7 +36,7 @@ pub struct FoundResources {
 
 /// The checkpointed state of the previous agent.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct FoundAgent {
+pub struct CheckpointedAgent {
     /// The agent ID, from the directory name.
     pub id: String,
     /// The agent info.
@@ -44,14 +44,14 @@ pub struct FoundAgent {
     /// The agent's IP address. Apache Mesos agents do not checkpoint it.
     pub ip: Option<String>,
     /// The agent's frameworks.
-    pub frameworks: Vec<FoundFramework>,
+    pub frameworks: Vec<CheckpointedFramework>,
     /// Terminal operations whose status was not yet acknowledged.
     pub operations: EndedOperations,
 }
 
 /// The checkpointed state of a framework.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct FoundFramework {
+pub struct CheckpointedFramework {
     /// The framework ID, from the directory name.
     pub id: String,
     /// The framework info.
@@ -59,12 +59,12 @@ pub struct FoundFramework {
     /// The scheduler's PID.
     pub pid: Option<String>,
     /// The framework's executors.
-    pub executors: Vec<FoundExecutor>,
+    pub executors: Vec<CheckpointedExecutor>,
 }
 
 /// The checkpointed state of an executor.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct FoundExecutor {
+pub struct CheckpointedExecutor {
     /// The executor ID, from the directory name.
     pub id: String,
     /// The executor info.
@@ -74,12 +74,12 @@ pub struct FoundExecutor {
     /// The container ID of the latest run.
     pub latest: Option<String>,
     /// The executor's runs.
-    pub runs: Vec<FoundRun>,
+    pub runs: Vec<CheckpointedRun>,
 }
 
 /// The checkpointed state of an executor run.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct FoundRun {
+pub struct CheckpointedRun {
     /// The container ID, from the directory name.
     pub id: String,
     /// Whether the run had terminated and been fully reported.
@@ -91,12 +91,12 @@ pub struct FoundRun {
     /// The connection to the executor.
     pub link: Link,
     /// The run's tasks.
-    pub tasks: Vec<FoundTask>,
+    pub tasks: Vec<CheckpointedTask>,
 }
 
 /// The checkpointed state of a task.
 #[derive(Debug, Clone, PartialEq, Default)]
-pub struct FoundTask {
+pub struct CheckpointedTask {
     /// The task ID, from the directory name.
     pub id: String,
     /// The task as checkpointed.

@@ -12,12 +12,12 @@ fn revocable(text: &str) -> Vec<Resource> {
     resources
 }
 
-fn lendable(text: &str) -> Input {
+fn estimate(text: &str) -> Input {
     Input::Oversubscribable(Resources::from_protos(revocable(text)).unwrap())
 }
 
 /// Returns the revocable CPUs reported to the master, and whether the message also includes operations.
-fn told(world: &World) -> Option<(f64, bool)> {
+fn reported(world: &World) -> Option<(f64, bool)> {
     let message = world.effects.iter().find_map(|effect| match effect {
         Effect::UpdateResources(message) => Some(message),
         _ => None,
@@ -31,32 +31,32 @@ fn told(world: &World) -> Option<(f64, bool)> {
 #[test]
 fn revocable_total_is_reported_when_it_changes() {
     let mut world = registered();
-    world.apply(lendable("cpus:2"));
-    assert_eq!(told(&world), Some((2.0, false)));
-    world.apply(lendable("cpus:2"));
-    assert_eq!(told(&world), None, "the total is unchanged");
+    world.apply(estimate("cpus:2"));
+    assert_eq!(reported(&world), Some((2.0, false)));
+    world.apply(estimate("cpus:2"));
+    assert_eq!(reported(&world), None, "the total is unchanged");
     let mut task = task("t", "e");
     task.resources = revocable("cpus:0.5");
     world.run(framework(false), task);
-    world.apply(lendable("cpus:1.5"));
-    assert_eq!(told(&world), None, "the difference is now allocated");
-    world.apply(lendable("cpus:1"));
-    assert_eq!(told(&world), Some((1.5, false)));
+    world.apply(estimate("cpus:1.5"));
+    assert_eq!(reported(&world), None, "the difference is now allocated");
+    world.apply(estimate("cpus:1"));
+    assert_eq!(reported(&world), Some((1.5, false)));
     // A new master needs the total again.
     world.apply(Input::Disconnected);
     world.apply(Input::Registered("S0".into()));
-    assert_eq!(told(&world), Some((1.5, false)));
+    assert_eq!(reported(&world), Some((1.5, false)));
 }
 
 #[test]
 fn preempted_executor_terminates_with_the_preemption_reason() {
     let mut world = World::running(framework(false), task("t", "e"));
-    world.tell("e", "t", TaskRunning);
+    world.send_update("e", "t", TaskRunning);
     let run = world.run_key("e");
     world.apply(Input::Preempt(run.container.clone()));
-    assert_eq!(world.words(), ["destroy"]);
+    assert_eq!(world.summary(), ["destroy"]);
     world.apply(Input::Preempt(run.container.clone()));
-    assert_eq!(world.words(), [""; 0], "the executor is already terminating");
+    assert_eq!(world.summary(), [""; 0], "the executor is already terminating");
     world.apply(Input::Terminated { run, termination: Ok(Some(Default::default())) });
     let (task, state, reason, message) = world.updates().remove(0);
     assert_eq!((task.as_str(), reason), ("t", Some(Reason::ContainerPreempted)));

@@ -24,24 +24,24 @@ pub(crate) fn resources(
     default_role: &str,
     work_dir: &Path,
 ) -> Result<Resources, ResourceError> {
-    complete(text.unwrap_or_default(), default_role, || Found::of_machine(work_dir))
+    complete(text.unwrap_or_default(), default_role, || Detected::detect(work_dir))
 }
 
 /// The resources detected on the host.
 #[derive(Debug, Clone, Copy)]
-struct Found {
+struct Detected {
     cpus: Option<f64>,
     mem: Option<u64>,
     disk: Option<u64>,
 }
 
-impl Found {
-    fn of_machine(work_dir: &Path) -> Self {
+impl Detected {
+    fn detect(work_dir: &Path) -> Self {
         let cpus = std::thread::available_parallelism().ok().map(|count| count.get() as f64);
         let total = std::fs::read_to_string("/proc/meminfo").ok().and_then(|text| mem_total(&text));
         let disk = nix::sys::statvfs::statvfs(work_dir).ok();
         let disk = disk.map(|stat| stat.blocks().saturating_mul(stat.fragment_size()) >> 20);
-        Found { cpus, mem: total, disk }
+        Detected { cpus, mem: total, disk }
     }
 }
 
@@ -54,7 +54,7 @@ fn mem_total(text: &str) -> Option<u64> {
 fn complete(
     text: &str,
     default_role: &str,
-    found: impl FnOnce() -> Found,
+    detected: impl FnOnce() -> Detected,
 ) -> Result<Resources, ResourceError> {
     let mut all = Resources::parse(text, default_role)?;
     // Parsing drops resources that are set to zero or empty, but they must still not be detected.
@@ -66,16 +66,16 @@ fn complete(
                     .is_some_and(|rest| rest.is_empty() || rest.starts_with(['(', ':', ' ']))
             })
     };
-    let found = found();
-    let rest = |total: Option<u64>, reserved: u64, default: u64| match total {
+    let detected = detected();
+    let usable = |total: Option<u64>, reserved: u64, default: u64| match total {
         Some(total) if total / 2 > reserved => total - reserved,
         Some(total) => total / 2,
         None => default,
     };
     for (name, value) in [
-        ("cpus", found.cpus.unwrap_or(DEFAULT_CPUS).to_string()),
-        ("mem", rest(found.mem, RESERVED_MEM, DEFAULT_MEM).to_string()),
-        ("disk", rest(found.disk, RESERVED_DISK, DEFAULT_DISK).to_string()),
+        ("cpus", detected.cpus.unwrap_or(DEFAULT_CPUS).to_string()),
+        ("mem", usable(detected.mem, RESERVED_MEM, DEFAULT_MEM).to_string()),
+        ("disk", usable(detected.disk, RESERVED_DISK, DEFAULT_DISK).to_string()),
         ("ports", DEFAULT_PORTS.to_owned()),
     ] {
         if !given(name) && all.named(name).is_empty() {
@@ -89,27 +89,27 @@ fn complete(
 mod tests {
     use super::*;
 
-    fn check(text: &str, found: Found, expected: &str) {
-        let all = complete(text, "*", || found).unwrap();
+    fn check(text: &str, detected: Detected, expected: &str) {
+        let all = complete(text, "*", || detected).unwrap();
         assert_eq!(all, Resources::parse(expected, "*").unwrap(), "{text}: {all}");
     }
 
     #[test]
     fn omitted_resources_are_detected() {
-        let big = Found { cpus: Some(8.0), mem: Some(16384), disk: Some(100_000) };
+        let big = Detected { cpus: Some(8.0), mem: Some(16384), disk: Some(100_000) };
         check("", big, "cpus:8;mem:15360;disk:94880;ports:[31000-32000]");
         check("cpus:2", big, "cpus:2;mem:15360;disk:94880;ports:[31000-32000]");
         check("cpus(web):2;mem:5;disk:7;ports:[1-2]", big, "cpus(web):2;mem:5;disk:7;ports:[1-2]");
-        let small = Found { cpus: Some(1.0), mem: Some(1000), disk: Some(8000) };
+        let small = Detected { cpus: Some(1.0), mem: Some(1000), disk: Some(8000) };
         check("", small, "cpus:1;mem:500;disk:4000;ports:[31000-32000]");
-        let unknown = Found { cpus: None, mem: None, disk: None };
+        let unknown = Detected { cpus: None, mem: None, disk: None };
         check("", unknown, "cpus:1;mem:1024;disk:10240;ports:[31000-32000]");
     }
 
     #[test]
     fn resource_set_to_zero_is_not_detected() {
-        let found = Found { cpus: Some(1.0), mem: Some(1000), disk: Some(8000) };
-        check("cpus:1;mem:1;disk:0;ports:[]", found, "cpus:1;mem:1");
+        let detected = Detected { cpus: Some(1.0), mem: Some(1000), disk: Some(8000) };
+        check("cpus:1;mem:1;disk:0;ports:[]", detected, "cpus:1;mem:1");
     }
 
     #[test]

@@ -16,23 +16,23 @@ use crate::usage::usage;
 
 impl AgentProcess {
     /// Starts polling the resource estimator and the QoS controller until the agent exits.
-    pub(crate) fn start_lending(&self, cx: &Context<Self>) {
-        let lending = self.setup.extensions.lending.clone();
-        if let Some(estimator) = lending.estimator {
-            cx.node().run(estimate(cx.pid(), estimator, lending.estimate_interval));
+    pub(crate) fn start_oversubscription(&self, cx: &Context<Self>) {
+        let config = self.setup.extensions.lending.clone();
+        if let Some(estimator) = config.estimator {
+            cx.node().run(estimate(cx.pid(), estimator, config.estimate_interval));
         }
-        if let Some(controller) = lending.controller {
-            cx.node().run(correct(cx.pid(), controller, lending.correction_interval));
+        if let Some(controller) = config.controller {
+            cx.node().run(correct(cx.pid(), controller, config.correction_interval));
         }
     }
 }
 
 async fn estimate(agent: Pid<AgentProcess>, estimator: Arc<dyn ResourceEstimator>, interval: Duration) {
     while let Some(usage) = usage_after(&agent, interval).await {
-        let answer = estimator.estimate(Request::new(EstimateRequest { usage: Some(usage) })).await;
-        let resources = match answer {
-            Ok(answer) => {
-                Resources::from_protos(answer.into_inner().resources).map_err(|error| error.to_string())
+        let response = estimator.estimate(Request::new(EstimateRequest { usage: Some(usage) })).await;
+        let resources = match response {
+            Ok(response) => {
+                Resources::from_protos(response.into_inner().resources).map_err(|error| error.to_string())
             }
             Err(status) => Err(status.message().to_owned()),
         };
@@ -49,8 +49,8 @@ async fn correct(agent: Pid<AgentProcess>, controller: Arc<dyn QosController>, i
     while let Some(usage) = usage_after(&agent, interval).await {
         let request = Request::new(GetCorrectionsRequest { usage: Some(usage) });
         match controller.get_corrections(request).await {
-            Ok(answer) => {
-                for container in answer.into_inner().kill {
+            Ok(response) => {
+                for container in response.into_inner().kill {
                     info!(
                         container = container.value,
                         "preempting an executor at the request of the QoS controller"

@@ -1,6 +1,6 @@
 //! Tests of recovery after a restart.
 
-mod damage;
+mod corruption;
 
 use std::path::PathBuf;
 
@@ -11,27 +11,27 @@ use mesos_updates::record;
 use super::operations;
 use super::world::{World, aware, executor_id, framework, framework_id, fresh, registered, task};
 use crate::compatible::Policy;
-use crate::recovery::{Found, MemoryDisk, Recovered, RecoveryError, read};
+use crate::recovery::{CheckpointedState, MemoryDisk, Recovered, RecoveryError, read};
 use crate::{Effect, ExecutorState, Input, Layout, Link, Phase, Registration, Termination, records};
 
 /// A model together with an in-memory disk that receives its checkpoints.
-struct Kept {
+struct Fixture {
     world: World,
     disk: MemoryDisk,
 }
 
-impl Kept {
+impl Fixture {
     /// Returns an agent with a launched task, and the corresponding checkpoints.
     fn running() -> Self {
-        let mut kept = Kept { world: registered(), disk: MemoryDisk::default() };
-        kept.write_agent();
-        kept.world.run(framework(true), task("t", "e"));
-        kept.keep();
-        kept.started();
-        kept.world.subscribe("e");
-        kept.keep();
-        kept.world.prepared();
-        kept
+        let mut fixture = Fixture { world: registered(), disk: MemoryDisk::default() };
+        fixture.write_agent();
+        fixture.world.run(framework(true), task("t", "e"));
+        fixture.write_files();
+        fixture.started();
+        fixture.world.subscribe("e");
+        fixture.write_files();
+        fixture.world.prepared();
+        fixture
     }
 
     fn write_agent(&mut self) {
@@ -44,7 +44,7 @@ impl Kept {
     }
 
     /// Writes the files in the current effects to the disk.
-    fn keep(&mut self) {
+    fn write_files(&mut self) {
         for effect in self.world.effects.clone() {
             let files = match effect {
                 Effect::Launch(launch) => {
@@ -52,7 +52,7 @@ impl Kept {
                     launch.files
                 }
                 Effect::Prepare { files, .. } | Effect::Checkpoint { files, .. } => files,
-                Effect::Seal(path) => vec![crate::File { path, content: b"x".to_vec() }],
+                Effect::MarkCompleted(path) => vec![crate::File { path, content: b"x".to_vec() }],
                 _ => continue,
             };
             self.disk.files.extend(files.into_iter().map(|file| (file.path, file.content)));
@@ -97,7 +97,7 @@ impl Kept {
         self.disk.files.entry(path).or_default().extend(bytes);
     }
 
-    fn read(&self, strict: bool) -> Result<Found, RecoveryError> {
+    fn read(&self, strict: bool) -> Result<CheckpointedState, RecoveryError> {
         read(&self.disk, &Layout::new("/w"), Some("boot"), strict)
     }
 
@@ -121,9 +121,9 @@ impl Kept {
 
 #[test]
 fn running_task_is_recovered() {
-    let mut kept = Kept::running();
-    kept.update(TaskRunning, 1, false);
-    let (mut world, recovered) = kept.restart(|_| {}).unwrap();
+    let mut fixture = Fixture::running();
+    fixture.update(TaskRunning, 1, false);
+    let (mut world, recovered) = fixture.restart(|_| {}).unwrap();
     assert!(!recovered.changed);
     assert_eq!(recovered.containers.len(), 1);
     assert_eq!(recovered.containers[0].pid, 123);
@@ -132,21 +132,21 @@ fn running_task_is_recovered() {
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
     assert_eq!((executor.state, &executor.link), (ExecutorState::Registering, &Link::AwaitingHttp));
     assert_eq!(executor.launched["t"].state(), TaskRunning);
-    assert_eq!(world.workload.used(), kept.world.workload.used());
+    assert_eq!(world.workload.used(), fixture.world.workload.used());
 
     world.effects.clear();
     assert!(world.workload.reconnect(&mut world.effects), "it waits for the executor");
-    assert_eq!(world.words(), ["watch", "after 2"]);
+    assert_eq!(world.summary(), ["watch", "after 2"]);
     world.apply(Input::Subscribe {
         framework: framework_id(),
         executor: executor_id("e"),
         link: Link::Http(5),
         kind: crate::Subscription::Subscribe { tasks: Vec::new(), updates: Vec::new() },
     });
-    assert_eq!(world.words(), ["send SUBSCRIBED", "prepare "]);
+    assert_eq!(world.summary(), ["send SUBSCRIBED", "prepare "]);
     assert_eq!(world.workload.phase(), Phase::Disconnected, "no other executor is expected");
     world.apply(Input::ReregistrationTimeout);
-    assert_eq!(world.words(), [""; 0]);
+    assert_eq!(world.summary(), [""; 0]);
     let Registration::Again(message) = world.workload.registration("1.5.3") else {
         panic!("expected a reregistration")
     };
@@ -156,16 +156,16 @@ fn running_task_is_recovered() {
 #[test]
 fn executor_that_does_not_reregister_is_destroyed() {
     for (aware_of_partitions, state) in [(false, TaskLost), (true, TaskGone)] {
-        let mut kept = Kept::running();
+        let mut fixture = Fixture::running();
         if aware_of_partitions {
-            let path = kept.path("framework.info");
-            kept.disk.files.insert(path, record::encode(&aware(framework(true))));
+            let path = fixture.path("framework.info");
+            fixture.disk.files.insert(path, record::encode(&aware(framework(true))));
         }
-        let (mut world, _) = kept.restart(|_| {}).unwrap();
+        let (mut world, _) = fixture.restart(|_| {}).unwrap();
         world.workload.reconnect(&mut world.effects);
         let run = world.run_key("e");
         world.apply(Input::ReregistrationTimeout);
-        assert_eq!(world.words(), ["destroy"]);
+        assert_eq!(world.summary(), ["destroy"]);
         world.apply(Input::Terminated { run, termination: Ok(Some(Default::default())) });
         let message = "Executor did not re-register within 2secs";
         let reason = Some(Reason::ExecutorReregistrationTimeout);
@@ -176,33 +176,33 @@ fn executor_that_does_not_reregister_is_destroyed() {
 /// Returns the terminal status of a task whose launch was interrupted by a crash. `change` sets how far the
 /// launch got.
 fn interrupted_launch(
-    change: impl Fn(&mut Kept, PathBuf),
+    change: impl Fn(&mut Fixture, PathBuf),
     partitions: bool,
     termination: Option<Termination>,
 ) -> (mesos_api::v1::TaskState, Option<Reason>, String) {
-    let mut kept = Kept { world: registered(), disk: MemoryDisk::default() };
-    kept.write_agent();
+    let mut fixture = Fixture { world: registered(), disk: MemoryDisk::default() };
+    fixture.write_agent();
     let info = framework(true);
-    kept.world.run(if partitions { aware(info) } else { info }, task("t", "e"));
-    kept.keep();
-    let info = kept.path("task.info");
+    fixture.world.run(if partitions { aware(info) } else { info }, task("t", "e"));
+    fixture.write_files();
+    let info = fixture.path("task.info");
     let run = info.ancestors().nth(3).unwrap();
-    change(&mut kept, run.join("pids/forked.pid"));
-    let (mut world, _) = kept.restart(|_| {}).unwrap();
+    change(&mut fixture, run.join("pids/forked.pid"));
+    let (mut world, _) = fixture.restart(|_| {}).unwrap();
     world.workload.reconnect(&mut world.effects);
     let run = world.run_key("e");
     world.apply(Input::Terminated { run, termination: Ok(termination) });
-    let [(_, state, reason, message)] = &world.updates()[..] else { panic!("{:?}", world.words()) };
+    let [(_, state, reason, message)] = &world.updates()[..] else { panic!("{:?}", world.summary()) };
     (*state, *reason, message.clone())
 }
 
 #[test]
 fn task_interrupted_before_start_is_reported_as_never_run() {
-    let not_forked = |_: &mut Kept, _| ();
-    let forked = |kept: &mut Kept, path| drop(kept.disk.files.insert(path, b"123".to_vec()));
+    let not_forked = |_: &mut Fixture, _| ();
+    let forked = |fixture: &mut Fixture, path| drop(fixture.disk.files.insert(path, b"123".to_vec()));
     let stopped = || Some(Termination { never_ran: true, message: Some("x".into()), ..Default::default() });
     for (partitions, state) in [(false, TaskLost), (true, TaskDropped)] {
-        let expected = (state, Some(Reason::AgentRestarted), crate::task_end::NEVER_RAN.to_owned());
+        let expected = (state, Some(Reason::AgentRestarted), crate::terminal_status::NEVER_RAN.to_owned());
         assert_eq!(interrupted_launch(not_forked, partitions, None), expected);
         assert_eq!(interrupted_launch(not_forked, partitions, stopped()), expected);
         assert_eq!(interrupted_launch(forked, partitions, stopped()), expected);
@@ -213,29 +213,30 @@ fn task_interrupted_before_start_is_reported_as_never_run() {
 fn task_that_may_have_run_is_not_reported_as_never_run() {
     let failed = |message: &str| (TaskFailed, Some(Reason::ExecutorTerminated), message.to_owned());
     let unknown = failed("Abnormal executor termination: unknown container");
-    let forked = |kept: &mut Kept, path| drop(kept.disk.files.insert(path, b"123".to_vec()));
+    let forked = |fixture: &mut Fixture, path| drop(fixture.disk.files.insert(path, b"123".to_vec()));
     assert_eq!(interrupted_launch(forked, true, None), unknown);
     let killed = || Some(Termination { status: Some(9), ..Termination::default() });
     assert_eq!(interrupted_launch(|_, _| (), true, killed()), failed("Executor terminated"));
     // After a reboot, a missing PID file proves nothing.
-    let rebooted =
-        |kept: &mut Kept, _| drop(kept.disk.files.insert("/w/meta/boot_id".into(), b"another".to_vec()));
+    let rebooted = |fixture: &mut Fixture, _| {
+        drop(fixture.disk.files.insert("/w/meta/boot_id".into(), b"another".to_vec()))
+    };
     assert_eq!(interrupted_launch(rebooted, true, None), unknown);
 }
 
 #[test]
 fn terminal_update_is_pending_until_acknowledged() {
-    let mut kept = Kept::running();
-    kept.update(TaskRunning, 1, true);
-    kept.update(TaskFinished, 2, false);
-    let (world, recovered) = kept.restart(|_| {}).unwrap();
+    let mut fixture = Fixture::running();
+    fixture.update(TaskRunning, 1, true);
+    fixture.update(TaskFinished, 2, false);
+    let (world, recovered) = fixture.restart(|_| {}).unwrap();
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
     assert!(executor.terminated.contains_key("t"));
     assert_eq!(recovered.streams[0].1.pending(), 1);
     // Once the update is acknowledged, the task is completed.
-    let mut kept = Kept::running();
-    kept.update(TaskFinished, 2, true);
-    let (world, recovered) = kept.restart(|_| {}).unwrap();
+    let mut fixture = Fixture::running();
+    fixture.update(TaskFinished, 2, true);
+    let (world, recovered) = fixture.restart(|_| {}).unwrap();
     let executor = world.workload.executor(&framework_id(), &executor_id("e")).unwrap();
     assert_eq!(executor.completed.len(), 1);
     assert!(recovered.streams[0].1.finished());
@@ -243,59 +244,59 @@ fn terminal_update_is_pending_until_acknowledged() {
 
 #[test]
 fn cleanup_shuts_down_executors_and_then_the_agent() {
-    let kept = Kept::running();
+    let fixture = Fixture::running();
     let mut world = fresh();
     world.workload.options.cleanup = true;
-    let found = kept.read(true).unwrap();
+    let found = fixture.read(true).unwrap();
     world.workload.recover(found, Policy::Equal, &mut world.effects).unwrap();
     world.effects.clear();
     assert!(!world.workload.reconnect(&mut world.effects));
-    assert_eq!(world.words(), ["watch", "send SHUTDOWN", "after 5"]);
+    assert_eq!(world.summary(), ["watch", "send SHUTDOWN", "after 5"]);
     let run = world.run_key("e");
     world.apply(Input::Terminated { run, termination: Ok(None) });
-    assert_eq!(world.words().last().map(String::as_str), Some("finished"));
+    assert_eq!(world.summary().last().map(String::as_str), Some("finished"));
 }
 
 #[test]
 fn unknown_task_is_dropped_only_if_it_never_started() {
-    for (known, told) in [(TaskStaging, TaskDropped), (TaskStarting, TaskGone), (TaskRunning, TaskGone)] {
+    for (known, reported) in [(TaskStaging, TaskDropped), (TaskStarting, TaskGone), (TaskRunning, TaskGone)] {
         let mut world = registered();
         world.apply(Input::Reconcile(vec![mesos_api::internal::ReconcileTasksMessage {
             framework_id: framework_id(),
             statuses: vec![super::world::executor_update("t", known, 1).status],
             framework: Some(aware(framework(true))),
         }]));
-        assert_eq!(world.updates()[0].1, told);
+        assert_eq!(world.updates()[0].1, reported);
     }
 }
 
 #[test]
 fn changed_ip_address_is_rejected_unless_the_host_rebooted() {
-    let mut kept = Kept::running();
-    kept.disk.files.insert(kept.path("slave.ip"), b"10.0.0.2".to_vec());
+    let mut fixture = Fixture::running();
+    fixture.disk.files.insert(fixture.path("slave.ip"), b"10.0.0.2".to_vec());
     for policy in Policy::ALL {
-        let refused = fresh().workload.recover(kept.read(true).unwrap(), policy, &mut Vec::new());
+        let refused = fresh().workload.recover(fixture.read(true).unwrap(), policy, &mut Vec::new());
         let text = refused.unwrap_err().to_string();
         assert!(text.contains("from 10.0.0.2 to 10.0.0.1") && text.contains("--ip=10.0.0.2"), "{text}");
     }
-    kept.disk.files.insert("/w/meta/boot_id".into(), b"another".to_vec());
-    assert!(kept.restart(|_| {}).unwrap().1.forget_agent);
+    fixture.disk.files.insert("/w/meta/boot_id".into(), b"another".to_vec());
+    assert!(fixture.restart(|_| {}).unwrap().1.forget_agent);
 }
 
 #[test]
 fn changed_agent_info_is_rejected_unless_the_host_rebooted() {
     let more = |info: &mut AgentInfo| info.resources = Resources::parse("cpus:8", "*").unwrap().to_protos();
-    let mut kept = Kept::running();
-    let Err(RecoveryError::Incompatible(text)) = kept.restart(more) else {
+    let mut fixture = Fixture::running();
+    let Err(RecoveryError::Incompatible(text)) = fixture.restart(more) else {
         panic!("expected an incompatibility error")
     };
     assert!(text.starts_with("Incompatible agent info detected"), "{text}");
-    kept.disk.files.insert("/w/meta/boot_id".into(), b"another\n".to_vec());
-    let (world, recovered) = kept.restart(more).unwrap();
+    fixture.disk.files.insert("/w/meta/boot_id".into(), b"another\n".to_vec());
+    let (world, recovered) = fixture.restart(more).unwrap();
     assert!(recovered.forget_agent && world.workload.info().id.is_none());
     assert!(world.workload.frameworks().is_empty());
     // An unchanged agent keeps its ID across a reboot, but its containers are gone.
-    let (world, recovered) = kept.restart(|_| {}).unwrap();
+    let (world, recovered) = fixture.restart(|_| {}).unwrap();
     assert_eq!(world.workload.info().id.as_ref().unwrap().value, "S0");
     assert!(recovered.containers.is_empty());
 }
@@ -304,15 +305,15 @@ fn changed_agent_info_is_rejected_unless_the_host_rebooted() {
 fn missing_files_and_empty_files_from_apache_mesos_are_tolerated() {
     let check = |end: &str, executors: usize| {
         for empty in [true, false] {
-            let mut kept = Kept::running();
-            let path = kept.path(end);
+            let mut fixture = Fixture::running();
+            let path = fixture.path(end);
             if empty {
-                kept.disk.files.remove(&kept.path("slave.ip"));
-                kept.disk.files.insert(path, Vec::new());
+                fixture.disk.files.remove(&fixture.path("slave.ip"));
+                fixture.disk.files.insert(path, Vec::new());
             } else {
-                kept.disk.files.remove(&path);
+                fixture.disk.files.remove(&path);
             }
-            let (world, _) = kept.restart(|_| {}).unwrap_or_else(|error| panic!("{end}: {error}"));
+            let (world, _) = fixture.restart(|_| {}).unwrap_or_else(|error| panic!("{end}: {error}"));
             let framework = world.workload.framework(&framework_id());
             assert_eq!(framework.map_or(0, |framework| framework.executors.len()), executors, "{end}");
         }
@@ -328,12 +329,12 @@ fn missing_files_and_empty_files_from_apache_mesos_are_tolerated() {
 #[test]
 fn corruption_fails_strict_recovery_and_is_counted_otherwise() {
     for end in ["slave.info", "framework.info", "executor.info", "task.info", "forked.pid"] {
-        let mut kept = Kept::running();
-        let path = kept.path(end);
-        kept.disk.files.insert(path.clone(), b"\x05\0\0\0damaged".to_vec());
-        let error = kept.restart(|_| {}).err().unwrap_or_else(|| panic!("{end}")).to_string();
+        let mut fixture = Fixture::running();
+        let path = fixture.path(end);
+        fixture.disk.files.insert(path.clone(), b"\x05\0\0\0damaged".to_vec());
+        let error = fixture.restart(|_| {}).err().unwrap_or_else(|| panic!("{end}")).to_string();
         assert!(error.contains(&path.display().to_string()), "{error}");
-        let (world, _) = kept.restart_with(|_| {}, false).unwrap();
+        let (world, _) = fixture.restart_with(|_| {}, false).unwrap();
         let counted = world.effects.iter().any(
             |effect| matches!(effect, Effect::Count(crate::Count::RecoveryErrors(errors)) if *errors >= 1),
         );
@@ -343,12 +344,12 @@ fn corruption_fails_strict_recovery_and_is_counted_otherwise() {
 
 #[test]
 fn partial_update_record_is_truncated() {
-    let mut kept = Kept::running();
-    kept.update(TaskRunning, 1, false);
-    let path = kept.updates_path();
-    let whole = kept.disk.files[&path].len();
-    kept.disk.files.get_mut(&path).unwrap().extend([9, 0, 0, 0, 1, 2]);
-    let found = kept.read(true).unwrap();
+    let mut fixture = Fixture::running();
+    fixture.update(TaskRunning, 1, false);
+    let path = fixture.updates_path();
+    let whole = fixture.disk.files[&path].len();
+    fixture.disk.files.get_mut(&path).unwrap().extend([9, 0, 0, 0, 1, 2]);
+    let found = fixture.read(true).unwrap();
     assert_eq!(found.truncate, [(path, whole as u64)]);
     assert_eq!(found.agent.unwrap().frameworks[0].executors[0].runs[0].tasks[0].records.len(), 1);
 }
@@ -356,16 +357,16 @@ fn partial_update_record_is_truncated() {
 #[test]
 fn updates_before_a_corrupt_record_are_kept_and_the_file_is_truncated() {
     let (malformed, too_long) = (record::frame(b"\xff\xff\xff"), vec![0xff; 4]);
-    for damage in [malformed.clone(), too_long.clone(), [malformed, too_long].concat()] {
-        let mut kept = Kept::running();
-        kept.update(TaskRunning, 1, true);
-        let path = kept.updates_path();
-        let whole = kept.disk.files[&path].len();
-        kept.disk.files.get_mut(&path).unwrap().extend(damage);
-        kept.update(TaskFinished, 2, false);
-        let error = kept.read(true).unwrap_err().to_string();
+    for corruption in [malformed.clone(), too_long.clone(), [malformed, too_long].concat()] {
+        let mut fixture = Fixture::running();
+        fixture.update(TaskRunning, 1, true);
+        let path = fixture.updates_path();
+        let whole = fixture.disk.files[&path].len();
+        fixture.disk.files.get_mut(&path).unwrap().extend(corruption);
+        fixture.update(TaskFinished, 2, false);
+        let error = fixture.read(true).unwrap_err().to_string();
         assert!(error.contains(&format!("the record at byte {whole} ")), "{error}");
-        let found = kept.read(false).unwrap();
+        let found = fixture.read(false).unwrap();
         assert_eq!((found.errors, found.truncate), (1, vec![(path, whole as u64)]));
         assert_eq!(found.agent.unwrap().frameworks[0].executors[0].runs[0].tasks[0].records.len(), 2);
     }
@@ -373,38 +374,38 @@ fn updates_before_a_corrupt_record_are_kept_and_the_file_is_truncated() {
 
 #[test]
 fn fields_and_files_of_a_newer_version_are_ignored() {
-    let mut kept = Kept::running();
-    kept.update(TaskRunning, 1, false);
-    let before = kept.read(true).unwrap();
+    let mut fixture = Fixture::running();
+    fixture.update(TaskRunning, 1, false);
+    let before = fixture.read(true).unwrap();
     let field_1000 = b"\xc2\x3e\x03new";
     for end in ["slave.info", "framework.info", "executor.info", "task.info", "task.updates"] {
-        let path = kept.path(end);
-        let newer = record::frame(&[&kept.disk.files[&path][4..], &field_1000[..]].concat());
-        kept.disk.files.insert(path.with_extension("newer"), b"x".to_vec());
-        kept.disk.files.insert(path, newer);
+        let path = fixture.path(end);
+        let newer = record::frame(&[&fixture.disk.files[&path][4..], &field_1000[..]].concat());
+        fixture.disk.files.insert(path.with_extension("newer"), b"x".to_vec());
+        fixture.disk.files.insert(path, newer);
     }
-    assert_eq!(kept.read(true).unwrap(), before);
+    assert_eq!(fixture.read(true).unwrap(), before);
 }
 
 #[test]
 fn unknown_task_state_of_a_newer_version_is_an_error() {
-    let mut kept = Kept::running();
-    let path = kept.path("task.info");
-    let task: mesos_api::v1::Task = record::decode_one(&kept.disk.files[&path]).unwrap().unwrap();
-    kept.disk.files.insert(path, record::encode(&mesos_api::v1::Task { state: 99, ..task }));
-    let error = kept.read(true).unwrap_err().to_string();
+    let mut fixture = Fixture::running();
+    let path = fixture.path("task.info");
+    let task: mesos_api::v1::Task = record::decode_one(&fixture.disk.files[&path]).unwrap().unwrap();
+    fixture.disk.files.insert(path, record::encode(&mesos_api::v1::Task { state: 99, ..task }));
+    let error = fixture.read(true).unwrap_err().to_string();
     for part in ["task.info", "state", "newer version", "--no-strict"] {
         assert!(error.contains(part), "{error}");
     }
-    assert_eq!(kept.read(false).unwrap().errors, 1);
+    assert_eq!(fixture.read(false).unwrap().errors, 1);
 }
 
 #[test]
 fn interrupted_reservation_change_is_completed() {
     let reserved = |amount: &str| -> Resources { format!("cpus(web):{amount}").parse().unwrap() };
-    let mut kept = Kept::running();
-    kept.disk.files.insert("/w/meta/resources/resources.info".into(), Vec::new());
-    let (world, recovered) = kept.restart(|_| {}).unwrap();
+    let mut fixture = Fixture::running();
+    fixture.disk.files.insert("/w/meta/resources/resources.info".into(), Vec::new());
+    let (world, recovered) = fixture.restart(|_| {}).unwrap();
     assert!(recovered.sync.is_none() && world.workload.checkpointed_resources().is_empty());
     let made = mesos_api::v1::resource::ReservationInfo {
         r#type: Some(mesos_api::v1::resource::reservation_info::Type::Dynamic as i32),
@@ -412,57 +413,57 @@ fn interrupted_reservation_change_is_completed() {
         ..Default::default()
     };
     let target = Resources::parse("cpus:1", "*").unwrap().push_reservation(&made);
-    kept.disk.files.insert("/w/meta/resources/resources.target".into(), records::resources(&target));
-    let (world, recovered) = kept.restart(|_| {}).unwrap();
+    fixture.disk.files.insert("/w/meta/resources/resources.target".into(), records::resources(&target));
+    let (world, recovered) = fixture.restart(|_| {}).unwrap();
     assert_eq!(recovered.sync, Some(target));
     assert_eq!(world.workload.total().reserved_to("web").cpus(), Some(1.0));
     let volume: Resources = reserved("1");
-    kept.disk.files.insert("/w/meta/resources/resources.target".into(), records::resources(&volume));
+    fixture.disk.files.insert("/w/meta/resources/resources.target".into(), records::resources(&volume));
     // A static reservation cannot be created at run time.
-    assert!(matches!(kept.restart(|_| {}), Err(RecoveryError::Resources { .. })));
+    assert!(matches!(fixture.restart(|_| {}), Err(RecoveryError::Resources { .. })));
 }
 
 /// A checkpointed operation is recovered only if its resulting resources were committed.
 #[test]
 fn terminal_operations_are_resent_after_a_restart() {
-    let mut kept = Kept { world: operations::capable(), disk: MemoryDisk::default() };
-    kept.write_agent();
-    let message = operations::reserve(&kept.world, 1);
-    kept.world.apply(Input::ApplyOperation(Box::new(message)));
+    let mut fixture = Fixture { world: operations::capable(), disk: MemoryDisk::default() };
+    fixture.write_agent();
+    let message = operations::reserve(&fixture.world, 1);
+    fixture.world.apply(Input::ApplyOperation(Box::new(message)));
     let [Effect::SyncResources { operations: Some(file), content: Some(target), .. }] =
-        &kept.world.effects[..]
+        &fixture.world.effects[..]
     else {
-        panic!("{:?}", kept.world.effects)
+        panic!("{:?}", fixture.world.effects)
     };
-    kept.disk.files.insert(file.path.clone(), file.content.clone());
+    fixture.disk.files.insert(file.path.clone(), file.content.clone());
     let target = target.clone();
-    let restart = |kept: &Kept| {
+    let restart = |fixture: &Fixture| {
         let mut world = fresh();
         world.workload.options.resource_providers = true;
-        world.workload.recover(kept.read(true).unwrap(), Policy::Equal, &mut world.effects).unwrap();
+        world.workload.recover(fixture.read(true).unwrap(), Policy::Equal, &mut world.effects).unwrap();
         world
     };
     // The agent was killed between the two writes, so the master is informed that the operation never
     // arrived.
-    assert!(operations::states(&restart(&kept)).is_empty());
-    kept.disk.files.insert("/w/meta/resources/resources.target".into(), target);
-    let mut world = restart(&kept);
+    assert!(operations::states(&restart(&fixture)).is_empty());
+    fixture.disk.files.insert("/w/meta/resources/resources.target".into(), target);
+    let mut world = restart(&fixture);
     assert_eq!(operations::states(&world), [OperationState::OperationFinished]);
     assert!(!world.workload.reconnect(&mut world.effects));
     world.apply(Input::Registered("S0".into()));
-    assert_eq!(world.words(), ["update resources", "operation OPERATION_FINISHED", "after 10"]);
+    assert_eq!(world.summary(), ["update resources", "operation OPERATION_FINISHED", "after 10"]);
 }
 
 #[test]
 fn completed_and_older_runs_are_garbage_collected() {
-    let mut kept = Kept::running();
-    let run = kept.world.run_key("e").container.value;
+    let mut fixture = Fixture::running();
+    let run = fixture.world.run_key("e").container.value;
     let runs = PathBuf::from("/w/meta/slaves/S0/frameworks/F/executors/e/runs");
-    kept.disk.files.insert(runs.join("older/executor.sentinel"), b"x".to_vec());
-    let (world, _) = kept.restart(|_| {}).unwrap();
-    assert_eq!(world.words(), ["collect 2"]);
-    kept.disk.files.insert(runs.join(run).join("executor.sentinel"), b"x".to_vec());
-    let (world, _) = kept.restart(|_| {}).unwrap();
+    fixture.disk.files.insert(runs.join("older/executor.sentinel"), b"x".to_vec());
+    let (world, _) = fixture.restart(|_| {}).unwrap();
+    assert_eq!(world.summary(), ["collect 2"]);
+    fixture.disk.files.insert(runs.join(run).join("executor.sentinel"), b"x".to_vec());
+    let (world, _) = fixture.restart(|_| {}).unwrap();
     assert!(world.workload.frameworks().is_empty());
     assert_eq!(world.workload.completed_frameworks().len(), 1);
 }

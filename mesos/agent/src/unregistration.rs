@@ -7,10 +7,10 @@ use mesos_api::internal::UnregisterSlaveMessage;
 use mesos_workload::{Input, Phase};
 use tracing::info;
 
-use crate::process::{AgentProcess, Answer};
+use crate::process::{AgentProcess, RegistrationStatus};
 
 /// How long a leaving agent waits for the response to a registration in flight.
-const ANSWER_WAIT_MAX: Duration = Duration::from_secs(5);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl AgentProcess {
     /// Unregisters from the master permanently and shuts down all executors.
@@ -19,26 +19,28 @@ impl AgentProcess {
     /// is gone. The agent therefore first waits for the registration response, until a timeout or a second
     /// request to leave.
     pub(crate) fn leave(&mut self, cx: &mut Context<Self>) {
-        let awaited = self.registration.answer == Answer::Awaited;
+        let awaited = self.registration.status == RegistrationStatus::Awaited;
         if self.workload.phase() != Phase::Disconnected || !awaited || self.registration.leaving {
             self.unregister(cx);
             return;
         }
         info!("waiting for the master's registration response before leaving");
         self.registration.leaving = true;
-        cx.delay(ANSWER_WAIT_MAX, |agent, cx| agent.unregister(cx));
+        cx.delay(RESPONSE_TIMEOUT, |agent, cx| agent.unregister(cx));
     }
 
     pub(crate) fn unregister(&mut self, cx: &mut Context<Self>) {
         if self.workload.phase() == Phase::Terminating {
             return;
         }
-        let told = match &self.registration.answer {
-            Answer::Given(id) => Some(id),
-            Answer::NotAsked | Answer::Awaited => self.workload.info().id.as_ref(),
+        let agent_id = match &self.registration.status {
+            RegistrationStatus::Registered(id) => Some(id),
+            RegistrationStatus::NotRequested | RegistrationStatus::Awaited => {
+                self.workload.info().id.as_ref()
+            }
         };
-        if let Some(slave_id) = told.cloned() {
-            self.tell_master(cx, &UnregisterSlaveMessage { slave_id });
+        if let Some(slave_id) = agent_id.cloned() {
+            self.send_to_master(cx, &UnregisterSlaveMessage { slave_id });
         }
         self.step(cx, Input::Shutdown);
     }

@@ -5,9 +5,12 @@ use mesos_api::v1::{TaskState, task_status::Reason};
 use mesos_testing::HeldLaunch;
 
 use crate::fixture::{agent_pid, framework, run, run_task, task, tests};
-use crate::restarting::reregistered;
+use crate::recovery::reregistered;
 
-tests![task_that_the_agent_did_not_live_to_start_has_not_run, cause_of_a_failed_launch_comes_first];
+tests![
+    task_interrupted_by_an_agent_crash_is_reported_as_never_run,
+    launch_failure_message_starts_with_the_cause
+];
 
 /// The point in the launch at which the agent is killed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -17,23 +20,23 @@ enum Killed {
     /// After writing the container helper's configuration.
     WithoutPid,
     /// After checkpointing the helper's PID, but before signaling the helper to proceed.
-    BeforeTheGo,
+    BeforeStartSignal,
 }
 
-fn task_that_the_agent_did_not_live_to_start_has_not_run() {
-    for killed in [Killed::WithoutContainer, Killed::WithoutPid, Killed::BeforeTheGo] {
+fn task_interrupted_by_an_agent_crash_is_reported_as_never_run() {
+    for killed in [Killed::WithoutContainer, Killed::WithoutPid, Killed::BeforeStartSignal] {
         run(|mut fixture| async move {
             let runtime_dir = fixture.directory.path().join("run");
             let helper =
                 Helper { program: "/bin/sh".into(), arguments: HeldLaunch::helper_arguments(&runtime_dir) };
             let agent = fixture.agent_with(fixture.flags(), helper).await.unwrap();
             fixture.master.register().await;
-            fixture.master.say(&agent_pid(&agent), run_task(framework(true), task("t", "e")));
+            fixture.master.send(&agent_pid(&agent), run_task(framework(true), task("t", "e")));
             let runs = fixture.work_dir().join("meta/slaves/S0/frameworks/F/executors/e/runs/latest");
             let forked = runs.join("pids/forked.pid");
             let held = HeldLaunch::wait(&runtime_dir, false);
             fixture.crash().await;
-            if killed != Killed::BeforeTheGo {
+            if killed != Killed::BeforeStartSignal {
                 std::fs::remove_file(&forked).unwrap();
             }
             if killed == Killed::WithoutContainer {
@@ -53,7 +56,7 @@ fn task_that_the_agent_did_not_live_to_start_has_not_run() {
     }
 }
 
-fn cause_of_a_failed_launch_comes_first() {
+fn launch_failure_message_starts_with_the_cause() {
     run(|mut fixture| async move {
         let root = nix::unistd::geteuid().is_root();
         let agent = fixture.agent(AgentFlags { switch_user: root, ..fixture.flags() }).await;
@@ -63,7 +66,7 @@ fn cause_of_a_failed_launch_comes_first() {
         command.user = Some("root".into());
         command.uris =
             vec![mesos_api::v1::command_info::Uri { value: "/no/such/file".into(), ..Default::default() }];
-        fixture.master.say(&agent_pid(&agent), run_task(framework(true), unfetched));
+        fixture.master.send(&agent_pid(&agent), run_task(framework(true), unfetched));
         let failed = async |fixture: &mut crate::fixture::Fixture| {
             let update = fixture.master.update().await;
             assert_eq!(update.status.reason(), Reason::ContainerLaunchFailed);
@@ -77,7 +80,7 @@ fn cause_of_a_failed_launch_comes_first() {
         if root {
             let mut unknown = task("u", "f");
             unknown.executor.as_mut().unwrap().command.as_mut().unwrap().user = Some("nemo".into());
-            fixture.master.say(&agent_pid(&agent), run_task(framework(true), unknown));
+            fixture.master.send(&agent_pid(&agent), run_task(framework(true), unknown));
             let message = failed(&mut fixture).await;
             assert!(message.starts_with("Failed to launch container: there is no user 'nemo'"), "{message}");
         }

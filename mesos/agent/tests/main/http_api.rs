@@ -3,19 +3,21 @@
 use libprocess::http::Method;
 use mesos_api::v1::executor::event::Type;
 
-use crate::fixture::{Executor, Fixture, agent_pid, framework, run, run_task, status, task, tell, tests};
+use crate::fixture::{
+    Executor, Fixture, agent_pid, framework, run, run_task, send_update, status, task, tests,
+};
 
 tests![
     executor_calls_are_checked_in_order,
     operator_calls_are_checked_in_order,
     state_shows_resources_executors_and_tasks,
-    views_agree,
-    what_the_agent_says_of_itself,
-    paths_work_with_and_without_the_process,
+    api_calls_and_endpoints_are_consistent,
+    agent_reports_its_version_metrics_and_providers,
+    paths_work_with_and_without_the_process_prefix,
     containers_are_launched_waited_for_killed_and_removed,
-    standalone_containers_use_what_is_not_reserved,
+    standalone_containers_use_only_unreserved_resources,
     second_subscription_closes_the_first,
-    every_metric_is_there,
+    all_metrics_are_exported,
 ];
 
 const JSON: (&str, &str) = ("content-type", "application/json");
@@ -37,7 +39,7 @@ async fn status_of(
 /// Starts an agent and launches a task on a subscribed executor.
 async fn started(fixture: &mut Fixture) -> (mesos_agent::Agent, Executor) {
     let agent = fixture.registered().await;
-    fixture.master.say(&agent_pid(&agent), run_task(framework(false), task("t", "e")));
+    fixture.master.send(&agent_pid(&agent), run_task(framework(false), task("t", "e")));
     let mut executor = Executor::subscribe(fixture, "e").await;
     assert_eq!(executor.kind().await, Some(Type::Subscribed));
     assert_eq!(executor.kind().await, Some(Type::Launch));
@@ -171,7 +173,7 @@ fn operator_calls_are_checked_in_order() {
 fn state_shows_resources_executors_and_tasks() {
     run(|mut fixture| async move {
         let (agent, mut executor) = started(&mut fixture).await;
-        tell(&fixture, "e", "t", "TASK_RUNNING", 1).await;
+        send_update(&fixture, "e", "t", "TASK_RUNNING", 1).await;
         assert_eq!(executor.kind().await, Some(Type::Acknowledged));
         let state = fixture.get("/state").await;
         for key in [
@@ -213,7 +215,7 @@ fn state_shows_resources_executors_and_tasks() {
     });
 }
 
-fn views_agree() {
+fn api_calls_and_endpoints_are_consistent() {
     run(|mut fixture| async move {
         let (agent, _executor) = started(&mut fixture).await;
         let state = fixture.ask(r#"{"type":"GET_STATE"}"#).await["get_state"].clone();
@@ -253,7 +255,7 @@ fn views_agree() {
     });
 }
 
-fn what_the_agent_says_of_itself() {
+fn agent_reports_its_version_metrics_and_providers() {
     run(|mut fixture| async move {
         let agent = fixture.registered().await;
         let version = fixture.ask(r#"{"type":"GET_VERSION"}"#).await["get_version"]["version_info"].clone();
@@ -276,7 +278,7 @@ fn what_the_agent_says_of_itself() {
     });
 }
 
-fn paths_work_with_and_without_the_process() {
+fn paths_work_with_and_without_the_process_prefix() {
     run(|mut fixture| async move {
         let agent = fixture.registered().await;
         for path in
@@ -316,9 +318,9 @@ fn containers_are_launched_waited_for_killed_and_removed() {
         assert_eq!(post(&launch("a", "exit 3")).await, 200);
         let wait = call("WAIT_NESTED_CONTAINER", "wait_nested_container", "a");
         for _ in 0..2 {
-            let ended = fixture.ask(&wait).await;
-            assert_eq!(ended["type"], "WAIT_NESTED_CONTAINER");
-            assert_eq!(ended["wait_nested_container"]["exit_status"], 3 << 8);
+            let response = fixture.ask(&wait).await;
+            assert_eq!(response["type"], "WAIT_NESTED_CONTAINER");
+            assert_eq!(response["wait_nested_container"]["exit_status"], 3 << 8);
         }
         assert_eq!(post(&launch("b", "sleep 1000")).await, 200);
         assert_eq!(post(&launch("b", "sleep 1000")).await, 202);
@@ -326,8 +328,8 @@ fn containers_are_launched_waited_for_killed_and_removed() {
         let nested = fixture.ask(r#"{"type":"GET_CONTAINERS","get_containers":{"show_nested":true}}"#).await;
         assert_eq!(nested["get_containers"]["containers"].as_array().unwrap().len(), 2);
         assert_eq!(post(&call("KILL_NESTED_CONTAINER", "kill_nested_container", "b")).await, 200);
-        let ended = fixture.ask(&call("WAIT_CONTAINER", "wait_container", "b")).await;
-        assert_eq!(ended["wait_container"]["exit_status"], 9);
+        let response = fixture.ask(&call("WAIT_CONTAINER", "wait_container", "b")).await;
+        assert_eq!(response["wait_container"]["exit_status"], 9);
         assert_eq!(post(&call("KILL_NESTED_CONTAINER", "kill_nested_container", "none")).await, 404);
         assert_eq!(post(&call("REMOVE_NESTED_CONTAINER", "remove_nested_container", "a")).await, 200);
         assert_eq!(post(&wait).await, 404);
@@ -339,7 +341,7 @@ fn containers_are_launched_waited_for_killed_and_removed() {
     });
 }
 
-fn standalone_containers_use_what_is_not_reserved() {
+fn standalone_containers_use_only_unreserved_resources() {
     run(|mut fixture| async move {
         let agent = fixture.registered().await;
         let launch = |id: &str, resources: &str| {
@@ -392,7 +394,7 @@ fn second_subscription_closes_the_first() {
     });
 }
 
-fn every_metric_is_there() {
+fn all_metrics_are_exported() {
     run(|mut fixture| async move {
         let agent = fixture.registered().await;
         let snapshot = fixture.get("/metrics/snapshot").await;

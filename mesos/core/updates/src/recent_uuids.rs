@@ -10,12 +10,12 @@ const SEEN_MAX: usize = 2 * PENDING_MAX;
 /// A long-running task produces an unlimited number of updates, but duplicates arrive soon after the
 /// original.
 #[derive(Debug, Default)]
-pub(crate) struct Seen {
+pub(crate) struct RecentUuids {
     order: VecDeque<Uuid>,
     all: HashSet<Uuid>,
 }
 
-impl Seen {
+impl RecentUuids {
     pub(crate) fn contains(&self, uuid: Uuid) -> bool {
         self.all.contains(&uuid)
     }
@@ -40,7 +40,7 @@ mod tests {
     #[test]
     fn oldest_uuids_are_evicted() {
         let uuid = |number: usize| Uuid((number as u128).to_be_bytes());
-        let mut seen = Seen::default();
+        let mut seen = RecentUuids::default();
         (0..SEEN_MAX + 2).for_each(|number| seen.insert(uuid(number)));
         assert!(!seen.contains(uuid(1)) && seen.contains(uuid(2)));
         assert_eq!(seen.all.len(), seen.order.len());

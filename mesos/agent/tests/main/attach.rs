@@ -13,13 +13,13 @@ use serde_json::{Value, json};
 use crate::fixture::{self, Fixture, run};
 
 fixture::tests![
-    session_goes_both_ways_and_has_an_exit_status,
-    session_ends_with_its_connection,
-    client_that_does_not_read_holds_up_its_session_alone,
+    session_has_input_output_and_an_exit_status,
+    session_is_destroyed_when_its_connection_closes,
+    stalled_client_blocks_only_its_own_session,
     terminal_of_a_standalone_container_outlives_the_agent,
-    records_that_are_no_input_are_refused,
-    silent_output_shows_that_it_is_alive,
-    containerizer_tells_what_it_does,
+    invalid_input_records_are_rejected,
+    idle_output_stream_sends_heartbeats,
+    containerizer_debug_reports_container_states,
 ];
 
 const RECORDIO: &str = "application/recordio";
@@ -78,7 +78,7 @@ impl Stream {
 /// The client side of a container's input stream.
 struct Input {
     writer: Writer,
-    answer: tokio::task::JoinHandle<(u16, String)>,
+    response: tokio::task::JoinHandle<(u16, String)>,
 }
 
 impl Input {
@@ -88,13 +88,13 @@ impl Input {
         headers.insert("content-type", RECORDIO.parse().unwrap());
         headers.insert("message-content-type", "application/json".parse().unwrap());
         let url = format!("http://{}/api/v1", fixture.node.address());
-        let answer = tokio::spawn(async move {
+        let response = tokio::spawn(async move {
             let response =
                 Client::new().request(Method::POST, &url, headers, Body::Stream(reader)).await.unwrap();
             let status = response.status.as_u16();
             (status, String::from_utf8_lossy(&response.bytes(1 << 20).await.unwrap()).into_owned())
         });
-        let input = Self { writer, answer };
+        let input = Self { writer, response };
         input.send(&json!({ "type": "CONTAINER_ID", "container_id": id }));
         input
     }
@@ -120,7 +120,7 @@ impl Input {
 
     async fn finish(self) -> (u16, String) {
         self.writer.close();
-        self.answer.await.unwrap()
+        self.response.await.unwrap()
     }
 }
 
@@ -148,7 +148,7 @@ async fn exit_status(fixture: &Fixture, id: &Value) -> Value {
     fixture.ask(&wait.to_string()).await["wait_container"]["exit_status"].clone()
 }
 
-fn session_goes_both_ways_and_has_an_exit_status() {
+fn session_has_input_output_and_an_exit_status() {
     run(|fixture| async move {
         let agent = fixture.agent(fixture.flags()).await;
         assert_eq!(post(&fixture, &launch("root", "exec sleep 600", &Value::Null)).await, 200);
@@ -182,7 +182,7 @@ fn session_goes_both_ways_and_has_an_exit_status() {
     });
 }
 
-fn session_ends_with_its_connection() {
+fn session_is_destroyed_when_its_connection_closes() {
     run(|fixture| async move {
         let agent = fixture.agent(fixture.flags()).await;
         post(&fixture, &launch("root", "exec sleep 600", &Value::Null)).await;
@@ -198,7 +198,7 @@ fn session_ends_with_its_connection() {
     });
 }
 
-fn client_that_does_not_read_holds_up_its_session_alone() {
+fn stalled_client_blocks_only_its_own_session() {
     run(|fixture| async move {
         let agent = fixture.agent(fixture.flags()).await;
         post(&fixture, &launch("root", "exec sleep 600", &Value::Null)).await;
@@ -245,7 +245,7 @@ fn terminal_of_a_standalone_container_outlives_the_agent() {
     });
 }
 
-fn records_that_are_no_input_are_refused() {
+fn invalid_input_records_are_rejected() {
     run(|fixture| async move {
         let agent = fixture.agent(fixture.flags()).await;
         post(&fixture, &launch("plain", "exec sleep 600", &Value::Null)).await;
@@ -276,7 +276,7 @@ fn records_that_are_no_input_are_refused() {
     });
 }
 
-fn silent_output_shows_that_it_is_alive() {
+fn idle_output_stream_sends_heartbeats() {
     run(|fixture| async move {
         let flags = AgentFlags { http_heartbeat_interval: Duration::from_millis(10), ..fixture.flags() };
         let agent = fixture.agent(flags).await;
@@ -294,14 +294,14 @@ fn silent_output_shows_that_it_is_alive() {
     });
 }
 
-fn containerizer_tells_what_it_does() {
+fn containerizer_debug_reports_container_states() {
     run(|fixture| async move {
         let agent = fixture.agent(fixture.flags()).await;
         assert_eq!(fixture.get("/containerizer/debug").await, json!({ "pending": [], "containers": [] }));
         post(&fixture, &launch("c", "exec sleep 600", &Value::Null)).await;
-        let told = fixture.get("/slave(1)/containerizer/debug").await;
-        assert_eq!(told["pending"], json!([]));
-        let container = &told["containers"][0];
+        let debug = fixture.get("/slave(1)/containerizer/debug").await;
+        assert_eq!(debug["pending"], json!([]));
+        let container = &debug["containers"][0];
         assert_eq!(container["state"], "RUNNING");
         let states: Vec<&Value> =
             container["states"].as_array().unwrap().iter().map(|one| &one["state"]).collect();

@@ -6,7 +6,7 @@ use mesos_access::{Action, Object, Subject};
 use mesos_auth::{Approvers, subject_of};
 use mesos_workload::Phase;
 
-use super::Refused;
+use super::ErrorResponse;
 use super::view::View;
 use crate::process::AgentProcess;
 
@@ -14,17 +14,17 @@ use crate::process::AgentProcess;
 pub(super) async fn ask<T: Send + 'static>(
     agent: &Pid<AgentProcess>,
     f: impl FnOnce(&mut AgentProcess, &mut Context<AgentProcess>) -> T + Send + 'static,
-) -> Result<T, Refused> {
+) -> Result<T, ErrorResponse> {
     agent.ask(f).await.map_err(|_| Response::service_unavailable("The agent is shutting down"))
 }
 
 /// Returns a snapshot of the agent.
-pub(super) async fn view(agent: &Pid<AgentProcess>) -> Result<View, Refused> {
+pub(super) async fn view(agent: &Pid<AgentProcess>) -> Result<View, ErrorResponse> {
     ask(agent, |agent, cx| View::of(agent, cx)).await
 }
 
 /// Fails with 503 while the agent is still waiting for executors to reregister.
-pub(super) fn is_recovered(view: &View) -> Result<(), Refused> {
+pub(super) fn is_recovered(view: &View) -> Result<(), ErrorResponse> {
     if view.workload.phase() == Phase::Recovering {
         return Err(Response::service_unavailable("Agent has not finished recovery"));
     }
@@ -32,7 +32,7 @@ pub(super) fn is_recovered(view: &View) -> Result<(), Refused> {
 }
 
 /// Fails with 405 unless the method is POST.
-pub(super) fn is_post(request: &Request) -> Result<(), Refused> {
+pub(super) fn is_post(request: &Request) -> Result<(), ErrorResponse> {
     if request.method == Method::POST {
         return Ok(());
     }
@@ -49,7 +49,7 @@ pub(super) async fn approvers(
     view: &View,
     request: &Request,
     actions: &[Action],
-) -> Result<Approvers, Refused> {
+) -> Result<Approvers, ErrorResponse> {
     let asked = Approvers::ask(&*view.setup.authorizer, &subject(request), actions);
     asked
         .await
@@ -57,7 +57,7 @@ pub(super) async fn approvers(
 }
 
 /// Fails with 403 unless the client is authorized for an action that has no object.
-pub(super) async fn allowed(view: &View, request: &Request, action: Action) -> Result<(), Refused> {
+pub(super) async fn allowed(view: &View, request: &Request, action: Action) -> Result<(), ErrorResponse> {
     let approvers = approvers(view, request, &[action]).await?;
     if approvers.allow(action, Object::any) { Ok(()) } else { Err(Response::forbidden("")) }
 }
@@ -66,14 +66,14 @@ pub(super) async fn allowed(view: &View, request: &Request, action: Action) -> R
 pub(super) async fn work(
     agent: &Pid<AgentProcess>,
     work: impl FnOnce() -> Response + Send + 'static,
-) -> Result<Response, Refused> {
+) -> Result<Response, ErrorResponse> {
     let done = agent.node().run_blocking(work).await;
     done.map_err(|_| Response::internal_server_error("failed to build the response"))
 }
 
 /// Converts a failed future into an error response. Work abandoned because the agent is shutting down maps to
 /// 503, so that the client retries after the restart.
-pub(super) fn failed(error: &FutureError) -> Refused {
+pub(super) fn failed(error: &FutureError) -> ErrorResponse {
     match error {
         FutureError::Abandoned => Response::service_unavailable("The agent is shutting down"),
         error => Response::internal_server_error(error.to_string()),
