@@ -1,7 +1,7 @@
-//! The one place where resources are counted.
+//! Resource accounting.
 //!
-//! Every task, executor, operation and offer passes here on its way in and out, so that the used and
-//! offered resources of its agent and its framework, the roles, and the gauges agree.
+//! Every task, executor, operation and offer is added and removed through this module, which keeps the used
+//! and offered resources of agents and frameworks, the roles and the gauges consistent.
 
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use crate::step::Step;
 use crate::support::id_map::{IdMap, IdSet};
 use crate::tasks::task::Task;
 
-/// What an agent keeps by framework: an entry goes when it holds nothing more.
+/// Adds resources to an entry of a per-framework map. Empty entries are never stored.
 fn credit<K: AsRef<str> + Ord + Clone>(
     book: &mut IdMap<K, Resources>,
     key: impl Into<Arc<K>>,
@@ -37,7 +37,7 @@ fn debit<K: AsRef<str> + Ord + Clone>(book: &mut IdMap<K, Resources>, key: &K, r
     }
 }
 
-/// Removes from a set of a map of sets; an empty set goes.
+/// Removes a value from a map of sets, and the set itself if it becomes empty.
 fn take(map: &mut IdMap<FrameworkId, IdSet<TaskId>>, key: &FrameworkId, value: &TaskId) {
     if let Some(set) = map.get_mut(key) {
         set.remove(value);
@@ -47,7 +47,7 @@ fn take(map: &mut IdMap<FrameworkId, IdSet<TaskId>>, key: &FrameworkId, value: &
     }
 }
 
-/// Removes from a map of maps; an empty map goes.
+/// Removes a value from a map of maps, and the inner map if it becomes empty.
 pub(crate) fn take_entry<K: Ord + Clone, I: Ord + Clone, V: Clone>(
     map: &mut OrdMap<K, OrdMap<I, V>>,
     key: &K,
@@ -61,17 +61,17 @@ pub(crate) fn take_entry<K: Ord + Clone, I: Ord + Clone, V: Clone>(
     value
 }
 
-/// The role that resources are allocated to.
+/// Returns the role that the resources are allocated to.
 fn role_of(resources: &Resources) -> Option<&str> {
     resources.iter().find_map(|resource| resource.allocation_role())
 }
 
-/// What a framework has on one agent.
+/// A framework's usage of one agent.
 #[derive(Clone, Debug)]
 pub(crate) struct Presence {
-    /// How many tasks and executors.
+    /// The number of tasks and executors.
     pub(crate) count: usize,
-    /// What these and its operations use.
+    /// The resources used by those tasks and executors, and by the framework's operations.
     pub(crate) used: Resources,
 }
 
@@ -83,7 +83,7 @@ impl std::ops::AddAssign for Presence {
 }
 
 impl Framework {
-    /// Counts one more that holds resources of a role. The first one lists the framework under it.
+    /// Counts another holder of a role's resources. The first holder adds the framework to the role.
     fn hold(&mut self, role: &str, roles: &mut OrdMap<String, OrdMap<FrameworkId, ()>>) {
         if let Some(holders) = self.holders.get_mut(role) {
             *holders += 1;
@@ -112,7 +112,7 @@ impl Framework {
 }
 
 impl Cluster {
-    /// Gives resources back to the allocator.
+    /// Returns resources to the allocator.
     pub(crate) fn recover_resources(
         &self,
         framework: &FrameworkId,
@@ -138,7 +138,7 @@ impl Cluster {
         self.charge_framework(framework, agent, resources);
     }
 
-    /// Counts with their framework what is counted with their agent already.
+    /// Charges a framework for resources that are already counted as used on the agent.
     pub(crate) fn charge_framework(
         &mut self,
         framework: &FrameworkId,
@@ -151,7 +151,7 @@ impl Cluster {
         entry.hold(role, &mut self.state.roles);
     }
 
-    /// Counts resources as no longer used. The allocator is told by the caller.
+    /// Counts resources as no longer used. The caller must notify the allocator.
     pub(crate) fn free_resources(&mut self, framework: &FrameworkId, agent: &AgentId, resources: &Resources) {
         if let Some(agent) = self.agent_mut(agent) {
             debit(&mut agent.used, framework, resources);
@@ -168,7 +168,7 @@ impl Cluster {
         self.untrack_role_if_unused(framework, role);
     }
 
-    /// Lists a framework under the roles it subscribes to.
+    /// Adds a framework to the roles that it subscribes to.
     pub(crate) fn track_roles(&mut self, framework: &FrameworkId) {
         let Some(roles) = self.framework(framework).map(|framework| framework.roles.clone()) else { return };
         for role in roles {
@@ -176,7 +176,7 @@ impl Cluster {
         }
     }
 
-    /// Takes a framework off a role that it neither subscribes to nor holds resources of.
+    /// Removes a framework from a role if it neither subscribes to the role nor holds any of its resources.
     pub(crate) fn untrack_role_if_unused(&mut self, framework: &FrameworkId, role: &str) {
         let used = self
             .framework(framework)
@@ -195,7 +195,7 @@ impl Cluster {
         }
     }
 
-    /// Adds a task to its framework and its agent; both must be there.
+    /// Adds a task to its framework and its agent, both of which must exist.
     pub(crate) fn add_task(&mut self, task: Task, cx: &mut Step<'_>) {
         let framework = task.framework_id().clone();
         let agent = task.agent_id().clone();
@@ -215,7 +215,7 @@ impl Cluster {
         cx.observe(Observation::TaskAdded { task, framework: info });
     }
 
-    /// Adds tasks of one framework that came with their agent; both must be there.
+    /// Adds one framework's tasks as reported by their agent. The framework and the agent must exist.
     pub(crate) fn adopt_tasks(&mut self, tasks: &[Arc<Task>], cx: &mut Step<'_>) {
         let Some((framework_id, agent_id)) = tasks.first().map(|task| task.shared_place()) else { return };
         let Some(framework) = self.state.frameworks.get_mut(&*framework_id).map(Arc::make_mut) else {
@@ -228,10 +228,11 @@ impl Cluster {
             let task = Arc::clone(task);
             framework.unreachable_tasks.remove(&id);
             if let Some(first) = framework.tasks.insert(Arc::clone(&id), Arc::clone(&task)) {
-                // The scheduler has reused the id on another agent: the two cannot be told apart.
+                // The scheduler reused the ID on another agent, so the two tasks are indistinguishable.
                 framework.tasks.insert(Arc::clone(&id), first);
                 cx.warn(format!(
-                    "agent {agent_id} has a second task '{id}' of framework {framework_id}: ignoring it"
+                    "ignoring task '{id}' of framework {framework_id} on agent {agent_id}: duplicate task \
+                     ID"
                 ));
                 continue;
             }
@@ -255,8 +256,7 @@ impl Cluster {
         }
     }
 
-    /// Moves a task to a new latest state, and frees its resources when it is the first one that holds
-    /// none.
+    /// Sets a task's latest state. Frees its resources on the first transition to a state that holds none.
     pub(crate) fn set_task_state(
         &mut self,
         framework: &FrameworkId,
@@ -279,7 +279,7 @@ impl Cluster {
         }
     }
 
-    /// Takes a task off its agent and its framework, freeing what it still holds.
+    /// Removes a task from its agent and its framework, and frees any resources that it still holds.
     pub(crate) fn take_task(
         &mut self,
         framework: &FrameworkId,
@@ -302,7 +302,7 @@ impl Cluster {
         Some(task)
     }
 
-    /// Moves a task to its framework's history of completed ones.
+    /// Moves a task to its framework's completed tasks.
     pub(crate) fn complete_task(&mut self, framework: &FrameworkId, id: &TaskId, cx: &mut Step<'_>) {
         if let Some(task) = self.take_task(framework, id, cx)
             && let Some(framework) = self.framework_mut(framework)
@@ -311,7 +311,7 @@ impl Cluster {
         }
     }
 
-    /// Moves a task to its framework's history of unreachable ones.
+    /// Moves a task to its framework's unreachable tasks.
     pub(crate) fn shelve_task(&mut self, framework: &FrameworkId, id: &TaskId, cx: &mut Step<'_>) {
         if let Some(task) = self.take_task(framework, id, cx)
             && let Some(framework) = self.framework_mut(framework)
@@ -320,7 +320,7 @@ impl Cluster {
         }
     }
 
-    /// Adds an executor to its agent and, if it is known, to its framework.
+    /// Adds an executor to its agent and, if the framework is known, to its framework.
     pub(crate) fn add_executor(
         &mut self,
         framework: &FrameworkId,
@@ -336,7 +336,7 @@ impl Cluster {
         self.use_resources(framework, agent, resources);
     }
 
-    /// Lists an executor of an agent with its framework.
+    /// Adds an agent's executor to its framework.
     pub(crate) fn adopt_executor(
         &mut self,
         framework: &FrameworkId,
@@ -350,8 +350,8 @@ impl Cluster {
         }
     }
 
-    /// Takes an executor off its agent and its framework, and frees its resources. Says whether it was
-    /// there.
+    /// Removes an executor from its agent and its framework, and frees its resources. Returns whether it
+    /// existed.
     pub(crate) fn remove_executor(
         &mut self,
         framework: &FrameworkId,
@@ -361,7 +361,7 @@ impl Cluster {
     ) -> bool {
         let Some(entry) = self.agent_mut(agent) else { return false };
         let Some(info) = take_entry(&mut entry.executors, framework, executor) else { return false };
-        // It was valid when it came in.
+        // The resources were validated when the executor was added.
         let resources = Resources::from_protos(info.resources.iter().cloned()).unwrap_or_default();
         if let Some(entry) = self.framework_mut(framework)
             && take_entry(&mut entry.executors, agent, executor).is_some()
@@ -383,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_of_a_book_go_when_they_are_empty() {
+    fn empty_resource_entries_are_removed() {
         let mut book = IdMap::<&str, _>::default();
         credit(&mut book, "a", &resources("cpus:2"));
         credit(&mut book, "a", &resources("cpus:1"));
@@ -395,7 +395,7 @@ mod tests {
     }
 
     #[test]
-    fn empty_sets_and_maps_go() {
+    fn empty_sets_and_maps_are_removed() {
         let mut sets = IdMap::default();
         sets.add(FrameworkId::from("f"), IdSet::of(TaskId::from("t")));
         take(&mut sets, &"f".into(), &"t".into());

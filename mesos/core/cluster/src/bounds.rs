@@ -1,7 +1,7 @@
-//! How much of a resource there may be.
+//! Limits on resource amounts.
 //!
-//! Sums stop at [`Scalar::MAX`], about 9e12. What is taken from one that has stopped leaves too little, for good: so
-//! no amount is let in that could bring a sum of the allocator there.
+//! Sums saturate at [`Scalar::MAX`], about 9e12. Subtracting from a saturated sum leaves it permanently too
+//! low, so any amount that could saturate one of the allocator's sums is rejected.
 
 use std::collections::BTreeMap;
 
@@ -10,19 +10,19 @@ use mesos_resources::{Name, Quantities, Resources, Scalar};
 
 use crate::validation::Verdict;
 
-/// So much of one name may an agent have or use: ten petabytes of disk.
+/// The maximum amount of one resource that an agent may have or use, equivalent to ten petabytes of disk.
 const AGENT_MAX: f64 = 1e10;
-/// So much may all agents have, and all roles be guaranteed.
+/// The maximum total of one resource over all agents, and over all quota guarantees.
 const CLUSTER_MAX: f64 = 3e12;
-/// Up to this an amount is not counted: a million agents may have it.
+/// Amounts up to this are not tracked, because even a million agents with this amount cannot saturate a sum.
 const SMALL_MAX: f64 = 1e6;
 
-/// The large amounts of an agent: for each name the most that it has said to have or to use.
+/// An agent's large resource amounts: for each name, the highest total or usage that it has reported.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Claim(BTreeMap<Name, Scalar>);
 
 impl Claim {
-    /// Of what an agent was started with.
+    /// Returns the claim for an agent's configured resources.
     pub(crate) fn of(info: &v1::AgentInfo) -> Self {
         let mut sum = Quantities::new();
         for resource in &info.resources {
@@ -33,7 +33,7 @@ impl Claim {
         Self::default().at_least(&sum)
     }
 
-    /// Raised to the sum of some resources, in which what is shared counts once.
+    /// Raises the claim to cover the sum of the given resources, counting shared resources once.
     pub(crate) fn covering<'a>(self, all: impl IntoIterator<Item = &'a Resources>) -> Self {
         let (mut sum, mut shared) = (Quantities::new(), Vec::new());
         for resource in all.into_iter().flat_map(Resources::iter) {
@@ -63,25 +63,26 @@ pub(crate) struct Claims {
 }
 
 impl Claims {
-    /// Whether there is room for the claim of an agent; a new one has no id.
+    /// Checks that an agent's claim is within the limits. `id` is `None` for a new agent.
     pub(crate) fn check(&self, id: Option<&AgentId>, claim: &Claim) -> Verdict {
         for (name, amount) in &claim.0 {
             if amount.as_f64() > AGENT_MAX {
                 return Err(format!(
-                    "An agent may have or use at most {AGENT_MAX} of '{name}'; count it in a larger unit"
+                    "An agent may have or use at most {AGENT_MAX} of '{name}'; use a larger unit"
                 ));
             }
             let before = id.and_then(|id| self.agents.get(id)).map(|own| own.get(name)).unwrap_or_default();
             if (self.sum.get(name) - before + *amount).as_f64() > CLUSTER_MAX {
                 return Err(format!(
-                    "All agents together may have at most {CLUSTER_MAX} of '{name}'; count it in a larger unit"
+                    "The total of '{name}' over all agents must not exceed {CLUSTER_MAX}; use a larger unit"
                 ));
             }
         }
         Ok(())
     }
 
-    /// Enters a claim if there is room. None is lowered: what an agent has no more may still be in use.
+    /// Records a claim if it is within the limits. Claims are never lowered, because resources that an agent
+    /// no longer has may still be in use.
     pub(crate) fn raise(&mut self, id: &AgentId, claim: &Claim) -> Verdict {
         self.check(Some(id), claim)?;
         for (name, amount) in &claim.0 {
@@ -100,11 +101,12 @@ impl Claims {
     }
 }
 
-/// Checks new guarantees beside those of the other roles.
+/// Checks that new quota guarantees, added to those of the other roles, are within the limit.
 pub(crate) fn guarantees(new: &Quantities, others: &Quantities) -> Verdict {
     match new.iter().find(|(name, amount)| (others.get(name) + *amount).as_f64() > CLUSTER_MAX) {
         Some((name, _)) => Err(format!(
-            "All roles together may be guaranteed at most {CLUSTER_MAX} of '{name}', also with 'force': no cluster has more"
+            "The total guarantee of '{name}' over all roles must not exceed {CLUSTER_MAX}, even with \
+             'force': no cluster can have more"
         )),
         None => Ok(()),
     }

@@ -1,10 +1,10 @@
-//! What frameworks and agents say they can do.
+//! Framework and agent capabilities.
 
 use mesos_api::v1::{agent_info, framework_info};
 
 /// The capabilities of a framework.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-#[allow(missing_docs)] // the names of the wire enum
+#[allow(missing_docs)] // fields are named after the protobuf enum values
 pub struct FrameworkCapabilities {
     pub revocable_resources: bool,
     pub task_killing_state: bool,
@@ -17,7 +17,7 @@ pub struct FrameworkCapabilities {
 }
 
 impl FrameworkCapabilities {
-    /// Reads the wire form; what is unknown is ignored.
+    /// Converts from the protobuf form, ignoring unknown capabilities.
     #[must_use]
     pub fn new(capabilities: &[framework_info::Capability]) -> Self {
         use framework_info::capability::Type;
@@ -41,7 +41,7 @@ impl FrameworkCapabilities {
 
 /// The capabilities of an agent.
 #[derive(Clone, Copy, PartialEq, Eq, Default, Debug)]
-#[allow(missing_docs)] // the names of the wire enum
+#[allow(missing_docs)] // fields are named after the protobuf enum values
 pub struct AgentCapabilities {
     pub multi_role: bool,
     pub hierarchical_role: bool,
@@ -51,7 +51,7 @@ pub struct AgentCapabilities {
 }
 
 impl AgentCapabilities {
-    /// Reads the wire form; what is unknown is ignored.
+    /// Converts from the protobuf form, ignoring unknown capabilities.
     #[must_use]
     pub fn new(capabilities: &[agent_info::Capability]) -> Self {
         use agent_info::capability::Type;
@@ -69,7 +69,7 @@ impl AgentCapabilities {
         result
     }
 
-    /// The wire form.
+    /// Converts to the protobuf form.
     #[must_use]
     pub fn to_proto(self) -> Vec<agent_info::Capability> {
         use agent_info::capability::Type;

@@ -1,4 +1,4 @@
-//! The model's one door.
+//! [`Cluster`], the entry point of the model.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::Arc;
@@ -24,10 +24,10 @@ use crate::step::Step;
 use crate::support::ids::Ids;
 use crate::tasks::task::Task;
 
-/// Everything a master knows, and every decision it makes.
+/// The master's state machine, which holds all of its state and makes all of its decisions.
 ///
-/// The cost of an input follows from what it is about (a framework's offers, an agent's tasks), not
-/// from the size of the cluster. Only a lost agent is told to every connected framework.
+/// The cost of an input depends on the data that it affects (a framework's offers, an agent's tasks), not on
+/// the size of the cluster. The exception is a lost agent, which is reported to every connected framework.
 #[derive(Debug)]
 pub struct Cluster {
     pub(crate) options: Options,
@@ -35,19 +35,19 @@ pub struct Cluster {
     pub(crate) counters: Counters,
     pub(crate) ids: Ids,
     pub(crate) recovered: bool,
-    /// How many agents the registry had when this master was elected.
+    /// The number of agents in the registry when this master was elected.
     pub(crate) agents_in_registry: usize,
-    /// The framework behind a connection; a driver's stays while it is away.
+    /// The framework for each connection. A driver's entry is kept while it is disconnected.
     pub(crate) schedulers: BTreeMap<ConnectionId, FrameworkId>,
-    /// Connections that wait for the authorization of their subscription.
+    /// Connections whose subscription is awaiting authorization.
     pub(crate) subscribing: BTreeSet<ConnectionId>,
-    /// The agent behind a connection.
+    /// The agent for each connection.
     pub(crate) agent_connections: BTreeMap<ConnectionId, AgentId>,
-    /// What keeps the sums of resources within their bounds.
+    /// Large resource amounts, tracked to keep resource sums within their limits.
     pub(crate) claims: Claims,
     /// Connections of agents that are being admitted.
     pub(crate) registering: BTreeSet<ConnectionId>,
-    /// What is under way with agents.
+    /// Agent transitions in progress.
     pub(crate) transitions: HashMap<AgentId, Transition>,
     pub(crate) removals: RemovalQueue,
     /// The tasks that agents had when they became unreachable.
@@ -56,14 +56,14 @@ pub struct Cluster {
     pub(crate) questions: BTreeMap<Token, Question>,
     pub(crate) writes: BTreeMap<Token, Write>,
     pub(crate) allocator_answers: BTreeMap<Token, AllocatorAnswer>,
-    /// Operations of frameworks that nobody has heard of since the failover, by UUID: on which agent.
+    /// Operations whose framework has been unknown since the failover, as a map from UUID to agent.
     pub(crate) awaited_operations: BTreeMap<FrameworkId, BTreeMap<Vec<u8>, AgentId>>,
-    /// Whether such frameworks still have time to come back.
+    /// Whether those frameworks still have time to resubscribe.
     pub(crate) awaits_frameworks: bool,
 }
 
 impl Cluster {
-    /// A cluster before its registry is read.
+    /// Creates a cluster that has not yet recovered its registry.
     #[must_use]
     pub fn new(options: Options) -> Self {
         Self {
@@ -90,10 +90,10 @@ impl Cluster {
         }
     }
 
-    /// Takes in what happened and appends what is to be done, in order.
+    /// Applies an input and appends the resulting effects to `out`, in order.
     ///
-    /// Nothing that comes from a scheduler, an agent or an operator makes this fail: what makes no
-    /// sense is dropped, counted and, where it helps, logged.
+    /// No input from a scheduler, an agent or an operator can make this fail. Invalid input is dropped,
+    /// counted and, where useful, logged.
     pub fn apply(&mut self, input: Input, now: Time, out: &mut Vec<Effect>) {
         let mut step = Step::new(now, out);
         let cx = &mut step;
@@ -128,42 +128,42 @@ impl Cluster {
         self.drain_on(cx);
     }
 
-    /// Counts a message that came before the registry was read, and that nobody looks at.
+    /// Counts a message that was dropped because it arrived before recovery.
     pub fn drop_message(&mut self) {
         self.counters.dropped_messages += 1;
     }
 
-    /// What there is now. Only what changes afterwards is copied.
+    /// Returns a copy-on-write snapshot of the current state.
     #[must_use]
     pub fn snapshot(&self) -> Arc<Snapshot> {
         Arc::new(self.state.clone())
     }
 
-    /// What there is, for a look.
+    /// Returns a reference to the current state.
     #[must_use]
     pub fn state(&self) -> &Snapshot {
         &self.state
     }
 
-    /// What happened so far.
+    /// Returns the counters.
     #[must_use]
     pub fn counters(&self) -> &Counters {
         &self.counters
     }
 
-    /// Whether a new agent at this connection waits for the authorizer or the registry.
+    /// Returns whether a new agent on this connection is waiting for the authorizer or the registrar.
     #[must_use]
     pub fn is_registering(&self, connection: ConnectionId) -> bool {
         self.registering.contains(&connection)
     }
 
-    /// What the operator decided.
+    /// Returns the configuration.
     #[must_use]
     pub fn options(&self) -> &Options {
         &self.options
     }
 
-    /// Whether the registry was read.
+    /// Returns whether the registry has been recovered.
     #[must_use]
     pub fn is_recovered(&self) -> bool {
         self.recovered
@@ -198,12 +198,12 @@ impl Cluster {
         self.framework_mut(framework)?.tasks.get_mut(task).map(Arc::make_mut)
     }
 
-    /// The connection to an agent whose link stands.
+    /// Returns an agent's connection, if the agent is connected.
     pub(crate) fn connected_agent(&self, id: &AgentId) -> Option<ConnectionId> {
         self.agent(id).filter(|agent| agent.is_connected()).map(|agent| agent.peer.connection)
     }
 
-    /// The connection to a framework's scheduler.
+    /// Returns the connection to a framework's scheduler, if it is connected.
     pub(crate) fn connected_framework(&self, id: &FrameworkId) -> Option<ConnectionId> {
         self.framework(id).and_then(Framework::connection)
     }
@@ -226,7 +226,7 @@ impl Cluster {
             Output::Available { token, result } => {
                 self.allocator_answered(Token(token), result.map_err(|error| error.to_string()), cx);
             }
-            // Asked for, and answered, by the shell.
+            // The master actor requests these and handles the response itself.
             Output::InverseOfferStatuses { .. } => {}
         }
     }

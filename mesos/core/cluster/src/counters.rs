@@ -1,4 +1,4 @@
-//! What happened so far, counted.
+//! Counters for the master's metrics.
 
 use std::collections::BTreeMap;
 
@@ -7,16 +7,16 @@ use mesos_api::v1::task_status::{Reason, Source};
 
 macro_rules! counters {
     ($($(#[$doc:meta])* $name:ident = $path:literal,)*) => {
-        /// Counters of the model; each has its path in the metrics.
+        /// The model's counters, each of which has a metric path.
         #[derive(Clone, PartialEq, Eq, Debug, Default)]
         pub struct Counters {
             $($(#[$doc])* pub $name: u64,)*
-            /// Tasks that ended, by state, source and reason.
+            /// The number of terminal tasks, by state, source and reason.
             pub task_ends: BTreeMap<TaskEnd, u64>,
         }
 
         impl Counters {
-            /// The fixed counters with their metric paths.
+            /// Returns the fixed counters with their metric paths.
             pub fn iter(&self) -> impl Iterator<Item = (&'static str, u64)> {
                 [$(($path, self.$name),)*].into_iter()
             }
@@ -25,93 +25,93 @@ macro_rules! counters {
 }
 
 counters! {
-    /// Messages that came before the registry was read, or from nobody known.
+    /// Messages that arrived before recovery or from an unknown sender.
     dropped_messages = "master/dropped_messages",
-    /// Subscriptions without a framework id.
+    /// Subscriptions without a framework ID.
     messages_register_framework = "master/messages_register_framework",
-    /// Subscriptions with a framework id.
+    /// Subscriptions with a framework ID.
     messages_reregister_framework = "master/messages_reregister_framework",
-    /// TEARDOWN.
+    /// TEARDOWN calls.
     messages_unregister_framework = "master/messages_unregister_framework",
-    /// Deactivations.
+    /// Framework deactivation messages.
     messages_deactivate_framework = "master/messages_deactivate_framework",
-    /// KILL.
+    /// KILL calls.
     messages_kill_task = "master/messages_kill_task",
-    /// ACKNOWLEDGE.
+    /// ACKNOWLEDGE calls.
     messages_status_update_acknowledgement = "master/messages_status_update_acknowledgement",
-    /// REQUEST.
+    /// REQUEST calls.
     messages_resource_request = "master/messages_resource_request",
     /// LAUNCH operations with tasks.
     messages_launch_tasks = "master/messages_launch_tasks",
-    /// DECLINE, and LAUNCH operations without tasks.
+    /// DECLINE calls, and LAUNCH operations without tasks.
     messages_decline_offers = "master/messages_decline_offers",
-    /// REVIVE.
+    /// REVIVE calls.
     messages_revive_offers = "master/messages_revive_offers",
-    /// SUPPRESS.
+    /// SUPPRESS calls.
     messages_suppress_offers = "master/messages_suppress_offers",
-    /// RECONCILE.
+    /// RECONCILE calls.
     messages_reconcile_tasks = "master/messages_reconcile_tasks",
-    /// MESSAGE.
+    /// MESSAGE calls.
     messages_framework_to_executor = "master/messages_framework_to_executor",
-    /// Messages of executors.
+    /// Messages from executors.
     messages_executor_to_framework = "master/messages_executor_to_framework",
-    /// Registrations of agents.
+    /// Agent registration messages.
     messages_register_slave = "master/messages_register_slave",
-    /// Re-registrations of agents.
+    /// Agent reregistration messages.
     messages_reregister_slave = "master/messages_reregister_slave",
-    /// Agents that say good-bye.
+    /// Agent unregistration messages.
     messages_unregister_slave = "master/messages_unregister_slave",
-    /// Status updates of agents.
+    /// Status updates from agents.
     messages_status_update = "master/messages_status_update",
-    /// Executors that ended.
+    /// Executor exit messages.
     messages_exited_executor = "master/messages_exited_executor",
-    /// Updates of an agent's resources.
+    /// Agent resource updates.
     messages_update_slave = "master/messages_update_slave",
-    /// Messages to executors that were sent on.
+    /// Messages to executors that were forwarded.
     valid_framework_to_executor_messages = "master/valid_framework_to_executor_messages",
-    /// Messages to executors that were not.
+    /// Messages to executors that were dropped.
     invalid_framework_to_executor_messages = "master/invalid_framework_to_executor_messages",
-    /// Messages of executors that were sent on.
+    /// Messages from executors that were forwarded.
     valid_executor_to_framework_messages = "master/valid_executor_to_framework_messages",
-    /// Messages of executors that were not.
+    /// Messages from executors that were dropped.
     invalid_executor_to_framework_messages = "master/invalid_executor_to_framework_messages",
-    /// Updates that were sent on.
+    /// Status updates that were forwarded.
     valid_status_updates = "master/valid_status_updates",
-    /// Updates that were not.
+    /// Status updates that were dropped.
     invalid_status_updates = "master/invalid_status_updates",
-    /// Acknowledgements that were sent on.
+    /// Acknowledgements that were forwarded.
     valid_status_update_acknowledgements = "master/valid_status_update_acknowledgements",
-    /// Acknowledgements that were not.
+    /// Acknowledgements that were dropped.
     invalid_status_update_acknowledgements = "master/invalid_status_update_acknowledgements",
-    /// Tasks that ended TASK_FINISHED.
+    /// Tasks that reached TASK_FINISHED.
     tasks_finished = "master/tasks_finished",
-    /// Tasks that ended TASK_FAILED.
+    /// Tasks that reached TASK_FAILED.
     tasks_failed = "master/tasks_failed",
-    /// Tasks that ended TASK_KILLED.
+    /// Tasks that reached TASK_KILLED.
     tasks_killed = "master/tasks_killed",
-    /// Tasks that ended TASK_LOST.
+    /// Tasks that reached TASK_LOST.
     tasks_lost = "master/tasks_lost",
-    /// Tasks that ended TASK_ERROR.
+    /// Tasks that reached TASK_ERROR.
     tasks_error = "master/tasks_error",
-    /// Tasks that ended TASK_DROPPED.
+    /// Tasks that reached TASK_DROPPED.
     tasks_dropped = "master/tasks_dropped",
-    /// Tasks that ended TASK_GONE.
+    /// Tasks that reached TASK_GONE.
     tasks_gone = "master/tasks_gone",
-    /// Tasks that ended TASK_GONE_BY_OPERATOR.
+    /// Tasks that reached TASK_GONE_BY_OPERATOR.
     tasks_gone_by_operator = "master/tasks_gone_by_operator",
-    /// Agents that did not come back after a failover.
+    /// Agents that did not reregister after a failover.
     recovery_slave_removals = "master/recovery_slave_removals",
     /// Agents that registered.
     slave_registrations = "master/slave_registrations",
-    /// Agents that came back.
+    /// Agents that reregistered.
     slave_reregistrations = "master/slave_reregistrations",
     /// Agents that were removed.
     slave_removals = "master/slave_removals",
-    /// ... because they were unreachable.
+    /// Agents removed because they were unreachable.
     slave_removals_reason_unhealthy = "master/slave_removals/reason_unhealthy",
-    /// ... because they unregistered.
+    /// Agents removed because they unregistered.
     slave_removals_reason_unregistered = "master/slave_removals/reason_unregistered",
-    /// ... because another registered at the same address.
+    /// Agents removed because another agent registered at the same address.
     slave_removals_reason_registered = "master/slave_removals/reason_registered",
     /// Always zero.
     slave_shutdowns_scheduled = "master/slave_shutdowns_scheduled",
@@ -119,15 +119,15 @@ counters! {
     slave_shutdowns_completed = "master/slave_shutdowns_completed",
     /// Always zero.
     slave_shutdowns_canceled = "master/slave_shutdowns_canceled",
-    /// Agents that were to become unreachable.
+    /// Agents that were scheduled to be marked unreachable.
     slave_unreachable_scheduled = "master/slave_unreachable_scheduled",
-    /// Agents that became unreachable.
+    /// Agents that were marked unreachable.
     slave_unreachable_completed = "master/slave_unreachable_completed",
-    /// Agents that came back in time.
+    /// Scheduled transitions to unreachable that were canceled.
     slave_unreachable_canceled = "master/slave_unreachable_canceled",
 }
 
-/// How a task ended.
+/// The state, source and reason of a task's terminal update.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct TaskEnd {
     state: i32,
@@ -136,11 +136,11 @@ pub struct TaskEnd {
 }
 
 impl TaskEnd {
-    /// The metric's path, such as `master/task_lost/source_master/reason_slave_removed`.
+    /// Returns the metric path, such as `master/task_lost/source_master/reason_slave_removed`.
     #[must_use]
     pub fn path(&self) -> String {
         let state = TaskState::try_from(self.state).map_or("unknown", |state| state.as_str_name());
-        // The metrics say slave where the v1 names say agent.
+        // Metric paths use "slave" where the v1 names use "agent".
         let source = Source::try_from(self.source).map_or("unknown", |source| source.as_str_name());
         let reason = Reason::try_from(self.reason).map_or("unknown", |reason| reason.as_str_name());
         format!("master/{state}/{source}/{reason}").to_lowercase().replace("agent", "slave")
@@ -178,7 +178,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn path_of_an_end_uses_the_old_names() {
+    fn terminal_task_metric_path_uses_v0_names() {
         let mut counters = Counters::default();
         counters.ended(TaskState::TaskLost, Source::Master, Reason::AgentRemoved);
         let paths: Vec<String> = counters.task_ends.keys().map(TaskEnd::path).collect();

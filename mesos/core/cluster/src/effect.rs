@@ -1,4 +1,4 @@
-//! What the shell must do, in order.
+//! Effects that the model asks the master actor to perform.
 
 use std::time::Duration;
 
@@ -11,103 +11,103 @@ use crate::frameworks::event::SchedulerEvent;
 use crate::input::Timer;
 use crate::operator::observation::Observation;
 
-/// One thing to do after [`Cluster::apply`](crate::Cluster::apply).
+/// An action to perform after [`Cluster::apply`](crate::Cluster::apply).
 ///
-/// Perform them in order: what goes to one peer, to the allocator or to the
-/// registrar must arrive in the order in which it was decided.
+/// Effects must be performed in order: messages to any one peer, to the allocator or to the registrar must
+/// arrive in the order in which they were produced.
 #[derive(Clone, Debug)]
-#[allow(clippy::large_enum_variant)] // what goes to the allocator is large, and most of what there is
+#[allow(clippy::large_enum_variant)] // allocator inputs are large, but they are also the most common effect
 pub enum Effect {
-    /// Tell a scheduler something. [`SchedulerEvent`] knows both dialects.
+    /// Send an event to a scheduler. [`SchedulerEvent`] converts to both the v0 and the v1 protocol.
     Scheduler {
-        /// Whom.
+        /// The recipient.
         to: ConnectionId,
-        /// What.
+        /// The event.
         event: Box<SchedulerEvent>,
     },
-    /// This connection is a framework's scheduler from now on: link to its PID (again), or watch
-    /// its stream, and report when it breaks. Comes again when a driver returns.
+    /// Start monitoring a framework's scheduler connection: link (or relink) to its PID or watch its stream,
+    /// and report when it breaks. Emitted again when a driver reconnects.
     WatchScheduler {
         /// The framework.
         framework: FrameworkId,
-        /// Its connection.
+        /// The scheduler's connection.
         connection: ConnectionId,
     },
-    /// Close a scheduler's stream after what was sent, or drop the link to its PID; the connection
-    /// is nobody's now.
+    /// Close a scheduler's stream after the pending events, or drop the link to its PID. The connection no
+    /// longer belongs to a framework.
     CloseScheduler(ConnectionId),
-    /// Send an agent a message.
+    /// Send a message to an agent.
     Agent {
-        /// Whom.
+        /// The recipient.
         to: ConnectionId,
-        /// What.
+        /// The message.
         message: Box<ToAgent>,
     },
-    /// Link to an agent (again) and keep pinging it, telling it in each ping
-    /// whether [`Agent::is_connected`](crate::Agent::is_connected).
-    /// Comes again when a known agent returns, possibly over another connection.
+    /// Link (or relink) to an agent and ping it periodically, including
+    /// [`Agent::is_connected`](crate::Agent::is_connected) in each ping. Emitted again when a known agent
+    /// reregisters, possibly on another connection.
     WatchAgent {
         /// The agent.
         agent: AgentId,
-        /// Where to ping it.
+        /// The connection to ping.
         connection: ConnectionId,
     },
     /// Stop pinging an agent and forget its connection.
     ForgetAgent {
         /// The agent.
         agent: AgentId,
-        /// Its connection.
+        /// The agent's connection.
         connection: ConnectionId,
     },
-    /// Hand this to the allocator.
+    /// Send an input to the allocator.
     Allocate(mesos_allocation::Input),
-    /// Apply this to the registry and answer with
+    /// Apply an operation to the registry and respond with
     /// [`Input::RegistryDone`](crate::Input::RegistryDone).
     Registry {
-        /// For the answer.
+        /// The token to include in the response.
         token: Token,
-        /// What to apply.
+        /// The operation to apply.
         operation: mesos_registry::Operation,
     },
-    /// Ask the authorizer all of this and answer with
-    /// [`Input::Authorized`](crate::Input::Authorized). An empty list is never sent.
+    /// Send requests to the authorizer and respond with [`Input::Authorized`](crate::Input::Authorized). The
+    /// list is never empty.
     Authorize {
-        /// For the answer.
+        /// The token to include in the response.
         token: Token,
-        /// On whose behalf.
+        /// The subject to authorize.
         subject: Subject,
-        /// The questions.
+        /// The actions and objects to authorize.
         questions: Vec<(Action, Object)>,
     },
-    /// Come back with [`Input::Due`](crate::Input::Due) after this time.
+    /// Apply [`Input::Due`](crate::Input::Due) after this delay.
     After(Duration, Timer),
-    /// Tell the subscribers of the operator API.
+    /// Notify the subscribers of the operator API.
     Observe(Observation),
-    /// Answer an operator.
+    /// Reply to an operator's request.
     Reply {
-        /// The shell's name for the request.
+        /// The ID that the master actor assigned to the request.
         request: RequestId,
-        /// What became of it.
+        /// The outcome of the request.
         result: Result<(), OperatorError>,
     },
-    /// Write a line for the operator's log.
+    /// Write a log line.
     Log(Level, String),
-    /// The cluster cannot go on: end the process with this text.
+    /// Exit the process with this message, because the master cannot continue.
     Exit(String),
 }
 
-/// How much a log line matters.
+/// The severity of a log line.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Level {
-    /// Something that happens in a healthy cluster.
+    /// A normal event in a healthy cluster.
     Info,
-    /// A peer did something that was ignored or refused.
+    /// A peer's message was ignored or rejected.
     Warning,
 }
 
-/// A message to an agent, still in its own type.
+/// A message to an agent, not yet encoded.
 #[derive(Clone, PartialEq, Debug)]
-#[allow(missing_docs)] // the names of the messages say it
+#[allow(missing_docs)] // variants are named after their messages
 pub enum ToAgent {
     Registered(internal::SlaveRegisteredMessage),
     Reregistered(internal::SlaveReregisteredMessage),
@@ -127,7 +127,7 @@ pub enum ToAgent {
 }
 
 impl ToAgent {
-    /// The message's name on the wire and its bytes.
+    /// Returns the message's wire name and encoding.
     #[must_use]
     pub fn to_wire(&self) -> (&'static str, Vec<u8>) {
         fn wire<M: stout::WireMessage>(message: &M) -> (&'static str, Vec<u8>) {
@@ -153,22 +153,22 @@ impl ToAgent {
     }
 }
 
-/// Why an operator's request was not carried out.
+/// The reason why an operator's request failed.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 pub enum OperatorError {
-    /// The request makes no sense.
+    /// The request is invalid.
     #[error("{0}")]
     Invalid(String),
-    /// The authorizer says no.
+    /// The authorizer denied the request.
     #[error("not authorized")]
     Forbidden,
-    /// There is no such thing.
+    /// The object does not exist.
     #[error("{0}")]
     NotFound(String),
-    /// It cannot be applied to the present state.
+    /// The request conflicts with the current state.
     #[error("{0}")]
     Conflict(String),
-    /// Another transition of the same agent is under way: try later.
+    /// Another transition of the same agent is in progress. Retry later.
     #[error("{0}")]
     Unavailable(String),
 }

@@ -1,4 +1,4 @@
-//! What can happen to a cluster.
+//! Inputs to the model.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -15,119 +15,118 @@ use mesos_registry::Registry;
 use crate::agents::report::AgentReport;
 use crate::connection::{AgentPeer, ConnectionId, RequestId, SchedulerPeer, Token};
 
-/// One thing that happened, as [`Cluster::apply`](crate::Cluster::apply) takes it.
+/// An event to pass to [`Cluster::apply`](crate::Cluster::apply).
 ///
-/// The shell sends calls here only after it has checked their syntax
-/// ([`validation::call`](crate::validation::call)).
+/// The master actor checks the syntax of calls ([`validation::call`](crate::validation::call)) before passing
+/// them on.
 #[derive(Clone, Debug)]
 pub enum Input {
-    /// The registry was read: the master may work. Comes once and first; all
-    /// that comes earlier is dropped.
+    /// The registry was recovered, and the master can start working. This must be applied exactly once. Any
+    /// earlier input is dropped.
     Recovered(Box<Registry>),
 
-    /// A scheduler subscribes: SUBSCRIBE, or the old (re)register messages.
+    /// A SUBSCRIBE call, or a v0 registration or reregistration message.
     Subscribe(Subscribe),
-    /// Any other call of a scheduler. Dropped unless `from` is the connection of
-    /// the framework that the call names.
+    /// Any other scheduler call. It is dropped unless `from` is the connection of the framework named in the
+    /// call.
     Call {
-        /// The connection it came over.
+        /// The connection that the call arrived on.
         from: ConnectionId,
         /// The call.
         call: Box<scheduler::Call>,
     },
-    /// A driver that stops without ending its framework
-    /// (`DeactivateFrameworkMessage`).
+    /// A driver stopped without tearing down its framework (`DeactivateFrameworkMessage`).
     DeactivateFramework {
-        /// The connection it came over.
+        /// The connection that the message arrived on.
         from: ConnectionId,
         /// The framework.
         framework: FrameworkId,
     },
-    /// A scheduler's stream ended or its link broke.
+    /// A scheduler's stream closed or its link broke.
     SchedulerDisconnected(ConnectionId),
 
-    /// A new agent (`RegisterSlaveMessage`).
+    /// A new agent registers (`RegisterSlaveMessage`).
     RegisterAgent {
-        /// Who sent it.
+        /// The sender.
         peer: AgentPeer,
-        /// The principal it authenticated as.
+        /// The authenticated principal.
         principal: Option<String>,
         /// The message.
         message: Box<internal::RegisterSlaveMessage>,
     },
-    /// An agent that has an id (`ReregisterSlaveMessage`).
+    /// An agent that already has an ID reregisters (`ReregisterSlaveMessage`).
     ReregisterAgent {
-        /// Who sent it.
+        /// The sender.
         peer: AgentPeer,
-        /// The principal it authenticated as.
+        /// The authenticated principal.
         principal: Option<String>,
-        /// What it says, or why that could not be read.
+        /// The decoded message, or the decoding error.
         report: Result<Box<AgentReport>, String>,
     },
-    /// Any other message of an agent.
+    /// Any other message from an agent.
     Agent {
-        /// The connection it came over.
+        /// The connection that the message arrived on.
         from: ConnectionId,
         /// The message.
         message: Box<FromAgent>,
     },
     /// The link to an agent broke.
     AgentDisconnected(ConnectionId),
-    /// An agent left the limit of pings in a row without answer.
+    /// An agent missed the maximum number of consecutive pings.
     PingsTimedOut(AgentId),
-    /// An agent for which [`Input::PingsTimedOut`] was sent answers again.
+    /// An agent responded to a ping after [`Input::PingsTimedOut`].
     PongReceived(AgentId),
 
-    /// The answer to [`Effect::Authorize`](crate::Effect::Authorize), one flag a question
-    /// in the order of the questions. A failed authorizer counts as a denial.
+    /// The response to [`Effect::Authorize`](crate::Effect::Authorize). An authorizer failure counts as a
+    /// denial.
     Authorized {
-        /// The question's.
+        /// The token of the request.
         token: Token,
-        /// One flag a question.
+        /// One result per requested action, in request order.
         allowed: Vec<bool>,
     },
-    /// The registrar has stored [`Effect::Registry`](crate::Effect::Registry), or the
-    /// operation did not apply. (A registrar that fails to store ends the process.)
+    /// The response to [`Effect::Registry`](crate::Effect::Registry): the operation was either stored or
+    /// rejected. A storage failure is not reported here, because it terminates the process.
     RegistryDone {
-        /// The operation's.
+        /// The token of the request.
         token: Token,
-        /// `Err` says why the registry refused the operation.
+        /// `Err` contains the reason why the registry rejected the operation.
         result: Result<(), String>,
     },
-    /// The allocator speaks.
+    /// An output of the allocator.
     Allocation(mesos_allocation::Output),
-    /// The time of [`Effect::After`](crate::Effect::After) is over.
+    /// A timer started by [`Effect::After`](crate::Effect::After) expired.
     Due(Timer),
 
-    /// An operator wants something done; answered by
-    /// [`Effect::Reply`](crate::Effect::Reply) with the same id.
+    /// An operator request. The model responds with an [`Effect::Reply`](crate::Effect::Reply) that has the
+    /// same ID.
     Operator {
-        /// The shell's name for the request.
+        /// The ID that the master actor assigned to the request.
         request: RequestId,
-        /// Who asks.
+        /// The subject that made the request.
         subject: Subject,
-        /// What.
+        /// The requested action.
         action: OperatorAction,
     },
 }
 
-/// A scheduler's wish to be the scheduler of a framework.
+/// A scheduler's subscription request.
 #[derive(Clone, Debug)]
 pub struct Subscribe {
     /// The scheduler's connection.
     pub peer: SchedulerPeer,
-    /// The principal it authenticated as.
+    /// The authenticated principal.
     pub principal: Option<String>,
-    /// The call's content.
+    /// The body of the call.
     pub subscribe: Box<scheduler::call::Subscribe>,
-    /// v0's `failover` flag: take over from another PID. HTTP schedulers always do.
+    /// The v0 `failover` flag, which allows taking over from another PID. HTTP schedulers always take over.
     pub force: bool,
 }
 
-/// A message of a registered agent.
+/// A message from a registered agent.
 #[derive(Clone, Debug)]
-#[allow(missing_docs)] // the names of the messages say it
-#[allow(clippy::large_enum_variant)] // the large one is the frequent one
+#[allow(missing_docs)] // variants are named after their messages
+#[allow(clippy::large_enum_variant)] // the large variant is the most frequent
 pub enum FromAgent {
     Unregister(internal::UnregisterSlaveMessage),
     Update(internal::UpdateSlaveMessage),
@@ -137,64 +136,64 @@ pub enum FromAgent {
     OperationUpdate(internal::UpdateOperationStatusMessage),
 }
 
-/// A moment that the model asked to be told of.
+/// A timer requested by the model.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Timer {
-    /// An offer is out for `--offer_timeout`.
+    /// An offer has been outstanding for `--offer_timeout`.
     OfferExpired(OfferId),
-    /// A disconnected framework's `failover_timeout` is over, unless it
-    /// subscribed since.
+    /// A disconnected framework's `failover_timeout` expired. Ignored if the framework has resubscribed.
     FrameworkFailover {
         /// The framework.
         framework: FrameworkId,
-        /// Which disconnection started this timer.
+        /// The epoch of the disconnection that started this timer.
         epoch: u64,
     },
-    /// The driver of a disconnected framework is told so again, unless it
-    /// subscribed since.
+    /// The disconnection error should be resent to a framework's driver. Ignored if the framework has
+    /// resubscribed.
     DisconnectedDriver {
         /// The framework.
         framework: FrameworkId,
-        /// Which disconnection started this timer.
+        /// The epoch of the disconnection that started this timer.
         epoch: u64,
     },
-    /// A disconnected agent is away for `--agent_reregister_timeout`, unless it
-    /// came back since.
+    /// An agent has been disconnected for `--agent_reregister_timeout`. Ignored if the agent has
+    /// reregistered.
     AgentReregistration {
         /// The agent.
         agent: AgentId,
-        /// Which disconnection started this timer.
+        /// The epoch of the disconnection that started this timer.
         epoch: u64,
     },
-    /// After failover, the agents had their `--agent_reregister_timeout` to come back.
+    /// `--agent_reregister_timeout` has elapsed since the master failover.
     RecoveredAgents,
-    /// The removal limiter lets the next agent through.
+    /// The removal rate limiter has a permit for the next agent.
     RemovalPermit,
-    /// `--registry_gc_interval`.
+    /// `--registry_gc_interval` has elapsed.
     RegistryGc,
-    /// A long RECONCILE goes on, if its scheduler is still connected as it was.
+    /// The next batch of a large RECONCILE call is due. Ignored if the scheduler's connection has changed.
     Reconcile(Reconciliation),
 }
 
-/// What is still to be answered of a RECONCILE: many tasks must not keep everybody else waiting.
+/// The remainder of a RECONCILE call. Large calls are processed in batches so that they do not block other
+/// inputs.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Reconciliation {
     pub(crate) framework: FrameworkId,
-    /// Who asked.
+    /// The connection that made the call.
     pub(crate) connection: ConnectionId,
     pub(crate) left: LeftToReconcile,
 }
 
-/// The tasks of a [`Reconciliation`] that were not answered yet.
+/// The tasks of a [`Reconciliation`] that have not been reported yet.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) enum LeftToReconcile {
-    /// These.
+    /// The remaining tasks of an explicit reconciliation.
     Named(VecDeque<scheduler::call::reconcile::Task>),
-    /// All that the framework has, behind this one.
+    /// All of the framework's tasks after this one.
     After(Option<mesos_api::v1::TaskId>),
 }
 
-/// What an operator may ask of the model.
+/// An action requested by an operator.
 #[derive(Clone, Debug)]
 pub enum OperatorAction {
     /// TEARDOWN of a framework.
@@ -203,9 +202,9 @@ pub enum OperatorAction {
     MarkAgentGone(AgentId),
     /// DRAIN_AGENT.
     DrainAgent {
-        /// Which.
+        /// The agent to drain.
         agent: AgentId,
-        /// How.
+        /// The drain options.
         config: DrainConfig,
     },
     /// DEACTIVATE_AGENT.
@@ -214,57 +213,57 @@ pub enum OperatorAction {
     ReactivateAgent(AgentId),
     /// RESERVE_RESOURCES.
     Reserve {
-        /// Where.
+        /// The target agent.
         agent: AgentId,
-        /// What, reservations included.
+        /// The resources, including their reservations.
         resources: Vec<Resource>,
     },
     /// UNRESERVE_RESOURCES.
     Unreserve {
-        /// Where.
+        /// The target agent.
         agent: AgentId,
-        /// What.
+        /// The resources to unreserve.
         resources: Vec<Resource>,
     },
     /// CREATE_VOLUMES.
     CreateVolumes {
-        /// Where.
+        /// The target agent.
         agent: AgentId,
-        /// What.
+        /// The volumes to create.
         volumes: Vec<Resource>,
     },
     /// DESTROY_VOLUMES.
     DestroyVolumes {
-        /// Where.
+        /// The target agent.
         agent: AgentId,
-        /// What.
+        /// The volumes to destroy.
         volumes: Vec<Resource>,
     },
     /// SET_QUOTA.
     SetQuota {
-        /// What the role is to be guaranteed, as [`requested`](crate::validation::quota::requested) makes it.
+        /// The role's guarantee, as built by [`requested`](crate::validation::quota::requested).
         info: Arc<QuotaInfo>,
-        /// Also where the cluster seems too small for it.
+        /// Whether to skip the cluster capacity check.
         force: bool,
     },
     /// REMOVE_QUOTA of a role.
     RemoveQuota(String),
-    /// UPDATE_QUOTA: all of them or none.
+    /// UPDATE_QUOTA, which is applied atomically.
     UpdateQuota {
-        /// What takes the place of the quotas that the roles have.
+        /// The quotas that replace those of their roles.
         configs: Vec<QuotaConfig>,
-        /// Also where the cluster seems too small for it.
+        /// Whether to skip the cluster capacity check.
         force: bool,
     },
     /// UPDATE_WEIGHTS.
     UpdateWeights(Vec<WeightInfo>),
     /// UPDATE_MAINTENANCE_SCHEDULE.
     UpdateMaintenanceSchedule(maintenance::Schedule),
-    /// PLAN_MAINTENANCE, which Mesos does not have: changes the schedule for these machines alone.
+    /// PLAN_MAINTENANCE, an extension to Mesos that changes the schedule only for the given machines.
     PlanMaintenance {
         /// The machines.
         machines: Vec<mesos_api::v1::MachineId>,
-        /// When they will be away; without it they leave the schedule.
+        /// The planned unavailability, or `None` to remove the machines from the schedule.
         unavailability: Option<mesos_api::v1::Unavailability>,
     },
     /// START_MAINTENANCE.

@@ -1,8 +1,8 @@
-//! The model of a master: frameworks, agents, tasks, offers.
+//! The master's model of the cluster: frameworks, agents, tasks and offers.
 //!
-//! [`Cluster`] knows everything a master knows and makes every decision that a
-//! master makes; it has no clock, no connections and no disk. What happens comes
-//! in as an [`Input`], what is to be done comes out as [`Effect`]s:
+//! [`Cluster`] is a state machine that holds all of the master's state and makes all of its decisions. It has
+//! no clock and performs no network or disk I/O. The master actor that drives it passes in each event as an
+//! [`Input`] and performs the resulting [`Effect`]s:
 //!
 //! ```
 //! use mesos_api::v1::MasterInfo;
@@ -12,22 +12,20 @@
 //! let mut cluster = Cluster::new(Options::new(MasterInfo::default()));
 //! let mut effects = Vec::new();
 //! cluster.apply(Input::Recovered(Box::default()), Time::EPOCH, &mut effects);
-//! assert!(!effects.is_empty()); // tell the allocator, start the timers
+//! assert!(!effects.is_empty()); // initialize the allocator, start the timers
 //! ```
 //!
-//! # Tour
+//! # Overview
 //!
-//! - What there is: [`Framework`], [`Agent`], [`Task`], [`Offer`], all in a
-//!   [`Snapshot`] that is cheap to take and never changes. `operator::view` turns them into
-//!   the answers of the operator API.
-//! - `agents`, `frameworks`, `offers`, `tasks`, `operations` and `operator` hold the entities and the transitions of
-//!   one subject each.
-//! - [`validation`] holds the rules for what comes from outside.
-//! - `accounting` is the only place where resources are counted.
+//! - The state consists of [`Framework`]s, [`Agent`]s, [`Task`]s and [`Offer`]s, held in a [`Snapshot`] that
+//!   is immutable and cheap to take. `operator::view` converts them to operator API responses.
+//! - `agents`, `frameworks`, `offers`, `tasks`, `operations` and `operator` each contain the entities and
+//!   state transitions of one area.
+//! - [`validation`] contains the rules for external input.
+//! - `accounting` is the only module that counts resources.
 //!
-//! Questions to the authorizer and writes to the registry leave as effects and
-//! come back as inputs with the same [`Token`]; what waits for them is kept in
-//! `pending`.
+//! Authorization requests and registry writes are emitted as effects, and their results come back as inputs
+//! with the same [`Token`]. The `pending` module keeps the state that is waiting for those results.
 #![forbid(unsafe_code)]
 
 mod accounting;

@@ -1,27 +1,27 @@
-//! What the operator decides about a cluster.
+//! Configuration of the model.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
 
 use mesos_api::v1::{MasterInfo, WeightInfo};
 
-/// How many agents may be removed in how long.
+/// A rate limit for agent removals.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RemovalRate {
-    /// So many agents...
+    /// The number of removals allowed per interval.
     pub permits: u32,
-    /// ...in this time.
+    /// The length of the interval.
     pub per: Duration,
 }
 
-/// The master's flags as far as they concern decisions, and its identity.
+/// The master's identity and the flags that affect the model's decisions.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Options {
-    /// Who this master is; its id is the prefix of all ids it makes.
+    /// This master's identity. Its ID is the prefix of all generated IDs.
     pub master_info: MasterInfo,
-    /// Where random numbers (UUIDs of operations) come from.
+    /// The seed for random numbers, which are used for operation UUIDs.
     pub seed: u64,
-    /// `--offer_timeout`: rescind an offer after this time.
+    /// `--offer_timeout`: the time after which an offer is rescinded.
     pub offer_timeout: Option<Duration>,
     /// `--max_completed_frameworks`.
     pub max_completed_frameworks: usize,
@@ -29,13 +29,13 @@ pub struct Options {
     pub max_completed_tasks_per_framework: usize,
     /// `--max_unreachable_tasks_per_framework`.
     pub max_unreachable_tasks_per_framework: usize,
-    /// `--roles`: the roles that may be used; all when `None`.
+    /// `--roles`: the allowed roles, or `None` to allow all roles.
     pub roles: Option<BTreeSet<String>>,
     /// `--root_submissions`: whether frameworks may run as root.
     pub root_submissions: bool,
     /// `--agent_reregister_timeout`.
     pub agent_reregister_timeout: Duration,
-    /// `--recovery_agent_removal_limit` as a share of 1.
+    /// `--recovery_agent_removal_limit`, as a fraction between 0 and 1.
     pub recovery_agent_removal_limit: f64,
     /// `--agent_removal_rate_limit`.
     pub agent_removal_rate: Option<RemovalRate>,
@@ -45,7 +45,7 @@ pub struct Options {
     pub max_agent_ping_timeouts: u32,
     /// `--require_agent_domain`.
     pub require_agent_domain: bool,
-    /// `--weights`, used when the registry holds none.
+    /// `--weights`, used only if the registry has no weights.
     pub weights: Vec<WeightInfo>,
     /// `--registry_gc_interval`.
     pub registry_gc_interval: Duration,
@@ -56,7 +56,7 @@ pub struct Options {
 }
 
 impl Options {
-    /// The defaults of a Mesos 1.5 master.
+    /// Returns the defaults of a Mesos 1.5 master.
     #[must_use]
     pub fn new(master_info: MasterInfo) -> Self {
         Self {
@@ -81,7 +81,7 @@ impl Options {
         }
     }
 
-    /// How long an agent waits for a ping before it looks for the master anew.
+    /// Returns how long an agent waits for a ping before it redetects the master.
     #[must_use]
     pub fn total_ping_timeout(&self) -> Duration {
         self.agent_ping_timeout.saturating_mul(self.max_agent_ping_timeouts)

@@ -1,4 +1,4 @@
-//! What waits for an answer from outside.
+//! Requests in flight to the authorizer, the registrar and the allocator.
 
 use mesos_access::{Action, Object, Subject};
 use mesos_api::v1::AgentId;
@@ -20,7 +20,7 @@ use crate::operator::quota::RoleWrite;
 use crate::operator::resources::OperatorOperation;
 use crate::step::Step;
 
-/// What the authorizer was asked about.
+/// The work to resume when the authorizer responds.
 #[derive(Debug)]
 pub(crate) enum Question {
     Subscribe(Subscribe),
@@ -31,11 +31,11 @@ pub(crate) enum Question {
     OperatorOperation(OperatorOperation),
 }
 
-/// What the registry was asked to store.
+/// The work to resume when a registry write completes.
 #[derive(Debug)]
 pub(crate) enum Write {
     Admit(Registration),
-    /// The agent's information changed, or it comes back.
+    /// An agent's `AgentInfo` changed, or the agent is reachable again.
     Readmit(Reregistration),
     MarkUnreachable {
         agent: AgentId,
@@ -43,13 +43,13 @@ pub(crate) enum Write {
         cause: UnreachableCause,
         message: String,
     },
-    /// An agent that did not come back after a failover.
+    /// An agent did not reregister after a failover.
     MarkRecoveredUnreachable {
         agent: AgentId,
         since: Time,
     },
     MarkGone {
-        /// None if the agent goes since it is drained.
+        /// `None` if the agent is marked gone at the end of a drain.
         request: Option<RequestId>,
         agent: AgentId,
         when: Time,
@@ -80,14 +80,14 @@ pub(crate) enum Write {
     },
 }
 
-/// What the allocator was asked about.
+/// The work to resume when the allocator responds.
 #[derive(Debug)]
 pub(crate) enum AllocatorAnswer {
     OperatorOperation(OperatorOperation),
 }
 
 impl Cluster {
-    /// Asks the authorizer; without a question the answer is there at once.
+    /// Sends requests to the authorizer. With an empty list, the work is resumed immediately.
     pub(crate) fn ask(
         &mut self,
         subject: Subject,
@@ -150,7 +150,7 @@ impl Cluster {
             Write::Prune { unreachable, gone } => self.pruned(&unreachable, &gone, result, cx),
             Write::Weights => {
                 if let Err(error) = result {
-                    cx.warn(format!("failed to store the weights of --weights: {error}"));
+                    cx.warn(format!("failed to store --weights in the registry: {error}"));
                 }
             }
             Write::Role { request, change } => self.role_stored(request, change, result, cx),
@@ -167,7 +167,7 @@ impl Cluster {
         }
     }
 
-    /// Tells a connection that its subscription is refused, and closes it if it is nobody's.
+    /// Rejects a subscription with an error, and closes the connection unless it belongs to a framework.
     pub(crate) fn refuse(&mut self, connection: ConnectionId, error: &str, cx: &mut Step<'_>) {
         cx.tell(Some(connection), crate::frameworks::event::SchedulerEvent::Error(error.to_owned()));
         if !self.schedulers.contains_key(&connection) {

@@ -1,4 +1,4 @@
-//! The whole cluster at one moment.
+//! A point-in-time view of the cluster.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,57 +18,57 @@ use crate::options::Options;
 use crate::support::history::History;
 use crate::support::id_map::{IdMap, IdSet};
 
-/// The cluster's entities. A clone is cheap, shares everything that does not
-/// change, and stays as it is.
+/// The cluster's entities. Cloning is cheap: a clone shares all unchanged data and is unaffected by later
+/// changes.
 #[derive(Clone, Debug)]
 pub struct Snapshot {
     /// Frameworks that are subscribed, disconnected or recovered.
     pub frameworks: OrdMap<FrameworkId, Arc<Framework>>,
-    /// Frameworks that are over, oldest first.
+    /// Completed frameworks, oldest first.
     pub completed_frameworks: History<FrameworkId, Arc<Framework>>,
     /// Registered agents.
     pub agents: IdMap<AgentId, Arc<Agent>>,
-    /// Agents of the registry that have not come back since this master was elected.
+    /// Agents in the registry that have not reregistered since this master was elected.
     pub recovered_agents: IdMap<AgentId, Arc<AgentInfo>>,
-    /// Agents that are unreachable, and since when.
+    /// Unreachable agents, with the time at which each was marked unreachable.
     pub unreachable_agents: OrdMap<AgentId, Time>,
-    /// Agents that were marked gone, and when.
+    /// Gone agents, with the time at which each was marked gone.
     pub gone_agents: OrdMap<AgentId, Time>,
-    /// Agents on which nothing new may run, whether they are there or not.
+    /// Deactivated agents, whether or not they are currently registered.
     pub deactivated_agents: OrdMap<AgentId, Deactivation>,
     /// Outstanding offers.
     pub offers: OrdMap<OfferNumber, Arc<Offer>>,
     /// Outstanding inverse offers.
     pub inverse_offers: OrdMap<OfferId, Arc<InverseOffer>>,
-    /// The frameworks that are subscribed to a role or hold resources of it.
+    /// For each role, the frameworks that subscribe to it or hold its resources.
     pub roles: OrdMap<String, OrdMap<FrameworkId, ()>>,
-    /// Machines that are known from agents or from maintenance.
+    /// Machines known from agents or from maintenance schedules.
     pub machines: OrdMap<Machine, Arc<MachineState>>,
-    /// The maintenance schedules; at most one.
+    /// The maintenance schedules, of which there is at most one.
     pub schedules: Vec<maintenance::Schedule>,
-    /// The quotas of roles.
+    /// Quotas by role.
     pub quotas: OrdMap<String, RoleQuota>,
-    /// The weights of roles, where they are not 1.
+    /// Weights by role. The default weight is 1.
     pub weights: OrdMap<String, f64>,
-    /// How many tasks on registered agents are in each state.
+    /// The number of tasks on registered agents in each state.
     pub tasks_by_state: TaskStates,
 }
 
-/// A machine, and the agents on it.
+/// A machine and its agents.
 #[derive(Clone, Debug, Default)]
 pub struct MachineState {
-    /// Mode and unavailability.
+    /// The machine's mode and unavailability.
     pub info: MachineInfo,
-    /// The registered agents on it.
+    /// The registered agents on the machine.
     pub agents: IdSet<AgentId>,
 }
 
-/// How many tasks are in each state.
+/// The number of tasks in each state.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct TaskStates(BTreeMap<i32, u64>);
 
 impl TaskStates {
-    /// How many tasks are in this state.
+    /// Returns the number of tasks in this state.
     #[must_use]
     pub fn get(&self, state: TaskState) -> u64 {
         self.0.get(&(state as i32)).copied().unwrap_or(0)
@@ -106,20 +106,20 @@ impl Snapshot {
         }
     }
 
-    /// A framework that is not completed.
+    /// Looks up a framework that is not completed.
     #[must_use]
     pub fn framework(&self, id: &FrameworkId) -> Option<&Arc<Framework>> {
         self.frameworks.get(id)
     }
 
-    /// An outstanding offer.
+    /// Looks up an outstanding offer.
     #[must_use]
     pub fn offer(&self, id: &OfferId) -> Option<&Arc<Offer>> {
-        // Another master may have given the number to another offer.
+        // Compare the full ID, because an offer from another master may have the same number.
         self.offers.get(&OfferNumber::of(id)?).filter(|offer| offer.id == *id)
     }
 
-    /// A registered agent.
+    /// Looks up a registered agent.
     #[must_use]
     pub fn agent(&self, id: &AgentId) -> Option<&Arc<Agent>> {
         self.agents.get(id)

@@ -1,4 +1,4 @@
-//! One call of the model: its moment and what it leads to.
+//! The context for applying one input.
 
 use std::time::Duration;
 
@@ -11,7 +11,7 @@ use crate::frameworks::event::SchedulerEvent;
 use crate::input::Timer;
 use crate::operator::observation::Observation;
 
-/// What every handler gets: the time, and where effects go.
+/// The context passed to every handler: the current time and the output buffer for effects.
 pub(crate) struct Step<'a> {
     pub(crate) now: Time,
     out: &'a mut Vec<Effect>,
@@ -26,7 +26,7 @@ impl<'a> Step<'a> {
         self.out.push(effect);
     }
 
-    /// Tells a scheduler, if there is a connection to it.
+    /// Sends an event to a scheduler, if it is connected.
     pub(crate) fn tell(&mut self, to: Option<ConnectionId>, event: SchedulerEvent) {
         if let Some(to) = to {
             self.push(Effect::Scheduler { to, event: Box::new(event) });
@@ -57,7 +57,7 @@ impl<'a> Step<'a> {
         self.push(Effect::Log(Level::Warning, text.into()));
     }
 
-    /// The time in seconds, as statuses carry it.
+    /// Returns the current time in seconds, the unit of status timestamps.
     pub(crate) fn seconds(&self) -> f64 {
         self.now.as_secs_f64()
     }

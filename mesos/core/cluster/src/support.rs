@@ -1,4 +1,4 @@
-//! Collections, id generation and small helpers.
+//! Collections, ID generation and small helpers.
 
 pub(crate) mod history;
 pub(crate) mod id_map;

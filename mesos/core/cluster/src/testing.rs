@@ -1,4 +1,4 @@
-//! Entities for unit tests.
+//! Fixtures for unit tests.
 
 use std::sync::Arc;
 
@@ -12,14 +12,14 @@ use crate::connection::{AgentPeer, ConnectionId};
 use crate::frameworks::framework::{Framework, FrameworkState};
 use crate::options::Options;
 
-/// Resources allocated to the role "web".
+/// Parses resources and allocates them to the role "web".
 pub(crate) fn resources(text: &str) -> Resources {
     let mut resources = Resources::parse(text, "*").unwrap();
     resources.allocate("web");
     resources
 }
 
-/// A framework of the role "web".
+/// Returns a framework with the role "web".
 pub(crate) fn framework(id: &str) -> Framework {
     let info = FrameworkInfo {
         id: Some(id.into()),
@@ -31,7 +31,7 @@ pub(crate) fn framework(id: &str) -> Framework {
     Framework::new(id.into(), info, FrameworkState::Recovered, Time::EPOCH, &options)
 }
 
-/// An agent that knows everything but resource providers, and has nothing.
+/// Returns an agent with no resources and all capabilities except resource providers and operation feedback.
 pub(crate) fn agent(id: &str) -> Agent {
     Agent {
         id: id.into(),

@@ -1,6 +1,6 @@
-//! The rules for what schedulers, agents and operators send.
+//! Validation of messages from schedulers, agents and operators.
 //!
-//! Each function returns the text that its sender gets to read.
+//! The errors that these functions return are meant to be shown to the sender.
 
 pub mod agent;
 pub mod call;
@@ -18,10 +18,10 @@ pub mod quota;
 pub mod resource;
 pub mod task;
 
-/// Nothing is wrong, or what is.
+/// The result of a validation, with an error message on failure.
 pub type Verdict = Result<(), String>;
 
-/// Puts what was looked at in front of what is wrong with it.
+/// Prefixes a validation error with context.
 pub(crate) fn within(verdict: Verdict, what: &str) -> Verdict {
     verdict.map_err(|error| format!("{what}: {error}"))
 }

@@ -1,4 +1,4 @@
-//! An agent: its connection, its resources and who uses them.
+//! The state of an agent: its connection, its resources and their usage.
 
 use std::fmt;
 use std::sync::Arc;
@@ -18,10 +18,10 @@ use crate::offers::offer::OfferNumber;
 use crate::operator::drain::Deactivation;
 use crate::support::id_map::{IdMap, IdSet};
 
-/// A machine: agents of one host name and IP address share its maintenance.
+/// A machine. Agents with the same hostname and IP address share a maintenance schedule.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Machine {
-    /// The host name, in lower case.
+    /// The hostname, in lower case.
     pub hostname: String,
     /// The IP address.
     pub ip: String,
@@ -46,14 +46,14 @@ impl fmt::Display for Machine {
     }
 }
 
-/// Whether an agent can be reached.
+/// The connection state of an agent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AgentState {
-    /// Its link stands.
+    /// The agent is connected.
     Connected,
-    /// Its link broke. It is not offered until it registers again.
+    /// The link broke. The agent's resources are not offered until it reregisters.
     Disconnected {
-        /// When that was.
+        /// The time of the disconnection.
         since: Time,
     },
 }
@@ -63,82 +63,82 @@ pub enum AgentState {
 /// A clone shares all maps with the original.
 #[derive(Clone, Debug)]
 pub struct Agent {
-    /// Its id; `info.id` is the same.
+    /// The agent ID, equal to `info.id`.
     pub id: AgentId,
-    /// What it said about itself.
+    /// The `AgentInfo` that the agent reported.
     pub info: Arc<AgentInfo>,
-    /// The machine it runs on.
+    /// The machine that the agent runs on.
     pub machine: Machine,
-    /// How it is reached.
+    /// The agent's connection and address.
     pub peer: Arc<AgentPeer>,
-    /// Whether it is reached.
+    /// The connection state.
     pub state: AgentState,
-    /// What an operator has said if nothing new may run on it.
+    /// Set if an operator has deactivated the agent, so that no new tasks may run on it.
     pub deactivation: Option<Deactivation>,
-    /// Its version of Mesos.
+    /// The agent's Mesos version.
     pub version: String,
-    /// What it can do.
+    /// The agent's capabilities.
     pub capabilities: AgentCapabilities,
-    /// When it registered with this master.
+    /// The time of registration with this master.
     pub registered_time: Time,
-    /// When it came back last.
+    /// The time of the latest reregistration.
     pub reregistered_time: Option<Time>,
-    /// All it has: with reservations, volumes, revocable resources and those of
-    /// its resource providers.
+    /// The total resources, including reservations, volumes, revocable resources and the resources of
+    /// resource providers.
     pub total: Resources,
-    /// The reservations and volumes that it must remember.
+    /// The reservations and volumes that the agent must checkpoint.
     pub checkpointed: Resources,
-    /// What tasks, executors and operations use, by framework.
+    /// The resources used by tasks, executors and operations, by framework.
     pub used: IdMap<FrameworkId, Resources>,
-    /// What is out in offers.
+    /// The resources in outstanding offers.
     pub offered: Resources,
-    /// The tasks on it, until their last update is acknowledged. The tasks
-    /// themselves are with their frameworks.
+    /// The IDs of the agent's tasks, kept until their terminal update is acknowledged. The tasks themselves
+    /// are stored in their frameworks.
     pub tasks: IdMap<FrameworkId, IdSet<TaskId>>,
-    /// The tasks for it that wait for their authorization.
+    /// Tasks for this agent that are awaiting authorization.
     pub pending_tasks: OrdMap<FrameworkId, OrdMap<TaskId, Arc<TaskInfo>>>,
-    /// The executors on it, except command executors.
+    /// The agent's executors, excluding command executors.
     pub executors: OrdMap<FrameworkId, OrdMap<ExecutorId, Arc<ExecutorInfo>>>,
-    /// The tasks on it that a scheduler wants killed.
+    /// Tasks on this agent that a scheduler has asked to kill.
     pub killed_tasks: IdMap<FrameworkId, IdSet<TaskId>>,
-    /// Outstanding offers of its resources, oldest first.
+    /// Outstanding offers, oldest first.
     pub offers: Vec<OfferNumber>,
-    /// Outstanding inverse offers for it.
+    /// Outstanding inverse offers.
     pub inverse_offers: OrdSet<OfferId>,
-    /// Operations that are not over, or whose end is not acknowledged, by UUID.
+    /// Operations that are pending or whose terminal status is unacknowledged, by UUID.
     pub operations: OrdMap<Vec<u8>, Arc<v1::Operation>>,
-    /// The version of its own resources, for operations.
+    /// The resource version of the agent's own resources, used for operations.
     pub resource_version: Option<Vec<u8>>,
-    /// Its resource providers and the versions of their resources.
+    /// The agent's resource providers and their resource versions.
     pub resource_providers: OrdMap<ResourceProviderId, (Arc<ResourceProviderInfo>, Vec<u8>)>,
-    /// ACCEPT calls for it that wait for the authorizer.
+    /// ACCEPT calls for this agent that are awaiting authorization.
     pub(crate) accepting: OrdSet<Token>,
-    /// How its offers introduce it, once there were any.
+    /// The agent fields shared by this agent's offers, cached from the first offer on.
     pub(crate) introduction: Option<Arc<Introduction>>,
-    /// Counts the disconnections, so that an old timer is told from a new one.
+    /// The number of disconnections and reconnections, used to detect stale timers.
     pub(crate) epoch: u64,
 }
 
 impl Agent {
-    /// Whether its link stands.
+    /// Returns whether the agent is connected.
     #[must_use]
     pub fn is_connected(&self) -> bool {
         self.state == AgentState::Connected
     }
 
-    /// Whether its resources may be offered.
+    /// Returns whether the agent's resources may be offered.
     #[must_use]
     pub fn is_active(&self) -> bool {
         self.is_connected() && self.deactivation.is_none()
     }
 
-    /// Whether an executor of this id is on it.
+    /// Returns the executor with this ID, if it is on this agent.
     #[must_use]
     pub fn executor(&self, framework: &FrameworkId, executor: &ExecutorId) -> Option<&Arc<ExecutorInfo>> {
         self.executors.get(framework)?.get(executor)
     }
 
-    /// What the allocator is told beside the resources.
+    /// Returns the `AgentInfo` for the allocator, which receives the resources separately.
     pub(crate) fn description(&self) -> AgentInfo {
         let AgentInfo { hostname, port, resources: _, attributes, id, domain, checkpoint } = &*self.info;
         AgentInfo {
@@ -152,7 +152,7 @@ impl Agent {
         }
     }
 
-    /// What is in use, over all frameworks.
+    /// Returns the resources in use, summed over all frameworks.
     #[must_use]
     pub fn allocated(&self) -> Resources {
         let mut sum = Resources::new();

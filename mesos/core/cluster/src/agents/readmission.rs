@@ -1,4 +1,5 @@
-//! Agents that come back with what this master does not know: after a failover, or from being unreachable.
+//! Reregistration of agents whose tasks this master does not know, after a failover or after being
+//! unreachable.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,7 +24,7 @@ use crate::tasks::status;
 use crate::tasks::task::Task;
 
 impl Cluster {
-    /// An agent that this master does not know, or not any more.
+    /// Readmits an agent that is not currently registered with this master.
     pub(crate) fn readmit(&mut self, registration: Reregistration, cx: &mut Step<'_>) {
         let Reregistration { id, peer, report, .. } = registration;
         let AgentReport { executors, tasks, frameworks, completed, .. } = *report;
@@ -47,7 +48,7 @@ impl Cluster {
         agent.tasks = IdMap::with_capacity(frameworks.len());
         agent.used = IdMap::with_capacity(frameworks.len());
         let to = agent.peer.connection;
-        // Tasks of a recovered agent are no news to anybody.
+        // Schedulers already know about the tasks of a recovered agent.
         let news = match () {
             () if self.state.recovered_agents.contains_key(&id) => None,
             () if self.state.unreachable_agents.contains_key(&id) => Some("Unreachable agent re-registered"),
@@ -76,7 +77,7 @@ impl Cluster {
         self.end_tasks(&id, cx);
     }
 
-    /// Makes frameworks that only the agent knows; the allocator is told later.
+    /// Creates the frameworks that only the agent knows about. The allocator is notified later.
     pub(crate) fn recover_frameworks(&mut self, infos: &[Arc<FrameworkInfo>]) -> BTreeSet<FrameworkId> {
         let mut recovered = BTreeSet::new();
         for info in infos {
@@ -98,13 +99,13 @@ impl Cluster {
     pub(crate) fn take_in_executors(&mut self, id: &AgentId, executors: Vec<ExecutorInfo>) {
         for executor in executors {
             let Some(framework) = executor.framework_id.clone() else { continue };
-            // They were valid when they came.
+            // The resources were validated when the report was read.
             let resources = Resources::from_protos(executor.resources.iter().cloned()).unwrap_or_default();
             self.add_executor(&framework, id, Arc::new(executor), &resources);
         }
     }
 
-    /// Adds the agent's tasks, except those of frameworks that are over, and tells their schedulers.
+    /// Adds the agent's tasks, except those of completed frameworks, and notifies their schedulers.
     pub(crate) fn take_in_tasks(&mut self, tasks: &[Arc<Task>], news: Option<&str>, cx: &mut Step<'_>) {
         for together in tasks.chunk_by(|one, next| one.framework_id() == next.framework_id()) {
             let Some(framework) = together.first().map(|task| task.framework_id()) else { continue };
@@ -119,8 +120,9 @@ impl Cluster {
         }
     }
 
-    /// A launch that was sent into a cut network can arrive after the agent has said what it has, and before our answer. So
-    /// such tasks count again, until the agent tells what has become of them.
+    /// Tracks tasks again whose launch may still be in flight, until the agent has reconciled them. A launch
+    /// sent during a network partition can arrive after the agent sent its report and before it receives the
+    /// master's response.
     fn await_launches(
         &mut self,
         id: &AgentId,
@@ -149,7 +151,7 @@ impl Cluster {
         }
     }
 
-    /// Frameworks that ended while the agent was away end there too.
+    /// Shuts down the frameworks on the agent that completed while it was disconnected.
     pub(crate) fn shut_down_completed<'a>(
         &self,
         id: &AgentId,
@@ -166,8 +168,8 @@ impl Cluster {
         }
     }
 
-    /// Tells an agent how the schedulers of its frameworks are reached, if they are, and the allocator of
-    /// those that nobody knew.
+    /// Sends the agent the current address of each framework that has one, and adds newly recovered
+    /// frameworks to the allocator.
     pub(crate) fn tell_agent_of_frameworks(
         &self,
         id: &AgentId,

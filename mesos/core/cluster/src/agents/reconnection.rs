@@ -1,4 +1,4 @@
-//! Agents that this master knows come back: what they have is compared with what it thinks they have.
+//! Reregistration of agents that this master knows, whose reported state is reconciled with the master's.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,14 +21,14 @@ use crate::step::Step;
 use crate::tasks::task::is_terminal;
 
 impl Cluster {
-    /// An agent that this master knows comes back, possibly changed.
+    /// Reconnects a registered agent, whose configuration may have changed.
     pub(crate) fn welcome_back(&mut self, registration: Reregistration, cx: &mut Step<'_>) {
         let Reregistration { id, peer, report, .. } = registration;
         let Some(agent) = self.agent(&id) else { return };
         let old_connection = agent.peer.connection;
         let was_connected = agent.is_connected();
-        // Agents with providers say what they have afterwards; to the others we say what they must
-        // remember.
+        // An agent with resource providers reports its checkpointed resources. For other agents, the master's
+        // copy is authoritative.
         let checkpointed = match agent.capabilities.resource_provider {
             true => report.checkpointed.clone(),
             false => agent.checkpointed.to_protos(),
@@ -86,15 +86,16 @@ impl Cluster {
         }
     }
 
-    /// Frameworks that do not checkpoint lost what they had when the link broke. If the agent has lived on, so has that:
-    /// left out of the books, it could not be killed, and its resources would be offered again. Says whether there was any.
+    /// Restores the tasks and executors of non-checkpointing frameworks, and returns whether there were any.
+    /// They were declared lost when the link broke, but are still running if the agent survived. If left
+    /// untracked, they could not be killed and their resources would be offered again.
     fn take_back_given_up(&mut self, id: &AgentId, report: &AgentReport, cx: &mut Step<'_>) -> bool {
         let mut used = BTreeMap::new();
         for framework in report.frameworks.iter().filter_map(|info| info.id.as_ref()) {
             let Some(entry) = self.framework_mut(framework).filter(|it| !it.info.checkpoint()) else {
                 continue;
             };
-            // The end of a task is passed on whether the task is known or not.
+            // Terminal updates are forwarded even for unknown tasks.
             let alive =
                 report.tasks.iter().filter(|it| it.framework_id() == framework && it.holds_resources());
             let tasks: Vec<_> = alive.cloned().collect();
@@ -124,7 +125,7 @@ impl Cluster {
         self.agent(agent).and_then(|agent| agent.used.get(framework)).cloned().unwrap_or_default()
     }
 
-    /// Compares what the agent has with what we think it has.
+    /// Reconciles the agent's reported state with the master's.
     fn reconcile_agent(&mut self, id: &AgentId, report: &AgentReport, cx: &mut Step<'_>) {
         let present: BTreeSet<(&FrameworkId, &TaskId)> =
             report.tasks.iter().map(|task| (task.framework_id(), task.id())).collect();
@@ -160,8 +161,8 @@ impl Cluster {
         self.shut_down_completed(id, frameworks, cx);
     }
 
-    /// Tasks that we know and the agent does not: a launch was lost, or crosses with this message. The
-    /// agent finds out which.
+    /// Builds a reconciliation request for tasks that the master knows and the agent did not report. The
+    /// launch was either lost or is still in flight; the agent determines which.
     pub(crate) fn reconcile_missing<'a>(
         &self,
         id: &AgentId,

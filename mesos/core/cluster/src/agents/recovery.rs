@@ -1,4 +1,4 @@
-//! A master begins: what the registry says, and who is waited for.
+//! Master recovery: loads the registry and waits for the agents in it to reregister.
 
 use std::sync::Arc;
 
@@ -59,18 +59,18 @@ impl Cluster {
         let stored: Vec<WeightInfo> = registry.weights.into_iter().map(|weight| weight.info).collect();
         self.recover_weights(stored, cx);
         cx.info(format!(
-            "recovered {} agents from the registry; they have {} to come back",
+            "recovered {} agents from the registry; allowing {} for them to reregister",
             self.agents_in_registry,
             stout::duration::format(self.options.agent_reregister_timeout)
         ));
     }
 
-    /// The registry's weights count; those of the flag only when it has none.
+    /// Loads the weights from the registry, or from `--weights` if the registry has none.
     fn recover_weights(&mut self, stored: Vec<WeightInfo>, cx: &mut Step<'_>) {
         let from_flag = self.options.weights.clone();
         let weights = match (stored.is_empty(), from_flag.is_empty()) {
             (false, false) => {
-                cx.warn("ignoring --weights: the registry has weights");
+                cx.warn("ignoring --weights: using the weights stored in the registry");
                 stored
             }
             (true, false) => {
@@ -85,7 +85,7 @@ impl Cluster {
         cx.allocate(Allocate::UpdateWeights(weights));
     }
 
-    /// Agents had their time to come back after the failover.
+    /// Handles the expiry of the reregistration timeout after a failover.
     pub(crate) fn recovered_agents_expired(&mut self, cx: &mut Step<'_>) {
         self.give_up_awaited_frameworks(cx);
         let missing: Vec<_> = self.state.recovered_agents.keys().cloned().collect();
@@ -109,7 +109,7 @@ impl Cluster {
             return;
         }
         for id in missing {
-            // One that is on its way back is left alone.
+            // Skip agents that are already reregistering.
             if !self.transitions.contains_key(&id) {
                 self.schedule_unreachable(id, UnreachableCause::Failover, cx);
             }

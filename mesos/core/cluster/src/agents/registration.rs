@@ -1,4 +1,4 @@
-//! New agents.
+//! Registration of new agents.
 
 use std::sync::Arc;
 
@@ -26,7 +26,7 @@ use crate::support::id_map::IdSet;
 use crate::support::text;
 use crate::validation;
 
-/// An agent on its way in.
+/// A registration in progress.
 #[derive(Debug)]
 pub(crate) struct Registration {
     pub(crate) peer: AgentPeer,
@@ -34,11 +34,11 @@ pub(crate) struct Registration {
     pub(crate) message: Box<RegisterSlaveMessage>,
 }
 
-/// Why an agent may not join.
+/// The reason for rejecting an agent.
 pub(crate) enum Refusal {
-    /// It is told to shut down.
+    /// The agent is sent a shutdown message.
     ShutDown(String),
-    /// It is not answered, and will try again.
+    /// The agent gets no response and will retry.
     Ignore(String),
 }
 
@@ -56,7 +56,7 @@ impl Cluster {
             return;
         }
         if !self.registering.insert(peer.connection) {
-            return; // It is on its way.
+            return; // A registration is already in progress.
         }
         format::upgrade_all(&mut message.slave);
         format::upgrade_all(&mut message.checkpointed_resources);
@@ -91,12 +91,12 @@ impl Cluster {
         }
         if let Some(id) = self.agent_connections.get(&peer.connection).cloned() {
             if let Some(to) = self.connected_agent(&id) {
-                // It did not hear our answer.
+                // The agent did not receive the first response.
                 self.send_registered(&id, to, cx);
                 self.registering.remove(&peer.connection);
                 return;
             }
-            // It lost its id, and we have not yet missed it.
+            // The agent lost its ID before the master removed it.
             let cause = "a new agent registered at the same address";
             self.remove_agent(&id, cause, RemovalReason::Registered, cx);
         }
@@ -107,8 +107,8 @@ impl Cluster {
         self.write(operation, Write::Admit(registration), cx);
     }
 
-    /// An id that the registry does not hold. A collision needs an earlier master with the same id, and would give the
-    /// new agent the other one's state, such as being gone.
+    /// Returns an agent ID that is not in the registry. A collision requires an earlier master with the same
+    /// ID, and would make the new agent inherit the old agent's state, such as being marked gone.
     fn unused_agent_id(&mut self) -> AgentId {
         loop {
             let id = self.ids.agent();
@@ -118,7 +118,7 @@ impl Cluster {
         }
     }
 
-    /// What speaks against an agent, new or back, in the order in which it counts.
+    /// Checks whether an agent may register or reregister. The checks are in order of precedence.
     pub(crate) fn check_joining(
         &self,
         peer: &AgentPeer,
@@ -131,17 +131,21 @@ impl Cluster {
         }
         validation::agent::version(version).map_err(Refusal::Ignore)?;
         if info.domain.is_some() && self.options.master_info.domain.is_none() {
-            return Err(Refusal::Ignore("it has a domain, but the master has none".to_owned()));
+            return Err(Refusal::Ignore(
+                "the agent has a domain configured, but the master does not".to_owned(),
+            ));
         }
         if self.options.require_agent_domain && info.domain.is_none() {
-            return Err(Refusal::Ignore("it has no domain, but the master asks for one".to_owned()));
+            return Err(Refusal::Ignore(
+                "the agent has no domain configured, but the master requires one".to_owned(),
+            ));
         }
         Ok(())
     }
 
     pub(crate) fn refuse_agent(&self, peer: &AgentPeer, refusal: Refusal, cx: &mut Step<'_>) {
         let (Refusal::ShutDown(text) | Refusal::Ignore(text)) = &refusal;
-        cx.warn(format!("refusing agent at {}: {text}", peer.pid));
+        cx.warn(format!("rejecting agent at {}: {text}", peer.pid));
         if let Refusal::ShutDown(text) = refusal {
             let message = ShutdownMessage { message: Some(text) };
             cx.send(peer.connection, ToAgent::Shutdown(message));
@@ -182,7 +186,7 @@ impl Cluster {
                 return;
             }
         };
-        // Others may have come while it was stored.
+        // Other agents may have registered during the registry write.
         if let Err(error) = self.claims.raise(&agent.id, &Claim::of(&agent.info)) {
             self.refuse_agent(&agent.peer, Refusal::ShutDown(error), cx);
             return;
@@ -194,7 +198,8 @@ impl Cluster {
         self.send_registered(&id, connection, cx);
     }
 
-    /// An agent out of what it says about itself. Fails if what it remembers does not fit what it has.
+    /// Builds an agent from its reported state. Fails if its checkpointed resources are incompatible with its
+    /// configured resources.
     pub(crate) fn make_agent(
         &mut self,
         parts: AgentParts,
@@ -205,7 +210,7 @@ impl Cluster {
             Ok(total) => total,
             Err(error) => return Err((peer, error)),
         };
-        let Some(id) = info.id.clone() else { return Err((peer, "The agent has no id".to_owned())) };
+        let Some(id) = info.id.clone() else { return Err((peer, "Agent ID is missing".to_owned())) };
         let deactivation = self.state.deactivated_agents.get(&id).copied();
         Ok(Agent {
             id,
@@ -237,7 +242,7 @@ impl Cluster {
         })
     }
 
-    /// Adds an agent to the books.
+    /// Adds an agent to the cluster state.
     pub(crate) fn insert_agent(&mut self, agent: Agent) {
         let id = Arc::new(agent.id.clone());
         self.agent_connections.insert(agent.peer.connection, agent.id.clone());
@@ -249,7 +254,7 @@ impl Cluster {
         self.state.agents.insert(id, Arc::new(agent));
     }
 
-    /// Tells the shell, the allocator and the operators of an agent that was inserted.
+    /// Notifies the master actor, the allocator and event subscribers of a newly inserted agent.
     pub(crate) fn announce_agent(&self, id: &mesos_api::v1::AgentId, cx: &mut Step<'_>) {
         let Some(agent) = self.state.agents.get(id) else { return };
         cx.push(Effect::WatchAgent { agent: id.clone(), connection: agent.peer.connection });
@@ -267,12 +272,12 @@ impl Cluster {
         cx.observe(crate::operator::observation::Observation::AgentAdded(Arc::clone(agent)));
     }
 
-    /// When the machine is planned to go away.
+    /// Returns the machine's scheduled unavailability.
     pub(crate) fn unavailability(&self, machine: &Machine) -> Option<Unavailability> {
         unavailability(&self.state.schedules, &self.state.machines, machine)
     }
 
-    /// What an agent is told about pings.
+    /// Returns the ping timeout to send to an agent.
     pub(crate) fn ping_promise(&self) -> Option<MasterSlaveConnection> {
         let total = self.options.total_ping_timeout();
         Some(MasterSlaveConnection { total_ping_timeout_seconds: Some(total.as_secs_f64()) })
@@ -284,17 +289,18 @@ impl Cluster {
     }
 }
 
-/// When a machine is planned to go away, for those who hold on to another part of the state.
+/// Returns a machine's scheduled unavailability. This is a free function for callers that have borrowed
+/// another part of the state.
 pub(crate) fn unavailability(
     schedules: &[maintenance::Schedule],
     machines: &OrdMap<Machine, Arc<MachineState>>,
     machine: &Machine,
 ) -> Option<Unavailability> {
-    // Without a schedule, as most clusters are, there is nothing to look up.
+    // Most clusters have no maintenance schedule, so skip the lookup.
     if schedules.is_empty() { None } else { machines.get(machine)?.info.unavailability }
 }
 
-/// What an agent says about itself.
+/// The state that an agent reports about itself.
 pub(crate) struct AgentParts {
     pub(crate) info: Arc<AgentInfo>,
     pub(crate) peer: AgentPeer,
@@ -304,7 +310,7 @@ pub(crate) struct AgentParts {
     pub(crate) resource_version: Option<Vec<u8>>,
 }
 
-/// What an agent has, and what of it it must remember.
+/// An agent's total resources and the checkpointed subset.
 pub(crate) struct Totals {
     pub(crate) total: Resources,
     pub(crate) checkpointed: Resources,
@@ -320,7 +326,7 @@ pub(crate) fn totals(info: &AgentInfo, checkpointed: &[mesos_api::v1::Resource])
 }
 
 impl crate::snapshot::MachineState {
-    /// Whether no agent may run on the machine.
+    /// Returns whether the machine is down for maintenance, so that no agent may run on it.
     #[must_use]
     pub fn is_down(&self) -> bool {
         self.info.mode.is_some() && self.info.mode() == Mode::Down

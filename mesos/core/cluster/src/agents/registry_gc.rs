@@ -1,4 +1,4 @@
-//! Forgetting agents that have been lost for long.
+//! Garbage collection of unreachable and gone agents in the registry.
 
 use std::time::Duration;
 
@@ -12,7 +12,7 @@ use crate::input::Timer;
 use crate::pending::Write;
 use crate::step::Step;
 
-/// Those beyond the count, oldest first, and those beyond the age.
+/// Returns the agents that exceed the count limit (oldest first) or the age limit.
 fn expired(agents: &OrdMap<AgentId, Time>, now: Time, age_max: Duration, count_max: usize) -> Vec<AgentId> {
     let mut by_age: Vec<(&AgentId, Time)> = agents.iter().map(|(id, since)| (id, *since)).collect();
     by_age.sort_by_key(|(_, since)| *since);
@@ -64,7 +64,7 @@ impl Cluster {
         }
     }
 
-    /// Nobody can say any more what became of the tasks of these agents.
+    /// Removes the unreachable tasks of pruned agents, whose state can no longer be determined.
     fn forget_unreachable_tasks(&mut self, agents: &std::collections::BTreeSet<AgentId>) {
         let ids: Vec<_> = self.state.frameworks.keys().cloned().collect();
         for id in ids {
@@ -101,19 +101,19 @@ mod tests {
     }
 
     #[test]
-    fn old_agents_go() {
+    fn agents_over_the_age_limit_expire() {
         assert_eq!(names(&[("a", 0), ("b", 50)], 100, 60, 10), ["a"]);
         assert!(names(&[("a", 40)], 100, 60, 10).is_empty());
     }
 
     #[test]
-    fn agents_that_were_lost_at_a_later_date_stay_unless_they_are_too_many() {
+    fn agents_with_future_timestamps_expire_only_by_count() {
         assert!(names(&[("a", 5000)], 100, 60, 10).is_empty());
         assert_eq!(names(&[("a", 5000), ("b", 6000)], 100, 60, 1), ["a"]);
     }
 
     #[test]
-    fn oldest_agents_go_when_there_are_too_many() {
+    fn oldest_agents_expire_when_over_the_count_limit() {
         assert_eq!(names(&[("a", 3), ("b", 1), ("c", 2)], 4, 100, 1), ["b", "c"]);
     }
 }

@@ -1,4 +1,4 @@
-//! The end of an agent in this master's books.
+//! Removal of agents from the cluster state.
 
 use std::sync::Arc;
 
@@ -22,25 +22,25 @@ use crate::support::id_map::{IdMap, IdSet};
 use crate::tasks::status;
 use crate::tasks::task::{Task, is_terminal};
 
-/// How an agent goes.
+/// The way in which an agent leaves the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Departure {
-    /// It may come back, with its tasks.
+    /// The agent is unreachable and may reregister with its tasks.
     Unreachable { since: Time },
-    /// An operator says that it will not come back.
+    /// An operator marked the agent as permanently gone.
     Gone,
-    /// It was removed.
+    /// The agent was removed.
     Removed,
 }
 
-/// Why an agent is removed.
+/// The reason for removing an agent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum RemovalReason {
-    /// It said so.
+    /// The agent unregistered.
     Unregistered,
-    /// Another registers at its address.
+    /// Another agent registered at the same address.
     Registered,
-    /// Its machine goes down.
+    /// The agent's machine is going down for maintenance.
     MachineDown,
 }
 
@@ -48,15 +48,15 @@ pub(crate) enum RemovalReason {
 #[derive(Debug)]
 pub(crate) struct Shelved {
     tasks: IdMap<FrameworkId, IdSet<TaskId>>,
-    /// Those of which it had said nothing yet, as they were.
+    /// Copies of the tasks that were still staging, as they were at that time.
     pub(crate) launching: Vec<Arc<Task>>,
 }
 
-/// What becomes of a task on an agent that goes.
+/// The outcome for a task whose agent leaves the cluster.
 struct Fate {
     state: TaskState,
     reason: Reason,
-    /// Whether it goes to the history of unreachable tasks.
+    /// Whether the task is moved to the framework's unreachable tasks.
     shelved: bool,
 }
 
@@ -84,7 +84,7 @@ impl Cluster {
         self.remove_agent(&id, "the agent unregistered", RemovalReason::Unregistered, cx);
     }
 
-    /// Removes an agent from the registry, then from here.
+    /// Removes an agent from the registry and then from the cluster state.
     pub(crate) fn remove_agent(
         &mut self,
         id: &AgentId,
@@ -93,7 +93,7 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         match self.transitions.get(id) {
-            // Its return will find it removed.
+            // A reregistration in progress will detect the removal.
             None | Some(Transition::Reregistering) => {}
             Some(Transition::MarkingUnreachable | Transition::MarkingGone | Transition::Removing) => return,
         }
@@ -129,8 +129,8 @@ impl Cluster {
         cx.observe(Observation::AgentRemoved(id.clone()));
     }
 
-    /// Takes an agent out of the books: its tasks end or are unreachable, its executors and offers go, and
-    /// all frameworks are told.
+    /// Removes an agent from the cluster state. Its tasks become terminal or unreachable, its executors and
+    /// offers are removed, and all frameworks are notified.
     pub(crate) fn take_down(&mut self, id: &AgentId, departure: Departure, message: &str, cx: &mut Step<'_>) {
         let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
         if matches!(departure, Departure::Unreachable { .. }) && !agent.tasks.is_empty() {
@@ -139,7 +139,7 @@ impl Cluster {
             let launching = all.filter(|task| task.state() == TaskState::TaskStaging).cloned().collect();
             self.shelved.insert(id.clone(), Shelved { tasks: agent.tasks.clone(), launching });
         }
-        // First, so that nothing that is recovered below is offered again.
+        // Remove the agent first, so that the resources recovered below are not offered again.
         cx.allocate(Allocate::RemoveAgent(id.clone()));
         for (framework, tasks) in agent.tasks.iter() {
             for task in tasks.keys() {
@@ -197,8 +197,8 @@ impl Cluster {
         }
     }
 
-    /// Ends the tasks that are still waited for on an agent that was unreachable: it is gone now, or back without them.
-    /// `end` is what frameworks are told that know of partitions.
+    /// Completes the remaining unreachable tasks of an agent that was marked gone or reregistered without
+    /// them. `end` is the state and reason sent to partition-aware frameworks.
     pub(crate) fn end_unreachable_tasks(
         &mut self,
         agent: &AgentId,
@@ -212,7 +212,8 @@ impl Cluster {
             frameworks.flat_map(|(it, tasks)| tasks.keys().filter_map(|id| it.unreachable_tasks.get(id)));
         let tasks: Vec<_> = all.filter(|task| task.agent_id() == agent).cloned().collect();
         for mut task in tasks {
-            // Who was told TASK_LOST, or the task's own end, waits for nothing.
+            // A scheduler that already received TASK_LOST or the task's own terminal update needs no further
+            // update.
             let last = task.info().statuses.last().map(|status| status.state());
             if last == Some(TaskState::TaskUnreachable) && !task.end_was_reported() {
                 self.tell_gone(&mut task, end, message, cx);
@@ -262,7 +263,7 @@ impl Cluster {
         }
     }
 
-    /// Every connected framework hears of it: it may wait for something there.
+    /// Notifies every connected framework, since any of them may be waiting for a response from the agent.
     pub(crate) fn tell_agent_lost(&self, id: &AgentId, cx: &mut Step<'_>) {
         for framework in self.state.frameworks.values() {
             cx.tell(framework.connection(), SchedulerEvent::AgentLost(id.clone()));
@@ -275,7 +276,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fate_of_a_task_depends_on_the_departure_and_on_what_its_framework_knows() {
+    fn task_outcome_depends_on_departure_and_partition_awareness() {
         use TaskState::{TaskGoneByOperator, TaskLost, TaskUnreachable};
         let unreachable = Departure::Unreachable { since: Time::EPOCH };
         for (departure, aware, state, reason, shelved) in [

@@ -1,4 +1,4 @@
-//! What an agent says when it comes back.
+//! Decoding and validation of an agent's reregistration message.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -16,8 +16,8 @@ use crate::frameworks::framework::roles_of;
 use crate::tasks::task::{self, Reader, Task, allocate};
 use crate::validation;
 
-/// The lists of a `ReregisterSlaveMessage` that are long, and in `Archive.Framework` and `FrameworkInfo` what leads to
-/// the id of a completed framework.
+/// Field numbers of the long lists in `ReregisterSlaveMessage`, and of the path to a completed framework's ID
+/// through `Archive.Framework` and `FrameworkInfo`.
 mod field {
     pub(super) const TASKS: u32 = 3;
     pub(super) const COMPLETED_FRAMEWORKS: u32 = 5;
@@ -27,14 +27,14 @@ mod field {
     pub(super) const COMPLETED_TASKS: u32 = 3;
 }
 
-/// A `ReregisterSlaveMessage`, read and checked.
+/// A decoded and validated `ReregisterSlaveMessage`.
 #[derive(Clone, Debug)]
 pub struct AgentReport {
     pub(crate) id: AgentId,
     pub(crate) info: Arc<AgentInfo>,
     pub(crate) checkpointed: Vec<Resource>,
     pub(crate) executors: Vec<ExecutorInfo>,
-    /// Those of a framework mostly stand together.
+    /// The tasks of one framework are usually adjacent.
     pub(crate) tasks: Vec<Arc<Task>>,
     pub(crate) frameworks: Vec<Arc<FrameworkInfo>>,
     pub(crate) completed: Vec<CompletedFramework>,
@@ -44,36 +44,36 @@ pub struct AgentReport {
     pub(crate) resource_version: Option<Vec<u8>>,
 }
 
-/// What an agent remembers of a framework that is over there. A master that does not know the framework has no use
-/// for it, so it stays as it came.
+/// A completed framework as archived by an agent. It stays encoded, because the master only needs it if it
+/// knows the framework.
 #[derive(Clone, Debug)]
 pub(crate) struct CompletedFramework {
     pub(crate) id: FrameworkId,
     archived: Bytes,
 }
 
-/// Reads what agents say when they come back.
+/// A decoder for agent reregistration messages.
 ///
-/// That needs nothing of the model and takes about as long as to take in what they say: after a failover, when all
-/// agents come at once, it is best done on other threads.
+/// Decoding is independent of the cluster state and takes about as long as applying the result. After a
+/// failover, when all agents reregister at once, it should run on other threads.
 #[derive(Debug, Default)]
 pub struct ReportReader {
-    /// Valid ones by their bytes: most agents tell of the same frameworks.
+    /// A cache of validated frameworks, keyed by their encoding. Most agents report the same frameworks.
     frameworks: HashMap<Box<[u8]>, Arc<FrameworkInfo>>,
-    /// How many bytes these are.
+    /// The size of the cached encodings in bytes.
     remembered: usize,
 }
 
-/// So many bytes of frameworks does a reader remember.
+/// The capacity of a reader's framework cache in bytes.
 const REMEMBERED_MAX: usize = 128 << 10;
 
 impl ReportReader {
-    /// Reads the bytes of a message. What is in them is kept as far as it is needed.
+    /// Decodes and validates a message, keeping only the parts that are needed.
     ///
     /// # Errors
     ///
-    /// Names the field that is missing, or the rule that is broken: everything in it must be valid and belong
-    /// together.
+    /// Returns a description of the missing field or the violated rule. All parts of the message must be
+    /// valid and consistent with each other.
     pub fn read(&mut self, message: &Bytes) -> Result<AgentReport, String> {
         let checked = protobuf::check::<ReregisterSlaveMessage>(message);
         let bytes = match checked.map_err(|error| protobuf::describe(&error))? {
@@ -88,11 +88,10 @@ impl ReportReader {
         let frameworks: Vec<_> = frameworks.collect::<Result<_, _>>()?;
         let by_id = validation::agent::frameworks(&frameworks)?;
         validation::agent::reregister(&rest, &by_id)?;
-        // Agents without MULTI_ROLE do not say to which role resources are allocated: it is the only one of the
-        // framework.
+        // Agents without MULTI_ROLE omit the allocation role, which is then the framework's only role.
         let only_role = |framework: &FrameworkId| match by_id.get(framework).map(|info| roles_of(info)) {
             Some(roles) if roles.len() == 1 => Ok(roles.first().cloned()),
-            _ => Err(format!("resources of framework {framework} are allocated to no role")),
+            _ => Err(format!("resources of framework {framework} have no allocation role")),
         };
         let mut reader = Reader::new(only_role);
         let tasks = messages(&bytes, field::TASKS).map(|task| reader.read(task).map(Arc::new));
@@ -112,7 +111,7 @@ impl ReportReader {
         let (mut info, mut checkpointed) = (rest.slave, rest.checkpointed_resources);
         format::upgrade_all(&mut info);
         format::upgrade_all(&mut checkpointed);
-        // It is kept, and there is one of each agent.
+        // The `AgentInfo` is retained for every agent, so drop the spare capacity.
         info.resources = without_room(info.resources);
         let of_executors: Vec<_> = executors
             .iter()
@@ -121,7 +120,7 @@ impl ReportReader {
         let of_tasks = tasks.iter().map(|task| -> &Resources { &task.resources });
         Ok(AgentReport {
             claim: Claim::of(&info).covering(of_tasks.chain(&of_executors)),
-            id: info.id.clone().ok_or("The agent has no id")?,
+            id: info.id.clone().ok_or("Agent ID is missing")?,
             info: Arc::new(info),
             checkpointed,
             executors,
@@ -154,27 +153,28 @@ impl ReportReader {
 impl CompletedFramework {
     fn read(archived: Bytes) -> Result<Self, String> {
         let info = messages(&archived, field::FRAMEWORK_INFO).last().unwrap_or_default();
-        // One without an id is of no framework that anybody knows.
+        // A missing ID becomes the empty ID, which matches no framework.
         let id = messages(info, field::ID).last().map(task::text).transpose()?.unwrap_or_default();
         Ok(Self { id: id.into(), archived })
     }
 
-    /// Its tasks that can be read.
+    /// Decodes the framework's tasks, skipping invalid ones.
     pub(crate) fn tasks(&self) -> Vec<Task> {
-        let mut reader = Reader::new(|_: &FrameworkId| Ok(None)); // What they used is free.
+        let mut reader = Reader::new(|_: &FrameworkId| Ok(None)); // Completed tasks hold no resources.
         let tasks = messages(&self.archived, field::COMPLETED_TASKS);
         tasks.filter_map(|task| reader.read(task).ok()).collect()
     }
 }
 
-/// The same in no more memory than it needs. An allocator need not give up anything of what is only shrunk.
+/// Moves the elements to a vector of exact capacity. Shrinking in place would not oblige the memory allocator
+/// to release anything.
 fn without_room<T>(mut list: Vec<T>) -> Vec<T> {
     let mut exact = Vec::with_capacity(list.len());
     exact.append(&mut list);
     exact
 }
 
-/// The messages in a field that holds one or a list of them.
+/// Returns the encoded messages in a singular or repeated field.
 fn messages(bytes: &[u8], number: u32) -> impl Iterator<Item = &[u8]> {
     protobuf::fields(bytes).filter_map(move |field| match field.value {
         Value::Bytes(message) if field.number == number => Some(message),
@@ -233,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn everything_in_a_report_belongs_together() {
+    fn inconsistent_report_is_rejected() {
         let refused = |change: fn(&mut ReregisterSlaveMessage), error: &str| {
             let mut message = message();
             change(&mut message);
@@ -241,7 +241,7 @@ mod tests {
             assert!(found.contains(error), "{found} instead of {error}");
         };
         assert!(read(&message()).is_ok());
-        refused(|it| it.slave.id = None, "The agent has no id");
+        refused(|it| it.slave.id = None, "Agent ID is missing");
         refused(|it| it.slave.id = Some("a/b".into()), "invalid characters");
         refused(|it| it.frameworks.push(it.frameworks[0].clone()), "duplicate FrameworkID");
         refused(|it| it.frameworks[0].id = None, "Framework has no FrameworkID");
@@ -256,11 +256,11 @@ mod tests {
         refused(|it| it.tasks[0].executor_id = Some("x".into()), "Task has an invalid ExecutorID");
         refused(|it| it.tasks.push(it.tasks[0].clone()), "duplicate TaskID");
         refused(|it| it.tasks[1].resources[0].name = "".into(), "Task uses invalid resources");
-        refused(|it| it.resource_version_uuid = Some(Uuid { value: vec![1] }), "is no UUID");
+        refused(|it| it.resource_version_uuid = Some(Uuid { value: vec![1] }), "is not a valid UUID");
     }
 
     #[test]
-    fn framework_is_read_once_while_it_says_the_same_and_few_are_remembered() {
+    fn identical_frameworks_are_cached_up_to_a_size_limit() {
         let mut reader = ReportReader::default();
         let mut named = |name: &str| {
             let mut message = message();
@@ -275,16 +275,16 @@ mod tests {
     }
 
     #[test]
-    fn finished_task_may_name_an_executor_that_is_over() {
+    fn finished_task_may_refer_to_an_exited_executor() {
         let mut message = message();
         message.executor_infos.clear();
         message.tasks.iter_mut().for_each(|task| task.set_state(TaskState::TaskFinished));
         assert!(read(&message).is_ok());
     }
 
-    /// Agents without MULTI_ROLE leave the role out.
+    /// Agents without MULTI_ROLE omit the allocation role.
     #[test]
-    fn tasks_are_what_they_were_and_allocated() {
+    fn tasks_are_preserved_and_get_an_allocation_role() {
         let report = read(&message()).unwrap();
         for (found, mut expected) in report.tasks.iter().zip([task("t"), task("u")]) {
             for resource in &mut expected.resources {
@@ -305,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn role_of_a_framework_with_several_must_be_told() {
+    fn multi_role_framework_requires_an_allocation_role() {
         let mut message = message();
         let capability = framework_info::capability::Type::MultiRole as i32;
         message.frameworks[0] = FrameworkInfo {
@@ -314,20 +314,20 @@ mod tests {
             capabilities: vec![framework_info::Capability { r#type: Some(capability) }],
             ..FrameworkInfo::default()
         };
-        assert!(read(&message).unwrap_err().contains("are allocated to no role"));
+        assert!(read(&message).unwrap_err().contains("have no allocation role"));
     }
 
     #[test]
-    fn state_that_only_a_master_knows_is_lost() {
+    fn unreachable_state_from_an_agent_becomes_lost() {
         let mut message = message();
         message.tasks[0].set_state(TaskState::TaskUnreachable);
         let report = read(&message).unwrap();
         assert_eq!(report.tasks[0].info().state(), TaskState::TaskLost);
     }
 
-    /// A label costs nobody the agent.
+    /// An invalid label must not prevent the agent from reregistering.
     #[test]
-    fn task_with_text_that_is_none_keeps_what_counts() {
+    fn task_with_invalid_utf8_keeps_its_essential_fields() {
         let mut bytes = message().encode_wire();
         let at = bytes.windows(4).position(|window| window == b"tier").unwrap();
         bytes[at] = 0xff;
@@ -338,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn completed_tasks_are_read_on_demand() {
+    fn completed_tasks_are_decoded_on_demand() {
         let finished = TaskProto { state: TaskState::TaskFinished as i32, ..task("over") };
         let mut message = message();
         message.completed_frameworks.push(archive::Framework {

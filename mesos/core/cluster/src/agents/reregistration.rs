@@ -1,4 +1,4 @@
-//! Agents that come back: to this master, or to one that has just been elected.
+//! Agent reregistration, with the same master or with a newly elected one.
 
 use std::sync::Arc;
 
@@ -18,7 +18,7 @@ use crate::support::text;
 
 const GONE: &str = "Agent has been marked gone";
 
-/// An agent on its way back.
+/// A reregistration in progress.
 #[derive(Debug)]
 pub(crate) struct Reregistration {
     pub(crate) id: AgentId,
@@ -51,15 +51,17 @@ impl Cluster {
                 return;
             }
             Some(Transition::MarkingUnreachable | Transition::Removing) => {
-                // Whatever becomes of it, the agent will try again.
+                // The agent will retry, whatever the outcome of the transition.
                 cx.warn(format!(
-                    "ignoring re-registration of agent {id}: it is about to be unreachable or removed"
+                    "ignoring re-registration of agent {id}: the agent is being marked unreachable or \
+                     removed"
                 ));
                 return;
             }
             None => {}
         }
-        // What nobody here asks for need not wait for authorizer and registry.
+        // Drop irrelevant completed frameworks now, instead of holding them during authorization and the
+        // registry write.
         let AgentReport { completed, frameworks, .. } = &mut *report;
         completed.retain(|completed| {
             let runs_here = || frameworks.iter().any(|info| info.id.as_ref() == Some(&completed.id));
@@ -90,7 +92,7 @@ impl Cluster {
             true => self.check_joining(peer, &report.info, &report.version),
         };
         let verdict = verdict.and_then(|()| self.check_same_machine(id, peer, &report.info));
-        // It is not shut down for that, which would end its tasks.
+        // Do not shut the agent down for exceeding a limit, because that would kill its tasks.
         let verdict =
             verdict.and_then(|()| self.claims.check(Some(id), &report.claim).map_err(Refusal::Ignore));
         if let Err(refusal) = verdict {
@@ -106,17 +108,17 @@ impl Cluster {
                 return;
             }
             Some(_) => Operation::UpdateAgent(Arc::clone(&report.info)),
-            // Unreachable, or forgotten since.
+            // The agent is unreachable, or has been pruned from the registry.
             None => Operation::MarkReachable(Arc::clone(&report.info)),
         };
         self.write(operation, Write::Readmit(registration), cx);
     }
 
-    /// Maintenance is planned for machines: an agent does not move to another one.
+    /// Rejects an agent that has moved to another machine, because maintenance is scheduled per machine.
     fn check_same_machine(&self, id: &AgentId, peer: &AgentPeer, info: &AgentInfo) -> Result<(), Refusal> {
         let has_moved = match self.agent(id) {
             Some(agent) => agent.peer.ip != peer.ip || agent.info.hostname != info.hostname,
-            // The registry has no addresses.
+            // The registry does not store IP addresses.
             None => self.state.recovered_agents.get(id).is_some_and(|known| known.hostname != info.hostname),
         };
         if has_moved {
@@ -150,7 +152,7 @@ impl Cluster {
         self.end_transition(&id, Transition::Reregistering);
     }
 
-    /// One address is of one agent: another one that was there is not there any more.
+    /// Disconnects any other agent at this address, since an address belongs to only one agent.
     fn take_over_connection(&mut self, id: &AgentId, peer: &AgentPeer, cx: &mut Step<'_>) {
         match self.agent_connections.get(&peer.connection).cloned() {
             Some(other) if other != *id => self.disconnect_agent(other, cx),
@@ -158,7 +160,7 @@ impl Cluster {
         }
     }
 
-    /// Whether an operator has marked the agent gone while it was coming back.
+    /// Returns whether the reregistration was superseded, for example by an operator marking the agent gone.
     fn overtaken(&self, id: &AgentId, peer: &AgentPeer, cx: &mut Step<'_>) -> bool {
         let going_on = self.transitions.get(id) == Some(&Transition::Reregistering);
         if !going_on && self.state.gone_agents.contains_key(id) {
@@ -174,7 +176,7 @@ impl Cluster {
     }
 }
 
-/// Whether an agent says the same about itself as before; the order of resources does not matter.
+/// Returns whether two `AgentInfo`s are equal, ignoring the order of resources.
 fn same_info(a: &AgentInfo, b: &AgentInfo) -> bool {
     if a == b {
         return true;

@@ -1,4 +1,4 @@
-//! What is under way with agents, one thing at a time for each.
+//! Agent state transitions in progress, at most one per agent.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -9,29 +9,29 @@ use stout::Time;
 use crate::agents::unreachable::UnreachableCause;
 use crate::options::RemovalRate;
 
-/// A change of an agent that waits for an answer.
+/// An agent transition that is waiting for the authorizer or the registrar.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Transition {
-    /// It registers again.
+    /// The agent is reregistering.
     Reregistering,
-    /// It is being marked unreachable.
+    /// The agent is being marked unreachable.
     MarkingUnreachable,
-    /// It is being marked gone.
+    /// The agent is being marked gone.
     MarkingGone,
-    /// It is being removed.
+    /// The agent is being removed.
     Removing,
 }
 
-/// Agents that wait for their turn to become unreachable.
+/// A rate-limited queue of agents to be marked unreachable.
 #[derive(Debug)]
 pub(crate) struct RemovalQueue {
     rate: Option<RemovalRate>,
     waiting: BTreeMap<u64, (AgentId, UnreachableCause)>,
     places: BTreeMap<(AgentId, UnreachableCause), u64>,
     last_place: u64,
-    /// When the next one may go.
+    /// The earliest time at which the next agent may be dequeued.
     next: Time,
-    /// Whether a timer runs.
+    /// Whether a timer is pending.
     armed: bool,
 }
 
@@ -47,7 +47,7 @@ impl RemovalQueue {
         }
     }
 
-    /// Queues an agent, once for each cause; says whether it is new.
+    /// Enqueues an agent, at most once per cause. Returns whether it was added.
     pub(crate) fn push(&mut self, agent: AgentId, cause: UnreachableCause) -> bool {
         let key = (agent, cause);
         if self.places.contains_key(&key) {
@@ -59,7 +59,7 @@ impl RemovalQueue {
         true
     }
 
-    /// The next agent whose turn it is at `now`.
+    /// Dequeues the next agent, if the rate limit allows it at `now`.
     pub(crate) fn pop(&mut self, now: Time) -> Option<(AgentId, UnreachableCause)> {
         if self.rate.is_some() && now < self.next {
             return None;
@@ -72,7 +72,7 @@ impl RemovalQueue {
         Some(entry)
     }
 
-    /// How long to wait for the next turn, if somebody waits and no timer runs yet.
+    /// Returns the delay until the next permit, unless the queue is empty or a timer is already pending.
     pub(crate) fn arm(&mut self, now: Time) -> Option<Duration> {
         if self.armed || self.waiting.is_empty() {
             return None;
@@ -85,7 +85,7 @@ impl RemovalQueue {
         self.armed = false;
     }
 
-    /// Takes an agent out of the queue; says whether it was there for this cause.
+    /// Removes an agent from the queue. Returns whether it was queued for this cause.
     pub(crate) fn cancel(&mut self, agent: &AgentId, cause: UnreachableCause) -> bool {
         match self.places.remove(&(agent.clone(), cause)) {
             Some(place) => self.waiting.remove(&place).is_some(),
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn without_a_limit_all_go_at_once() {
+    fn without_a_rate_limit_all_agents_are_dequeued_at_once() {
         let mut queue = queue(&["a", "b"], None);
         assert!(queue.pop(at(0)).is_some());
         assert!(queue.pop(at(0)).is_some());
@@ -119,13 +119,13 @@ mod tests {
     }
 
     #[test]
-    fn with_a_limit_they_go_one_by_one() {
+    fn rate_limit_dequeues_agents_one_at_a_time() {
         let rate = RemovalRate { permits: 1, per: Duration::from_secs(20) };
         let mut queue = queue(&["a", "b", "c"], Some(rate));
         assert!(queue.pop(at(0)).is_some());
         assert!(queue.pop(at(0)).is_none());
         assert_eq!(queue.arm(at(5)), Some(Duration::from_secs(15)));
-        assert_eq!(queue.arm(at(5)), None, "one timer is enough");
+        assert_eq!(queue.arm(at(5)), None, "a timer is already pending");
         queue.disarm();
         assert!(queue.pop(at(20)).is_some());
         assert!(queue.cancel(&AgentId::from("c"), UnreachableCause::Pings));
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn an_agent_waits_once_for_each_cause() {
+    fn agent_is_queued_once_per_cause() {
         let mut queue = queue(&["a", "a"], None);
         assert!(queue.pop(at(0)).is_some());
         assert!(queue.pop(at(0)).is_none());

@@ -1,4 +1,4 @@
-//! Agents that do not answer, or do not come back.
+//! Agent disconnection, and marking agents unreachable.
 
 use mesos_allocation::Input as Allocate;
 use mesos_api::v1::task_status::Reason;
@@ -16,20 +16,20 @@ use crate::pending::Write;
 use crate::step::Step;
 use crate::tasks::status;
 
-/// Why an agent is taken for unreachable.
+/// The reason for marking an agent unreachable.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum UnreachableCause {
-    /// It does not answer pings.
+    /// The agent does not respond to pings.
     Pings,
-    /// Its link broke and it did not register again.
+    /// The agent disconnected and did not reregister.
     Disconnected,
-    /// It did not come back after a failover.
+    /// The agent did not reregister after a master failover.
     Failover,
 }
 
 impl Cluster {
-    /// The link to an agent broke: its resources are not offered, and frameworks that do not checkpoint
-    /// lose what they have there.
+    /// Handles a broken link to an agent. Its resources are no longer offered, and non-checkpointing
+    /// frameworks lose their tasks and executors on it.
     pub(crate) fn agent_disconnected(&mut self, connection: ConnectionId, cx: &mut Step<'_>) {
         if let Some(id) = self.agent_connections.get(&connection).cloned() {
             self.disconnect_agent(id, cx);
@@ -99,7 +99,7 @@ impl Cluster {
         }
     }
 
-    /// It answers again: its turn is over, if it has not come.
+    /// Cancels a queued transition to unreachable, because the agent responds to pings again.
     pub(crate) fn pong_received(&mut self, id: &AgentId) {
         if self.removals.cancel(id, UnreachableCause::Pings) {
             self.counters.slave_unreachable_canceled += 1;
@@ -118,7 +118,7 @@ impl Cluster {
         self.let_through(cx);
     }
 
-    /// Marks as many agents unreachable as the limit allows now.
+    /// Marks as many agents unreachable as the rate limit currently allows.
     pub(crate) fn let_through(&mut self, cx: &mut Step<'_>) {
         while let Some((id, cause)) = self.removals.pop(cx.now) {
             let done = match cause {
@@ -137,7 +137,7 @@ impl Cluster {
         }
     }
 
-    /// Says whether the agent is to be marked.
+    /// Starts marking a registered agent unreachable. Returns `false` if the agent is skipped.
     fn mark_unreachable(&mut self, id: &AgentId, cause: UnreachableCause, cx: &mut Step<'_>) -> bool {
         let Some(agent) = self.agent(id) else { return false };
         let message = match cause {
@@ -180,12 +180,12 @@ impl Cluster {
         self.state.unreachable_agents.insert(id.clone(), since);
     }
 
-    /// Says whether the agent is to be marked.
+    /// Starts marking a recovered agent unreachable. Returns `false` if the agent is skipped.
     fn mark_recovered_unreachable(&mut self, id: &AgentId, cx: &mut Step<'_>) -> bool {
         if !self.state.recovered_agents.contains_key(id) || self.transitions.contains_key(id) {
             return false;
         }
-        cx.warn(format!("agent {id} did not come back after the failover: marking it unreachable"));
+        cx.warn(format!("agent {id} did not reregister after master failover; marking it unreachable"));
         self.transitions.insert(id.clone(), Transition::MarkingUnreachable);
         let since = cx.now;
         let operation = Operation::MarkUnreachable { id: id.clone(), at: since };

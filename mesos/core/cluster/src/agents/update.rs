@@ -1,4 +1,4 @@
-//! An agent says what it has now: revocable resources, resource providers, operations.
+//! Handling of `UpdateSlaveMessage`, which reports revocable resources, resource providers and operations.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -19,14 +19,14 @@ use crate::operations::storage::used_by;
 use crate::step::Step;
 use crate::support::wire::is_uuid;
 
-/// The checked content of the message.
+/// The validated content of the message.
 struct Report {
-    /// The new revocable resources, if the message is about them.
+    /// The new revocable resources, if the message updates them.
     oversubscribed: Option<Resources>,
-    /// The new providers, if the message is about them.
+    /// The new resource providers, if the message updates them.
     providers: Option<Providers>,
     version: Option<Vec<u8>>,
-    /// The operations that the agent knows, by UUID.
+    /// The operations known to the agent, by UUID.
     operations: BTreeMap<Vec<u8>, Operation>,
 }
 
@@ -36,7 +36,7 @@ struct Providers {
 }
 
 fn uuid(uuid: &Uuid) -> Result<Vec<u8>, String> {
-    if is_uuid(&uuid.value) { Ok(uuid.value.clone()) } else { Err(format!("'{uuid}' is no UUID")) }
+    if is_uuid(&uuid.value) { Ok(uuid.value.clone()) } else { Err(format!("'{uuid}' is not a valid UUID")) }
 }
 
 fn resources(protos: Vec<mesos_api::v1::Resource>) -> Result<Resources, String> {
@@ -44,7 +44,7 @@ fn resources(protos: Vec<mesos_api::v1::Resource>) -> Result<Resources, String> 
 }
 
 fn read(message: UpdateSlaveMessage) -> Result<Report, String> {
-    // Agents before 1.5 send nothing but revocable resources, and no flag.
+    // Agents older than 1.5 send only revocable resources and do not set the flag.
     let oversubscribed = match message.update_oversubscribed_resources.unwrap_or(true) {
         true => Some(resources(message.oversubscribed_resources)?),
         false => None,
@@ -68,10 +68,10 @@ fn read_providers(list: Vec<ResourceProvider>, operations: &mut Vec<Operation>) 
         providers.total += resources(provider.total_resources)?;
         operations.extend(provider.operations.operations);
         let Some(info) = provider.info else { continue };
-        let id = info.id.clone().ok_or("a resource provider has no id")?;
+        let id = info.id.clone().ok_or("resource provider ID is missing")?;
         let version = uuid(&provider.resource_version_uuid)?;
         if providers.known.insert(id.clone(), (Arc::new(info), version)).is_some() {
-            return Err(format!("resource provider '{id}' is there twice"));
+            return Err(format!("duplicate resource provider '{id}'"));
         }
     }
     Ok(providers)
@@ -136,12 +136,13 @@ impl Cluster {
         }
         let used = self.compare_operations(id, report.operations, cx);
         if !used.is_empty() {
-            // What they use is not free. It comes before the total, for nothing may be offered in between.
+            // Report the adopted operations' resources as used before updating the total, so that they are
+            // not offered in between.
             let (agent, total) = (id.clone(), Resources::new());
             cx.allocate(Allocate::AddResourceProvider { agent, total, used });
         }
         let Some(agent) = self.agent(id) else { return };
-        // First the new total, then the offers: nothing stale may be offered in between.
+        // Update the total before rescinding offers, so that stale resources are not offered in between.
         cx.allocate(Allocate::UpdateAgent {
             id: id.clone(),
             info: agent.description(),
@@ -165,8 +166,8 @@ impl Cluster {
         }
     }
 
-    /// Adopts operations that another master sent, and asks about those that the agent does not know. Gives what the adopted
-    /// ones use, by framework.
+    /// Adopts operations sent by a previous master, and reconciles those that the agent did not report.
+    /// Returns the resources used by the adopted operations, by framework.
     fn compare_operations(
         &mut self,
         id: &AgentId,
@@ -186,7 +187,7 @@ impl Cluster {
                 });
                 continue;
             };
-            // What it has made is in the new total.
+            // The converted resources are already part of the new total.
             if is_over(news.latest_status.state()) && !is_over(operation.latest_status.state()) {
                 let mut operation = v1::Operation::clone(&operation);
                 operation.latest_status = news.latest_status;
@@ -209,7 +210,7 @@ impl Cluster {
         used
     }
 
-    /// Takes in an operation that was sent to the agent before a failover.
+    /// Tracks an operation that was sent to the agent before a failover.
     fn adopt_operation(
         &mut self,
         id: &AgentId,
@@ -218,11 +219,11 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         if is_over(operation.latest_status.state()) && operation.latest_status.uuid.is_none() {
-            // It waits for nobody.
+            // The operation is terminal and needs no acknowledgement.
             return;
         }
         operation.agent_id = Some(id.clone());
-        // Nobody asks any more for what a framework does that is over.
+        // A completed framework no longer tracks its operations.
         operation.framework_id.take_if(|owner| self.state.completed_frameworks.contains(owner));
         self.track_operation(id, operation.clone());
         if is_over(operation.latest_status.state()) {
@@ -236,7 +237,8 @@ impl Cluster {
         }
     }
 
-    /// The agent may not tell the status for a long time: it has told it before.
+    /// Forwards an operation's latest status. The agent has already sent it once and may not retry for a long
+    /// time.
     fn pass_on_latest_status(&mut self, id: &AgentId, operation: &Operation, cx: &mut Step<'_>) {
         if operation.latest_status.uuid.is_some() {
             self.pass_on_operation_status(id, &operation.uuid.value, &operation.latest_status, cx);

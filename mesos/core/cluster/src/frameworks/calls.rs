@@ -1,4 +1,4 @@
-//! The calls of a subscribed scheduler: where each goes, and the small ones.
+//! Dispatch of scheduler calls, and handlers for the simple ones.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -23,18 +23,19 @@ impl Cluster {
     pub(crate) fn call(&mut self, from: ConnectionId, call: Call, cx: &mut Step<'_>) {
         let r#type = call.r#type();
         let Some(id) = call.framework_id.clone() else {
-            cx.warn(format!("dropping {} call from {from}: no framework id", r#type.as_str_name()));
+            cx.warn(format!("dropping {} call from {from}: framework ID is missing", r#type.as_str_name()));
             return;
         };
         if self.schedulers.get(&from) != Some(&id) {
             cx.warn(format!(
-                "dropping {} call for framework {id} from {from}: it is not its scheduler",
+                "dropping {} call for framework {id} from {from}: the sender is not the framework's \
+                 scheduler",
                 r#type.as_str_name()
             ));
             return;
         }
         if self.connected_framework(&id) != Some(from) {
-            // The link broke and the driver does not know: it must stop.
+            // The link broke without the driver noticing. The error makes it stop.
             cx.tell(Some(from), SchedulerEvent::Error(DISCONNECTED.to_owned()));
             return;
         }
@@ -100,7 +101,7 @@ impl Cluster {
 
     fn decline(&mut self, id: &FrameworkId, decline: call::Decline, cx: &mut Step<'_>) {
         self.counters.messages_decline_offers += 1;
-        // Somebody else's offer is left alone: Mesos would end it.
+        // Ignore offers made to other frameworks. Apache Mesos would remove them.
         let offers = self.take_offers_to(id, &decline.offer_ids).into_iter().map(Arc::unwrap_or_clone);
         let resources: Vec<_> = offers.map(|offer| (offer.agent, offer.resources)).collect();
         if !resources.is_empty() {
@@ -134,7 +135,7 @@ impl Cluster {
         }
     }
 
-    /// The roles of a REVIVE or SUPPRESS; one wrong role drops the whole call.
+    /// Validates the roles of a REVIVE or SUPPRESS call. A single invalid role drops the whole call.
     fn own_roles(
         &self,
         id: &FrameworkId,

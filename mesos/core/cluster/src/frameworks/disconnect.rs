@@ -1,4 +1,4 @@
-//! Schedulers that go away, and come back or not.
+//! Scheduler disconnection, deactivation and the failover timeout.
 
 use std::time::Duration;
 
@@ -13,10 +13,12 @@ use crate::frameworks::framework::FrameworkState;
 use crate::input::Timer;
 use crate::step::Step;
 
-/// What a driver is told whose link has broken, perhaps on our side only: one that still hears us must stop.
+/// The error sent to a driver whose link broke. The link may have broken in one direction only, and a driver
+/// that can still receive messages must stop.
 pub(crate) const DISCONNECTED: &str = "Framework disconnected";
 
-/// So often it is told: the news is lost with the network, and a driver without tasks has no reason to call.
+/// The interval for resending the error. It can be lost in a network outage, and a driver without tasks may
+/// never make a call that would trigger it.
 const REMINDER_INTERVAL: Duration = Duration::from_secs(60);
 
 impl Cluster {
@@ -30,7 +32,7 @@ impl Cluster {
         }
         let timeout = failover_timeout(framework.info.failover_timeout());
         cx.info(format!(
-            "framework {id} disconnected; it has {} to come back",
+            "framework {id} disconnected; allowing {} for failover",
             stout::duration::format(timeout)
         ));
         if peer.pid().is_none() {
@@ -47,14 +49,15 @@ impl Cluster {
         }
     }
 
-    /// Tells the driver of a framework that it is disconnected, now and from time to time while that lasts.
+    /// Sends the disconnection error to a framework's driver, and repeats it periodically while the framework
+    /// is disconnected.
     pub(crate) fn tell_disconnected(&self, id: FrameworkId, epoch: u64, cx: &mut Step<'_>) {
         let framework = self.framework(&id).filter(|framework| framework.epoch == epoch);
         let Some(FrameworkState::Disconnected { last, .. }) = framework.map(|it| &it.state) else { return };
         if last.pid().is_none() {
             return;
         }
-        // It may be on its way back, or another framework may have its address by now.
+        // The driver may be resubscribing, or its address may now belong to another framework.
         let connection = last.connection();
         if self.schedulers.get(&connection) == Some(&id) && !self.subscribing.contains(&connection) {
             cx.tell(Some(connection), SchedulerEvent::Error(DISCONNECTED.to_owned()));
@@ -65,7 +68,7 @@ impl Cluster {
     pub(crate) fn failover_expired(&mut self, id: &FrameworkId, epoch: u64, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         if framework.epoch == epoch && matches!(framework.state, FrameworkState::Disconnected { .. }) {
-            cx.info(format!("framework {id} did not come back in time"));
+            cx.info(format!("failover timeout of framework {id} expired"));
             self.remove_framework(id, cx);
         }
     }
@@ -73,13 +76,15 @@ impl Cluster {
     pub(crate) fn deactivate_by_message(&mut self, from: ConnectionId, id: &FrameworkId, cx: &mut Step<'_>) {
         self.counters.messages_deactivate_framework += 1;
         if self.schedulers.get(&from) != Some(id) {
-            cx.warn(format!("ignoring deactivation of {id} from {from}: it is not its scheduler"));
+            cx.warn(format!(
+                "ignoring deactivation of {id} from {from}: the sender is not the framework's scheduler"
+            ));
             return;
         }
         self.deactivate(id, true, cx);
     }
 
-    /// Makes an active framework inactive: no more offers, and what is out comes back.
+    /// Deactivates an active framework. It receives no more offers, and its outstanding offers are recovered.
     pub(crate) fn deactivate(&mut self, id: &FrameworkId, rescind: bool, cx: &mut Step<'_>) {
         let Some(framework) = self.framework_mut(id) else { return };
         let FrameworkState::Active(peer) = &framework.state else { return };
@@ -89,7 +94,7 @@ impl Cluster {
     }
 }
 
-/// The time a framework has to come back; nonsense counts as none.
+/// Converts a failover timeout to a duration. An invalid value counts as zero.
 fn failover_timeout(seconds: f64) -> Duration {
     Duration::try_from_secs_f64(seconds).unwrap_or(Duration::ZERO)
 }

@@ -1,4 +1,4 @@
-//! What a scheduler is told, in both dialects.
+//! Scheduler events and their v0 and v1 encodings.
 
 use std::sync::Arc;
 
@@ -12,63 +12,63 @@ use crate::offers::offer::Offer;
 use crate::offers::shown_offer;
 use crate::support::wire::pid_or_none;
 
-/// Seconds between heartbeats of a scheduler's stream.
+/// The interval between heartbeats on a scheduler's stream, in seconds.
 pub const HEARTBEAT_INTERVAL_SECONDS: f64 = 15.0;
 
-/// One thing that a scheduler is told.
+/// An event for a scheduler.
 ///
-/// An event stream gets [`into_event`](Self::into_event), a driver the message of
-/// [`into_message`](Self::into_message).
+/// Use [`into_event`](Self::into_event) for an event stream and [`into_message`](Self::into_message) for a
+/// driver.
 #[derive(Clone, PartialEq, Debug)]
 pub enum SchedulerEvent {
-    /// The framework is subscribed. Heartbeats start after it.
+    /// The framework is subscribed. Heartbeats start after this event.
     Subscribed {
-        /// Its id, possibly new.
+        /// The framework ID, which may be newly assigned.
         framework: FrameworkId,
-        /// Who we are.
+        /// This master's `MasterInfo`.
         master: Box<MasterInfo>,
-        /// Whether a driver is told *re*registered.
+        /// Whether a driver receives a reregistered message instead of a registered message.
         again: bool,
     },
-    /// Resources to use.
+    /// Resource offers.
     Offers {
         /// The offers.
         offers: Vec<Arc<Offer>>,
-        /// What decides how the framework sees them.
+        /// The framework's capabilities, which determine the format of the offers.
         capabilities: FrameworkCapabilities,
     },
     /// An offer is no longer valid.
     Rescind(OfferId),
-    /// Resources wanted back.
+    /// Requests to release resources.
     InverseOffers {
         /// The inverse offers.
         offers: Vec<InverseOffer>,
-        /// The PID of each one's agent.
+        /// The PID of each inverse offer's agent.
         agent_pids: Vec<String>,
     },
     /// An inverse offer is no longer valid.
     RescindInverse(OfferId),
-    /// A task's news.
+    /// A task status update.
     Update {
-        /// The update; without uuid no acknowledgement is expected.
+        /// The update. It needs no acknowledgement if it has no UUID.
         update: Box<internal::StatusUpdate>,
-        /// The PID of the agent that waits for the acknowledgement.
+        /// The PID of the agent that expects the acknowledgement.
         agent_pid: Option<String>,
     },
-    /// News of an operation that the framework has given an id.
+    /// A status update for an operation that has a framework-assigned ID.
     OperationUpdate(Box<internal::UpdateOperationStatusMessage>),
-    /// An executor's message.
+    /// A message from an executor.
     Message(Box<internal::ExecutorToFrameworkMessage>),
-    /// An executor ended.
+    /// An executor exited.
     ExecutorExited(Box<internal::ExitedExecutorMessage>),
-    /// An agent is gone.
+    /// An agent was lost.
     AgentLost(AgentId),
-    /// The subscription is over, or never began.
+    /// The subscription was terminated or rejected.
     Error(String),
 }
 
 impl SchedulerEvent {
-    /// The v1 event.
+    /// Converts to a v1 event.
     #[must_use]
     pub fn into_event(self) -> Event {
         use event::Type;
@@ -131,17 +131,17 @@ impl SchedulerEvent {
         }
     }
 
-    /// The v1 event in protobuf, as a record of a stream.
+    /// Encodes the v1 event as a RecordIO record in protobuf format.
     #[must_use]
     pub fn into_protobuf_record(self) -> bytes::Bytes {
         match self {
-            // By far the most frequent of the large ones.
+            // Offers are by far the most frequent large event.
             Self::Offers { offers, capabilities } => shown_offer::record(&offers, capabilities),
             other => mesos_api::recordio::encode(&protobuf::encode(&other.into_event())).into(),
         }
     }
 
-    /// The v0 message: its name on the wire and its bytes.
+    /// Converts to a v0 message, and returns its wire name and encoding.
     #[must_use]
     pub fn into_message(self) -> (&'static str, Vec<u8>) {
         fn wire<M: WireMessage>(message: &M) -> (&'static str, Vec<u8>) {

@@ -1,4 +1,4 @@
-//! A framework: its scheduler's connection, its tasks and what they use.
+//! The state of a framework: its scheduler connection, its tasks and their resources.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -21,27 +21,27 @@ use crate::support::history::History;
 use crate::support::id_map::IdMap;
 use crate::tasks::task::Task;
 
-/// How a framework's scheduler is reached.
+/// The connection state of a framework's scheduler.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FrameworkState {
-    /// Connected, and gets offers.
+    /// Connected and receiving offers.
     Active(SchedulerPeer),
-    /// Connected, but gets no offers: a driver deactivated it.
+    /// Connected, but deactivated by its driver and not receiving offers.
     Inactive(SchedulerPeer),
-    /// Its last connection broke; its tasks go on for the failover timeout.
+    /// Disconnected. The framework's tasks keep running until the failover timeout expires.
     Disconnected {
-        /// The last connection. A driver may come back from the same PID.
+        /// The last connection. A driver may reconnect from the same PID.
         last: SchedulerPeer,
-        /// When it broke.
+        /// The time of the disconnection.
         since: Time,
     },
-    /// Known only from agents that run its tasks: it has not subscribed since
-    /// this master was elected.
+    /// Known only from the agents that run its tasks. The framework has not subscribed since this master was
+    /// elected.
     Recovered,
 }
 
 impl FrameworkState {
-    /// The live connection.
+    /// Returns the current connection.
     #[must_use]
     pub fn peer(&self) -> Option<&SchedulerPeer> {
         match self {
@@ -50,7 +50,7 @@ impl FrameworkState {
         }
     }
 
-    /// The live connection, or the one that broke last.
+    /// Returns the current connection, or the last one if disconnected.
     #[must_use]
     pub fn last_peer(&self) -> Option<&SchedulerPeer> {
         match self {
@@ -60,57 +60,57 @@ impl FrameworkState {
     }
 }
 
-/// A framework that is known, or in the history of completed ones.
+/// A current or completed framework.
 ///
 /// A clone shares all maps with the original.
 #[derive(Clone, Debug)]
 pub struct Framework {
-    /// Its id; `info.id` is the same.
+    /// The framework ID, equal to `info.id`.
     pub id: FrameworkId,
-    /// What it said about itself.
+    /// The `FrameworkInfo` that the scheduler provided.
     pub info: Arc<FrameworkInfo>,
-    /// `info.capabilities`.
+    /// The parsed form of `info.capabilities`.
     pub capabilities: FrameworkCapabilities,
-    /// The roles it is subscribed to.
+    /// The subscribed roles.
     pub roles: BTreeSet<String>,
-    /// How it is reached.
+    /// The connection state.
     pub state: FrameworkState,
-    /// When it first subscribed to this master; the epoch for a recovered one.
+    /// The time of the first subscription to this master, or the Unix epoch for a recovered framework.
     pub registered_time: Time,
-    /// When it subscribed last.
+    /// The time of the latest subscription.
     pub reregistered_time: Time,
-    /// When it was completed.
+    /// The time at which the framework completed.
     pub unregistered_time: Option<Time>,
-    /// Tasks that wait for their authorization.
+    /// Tasks that are awaiting authorization.
     pub pending_tasks: OrdMap<TaskId, Arc<TaskInfo>>,
-    /// Tasks on agents, until their last update is acknowledged.
+    /// Tasks on agents, kept until their terminal update is acknowledged.
     pub tasks: IdMap<TaskId, Arc<Task>>,
-    /// Tasks of agents that are unreachable; the newest so many.
+    /// The most recent tasks on unreachable agents, up to the configured limit.
     pub unreachable_tasks: History<TaskId, Arc<Task>>,
-    /// Tasks that are over; the newest so many.
+    /// The most recent completed tasks, up to the configured limit.
     pub completed_tasks: History<TaskId, Arc<Task>>,
-    /// Executors, by agent. Command executors are not among them.
+    /// Executors by agent, excluding command executors.
     pub executors: OrdMap<AgentId, OrdMap<ExecutorId, Arc<ExecutorInfo>>>,
     /// Outstanding offers.
     pub offers: OrdMap<OfferNumber, Arc<Offer>>,
     /// Outstanding inverse offers.
     pub inverse_offers: OrdMap<OfferId, Arc<InverseOffer>>,
-    /// Operations that are not over, or whose end is not acknowledged, by UUID: on which agent.
+    /// Operations that are pending or whose terminal status is unacknowledged, as a map from UUID to agent.
     pub operations: OrdMap<Vec<u8>, AgentId>,
-    /// The UUIDs of those among them that the framework has given an id.
+    /// The UUIDs of those operations that have a framework-assigned ID.
     pub operation_ids: OrdMap<OperationId, Vec<u8>>,
-    /// What it has on each agent where it has anything.
+    /// The framework's usage of each agent that it uses.
     pub(crate) on_agents: IdMap<AgentId, Presence>,
-    /// How many tasks, executors and operations hold resources of a role.
+    /// The number of tasks, executors and operations that hold resources of each role.
     pub(crate) holders: BTreeMap<String, u64>,
-    /// Its ACCEPT calls that wait for the authorizer.
+    /// ACCEPT calls that are awaiting authorization.
     pub(crate) accepting: OrdSet<Token>,
-    /// Counts the disconnections, so that an old timer is told from a new one.
+    /// A counter that changes with each disconnection, used to detect stale timers.
     pub(crate) epoch: u64,
 }
 
 impl Framework {
-    /// A framework without tasks. `info.id` must be set.
+    /// Creates a framework without tasks. `info.id` must be set.
     pub(crate) fn new(
         id: FrameworkId,
         info: FrameworkInfo,
@@ -143,37 +143,37 @@ impl Framework {
         }
     }
 
-    /// Whether it is connected and gets offers.
+    /// Returns whether the framework is connected and receives offers.
     #[must_use]
     pub fn is_active(&self) -> bool {
         matches!(self.state, FrameworkState::Active(_))
     }
 
-    /// Whether it can be told anything.
+    /// Returns whether the scheduler is connected.
     #[must_use]
     pub fn is_connected(&self) -> bool {
         self.state.peer().is_some()
     }
 
-    /// Whether it is known only from agents.
+    /// Returns whether the framework is known only from agents.
     #[must_use]
     pub fn is_recovered(&self) -> bool {
         self.state == FrameworkState::Recovered
     }
 
-    /// The live connection's number.
+    /// Returns the ID of the current connection.
     #[must_use]
     pub fn connection(&self) -> Option<ConnectionId> {
         self.state.peer().map(SchedulerPeer::connection)
     }
 
-    /// The PID of a driver, also of one that is away.
+    /// Returns the driver's PID, even if the driver is disconnected.
     #[must_use]
     pub fn pid(&self) -> Option<&str> {
         self.state.last_peer().and_then(SchedulerPeer::pid)
     }
 
-    /// Lists an operation that is on an agent.
+    /// Tracks an operation on an agent.
     pub(crate) fn track_operation(&mut self, uuid: Vec<u8>, agent: AgentId, info: &Operation) {
         if let Some(id) = &info.id {
             self.operation_ids.insert(id.clone(), uuid.clone());
@@ -181,46 +181,47 @@ impl Framework {
         self.operations.insert(uuid, agent);
     }
 
-    /// What is offered, each offer by itself.
+    /// Returns the resources of each outstanding offer.
     pub fn offered(&self) -> impl Iterator<Item = &Resources> {
         self.offers.values().map(|offer| &offer.resources)
     }
 
-    /// The task on an agent with this id.
+    /// Returns the launched task with this ID.
     #[must_use]
     pub fn task(&self, id: &TaskId) -> Option<&Arc<Task>> {
         self.tasks.get(id)
     }
 
-    /// Whether an executor of this id is on the agent.
+    /// Returns whether the framework has an executor with this ID on the agent.
     #[must_use]
     pub fn has_executor(&self, agent: &AgentId, executor: &ExecutorId) -> bool {
         self.executors.get(agent).is_some_and(|executors| executors.contains_key(executor))
     }
 
-    /// The agents where it has a task or an executor.
+    /// Returns the agents on which the framework has a task or an executor.
     pub fn agents(&self) -> impl Iterator<Item = &AgentId> {
         self.on_agents.iter().filter(|(_, presence)| presence.count > 0).map(|(agent, _)| agent)
     }
 
-    /// What tasks, executors and operations use, on each agent where that is something.
+    /// Returns the resources used by tasks, executors and operations on each agent, skipping agents without
+    /// usage.
     pub fn used_by_agent(&self) -> impl Iterator<Item = (&AgentId, &Resources)> {
         let all = self.on_agents.iter().map(|(agent, presence)| (agent, &presence.used));
         all.filter(|(_, used)| !used.is_empty())
     }
 
-    /// What is in use, on each agent by itself.
+    /// Returns the resources in use, one item per agent.
     pub fn used(&self) -> impl Iterator<Item = &Resources> {
         self.used_by_agent().map(|(_, used)| used)
     }
 
-    /// The pending tasks in the form of tasks.
+    /// Returns the pending tasks as `Task` messages.
     pub fn pending(&self) -> impl Iterator<Item = TaskProto> + '_ {
         self.pending_tasks.values().map(|task| crate::tasks::launch::task_proto(task, &self.id))
     }
 }
 
-/// The roles that a framework subscribes to: one for those without MULTI_ROLE.
+/// Returns the roles that a framework subscribes to. A framework without MULTI_ROLE has exactly one.
 #[must_use]
 pub fn roles_of(info: &FrameworkInfo) -> BTreeSet<String> {
     mesos_resources::roles::of_framework(info).map(str::to_owned).collect()

@@ -1,4 +1,4 @@
-//! Schedulers subscribe: new ones, ones that come back, ones that take over.
+//! Scheduler subscription: new frameworks, reconnection and failover.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ impl Cluster {
     pub(crate) fn subscribe(&mut self, mut subscribe: Subscribe, cx: &mut Step<'_>) {
         let info = &mut subscribe.subscribe.framework_info;
         if id_of(info).is_none() {
-            // An empty id is no id.
+            // An empty ID counts as no ID.
             info.id = None;
             self.counters.messages_register_framework += 1;
         } else {
@@ -34,7 +34,7 @@ impl Cluster {
         let connection = subscribe.peer.connection();
         if let Err(error) = self.check_subscription(&subscribe) {
             cx.info(format!(
-                "refusing subscription of framework '{}': {error}",
+                "rejecting subscription of framework '{}': {error}",
                 subscribe.subscribe.framework_info.name
             ));
             self.refuse(connection, &error, cx);
@@ -45,7 +45,7 @@ impl Cluster {
             && let Some(principal) = &subscribe.principal
         {
             cx.warn(format!(
-                "framework '{}' authenticated as '{principal}' but names no principal: taking that one",
+                "framework '{}' did not set a principal; using the authenticated principal '{principal}'",
                 info.name
             ));
             info.principal = Some(principal.clone());
@@ -56,7 +56,7 @@ impl Cluster {
         self.ask(subject, questions, crate::pending::Question::Subscribe(subscribe), cx);
     }
 
-    /// What speaks against a subscription, for the scheduler to read.
+    /// Validates a subscription. The error is sent to the scheduler.
     fn check_subscription(&self, subscribe: &Subscribe) -> Result<(), String> {
         let call = &*subscribe.subscribe;
         let info = &call.framework_info;
@@ -98,16 +98,16 @@ impl Cluster {
     pub(crate) fn subscription_authorized(&mut self, subscribe: Subscribe, allowed: bool, cx: &mut Step<'_>) {
         let connection = subscribe.peer.connection();
         if !self.subscribing.remove(&connection) {
-            return; // It did not wait.
+            return; // The scheduler disconnected during authorization.
         }
         let info = &subscribe.subscribe.framework_info;
         if !allowed {
             let error = format!("Not authorized to use roles '{}'", braces(roles_of(info)));
-            cx.info(format!("refusing subscription of framework '{}': {error}", info.name));
+            cx.info(format!("rejecting subscription of framework '{}': {error}", info.name));
             self.refuse(connection, &error, cx);
             return;
         }
-        // It may have ended while the authorizer thought.
+        // The framework may have been removed during authorization.
         if let Err(error) = self.check_not_completed(info) {
             self.refuse(connection, &error, cx);
             return;
@@ -121,7 +121,7 @@ impl Cluster {
     fn subscribe_new(&mut self, subscribe: Subscribe, cx: &mut Step<'_>) {
         let connection = subscribe.peer.connection();
         if let Some(known) = self.schedulers.get(&connection) {
-            // A driver that did not hear our answer.
+            // The driver did not receive the first response.
             cx.tell(
                 Some(connection),
                 SchedulerEvent::Subscribed {
@@ -147,7 +147,8 @@ impl Cluster {
         }
     }
 
-    /// An id that no framework has, not even one that came with an id in our name.
+    /// Returns an unused framework ID. A scheduler may have subscribed with an ID that has this master's
+    /// prefix.
     fn new_framework_id(&mut self) -> FrameworkId {
         loop {
             let id = self.ids.framework();
@@ -161,15 +162,16 @@ impl Cluster {
     fn subscribe_again(&mut self, id: &FrameworkId, subscribe: Subscribe, cx: &mut Step<'_>) {
         let connection = subscribe.peer.connection();
         if self.schedulers.get(&connection).is_some_and(|known| known != id) {
-            cx.warn(format!("dropping subscription of {id}: another framework is connected there"));
+            cx.warn(format!("dropping subscription of {id}: another framework is using this connection"));
             return;
         }
         let Subscribe { peer, subscribe, force, principal } = subscribe;
         let owner = self.framework(id).and_then(|framework| framework.info.principal.as_ref());
         if owner.is_some_and(|owner| principal.as_ref().is_some_and(|principal| principal != owner)) {
-            // He is not told whose it is.
+            // Do not reveal the owning principal to the scheduler.
             cx.warn(format!(
-                "refusing subscription of {id} from {connection}: it belongs to another principal"
+                "rejecting subscription of {id} from {connection}: the framework belongs to another \
+                 principal"
             ));
             self.refuse(connection, "Changing framework's principal is not allowed", cx);
             return;
@@ -177,7 +179,7 @@ impl Cluster {
         let info = subscribe.framework_info;
         let suppressed: BTreeSet<String> = subscribe.suppressed_roles.into_iter().collect();
         if !self.state.frameworks.contains_key(id) {
-            // Neither the scheduler nor an agent of its has come back since the failover.
+            // Neither the scheduler nor any of the framework's agents has reconnected since the failover.
             let framework = Framework::new(
                 id.clone(),
                 info.clone(),
@@ -203,7 +205,10 @@ impl Cluster {
                 last.pid().is_some() && peer.pid().is_some() && last.connection() == connection
             });
             if peer.pid().is_some() && !same_driver && !force {
-                cx.warn(format!("refusing subscription of {id} from {connection}: it is not its scheduler"));
+                cx.warn(format!(
+                    "rejecting subscription of {id} from {connection}: the sender is not the framework's \
+                     scheduler"
+                ));
                 self.refuse(connection, "Framework failed over", cx);
                 return;
             }
@@ -221,16 +226,16 @@ impl Cluster {
         self.tell_agents_of_framework(id, cx);
     }
 
-    /// A driver that lost its way to us but not its life.
+    /// Reconnects a driver that lost its connection but kept running.
     fn return_of_driver(&mut self, id: &FrameworkId, peer: SchedulerPeer, cx: &mut Step<'_>) {
-        // It may have answered offers while it was not connected: those answers are lost.
+        // Any responses to offers that it sent while disconnected were lost.
         self.remove_framework_offers(id, true, cx);
         self.reactivate(id, peer, cx);
         self.welcome(id, true, cx);
         self.observe_update(id, cx);
     }
 
-    /// Another scheduler takes over; the old one is told.
+    /// Fails a framework over to a new scheduler and sends the old scheduler an error.
     fn fail_over(&mut self, id: &FrameworkId, peer: SchedulerPeer, same_driver: bool, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         if !same_driver {
@@ -277,7 +282,7 @@ impl Cluster {
         }
     }
 
-    /// Adds a framework here and in the allocator.
+    /// Adds a framework to the cluster state and the allocator.
     pub(crate) fn add_framework(
         &mut self,
         framework: Framework,
@@ -298,7 +303,7 @@ impl Cluster {
         });
     }
 
-    /// Takes over what a scheduler may change about its framework.
+    /// Applies the `FrameworkInfo` fields that a scheduler is allowed to change.
     fn update_framework(
         &mut self,
         id: &FrameworkId,
@@ -326,9 +331,7 @@ impl Cluster {
             ("principal", old.principal() != new.principal()),
         ] {
             if changed {
-                cx.warn(format!(
-                    "framework {id} cannot change its FrameworkInfo.{what}: keeping the old one"
-                ));
+                cx.warn(format!("framework {id} cannot change FrameworkInfo.{what}; keeping the old value"));
             }
         }
         if let Some(framework) = self.framework_mut(id) {
@@ -348,7 +351,7 @@ impl Cluster {
         self.track_roles(id);
     }
 
-    /// Tells the agents where a framework has something how its scheduler is reached now.
+    /// Sends the scheduler's new address to the agents that run the framework's tasks or executors.
     fn tell_agents_of_framework(&self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         for agent in framework.agents() {
@@ -359,7 +362,7 @@ impl Cluster {
     }
 }
 
-/// What an agent is told about a framework.
+/// Builds the message that updates a framework on an agent.
 pub(crate) fn update_message(framework: &Framework) -> UpdateFrameworkMessage {
     UpdateFrameworkMessage {
         framework_id: framework.id.clone(),
@@ -368,7 +371,7 @@ pub(crate) fn update_message(framework: &Framework) -> UpdateFrameworkMessage {
     }
 }
 
-/// The id of a framework that has one.
+/// Returns the framework ID, unless it is missing or empty.
 fn id_of(info: &FrameworkInfo) -> Option<&FrameworkId> {
     info.id.as_ref().filter(|id| !id.value.is_empty())
 }

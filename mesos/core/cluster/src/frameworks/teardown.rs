@@ -1,4 +1,4 @@
-//! The end of a framework.
+//! Framework removal.
 
 use std::sync::Arc;
 
@@ -15,8 +15,8 @@ use crate::step::Step;
 use crate::tasks::status;
 
 impl Cluster {
-    /// Ends a framework: its agents shut it down, its tasks are counted as killed, and it moves to the
-    /// history. Its scheduler is not told.
+    /// Removes a framework. Its agents shut it down, its tasks are recorded as killed, and it moves to the
+    /// completed frameworks. Its scheduler is not notified.
     pub(crate) fn remove_framework(&mut self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         cx.info(format!("removing framework {id} ({})", framework.info.name));
@@ -52,7 +52,7 @@ impl Cluster {
         cx.observe(Observation::FrameworkRemoved(info));
     }
 
-    /// Agents that are away hear of it when they come back.
+    /// Shuts a framework down on its connected agents. Disconnected agents are notified when they reregister.
     fn shut_down_on_agents(&self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         for agent in framework.agents() {
@@ -71,7 +71,7 @@ impl Cluster {
             self.update_task(id, task.id(), &update, cx);
             self.complete_task(id, task.id(), cx);
         }
-        // Those on unreachable agents: nobody counts their resources any more.
+        // Tasks on unreachable agents hold no resources, so only their state changes.
         let Some(framework) = self.framework_mut(id) else { return };
         let shelved: Vec<_> = framework.unreachable_tasks.values().cloned().collect();
         for mut task in shelved {

@@ -1,4 +1,4 @@
-//! ACCEPT: from offers to operations, over the authorizer.
+//! The ACCEPT call up to authorization: validation of its offers and operations.
 
 use std::sync::Arc;
 
@@ -21,7 +21,7 @@ use crate::tasks::status::Made;
 use crate::validation;
 use crate::validation::check::infer_health_check_type;
 
-/// The tasks that an operation wants to launch.
+/// Returns the tasks that an operation launches.
 fn tasks_of(operation: &Operation) -> &[TaskInfo] {
     match operation.r#type() {
         Type::Launch => operation.launch.as_ref().map_or(&[], |launch| &launch.task_infos),
@@ -74,7 +74,8 @@ impl Cluster {
         }
     }
 
-    /// The offers cannot be used: what is valid of them goes back, tasks are lost.
+    /// Rejects an ACCEPT call with invalid offers. Any valid offers are recovered, and the tasks and
+    /// operations are dropped.
     fn refuse_acceptance(&mut self, id: &FrameworkId, accept: &call::Accept, error: &str, cx: &mut Step<'_>) {
         cx.warn(format!("ACCEPT call of framework {id} used invalid offers: {error}"));
         for offer in &accept.offer_ids {
@@ -92,7 +93,7 @@ impl Cluster {
         }
     }
 
-    /// The first checks of an operation, and what is missing for later ones.
+    /// Runs the initial validation of an operation and fills in the fields that later checks need.
     fn plan(
         &mut self,
         id: &FrameworkId,
@@ -104,7 +105,8 @@ impl Cluster {
         let verdict = match validate::operation(&mut operation) {
             Err(error) => Err(error.to_string()),
             Ok(()) if matches!(r#type, Type::Launch | Type::LaunchGroup) && operation.id.is_some() => {
-                Err("The `id` field was set on this operation, but tasks have updates of their own"
+                Err("The `id` field was set on this operation, but launch operations report through task \
+                     status updates"
                     .to_owned())
             }
             Ok(()) => use_older_name(&mut operation),
@@ -146,12 +148,12 @@ impl Cluster {
             Type::CreateVolume | Type::DestroyVolume | Type::CreateBlock | Type::DestroyBlock => {
                 Some(Planned::Storage(Box::new(operation)))
             }
-            // The two have their older names by now.
+            // CREATE_DISK and DESTROY_DISK have already been converted to their Mesos 1.5 equivalents.
             Type::CreateDisk | Type::DestroyDisk | Type::Unknown => None,
         }
     }
 
-    /// Lists the tasks as pending and collects what the authorizer must be asked, in order.
+    /// Marks the tasks as pending and returns the authorization requests, in order.
     fn list_and_question(&mut self, acceptance: &mut Acceptance) -> Vec<(Action, Object)> {
         let Acceptance { framework: id, agent, plan, .. } = acceptance;
         let Some(info) = self.framework(id).map(|framework| Arc::clone(&framework.info)) else {
@@ -186,14 +188,14 @@ impl Cluster {
             return false;
         }
         framework.pending_tasks.insert(task.task_id.clone(), Arc::clone(task));
-        // The task names its agent itself, perhaps wrongly: it is listed where it would run.
+        // The task's own agent ID may be wrong, so track it under the agent of the offers.
         if let Some(agent) = self.agent_mut(agent) {
             agent.pending_tasks.entry(id.clone()).or_default().insert(task.task_id.clone(), Arc::clone(task));
         }
         true
     }
 
-    /// A task that never got to its agent.
+    /// Reports a task that never reached its agent as TASK_DROPPED or TASK_LOST.
     pub(crate) fn drop_task(
         &mut self,
         id: &FrameworkId,
@@ -207,7 +209,7 @@ impl Cluster {
         self.end_unlaunched(id, task, state, reason, message, cx);
     }
 
-    /// A task that may not run.
+    /// Reports an invalid or unauthorized task as TASK_ERROR.
     pub(crate) fn fail_task(
         &mut self,
         id: &FrameworkId,
@@ -244,7 +246,7 @@ impl Cluster {
     }
 }
 
-/// Fills in what older schedulers leave out of a task.
+/// Fills in the task fields that older schedulers omit.
 fn complete(mut task: TaskInfo, framework: &FrameworkId) -> TaskInfo {
     if let Some(executor) = &mut task.executor {
         executor.framework_id.get_or_insert_with(|| framework.clone());

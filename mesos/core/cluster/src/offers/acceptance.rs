@@ -1,4 +1,4 @@
-//! An ACCEPT with valid offers: what it waits for, and what becomes of it.
+//! The ACCEPT call from authorization on: applying or canceling its operations.
 
 use std::sync::Arc;
 
@@ -15,18 +15,18 @@ use crate::operations::feedback::Named;
 use crate::pending::Question;
 use crate::step::Step;
 
-/// An ACCEPT with valid offers, on its way to the agent.
+/// An ACCEPT call with valid offers that is awaiting authorization.
 #[derive(Debug)]
 pub(crate) struct Acceptance {
     pub(crate) framework: FrameworkId,
     pub(crate) agent: AgentId,
-    /// What the offers held. The offers themselves are over.
+    /// The resources of the offers, which have already been removed.
     pub(crate) offered: Resources,
     pub(crate) filters: Option<Filters>,
     pub(crate) plan: Vec<Planned>,
 }
 
-/// One operation that passed the first checks.
+/// An operation that passed the initial validation.
 #[derive(Debug)]
 pub(crate) enum Planned {
     Launch(Vec<PlannedTask>),
@@ -34,30 +34,31 @@ pub(crate) enum Planned {
         executor: Box<ExecutorInfo>,
         tasks: Vec<PlannedTask>,
     },
-    /// RESERVE, UNRESERVE, CREATE or DESTROY, with so many questions for the authorizer.
+    /// RESERVE, UNRESERVE, CREATE or DESTROY, with its number of authorization requests.
     Convert {
         operation: Box<Operation>,
         questions: usize,
     },
-    /// An operation of storage.
+    /// A storage operation.
     Storage(Box<Operation>),
 }
 
-/// A task that waits for its authorization.
+/// A task that is awaiting authorization.
 #[derive(Clone, Debug)]
 pub(crate) struct PlannedTask {
     pub(crate) info: Arc<TaskInfo>,
-    /// Whether it is listed as pending. One whose id was pending already is not.
+    /// Whether the task was marked as pending. This is `false` if another task with its ID was already
+    /// pending.
     pub(crate) listed: bool,
 }
 
-/// What is left of the offers while operations are carried out one after the other.
+/// The offered resources that remain while the operations are applied in sequence.
 #[derive(Debug)]
 pub(crate) struct Remaining {
     pub(crate) framework: FrameworkId,
     pub(crate) agent: AgentId,
     pub(crate) resources: Resources,
-    /// The shared resources of the offers; tasks may use more copies of them than were offered.
+    /// The shared resources of the offers. Tasks may use more copies of them than were offered.
     pub(crate) shared: Resources,
     pub(crate) conversions: Vec<Conversion>,
 }
@@ -72,8 +73,8 @@ impl Acceptance {
 }
 
 impl Cluster {
-    /// Takes a task off the lists of pending ones. Says whether it was still there: if not, it was
-    /// killed meanwhile.
+    /// Removes a task from the pending tasks. Returns `false` if it was not pending, for example because it
+    /// was killed during authorization.
     pub(crate) fn unlist_pending(&mut self, id: &FrameworkId, agent: &AgentId, task: &PlannedTask) -> bool {
         if !task.listed {
             return false;
@@ -118,7 +119,7 @@ impl Cluster {
             resources: offered.clone(),
             conversions: Vec::new(),
         };
-        // The answers come in the order of the questions.
+        // The results are in request order.
         let mut answers = allowed.iter().copied();
         for planned in plan {
             match planned {
@@ -142,7 +143,7 @@ impl Cluster {
         self.settle(rest, &offered, filters, cx);
     }
 
-    /// Tells the allocator what became of the offers.
+    /// Reports the conversions to the allocator and recovers the unused resources.
     fn settle(&mut self, rest: Remaining, offered: &Resources, filters: Option<Filters>, cx: &mut Step<'_>) {
         let Remaining { framework, agent, resources, conversions, .. } = rest;
         if !conversions.is_empty() {
@@ -156,17 +157,18 @@ impl Cluster {
         if resources.is_empty() {
             return cx.allocate(Allocate::UsedUp(agent));
         }
-        // What was converted was wanted: only the rest counts as declined.
+        // The framework asked for the converted resources, so only the others count as declined.
         let converted = &resources - offered;
         let declined = &resources - &converted;
         self.recover_resources(&framework, &agent, converted, None, cx);
         self.recover_resources(&framework, &agent, declined, filters, cx);
     }
 
-    /// The agent is not there any more: tasks are lost, the resources go back.
+    /// Aborts an ACCEPT call whose agent is unavailable. Its tasks and operations are dropped and its
+    /// resources recovered.
     fn lose_acceptance(&mut self, acceptance: Acceptance, reason: Reason, message: &str, cx: &mut Step<'_>) {
         for task in acceptance.tasks() {
-            // One that was killed meanwhile has had its end.
+            // A task that was killed during authorization already has a terminal update.
             if self.unlist_pending(&acceptance.framework, &acceptance.agent, task) || !task.listed {
                 self.drop_task(&acceptance.framework, &task.info, reason, message, cx);
             }
@@ -192,7 +194,8 @@ impl Cluster {
         }
     }
 
-    /// An agent goes, or nothing new may run there: what waits for it is lost. Comes after the allocator was told.
+    /// Aborts the pending ACCEPT calls for an agent that is being removed or deactivated. The allocator must
+    /// be notified first.
     pub(crate) fn void_acceptances_of_agent(
         &mut self,
         id: &AgentId,
@@ -211,7 +214,8 @@ impl Cluster {
         }
     }
 
-    /// A framework ends: what it waits for goes back. Nobody is left to be told.
+    /// Cancels the pending ACCEPT calls of a framework that is being removed, and recovers their resources.
+    /// No updates are sent.
     pub(crate) fn void_acceptances_of_framework(&mut self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework_mut(id) else { return };
         for token in std::mem::take(&mut framework.accepting) {

@@ -1,4 +1,4 @@
-//! What offers say of the agent whose resources they hold.
+//! The fields of an offer that describe its agent.
 
 use std::sync::{Arc, OnceLock};
 
@@ -8,21 +8,21 @@ use mesos_api::v1::AgentInfo;
 use crate::agents::agent::Agent;
 use crate::connection::AgentPeer;
 
-/// The numbers of the fields of `mesos.v1.Offer` that are about its agent.
+/// Field numbers of the agent fields in `mesos.v1.Offer`.
 const AGENT_ID: u32 = 3;
 const HOSTNAME: u32 = 4;
 const ATTRIBUTES: u32 = 7;
 const URL: u32 = 8;
 const DOMAIN: u32 = 11;
 
-/// Who an agent is and where, the same for all offers of its resources.
+/// An agent's identity and address, shared by all offers of its resources.
 #[derive(Debug)]
 pub struct Introduction {
-    /// What the agent said about itself.
+    /// The `AgentInfo` that the agent reported.
     pub info: Arc<AgentInfo>,
-    /// How it was reached.
+    /// The agent's connection at the time of the offer.
     pub peer: Arc<AgentPeer>,
-    /// What an offer in protobuf has of this, once one was needed.
+    /// The protobuf encoding of these offer fields, computed on first use.
     encoded: OnceLock<Box<[u8]>>,
 }
 
@@ -31,7 +31,7 @@ impl Introduction {
         Arc::new(Self { info, peer, encoded: OnceLock::new() })
     }
 
-    /// The fields of an offer that are about its agent.
+    /// Returns the protobuf encoding of the agent fields of an offer.
     pub(crate) fn encoded(&self) -> &[u8] {
         self.encoded.get_or_init(|| {
             let mut bytes = Vec::new();
@@ -53,7 +53,7 @@ impl PartialEq for Introduction {
 }
 
 impl Agent {
-    /// How the agent is introduced now.
+    /// Returns the agent fields for a new offer, reusing the cached ones if they are current.
     pub(crate) fn introduction(&mut self) -> Arc<Introduction> {
         let current = |made: &&Arc<Introduction>| {
             Arc::ptr_eq(&made.info, &self.info) && Arc::ptr_eq(&made.peer, &self.peer)

@@ -1,4 +1,4 @@
-//! Offers and inverse offers: made from what the allocator gives, and taken back.
+//! Creation and removal of offers and inverse offers.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use crate::snapshot::Snapshot;
 use crate::step::Step;
 
 impl Cluster {
-    /// Offers what the allocator gives to a framework, by role and agent.
+    /// Creates offers from the allocator's output for a framework, which is grouped by role and agent.
     pub(crate) fn offer(
         &mut self,
         framework: &FrameworkId,
@@ -32,7 +32,7 @@ impl Cluster {
         for (role, agents) in given {
             let role = Arc::from(role);
             for given in agents {
-                // The allocator may not know yet that one of the two is away.
+                // The allocator may not know yet that the framework or the agent is inactive.
                 match if capabilities.is_some() { self.make_offer(&shared, &role, given) } else { Err(given) }
                 {
                     Ok(offer) => made.push(offer),
@@ -51,7 +51,8 @@ impl Cluster {
         cx.tell(self.connected_framework(framework), event);
     }
 
-    /// Makes one offer and enters it in all books but the framework's. What is of an agent that is away comes back.
+    /// Creates an offer and records it everywhere except in the framework. Returns the resources as an error
+    /// if the agent is unknown or inactive.
     fn make_offer(
         &mut self,
         framework: &Arc<FrameworkId>,
@@ -83,7 +84,7 @@ impl Cluster {
         Ok(offer)
     }
 
-    /// Takes an offer out of the books, telling nobody.
+    /// Removes an offer without sending any notification.
     pub(crate) fn take_offer(&mut self, number: OfferNumber) -> Option<Arc<Offer>> {
         let offer = self.unmake_offer(number)?;
         if let Some(framework) = self.framework_mut(&offer.framework) {
@@ -92,10 +93,10 @@ impl Cluster {
         Some(offer)
     }
 
-    /// The same for those of some ids that are offers to a framework.
+    /// Removes those of the given offers that belong to the framework, without sending any notification.
     pub(crate) fn take_offers_to(&mut self, framework: &FrameworkId, ids: &[OfferId]) -> Vec<Arc<Offer>> {
         let Some(Framework { offers, .. }) = self.framework_mut(framework) else { return Vec::new() };
-        // Most schedulers answer all that they have, as it came.
+        // Fast path: most schedulers respond to all of their offers in the order received.
         let numbers: Vec<_> = if offers.values().map(|offer| &offer.id).eq(ids) {
             std::mem::take(offers).keys().copied().collect()
         } else {
@@ -109,7 +110,7 @@ impl Cluster {
         numbers.into_iter().filter_map(|number| self.unmake_offer(number)).collect()
     }
 
-    /// Takes an offer out of all books but the framework's.
+    /// Removes an offer from everywhere except the framework.
     fn unmake_offer(&mut self, number: OfferNumber) -> Option<Arc<Offer>> {
         let offer = self.state.offers.remove(&number)?;
         if let Some(agent) = self.agent_mut(&offer.agent) {
@@ -119,7 +120,7 @@ impl Cluster {
         Some(offer)
     }
 
-    /// Ends an offer and gives its resources back to the allocator.
+    /// Removes an offer and returns its resources to the allocator.
     pub(crate) fn return_offer(
         &mut self,
         number: OfferNumber,
@@ -141,7 +142,7 @@ impl Cluster {
         self.return_inverse_offer(id, true, cx);
     }
 
-    /// Ends all offers and inverse offers of a framework.
+    /// Removes all offers and inverse offers of a framework.
     pub(crate) fn remove_framework_offers(&mut self, id: &FrameworkId, rescind: bool, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         let offers: Vec<_> = framework.offers.keys().copied().collect();
@@ -170,7 +171,7 @@ impl Cluster {
         }
     }
 
-    /// Asks a framework to leave agents.
+    /// Creates inverse offers, which ask a framework to vacate agents.
     pub(crate) fn inverse_offer(
         &mut self,
         framework: &FrameworkId,
@@ -216,7 +217,7 @@ impl Cluster {
         }
     }
 
-    /// Takes an inverse offer out of the books, telling nobody.
+    /// Removes an inverse offer without sending any notification.
     pub(crate) fn take_inverse_offer(&mut self, id: &OfferId) -> Option<Arc<InverseOffer>> {
         let offer = self.state.inverse_offers.remove(id)?;
         if let Some(agent) = offer.agent_id.as_ref().and_then(|agent| self.agent_mut(agent)) {
@@ -228,7 +229,7 @@ impl Cluster {
         Some(offer)
     }
 
-    /// Ends an inverse offer without an answer.
+    /// Removes an inverse offer that received no response.
     fn return_inverse_offer(&mut self, id: &OfferId, rescind: bool, cx: &mut Step<'_>) {
         let Some(offer) = self.take_inverse_offer(id) else { return };
         self.report_inverse_offer(&offer, None, None, cx);
@@ -240,7 +241,7 @@ impl Cluster {
         }
     }
 
-    /// Tells the allocator how an inverse offer ended.
+    /// Reports the outcome of an inverse offer to the allocator.
     pub(crate) fn report_inverse_offer(
         &self,
         offer: &InverseOffer,
@@ -248,7 +249,7 @@ impl Cluster {
         filters: Option<Filters>,
         cx: &mut Step<'_>,
     ) {
-        // Without its agent there is nobody to leave.
+        // There is nothing to report if the agent has been removed.
         let Some(agent) = offer.agent_id.clone().filter(|agent| self.state.agents.contains_key(agent)) else {
             return;
         };

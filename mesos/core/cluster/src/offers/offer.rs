@@ -8,47 +8,48 @@ use mesos_resources::Resources;
 
 use crate::offers::introduction::Introduction;
 
-/// What the books know an offer by: the number at the end of its id.
+/// The internal key of an offer, which is the number at the end of its ID.
 ///
-/// Offers come and go by the thousand a second, and numbers are found sooner than texts.
+/// Thousands of offers are created and removed per second, and numbers are faster to look up than strings.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct OfferNumber(pub(crate) u64);
 
 impl OfferNumber {
-    /// The number in an id; none in one that no master gave to an offer.
+    /// Extracts the number from an offer ID. Returns `None` if the ID does not have the format that masters
+    /// generate.
     #[must_use]
     pub fn of(id: &OfferId) -> Option<Self> {
         id.value.rsplit_once('O').filter(|(master, _)| master.ends_with('-'))?.1.parse().ok().map(Self)
     }
 }
 
-/// Resources of one agent, for one role of one framework, until the scheduler
-/// answers or the offer is rescinded.
+/// An offer of one agent's resources to one role of a framework. It is valid until the scheduler responds or
+/// the offer is rescinded.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Offer {
-    /// Its id.
+    /// The offer ID.
     pub id: OfferId,
-    /// The number in its id.
+    /// The number in the offer ID.
     pub number: OfferNumber,
-    /// Whom it was made to.
+    /// The framework that received the offer.
     pub framework: Arc<FrameworkId>,
-    /// Whose resources.
+    /// The agent whose resources are offered.
     pub agent: AgentId,
     /// The role that the resources are allocated to.
     pub role: Arc<str>,
-    /// What is offered, allocated to `role`.
+    /// The offered resources, allocated to `role`.
     pub resources: Resources,
-    /// Who the agent is and where.
+    /// The agent's identity and address.
     pub introduction: Arc<Introduction>,
     /// The framework's executors on the agent.
     pub executors: Vec<ExecutorId>,
-    /// When the agent's machine is planned to go away.
+    /// The scheduled unavailability of the agent's machine.
     pub unavailability: Option<Unavailability>,
 }
 
 impl Offer {
-    /// The wire form, always with allocation info and in the form that allows refined reservations (not as an
-    /// older framework gets it).
+    /// Converts to the protobuf form. This always includes allocation info and uses the
+    /// post-reservation-refinement format, regardless of the framework's capabilities.
     #[must_use]
     pub fn to_proto(&self) -> v1::Offer {
         let Introduction { info, peer, .. } = &*self.introduction;

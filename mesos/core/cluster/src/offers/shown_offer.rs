@@ -1,4 +1,4 @@
-//! An offer as its framework gets it: what it knows of roles and reservations decides.
+//! Encoding of offers in the format that a framework's role and reservation capabilities require.
 
 use std::sync::Arc;
 
@@ -11,10 +11,10 @@ use mesos_resources::format;
 use crate::capabilities::FrameworkCapabilities;
 use crate::offers::offer::Offer;
 
-/// Ports for containers of one isolator; no framework may see them.
+/// A resource used internally by one isolator, which must be hidden from frameworks.
 const EPHEMERAL_PORTS: &str = "ephemeral_ports";
 
-/// The numbers of the fields of `mesos.v1.Offer` that are not about its agent.
+/// Field numbers in `mesos.v1.Offer`, other than the agent fields.
 const ID: u32 = 1;
 const FRAMEWORK_ID: u32 = 2;
 const RESOURCES: u32 = 5;
@@ -22,23 +22,23 @@ const EXECUTOR_IDS: u32 = 6;
 const UNAVAILABILITY: u32 = 9;
 const ALLOCATION_INFO: u32 = 10;
 
-/// `mesos.v1.scheduler.Event.offers`, and `offers` in that.
+/// Field numbers of `mesos.v1.scheduler.Event.offers` and of its nested `offers` field.
 const EVENT_OFFERS: u32 = 3;
 const OFFERS_OFFERS: u32 = 1;
 
-/// Most offers are shorter.
+/// A buffer size that fits most offers.
 const OFFER_BYTES: usize = 512;
-/// Two lengths, one of them in digits, and four bytes more.
+/// The maximum header size: a varint length, a decimal length and four more bytes.
 const HEAD_BYTES_MAX: usize = 10 + 20 + 4;
 
 impl Offer {
-    /// The wire form for a framework with these capabilities.
+    /// Converts to the protobuf form for a framework with these capabilities.
     #[must_use]
     pub fn shown_to(&self, capabilities: FrameworkCapabilities) -> v1::Offer {
         as_framework_sees(self.to_proto(), capabilities)
     }
 
-    /// Appends the fields that tell what is offered, and to whom.
+    /// Appends the fields that describe the offered resources and their recipient.
     fn encode_terms(&self, capabilities: FrameworkCapabilities, bytes: &mut Vec<u8>) {
         protobuf::put(bytes, FRAMEWORK_ID, &*self.framework);
         let mut allocation = Vec::new();
@@ -61,7 +61,7 @@ impl Offer {
         }
     }
 
-    /// Appends the fields that are neither of these nor of its introduction.
+    /// Appends the fields specific to this offer, which are neither terms nor agent fields.
     fn encode_own(&self, bytes: &mut Vec<u8>) {
         protobuf::put(bytes, ID, &self.id);
         self.executors.iter().for_each(|executor| protobuf::put(bytes, EXECUTOR_IDS, executor));
@@ -69,8 +69,8 @@ impl Offer {
     }
 }
 
-/// The record of the event that brings offers to a framework with these capabilities: the bytes of what
-/// [`Offer::shown_to`] gives, without making the messages.
+/// Encodes an OFFERS event as a RecordIO record for a framework with these capabilities. The result is
+/// equivalent to encoding the output of [`Offer::shown_to`], but skips building the messages.
 pub(crate) fn record(offers: &[Arc<Offer>], capabilities: FrameworkCapabilities) -> Bytes {
     let mut bytes = Vec::with_capacity(HEAD_BYTES_MAX + offers.len() * OFFER_BYTES);
     bytes.resize(HEAD_BYTES_MAX, 0);
@@ -92,14 +92,14 @@ pub(crate) fn record(offers: &[Arc<Offer>], capabilities: FrameworkCapabilities)
     Bytes::from(bytes).slice(begin..)
 }
 
-/// What comes before a list of offers of this length in its record.
+/// Returns the record header for a list of offers with this encoded length.
 fn head(list: usize) -> Vec<u8> {
     let mut event = protobuf::encode(&Event { r#type: Some(event::Type::Offers as i32), ..Event::default() });
     protobuf::put_head(&mut event, EVENT_OFFERS, list);
     [itoa::Buffer::new().format(event.len() + list).as_bytes(), b"\n", &event].concat()
 }
 
-/// The offer in the words that the framework knows.
+/// Converts an offer to the format that the framework supports.
 fn as_framework_sees(mut shown: v1::Offer, capabilities: FrameworkCapabilities) -> v1::Offer {
     shown.resources.retain(|resource| resource.name != EPHEMERAL_PORTS);
     if !capabilities.multi_role {
@@ -109,10 +109,10 @@ fn as_framework_sees(mut shown: v1::Offer, capabilities: FrameworkCapabilities) 
     shown
 }
 
-/// Puts resources in the words that the framework knows.
+/// Converts resources to the format that the framework supports.
 pub(crate) fn show_resources(resources: &mut Vec<v1::Resource>, capabilities: FrameworkCapabilities) {
     if !capabilities.multi_role {
-        // MESOS-8237: old schedulers compare whole resources.
+        // MESOS-8237: older schedulers compare entire `Resource` messages.
         format::unallocate_all(resources);
     }
     if !capabilities.reservation_refinement {
@@ -172,14 +172,14 @@ mod tests {
     }
 
     #[test]
-    fn ephemeral_ports_are_not_shown() {
+    fn ephemeral_ports_are_hidden() {
         let shown = as_framework_sees(offer(), FrameworkCapabilities::default());
         assert!(shown.resources.iter().all(|resource| resource.name != EPHEMERAL_PORTS));
     }
 
-    /// Whatever is offered, and whatever the framework knows, the bytes say what the message does.
+    /// The direct encoding matches the message for all tested resources and capabilities.
     #[test]
-    fn bytes_of_an_event_are_those_of_the_message() {
+    fn directly_encoded_event_matches_the_message() {
         let mut agent = crate::testing::agent("s");
         let info = Arc::make_mut(&mut agent.info);
         info.attributes = vec![v1::Attribute { name: "rack".into(), ..Default::default() }];

@@ -1,4 +1,4 @@
-//! RESERVE, UNRESERVE, CREATE and DESTROY: they convert resources of an agent.
+//! RESERVE, UNRESERVE, CREATE and DESTROY, the operations that convert an agent's resources.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,8 +20,8 @@ use crate::step::Step;
 use crate::validation;
 use crate::validation::operation::Author;
 
-/// What the authorizer must be asked about an operation whose resources are in the form with a list of
-/// reservations: at least one question.
+/// Returns the authorization requests for an operation, at least one for each of the four types. Its
+/// resources must be in the post-reservation-refinement format.
 pub(crate) fn questions_about(operation: &Operation) -> Vec<(Action, Object)> {
     let (action, resources) = match operation.r#type() {
         Type::Reserve => (Action::ReserveResources, operation.reserve.as_ref().map(|it| &it.resources)),
@@ -34,7 +34,7 @@ pub(crate) fn questions_about(operation: &Operation) -> Vec<(Action, Object)> {
     let mut questions = Vec::new();
     for resource in resources.into_iter().flatten() {
         let name = match action {
-            // Only one reservation at a time can be pushed: the others were authorized before.
+            // Only one reservation can be pushed at a time, and the earlier ones are already authorized.
             Action::ReserveResources | Action::CreateVolume => Some(reservation_role(resource)),
             Action::UnreserveResources => {
                 resource.reservations.last().and_then(|reservation| reservation.principal.clone())
@@ -60,7 +60,7 @@ fn reservation_role(resource: &Resource) -> String {
     role.unwrap_or_else(|| "*".to_owned())
 }
 
-/// What an operation is about, in words.
+/// Describes an operation type for error messages.
 fn purpose(r#type: Type) -> &'static str {
     match r#type {
         Type::Reserve => "reserve resources",
@@ -71,7 +71,7 @@ fn purpose(r#type: Type) -> &'static str {
     }
 }
 
-/// Checks one of the four operations by its author's rules.
+/// Validates one of the four operations, using the rules for the framework or operator that requested it.
 pub(crate) fn check(
     operation: &Operation,
     author: Author<'_>,
@@ -95,7 +95,7 @@ pub(crate) fn check(
 }
 
 impl Cluster {
-    /// Carries out an operation of an ACCEPT, or drops it.
+    /// Applies an operation of an ACCEPT call, or drops it if it is invalid.
     pub(crate) fn convert(
         &mut self,
         rest: &mut Remaining,
@@ -117,11 +117,11 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) -> Result<(), String> {
         let r#type = operation.r#type();
-        let framework = self.framework(&rest.framework).ok_or("the framework is gone")?;
+        let framework = self.framework(&rest.framework).ok_or("the framework has been removed")?;
         if !allowed {
             return Err(format!("Not authorized to {} as '{}'", purpose(r#type), framework.info.principal()));
         }
-        let agent = self.agent(&rest.agent).ok_or("the agent is gone")?;
+        let agent = self.agent(&rest.agent).ok_or("the agent has been removed")?;
         check(&operation, Author::Framework(framework), agent)?;
         check_id(framework, agent, &operation)?;
         let conversions = conversions(&operation).map_err(|error| error.to_string())?;
@@ -141,7 +141,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Rescinds offers that hold a volume which is about to be destroyed.
+    /// Rescinds the offers that contain a volume that is about to be destroyed.
     fn rescind_volumes(&mut self, agent: &AgentId, operation: &Operation, cx: &mut Step<'_>) {
         let volumes = operation.destroy.iter().flat_map(|destroy| destroy.volumes.iter().cloned());
         let Ok(mut volumes) = Resources::from_protos(volumes) else { return };
@@ -164,9 +164,10 @@ impl Cluster {
         }
     }
 
-    /// Applies an operation to an agent's total and tells the agent.
+    /// Applies an operation to an agent's total resources and sends it to the agent.
     ///
-    /// The agent is expected to succeed: what it has is counted as converted at once.
+    /// The operation is speculative: the resources count as converted immediately, on the assumption that it
+    /// will succeed.
     pub(crate) fn apply_to_agent(
         &mut self,
         framework: Option<&FrameworkId>,
@@ -174,7 +175,7 @@ impl Cluster {
         operation: Operation,
         cx: &mut Step<'_>,
     ) -> Result<(), String> {
-        let agent = self.agent(id).ok_or("the agent is gone")?;
+        let agent = self.agent(id).ok_or("the agent has been removed")?;
         let mut unallocated = operation.clone();
         format::unallocate_all(&mut unallocated);
         let total = agent.total.apply(&unallocated).map_err(|error| error.to_string())?;
@@ -188,7 +189,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// Sends an operation to an agent that carries them out, and keeps it until it has ended.
+    /// Sends an operation to an agent that applies operations itself, and tracks it until it is terminal.
     pub(crate) fn send_operation(
         &mut self,
         framework: Option<&FrameworkId>,
@@ -196,7 +197,7 @@ impl Cluster {
         operation: Operation,
         cx: &mut Step<'_>,
     ) -> Result<(), String> {
-        let agent = self.agent(id).ok_or("the agent is gone")?;
+        let agent = self.agent(id).ok_or("the agent has been removed")?;
         let provider = operation_provider_id(&operation).map_err(|error| error.to_string())?;
         let version = match &provider {
             None => agent.resource_version.clone(),
@@ -205,7 +206,7 @@ impl Cluster {
                 .get(&ResourceProviderId::from(name.as_str()))
                 .map(|(_, version)| version.clone()),
         };
-        let version = version.ok_or("the version of the resources is not known")?;
+        let version = version.ok_or("the resource version is unknown")?;
         let uuid = self.ids.uuid();
         let record = v1::Operation {
             framework_id: framework.cloned(),
@@ -242,18 +243,21 @@ impl Cluster {
         }
     }
 
-    /// Tells an agent that cannot apply operations itself what it must remember.
+    /// Sends the resources to checkpoint to an agent that cannot apply operations itself.
     pub(crate) fn send_checkpoint(&self, id: &AgentId, cx: &mut Step<'_>) {
         let (Some(agent), Some(to)) = (self.agent(id), self.connected_agent(id)) else { return };
         let mut resources = agent.checkpointed.to_protos();
         if !agent.capabilities.reservation_refinement && format::downgrade_all(&mut resources).is_err() {
-            cx.warn(format!("not sending refined reservations to agent {id}, which does not know them"));
+            cx.warn(format!(
+                "not sending refined reservations to agent {id}: it lacks the RESERVATION_REFINEMENT \
+                 capability"
+            ));
             return;
         }
         cx.send(to, ToAgent::CheckpointResources(CheckpointResourcesMessage { resources }));
     }
 
-    /// Lists an operation with its agent and its framework.
+    /// Tracks an operation in its agent and its framework.
     pub(crate) fn track_operation(&mut self, id: &AgentId, record: v1::Operation) {
         let uuid = record.uuid.value.clone();
         if let Some(owner) = &record.framework_id {
@@ -298,7 +302,7 @@ mod tests {
     }
 
     #[test]
-    fn each_role_of_a_reservation_is_asked_about_once() {
+    fn each_reservation_role_is_authorized_once() {
         let operation = Operation {
             r#type: Some(Type::Reserve as i32),
             reserve: Some(Reserve {
@@ -310,7 +314,7 @@ mod tests {
     }
 
     #[test]
-    fn there_is_always_a_question() {
+    fn operation_without_principals_is_still_authorized() {
         let operation = Operation {
             r#type: Some(Type::Unreserve as i32),
             unreserve: Some(Unreserve { resources: vec![reserved("a", None)] }),

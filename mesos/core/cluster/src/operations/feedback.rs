@@ -1,4 +1,5 @@
-//! What frameworks hear of the operations that they have given an id, and what they say to it.
+//! Operation feedback: status updates, acknowledgements and reconciliation for operations with a
+//! framework-assigned ID.
 
 use mesos_api::internal::{AcknowledgeOperationStatusMessage, UpdateOperationStatusMessage};
 use mesos_api::v1::offer::Operation;
@@ -19,10 +20,10 @@ use crate::snapshot::Snapshot;
 use crate::step::Step;
 use crate::validation;
 
-/// So many operations of a framework may wait for it to acknowledge how they ended.
+/// The maximum number of operations per framework whose terminal status has not been acknowledged.
 const UNACKNOWLEDGED_MAX: usize = 10_000;
 
-/// What an operation is called.
+/// An operation's type and ID.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Named {
     r#type: Type,
@@ -35,31 +36,30 @@ impl Named {
     }
 }
 
-/// Who acknowledges what becomes of an operation.
+/// The party that acknowledges an operation's status updates.
 enum Audience {
     Framework(FrameworkId),
     /// A framework that has not subscribed since the failover.
     Awaited,
-    /// Nobody wants to know: that is left to us.
+    /// No framework requested feedback, so the master acknowledges the updates itself.
     Nobody,
 }
 
-/// Checks that a framework can hear of an operation, if it wants to.
+/// Checks that an operation's ID, if set, is valid and that feedback can be delivered to the framework.
 pub(crate) fn check_id(framework: &Framework, agent: &Agent, operation: &Operation) -> Result<(), String> {
     let Some(id) = &operation.id else { return Ok(()) };
-    validation::id::id(&id.value).map_err(|error| format!("The operation's id is invalid: {error}"))?;
+    validation::id::id(&id.value).map_err(|error| format!("Invalid operation ID: {error}"))?;
     if matches!(framework.state.last_peer(), Some(SchedulerPeer::Pid { .. })) {
         return Err(
-            "The `id` field was set on this operation, but only schedulers that use the v1 API hear of \
-                    operations"
+            "The `id` field was set on this operation, but operation feedback requires the v1 scheduler API"
                 .to_owned(),
         );
     }
     if framework.operation_ids.contains_key(id) {
-        return Err(format!("The id '{id}' is that of another operation, which goes on"));
+        return Err(format!("Operation ID '{id}' is already used by an operation in progress"));
     }
     if framework.operation_ids.len() >= UNACKNOWLEDGED_MAX {
-        return Err(format!("{UNACKNOWLEDGED_MAX} operations wait to be acknowledged already"));
+        return Err(format!("Too many unacknowledged operations (the limit is {UNACKNOWLEDGED_MAX})"));
     }
     let provider = operation_provider_id(operation).map_err(|error| error.to_string())?;
     let tells = agent.capabilities.resource_provider
@@ -67,13 +67,13 @@ pub(crate) fn check_id(framework: &Framework, agent: &Agent, operation: &Operati
     match tells {
         true => Ok(()),
         false => Err(format!(
-            "The `id` field was set on this operation, but agent {} does not tell what becomes of it",
+            "The `id` field was set on this operation, but agent {} does not support operation feedback",
             agent.id
         )),
     }
 }
 
-/// A status as the framework of its operation sees it.
+/// Fills in a status with the IDs that the operation's framework expects.
 fn shown(operation: &v1::Operation, status: &OperationStatus) -> OperationStatus {
     let provider = operation_provider_id(&operation.info).ok().flatten();
     OperationStatus {
@@ -85,7 +85,7 @@ fn shown(operation: &v1::Operation, status: &OperationStatus) -> OperationStatus
 }
 
 impl Cluster {
-    /// An operation goes nowhere. Its framework is told once, if it has given it an id.
+    /// Drops an operation. If it has an ID, its framework receives a single status update.
     pub(crate) fn drop_operation(
         &self,
         id: &FrameworkId,
@@ -114,7 +114,7 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         let Some(framework) = self.framework(id) else { return };
-        // Drivers know no such event.
+        // The v0 driver API has no such event.
         let Some(&SchedulerPeer::Http(to)) = framework.state.peer() else { return };
         show_resources(&mut status.converted_resources, framework.capabilities);
         let update = UpdateOperationStatusMessage {
@@ -140,8 +140,8 @@ impl Cluster {
         }
     }
 
-    /// Frameworks had their time to come back after the failover: nobody will acknowledge what became of the operations of
-    /// those that have not.
+    /// Stops waiting for frameworks that did not resubscribe after the failover. The master acknowledges
+    /// their terminal operations itself.
     pub(crate) fn give_up_awaited_frameworks(&mut self, cx: &mut Step<'_>) {
         self.awaits_frameworks = false;
         let awaited = self.awaited_operations.values().flatten();
@@ -155,7 +155,7 @@ impl Cluster {
         }
     }
 
-    /// Passes a status on to whoever acknowledges it.
+    /// Forwards a status to the framework, or acknowledges it directly if no framework will.
     pub(crate) fn pass_on_operation_status(
         &mut self,
         agent: &AgentId,
@@ -198,7 +198,7 @@ impl Cluster {
         cx.send(to, ToAgent::AcknowledgeOperation(message));
     }
 
-    /// ACKNOWLEDGE_OPERATION_STATUS.
+    /// Handles ACKNOWLEDGE_OPERATION_STATUS.
     pub(crate) fn acknowledge_operation(
         &mut self,
         id: &FrameworkId,
@@ -207,7 +207,9 @@ impl Cluster {
     ) {
         if let Err(why) = self.try_acknowledge_operation(id, call, cx) {
             let operation = &call.operation_id;
-            cx.warn(format!("ignoring what framework {id} acknowledges of operation '{operation}': {why}"));
+            cx.warn(format!(
+                "ignoring acknowledgement of operation '{operation}' from framework {id}: {why}"
+            ));
         }
     }
 
@@ -217,17 +219,17 @@ impl Cluster {
         call: &AcknowledgeOperationStatus,
         cx: &mut Step<'_>,
     ) -> Result<(), &'static str> {
-        let framework = self.framework(id).ok_or("the framework is gone")?;
-        let uuid = framework.operation_ids.get(&call.operation_id).ok_or("it is not known")?.clone();
-        let agent = framework.operations.get(&uuid).ok_or("it is not known")?.clone();
+        let framework = self.framework(id).ok_or("the framework has been removed")?;
+        let uuid = framework.operation_ids.get(&call.operation_id).ok_or("unknown operation")?.clone();
+        let agent = framework.operations.get(&uuid).ok_or("unknown operation")?.clone();
         let operation = self.agent(&agent).and_then(|agent| agent.operations.get(&uuid)).cloned();
-        let operation = operation.ok_or("its agent is gone")?;
+        let operation = operation.ok_or("the agent has been removed")?;
         let mut statuses = operation.statuses.iter().chain([&operation.latest_status]);
         let is_it =
             |status: &&OperationStatus| status.uuid.as_ref().is_some_and(|uuid| uuid.value == call.uuid);
-        let status = statuses.find(is_it).ok_or("it has no such status")?;
+        let status = statuses.find(is_it).ok_or("unknown status UUID")?;
         if self.connected_agent(&agent).is_none() {
-            return Err("its agent is away, and tells it again");
+            return Err("the agent is disconnected and will resend the status");
         }
         self.acknowledge_to_agent(&agent, &operation, Uuid { value: call.uuid.clone() }, cx);
         if is_over(status.state()) {
@@ -236,7 +238,7 @@ impl Cluster {
         Ok(())
     }
 
-    /// A framework has subscribed: it hears again what it has not acknowledged.
+    /// Resends the unacknowledged operation statuses to a framework that has subscribed.
     pub(crate) fn tell_of_unacknowledged_operations(&self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         for uuid in framework.operation_ids.values() {
@@ -249,8 +251,9 @@ impl Cluster {
         }
     }
 
-    /// An agent is back: frameworks hear again of the ends that they could not acknowledge while it was away. Its providers
-    /// do not repeat one that a report of theirs has brought back after they had their acknowledgement.
+    /// Resends the terminal statuses that frameworks could not acknowledge while the agent was disconnected.
+    /// Its resource providers do not resend an already acknowledged status, even if a later report made the
+    /// master track it again.
     pub(crate) fn tell_of_ended_operations(&mut self, agent: &AgentId, cx: &mut Step<'_>) {
         let all = self.agent(agent).into_iter().flat_map(|agent| agent.operations.iter());
         let ended: Vec<_> = all
@@ -262,7 +265,7 @@ impl Cluster {
         }
     }
 
-    /// RECONCILE_OPERATIONS: what is known comes as events, none of which is to be acknowledged.
+    /// Handles RECONCILE_OPERATIONS. The statuses are sent as events that need no acknowledgement.
     pub(crate) fn reconcile_operations(
         &self,
         id: &FrameworkId,
@@ -274,7 +277,7 @@ impl Cluster {
         }
     }
 
-    /// An agent goes, and an operation that is not over with it.
+    /// Notifies the framework of a non-terminal operation that its agent is leaving the cluster.
     pub(crate) fn tell_of_departure(
         &self,
         operation: &v1::Operation,
@@ -300,7 +303,8 @@ impl Cluster {
 }
 
 impl Snapshot {
-    /// What is known of the operations that a framework has given an id: of those that it asks about, or of all.
+    /// Returns the statuses of the requested operations or, if none are requested, of all of the framework's
+    /// operations that have an ID.
     #[must_use]
     pub fn operation_statuses(
         &self,
@@ -313,7 +317,7 @@ impl Snapshot {
             let operation = self.agent(framework.operations.get(uuid)?)?.operations.get(uuid)?;
             let mut status = shown(operation, &operation.latest_status);
             show_resources(&mut status.converted_resources, framework.capabilities);
-            // Who acknowledges it waits for the event that asks for that.
+            // Omit the UUID, because only the original status update may be acknowledged.
             Some(OperationStatus { uuid: None, ..status })
         };
         if asked.is_empty() {
@@ -331,7 +335,7 @@ impl Snapshot {
         asked.iter().map(answer).collect()
     }
 
-    /// What can be said of an operation that is not known, given where it should be.
+    /// Returns the state to report for an unknown operation, based on the state of its agent.
     fn fate_of_operation(&self, agent: Option<&AgentId>) -> OperationState {
         let Some(id) = agent else { return OperationState::OperationUnknown };
         if self.recovered_agents.contains_key(id) {

@@ -1,5 +1,5 @@
-//! Operations that turn disks into others. A resource provider carries them out: how they end is known later, and what they
-//! turn into is offered then.
+//! Storage operations, which convert one kind of disk to another. A resource provider applies them
+//! asynchronously, and the converted resources are offered once the outcome is known.
 
 use mesos_allocation::Input as Allocate;
 use mesos_api::v1::offer::Operation;
@@ -15,15 +15,15 @@ use crate::operations::feedback::{Named, check_id};
 use crate::step::Step;
 use crate::validation;
 
-/// What an operation uses while it is carried out; nothing if it is none of these.
+/// Returns the resources that a storage operation uses while it is pending. Other operations use none.
 pub(crate) fn used_by(operation: &Operation) -> Resources {
     let source = consumed(operation).cloned();
-    // It was valid when it came in.
+    // The operation was validated when it was received.
     Resources::from_protos(source).unwrap_or_default()
 }
 
-/// Gives CREATE_DISK and DESTROY_DISK the names that they have in Mesos 1.5: those are known to all agents and resource
-/// providers.
+/// Converts CREATE_DISK and DESTROY_DISK to their Mesos 1.5 equivalents, which all agents and resource
+/// providers support.
 pub(crate) fn use_older_name(operation: &mut Operation) -> Result<(), String> {
     match operation.r#type() {
         Type::CreateDisk => {
@@ -62,7 +62,7 @@ pub(crate) fn use_older_name(operation: &mut Operation) -> Result<(), String> {
 }
 
 impl Cluster {
-    /// Begins an operation of an ACCEPT, or drops it.
+    /// Starts a storage operation of an ACCEPT call, or drops it if it is invalid.
     pub(crate) fn begin_storage(&mut self, rest: &mut Remaining, operation: Operation, cx: &mut Step<'_>) {
         let named = Named::of(&operation);
         if let Err(error) = self.try_begin_storage(rest, operation, cx) {
@@ -76,7 +76,7 @@ impl Cluster {
         operation: Operation,
         cx: &mut Step<'_>,
     ) -> Result<(), String> {
-        let agent = self.agent(&rest.agent).ok_or("the agent is gone")?;
+        let agent = self.agent(&rest.agent).ok_or("the agent has been removed")?;
         if !agent.capabilities.resource_provider {
             return Err(format!(
                 "Not supported on agent {} because it does not have RESOURCE_PROVIDER capability",
@@ -84,20 +84,21 @@ impl Cluster {
             ));
         }
         validation::operation::storage(&operation)?;
-        let framework = self.framework(&rest.framework).ok_or("the framework is gone")?;
+        let framework = self.framework(&rest.framework).ok_or("the framework has been removed")?;
         check_id(framework, agent, &operation)?;
         let used = used_by(&operation);
         if !rest.resources.contains(&used) {
             return Err(format!("{} does not contain {used}", rest.resources));
         }
         self.send_operation(Some(&rest.framework), &rest.agent, operation, cx)?;
-        // They stay allocated to the framework until the operation has ended.
+        // The resources stay allocated to the framework until the operation is terminal.
         self.use_resources(&rest.framework, &rest.agent, &used);
         rest.resources -= &used;
         Ok(())
     }
 
-    /// An operation has ended. Of what it has turned into, the agent's total may speak already.
+    /// Handles a terminal storage operation. `is_in_total` is whether the agent's total already includes the
+    /// converted resources.
     pub(crate) fn end_storage(
         &mut self,
         id: &AgentId,
@@ -118,7 +119,9 @@ impl Cluster {
         if status.state() == OperationState::OperationFinished && !is_in_total {
             match Resources::from_protos(status.converted_resources.clone()) {
                 Ok(converted) => conversion = self.convert_total(id, &used, converted, cx),
-                Err(error) => cx.warn(format!("ignoring what operation {} made: {error}", operation.uuid)),
+                Err(error) => {
+                    cx.warn(format!("ignoring converted resources of operation {}: {error}", operation.uuid))
+                }
             }
         }
         match (framework, conversion) {
@@ -133,7 +136,8 @@ impl Cluster {
                 });
                 self.recover_resources(&framework, id, converted, None, cx);
             }
-            // Nobody holds them any more, or a framework that the allocator does not know yet: it has to hear what there is.
+            // The resources have no owner, or one that the allocator does not know yet, so send the allocator
+            // the new total.
             (framework, Some(_)) => {
                 if let Some(agent) = self.agent(id) {
                     cx.allocate(Allocate::UpdateAgent {
@@ -151,7 +155,8 @@ impl Cluster {
         }
     }
 
-    /// Puts what an operation has made in the place of what it used; `None` if that is not there.
+    /// Replaces an operation's consumed resources with its converted resources in the agent's total. Returns
+    /// `None` if the conversion cannot be applied.
     fn convert_total(
         &mut self,
         id: &AgentId,
@@ -173,11 +178,11 @@ impl Cluster {
         match total {
             Ok(total) => self.set_total(id, total),
             Err(error) => {
-                cx.warn(format!("what an operation on agent {id} made does not fit: {error}"));
+                cx.warn(format!("failed to apply the result of an operation on agent {id}: {error}"));
                 return None;
             }
         }
-        // Providers may leave out to whom they are allocated.
+        // Resource providers may omit the allocation role.
         let role = used.iter().find_map(|resource| resource.allocation_role());
         if let Some(role) = role.filter(|_| converted.allocations().next().is_none()) {
             converted.allocate(role);
@@ -185,7 +190,7 @@ impl Cluster {
         Some(Conversion::new(used.clone(), converted))
     }
 
-    /// An operation goes with its agent or its framework. If it has not ended, what it uses is given back.
+    /// Recovers the resources of a non-terminal operation that is removed along with its agent or framework.
     pub(crate) fn release_storage(&mut self, id: &AgentId, operation: &v1::Operation, cx: &mut Step<'_>) {
         let Some(framework) = &operation.framework_id else { return };
         let used = used_by(&operation.info);

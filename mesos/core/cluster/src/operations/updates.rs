@@ -1,4 +1,4 @@
-//! What becomes of operations that agents apply themselves.
+//! Status updates for operations that agents apply themselves.
 
 use std::sync::Arc;
 
@@ -11,10 +11,10 @@ use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::step::Step;
 
-/// How many statuses of one operation are kept.
+/// The maximum number of statuses kept per operation.
 const STATUSES_MAX: usize = 16;
 
-/// Keeps a status, so that it is known when it is acknowledged.
+/// Records a status so that its acknowledgement can be matched.
 fn remember(statuses: &mut Vec<OperationStatus>, status: &OperationStatus) {
     if statuses.contains(status) {
         return;
@@ -40,8 +40,9 @@ impl Cluster {
         let known = self.agent_mut(&id).and_then(|agent| agent.operations.get_mut(uuid));
         let Some(operation) = known.map(Arc::make_mut) else {
             cx.warn(format!("ignoring status of unknown operation {} of agent {id}", message.operation_uuid));
-            // A master before us has asked about it, or an acknowledgement was lost: nobody else will send one. An agent
-            // that gives feedback has told us of all other operations before it tells their statuses.
+            // Either a previous master reconciled the operation or an acknowledgement was lost, so no one
+            // else will acknowledge it. An agent that supports feedback reports all other operations before
+            // sending their statuses.
             let gives_feedback = self.agent(&id).is_some_and(|it| it.capabilities.agent_operation_feedback);
             if let Some(status_uuid) =
                 message.status.uuid.filter(|_| gives_feedback || message.framework_id.is_none())
@@ -57,7 +58,8 @@ impl Cluster {
             && is_over(message.status.state())
             && message.status.state != operation.latest_status.state
         {
-            // We have asked about it when the agent had forgotten it already. The first end counts.
+            // The master reconciled the operation after the agent had forgotten it. The first terminal status
+            // wins.
             let first =
                 OperationStatus { uuid: message.status.uuid.take(), ..operation.latest_status.clone() };
             message.status = first;
@@ -70,14 +72,16 @@ impl Cluster {
             self.end_storage(&id, &ended, false, cx);
         }
         self.pass_on_operation_status(&id, uuid, &message.status, cx);
-        // Agents of 1.5 tell the end of operations on their own resources once, and wait for no answer.
+        // Mesos 1.5 agents send the terminal status of an operation on their own resources once and expect no
+        // acknowledgement.
         if message.status.uuid.is_none() && is_over(message.status.state()) {
             self.forget_operation(&id, uuid, cx);
         }
     }
 
-    /// Reservations and persistent volumes were counted when they were sent: nothing is left to do when they end. If
-    /// one failed, the agent says what it has ([`update_agent`](Self::update_agent)).
+    /// Stops tracking an operation. Reservations and persistent volumes were applied speculatively, so they
+    /// need no further accounting. If one failed, the agent reports its actual resources
+    /// ([`update_agent`](Self::update_agent)).
     pub(crate) fn forget_operation(&mut self, id: &AgentId, uuid: &Vec<u8>, cx: &mut Step<'_>) {
         let Some(agent) = self.agent_mut(id) else { return };
         let Some(operation) = agent.operations.remove(uuid) else { return };
@@ -98,7 +102,7 @@ impl Cluster {
         }
     }
 
-    /// The operations of an agent that goes.
+    /// Stops tracking the operations of an agent that is leaving the cluster.
     pub(crate) fn forget_agent_operations(&mut self, id: &AgentId, departure: Departure, cx: &mut Step<'_>) {
         let Some(agent) = self.agent(id) else { return };
         for (uuid, operation) in agent.operations.clone() {
@@ -107,7 +111,7 @@ impl Cluster {
         }
     }
 
-    /// The framework is gone, its operations on agents go on.
+    /// Orphans the operations of a removed framework, which keep running on their agents.
     pub(crate) fn forget_framework_operations(&mut self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework_mut(id) else { return };
         framework.operation_ids.clear();
@@ -117,20 +121,20 @@ impl Cluster {
                 continue;
             };
             self.release_storage(&agent, &operation, cx);
-            // Whatever it makes is nobody's.
+            // The converted resources will not be allocated to any framework.
             let orphan = v1::Operation { framework_id: None, ..(*operation).clone() };
             let latest = orphan.latest_status.clone();
             if let Some(entry) = self.agent_mut(&agent) {
                 entry.operations.insert(uuid.clone(), Arc::new(orphan));
             }
             if is_over(latest.state()) {
-                // It waited for the framework to acknowledge that.
+                // The operation was waiting for the framework's acknowledgement.
                 self.pass_on_operation_status(&agent, &uuid, &latest, cx);
             }
         }
     }
 
-    /// A framework is here that was not: the operations that agents have brought before it are its own again.
+    /// Attaches to a newly added framework the operations that agents reported before it was known.
     pub(crate) fn take_in_awaited_operations(&mut self, id: &FrameworkId) {
         for (uuid, agent) in self.awaited_operations.remove(id).unwrap_or_default() {
             let Some(operation) = self.agent(&agent).and_then(|agent| agent.operations.get(&uuid)).cloned()

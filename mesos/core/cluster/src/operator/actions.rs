@@ -1,4 +1,4 @@
-//! What operators ask for, and when they may.
+//! Authorization and dispatch of operator actions.
 
 use std::sync::Arc;
 
@@ -62,7 +62,7 @@ impl Cluster {
         }
     }
 
-    /// What comes before the authorization of an action, and what the authorizer is asked.
+    /// Validates an action and returns its authorization requests.
     fn questions_before(&self, action: &OperatorAction) -> Result<Vec<(Action, Object)>, OperatorError> {
         let invalid = OperatorError::Invalid;
         let about_machines = |action: Action, machines: &[MachineId]| {
@@ -95,7 +95,8 @@ impl Cluster {
             OperatorAction::UpdateWeights(infos) => self.check_weights(infos)?,
             OperatorAction::UpdateMaintenanceSchedule(schedule) => {
                 validation::maintenance::schedule(schedule, &self.state).map_err(invalid)?;
-                // Also those that leave the schedule; and where there are none somebody must be allowed to.
+                // Machines that leave the schedule are authorized too. Without any machines, the action
+                // itself still needs authorization.
                 let windows = self.state.schedules.iter().chain([schedule]).flat_map(|it| &it.windows);
                 let machines: Vec<_> =
                     windows.flat_map(|window| window.machine_ids.iter().cloned()).collect();
@@ -154,7 +155,7 @@ impl Cluster {
             }
             OperatorAction::StartMaintenance(machines) => self.start_maintenance(request, machines, cx),
             OperatorAction::StopMaintenance(machines) => self.stop_maintenance(request, machines, cx),
-            // These have a question of their own.
+            // These are authorized separately, as operator operations.
             OperatorAction::Reserve { .. }
             | OperatorAction::Unreserve { .. }
             | OperatorAction::CreateVolumes { .. }
@@ -173,7 +174,7 @@ impl Cluster {
         self.reply(request, result, cx);
     }
 
-    /// Marks an agent gone, for an operator who waits for that or has said so before.
+    /// Marks an agent gone. `request` is `None` if this completes a drain with `mark_gone` set.
     pub(crate) fn mark_gone(&mut self, request: Option<RequestId>, id: AgentId, cx: &mut Step<'_>) {
         if self.state.gone_agents.contains_key(&id) {
             self.reply_if_asked(request, Ok(()), cx);
@@ -208,7 +209,7 @@ impl Cluster {
     ) {
         match (request, result) {
             (Some(request), result) => self.reply(request, result, cx),
-            (None, Err(error)) => cx.warn(format!("a drained agent was not marked gone: {error}")),
+            (None, Err(error)) => cx.warn(format!("failed to mark drained agent gone: {error}")),
             (None, Ok(())) => {}
         }
     }
@@ -227,7 +228,7 @@ impl Cluster {
             return;
         }
         self.forget_deactivation(id);
-        // Mesos forgets this for agents that are not registered, until the next failover.
+        // Apache Mesos does not record this in memory for unregistered agents until the next failover.
         self.state.gone_agents.insert(id.clone(), when);
         self.state.recovered_agents.remove(id);
         if self.state.unreachable_agents.remove(id).is_some() {

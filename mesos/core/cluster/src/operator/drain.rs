@@ -1,6 +1,7 @@
-//! Agents on which operators let nothing new run, and those of them that are emptied.
+//! Agent deactivation and draining.
 //!
-//! It is the master that ends the tasks there, one by one: agents of Mesos 1.5 know nothing of being drained.
+//! The master kills the tasks of a draining agent individually, because Mesos 1.5 agents do not support
+//! draining.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,22 +21,22 @@ use crate::step::Step;
 use crate::support::id_map::IdSet;
 use crate::tasks::task::is_terminal;
 
-/// What an operator has said of an agent on which nothing new may run.
+/// The state of an agent that an operator has deactivated, so that no new tasks may run on it.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Deactivation {
-    /// How it is emptied, and how far that is; none if what runs there may go on.
+    /// The drain configuration and state, or `None` if existing tasks may keep running.
     pub drain: Option<DrainInfo>,
 }
 
 impl Deactivation {
-    /// How it is emptied, unless that is done or not wanted.
+    /// Returns the drain configuration if a drain is in progress.
     #[must_use]
     pub fn draining(&self) -> Option<DrainConfig> {
         self.drain.filter(|drain| drain.state() == DrainState::Draining).map(|drain| drain.config)
     }
 }
 
-/// A change of what operators say of an agent, that is being stored.
+/// A deactivation change that is being written to the registry.
 #[derive(Debug)]
 pub(crate) enum DeactivationWrite {
     Deactivate(Deactivation),
@@ -46,12 +47,12 @@ pub(crate) enum DeactivationWrite {
 #[derive(Debug, Default)]
 pub(crate) struct Draining {
     agents: BTreeSet<AgentId>,
-    /// Those that may have changed since they were looked at.
+    /// The draining agents that may have changed since they were last checked.
     changed: BTreeSet<AgentId>,
 }
 
 impl Draining {
-    /// Has an agent looked at if it is being drained: something about it changes.
+    /// Marks an agent as changed, if it is being drained.
     pub(crate) fn touch(&mut self, id: &AgentId) {
         if self.agents.contains(id) {
             self.changed.insert(id.clone());
@@ -60,7 +61,7 @@ impl Draining {
 }
 
 impl Agent {
-    /// How tasks here are ended, where that is up to an operator.
+    /// Returns the kill policy set by the drain in progress, if any.
     pub(crate) fn kill_policy(&self) -> Option<KillPolicy> {
         let config = self.deactivation?.draining()?;
         config.max_grace_period.map(|grace_period| KillPolicy { grace_period: Some(grace_period) })
@@ -71,13 +72,13 @@ impl Cluster {
     pub(crate) fn check_drain(config: &DrainConfig) -> Result<(), OperatorError> {
         match config.max_grace_period {
             Some(period) if period.nanoseconds < 0 => {
-                Err(OperatorError::Invalid("'drain_agent.max_grace_period' is negative".to_owned()))
+                Err(OperatorError::Invalid("'drain_agent.max_grace_period' must not be negative".to_owned()))
             }
             _ => Ok(()),
         }
     }
 
-    /// Keeps what is new from an agent; with `config` also ends what it runs.
+    /// Deactivates an agent, and also drains it if `config` is set.
     pub(crate) fn deactivate_agent(
         &mut self,
         request: RequestId,
@@ -119,20 +120,20 @@ impl Cluster {
         match change {
             DeactivationWrite::Deactivate(new) => {
                 let known = self.state.deactivated_agents.entry(id.clone()).or_default();
-                // One that is being drained goes on with that.
+                // A plain deactivation does not cancel a drain.
                 *known = if new.drain.is_some() { new } else { *known };
-                cx.info(format!("agent {id} is deactivated: {}", told(known)));
+                cx.info(format!("deactivated agent {id}: {}", told(known)));
             }
             DeactivationWrite::Reactivate => {
                 self.state.deactivated_agents.remove(id);
-                cx.info(format!("agent {id} is reactivated"));
+                cx.info(format!("reactivated agent {id}"));
             }
         }
         self.follow_deactivation(id, cx);
         self.reply(request, Ok(()), cx);
     }
 
-    /// Has an agent that is there do what operators say of it.
+    /// Applies the stored deactivation state to a registered agent.
     fn follow_deactivation(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let deactivation = self.state.deactivated_agents.get(id).copied();
         let Some(agent) = self.agent_mut(id) else { return };
@@ -140,7 +141,7 @@ impl Cluster {
         agent.deactivation = deactivation;
         match (was_active, agent.is_active()) {
             (true, false) => {
-                // First, so that nothing that is recovered below is offered again.
+                // Deactivate the agent first, so that the resources recovered below are not offered again.
                 cx.allocate(Allocate::DeactivateAgent(id.clone()));
                 self.rescind_agent_offers(id, cx);
                 self.rescind_agent_inverse_offers(id, cx);
@@ -153,7 +154,7 @@ impl Cluster {
         self.end_tasks(id, cx);
     }
 
-    /// Looks after an agent from here on if it is being drained.
+    /// Starts or stops tracking an agent, depending on whether it is being drained.
     pub(crate) fn expect_drain(&mut self, id: &AgentId) {
         let deactivation = self.state.deactivated_agents.get(id);
         if deactivation.is_some_and(|it| it.draining().is_some()) {
@@ -164,7 +165,7 @@ impl Cluster {
         }
     }
 
-    /// Tells an agent that is being drained to end its tasks.
+    /// Kills the tasks of an agent that is being drained.
     pub(crate) fn end_tasks(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
         if agent.deactivation.is_none_or(|it| it.draining().is_none()) {
@@ -175,7 +176,7 @@ impl Cluster {
                 if self.task(framework, task).is_none_or(|task| is_terminal(task.state())) {
                     continue;
                 }
-                // Remembered, so that one that is away hears of it when it is back.
+                // Record the kill so that it is resent when a disconnected agent reregisters.
                 if let Some(agent) = self.agent_mut(id) {
                     agent.killed_tasks.add(framework.clone(), IdSet::of(task.clone()));
                 }
@@ -188,7 +189,7 @@ impl Cluster {
         }
     }
 
-    /// Goes on with the agents that are being drained and have changed.
+    /// Advances the drains of the agents that have changed.
     pub(crate) fn drain_on(&mut self, cx: &mut Step<'_>) {
         while let Some(id) = self.draining.changed.pop_first() {
             self.drain_one(&id, cx);
@@ -198,7 +199,7 @@ impl Cluster {
     fn drain_one(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let Some(agent) = self.agent(id).filter(|agent| agent.is_connected()) else { return };
         let Some(config) = agent.deactivation.and_then(|it| it.draining()) else { return };
-        // A task counts until its framework knows of its end.
+        // A task counts until its terminal update is acknowledged.
         if !(agent.tasks.is_empty() && agent.accepting.is_empty() && agent.operations.is_empty()) {
             return;
         }
@@ -223,10 +224,10 @@ impl Cluster {
 
     pub(crate) fn drained(&mut self, id: &AgentId, result: Result<(), String>, cx: &mut Step<'_>) {
         if let Err(error) = result {
-            cx.warn(format!("failed to store that agent {id} is drained: {error}"));
+            cx.warn(format!("failed to mark agent {id} drained: {error}"));
             return;
         }
-        // An operator may have thought better of it.
+        // An operator may have reactivated the agent in the meantime.
         let Some(known) = self.state.deactivated_agents.get_mut(id) else { return };
         if let Some(drain) = known.drain.as_mut().filter(|drain| drain.state() == DrainState::Draining) {
             drain.state = DrainState::Drained as i32;
@@ -238,13 +239,13 @@ impl Cluster {
         }
     }
 
-    /// An agent will not come back.
+    /// Removes the deactivation state of an agent that has left permanently.
     pub(crate) fn forget_deactivation(&mut self, id: &AgentId) {
         self.state.deactivated_agents.remove(id);
         self.draining.agents.remove(id);
     }
 
-    /// Whether there is an agent that may run something, now or later.
+    /// Returns whether an agent is registered, recovered or unreachable.
     pub(crate) fn knows_agent(&self, id: &AgentId) -> bool {
         self.state.agents.contains_key(id)
             || self.state.recovered_agents.contains_key(id)
@@ -254,7 +255,7 @@ impl Cluster {
 
 fn told(deactivation: &Deactivation) -> &'static str {
     match deactivation.drain {
-        Some(_) => "its tasks are ended",
-        None => "its tasks go on",
+        Some(_) => "draining its tasks",
+        None => "its tasks keep running",
     }
 }

@@ -1,4 +1,4 @@
-//! Machines that are planned to go away, go, and come back.
+//! Maintenance schedules, and starting and stopping maintenance of machines.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -20,7 +20,7 @@ use crate::snapshot::MachineState;
 use crate::step::Step;
 use crate::validation;
 
-/// A change of maintenance that is being stored.
+/// A maintenance change that is being written to the registry.
 #[derive(Debug)]
 pub(crate) enum MaintenanceWrite {
     Schedule(Schedule),
@@ -29,14 +29,14 @@ pub(crate) enum MaintenanceWrite {
 }
 
 impl MachineState {
-    /// How the machine is: up unless something else is said.
+    /// Returns the machine's mode, which defaults to `UP`.
     #[must_use]
     pub fn mode(&self) -> Mode {
         self.info.mode.map_or(Mode::Up, |_| self.info.mode())
     }
 }
 
-/// Takes machines out of their windows, and windows without machines out of the schedule.
+/// Removes machines from their windows, and empty windows from the schedule.
 fn take_out(schedule: &mut Schedule, machines: &[MachineId]) {
     let machines: BTreeSet<Machine> = machines.iter().map(Machine::from).collect();
     for window in &mut schedule.windows {
@@ -74,7 +74,7 @@ impl Cluster {
     }
 
     pub(crate) fn update_schedule(&mut self, request: RequestId, schedule: Schedule, cx: &mut Step<'_>) {
-        // A machine may have gone down while the authorizer thought.
+        // A machine may have gone down during authorization.
         let (_, down) = self.coming_maintenance();
         self.store_schedule(request, schedule, &down, cx);
     }
@@ -107,7 +107,7 @@ impl Cluster {
         self.store_schedule(request, schedule, &down, cx);
     }
 
-    /// The schedule, and the machines that are down, once all is stored that is on its way to the registry.
+    /// Returns the schedule and the down machines as they will be after all pending registry writes.
     fn coming_maintenance(&self) -> (Schedule, BTreeSet<Machine>) {
         let mut down = validation::maintenance::down(&self.state);
         let windows = self.state.schedules.iter().flat_map(|schedule| &schedule.windows);
@@ -217,7 +217,8 @@ impl Cluster {
         self.state.schedules = vec![schedule];
     }
 
-    /// Agents of the machine are offered anew, with the new plan; frameworks there are asked to leave.
+    /// Sets a machine's mode and unavailability. Offers of its agents are rescinded so that new offers
+    /// include the schedule, and frameworks on them receive inverse offers.
     fn set_unavailability(
         &mut self,
         machine: &Machine,
@@ -236,7 +237,8 @@ impl Cluster {
         }
     }
 
-    /// The agents there shut down and are removed at once, should they not hear of it.
+    /// Shuts down the agents on these machines. They are also removed immediately, in case they do not
+    /// receive the message.
     fn machines_down(&mut self, machines: &[MachineId], cx: &mut Step<'_>) {
         const CAUSE: &str = "Operator initiated 'Machine DOWN'";
         for id in machines {

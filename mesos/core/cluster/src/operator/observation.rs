@@ -1,4 +1,4 @@
-//! What subscribers of the operator API are told.
+//! Events for subscribers of the operator API.
 
 use std::sync::Arc;
 
@@ -9,42 +9,41 @@ use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
 use crate::tasks::task::Task;
 
-/// A change that the operator event stream shows, with what is needed to decide
-/// who may see it.
+/// A change to publish on the operator event stream, with the data needed to authorize each subscriber.
 #[derive(Clone, Debug)]
 pub enum Observation {
-    /// A task was launched or came with its agent.
+    /// A task was launched, or reported by a reregistering agent.
     TaskAdded {
         /// The task.
         task: Arc<Task>,
-        /// Its framework.
+        /// The task's framework.
         framework: Arc<FrameworkInfo>,
     },
     /// A task's state, health or check result changed.
     TaskUpdated {
-        /// The task as it is now.
+        /// The task after the update.
         task: Arc<Task>,
-        /// Its framework.
+        /// The task's framework.
         framework: Arc<FrameworkInfo>,
-        /// The news.
+        /// The new status.
         status: Box<TaskStatus>,
-        /// The latest state, possibly newer than the status.
+        /// The latest state, which may be newer than the status.
         state: TaskState,
     },
-    /// A new agent.
+    /// An agent was added.
     AgentAdded(Arc<Agent>),
-    /// An agent left for good (not: unreachable or gone).
+    /// An agent was removed. Not emitted for agents marked unreachable or gone.
     AgentRemoved(AgentId),
     /// A framework subscribed for the first time.
     FrameworkAdded(Arc<Framework>),
-    /// A framework subscribed again.
+    /// A framework resubscribed.
     FrameworkUpdated(Arc<Framework>),
-    /// A framework is completed.
+    /// A framework was removed.
     FrameworkRemoved(Arc<FrameworkInfo>),
 }
 
 impl Observation {
-    /// The v1 event.
+    /// Converts to a v1 event.
     #[must_use]
     pub fn to_event(&self) -> Event {
         use event::Type;

@@ -19,10 +19,10 @@ use crate::pending::Write;
 use crate::step::Step;
 use crate::validation::quota;
 
-/// A change for roles that is being stored.
+/// A quota or weight change that is being written to the registry.
 #[derive(Debug)]
 pub(crate) enum RoleWrite {
-    /// With what comes back when it cannot be stored.
+    /// New quotas, with the old ones to restore if the write fails.
     Quotas {
         new: Vec<RoleQuota>,
         old: Vec<Option<RoleQuota>>,
@@ -49,7 +49,8 @@ impl Cluster {
         Ok(quotas.map_err(OperatorError::Invalid)?.iter().map(|quota| about_quota(&quota.info)).collect())
     }
 
-    /// Also where there is nothing to change somebody must be allowed to.
+    /// Validates new weights and returns their authorization requests. An empty update still needs
+    /// authorization.
     pub(crate) fn check_weights(&self, infos: &[WeightInfo]) -> Result<Questions, OperatorError> {
         let mut checked = infos.to_vec();
         quota::weights(&mut checked, self.options.roles.as_ref()).map_err(OperatorError::Invalid)?;
@@ -66,7 +67,7 @@ impl Cluster {
         force: bool,
         cx: &mut Step<'_>,
     ) {
-        // Another one may have come while the authorizer thought.
+        // Another quota may have been set during authorization.
         let checked = quota::set(&info, self.options.roles.as_ref(), &self.state);
         let quotas = vec![RoleQuota { info, limits: None }];
         let checked = checked.map_err(OperatorError::Invalid).and_then(|()| {
@@ -92,14 +93,14 @@ impl Cluster {
             Ok(quotas) => quotas,
             Err(error) => return self.reply(request, Err(OperatorError::Invalid(error)), cx),
         };
-        // Less than before is never too much, also where the whole still is.
+        // Reducing a guarantee is always allowed, even if the total still exceeds the cluster's capacity.
         if !force
             && quotas.iter().any(|quota| grows(quota, self.state.quotas.get(quota.role())))
             && let Some((wanted, found)) = quota::shortage(&quotas, &self.state)
         {
             let text = format!(
-                "All roles together would be guaranteed {wanted}, and the agents have {found}; 'force' sets such \
-                 quotas, too"
+                "The total quota guarantee ({wanted}) would exceed the cluster's capacity ({found}); use \
+                 'force' to override this check"
             );
             return self.reply(request, Err(OperatorError::Conflict(text)), cx);
         }
@@ -112,13 +113,14 @@ impl Cluster {
         if let Err(error) = bounds::guarantees(&guaranteed(&new), &guaranteed(others)) {
             return self.reply(request, Err(OperatorError::Invalid(error)), cx);
         }
-        // Before they are stored: what comes meanwhile is checked against them.
+        // Apply the quotas before the write completes, so that concurrent requests are validated against
+        // them.
         let old = new.iter().map(|quota| self.replace_quota(quota.role(), Some(quota.clone()))).collect();
         let operation = Operation::UpdateQuotas(new.clone());
         self.write(operation, Write::Role { request, change: RoleWrite::Quotas { new, old } }, cx);
     }
 
-    /// Returns the quota that the role had.
+    /// Replaces a role's quota and returns the previous one.
     fn replace_quota(&mut self, role: &str, quota: Option<RoleQuota>) -> Option<RoleQuota> {
         match quota.filter(|quota| !quota.is_none()) {
             Some(quota) => self.state.quotas.insert(role.to_owned(), quota),
@@ -185,7 +187,7 @@ impl Cluster {
     }
 
     fn quotas_stored(&mut self, new: &[RoleQuota], old: &[Option<RoleQuota>], cx: &mut Step<'_>) {
-        // Before the offers go back, which are the roles' then.
+        // Update the allocator before rescinding offers, so that the recovered resources go to these roles.
         for quota in new {
             let role = quota.role().to_owned();
             cx.allocate(match quota.is_none() {
@@ -201,13 +203,14 @@ impl Cluster {
         if !grown.is_empty() {
             self.make_room_for_quotas(&grown, cx);
         }
-        // Such a guarantee is also the most that the role itself gets. Last, since its offers count as room above.
+        // A guarantee without limits also caps the role's own allocation. Rescind its offers last, because
+        // they count toward the rescinded total above.
         for quota in new.iter().filter(|quota| quota.limits.is_none()) {
             self.rescind_by_role(|role| role == quota.role(), cx);
         }
     }
 
-    /// Rescinds what is offered in roles and in those below them: it may be more than they can have now.
+    /// Rescinds the offers to these roles and their descendants, which may exceed the new limits.
     fn rescind_in_roles(&mut self, named: &BTreeSet<&str>, cx: &mut Step<'_>) {
         if named.is_empty() {
             return;
@@ -237,9 +240,9 @@ impl Cluster {
         }
     }
 
-    /// Rescinds what is offered on one agent after the other, until that covers the guarantees and every
-    /// framework of the roles can have an agent. What seems to be free may be in an offer by the time the
-    /// allocator hears of the quotas.
+    /// Rescinds offers agent by agent until the rescinded resources cover the guarantees and there is an
+    /// agent for each framework in the roles. Resources that appear free do not count, because they may be
+    /// offered before the allocator receives the quotas.
     fn make_room_for_quotas(&mut self, quotas: &[&RoleQuota], cx: &mut Step<'_>) {
         let wanted = guaranteed(quotas.iter().copied());
         let members = quotas.iter().flat_map(|quota| {
@@ -271,7 +274,7 @@ impl Cluster {
 const CAPACITY: &str = "Heuristic capacity check for set quota request failed: Not enough available cluster capacity to \
     reasonably satisfy quota request; the force flag can be used to override this check";
 
-/// The same as the allocator has it.
+/// Converts a quota to the allocator's representation.
 pub(crate) fn for_allocator(quota: &RoleQuota) -> Quota {
     Quota { guarantee: quota.guarantee(), limits: quota.limits.clone() }
 }
@@ -280,14 +283,14 @@ fn guaranteed<'a>(quotas: impl IntoIterator<Item = &'a RoleQuota>) -> Quantities
     quotas.into_iter().fold(Quantities::new(), |sum, quota| sum + &quota.guarantee())
 }
 
-/// Whether a role is guaranteed more than before, or for the first time.
+/// Returns whether a role's guarantee is new or has increased.
 fn grows(new: &RoleQuota, old: Option<&RoleQuota>) -> bool {
-    // The first quota of Mesos' own makes room whatever it says.
+    // A role's first SET_QUOTA quota always rescinds offers, whatever its amounts.
     let is_first = old.is_none() && new.limits.is_none();
     is_first || !old.map(RoleQuota::guarantee).unwrap_or_default().contains(&new.guarantee())
 }
 
-/// Whether a role may have less of something than before.
+/// Returns whether any of a role's limits is new or has decreased.
 fn narrows(new: &RoleQuota, old: Option<&RoleQuota>) -> bool {
     let before = |name| old.and_then(|old| old.limits.as_ref()?.get(name));
     new.limits.iter().flatten().any(|(name, most)| before(name).is_none_or(|before| most < before))

@@ -17,7 +17,7 @@ use crate::pending::AllocatorAnswer;
 use crate::step::Step;
 use crate::validation::operation::Author;
 
-/// An operator's operation on what is free on an agent.
+/// An operator's operation on an agent's unallocated resources.
 #[derive(Debug)]
 pub(crate) struct OperatorOperation {
     request: RequestId,
@@ -47,7 +47,8 @@ fn operation_of(action: OperatorAction) -> Result<(AgentId, Operation), Operator
 }
 
 impl Cluster {
-    /// The first checks of one of the four operations; any other action is given back.
+    /// Runs the initial validation of one of the four resource operations. Any other action is returned as
+    /// the outer `Err`.
     pub(crate) fn operator_operation(
         &self,
         request: RequestId,
@@ -106,10 +107,10 @@ impl Cluster {
         self.allocator_answers.insert(token, AllocatorAnswer::OperatorOperation(operation));
     }
 
-    /// Rescinds offers until the operation fits into what is free.
+    /// Rescinds offers until enough resources are free for the operation.
     ///
-    /// What seems to be free may be in an offer by the time the allocator hears of it: enough is rescinded
-    /// to be sure.
+    /// Resources that appear free may be offered before the allocator receives the operation, so only
+    /// rescinded resources are counted.
     fn make_room(&mut self, operation: &OperatorOperation, cx: &mut Step<'_>) -> Result<(), String> {
         let conversions = conversions(&operation.operation).map_err(|error| error.to_string())?;
         let mut required: Resources = conversions.iter().map(|conversion| &conversion.consumed).sum();
@@ -121,11 +122,12 @@ impl Cluster {
             offered.unallocate();
             let left = &required - &offered;
             if left == required {
-                continue; // It would not help.
+                continue; // This offer has none of the required resources.
             }
             required = left;
             recovered += &offered;
-            // The filter keeps the allocator from offering the same again before it hears of us.
+            // The filter stops the allocator from reoffering these resources before it receives the
+            // operation.
             self.return_offer(number, Some(Filters::default()), true, cx);
             if recovered.apply(&operation.operation).is_ok() {
                 break;

@@ -1,4 +1,4 @@
-//! The entities in the words of the operator API.
+//! Conversion of entities to operator API messages.
 
 use mesos_api::v1::master::response;
 use mesos_api::v1::{Resource, TimeInfo};
@@ -8,7 +8,8 @@ use stout::Time;
 use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
 
-/// Resources as endpoints show them: both forms of reservations where the older one can say it.
+/// Converts resources to the endpoint format, which includes both reservation formats where the older one can
+/// represent them.
 fn shown(resources: &Resources) -> Vec<Resource> {
     let mut protos = resources.to_protos();
     format::endpoint_all(&mut protos);
@@ -19,13 +20,13 @@ fn time(time: Time) -> TimeInfo {
     TimeInfo { nanoseconds: time.as_nanos() }
 }
 
-/// A time that was set.
+/// Converts a time, treating the Unix epoch as unset.
 fn known(at: Time) -> Option<TimeInfo> {
     (at != Time::EPOCH).then(|| time(at))
 }
 
 impl Agent {
-    /// The agent in an answer to GET_AGENTS and in AGENT_ADDED.
+    /// Converts the agent for a GET_AGENTS response or an AGENT_ADDED event.
     #[must_use]
     pub fn to_response(&self) -> response::get_agents::Agent {
         let provider = |(info, _): &(std::sync::Arc<_>, _)| response::get_agents::agent::ResourceProvider {
@@ -50,7 +51,7 @@ impl Agent {
 }
 
 impl Framework {
-    /// The framework in an answer to GET_FRAMEWORKS and in FRAMEWORK_ADDED and FRAMEWORK_UPDATED.
+    /// Converts the framework for a GET_FRAMEWORKS response or a FRAMEWORK_ADDED or FRAMEWORK_UPDATED event.
     #[must_use]
     pub fn to_response(&self) -> response::get_frameworks::Framework {
         let offered = self.offered().sum::<Resources>();
@@ -69,7 +70,7 @@ impl Framework {
         }
     }
 
-    /// What is in use, over all agents.
+    /// Returns the resources in use, summed over all agents.
     #[must_use]
     pub fn allocated(&self) -> Resources {
         self.used().sum()

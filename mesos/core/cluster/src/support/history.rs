@@ -1,8 +1,8 @@
-//! A bounded memory of what is over.
+//! A bounded history of completed entities.
 
 use imbl::OrdMap;
 
-/// Keeps the newest entries, in the order in which they came, up to a bound.
+/// A map that keeps its newest entries in insertion order, up to a fixed capacity.
 ///
 /// A clone shares everything with the original.
 #[derive(Clone, Debug)]
@@ -14,14 +14,14 @@ pub struct History<K: Ord + Clone, V: Clone> {
 }
 
 impl<K: Ord + Clone, V: Clone> History<K, V> {
-    /// An empty history that keeps `capacity` entries.
+    /// Creates an empty history that keeps up to `capacity` entries.
     #[must_use]
     pub fn new(capacity: usize) -> Self {
         Self { by_age: OrdMap::new(), newest: OrdMap::new(), next: 0, capacity }
     }
 
-    /// Adds an entry, and forgets the oldest when there are too many. Entries of
-    /// one key stand side by side; [`get`](Self::get) finds the newest.
+    /// Adds an entry, evicting the oldest if the capacity is exceeded. A key may have several entries, of
+    /// which [`get`](Self::get) returns the newest.
     pub fn push(&mut self, key: K, value: V) {
         if self.capacity == 0 {
             return;
@@ -36,13 +36,13 @@ impl<K: Ord + Clone, V: Clone> History<K, V> {
         }
     }
 
-    /// Adds an entry in place of the one with this key, if there is one.
+    /// Adds an entry, replacing the newest entry with this key if there is one.
     pub fn replace(&mut self, key: K, value: V) {
         self.remove(&key);
         self.push(key, value);
     }
 
-    /// Takes the newest entry of a key out.
+    /// Removes and returns the newest entry with this key.
     pub fn remove(&mut self, key: &K) -> Option<V> {
         let age = *self.newest.get(key)?;
         self.forget(age)
@@ -56,36 +56,36 @@ impl<K: Ord + Clone, V: Clone> History<K, V> {
         Some(value)
     }
 
-    /// The newest entry of a key.
+    /// Returns the newest entry with this key.
     #[must_use]
     pub fn get(&self, key: &K) -> Option<&V> {
         let age = self.newest.get(key)?;
         self.by_age.get(age).map(|(_, value)| value)
     }
 
-    /// Whether there is an entry with this key.
+    /// Returns whether there is an entry with this key.
     #[must_use]
     pub fn contains(&self, key: &K) -> bool {
         self.newest.contains_key(key)
     }
 
-    /// All entries, oldest first.
+    /// Returns all entries, oldest first.
     pub fn iter(&self) -> impl Iterator<Item = (&K, &V)> {
         self.by_age.iter().map(|(_, (key, value))| (key, value))
     }
 
-    /// The values, oldest first.
+    /// Returns all values, oldest first.
     pub fn values(&self) -> impl Iterator<Item = &V> {
         self.by_age.iter().map(|(_, (_, value))| value)
     }
 
-    /// How many entries there are.
+    /// Returns the number of entries.
     #[must_use]
     pub fn len(&self) -> usize {
         self.by_age.len()
     }
 
-    /// Whether there are none.
+    /// Returns whether the history is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.by_age.is_empty()
@@ -97,7 +97,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn oldest_entries_are_forgotten_first() {
+    fn oldest_entries_are_evicted_first() {
         let mut history = History::new(2);
         for key in ["a", "b", "c"] {
             history.push(key, ());
@@ -107,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn one_key_may_have_several_entries_and_the_newest_is_found() {
+    fn get_returns_the_newest_entry_of_a_key() {
         let mut history = History::new(3);
         history.push("a", 1);
         history.push("a", 2);
@@ -118,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn forgetting_an_old_entry_keeps_a_newer_one_of_the_same_key() {
+    fn evicting_an_old_entry_keeps_a_newer_one_with_the_same_key() {
         let mut history = History::new(2);
         history.push("a", 1);
         history.push("a", 2);
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn without_capacity_nothing_is_kept() {
+    fn zero_capacity_keeps_nothing() {
         let mut history = History::new(0);
         history.push("a", 1);
         assert!(history.is_empty());

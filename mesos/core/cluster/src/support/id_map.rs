@@ -1,4 +1,4 @@
-//! Maps of ids: a few large ones, and very many small ones.
+//! Maps keyed by ID, optimized for a few large maps and very many small ones.
 
 use std::cmp::Ordering;
 use std::ops::{Bound, Index, RangeBounds};
@@ -8,20 +8,21 @@ use ecow::EcoVec;
 use equivalent::{Comparable, Equivalent};
 use imbl::OrdMap;
 
-/// Values by id. A clone shares all that does not change, and maps may share their ids.
+/// A map keyed by ID. Clones share unchanged data, and different maps can share their keys.
 ///
-/// Ids begin alike, with that of a master or the name of a service, and lie anywhere in memory. So the map keeps the
-/// length and the end of each beside it, and orders by these first: `…-S9` comes before `…-S10`, and a search reads hardly
-/// any id but the one that it finds.
+/// IDs tend to have a common prefix (a master ID or a service name) and are scattered across the heap. The
+/// map therefore stores each ID's length and suffix inline and orders by those first. As a result, `…-S9`
+/// sorts before `…-S10`, and a lookup rarely dereferences any ID other than the match.
 #[derive(Clone, Debug)]
 pub struct IdMap<K: Ord, V> {
-    /// The entries in order while there are few, as in most maps of an agent: a tree begins with room for sixteen.
+    /// The sorted entries of a small map, such as most of an agent's maps. This avoids a tree, which
+    /// allocates sixteen slots up front.
     few: EcoVec<(Key<Arc<K>>, V)>,
-    /// The entries once there were more. One of the two is always empty.
+    /// The entries once the map has outgrown `few`. One of the two is always empty.
     many: OrdMap<Key<Arc<K>>, V>,
 }
 
-/// Ids, kept as the keys of an [`IdMap`].
+/// A set of IDs, stored as the keys of an [`IdMap`].
 pub type IdSet<K> = IdMap<K, ()>;
 
 const FEW_MAX: usize = 16;
@@ -32,7 +33,7 @@ struct Key<K> {
     id: K,
 }
 
-/// A key that is looked for.
+/// A borrowed key for lookups.
 struct Wanted<'a, K>(Key<&'a K>);
 
 impl<K: AsRef<str>> Key<K> {
@@ -72,24 +73,24 @@ impl<K: Ord, V> Default for IdMap<K, V> {
 }
 
 impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
-    /// An empty one that is expected to get so many ids.
+    /// Creates an empty map with capacity for the expected number of IDs.
     pub(crate) fn with_capacity(ids: usize) -> Self {
         Self { few: EcoVec::with_capacity(ids.min(FEW_MAX)), many: OrdMap::new() }
     }
 
-    /// How many ids it has.
+    /// Returns the number of entries.
     #[must_use]
     pub fn len(&self) -> usize {
         self.few.len() + self.many.len()
     }
 
-    /// Whether it has none.
+    /// Returns whether the map is empty.
     #[must_use]
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The value of an id.
+    /// Returns the value for an ID.
     pub fn get(&self, id: &K) -> Option<&V> {
         let wanted = Wanted(Key::of(id));
         match self.among_few(&wanted) {
@@ -98,33 +99,33 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
         }
     }
 
-    /// Where an id is, or belongs.
+    /// Returns the index of an ID in `few`, or its insertion point.
     fn among_few(&self, wanted: &Wanted<'_, K>) -> Result<usize, usize> {
         self.few.binary_search_by(|(key, _)| wanted.compare(key).reverse())
     }
 
-    /// Whether it has the id.
+    /// Returns whether the map contains the ID.
     pub fn contains_key(&self, id: &K) -> bool {
         self.get(id).is_some()
     }
 
-    /// All ids with their values, in an order that depends on the ids alone.
+    /// Returns all entries, in an order that depends only on the IDs.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (&K, &V)> + Clone {
         let few = self.few.iter().map(|(key, value)| (&*key.id, value));
         few.chain(self.many.iter().map(|(key, value)| (&*key.id, value)))
     }
 
-    /// All ids, in that order.
+    /// Returns all IDs in iteration order.
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> + Clone {
         self.iter().map(|(id, _)| id)
     }
 
-    /// All values, in that order.
+    /// Returns all values in iteration order.
     pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> + Clone {
         self.iter().map(|(_, value)| value)
     }
 
-    /// What comes in that order from an id on, which need not be there.
+    /// Returns the entries in iteration order starting from an ID, which need not be in the map.
     pub(crate) fn iter_from(&self, from: Bound<K>) -> impl Iterator<Item = (&K, &V)> {
         let range = (from.map(Key::<Arc<K>>::shared), Bound::Unbounded);
         let before = self.few.partition_point(|(key, _)| !range.contains(key));
@@ -140,7 +141,7 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
         }
     }
 
-    /// Gives back the value that the id had.
+    /// Inserts a value and returns the previous one.
     pub(crate) fn insert(&mut self, id: impl Into<Arc<K>>, value: V) -> Option<V> {
         let key = Key::shared(id);
         if self.many.is_empty() {
@@ -156,7 +157,7 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
         self.many.insert(key, value)
     }
 
-    /// Adds to the value of an id, which mostly has none.
+    /// Adds to the value for an ID. Optimized for the case where there is no value yet.
     pub(crate) fn add(&mut self, id: impl Into<Arc<K>>, value: V)
     where
         V: std::ops::AddAssign,
@@ -180,13 +181,13 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
 }
 
 impl<K: AsRef<str> + Ord + Clone> IdSet<K> {
-    /// One with this id alone.
+    /// Creates a set containing only this ID.
     pub(crate) fn of(id: impl Into<Arc<K>>) -> Self {
         Self { few: EcoVec::from([(Key::shared(id), ())]), many: OrdMap::new() }
     }
 }
 
-/// The union.
+/// Set union.
 impl<K: AsRef<str> + Ord + Clone> std::ops::AddAssign for IdSet<K> {
     fn add_assign(&mut self, more: Self) {
         if self.is_empty() {
@@ -204,7 +205,7 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> Index<&K> for IdMap<K, V> {
 
     /// # Panics
     ///
-    /// The id is not there.
+    /// Panics if the ID is not in the map.
     fn index(&self, id: &K) -> &V {
         self.get(id).expect("the id is in the map")
     }
@@ -219,7 +220,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn counted_ids_come_by_their_numbers() {
+    fn sequential_ids_are_ordered_numerically() {
         let ids = ["", "a", "ab", "b", "of-a-master-S2", "of-a-master-S9", "of-a-master-S10"];
         let mut map = IdMap::<&str, i32>::default();
         ids.iter().rev().for_each(|id| map.add(*id, 1));
@@ -229,7 +230,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_holds_what_any_map_would(steps in prop::collection::vec(("[aä\\x00]{0,3}(same-end)?", any::<bool>()), 0..200)) {
+        fn behaves_like_a_btree_map(steps in prop::collection::vec(("[aä\\x00]{0,3}(same-end)?", any::<bool>()), 0..200)) {
             let (mut ours, mut plain) = (IdMap::<String, i32>::default(), BTreeMap::new());
             for (id, adds) in steps {
                 if adds {

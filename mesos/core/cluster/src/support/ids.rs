@@ -1,11 +1,11 @@
-//! Names and numbers that the model makes.
+//! ID generation.
 
 use mesos_api::v1::{AgentId, FrameworkId, OfferId};
 
 use crate::connection::Token;
 use crate::offers::offer::OfferNumber;
 
-/// Makes ids: counted ones with the master's id in front, and UUIDs from a seed.
+/// A generator of sequential IDs, prefixed with the master's ID, and of seeded random UUIDs.
 #[derive(Clone, Debug)]
 pub(crate) struct Ids {
     master: String,
@@ -29,7 +29,7 @@ impl Ids {
         AgentId { value: format!("{}-S{}", self.master, next(&mut self.agent)) }
     }
 
-    /// Offers and inverse offers are counted together: their ids never collide.
+    /// Returns the next offer ID. Offers and inverse offers share one counter, so their IDs never collide.
     pub(crate) fn offer(&mut self) -> (OfferNumber, OfferId) {
         let number = next(&mut self.offer);
         (
@@ -42,7 +42,7 @@ impl Ids {
         Token(next(&mut self.token))
     }
 
-    /// A random (version 4) UUID.
+    /// Returns a random (version 4) UUID.
     pub(crate) fn uuid(&mut self) -> Vec<u8> {
         let mut bits = u128::from(self.random()) << 64 | u128::from(self.random());
         bits = bits & !(0xf << 76) | 4 << 76;
@@ -50,7 +50,7 @@ impl Ids {
         bits.to_be_bytes().to_vec()
     }
 
-    /// SplitMix64.
+    /// Returns the next SplitMix64 value.
     fn random(&mut self) -> u64 {
         self.random = self.random.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut z = self.random;
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_are_those_of_mesos() {
+    fn ids_have_the_same_format_as_in_mesos() {
         let mut ids = Ids::new("m".into(), 0);
         assert_eq!(ids.framework().value, "m-0000");
         assert_eq!(ids.framework().value, "m-0001");
@@ -82,7 +82,7 @@ mod tests {
     }
 
     #[test]
-    fn uuids_are_of_version_4_and_follow_from_the_seed() {
+    fn uuids_are_version_4_and_determined_by_the_seed() {
         let uuid = Ids::new("m".into(), 7).uuid();
         assert_eq!(uuid.len(), 16);
         assert_eq!((uuid[6] >> 4, uuid[8] >> 6), (4, 2));

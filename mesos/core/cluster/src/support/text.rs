@@ -1,8 +1,8 @@
-//! Words that several messages share.
+//! Formatting helpers for messages.
 
 use std::fmt::Display;
 
-/// A set the way Mesos writes it: `{ a, b }`.
+/// Formats a set as Mesos does: `{ a, b }`.
 pub(crate) fn braces<T: Display>(items: impl IntoIterator<Item = T>) -> String {
     let mut text = String::from("{ ");
     for (index, item) in items.into_iter().enumerate() {
@@ -15,7 +15,7 @@ pub(crate) fn braces<T: Display>(items: impl IntoIterator<Item = T>) -> String {
     text
 }
 
-/// The principal in a log line.
+/// Formats an optional principal for a log line.
 pub(crate) fn principal(principal: Option<&str>) -> String {
     principal
         .map_or_else(|| "without a principal".to_owned(), |principal| format!("with principal '{principal}'"))
@@ -24,7 +24,7 @@ pub(crate) fn principal(principal: Option<&str>) -> String {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn sets_are_in_braces() {
+    fn sets_are_formatted_in_braces() {
         assert_eq!(super::braces(["a", "b"]), "{ a, b }");
     }
 }

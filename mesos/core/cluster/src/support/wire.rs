@@ -1,14 +1,14 @@
-//! Small habits of the v0 wire.
+//! Conventions of the v0 wire protocol.
 
-/// How libprocess writes a PID that is nobody's.
+/// The libprocess representation of an empty PID.
 pub(crate) const NO_PID: &str = "@0.0.0.0:0";
 
-/// A PID field as agents expect it: always set, also for a scheduler without PID.
+/// Returns the value for a PID field. Agents expect it to be set even for a scheduler without a PID.
 pub(crate) fn pid_or_none(pid: Option<&str>) -> String {
     pid.unwrap_or(NO_PID).to_owned()
 }
 
-/// Whether these bytes can be a UUID.
+/// Returns whether the bytes have the length of a UUID.
 pub(crate) fn is_uuid(bytes: &[u8]) -> bool {
     bytes.len() == 16
 }

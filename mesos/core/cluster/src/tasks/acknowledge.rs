@@ -1,4 +1,4 @@
-//! ACKNOWLEDGE.
+//! The ACKNOWLEDGE call.
 
 use mesos_api::internal::{StatusUpdate, StatusUpdateAcknowledgementMessage};
 use mesos_api::v1::scheduler::call::Acknowledge;
@@ -29,7 +29,7 @@ impl Cluster {
         let mut is_end = false;
         if let Some(task) = own {
             if task.status_update_state().is_none() {
-                // Meant for another master: the agent will send the update again.
+                // The acknowledgement was meant for another master. The agent will resend the update.
                 return false;
             }
             if task.last_sent(&uuid) {
@@ -37,7 +37,7 @@ impl Cluster {
                 is_end = task.end_was_reported();
             }
         }
-        // An agent that is away is told when it sends the update again.
+        // A disconnected agent gets its acknowledgement when it resends the update.
         let Some(to) = self.connected_agent(&agent_id) else { return false };
         if is_end {
             self.complete_task(id, &task_id, cx);
@@ -46,8 +46,9 @@ impl Cluster {
         true
     }
 
-    /// Answers an update that the scheduler has acknowledged before: the agent was away, or was killed,
-    /// when it was to be told. Says whether it was one.
+    /// Acknowledges an update that the scheduler has already acknowledged, and returns whether it was such an
+    /// update. This happens if the agent was disconnected or killed before it received the first
+    /// acknowledgement.
     pub(crate) fn acknowledge_again(
         &mut self,
         agent: &AgentId,
@@ -67,12 +68,13 @@ impl Cluster {
         if !known && !completed() {
             return false;
         }
-        // An agent that was unreachable before it was told has brought the completed task back.
+        // An agent that became unreachable before receiving the acknowledgement reports the completed task
+        // again.
         let is_back = |task: &Task| {
             task.agent_id() == agent && is_terminal(task.state()) && task.state() == update.status.state()
         };
         if known || self.task(framework, id).is_some_and(|task| is_back(task)) {
-            // The latest state may be a newer one than the update's.
+            // The latest state may be newer than the update's state.
             self.update_task(framework, id, update, cx);
             if is_terminal(update.status.state()) {
                 self.complete_task(framework, id, cx);

@@ -1,4 +1,4 @@
-//! Messages and the end of executors.
+//! Executor messages and exits.
 
 use mesos_api::internal::{ExecutorToFrameworkMessage, ExitedExecutorMessage};
 use mesos_api::v1::AgentId;
@@ -9,7 +9,7 @@ use crate::frameworks::event::SchedulerEvent;
 use crate::step::Step;
 
 impl Cluster {
-    /// The agent behind a connection, if it is the one that the message names.
+    /// Returns the agent on a connection, if it matches the agent ID in the message.
     pub(crate) fn sender(&self, from: ConnectionId, named: Option<&AgentId>) -> Option<AgentId> {
         let agent = self.agent_connections.get(&from)?;
         (Some(agent) == named).then(|| agent.clone())
@@ -33,7 +33,7 @@ impl Cluster {
         cx.tell(to, SchedulerEvent::Message(Box::new(message)));
     }
 
-    /// The executor's resources are free. What becomes of its tasks the agent says.
+    /// Frees the resources of an executor that exited. The agent reports the fate of its tasks separately.
     pub(crate) fn executor_exited(
         &mut self,
         from: ConnectionId,
@@ -43,7 +43,7 @@ impl Cluster {
         self.counters.messages_exited_executor += 1;
         let Some(agent) = self.sender(from, Some(&message.slave_id)) else { return };
         if !self.remove_executor(&message.framework_id, &agent, &message.executor_id, cx) {
-            return; // Ended before, or a command executor.
+            return; // Already removed, or a command executor.
         }
         let to = self.connected_framework(&message.framework_id);
         cx.tell(to, SchedulerEvent::ExecutorExited(Box::new(message)));

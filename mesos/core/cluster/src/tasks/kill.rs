@@ -1,4 +1,4 @@
-//! KILL.
+//! The KILL call.
 
 use mesos_api::internal::KillTaskMessage;
 use mesos_api::v1::scheduler::call::{Kill, reconcile};
@@ -19,7 +19,7 @@ impl Cluster {
             return;
         }
         let Some(task) = self.task(id, &kill.task_id) else {
-            // Tell the scheduler what we know instead.
+            // Reconcile the unknown task instead.
             let asked = reconcile::Task { task_id: kill.task_id.clone(), agent_id: kill.agent_id.clone() };
             self.reconcile(id, vec![asked], cx);
             return;
@@ -27,12 +27,13 @@ impl Cluster {
         let agent = task.agent_id().clone();
         if kill.agent_id.as_ref().is_some_and(|named| *named != agent) {
             cx.warn(format!(
-                "ignoring kill of task '{}' of framework {id}: it is on another agent",
+                "ignoring kill of task '{}' of framework {id}: the task is on a different agent",
                 kill.task_id
             ));
             return;
         }
-        // Remembered also while the agent seems to be there: we may be the last to know.
+        // Record the kill even if the agent appears connected, since a disconnection may not have been
+        // detected yet.
         if let Some(agent) = self.agent_mut(&agent) {
             agent.killed_tasks.add(id.clone(), IdSet::of(kill.task_id.clone()));
         }
@@ -46,11 +47,11 @@ impl Cluster {
         }
     }
 
-    /// Kills a task that waits for its authorization; says whether there was one.
+    /// Kills a task that is awaiting authorization. Returns whether there was such a task.
     fn kill_pending(&mut self, id: &FrameworkId, task: &TaskId, cx: &mut Step<'_>) -> bool {
         let Some(framework) = self.framework_mut(id) else { return false };
         let Some(pending) = framework.pending_tasks.remove(task) else { return false };
-        // One that names a wrong agent is taken off the right one's list when the authorizer answers.
+        // If the task names the wrong agent, it is removed from the right one when the authorizer responds.
         if let Some(agent) = self.agent_mut(&pending.agent_id) {
             take_entry(&mut agent.pending_tasks, id, task);
         }

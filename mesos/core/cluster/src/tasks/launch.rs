@@ -1,4 +1,4 @@
-//! Launching tasks and task groups out of accepted offers.
+//! Launching tasks and task groups from accepted offers.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ use crate::support::wire::pid_or_none;
 use crate::tasks::task::Task;
 use crate::validation;
 
-/// A task before its first news.
+/// Builds the `Task` message for a task that has no status updates yet.
 pub(crate) fn task_proto(task: &TaskInfo, framework: &FrameworkId) -> TaskProto {
     let user = |command: &Option<mesos_api::v1::CommandInfo>| {
         command.as_ref().and_then(|command| command.user.clone())
@@ -39,14 +39,14 @@ pub(crate) fn task_proto(task: &TaskInfo, framework: &FrameworkId) -> TaskProto 
     }
 }
 
-/// The user that a task would run as.
+/// Returns the user that a task would run as.
 fn user_of<'a>(task: &'a TaskInfo, default: &'a str) -> &'a str {
     let own = task.command.as_ref().and_then(|command| command.user.as_deref());
     let executor = task.executor.as_ref().and_then(|executor| executor.command.as_ref());
     own.or_else(|| executor.and_then(|command| command.user.as_deref())).unwrap_or(default)
 }
 
-/// The versions of resources that the master knows of an agent.
+/// Returns the agent's resource versions as known to the master.
 fn resource_versions(agent: &Agent) -> Vec<ResourceVersionUuid> {
     let of = |resource_provider_id, uuid: &Vec<u8>| ResourceVersionUuid {
         resource_provider_id,
@@ -58,7 +58,7 @@ fn resource_versions(agent: &Agent) -> Vec<ResourceVersionUuid> {
 }
 
 impl Cluster {
-    /// Launches one task of a LAUNCH; the others do not depend on it.
+    /// Launches one task of a LAUNCH operation, independently of the other tasks.
     pub(crate) fn launch(
         &mut self,
         rest: &mut Remaining,
@@ -70,7 +70,7 @@ impl Cluster {
         let pending = self.unlist_pending(&id, &rest.agent, &planned);
         let task = planned.info;
         if planned.listed && !pending {
-            return; // Killed meanwhile, and the scheduler knows.
+            return; // Killed during authorization. The scheduler has been notified.
         }
         let Some(framework) = self.framework(&id) else { return };
         if !allowed {
@@ -80,7 +80,7 @@ impl Cluster {
             return;
         }
         let Some(agent) = self.agent(&rest.agent) else { return };
-        // A shared resource may be used by more tasks than copies were offered.
+        // More tasks may use a shared resource than there are offered copies.
         let available = rest.resources.non_shared() + &rest.shared;
         let verdict = if planned.listed {
             validation::task::launch(&task, framework, agent, &available)
@@ -120,7 +120,7 @@ impl Cluster {
         let agent = self.agent(agent)?;
         let mut task = task.clone();
         if !agent.capabilities.reservation_refinement {
-            // No refined reservation can be on such an agent.
+            // This cannot fail, because such an agent has no refined reservations.
             let _ = format::downgrade_all(&mut task);
         }
         Some(RunTaskMessage {
@@ -132,7 +132,7 @@ impl Cluster {
         })
     }
 
-    /// Launches all tasks of a group, or none.
+    /// Launches a task group atomically.
     pub(crate) fn launch_group(
         &mut self,
         rest: &mut Remaining,
@@ -187,7 +187,7 @@ impl Cluster {
         tasks: &[PlannedTask],
         allowed: &[bool],
     ) -> Result<validation::group::Needs, (Reason, String)> {
-        let gone = || (Reason::TaskGroupInvalid, "The framework or the agent is gone".to_owned());
+        let gone = || (Reason::TaskGroupInvalid, "The framework or the agent has been removed".to_owned());
         let framework = self.framework(&rest.framework).ok_or_else(gone)?;
         let agent = self.agent(&rest.agent).ok_or_else(gone)?;
         if let Some((task, _)) = tasks.iter().zip(allowed).find(|(_, allowed)| !**allowed) {
@@ -224,7 +224,7 @@ impl Cluster {
         let mut executor = executor.clone();
         let mut task_group = TaskGroupInfo { tasks: tasks.iter().map(|task| (*task.info).clone()).collect() };
         if !agent.capabilities.reservation_refinement {
-            // No refined reservation can be on such an agent.
+            // This cannot fail, because such an agent has no refined reservations.
             let _ = format::downgrade_all(&mut executor);
             let _ = format::downgrade_all(&mut task_group);
         }
@@ -244,7 +244,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn user_of_the_task_counts_before_that_of_the_executor() {
+    fn task_user_takes_precedence_over_executor_user() {
         let as_user =
             |user: &str| Some(CommandInfo { user: Some(user.to_owned()), ..CommandInfo::default() });
         let mut task = TaskInfo::default();
@@ -258,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn task_begins_in_staging() {
+    fn task_starts_in_staging() {
         let task = TaskInfo { task_id: "t".into(), agent_id: "a".into(), ..TaskInfo::default() };
         let proto = task_proto(&task, &"f".into());
         assert_eq!(proto.state(), TaskState::TaskStaging);

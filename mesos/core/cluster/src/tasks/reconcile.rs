@@ -1,4 +1,4 @@
-//! RECONCILE: what the master knows of tasks.
+//! Task reconciliation (the RECONCILE call).
 
 use std::ops::Bound;
 use std::sync::Arc;
@@ -22,22 +22,22 @@ use crate::tasks::task::Task;
 
 const LATEST: &str = "Reconciliation: Latest task state";
 
-/// What is known of a task that a scheduler asks about. The first that fits.
+/// The master's knowledge of a task that is being reconciled. The first matching variant applies.
 #[derive(Debug)]
 enum Known<'a> {
-    /// It waits for its authorization.
+    /// The task is awaiting authorization.
     Pending(&'a TaskInfo),
-    /// It is on an agent.
+    /// The task is on an agent.
     Present(&'a Task),
-    /// Its agent is there and does not have it.
+    /// The agent is registered but does not have the task.
     Gone(&'a AgentId),
-    /// Agents have yet to come back: no answer now.
+    /// Recovered agents have yet to reregister, so no update is sent.
     Undecided,
-    /// Its agent is unreachable.
+    /// The agent is unreachable.
     Unreachable(&'a AgentId, Time),
-    /// Its agent was marked gone.
+    /// The agent was marked gone.
     GoneByOperator(&'a AgentId),
-    /// Neither it nor its agent is known.
+    /// Neither the task nor its agent is known.
     Unknown(Option<&'a AgentId>),
 }
 
@@ -69,14 +69,15 @@ fn known<'a>(
     }
 }
 
-/// So many tasks are answered at a time.
+/// The number of tasks reconciled per batch.
 const TASKS_AT_ONCE: usize = 1000;
 
-/// The wait before the next ones: others get their turn, and the scheduler reads.
+/// The delay between batches, which lets other inputs be processed and the scheduler catch up.
 const PAUSE: Duration = Duration::from_millis(10);
 
 impl Cluster {
-    /// Explicit reconciliation of the named tasks, or implicit of all when none is named.
+    /// Starts explicit reconciliation of the given tasks, or implicit reconciliation of all tasks if none are
+    /// given.
     pub(crate) fn reconcile(&mut self, id: &FrameworkId, asked: Vec<reconcile::Task>, cx: &mut Step<'_>) {
         self.counters.messages_reconcile_tasks += 1;
         let Some(framework) = self.state.frameworks.get(id).map(Arc::clone) else { return };
@@ -92,7 +93,7 @@ impl Cluster {
         self.reconcile_on(Reconciliation { framework: id.clone(), connection, left }, cx);
     }
 
-    /// Answers the next tasks, and comes back for the rest.
+    /// Reconciles the next batch of tasks and schedules the remainder.
     pub(crate) fn reconcile_on(&mut self, reconciliation: Reconciliation, cx: &mut Step<'_>) {
         let Reconciliation { framework: id, connection, left } = reconciliation;
         let Some(framework) = self.state.frameworks.get(&id).map(Arc::clone) else { return };
@@ -159,7 +160,7 @@ fn answer(framework: &Framework, task: &TaskId, known: Known<'_>, cx: &Step<'_>)
         Known::GoneByOperator(agent) => (Some(agent), TaskState::TaskGoneByOperator, "Task is gone", None),
         Known::Unknown(agent) => (agent, TaskState::TaskUnknown, "Task is unknown", None),
     };
-    // What is not partition-aware knows one word for all of these.
+    // Frameworks that are not partition-aware receive TASK_LOST for all of these states.
     let state = if framework.capabilities.partition_aware { state } else { TaskState::TaskLost };
     let mut update = Made {
         framework: &framework.id,

@@ -1,4 +1,4 @@
-//! A task as the master knows it.
+//! The master's record of a task.
 
 mod packed;
 
@@ -12,43 +12,43 @@ use stout::Time;
 use packed::Packed;
 pub(crate) use packed::{Reader, allocate, text};
 
-/// How many statuses of one task are kept. Mesos keeps the newest of each run of
-/// equal states, without a bound: a task that flaps would grow for ever.
+/// The maximum number of statuses kept per task. Apache Mesos keeps the newest of each run of equal states
+/// without a limit, so the history of a flapping task grows indefinitely.
 pub const STATUS_HISTORY_MAX: usize = 64;
 
-/// A task that was sent to an agent, until its last update is acknowledged, and
-/// in the history after that.
+/// A task that was sent to an agent. It is active until its terminal update is acknowledged, and then moves
+/// to the history.
 #[derive(Clone, Debug)]
 pub struct Task {
     form: Form,
-    /// What it uses.
+    /// The task's resources.
     pub resources: Resources,
-    /// What became of the update that the scheduler was sent last.
+    /// The delivery state of the last update sent to the scheduler.
     pub(crate) delivery: Delivery,
 }
 
-/// How all that is known of a task is kept.
+/// The in-memory representation of a task.
 #[derive(Clone, Debug)]
 enum Form {
-    /// As the wire has it.
+    /// A fully decoded protobuf message.
     Open(Box<v1::Task>),
-    /// As it came with its agent, until something about it changes.
+    /// The lazily decoded form reported by the agent, kept until the task is modified.
     Packed(Packed),
 }
 
-/// What is known of the update that a scheduler was sent last.
+/// The delivery state of the last update sent to a scheduler.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub(crate) enum Delivery {
-    /// Nothing was sent by this master.
+    /// This master has not sent an update.
     #[default]
     None,
-    /// It was sent at this time.
+    /// The update was sent at this time.
     Sent(Time),
-    /// The scheduler has acknowledged it.
+    /// The scheduler acknowledged the update.
     Acknowledged,
 }
 
-/// Whether a task never changes after this state.
+/// Returns whether a state is terminal, meaning that the task never leaves it.
 #[must_use]
 pub fn is_terminal(state: TaskState) -> bool {
     match state {
@@ -69,14 +69,14 @@ pub fn is_terminal(state: TaskState) -> bool {
     }
 }
 
-/// Whether a task in this state holds no resources.
+/// Returns whether a task in this state holds no resources.
 #[must_use]
 pub fn is_removable(state: TaskState) -> bool {
     is_terminal(state) || state == TaskState::TaskUnreachable
 }
 
 impl Task {
-    /// A task of which its scheduler was told nothing yet. `info.resources` are the same as `resources`.
+    /// Creates a task for which no update has been sent. `info.resources` must equal `resources`.
     pub(crate) fn new(info: v1::Task, resources: Resources) -> Self {
         Self { form: Form::Open(Box::new(info)), resources, delivery: Delivery::None }
     }
@@ -85,10 +85,10 @@ impl Task {
         Self { form: Form::Packed(packed), resources, delivery: Delivery::None }
     }
 
-    /// The wire form, statuses included. That of a task that came with its agent is made for the caller.
+    /// Returns the protobuf form, including statuses. A lazily decoded task is decoded on each call.
     ///
-    /// `state` is the latest state the agent knows; `status_update_state` and
-    /// `status_update_uuid` are those of the update that the scheduler saw last.
+    /// `state` is the latest state known to the agent. `status_update_state` and `status_update_uuid` belong
+    /// to the last update sent to the scheduler.
     #[must_use]
     pub fn info(&self) -> Cow<'_, v1::Task> {
         match &self.form {
@@ -97,18 +97,18 @@ impl Task {
         }
     }
 
-    /// The wire form, to be changed.
+    /// Returns the protobuf form for modification, decoding the task if necessary.
     pub(crate) fn info_mut(&mut self) -> &mut v1::Task {
         if let Form::Packed(packed) = &self.form {
             self.form = Form::Open(Box::new(packed.unpack(&self.resources)));
         }
         match &mut self.form {
             Form::Open(info) => info,
-            Form::Packed(_) => unreachable!("it was unpacked above"),
+            Form::Packed(_) => unreachable!("the task was decoded above"),
         }
     }
 
-    /// Its id, which no other task of its framework has.
+    /// Returns the task ID, which is unique within the framework.
     #[must_use]
     pub fn id(&self) -> &TaskId {
         match &self.form {
@@ -117,7 +117,7 @@ impl Task {
         }
     }
 
-    /// Its id, to be kept.
+    /// Returns a shared handle to the task ID.
     pub(crate) fn shared_id(&self) -> Arc<TaskId> {
         match &self.form {
             Form::Open(info) => Arc::new(info.task_id.clone()),
@@ -125,7 +125,7 @@ impl Task {
         }
     }
 
-    /// Whose it is and where, to be kept.
+    /// Returns shared handles to the framework ID and the agent ID.
     pub(crate) fn shared_place(&self) -> (Arc<FrameworkId>, Arc<AgentId>) {
         match &self.form {
             Form::Open(info) => (Arc::new(info.framework_id.clone()), Arc::new(info.agent_id.clone())),
@@ -133,7 +133,7 @@ impl Task {
         }
     }
 
-    /// Whose it is.
+    /// Returns the ID of the task's framework.
     #[must_use]
     pub fn framework_id(&self) -> &FrameworkId {
         match &self.form {
@@ -142,7 +142,7 @@ impl Task {
         }
     }
 
-    /// Where it is.
+    /// Returns the ID of the task's agent.
     #[must_use]
     pub fn agent_id(&self) -> &AgentId {
         match &self.form {
@@ -151,7 +151,7 @@ impl Task {
         }
     }
 
-    /// The executor that runs it, unless that is for this task alone.
+    /// Returns the ID of the task's executor, or `None` for a command task.
     #[must_use]
     pub fn executor_id(&self) -> Option<&ExecutorId> {
         match &self.form {
@@ -160,12 +160,12 @@ impl Task {
         }
     }
 
-    /// Whether `uuid` is of the update that the scheduler was sent last.
+    /// Returns whether `uuid` belongs to the last update sent to the scheduler.
     pub(crate) fn last_sent(&self, uuid: &[u8]) -> bool {
         self.info().status_update_uuid.as_deref() == Some(uuid)
     }
 
-    /// The latest state that the agent knows.
+    /// Returns the latest state known to the agent.
     #[must_use]
     pub fn state(&self) -> TaskState {
         match &self.form {
@@ -174,7 +174,7 @@ impl Task {
         }
     }
 
-    /// The state of the update that the scheduler saw last, if it saw one.
+    /// Returns the state of the last update sent to the scheduler, if any.
     pub(crate) fn status_update_state(&self) -> Option<TaskState> {
         match &self.form {
             Form::Open(info) => info.status_update_state.is_some().then(|| info.status_update_state()),
@@ -182,40 +182,39 @@ impl Task {
         }
     }
 
-    /// The state that the scheduler is to be told: that of the update it saw last.
+    /// Returns the state to report to the scheduler: that of the last update sent, or else the latest state.
     #[must_use]
     pub fn reported_state(&self) -> TaskState {
         self.status_update_state().unwrap_or_else(|| self.state())
     }
 
-    /// Whether the scheduler has been sent the end of the task, acknowledged or not: it is not told
-    /// another one when the agent goes.
+    /// Returns whether a terminal update was sent to the scheduler, acknowledged or not. If so, no second one
+    /// is sent when the agent is removed.
     #[must_use]
     pub fn end_was_reported(&self) -> bool {
         self.status_update_state().is_some_and(is_terminal)
     }
 
-    /// Whether the task's resources are in use.
+    /// Returns whether the task's resources are in use.
     #[must_use]
     pub fn holds_resources(&self) -> bool {
         !is_removable(self.state())
     }
 
-    /// The role that the resources are allocated to.
+    /// Returns the role that the resources are allocated to.
     #[must_use]
     pub fn role(&self) -> Option<&str> {
         self.resources.iter().next().and_then(|resource| resource.allocation_role())
     }
 
-    /// Notes a status: the newest of a run of equal states is kept, without the
-    /// scheduler's data.
+    /// Records a status without its `data` field. Only the newest of a run of equal states is kept.
     pub(crate) fn record(&mut self, mut status: TaskStatus) {
         status.data = None;
         let statuses = &mut self.info_mut().statuses;
         match statuses.last_mut() {
             Some(last) if last.state == status.state => *last = status,
             _ => {
-                // The first one says when the task was launched: it stays.
+                // Keep the first status, which records the launch time.
                 if statuses.len() >= STATUS_HISTORY_MAX {
                     statuses.remove(1);
                 }
@@ -266,13 +265,13 @@ mod tests {
     }
 
     #[test]
-    fn unreachable_tasks_hold_no_resources_but_are_not_over() {
+    fn unreachable_state_is_removable_but_not_terminal() {
         assert!(is_removable(TaskState::TaskUnreachable));
         assert!(!is_terminal(TaskState::TaskUnreachable));
     }
 
     #[test]
-    fn scheduler_is_told_the_update_it_saw_last() {
+    fn reported_state_is_that_of_the_last_update_sent() {
         let mut task = task();
         task.info_mut().set_state(TaskState::TaskFinished);
         assert_eq!(task.reported_state(), TaskState::TaskFinished);

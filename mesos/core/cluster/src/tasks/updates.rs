@@ -1,4 +1,4 @@
-//! The news of tasks, from agents and from ourselves.
+//! Task status updates from agents and from the master.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,7 +16,7 @@ use crate::step::Step;
 use crate::support::wire::is_uuid;
 use crate::tasks::task::{Delivery, is_removable, is_terminal};
 
-/// An update that comes again sooner than this is not one that its agent retries: agents wait ten seconds.
+/// A duplicate update within this window is not a retry, because agents wait ten seconds before retrying.
 const RESEND_WINDOW: Duration = Duration::from_secs(8);
 
 impl Cluster {
@@ -43,18 +43,25 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) -> Result<(), String> {
         let StatusUpdateMessage { mut update, pid } = message;
-        let what = || format!("status update of task '{}'", update.status.task_id);
+        let what = || format!("status update for task '{}'", update.status.task_id);
         let Some(agent) = self.sender(from, update.slave_id.as_ref()) else {
-            return Err(format!("ignoring {} from {from}: it is not its agent", what()));
+            return Err(format!(
+                "ignoring {} from {from}: the sender is not the agent named in the update",
+                what()
+            ));
         };
         let Some(uuid) = update.uuid.clone().filter(|uuid| is_uuid(uuid)) else {
-            return Err(format!("ignoring {} from agent {agent}: it has no valid uuid", what()));
+            return Err(format!("ignoring {} from agent {agent}: UUID is missing or invalid", what()));
         };
         let latest = update.latest_state.is_some().then(|| update.latest_state());
         for state in [Some(update.status.state()), latest].into_iter().flatten() {
-            // These are the master's words.
+            // Only the master may use these states.
             if matches!(state, TaskState::TaskUnknown | TaskState::TaskUnreachable) {
-                return Err(format!("ignoring {} from agent {agent}: {}", what(), state.as_str_name()));
+                return Err(format!(
+                    "ignoring {} from agent {agent}: invalid state {}",
+                    what(),
+                    state.as_str_name()
+                ));
             }
         }
         if self.acknowledge_again(&agent, &update, &uuid, cx) {
@@ -79,15 +86,17 @@ impl Cluster {
         }
         match (reached, own) {
             (Some(_), true) => Ok(()),
-            (None, _) => {
-                Err(format!("status update of task '{task}' for framework {framework}, which is away"))
+            (None, _) => Err(format!(
+                "cannot forward status update for task '{task}': framework {framework} is not connected"
+            )),
+            (Some(_), false) => {
+                Err(format!("received status update for unknown task '{task}' from agent {agent}"))
             }
-            (Some(_), false) => Err(format!("status update of unknown task '{task}' from agent {agent}")),
         }
     }
 
-    /// Whether the scheduler was sent this update over its present connection, so shortly before that
-    /// this is no retry: an agent sends what is in flight each time that it hears of its framework.
+    /// Returns whether this update was sent on the scheduler's current connection too recently to be a retry.
+    /// An agent resends its in-flight updates whenever it receives a framework update.
     fn sent_just_now(&self, update: &StatusUpdate, uuid: &[u8], cx: &Step<'_>) -> bool {
         let Some(framework) = self.framework(&update.framework_id) else { return false };
         let Some(task) = framework.task(&update.status.task_id) else { return false };
@@ -95,7 +104,7 @@ impl Cluster {
         task.last_sent(uuid) && at > framework.reregistered_time && cx.now - at < RESEND_WINDOW
     }
 
-    /// What the scheduler is about to see.
+    /// Records the update that is about to be sent to the scheduler.
     fn note_reported(&mut self, framework: &FrameworkId, task: &TaskId, update: &StatusUpdate, now: Time) {
         if let Some(task) = self.task_mut(framework, task)
             && update.uuid.is_some()
@@ -107,7 +116,7 @@ impl Cluster {
         }
     }
 
-    /// Sends an update that the master made to the framework's scheduler, if it is connected.
+    /// Sends a master-generated update to the framework's scheduler, if it is connected.
     pub(crate) fn forward(
         &self,
         framework: &FrameworkId,
@@ -119,7 +128,8 @@ impl Cluster {
         cx.tell(self.connected_framework(framework), event);
     }
 
-    /// Applies an update to the task: the latest state decides about resources, the status is noted.
+    /// Applies an update to a task. The latest state determines whether its resources are freed, and the
+    /// status is recorded.
     pub(crate) fn update_task(
         &mut self,
         framework: &FrameworkId,
@@ -145,7 +155,8 @@ impl Cluster {
             self.observe_task(framework, id, update, after, cx);
         }
         if !is_removable(before) && is_removable(after) {
-            // A short task ends while an earlier update is unacknowledged: only `latest_state` is terminal then.
+            // A short task can finish while an earlier update is unacknowledged, in which case only
+            // `latest_state` is terminal.
             self.counters.ended_in(after);
             if status.reason.is_some() && status.state() == after {
                 self.counters.ended(status.state(), status.source(), status.reason());

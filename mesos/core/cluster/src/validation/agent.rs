@@ -1,4 +1,4 @@
-//! What agents say when they register.
+//! Validation of agent registration and reregistration messages.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -12,7 +12,7 @@ use super::{Verdict, executor, id, within};
 use crate::support::wire::is_uuid;
 use crate::tasks::task::Task;
 
-/// The oldest agents that may register.
+/// The minimum agent version that may register.
 const VERSION_MIN: Version = Version::new(1, 0, 0);
 
 fn resources(protos: &[Resource]) -> Verdict {
@@ -28,16 +28,16 @@ fn info(info: &AgentInfo) -> Verdict {
 
 fn resource_version(uuid: Option<&mesos_api::v1::Uuid>) -> Verdict {
     match uuid {
-        Some(uuid) if !is_uuid(&uuid.value) => Err("'resource_version_uuid' is no UUID".to_owned()),
+        Some(uuid) if !is_uuid(&uuid.value) => Err("'resource_version_uuid' is not a valid UUID".to_owned()),
         _ => Ok(()),
     }
 }
 
-/// Checks a registration.
+/// Validates a registration.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn register(message: &RegisterSlaveMessage) -> Verdict {
     info(&message.slave)?;
     if !message.checkpointed_resources.is_empty() && !message.slave.checkpoint() {
@@ -47,10 +47,10 @@ pub fn register(message: &RegisterSlaveMessage) -> Verdict {
     resource_version(message.resource_version_uuid.as_ref())
 }
 
-/// The frameworks of a re-registration by their ids.
+/// The frameworks of a reregistration, by ID.
 type Frameworks<'a> = BTreeMap<&'a FrameworkId, &'a FrameworkInfo>;
 
-/// Checks that each framework of a re-registration has an id of its own.
+/// Checks that each framework in a reregistration has a unique ID.
 pub(crate) fn frameworks(infos: &[Arc<FrameworkInfo>]) -> Result<Frameworks<'_>, String> {
     let mut frameworks = Frameworks::new();
     for info in infos {
@@ -64,11 +64,11 @@ pub(crate) fn frameworks(infos: &[Arc<FrameworkInfo>]) -> Result<Frameworks<'_>,
     Ok(frameworks)
 }
 
-/// Checks a re-registration but for its tasks: everything in it must belong together.
+/// Validates a reregistration and its internal consistency, except for its tasks.
 pub(crate) fn reregister(message: &ReregisterSlaveMessage, frameworks: &Frameworks<'_>) -> Verdict {
     info(&message.slave)?;
     if message.slave.id.is_none() {
-        return Err("The agent has no id".to_owned());
+        return Err("Agent ID is missing".to_owned());
     }
     resources(&message.checkpointed_resources)?;
     resource_version(message.resource_version_uuid.as_ref())?;
@@ -87,7 +87,7 @@ pub(crate) fn reregister(message: &ReregisterSlaveMessage, frameworks: &Framewor
     Ok(())
 }
 
-/// Checks that the tasks of a re-registration belong to what else it says.
+/// Checks that the tasks of a reregistration are consistent with the rest of the message.
 pub(crate) fn tasks(
     message: &ReregisterSlaveMessage,
     frameworks: &Frameworks<'_>,
@@ -105,7 +105,7 @@ pub(crate) fn tasks(
         if !frameworks.contains_key(task.framework_id()) {
             return Err(format!("Task has an invalid FrameworkID '{}'", task.framework_id()));
         }
-        // The agent leaves out the ids of command executors.
+        // The agent omits the IDs of command executors.
         if let Some(executor) = task.executor_id()
             && task.state() == TaskState::TaskRunning
             && !executors.contains(&(framework, executor))
@@ -119,11 +119,11 @@ pub(crate) fn tasks(
     Ok(())
 }
 
-/// Checks an agent's version.
+/// Validates an agent's version.
 ///
 /// # Errors
 ///
-/// Names the version if it is none or too old.
+/// Fails if the version is malformed or too old.
 pub fn version(version: &str) -> Verdict {
     let parsed: Version =
         version.parse().map_err(|error| format!("failed to parse version '{version}': {error}"))?;

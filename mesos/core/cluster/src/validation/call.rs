@@ -1,4 +1,4 @@
-//! The syntax of scheduler calls, before anything is looked up.
+//! Stateless validation of scheduler calls.
 
 use mesos_api::v1::scheduler::Call;
 use mesos_api::v1::scheduler::call::Type;
@@ -6,11 +6,11 @@ use mesos_api::v1::scheduler::call::Type;
 use super::Verdict;
 use crate::support::wire::is_uuid;
 
-/// Checks that a call has what its type asks for. `principal` is who sent it.
+/// Checks that a call has the fields that its type requires. `principal` is the authenticated sender.
 ///
 /// # Errors
 ///
-/// Names what is missing or at odds.
+/// Returns a description of the missing or inconsistent field.
 pub fn call(call: &Call, principal: Option<&str>) -> Verdict {
     if call.r#type.is_none() {
         return Err("Expecting 'type' to be present".to_owned());
@@ -95,7 +95,7 @@ mod tests {
     }
 
     #[test]
-    fn content_that_the_type_asks_for_must_be_there() {
+    fn call_requires_the_field_for_its_type() {
         for r#type in [Type::Teardown, Type::Revive, Type::Suppress, Type::Unknown] {
             assert_eq!(super::call(&of(r#type), None), Ok(()));
         }

@@ -1,14 +1,14 @@
-//! Checks and health checks of tasks.
+//! Validation of task checks and health checks.
 
 use mesos_api::v1::{CheckInfo, CommandInfo, HealthCheck, check_info, health_check};
 
 use super::{Verdict, command};
 
-/// Checks a check.
+/// Validates a `CheckInfo`.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn check(check: &CheckInfo) -> Verdict {
     use check_info::Type;
     if check.r#type.is_none() {
@@ -40,11 +40,11 @@ pub fn check(check: &CheckInfo) -> Verdict {
     ])
 }
 
-/// Checks a health check.
+/// Validates a `HealthCheck`.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn health_check(check: &HealthCheck) -> Verdict {
     use health_check::Type;
     if check.r#type.is_none() {
@@ -80,7 +80,7 @@ pub fn health_check(check: &HealthCheck) -> Verdict {
     ])
 }
 
-/// Says of which type an older scheduler's health check is, where that is clear.
+/// Infers the type of a health check from an older scheduler that omits it, if the type is unambiguous.
 pub fn infer_health_check_type(check: &mut HealthCheck) {
     if check.r#type.is_none() {
         let r#type = match (check.command.is_some(), check.http.is_some()) {
@@ -111,7 +111,7 @@ fn path(path: Option<&str>, what: &str) -> Verdict {
 
 fn times<const N: usize>(times: [(&str, Option<f64>); N]) -> Verdict {
     for (name, seconds) in times {
-        // Also refuses what is not a number, which 1.5 lets through.
+        // Also reject NaN, which Mesos 1.5 accepts.
         if seconds.is_some_and(|seconds| seconds.is_nan() || seconds < 0.0) {
             return Err(format!("Expecting '{name}' to be non-negative"));
         }
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_for_checks() {
+    fn checks_are_validated() {
         use check_info::{Command, Http, Tcp, Type};
         let of = |r#type: Type| CheckInfo { r#type: Some(r#type as i32), ..CheckInfo::default() };
         expect(check(&CheckInfo::default()), Some("must specify 'type'"));
@@ -159,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_for_health_checks() {
+    fn health_checks_are_validated() {
         use health_check::{HttpCheckInfo, Type};
         let of = |r#type: Type| HealthCheck { r#type: Some(r#type as i32), ..HealthCheck::default() };
         expect(health_check(&HealthCheck::default()), Some("must specify 'type'"));
@@ -185,7 +185,7 @@ mod tests {
     }
 
     #[test]
-    fn type_of_an_old_health_check_follows_from_its_content() {
+    fn missing_health_check_type_is_inferred() {
         let mut check = HealthCheck { command: Some(shell(Some("true"))), ..HealthCheck::default() };
         infer_health_check_type(&mut check);
         assert_eq!(check.r#type(), health_check::Type::Command);

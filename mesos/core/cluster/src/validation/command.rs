@@ -1,4 +1,4 @@
-//! Commands and their environment.
+//! Validation of commands, environments and secrets.
 
 use mesos_api::v1::environment::Variable;
 use mesos_api::v1::environment::variable::Type as VariableType;
@@ -7,20 +7,20 @@ use mesos_api::v1::{CommandInfo, Environment, Secret};
 
 use super::Verdict;
 
-/// Checks a command: its environment.
+/// Validates a command's environment.
 ///
 /// # Errors
 ///
-/// Names the variable that is wrong.
+/// Returns an error that names the invalid variable.
 pub fn command(command: &CommandInfo) -> Verdict {
     command.environment.as_ref().map_or(Ok(()), environment)
 }
 
-/// Checks an environment.
+/// Validates an environment.
 ///
 /// # Errors
 ///
-/// Names the variable that is wrong.
+/// Returns an error that names the invalid variable.
 pub fn environment(environment: &Environment) -> Verdict {
     environment.variables.iter().try_for_each(variable)
 }
@@ -61,11 +61,11 @@ fn variable(variable: &Variable) -> Verdict {
     }
 }
 
-/// Checks a secret.
+/// Validates a secret.
 ///
 /// # Errors
 ///
-/// Names what is missing or too much.
+/// Returns an error that names the missing or unexpected field.
 pub fn secret(secret: &Secret) -> Verdict {
     match (secret.r#type(), &secret.reference, &secret.value) {
         (SecretType::Reference, None, _) => {
@@ -111,7 +111,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_for_variables() {
+    fn environment_variables_are_validated() {
         let plain = Variable { name: "A".into(), value: Some("1".into()), ..Variable::default() };
         check(plain.clone(), None);
         check(Variable { value: None, ..plain.clone() }, Some("must have a value set"));
@@ -132,7 +132,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_for_secrets() {
+    fn secrets_are_validated() {
         let reference = Secret {
             r#type: Some(SecretType::Reference as i32),
             reference: Some(secret::Reference { name: "n".into(), key: None }),

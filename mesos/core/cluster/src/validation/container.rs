@@ -1,15 +1,15 @@
-//! Containers: their volumes.
+//! Validation of containers and their volumes.
 
 use mesos_api::v1::volume::source::Type as SourceType;
 use mesos_api::v1::{ContainerInfo, Volume};
 
 use super::Verdict;
 
-/// Checks a container.
+/// Validates a container's volumes.
 ///
 /// # Errors
 ///
-/// Says which rule a volume breaks.
+/// Returns a description of the violated rule.
 pub fn container(container: &ContainerInfo) -> Verdict {
     container
         .volumes
@@ -17,11 +17,11 @@ pub fn container(container: &ContainerInfo) -> Verdict {
         .try_for_each(|entry| volume(entry).map_err(|error| format!("Invalid volume: {error}")))
 }
 
-/// Checks a volume of a container.
+/// Validates a container volume.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn volume(volume: &Volume) -> Verdict {
     let origins = [volume.host_path.is_some(), volume.image.is_some(), volume.source.is_some()];
     if origins.iter().filter(|set| **set).count() != 1 {
@@ -54,7 +54,7 @@ mod tests {
     }
 
     #[test]
-    fn source_has_what_its_type_asks_for() {
+    fn source_requires_the_field_for_its_type() {
         let of = |source: Source| Volume { source: Some(source), ..Volume::default() };
         let fine = Source {
             r#type: Some(SourceType::SandboxPath as i32),
@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[test]
-    fn container_names_the_volume_rule() {
+    fn container_error_identifies_an_invalid_volume() {
         let container = ContainerInfo { volumes: vec![Volume::default()], ..ContainerInfo::default() };
         assert!(super::container(&container).unwrap_err().starts_with("Invalid volume: "));
     }

@@ -1,4 +1,4 @@
-//! Executors.
+//! Validation of executors.
 
 use mesos_api::v1::executor_info::Type;
 use mesos_api::v1::{ExecutorInfo, container_info};
@@ -8,11 +8,11 @@ use super::{Verdict, command, container, id, resource, within};
 use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
 
-/// Checks what can be checked of an executor alone.
+/// Validates an executor on its own, without its framework or agent.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn executor(executor: &ExecutorInfo) -> Verdict {
     r#type(executor)?;
     id::id(&executor.executor_id.value)?;
@@ -53,11 +53,11 @@ fn r#type(executor: &ExecutorInfo) -> Verdict {
     }
 }
 
-/// Checks an executor that is to run for a framework on an agent, and returns its resources.
+/// Validates an executor to be launched for a framework on an agent, and returns its resources.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn for_launch(
     executor: &ExecutorInfo,
     framework: &Framework,
@@ -96,7 +96,7 @@ pub fn for_launch(
     Ok(resources)
 }
 
-/// Whether two descriptions are of the same executor; the order of resources does not matter.
+/// Returns whether two `ExecutorInfo`s are equal, ignoring the order of resources.
 #[must_use]
 pub fn same(a: &ExecutorInfo, b: &ExecutorInfo, resources_of_b: &Resources) -> bool {
     let without_resources = |info: &ExecutorInfo| ExecutorInfo { resources: Vec::new(), ..info.clone() };
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_for_types() {
+    fn executor_type_constrains_command_and_container() {
         let container = |r#type: container_info::Type, image: bool| ContainerInfo {
             r#type: r#type as i32,
             mesos: image.then(|| container_info::MesosInfo { image: Some(Image::default()) }),
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn ids_and_times_are_checked() {
+    fn executor_id_and_grace_period_are_validated() {
         assert!(executor(&ExecutorInfo { executor_id: "".into(), ..of(Type::Custom) }).is_err());
         let period = Some(DurationInfo { nanoseconds: -1 });
         assert!(executor(&ExecutorInfo { shutdown_grace_period: period, ..of(Type::Custom) }).is_err());

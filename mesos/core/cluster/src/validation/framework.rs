@@ -1,4 +1,4 @@
-//! What a framework says about itself.
+//! Validation of `FrameworkInfo`.
 
 use std::collections::BTreeSet;
 
@@ -10,18 +10,18 @@ use super::{Verdict, id, within};
 use crate::capabilities::FrameworkCapabilities;
 use crate::support::text::braces;
 
-/// The longest time that Mesos can count, in seconds: 2^63 - 1 nanoseconds.
+/// The longest duration that Mesos can represent (2^63 - 1 nanoseconds), in seconds.
 const DURATION_SECONDS_MAX: f64 = i64::MAX as f64 / 1e9;
-/// So many levels may a role of a framework have.
+/// The maximum depth of a framework's role.
 const LEVELS_MAX: usize = 32;
-/// So many roles may a framework have, with those above them.
+/// The maximum number of roles per framework, including their ancestors.
 const ROLES_MAX: usize = 20_000;
 
-/// Checks a framework's information: its id, if it has one, and its roles.
+/// Validates a framework's ID, if it has one, and its roles.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn info(info: &FrameworkInfo) -> Verdict {
     if let Some(name) = info.id.as_ref().filter(|name| !name.value.is_empty()) {
         within(id::id(&name.value), "'FrameworkInfo.id' is not a valid ID")?;
@@ -30,18 +30,18 @@ pub fn info(info: &FrameworkInfo) -> Verdict {
     tree(info)
 }
 
-/// Each role above one of a framework takes memory in the allocator, too.
+/// Limits the size of a framework's role tree. Ancestor roles also take up memory in the allocator.
 fn tree(info: &FrameworkInfo) -> Verdict {
     let mut all = BTreeSet::new();
     for role in of_framework(info) {
         let levels = role.split('/').count();
         if levels > LEVELS_MAX {
-            return Err(format!("Role '{role}' has {levels} levels, and may have {LEVELS_MAX}"));
+            return Err(format!("Role '{role}' has {levels} levels, but the maximum is {LEVELS_MAX}"));
         }
         all.extend(ancestors(role).chain([role]));
         if all.len() > ROLES_MAX {
             return Err(format!(
-                "'FrameworkInfo.roles' may name at most {ROLES_MAX} roles, counting those above them"
+                "'FrameworkInfo.roles' may contain at most {ROLES_MAX} roles, including their ancestors"
             ));
         }
     }
@@ -73,11 +73,11 @@ fn roles(info: &FrameworkInfo) -> Verdict {
     Ok(())
 }
 
-/// Checks that the failover timeout is a time.
+/// Checks that the failover timeout is a representable duration.
 ///
 /// # Errors
 ///
-/// Names the timeout.
+/// Returns an error that includes the invalid timeout.
 pub fn failover_timeout(info: &FrameworkInfo) -> Verdict {
     let seconds = info.failover_timeout();
     if seconds.abs() <= DURATION_SECONDS_MAX {
@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn roles_that_frameworks_use_are_fine() {
+    fn valid_roles_are_accepted() {
         for framework in
             [FrameworkInfo::default(), single("*"), single("a/b"), multi(&[]), multi(&["a", "a/b", "*"])]
         {
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_rule_is_named() {
+    fn error_describes_the_violated_rule() {
         let cases = [
             (single("a//b"), "'FrameworkInfo.role' is not a valid role: "),
             (single("/a"), "'FrameworkInfo.role' is not a valid role: "),
@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn roles_are_bounded_in_depth_and_number() {
+    fn role_depth_and_count_are_limited() {
         assert_eq!(info(&single(&["a"; 32].join("/"))), Ok(()));
         assert!(info(&single(&["a"; 33].join("/"))).unwrap_err().contains("has 33 levels"));
         let many = |below: &str| FrameworkInfo {
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn failover_timeout_must_be_a_time() {
+    fn failover_timeout_must_be_a_valid_duration() {
         for (seconds, fine) in
             [(0.0, true), (1e9, true), (1e10, false), (f64::NAN, false), (f64::INFINITY, false)]
         {

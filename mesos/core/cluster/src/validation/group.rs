@@ -1,4 +1,4 @@
-//! Task groups of a LAUNCH_GROUP: all tasks or none.
+//! Validation of the task group in a LAUNCH_GROUP operation, which is accepted or rejected as a whole.
 
 use mesos_api::v1::executor_info::Type as ExecutorType;
 use mesos_api::v1::{ExecutorInfo, TaskInfo, container_info};
@@ -8,24 +8,24 @@ use super::{executor, resource, task, within};
 use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
 
-/// The least that an executor must have: processors...
+/// The minimum CPUs for an executor.
 const CPUS_MIN: f64 = 0.01;
-/// ...and megabytes of memory.
+/// The minimum memory for an executor, in megabytes.
 const MEM_MIN: f64 = 32.0;
 
-/// What a group that may be launched uses.
+/// The resources that a valid task group requires.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Needs {
-    /// Each task.
+    /// The resources of each task.
     pub tasks: Vec<Resources>,
-    /// The executor.
+    /// The executor's resources.
     pub executor: Resources,
-    /// Whether that executor is new on the agent.
+    /// Whether the executor is not yet running on the agent.
     pub launches_executor: bool,
 }
 
 impl Needs {
-    /// What the launch takes from the offer.
+    /// Returns the resources that the launch consumes from the offer.
     #[must_use]
     pub fn total(&self) -> Resources {
         let tasks: Resources = self.tasks.iter().sum();
@@ -33,11 +33,11 @@ impl Needs {
     }
 }
 
-/// Checks a task group that a framework wants to launch on an agent out of what is available.
+/// Validates a task group to be launched on an agent from the available resources.
 ///
 /// # Errors
 ///
-/// Names the task and the rule that is broken.
+/// Returns a description of the violated rule, including the task that violates it.
 pub fn launch<'a>(
     tasks: impl IntoIterator<Item = &'a TaskInfo> + Clone,
     info: &ExecutorInfo,

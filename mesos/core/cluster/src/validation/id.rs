@@ -1,15 +1,15 @@
-//! Identifiers: they become names of directories.
+//! Validation of IDs, which are used as directory names.
 
 use super::Verdict;
 
-/// The longest identifier, in bytes: that of a file name.
+/// The maximum ID length in bytes, which is the limit for a file name.
 pub const ID_LENGTH_MAX: usize = 255;
 
-/// Checks an identifier.
+/// Validates an ID.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn id(id: &str) -> Verdict {
     if id.is_empty() {
         return Err("ID must not be empty".to_owned());
@@ -31,14 +31,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_of_files_are_fine() {
+    fn valid_file_names_are_accepted() {
         for name in ["a", "a.b", "...", "task-1 of 2", "ünï", &"x".repeat(255)] {
             assert_eq!(id(name), Ok(()), "{name}");
         }
     }
 
     #[test]
-    fn a_broken_rule_is_named() {
+    fn error_describes_the_violated_rule() {
         for (name, error) in [
             ("", "ID must not be empty"),
             (".", "'.' is disallowed"),

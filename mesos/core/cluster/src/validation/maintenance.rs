@@ -1,4 +1,4 @@
-//! Maintenance schedules and lists of machines.
+//! Validation of maintenance schedules and machine lists.
 
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
@@ -11,22 +11,22 @@ use super::Verdict;
 use crate::agents::agent::Machine;
 use crate::snapshot::Snapshot;
 
-/// Checks a schedule that is to replace the present one.
+/// Validates a schedule that will replace the current one.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn schedule(schedule: &Schedule, state: &Snapshot) -> Verdict {
     schedule_with(schedule, &down(state))
 }
 
-/// The machines that are down.
+/// Returns the machines that are down.
 pub(crate) fn down(state: &Snapshot) -> BTreeSet<Machine> {
     let down = state.machines.iter().filter(|(_, machine)| machine.mode() == Mode::Down);
     down.map(|(id, _)| id.clone()).collect()
 }
 
-/// Checks a schedule for a time at which these machines are down.
+/// Validates a schedule, given the machines that are down.
 pub(crate) fn schedule_with(schedule: &Schedule, down: &BTreeSet<Machine>) -> Verdict {
     let mut seen = BTreeSet::new();
     for window in &schedule.windows {
@@ -47,11 +47,11 @@ pub(crate) fn schedule_with(schedule: &Schedule, down: &BTreeSet<Machine>) -> Ve
     }
 }
 
-/// Checks a list of machines.
+/// Validates a list of machines.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn machines(machines: &[MachineId]) -> Verdict {
     if machines.is_empty() {
         return Err("List of machines is empty".to_owned());
@@ -100,7 +100,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_for_machines() {
+    fn machine_lists_are_validated() {
         assert_eq!(machines(&[id("a", ""), id("", "1.2.3.4"), id("a", "1.2.3.4")]), Ok(()));
         for wrong in
             [vec![], vec![id("", "")], vec![id("a", "1.2.3")], vec![id("a", "1.2.3.4"), id("A", "1.2.3.4")]]
@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_for_schedules() {
+    fn schedules_are_validated() {
         let of = |windows| Schedule { windows };
         assert_eq!(schedule(&of(vec![]), &empty()), Ok(()));
         assert_eq!(schedule(&of(vec![window(vec![id("a", "")])]), &empty()), Ok(()));

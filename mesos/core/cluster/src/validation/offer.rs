@@ -1,4 +1,4 @@
-//! The offers that an ACCEPT names.
+//! Validation of the offers in an ACCEPT call.
 
 use std::collections::BTreeSet;
 
@@ -7,11 +7,11 @@ use mesos_api::v1::{FrameworkId, OfferId};
 use super::Verdict;
 use crate::snapshot::Snapshot;
 
-/// Checks that offers may be accepted together by a framework.
+/// Checks that a framework may accept these offers together.
 ///
 /// # Errors
 ///
-/// Names the offer that may not.
+/// Returns an error that names the invalid offer.
 pub fn accepted(offers: &[OfferId], framework: &FrameworkId, state: &Snapshot) -> Verdict {
     if offers.is_empty() {
         return Err("No offers specified".to_owned());
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn offers_of_one_framework_role_and_agent_go_together() {
+    fn accepted_offers_must_share_framework_role_and_agent() {
         let state = state(&[
             ("1", "f", "a", "r"),
             ("2", "f", "a", "r"),

@@ -1,4 +1,4 @@
-//! RESERVE, UNRESERVE, CREATE and DESTROY, by frameworks and by operators.
+//! Validation of offer operations from frameworks and operators.
 
 use std::collections::BTreeSet;
 
@@ -13,12 +13,12 @@ use crate::capabilities::AgentCapabilities;
 use crate::frameworks::framework::Framework;
 use crate::support::text::braces;
 
-/// Who wants an operation.
+/// The requester of an operation.
 #[derive(Clone, Copy, Debug)]
 pub enum Author<'a> {
-    /// A framework, out of an offer.
+    /// A framework, using offered resources.
     Framework(&'a Framework),
-    /// An operator, out of what is free.
+    /// An operator, using unallocated resources.
     Operator(Option<&'a str>),
 }
 
@@ -42,7 +42,7 @@ fn of_one_provider(protos: &[mesos_api::v1::Resource]) -> Result<Resources, Stri
     let resources = resource::resources(protos).map_err(|error| format!("Invalid resources: {error}"))?;
     within(resource::one_provider(&resources), "Invalid resources")?;
     if resources.is_empty() {
-        return Err("Invalid resources: the operation has none".to_owned());
+        return Err("Invalid resources: no resources specified".to_owned());
     }
     Ok(resources)
 }
@@ -64,11 +64,11 @@ fn fits_agent(item: &Resource, agent: AgentCapabilities, what: &str, done: &str)
     Ok(())
 }
 
-/// Checks CREATE_VOLUME, DESTROY_VOLUME, CREATE_BLOCK or DESTROY_BLOCK.
+/// Validates a CREATE_VOLUME, DESTROY_VOLUME, CREATE_BLOCK or DESTROY_BLOCK operation.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn storage(operation: &Operation) -> Verdict {
     let (field, types) = match operation.r#type() {
         Type::CreateVolume => {
@@ -81,9 +81,9 @@ pub fn storage(operation: &Operation) -> Verdict {
         Type::CreateBlock => ("source", &[SourceType::Raw][..]),
         Type::DestroyVolume => ("volume", &[SourceType::Mount, SourceType::Path][..]),
         Type::DestroyBlock => ("block", &[SourceType::Block][..]),
-        _ => return Err("The operation does not change disks".to_owned()),
+        _ => return Err("The operation is not a storage operation".to_owned()),
     };
-    let proto = consumed(operation).ok_or("The operation has no resource")?;
+    let proto = consumed(operation).ok_or("The operation does not specify a resource")?;
     let disk = Resource::from_proto(proto.clone()).map_err(|error| format!("Invalid resource: {error}"))?;
     if disk.provider_id().is_none() {
         return Err(format!("'{field}' is not managed by a resource provider"));
@@ -98,11 +98,11 @@ pub fn storage(operation: &Operation) -> Verdict {
     Ok(())
 }
 
-/// Checks a RESERVE.
+/// Validates a RESERVE operation.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn reserve(reserve: &Reserve, author: Author<'_>, agent: AgentCapabilities) -> Verdict {
     let resources = of_one_provider(&reserve.resources)?;
     for item in &resources {
@@ -171,11 +171,11 @@ fn reserved_for(item: &Resource, roles: &BTreeSet<String>) -> Verdict {
     Ok(())
 }
 
-/// Checks an UNRESERVE.
+/// Validates an UNRESERVE operation.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn unreserve(unreserve: &Unreserve) -> Verdict {
     for item in &of_one_provider(&unreserve.resources)? {
         if !item.is_dynamically_reserved() {
@@ -191,11 +191,11 @@ pub fn unreserve(unreserve: &Unreserve) -> Verdict {
     Ok(())
 }
 
-/// Checks a CREATE on an agent.
+/// Validates a CREATE operation on an agent.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn create(create: &Create, author: Author<'_>, agent: &Agent) -> Verdict {
     let volumes = of_one_provider(&create.volumes)?;
     within(resource::persistent_volumes(&volumes), "Not a persistent volume")?;
@@ -238,11 +238,11 @@ fn created_by(volume: &Resource, author: Author<'_>) -> Verdict {
     }
 }
 
-/// Checks a DESTROY on an agent.
+/// Validates a DESTROY operation on an agent.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn destroy(destroy: &Destroy, agent: &Agent) -> Verdict {
     let mut volumes = of_one_provider(&destroy.volumes)?;
     volumes.unallocate();
@@ -269,7 +269,7 @@ pub fn destroy(destroy: &Destroy, agent: &Agent) -> Verdict {
     Ok(())
 }
 
-/// Whether an unallocated volume is among allocated resources.
+/// Returns whether the allocated resources contain an unallocated volume.
 fn has(resources: &Resources, volume: &Resource) -> bool {
     let mut same = resources.filter(|item| item.persistence_id() == volume.persistence_id());
     same.unallocate();

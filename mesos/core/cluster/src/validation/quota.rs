@@ -1,4 +1,4 @@
-//! Quotas and weights of roles.
+//! Validation of role quotas and weights.
 
 mod update;
 
@@ -15,17 +15,17 @@ use mesos_resources::{Quantities, Resources, format, roles, validate};
 use super::Verdict;
 use crate::snapshot::Snapshot;
 
-/// Checks a quota that is to be set for a role that has none.
+/// Validates a new quota for a role that has none.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn set(info: &QuotaInfo, whitelist: Option<&BTreeSet<String>>, state: &Snapshot) -> Verdict {
     const WHAT: &str = "Failed to validate set quota request";
     validate::resources(&info.guarantee)
         .map_err(|error| format!("{WHAT}: QuotaInfo with invalid resource: {error}"))?;
     content(info).map_err(|error| format!("{WHAT}: {error}"))?;
-    // Such as one of more names than an agent may have.
+    // This rejects, for example, more resource names than an agent may have.
     Resources::from_protos(info.guarantee.iter().cloned())
         .map_err(|error| format!("{WHAT}: QuotaInfo with invalid resource: {error}"))?;
     let role = info.role();
@@ -43,11 +43,11 @@ pub fn set(info: &QuotaInfo, whitelist: Option<&BTreeSet<String>>, state: &Snaps
     Ok(())
 }
 
-/// Checks that the quota of a role can go.
+/// Checks that a role's quota can be removed.
 ///
 /// # Errors
 ///
-/// Names the rule that stands against it.
+/// Returns a description of the violated rule.
 pub fn remove(role: &str, whitelist: Option<&BTreeSet<String>>, state: &Snapshot) -> Verdict {
     if whitelist.is_some_and(|known| !known.contains(role)) {
         return Err(format!("Failed to validate remove quota request: Unknown role '{role}'"));
@@ -70,7 +70,7 @@ fn content(info: &QuotaInfo) -> Verdict {
     }
     let mut names = BTreeSet::new();
     for resource in &info.guarantee {
-        // Both forms of a reservation.
+        // Check both reservation formats.
         let reserved = !resource.reservations.is_empty()
             || resource.reservation.is_some()
             || resource.role.as_deref().is_some_and(|role| role != roles::DEFAULT);
@@ -92,7 +92,7 @@ fn content(info: &QuotaInfo) -> Verdict {
     Ok(())
 }
 
-/// What a role guarantees must cover what the roles right below it are guaranteed.
+/// Checks that each role's guarantee covers the sum of its children's guarantees.
 fn tree<'a>(quotas: impl Iterator<Item = &'a RoleQuota>) -> Verdict {
     let quotas: BTreeMap<&str, Quantities> = quotas.map(|quota| (quota.role(), quota.guarantee())).collect();
     let mut children: BTreeMap<&str, Quantities> = BTreeMap::new();
@@ -114,14 +114,14 @@ fn tree<'a>(quotas: impl Iterator<Item = &'a RoleQuota>) -> Verdict {
     Ok(())
 }
 
-/// What all roles would be guaranteed with these quotas, and what there is, if that is less: the unreserved
-/// resources of the agents that take part in allocation. What is reserved only for a while counts: it can be
-/// freed.
+/// Returns the total guarantee with these quotas applied and the cluster's capacity, if the capacity is
+/// insufficient. The capacity is the sum of the active agents' resources, excluding static reservations.
+/// Dynamic reservations count because they can be released.
 #[must_use]
 pub fn shortage(quotas: &[RoleQuota], state: &Snapshot) -> Option<(Quantities, Quantities)> {
     let changed: BTreeSet<&str> = quotas.iter().map(RoleQuota::role).collect();
     let others = state.quotas.values().filter(|quota| !changed.contains(quota.role()));
-    // What a role below others is guaranteed is a part of what those are.
+    // A nested role's guarantee is part of its ancestors' guarantees.
     let top_level = others.chain(quotas).filter(|quota| !roles::is_hierarchical(quota.role()));
     let wanted = top_level.fold(Quantities::new(), |sum, quota| sum + &quota.guarantee());
     let mut found = Quantities::new();
@@ -135,11 +135,11 @@ pub fn shortage(quotas: &[RoleQuota], state: &Snapshot) -> Option<(Quantities, Q
     (!found.contains(&wanted)).then_some((wanted, found))
 }
 
-/// Checks new weights, and takes the blanks around the names of the roles off.
+/// Validates new weights and trims the whitespace around their role names.
 ///
 /// # Errors
 ///
-/// Names the rule that one of them breaks.
+/// Returns a description of the violated rule.
 pub fn weights(infos: &mut [WeightInfo], whitelist: Option<&BTreeSet<String>>) -> Verdict {
     const WHAT: &str = "Failed to validate update weights request JSON";
     for info in infos {
@@ -159,7 +159,7 @@ pub fn weights(infos: &mut [WeightInfo], whitelist: Option<&BTreeSet<String>>) -
     Ok(())
 }
 
-/// The quota that a request asks for.
+/// Converts a quota request to a `QuotaInfo`.
 #[must_use]
 pub fn requested(request: mesos_api::v1::quota::QuotaRequest) -> Arc<QuotaInfo> {
     let mut info = QuotaInfo { role: request.role, guarantee: request.guarantee, principal: None };

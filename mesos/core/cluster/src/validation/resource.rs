@@ -1,4 +1,4 @@
-//! Resources in tasks, executors and operations.
+//! Validation of resources in tasks, executors and operations.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,11 +8,11 @@ use mesos_resources::{Resources, validate};
 
 use super::{Verdict, id, within};
 
-/// Checks resources one by one and converts them.
+/// Validates each resource and converts the list.
 ///
 /// # Errors
 ///
-/// Names the rule that one of them breaks.
+/// Returns a description of the violated rule.
 pub fn resources(protos: &[Proto]) -> Result<Resources, String> {
     validate::resources(protos).map_err(|error| format!("Invalid resources: {error}"))?;
     let resources = Resources::from_protos(protos.iter().cloned())
@@ -73,11 +73,11 @@ fn dynamic_reservations(resources: &Resources) -> Verdict {
     }
 }
 
-/// Checks that persistence ids are unique within a role.
+/// Checks that persistence IDs are unique within a role.
 ///
 /// # Errors
 ///
-/// Names the id that is there twice.
+/// Returns an error that names the duplicate ID.
 pub fn unique_persistence_ids(resources: &Resources) -> Verdict {
     let mut seen = BTreeSet::new();
     for volume in resources.iter().filter(|resource| resource.is_persistent_volume()) {
@@ -89,11 +89,11 @@ pub fn unique_persistence_ids(resources: &Resources) -> Verdict {
     Ok(())
 }
 
-/// Checks that no name has both revocable and other resources.
+/// Checks that no resource name is used as both revocable and non-revocable.
 ///
 /// # Errors
 ///
-/// Names the resource.
+/// Returns an error that names the resource.
 pub fn not_mixed_with_revocable(resources: &Resources) -> Verdict {
     let mut kinds: BTreeMap<&str, bool> = BTreeMap::new();
     for resource in resources {
@@ -110,7 +110,7 @@ pub fn not_mixed_with_revocable(resources: &Resources) -> Verdict {
 ///
 /// # Errors
 ///
-/// Names the roles.
+/// Fails if a resource is unallocated or if there are several roles.
 pub fn allocated_to_one_role(resources: &Resources) -> Verdict {
     let mut first = None;
     for resource in resources {
@@ -128,11 +128,11 @@ pub fn allocated_to_one_role(resources: &Resources) -> Verdict {
     Ok(())
 }
 
-/// Checks that all resources are the agent's own, or all of one provider.
+/// Checks that the resources all belong to the agent itself or all to one resource provider.
 ///
 /// # Errors
 ///
-/// Names the providers.
+/// Fails if the resources have different providers.
 pub fn one_provider(resources: &Resources) -> Verdict {
     let providers: BTreeSet<_> = resources.iter().map(|resource| resource.provider_id()).collect();
     if providers.len() <= 1 {
@@ -145,11 +145,11 @@ pub fn one_provider(resources: &Resources) -> Verdict {
     }
 }
 
-/// Checks that all are persistent volumes that can be written to.
+/// Checks that all resources are writable persistent volumes.
 ///
 /// # Errors
 ///
-/// Says what is missing.
+/// Returns a description of the violated rule.
 pub fn persistent_volumes(resources: &Resources) -> Verdict {
     for resource in resources {
         let Some(disk) = resource.disk() else {
@@ -169,14 +169,15 @@ pub fn persistent_volumes(resources: &Resources) -> Verdict {
     Ok(())
 }
 
-/// Whether ranges or sets of the parts overlap: what is there twice counts once in the sum.
+/// Returns whether any ranges or sets in the parts overlap. An overlapping item counts only once in their
+/// sum.
 #[must_use]
 pub fn overlap(parts: &[&Resources]) -> bool {
     let sum: Resources = parts.iter().copied().sum();
     parts.iter().map(|part| items(part)).sum::<u128>() != items(&sum)
 }
 
-/// How many numbers and names the ranges and sets hold.
+/// Returns the number of items in the ranges and sets.
 fn items(resources: &Resources) -> u128 {
     resources
         .iter()
@@ -219,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_for_single_resources() {
+    fn individual_resources_are_validated() {
         assert!(resources(&parse("cpus:1;gpus:2;ports:[1-2]").to_protos()).is_ok());
         assert!(resources(&[volume("v", "web")]).is_ok());
         expect(resources(&parse("gpus:1.5").to_protos()), "must be an unsigned integer");
@@ -260,7 +261,7 @@ mod tests {
     }
 
     #[test]
-    fn revocable_resources_do_not_mix_with_others_of_the_name() {
+    fn revocable_and_non_revocable_resources_of_one_name_cannot_mix() {
         let mut protos = parse("cpus:1").to_protos();
         protos[0].revocable = Some(v1::resource::RevocableInfo {});
         let revocable = Resources::from_protos(protos).unwrap();
@@ -269,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn one_role_for_all() {
+    fn resources_must_be_allocated_to_one_role() {
         let mut a = parse("cpus:1");
         assert!(allocated_to_one_role(&a).is_err());
         a.allocate("a");

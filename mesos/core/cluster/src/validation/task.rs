@@ -1,4 +1,4 @@
-//! Tasks of a LAUNCH.
+//! Validation of the tasks in a LAUNCH operation.
 
 use mesos_api::v1::TaskInfo;
 use mesos_api::v1::executor_info::Type as ExecutorType;
@@ -8,30 +8,30 @@ use super::{Verdict, check, command, container, executor, id, resource, within};
 use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
 
-/// What a task that may be launched uses.
+/// The resources that a valid task requires.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Needs {
-    /// Of its own.
+    /// The task's own resources.
     pub task: Resources,
-    /// For its executor.
+    /// The executor's resources.
     pub executor: Resources,
-    /// Whether that executor is new on the agent.
+    /// Whether the executor is not yet running on the agent.
     pub launches_executor: bool,
 }
 
 impl Needs {
-    /// What the launch takes from the offer.
+    /// Returns the resources that the launch consumes from the offer.
     #[must_use]
     pub fn total(&self) -> Resources {
         if self.launches_executor { &self.task + &self.executor } else { self.task.clone() }
     }
 }
 
-/// Checks a task that a framework wants to launch on an agent out of what is available.
+/// Validates a task to be launched on an agent from the available resources.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn launch(
     task: &TaskInfo,
     framework: &Framework,
@@ -71,10 +71,10 @@ pub fn launch(
     Ok(needs)
 }
 
-/// The rules that take task and executor together, whether the executor is new or not.
+/// Validates the combined resources of a task and its executor, whether or not the executor is new.
 fn with_executor(needs: &Needs) -> Verdict {
     if needs.executor.is_empty() {
-        return Ok(()); // The task's own resources were looked at.
+        return Ok(()); // The task's own resources are already validated.
     }
     if resource::overlap(&[&needs.task, &needs.executor]) {
         return Err(format!(
@@ -90,11 +90,11 @@ fn with_executor(needs: &Needs) -> Verdict {
     )
 }
 
-/// Checks a task without its executor, and returns its resources.
+/// Validates a task without its executor, and returns its resources.
 ///
 /// # Errors
 ///
-/// Names the rule that it breaks.
+/// Returns a description of the violated rule.
 pub fn alone(task: &TaskInfo, framework: &Framework, agent: &Agent) -> Result<Resources, String> {
     id::id(&task.task_id.value)?;
     unique(task, framework)?;
@@ -141,7 +141,7 @@ fn own_resources(task: &TaskInfo) -> Result<Resources, String> {
     let resources = resource::resources(&task.resources)
         .map_err(|error| format!("Task uses invalid resources: {error}"))?;
     if resources.is_empty() {
-        return Err("Task uses no resources".to_owned()); // All of them are zero.
+        return Err("Task uses no resources".to_owned()); // All amounts are zero.
     }
     within(resource::unique_persistence_ids(&resources), "Task uses duplicate persistence ID")?;
     within(resource::allocated_to_one_role(&resources), "Invalid task resources")?;

@@ -1,4 +1,4 @@
-//! Registration of agents and what they say later.
+//! Agent registration, unregistration and resource updates.
 
 use mesos_access::Action;
 use mesos_api::internal::update_slave_message::{Operations, ResourceProvider, ResourceProviders};
@@ -26,7 +26,7 @@ fn new_agent_is_admitted_registered_and_watched() {
 }
 
 #[test]
-fn agent_that_did_not_hear_our_answer_is_told_again() {
+fn repeated_registration_gets_the_same_agent_id() {
     let mut world = World::new();
     let (id, link) = world.agent("cpus:4;mem:1024");
     world.register(peer(link), register_message(link, "cpus:4;mem:1024"));
@@ -43,7 +43,7 @@ fn agent_that_did_not_hear_our_answer_is_told_again() {
 }
 
 #[test]
-fn registrations_that_cross_are_one() {
+fn concurrent_registrations_are_merged() {
     let mut world = World::new();
     world.registrar_works = false;
     let link = world.connection();
@@ -55,7 +55,7 @@ fn registrations_that_cross_are_one() {
 }
 
 #[test]
-fn agent_that_lost_its_id_replaces_itself() {
+fn agent_that_lost_its_id_replaces_the_old_registration() {
     let mut world = World::new();
     let (old, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(partition_aware());
@@ -71,7 +71,7 @@ fn agent_that_lost_its_id_replaces_itself() {
 }
 
 #[test]
-fn agents_that_may_not_join_are_ignored_or_shut_down() {
+fn rejected_agents_are_ignored_or_shut_down() {
     fn refused(world: &mut World, change: impl Fn(&mut RegisterSlaveMessage), shutdown: Option<&str>) {
         let link = world.connection();
         let mut message = register_message(link, "cpus:4;mem:1024");
@@ -79,7 +79,7 @@ fn agents_that_may_not_join_are_ignored_or_shut_down() {
         world.register(peer(link), message);
         assert_eq!(world.shutdown_text(link).as_deref(), shutdown);
         assert!(world.cluster.state().agents.is_empty());
-        // The refusal is not remembered.
+        // The rejection does not affect a later registration.
         world.register(peer(link), register_message(link, "cpus:4;mem:1024"));
         let agents = world.cluster.state().agents.keys().cloned().collect::<Vec<_>>();
         assert_eq!(agents.len(), 1, "{:?}", world.said.last());
@@ -135,7 +135,7 @@ fn agent_that_unregisters_is_removed() {
 }
 
 #[test]
-fn new_revocable_resources_rescind_offers_of_old_ones() {
+fn updating_revocable_resources_rescinds_revocable_offers() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -154,7 +154,7 @@ fn new_revocable_resources_rescind_offers_of_old_ones() {
     };
     let plain_offer = world.one_offer(&id);
     world.agent_says(link, update("cpus:2"));
-    assert!(world.cluster.state().offer(&plain_offer.id).is_some(), "it has nothing revocable");
+    assert!(world.cluster.state().offer(&plain_offer.id).is_some(), "the offer has no revocable resources");
     let total = &world.cluster.state().agent(&agent).unwrap().total;
     assert_eq!(total.revocable().cpus(), Some(2.0));
     let offer = world.one_offer(&id);
@@ -162,12 +162,12 @@ fn new_revocable_resources_rescind_offers_of_old_ones() {
     assert!(world.events(connection).contains(&SchedulerEvent::Rescind(offer.id)));
     let count = world.said.len();
     world.agent_says(link, update("cpus:3"));
-    assert_eq!(world.said.len(), count, "nothing new");
+    assert_eq!(world.said.len(), count, "an identical update has no effects");
     world.check();
 }
 
 #[test]
-fn resource_providers_replace_theirs_and_rescind_all_offers() {
+fn updating_resource_providers_replaces_their_resources_and_rescinds_all_offers() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -194,7 +194,7 @@ fn resource_providers_replace_theirs_and_rescind_all_offers() {
     assert_eq!(entry.total.disk(), Some(100.0));
     assert_eq!(entry.to_response().resource_providers.len(), 1);
     world.check();
-    // One without UUID changes nothing.
+    // An update with an invalid resource version UUID is ignored.
     let wrong = ResourceProvider { resource_version_uuid: Uuid { value: vec![] }, ..provider };
     world.agent_says(link, update(vec![wrong]));
     assert_eq!(world.cluster.state().agent(&agent).unwrap().total.disk(), Some(100.0));
@@ -204,7 +204,7 @@ fn resource_providers_replace_theirs_and_rescind_all_offers() {
 }
 
 #[test]
-fn nothing_happens_before_the_registry_is_read() {
+fn inputs_are_dropped_before_recovery() {
     let mut world = World::before_recovery(|_| {});
     let link = world.connection();
     world.register(peer(link), register_message(link, "cpus:4"));

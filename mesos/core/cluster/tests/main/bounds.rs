@@ -1,4 +1,4 @@
-//! Amounts that could not be added up stay out.
+//! Rejection of resource amounts that could overflow the allocator's sums.
 
 use mesos_api::internal::update_slave_message::{ResourceProvider, ResourceProviders};
 use mesos_api::internal::{ReregisterSlaveMessage, UpdateSlaveMessage};
@@ -18,7 +18,7 @@ fn refusal(world: &mut World, resources: &str) -> Option<String> {
 }
 
 #[test]
-fn agent_with_too_much_is_told_why_it_is_refused() {
+fn agent_over_the_resource_limit_is_rejected_with_a_reason() {
     let mut world = World::new();
     for resources in ["cpus:9e15", "cpus(a):6e9;cpus(b):6e9"] {
         assert!(refusal(&mut world, resources).unwrap().contains("at most 10000000000 of 'cpus'"));
@@ -27,16 +27,16 @@ fn agent_with_too_much_is_told_why_it_is_refused() {
 }
 
 #[test]
-fn full_cluster_has_room_again_when_an_agent_is_gone() {
+fn marking_an_agent_gone_frees_capacity_under_the_cluster_limit() {
     let mut world = World::new();
     let agents: Vec<_> = (0..300).map(|_| world.agent("disk:1e10").0).collect();
-    assert!(refusal(&mut world, "disk:1e10").unwrap().contains("All agents together"));
+    assert!(refusal(&mut world, "disk:1e10").unwrap().contains("over all agents must not exceed"));
     world.operate(OperatorAction::MarkAgentGone(agents[0].clone()));
     assert_eq!(refusal(&mut world, "disk:1e10"), None);
 }
 
 #[test]
-fn agent_does_not_come_back_with_too_much() {
+fn reregistration_over_the_resource_limit_is_rejected() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -57,7 +57,7 @@ fn agent_does_not_come_back_with_too_much() {
 }
 
 #[test]
-fn update_with_too_much_is_ignored() {
+fn agent_update_over_the_resource_limit_is_ignored() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4");
     let empty = UpdateSlaveMessage { slave_id: agent.clone(), ..UpdateSlaveMessage::default() };

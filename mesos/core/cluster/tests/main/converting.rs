@@ -1,4 +1,4 @@
-//! RESERVE, UNRESERVE, CREATE and DESTROY out of offers.
+//! RESERVE, UNRESERVE, CREATE and DESTROY operations on offered resources.
 
 use mesos_access::Action;
 use mesos_api::internal::UpdateOperationStatusMessage;
@@ -54,7 +54,7 @@ fn volume(id: &str) -> Resource {
 const AGENT: &str = "cpus:4;mem:1024;disk:100";
 
 #[test]
-fn reserve_create_and_launch_go_in_one_call() {
+fn reserve_create_and_launch_work_in_one_accept_call() {
     let mut world = World::new();
     let (agent, link) = world.agent(AGENT);
     let (id, connection) = world.framework(web());
@@ -80,14 +80,14 @@ fn reserve_create_and_launch_go_in_one_call() {
     world.check();
     check_allocated(&world.cluster, &world.allocator);
 
-    // While the task uses the volume, it is not destroyed.
+    // A volume that is in use cannot be destroyed.
     let offer = world.offer(&id, "web").pop().unwrap();
     world.accept(connection, &id, &[offer.id], vec![destroy(vec![volume("v")])]);
     assert!(!world.cluster.state().agent(&agent).unwrap().checkpointed.is_empty());
     let uuid = world.update(link, &id, &agent, "t", mesos_api::v1::TaskState::TaskFinished);
     world.acknowledge(connection, &id, &agent, "t", &uuid);
 
-    // A volume is destroyed before its reservation goes.
+    // A volume must be destroyed before it can be unreserved.
     let offer = world.offer(&id, "web").pop().unwrap();
     world.accept(connection, &id, &[offer.id], vec![unreserve(vec![volume("v")])]);
     assert!(!world.cluster.state().agent(&agent).unwrap().checkpointed.is_empty());
@@ -124,7 +124,7 @@ fn reserved_resources_are_not_counted_as_declined() {
 }
 
 #[test]
-fn wrong_operations_are_dropped_and_the_rest_goes_on() {
+fn invalid_operations_are_dropped_without_affecting_the_others() {
     let mut world = World::new();
     let (agent, _) = world.agent(AGENT);
     let (id, connection) = world.framework(web());
@@ -181,7 +181,7 @@ fn offers_of_a_shared_volume_are_rescinded_when_it_is_destroyed() {
     let offer = world.offer(&id, "web").pop().unwrap();
     let operations = vec![reserve(reserved("disk:50").to_protos()), create(vec![shared.clone()])];
     world.accept(connection, &id, &[offer.id], operations);
-    // The allocator gives one copy to each.
+    // The allocator offers one copy to each framework.
     let mut copy = Resources::from_protos([shared.clone()]).unwrap();
     copy.allocate("web");
     let give = |world: &mut World, framework: &mesos_api::v1::FrameworkId| {
@@ -226,7 +226,7 @@ fn tasks_may_share_a_volume() {
     check_allocated(&world.cluster, &world.allocator);
 }
 
-/// An agent that applies operations itself.
+/// Registers an agent that applies operations itself.
 fn provider_agent(world: &mut World) -> (mesos_api::v1::AgentId, mesos_cluster::ConnectionId) {
     let link = world.connection();
     let mut message = register_message(link, AGENT);
@@ -239,7 +239,7 @@ fn provider_agent(world: &mut World) -> (mesos_api::v1::AgentId, mesos_cluster::
 }
 
 #[test]
-fn capable_agent_applies_operations_itself_and_reports() {
+fn resource_provider_capable_agent_applies_operations_and_reports_status() {
     let mut world = World::new();
     let (agent, link) = provider_agent(&mut world);
     let (id, connection) = world.framework(web());
@@ -276,7 +276,7 @@ fn capable_agent_applies_operations_itself_and_reports() {
 }
 
 #[test]
-fn agent_is_asked_about_operations_that_it_does_not_know() {
+fn operations_missing_from_an_agent_update_are_reconciled() {
     let mut world = World::new();
     let (agent, link) = provider_agent(&mut world);
     let (id, connection) = world.framework(web());

@@ -1,4 +1,5 @@
-//! Random histories of disks: the books agree at every step, and in the end no operation is left without an end.
+//! Property tests for storage operations: accounting is consistent after every step, and every operation
+//! eventually completes.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -13,10 +14,10 @@ use crate::feedback::{named, told};
 use crate::harness::*;
 use crate::storage::{Storage, create, pool, volume};
 
-/// One thing that may happen; the numbers choose among what there is.
+/// A random event. The numbers are indexes into the existing entities.
 #[derive(Clone, Debug)]
 enum Event {
-    /// The framework wants a volume. The agent may never hear of it.
+    /// The framework requests a volume. The message to the agent may be lost.
     Begin {
         named: bool,
         lost: bool,
@@ -28,10 +29,10 @@ enum Event {
     Acknowledge(usize),
     TellAgain,
     Resubscribe,
-    /// The framework is over, and there is another one.
+    /// The framework is removed and a new one subscribes.
     Replace,
     AgentBreaks,
-    /// It may tell how operations have ended before it says what there is.
+    /// The agent reregisters, and may send terminal statuses before its resource update.
     AgentReturns {
         tells_first: bool,
     },
@@ -58,16 +59,16 @@ fn is_pending(operation: &v1::Operation) -> bool {
     operation.latest_status.state() == OperationState::OperationPending
 }
 
-/// A cluster, and an agent that carries out what it is told.
+/// A cluster with a simulated agent that applies operations.
 struct History {
     storage: Storage,
-    /// What the agent says when it comes back.
+    /// The agent's reregistration message.
     memory: ReregisterSlaveMessage,
-    /// What its provider has.
+    /// The resource provider's total resources.
     total: Resources,
-    /// The provider's operations, until their end is acknowledged.
+    /// The provider's operations, kept until their terminal status is acknowledged.
     operations: BTreeMap<Vec<u8>, v1::Operation>,
-    /// How many messages the agent has read.
+    /// The number of messages that the agent has processed.
     read: usize,
     is_connected: bool,
     count: u8,
@@ -88,7 +89,7 @@ impl History {
         self.count
     }
 
-    /// The agent reads what it was sent, unless that is lost.
+    /// Processes the agent's pending messages, or drops them if `is_lost` is set.
     fn read(&mut self, is_lost: bool) {
         while let Some(message) = self.storage.world.messages(self.storage.link).get(self.read).cloned() {
             self.read += 1;
@@ -139,7 +140,7 @@ impl History {
         self.tell(uuid);
     }
 
-    /// The master is told how an operation has ended.
+    /// Sends an operation's latest status to the master.
     fn tell(&mut self, uuid: &[u8]) {
         let Some(operation) = self.operations.get(uuid).filter(|_| self.is_connected) else { return };
         let update = UpdateOperationStatusMessage {
@@ -152,7 +153,7 @@ impl History {
         self.storage.world.agent_says(self.storage.link, FromAgent::OperationUpdate(update));
     }
 
-    /// The agent says what there is.
+    /// Sends the agent's resources and operations to the master.
     fn provide(&mut self) {
         let known = self.operations.values().filter(|operation| operation.info.r#type.is_some());
         let known = known.cloned().collect();
@@ -228,7 +229,7 @@ impl History {
         self.read(false);
     }
 
-    /// What the framework was told and may acknowledge.
+    /// Returns the statuses sent to the framework that can be acknowledged.
     fn told(&self) -> Vec<OperationStatus> {
         let told = told(&self.storage.world, self.storage.scheduler).into_iter();
         told.filter(|status| status.uuid.is_some()).collect()
@@ -241,14 +242,14 @@ impl History {
         }
     }
 
-    /// Everybody is there, and everything comes to its end.
+    /// Reconnects the agent and the framework, and completes all operations.
     fn settle(&mut self) {
         self.happen(Event::AgentReturns { tells_first: false });
         self.happen(Event::Resubscribe);
         while self.operations.values().any(is_pending) {
             self.happen(Event::End { operation: 0, fails: false });
         }
-        // Those of frameworks that are over are acknowledged when they are not awaited any more.
+        // The master acknowledges the operations of removed frameworks once it stops waiting for them.
         self.storage.world.advance(Duration::from_mins(10));
         self.happen(Event::TellAgain);
         for status in self.told() {
@@ -259,7 +260,7 @@ impl History {
 
 proptest! {
     #[test]
-    fn no_disk_is_lost_and_every_operation_ends(events in prop::collection::vec(event(), 1..60)) {
+    fn no_disk_is_lost_and_every_operation_completes(events in prop::collection::vec(event(), 1..60)) {
         let mut history = History::new();
         for event in events {
             history.happen(event);

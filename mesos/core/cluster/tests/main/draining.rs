@@ -16,7 +16,7 @@ fn drain(agent: &AgentId, config: DrainConfig) -> OperatorAction {
     OperatorAction::DrainAgent { agent: agent.clone(), config }
 }
 
-/// How far an agent is drained.
+/// Returns an agent's drain state.
 fn state(world: &World, agent: &AgentId) -> Option<DrainState> {
     let state = world.cluster.state();
     let registered = state.agent(agent).and_then(|agent| agent.to_response().drain_info);
@@ -27,7 +27,7 @@ fn state(world: &World, agent: &AgentId) -> Option<DrainState> {
     known.map(|drain| drain.state())
 }
 
-/// The tasks that an agent was told to kill, and how.
+/// Returns the tasks that an agent was asked to kill, with their kill policies.
 fn kills(world: &World, link: ConnectionId) -> Vec<(String, Option<KillPolicy>)> {
     let messages = world.messages(link).into_iter().filter_map(|message| match message {
         ToAgent::KillTask(message) => Some((message.task_id.value, message.kill_policy)),
@@ -37,7 +37,7 @@ fn kills(world: &World, link: ConnectionId) -> Vec<(String, Option<KillPolicy>)>
 }
 
 #[test]
-fn deactivated_agent_keeps_its_tasks_and_gets_no_others() {
+fn deactivated_agent_keeps_its_tasks_and_is_not_offered() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -59,7 +59,7 @@ fn deactivated_agent_keeps_its_tasks_and_gets_no_others() {
 }
 
 #[test]
-fn task_that_waits_for_the_authorizer_is_not_launched_any_more() {
+fn deactivation_drops_tasks_awaiting_authorization() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(partition_aware());
@@ -79,7 +79,7 @@ fn task_that_waits_for_the_authorizer_is_not_launched_any_more() {
 }
 
 #[test]
-fn agent_is_drained_when_its_last_task_is_over_and_its_executors_are_gone() {
+fn agent_is_drained_once_its_tasks_and_executors_have_terminated() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -97,7 +97,7 @@ fn agent_is_drained_when_its_last_task_is_over_and_its_executors_are_gone() {
         assert_eq!(state(&world, &agent), Some(DrainState::Draining), "{task} is not acknowledged");
         world.acknowledge(connection, &id, &agent, task, &uuid);
     }
-    // One that is left has nothing to do any more.
+    // The remaining executor is idle, so it is shut down.
     let messages = world.messages(link);
     let Some(ToAgent::ShutdownExecutor(message)) = messages.last() else { panic!("{messages:?}") };
     assert_eq!(message.executor_id, Some("e".into()));
@@ -110,7 +110,7 @@ fn agent_is_drained_when_its_last_task_is_over_and_its_executors_are_gone() {
     };
     world.agent_says(link, FromAgent::ExecutorExited(exited));
     assert_eq!(state(&world, &agent), Some(DrainState::Drained));
-    // To be deactivated says less than to be drained.
+    // Deactivating a drained agent leaves it drained.
     done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
     assert_eq!(state(&world, &agent), Some(DrainState::Drained));
     assert!(world.offer(&id, "*").is_empty());
@@ -118,7 +118,7 @@ fn agent_is_drained_when_its_last_task_is_over_and_its_executors_are_gone() {
 }
 
 #[test]
-fn agent_is_drained_by_the_next_master_too() {
+fn drain_continues_after_master_failover() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let info = FrameworkInfo { checkpoint: Some(true), ..plain() };
@@ -134,7 +134,7 @@ fn agent_is_drained_by_the_next_master_too() {
     assert!(world.offer(&id, "*").is_empty());
     world.check();
 
-    // It goes on when it was away.
+    // The drain resumes after a disconnection.
     world.input(Input::AgentDisconnected(link));
     world.check();
     world.reregister(peer(link), message);
@@ -152,7 +152,7 @@ fn agent_is_drained_by_the_next_master_too() {
 }
 
 #[test]
-fn drained_agent_is_marked_gone_if_that_is_wanted() {
+fn drained_agent_is_marked_gone_if_requested() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     done(&mut world, drain(&agent, DrainConfig { max_grace_period: None, mark_gone: Some(true) }));
@@ -163,7 +163,7 @@ fn drained_agent_is_marked_gone_if_that_is_wanted() {
 }
 
 #[test]
-fn only_agents_that_may_run_something_are_deactivated() {
+fn unknown_invalid_or_unauthorized_drain_requests_are_rejected() {
     let mut world = World::new();
     let nobody: AgentId = "nobody".into();
     for action in [

@@ -1,4 +1,4 @@
-//! What frameworks hear of the operations that they have named.
+//! Operation feedback for operations with a framework-assigned ID.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ pub(crate) fn named(id: &str, operation: Operation) -> Operation {
     Operation { id: Some(id.into()), ..operation }
 }
 
-/// A volume of 40 MB, by name.
+/// Returns an operation with this ID that creates a 40 MB volume.
 fn create_named(id: &str) -> Operation {
     named(id, create(pool(40.0)))
 }
@@ -62,7 +62,7 @@ impl Storage {
         self.world.call(self.scheduler, &self.framework, call);
     }
 
-    /// What was acknowledged to the agent.
+    /// Returns the acknowledgements sent to the agent.
     fn acknowledged(&self) -> Vec<AcknowledgeOperationStatusMessage> {
         let messages = self.world.messages(self.link).into_iter();
         let acknowledged = messages.filter_map(|message| match message {
@@ -91,7 +91,7 @@ impl Storage {
 }
 
 #[test]
-fn named_operation_is_told_of_until_its_framework_acknowledges_that() {
+fn operation_status_is_resent_until_acknowledged() {
     let mut storage = Storage::new();
     let apply = storage.accept(create_named("o")).unwrap();
     assert!(storage.told().is_empty());
@@ -100,7 +100,7 @@ fn named_operation_is_told_of_until_its_framework_acknowledges_that() {
     assert_eq!(status.state(), OperationState::OperationFinished);
     assert_eq!((&status.operation_id, &status.agent_id), (&Some("o".into()), &Some(storage.agent.clone())));
     assert_eq!((&status.resource_provider_id, &status.uuid), (&Some("p".into()), &Some([3; 16].into())));
-    // Another scheduler of the framework hears it again.
+    // The status is resent after a scheduler failover.
     storage.subscribe_again();
     assert_eq!(storage.told().len(), 1);
     storage.acknowledge("o", [4; 16]);
@@ -112,13 +112,13 @@ fn named_operation_is_told_of_until_its_framework_acknowledges_that() {
     assert_eq!(acknowledged.resource_provider_id, Some("p".into()));
     assert_eq!(storage.operations(), 0);
     storage.world.check();
-    // The name is free again.
+    // The ID can be reused.
     let again = Operation { create_volume: create(pool(10.0)).create_volume, ..create_named("o") };
     assert!(storage.accept(again).is_some());
 }
 
 #[test]
-fn nobody_is_told_of_operations_without_a_name() {
+fn operation_without_an_id_produces_no_feedback() {
     let mut storage = Storage::new();
     let apply = storage.accept(create(pool(40.0))).unwrap();
     storage.finish(&apply);
@@ -126,26 +126,26 @@ fn nobody_is_told_of_operations_without_a_name() {
 }
 
 #[test]
-fn name_is_not_used_twice_at_once() {
+fn id_of_an_operation_in_progress_cannot_be_reused() {
     let mut storage = Storage::new();
     storage.accept(create_named("o")).unwrap();
     assert_eq!(storage.accept(create_named("o")), None);
     let [status] = &storage.told()[..] else { panic!("{:?}", storage.told()) };
     assert_eq!((status.state(), &status.uuid), (OperationState::OperationError, &None));
-    assert!(status.message().contains("another operation"), "{status:?}");
+    assert!(status.message().contains("already used by an operation"), "{status:?}");
     storage.world.check();
     assert_eq!(storage.operations(), 1);
 }
 
 #[test]
-fn operation_on_an_offer_that_is_gone_is_dropped_and_told_of() {
+fn operation_on_an_invalid_offer_is_reported_as_dropped() {
     let mut storage = Storage::new();
     let framework = storage.framework.clone();
     storage.world.accept(storage.scheduler, &framework, &["none".into()], vec![create_named("o")]);
     assert_eq!(states(&storage.told()), [OperationState::OperationDropped]);
 }
 
-/// A framework reserves something of an agent's own resources, by name.
+/// Subscribes a framework that reserves some of the agent's own resources, using an operation with an ID.
 fn reserve(storage: &mut Storage) -> (FrameworkId, ConnectionId) {
     let (id, connection) = storage.world.framework(FrameworkInfo { role: Some("web".into()), ..plain() });
     let offer = storage.world.offer(&id, "web").pop().unwrap();
@@ -160,7 +160,7 @@ fn reserve(storage: &mut Storage) -> (FrameworkId, ConnectionId) {
 }
 
 #[test]
-fn operations_on_the_agents_own_resources_are_told_of_if_it_does_so() {
+fn feedback_for_agent_resources_requires_the_agent_capability() {
     let mut storage = Storage::new();
     let (_, connection) = reserve(&mut storage);
     assert!(told(&storage.world, connection).is_empty());
@@ -178,9 +178,9 @@ fn operations_on_the_agents_own_resources_are_told_of_if_it_does_so() {
     storage.world.check();
 }
 
-/// Drivers know no event for it.
+/// The v0 driver API has no event for operation feedback.
 #[test]
-fn driver_cannot_name_operations() {
+fn driver_cannot_set_operation_ids() {
     let mut storage = Storage::new();
     let connection = storage.world.connection();
     storage.world.subscribe_as(driver(connection), plain(), false);
@@ -191,7 +191,7 @@ fn driver_cannot_name_operations() {
 }
 
 #[test]
-fn framework_hears_what_became_of_the_agent_of_its_operation() {
+fn agent_departure_is_reported_for_its_operations() {
     let states_told = [
         OperationState::OperationUnreachable,
         OperationState::OperationGoneByOperator,
@@ -213,7 +213,7 @@ fn framework_hears_what_became_of_the_agent_of_its_operation() {
         }
         let statuses = storage.told();
         assert_eq!(states(&statuses), [expected]);
-        // There is nobody to acknowledge that to.
+        // No agent is left to receive an acknowledgement.
         assert_eq!(statuses[0].uuid, None);
         assert_eq!(states(&storage.reconcile(&["o"])), [expected]);
         storage.world.check();
@@ -221,7 +221,7 @@ fn framework_hears_what_became_of_the_agent_of_its_operation() {
 }
 
 #[test]
-fn framework_asks_what_is_known_of_its_operations() {
+fn operations_can_be_reconciled() {
     let mut storage = Storage::new();
     let apply = storage.accept(create_named("o")).unwrap();
     assert_eq!(states(&storage.reconcile(&["o"])), [OperationState::OperationPending]);
@@ -229,11 +229,11 @@ fn framework_asks_what_is_known_of_its_operations() {
     let statuses = storage.reconcile(&["other", "o"]);
     assert_eq!(states(&statuses), [OperationState::OperationUnknown, OperationState::OperationFinished]);
     assert!(statuses.iter().all(|status| status.uuid.is_none() && status.agent_id.is_some()));
-    // Without a question it is told of all.
+    // Implicit reconciliation reports all operations.
     assert_eq!(storage.reconcile(&[]).len(), 1);
 }
 
-/// An agent that comes back to another master, with its operation.
+/// Fails the master over and reregisters the agent with its pending operation.
 fn failed_over(storage: &mut Storage, apply: &ApplyOperationMessage) {
     let mut message = storage.world.memory_of(&storage.agent);
     message.resource_version_uuid = Some([9; 16].into());
@@ -254,15 +254,15 @@ fn failed_over(storage: &mut Storage, apply: &ApplyOperationMessage) {
 }
 
 #[test]
-fn operation_goes_on_when_another_master_takes_over() {
+fn operation_survives_master_failover() {
     let mut storage = Storage::new();
     let apply = storage.accept(create_named("o")).unwrap();
     failed_over(&mut storage, &apply);
     storage.subscribe_again();
     storage.world.check();
     check_allocated(&storage.world.cluster, &storage.world.allocator);
-    assert_eq!(storage.accept(create_named("o")), None, "the name is known");
-    // What it converts is not offered.
+    assert_eq!(storage.accept(create_named("o")), None, "the ID is still in use");
+    // The resources being converted are not offered.
     assert_eq!(storage.offered(), [(SourceType::Raw, 60.0)]);
     storage.finish(&apply);
     assert_eq!(states(&storage.told()), [OperationState::OperationError, OperationState::OperationFinished]);
@@ -272,7 +272,7 @@ fn operation_goes_on_when_another_master_takes_over() {
 }
 
 #[test]
-fn operation_that_ends_before_its_framework_is_back_waits_for_it() {
+fn terminal_status_is_held_until_the_framework_resubscribes() {
     let mut storage = Storage::new();
     let apply = storage.accept(create_named("o")).unwrap();
     failed_over(&mut storage, &apply);
@@ -284,7 +284,7 @@ fn operation_that_ends_before_its_framework_is_back_waits_for_it() {
     storage.finish(&apply);
     storage.world.check();
     assert!(storage.acknowledged().is_empty() && storage.operations() == 1);
-    // What it has made is free for all.
+    // The converted resources are available to other frameworks.
     let free = storage.world.offer(&framework, "*").pop().unwrap();
     assert_eq!(free.resources.len(), 1, "{free:?}");
     storage.subscribe_again();
@@ -296,20 +296,20 @@ fn operation_that_ends_before_its_framework_is_back_waits_for_it() {
 }
 
 #[test]
-fn framework_that_does_not_come_back_is_not_waited_for_without_end() {
+fn master_acknowledges_operations_if_the_framework_never_resubscribes() {
     let mut storage = Storage::new();
     let apply = storage.accept(create_named("o")).unwrap();
     failed_over(&mut storage, &apply);
     storage.finish(&apply);
     assert_eq!((storage.acknowledged().len(), storage.operations()), (0, 1));
-    // As long as agents have.
+    // Frameworks get the same timeout as agents.
     storage.world.advance(Duration::from_mins(10));
     assert_eq!((storage.acknowledged().len(), storage.operations()), (1, 0));
     storage.world.check();
 }
 
 #[test]
-fn disks_have_older_names_for_agents() {
+fn disk_operations_are_converted_to_their_mesos_1_5_equivalents() {
     let of = |r#type: Type| Operation { r#type: Some(r#type.into()), ..Operation::default() };
     let disk = |target: SourceType| {
         let mut create = CreateDisk { source: pool(40.0), ..CreateDisk::default() };
@@ -343,7 +343,7 @@ fn disks_have_older_names_for_agents() {
 }
 
 #[test]
-fn status_that_comes_again_is_passed_on_again() {
+fn duplicate_operation_status_is_forwarded_again() {
     let mut storage = Storage::new();
     let apply = storage.accept(create_named("o")).unwrap();
     storage.finish(&apply);

@@ -1,4 +1,4 @@
-//! LAUNCH_GROUP: all or nothing.
+//! LAUNCH_GROUP, which launches all tasks or none.
 
 use mesos_access::Action;
 use mesos_api::v1::TaskState;
@@ -11,7 +11,7 @@ use crate::harness::*;
 const AGENT: &str = "cpus:4;mem:1024;disk:1024";
 
 #[test]
-fn group_is_launched_as_one() {
+fn group_is_launched_in_one_message() {
     let mut world = World::new();
     let (agent, link) = world.agent(AGENT);
     let (id, connection) = world.framework(plain());
@@ -38,7 +38,7 @@ fn group_is_launched_as_one() {
 }
 
 #[test]
-fn one_wrong_task_fails_the_group() {
+fn one_invalid_task_fails_the_group() {
     let mut world = World::new();
     let (agent, link) = world.agent(AGENT);
     let (id, connection) = world.framework(plain());
@@ -109,7 +109,7 @@ fn one_task_killed_while_pending_kills_the_group() {
 }
 
 #[test]
-fn empty_group_starts_nothing() {
+fn empty_group_launches_nothing() {
     let mut world = World::new();
     let (agent, link) = world.agent(AGENT);
     let (id, connection) = world.framework(plain());
@@ -119,7 +119,7 @@ fn empty_group_starts_nothing() {
     assert_eq!(world.allocator.free(&agent), resources(AGENT));
 }
 
-/// MESOS-9619: tasks of one group that want the same port.
+/// MESOS-9619: tasks in one group must not request the same port.
 #[test]
 fn mesos_9619() {
     let mut world = World::new();

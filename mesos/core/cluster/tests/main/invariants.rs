@@ -1,4 +1,5 @@
-//! Random histories: the books agree at every step, every task ends once, nothing panics.
+//! Property tests over random event sequences: accounting is consistent after every step, every task
+//! terminates at most once, and nothing panics.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -14,7 +15,7 @@ use proptest::prelude::*;
 
 use crate::harness::*;
 
-/// One thing that may happen; the numbers choose among what there is.
+/// A random event. The numbers are indexes into the existing entities.
 #[derive(Clone, Debug)]
 enum Event {
     Subscribe { aware: bool, checkpoint: bool },
@@ -84,16 +85,16 @@ struct History {
     world: World,
     frameworks: Vec<(FrameworkId, ConnectionId, FrameworkInfo)>,
     agents: Vec<(AgentId, ConnectionId)>,
-    /// What agents that are lost would say when they come back.
+    /// The reregistration messages of lost agents.
     memories: BTreeMap<AgentId, ReregisterSlaveMessage>,
     /// The last update of each task.
     updates: BTreeMap<(FrameworkId, String), (AgentId, Vec<u8>)>,
     next_task: usize,
-    /// The tasks that were launched, and by whom.
+    /// The launched tasks and their frameworks.
     launched: Vec<(FrameworkId, String)>,
-    /// Frameworks that were away once: they may have missed something.
+    /// Frameworks that were disconnected at some point and may have missed updates.
     away: BTreeSet<FrameworkId>,
-    /// Statuses that were told and forgotten by the log of the world.
+    /// The statuses sent so far, saved before the world's effect log is cleared.
     told: Vec<(ConnectionId, String, TaskState, Option<Reason>)>,
     allows: bool,
     failed_over: bool,
@@ -126,7 +127,7 @@ impl History {
         (count > 0).then(|| self.agents[n % count].clone())
     }
 
-    /// A live task.
+    /// Returns a task that is on an agent.
     fn task(&self, n: usize) -> Option<(FrameworkId, String, AgentId)> {
         let state = self.world.cluster.state();
         let tasks: Vec<_> = state
@@ -375,7 +376,7 @@ impl History {
         ][state];
         let entry = self.world.cluster.state().framework(&framework).unwrap().task(&task.as_str().into());
         if is_terminal(entry.unwrap().state()) {
-            return; // Agents do not change their minds.
+            return; // Agents never change a terminal state.
         }
         let Some((_, link)) = self.agents.iter().find(|(id, _)| *id == agent) else { return };
         let link = *link;
@@ -395,7 +396,7 @@ impl History {
         }
     }
 
-    /// Keeps what was told, forgets the rest.
+    /// Saves the statuses that were sent and clears the effect log.
     fn digest(&mut self) {
         for (id, connection, _) in self.frameworks.clone() {
             if self.away.contains(&id) {
@@ -412,8 +413,8 @@ impl History {
         self.world.said.clear();
     }
 
-    /// Every task of a framework that was always there and knows partitions has ended exactly once, or
-    /// lives.
+    /// Asserts that every task of a partition-aware framework that never disconnected is either live or has
+    /// terminated exactly once.
     fn check_ends(&self) {
         let state = self.world.cluster.state();
         for (id, task) in &self.launched {
@@ -430,8 +431,8 @@ impl History {
                 .filter(|(to, name, state, _)| to == connection && name == task && is_terminal(*state))
                 .map(|(_, _, state, reason)| (*state, *reason))
                 .collect();
-            // An agent that comes back has its tasks told again as they are, as by Mesos: also one whose end
-            // was told and not acknowledged.
+            // As in Mesos, the current states of a reregistering agent's tasks are sent again, including a
+            // terminal state that was sent but not acknowledged.
             ends.dedup_by(|(again, reason), (end, _)| {
                 again == end && *reason == Some(Reason::AgentReregistered)
             });
@@ -439,18 +440,18 @@ impl History {
             let lives = framework.pending_tasks.contains_key::<mesos_api::v1::TaskId>(&key)
                 || framework.unreachable_tasks.get(&key).is_some_and(|task| !is_terminal(task.state()))
                 || framework.task(&key).is_some_and(|task| !is_terminal(task.state()));
-            assert!(ends.len() <= 1, "task {task} of {id} ends more than once: {ends:?}");
+            assert!(ends.len() <= 1, "task {task} of {id} terminated more than once: {ends:?}");
             assert_eq!(lives, ends.is_empty(), "task {task} of {id}: {ends:?}");
         }
     }
 }
 
-/// Whoever waits for an agent to be empty hears of it.
+/// Asserts that the drain of every connected, empty agent has completed.
 fn check_drained(cluster: &Cluster) {
     for (id, agent) in cluster.state().agents.iter().filter(|(_, agent)| agent.is_connected()) {
         let is_empty = agent.tasks.is_empty() && agent.executors.is_empty() && agent.operations.is_empty();
         let draining = agent.deactivation.and_then(|it| it.draining());
-        assert!(!is_empty || draining.is_none(), "{id} is empty, and still being drained");
+        assert!(!is_empty || draining.is_none(), "{id} is empty but still draining");
     }
 }
 
@@ -461,7 +462,7 @@ fn check_history(events: Vec<Event>) {
         history.world.check();
         history.digest();
     }
-    // Let everything that waits happen.
+    // Complete all pending requests.
     history.world.answer_authorizer(history.allows);
     history.world.registrar_works = true;
     history.world.answer_registrar();
@@ -493,13 +494,13 @@ fn agent_that_registers_after_another_is_gone_can_be_drained() {
 
 proptest! {
     #[test]
-    fn books_agree_and_every_task_ends_once(events in prop::collection::vec(event(), 1..120)) {
+    fn accounting_is_consistent_and_every_task_terminates_once(events in prop::collection::vec(event(), 1..120)) {
         check_history(events);
     }
 
-    /// Calls that make no sense, from connections that may or may not be somebody.
+    /// Malformed calls, from both known and unknown connections.
     #[test]
-    fn nonsense_is_survived(
+    fn malformed_input_keeps_the_state_consistent(
         calls in prop::collection::vec((0..20i32, 0..4u64, "[a-z/.]{0,3}", prop::collection::vec(any::<u8>(), 0..20)), 0..60)
     ) {
         let mut world = World::new();

@@ -1,4 +1,4 @@
-//! KILL, SHUTDOWN and MESSAGE.
+//! The KILL, SHUTDOWN and MESSAGE calls.
 
 use mesos_api::v1::scheduler::{Call, call};
 use mesos_api::v1::task_status::Reason;
@@ -13,7 +13,7 @@ fn kill(task: &str, agent: Option<&mesos_api::v1::AgentId>) -> Call {
 }
 
 #[test]
-fn kill_goes_to_the_agent_with_its_policy() {
+fn kill_is_forwarded_to_the_agent_with_its_policy() {
     let mut world = World::new();
     let (_, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -29,7 +29,7 @@ fn kill_goes_to_the_agent_with_its_policy() {
 }
 
 #[test]
-fn pending_task_is_killed_at_once_and_never_launched() {
+fn pending_task_is_killed_immediately_and_never_launched() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -40,7 +40,7 @@ fn pending_task_is_killed_at_once_and_never_launched() {
     assert_eq!((status.state(), status.reason()), (TaskState::TaskKilled, Reason::TaskKilledDuringLaunch));
     assert_eq!(status.message(), "Killed before delivery to the agent");
     assert_eq!(status.agent_id, Some(agent.clone()));
-    // Even if it turns out that it was not allowed at all: it has had its end.
+    // A later authorization failure does not produce a second terminal update.
     world.answer_authorizer(false);
     assert_eq!(world.states(connection, "a"), [TaskState::TaskKilled]);
     assert_eq!(world.states(connection, "b"), [TaskState::TaskError]);
@@ -72,7 +72,7 @@ fn kill_that_names_another_agent_is_ignored() {
 }
 
 #[test]
-fn kill_for_an_agent_that_is_away_is_sent_when_it_returns() {
+fn kill_for_a_disconnected_agent_is_sent_when_it_reregisters() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let info = mesos_api::v1::FrameworkInfo { checkpoint: Some(true), ..plain() };
@@ -95,7 +95,7 @@ fn kill_for_an_agent_that_is_away_is_sent_when_it_returns() {
 }
 
 #[test]
-fn shutdown_goes_to_the_agent() {
+fn shutdown_is_forwarded_to_the_agent() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -109,7 +109,7 @@ fn shutdown_goes_to_the_agent() {
 }
 
 #[test]
-fn messages_go_both_ways_or_are_dropped() {
+fn message_to_executor_is_forwarded_unless_the_agent_is_disconnected() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());

@@ -1,4 +1,4 @@
-//! LAUNCH: tasks that run, and tasks that may not.
+//! LAUNCH operations with valid and invalid tasks.
 
 use mesos_access::Action;
 use mesos_api::v1::offer::{Operation, operation};
@@ -9,7 +9,7 @@ use mesos_cluster::{Input, ToAgent};
 use crate::harness::*;
 
 #[test]
-fn accepted_task_goes_to_its_agent_and_the_rest_back() {
+fn accepted_task_is_sent_to_its_agent_and_unused_resources_are_recovered() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -33,7 +33,7 @@ fn accepted_task_goes_to_its_agent_and_the_rest_back() {
 }
 
 #[test]
-fn allocator_hears_of_an_offer_of_which_nothing_is_left() {
+fn allocator_is_notified_when_an_offer_is_fully_used() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:2;mem:64");
     let (id, connection) = world.framework(plain());
@@ -44,7 +44,7 @@ fn allocator_hears_of_an_offer_of_which_nothing_is_left() {
 }
 
 #[test]
-fn driver_s_pid_is_told_to_the_agent() {
+fn driver_pid_is_sent_to_the_agent() {
     let mut world = World::new();
     let (_, link) = world.agent("cpus:4;mem:1024");
     let connection = world.connection();
@@ -71,7 +71,7 @@ fn accept_without_operations_declines() {
 }
 
 #[test]
-fn several_offers_of_one_agent_are_used_together() {
+fn offers_of_one_agent_can_be_accepted_together() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:1;mem:16");
     let (id, connection) = world.framework(plain());
@@ -87,7 +87,7 @@ fn several_offers_of_one_agent_are_used_together() {
 }
 
 #[test]
-fn stale_offer_loses_the_task() {
+fn task_on_a_stale_offer_is_lost_or_dropped() {
     for (info, state) in [(plain(), TaskState::TaskLost), (partition_aware(), TaskState::TaskDropped)] {
         let mut world = World::new();
         let (agent, _) = world.agent("cpus:4;mem:1024");
@@ -105,7 +105,7 @@ fn stale_offer_loses_the_task() {
 }
 
 #[test]
-fn offers_that_do_not_go_together_go_back() {
+fn offers_of_different_agents_are_rejected_and_recovered() {
     let mut world = World::new();
     let (a, _) = world.agent("cpus:4;mem:1024");
     let (b, _) = world.agent("cpus:4;mem:1024");
@@ -121,7 +121,7 @@ fn offers_that_do_not_go_together_go_back() {
 }
 
 #[test]
-fn one_wrong_task_does_not_stop_the_others() {
+fn invalid_task_does_not_affect_the_others() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -146,7 +146,7 @@ fn one_wrong_task_does_not_stop_the_others() {
 }
 
 #[test]
-fn second_task_of_an_id_is_an_error() {
+fn duplicate_task_id_is_an_error() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -174,7 +174,7 @@ fn executor_is_counted_once() {
     let messages = world.messages(link);
     let Some(ToAgent::RunTask(message)) = messages.last() else { panic!("{messages:?}") };
     let executor = message.task.executor.as_ref().unwrap();
-    assert_eq!(executor.framework_id.as_ref(), Some(&id), "it is filled in");
+    assert_eq!(executor.framework_id.as_ref(), Some(&id), "the framework ID is filled in");
     world.check();
 }
 
@@ -200,7 +200,7 @@ fn invalid_resources_and_operation_ids_fail_every_task() {
 }
 
 #[test]
-fn task_whose_user_is_not_allowed_is_an_error() {
+fn unauthorized_task_is_an_error() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -217,7 +217,7 @@ fn task_whose_user_is_not_allowed_is_an_error() {
 }
 
 #[test]
-fn tasks_are_pending_while_the_authorizer_thinks() {
+fn tasks_are_pending_during_authorization() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -226,7 +226,7 @@ fn tasks_are_pending_while_the_authorizer_thinks() {
     let framework = world.cluster.state().framework(&id).unwrap();
     assert!(framework.pending_tasks.contains_key(&TaskId::from("t")));
     assert_eq!(framework.pending().next().unwrap().state(), TaskState::TaskStaging);
-    assert!(world.allocator.free(&agent).is_empty(), "nothing is free meanwhile");
+    assert!(world.allocator.free(&agent).is_empty(), "no resources are free during authorization");
     world.answer_authorizer(true);
     let framework = world.cluster.state().framework(&id).unwrap();
     assert!(framework.pending_tasks.is_empty() && framework.task(&"t".into()).is_some());
@@ -235,7 +235,7 @@ fn tasks_are_pending_while_the_authorizer_thinks() {
 }
 
 #[test]
-fn pending_task_of_an_agent_that_goes_is_lost() {
+fn pending_task_is_lost_if_its_agent_disconnects_or_is_removed() {
     for (info, state) in [(plain(), TaskState::TaskLost), (partition_aware(), TaskState::TaskDropped)] {
         for (removed, reason, message) in [
             (false, Reason::AgentDisconnected, "Agent disconnected"),
@@ -263,7 +263,7 @@ fn pending_task_of_an_agent_that_goes_is_lost() {
 }
 
 #[test]
-fn agent_that_returns_while_the_authorizer_thinks_is_not_given_old_tasks() {
+fn pending_task_is_not_launched_on_an_agent_that_was_removed_and_reregistered() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -280,7 +280,7 @@ fn agent_that_returns_while_the_authorizer_thinks_is_not_given_old_tasks() {
 }
 
 #[test]
-fn framework_that_ends_while_the_authorizer_thinks_leaves_nothing() {
+fn teardown_during_authorization_cancels_pending_tasks() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -294,7 +294,7 @@ fn framework_that_ends_while_the_authorizer_thinks_leaves_nothing() {
 }
 
 #[test]
-fn operations_of_storage_are_dropped() {
+fn storage_operation_is_dropped_if_the_agent_lacks_the_capability() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024;disk:100");
     let (id, connection) = world.framework(plain());
@@ -318,7 +318,7 @@ fn operations_of_storage_are_dropped() {
     );
 }
 
-/// MESOS-7197: so little of a resource that nothing is left of it.
+/// MESOS-7197: a resource amount so small that it rounds to zero.
 #[test]
 fn mesos_7197() {
     let mut world = World::new();
@@ -340,7 +340,7 @@ fn mesos_7197() {
     }
 }
 
-/// MESOS-7735: the state is looked at while a task waits for its authorization.
+/// MESOS-7735: the state is queried while a task is awaiting authorization.
 #[test]
 fn mesos_7735() {
     let mut world = World::new();
@@ -358,7 +358,7 @@ fn mesos_7735() {
 }
 
 #[test]
-fn agent_without_refinement_gets_the_old_form_of_reservations() {
+fn agent_without_refinement_gets_the_old_reservation_format() {
     let mut world = World::new();
     let link = world.connection();
     let mut message = register_message(link, "cpus(web):4;mem(web):1024");
@@ -368,7 +368,7 @@ fn agent_without_refinement_gets_the_old_form_of_reservations() {
     let info = mesos_api::v1::FrameworkInfo { role: Some("web".into()), ..plain() };
     let (id, connection) = world.framework(info);
     let offer = world.offer(&id, "web").pop().unwrap();
-    assert_eq!(offer.resources[0].role.as_deref(), Some("web"), "the framework knows the old form only");
+    assert_eq!(offer.resources[0].role.as_deref(), Some("web"), "the framework supports only the old format");
     let mut task = task("t", &agent);
     task.resources = resources("cpus(web):1").to_protos();
     world.accept(connection, &id, &[offer.id], vec![launch(vec![task])]);

@@ -1,4 +1,4 @@
-//! UPDATE_QUOTA: quotas with limits, all of them or none.
+//! UPDATE_QUOTA, which sets quotas with limits atomically.
 
 use mesos_access::Action;
 use mesos_api::ext::v1::{Amount, QuotaConfig};
@@ -35,7 +35,7 @@ fn done(world: &mut World, action: OperatorAction) {
 fn refused(world: &mut World, action: OperatorAction) -> OperatorError {
     let before = world.cluster.state().quotas.clone();
     let request = world.operate(action);
-    let error = world.reply(request).expect("it is answered").expect_err("it is refused");
+    let error = world.reply(request).expect("the request gets a reply").expect_err("the request is rejected");
     assert_eq!(world.cluster.state().quotas, before);
     error
 }
@@ -46,7 +46,7 @@ fn rescinded(world: &World, connection: mesos_cluster::ConnectionId) -> usize {
 }
 
 #[test]
-fn quotas_are_refused_together_with_the_field_that_is_wrong() {
+fn invalid_quota_rejects_the_whole_update_and_names_the_field() {
     let mut world = World::with(|options| {
         options.roles = Some(["*", "a", "a/b", "a/b/c", "n"].map(str::to_owned).into());
     });
@@ -54,21 +54,27 @@ fn quotas_are_refused_together_with_the_field_that_is_wrong() {
     done(&mut world, update(&[config("a", "cpus:1", "cpus:3"), config("a/b/c", "", "cpus:2")]));
     let good = config("n", "cpus:1", "");
     for (bad, part) in [
-        (config("", "cpus:1", ""), "'update_quota.quota_configs[1].role' is no role"),
-        (config("*", "cpus:1", ""), "[1].role' is '*'"),
-        (config("other", "cpus:1", ""), "not among --roles"),
-        (good.clone(), "[1].role' names role 'n' a second time"),
+        (config("", "cpus:1", ""), "'update_quota.quota_configs[1].role' is not a valid role"),
+        (config("*", "cpus:1", ""), "[1].role' must not be the default role '*'"),
+        (config("other", "cpus:1", ""), "not listed in --roles"),
+        (good.clone(), "[1].role' is a duplicate of role 'n'"),
         (config("a", "cpus:-1", ""), "[1].guarantees[cpus]' is -1"),
         (config("a", "", "mem:NaN"), "[1].limits[mem]' is NaN"),
         (config("a", "", "mem:1e300"), "[1].limits[mem]' is 1"),
         (config("a", "cpus:0.0004", ""), "[1].guarantees[cpus]' is 0.0004"),
-        (config("a", "", "ports:1"), "[1].limits' names ports"),
-        (config("a", "", ":1"), "without the name"),
-        (config("a", "cpus:1;cpus:1", ""), "[1].guarantees' names cpus twice"),
-        (config("a", "cpus:2", "cpus:1"), "[1].limits[cpus]' is 1, which is less than the 2"),
+        (config("a", "", "ports:1"), "[1].limits' contains range resource 'ports'"),
+        (config("a", "", ":1"), "without a resource name"),
+        (config("a", "cpus:1;cpus:1", ""), "[1].guarantees' contains duplicate resource 'cpus'"),
+        (config("a", "cpus:2", "cpus:1"), "[1].limits[cpus]' is 1, which is less than the guarantee of 2"),
         (config("a/b", "cpus:1", ""), "[1].guarantees' must be empty"),
-        (config("a/b", "", "cpus:4"), "role 'a/b' for cpus would be 4, more than the 3 of role 'a'"),
-        (config("a", "", "cpus:1"), "role 'a/b/c' for cpus would be 2, more than the 1 of role 'a'"),
+        (
+            config("a/b", "", "cpus:4"),
+            "cpus limit of role 'a/b' (4) would exceed the limit of its ancestor 'a' (3)",
+        ),
+        (
+            config("a", "", "cpus:1"),
+            "cpus limit of role 'a/b/c' (2) would exceed the limit of its ancestor 'a' (1)",
+        ),
         (QuotaConfig { guarantee_is_limit: Some(true), ..config("a", "cpus:1", "") }, "SET_QUOTA"),
     ] {
         let error = refused(&mut world, update(&[good.clone(), bad]));
@@ -80,7 +86,7 @@ fn quotas_are_refused_together_with_the_field_that_is_wrong() {
 }
 
 #[test]
-fn guarantees_above_the_cluster_need_force_unless_they_shrink() {
+fn guarantees_over_cluster_capacity_need_force_unless_they_decrease() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
     let both = [config("a", "cpus:3", ""), config("b", "cpus:2", "")];
@@ -111,7 +117,7 @@ fn limits_survive_a_failover_and_are_removed_with_their_quota() {
 }
 
 #[test]
-fn a_lower_limit_takes_back_what_is_offered_in_the_role_and_below() {
+fn lowering_a_limit_rescinds_offers_to_the_role_and_its_descendants() {
     let mut world = World::new();
     for _ in 0..3 {
         world.agent("cpus:2;mem:512");
@@ -119,7 +125,7 @@ fn a_lower_limit_takes_back_what_is_offered_in_the_role_and_below() {
     let (id, connection) = world.framework(plain());
     world.offer(&id, "*");
     done(&mut world, update(&[config("a", "", "cpus:1")]));
-    assert_eq!(rescinded(&world, connection), 0, "a limit is nothing that others must make room for");
+    assert_eq!(rescinded(&world, connection), 0, "a limit does not rescind other roles' offers");
     done(&mut world, update(&[config("a", "cpus:1", "cpus:1")]));
     assert_eq!(rescinded(&world, connection), 1);
 

@@ -1,4 +1,4 @@
-//! Agents that are lost: unreachable, gone.
+//! Agents that are marked unreachable or gone.
 
 use std::time::Duration;
 
@@ -37,7 +37,7 @@ fn tasks_of_an_unreachable_agent_are_unreachable_or_lost() {
     }
 }
 
-/// Whether the shell was told to forget an agent.
+/// Returns whether a `ForgetAgent` effect was emitted for an agent.
 fn is_forgotten(world: &World, id: &AgentId, link: ConnectionId) -> bool {
     world.said.iter().any(|effect| {
         matches!(effect, Effect::ForgetAgent { agent, connection } if agent == id && *connection == link)
@@ -45,7 +45,7 @@ fn is_forgotten(world: &World, id: &AgentId, link: ConnectionId) -> bool {
 }
 
 #[test]
-fn registry_is_written_before_anybody_is_told() {
+fn registry_is_written_before_frameworks_are_notified() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -60,7 +60,7 @@ fn registry_is_written_before_anybody_is_told() {
 }
 
 #[test]
-fn scheduler_that_has_seen_the_end_of_a_task_is_not_told_another_one() {
+fn unreachable_agent_causes_no_second_terminal_update() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -71,7 +71,7 @@ fn scheduler_that_has_seen_the_end_of_a_task_is_not_told_another_one() {
 }
 
 #[test]
-fn limit_lets_agents_go_one_by_one_and_those_that_answer_stay() {
+fn removal_rate_limit_spaces_out_removals_and_a_pong_cancels_one() {
     let mut world = World::with(|options| {
         options.agent_removal_rate = Some(RemovalRate { permits: 1, per: Duration::from_secs(20) });
     });
@@ -95,7 +95,7 @@ fn limit_lets_agents_go_one_by_one_and_those_that_answer_stay() {
 }
 
 #[test]
-fn tasks_of_a_gone_agent_are_over() {
+fn tasks_of_a_gone_agent_are_terminal() {
     for (info, state, reason) in [
         (plain(), TaskState::TaskLost, Reason::AgentRemoved),
         (partition_aware(), TaskState::TaskGoneByOperator, Reason::AgentRemovedByOperator),
@@ -118,7 +118,7 @@ fn tasks_of_a_gone_agent_are_over() {
 }
 
 #[test]
-fn tasks_of_an_unreachable_agent_end_once_when_it_is_marked_gone() {
+fn tasks_of_an_unreachable_agent_terminate_once_when_it_is_marked_gone() {
     use TaskState::{TaskFinished, TaskGoneByOperator, TaskLost, TaskUnreachable};
     for (info, told) in
         [(plain(), vec![TaskLost]), (partition_aware(), vec![TaskUnreachable, TaskGoneByOperator])]
@@ -141,7 +141,7 @@ fn tasks_of_an_unreachable_agent_end_once_when_it_is_marked_gone() {
 }
 
 #[test]
-fn only_so_many_unreachable_tasks_are_kept() {
+fn unreachable_task_history_is_bounded() {
     let mut world = World::with(|options| options.max_unreachable_tasks_per_framework = 2);
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -153,7 +153,7 @@ fn only_so_many_unreachable_tasks_are_kept() {
 }
 
 #[test]
-fn unreachable_tasks_of_a_framework_that_ends_are_killed() {
+fn unreachable_tasks_of_a_removed_framework_are_killed() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(partition_aware());
@@ -165,7 +165,7 @@ fn unreachable_tasks_of_a_framework_that_ends_are_killed() {
 }
 
 #[test]
-fn registry_forgets_old_agents_and_their_tasks() {
+fn registry_gc_prunes_old_agents_and_their_tasks() {
     let mut world = World::with(|options| {
         options.registry_gc_interval = Duration::from_secs(2);
         options.registry_max_agent_age = Duration::from_secs(1);

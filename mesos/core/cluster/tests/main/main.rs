@@ -1,5 +1,5 @@
-//! Scenarios that drive a whole cluster model with a tiny allocator, a registry in memory and an
-//! authorizer of the test's choice.
+//! Scenario tests that drive the whole cluster model with a fake allocator, an in-memory registry and a
+//! configurable authorizer.
 
 mod agents;
 mod bounds;

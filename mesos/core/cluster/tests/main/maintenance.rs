@@ -1,4 +1,4 @@
-//! Machines that go away and come back.
+//! Maintenance schedules, and starting and stopping maintenance.
 
 use mesos_api::v1::machine_info::Mode;
 use mesos_api::v1::maintenance::{Schedule, Window};
@@ -8,7 +8,7 @@ use mesos_cluster::{ConnectionId, OperatorAction, OperatorError, SchedulerEvent}
 use crate::harness::*;
 
 fn machine(link: ConnectionId) -> MachineId {
-    // Host names are compared without regard to case.
+    // Hostnames are compared case-insensitively.
     MachineId { hostname: Some(format!("HOST{}", link.0)), ip: Some(peer(link).ip) }
 }
 
@@ -34,7 +34,7 @@ fn refused(world: &mut World, action: OperatorAction) -> String {
 }
 
 #[test]
-fn scheduled_machine_drains_and_its_offers_say_so() {
+fn scheduled_machine_is_draining_and_its_offers_include_the_unavailability() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -54,7 +54,7 @@ fn scheduled_machine_drains_and_its_offers_say_so() {
 }
 
 #[test]
-fn schedule_is_changed_only_by_who_may_change_it_for_all_its_machines() {
+fn schedule_update_requires_authorization_for_all_affected_machines() {
     let mut world = World::new();
     world.authorizer = Authorizer::Rules(|_, _, _| false);
     let forbidden = |world: &mut World, action: OperatorAction| {
@@ -74,7 +74,7 @@ fn schedule_is_changed_only_by_who_may_change_it_for_all_its_machines() {
 }
 
 #[test]
-fn plan_for_some_machines_leaves_the_others_and_takes_no_right_to_them() {
+fn plan_maintenance_affects_and_authorizes_only_the_given_machines() {
     let mut world = World::new();
     let plan = |link, planned: bool| OperatorAction::PlanMaintenance {
         machines: vec![machine(ConnectionId(link))],
@@ -121,7 +121,7 @@ fn machine_goes_down_and_comes_up() {
     assert_eq!(world.observations().last(), Some(&"agent removed"));
     world.check();
 
-    // Nobody may run there now.
+    // No agent may register on the machine now.
     world.register(peer(link), register_message(link, "cpus:4"));
     assert_eq!(world.shutdown_text(link).as_deref(), Some("Machine is `DOWN`"));
     world.said.clear();

@@ -1,4 +1,4 @@
-//! Offers: what they hold and how they end.
+//! The content and lifecycle of offers.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ fn decline(offers: &[mesos_api::v1::OfferId], seconds: Option<f64>) -> Call {
 }
 
 #[test]
-fn offer_says_whose_resources_it_holds_and_where() {
+fn offer_identifies_its_framework_and_agent() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024;ports:[31000-32000]");
     let (id, connection) = world.framework(plain());
@@ -37,7 +37,7 @@ fn offer_says_whose_resources_it_holds_and_where() {
 }
 
 #[test]
-fn offer_names_the_executors_of_the_framework_there() {
+fn offer_lists_the_frameworks_executors_on_the_agent() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -62,7 +62,7 @@ fn offer_names_the_executors_of_the_framework_there() {
 }
 
 #[test]
-fn declined_offer_goes_back_with_its_filters() {
+fn declined_offer_is_recovered_with_its_filters() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -70,7 +70,7 @@ fn declined_offer_goes_back_with_its_filters() {
     world.call(connection, &id, decline(std::slice::from_ref(&offer.id), Some(60.0)));
     assert_eq!(world.allocator.recovered.last().unwrap().2, Some(60.0));
     assert!(world.cluster.state().offers.is_empty());
-    // Twice is once.
+    // Declining is idempotent.
     let count = world.allocator.recovered.len();
     world.call(connection, &id, decline(&[offer.id], None));
     assert_eq!(world.allocator.recovered.len(), count);
@@ -78,7 +78,7 @@ fn declined_offer_goes_back_with_its_filters() {
 }
 
 #[test]
-fn nobody_declines_the_offers_of_others() {
+fn framework_cannot_decline_or_accept_another_frameworks_offer() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
     let (owner, _) = world.framework(plain());
@@ -104,7 +104,7 @@ fn offers_expire() {
 }
 
 #[test]
-fn what_the_allocator_gives_to_those_who_are_gone_goes_back() {
+fn allocation_for_a_disconnected_framework_or_agent_is_recovered() {
     let mut world = World::new();
     let (_, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -137,7 +137,7 @@ fn multi_role_framework_sees_the_role_of_its_offers() {
 }
 
 #[test]
-fn inverse_offers_are_sent_answered_and_rescinded() {
+fn inverse_offers_can_be_accepted_declined_and_rescinded() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -169,7 +169,7 @@ fn inverse_offers_are_sent_answered_and_rescinded() {
     assert!(world.cluster.state().inverse_offers.is_empty());
 }
 
-/// MESOS-7119: an inverse offer is no offer, and the other way round.
+/// MESOS-7119: offers and inverse offers are not interchangeable.
 #[test]
 fn mesos_7119() {
     let mut world = World::new();

@@ -1,4 +1,4 @@
-//! TEARDOWN, MARK_AGENT_GONE and the reservations of operators.
+//! TEARDOWN, MARK_AGENT_GONE and operator reservations.
 
 use mesos_access::Subject;
 use mesos_api::v1::Resource;
@@ -13,7 +13,7 @@ fn reserved(cpus: &str, principal: Option<&str>) -> Vec<Resource> {
 }
 
 #[test]
-fn teardown_by_an_operator() {
+fn operator_can_tear_down_a_framework() {
     let mut world = World::new();
     let request = world.operate(OperatorAction::Teardown("x".into()));
     let unknown = OperatorError::Invalid("No framework found with specified ID".into());
@@ -45,7 +45,7 @@ fn operators_need_authorization() {
 }
 
 #[test]
-fn mark_agent_gone_depends_on_what_is_known() {
+fn mark_agent_gone_result_depends_on_the_agent_state() {
     let mut world = World::new();
     let request = world.operate(OperatorAction::MarkAgentGone("x".into()));
     assert!(matches!(world.reply(request), Some(Err(OperatorError::NotFound(_)))));
@@ -66,7 +66,7 @@ fn mark_agent_gone_depends_on_what_is_known() {
     let busy = world.operate(OperatorAction::MarkAgentGone(agent.clone()));
     assert!(matches!(world.reply(busy), Some(Err(OperatorError::Unavailable(_)))));
     world.answer_registrar();
-    // Unreachable now, and then gone for good.
+    // The agent is now unreachable, and can be marked gone.
     let request = world.operate(OperatorAction::MarkAgentGone(agent.clone()));
     world.answer_registrar();
     assert_eq!(world.reply(request), Some(Ok(())));
@@ -88,7 +88,7 @@ fn recovered_agent_may_be_marked_gone() {
 }
 
 #[test]
-fn reservation_takes_offers_back_until_there_is_room() {
+fn operator_reservation_rescinds_offers_to_free_resources() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -112,7 +112,7 @@ fn reservation_takes_offers_back_until_there_is_room() {
 }
 
 #[test]
-fn reservations_that_cannot_be_are_refused() {
+fn invalid_or_conflicting_reservations_are_rejected() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -131,12 +131,12 @@ fn reservations_that_cannot_be_are_refused() {
     invalid(ask(&mut world, &agent, reserved("cpus:1", Some("me"))), "does not match a reserved resource");
     invalid(ask(&mut world, &agent, resources("cpus:1").to_protos()), "is not dynamically reserved");
     let error = ask(&mut world, &agent, reserved("cpus:4", Some("ops")));
-    assert!(matches!(error, OperatorError::Conflict(_)), "{error:?}: a task uses one of them");
+    assert!(matches!(error, OperatorError::Conflict(_)), "{error:?}: a task uses one of the CPUs");
     world.check();
 }
 
 impl World {
-    /// An agent in a world whose registrar answers only when it is told to.
+    /// Registers an agent, then leaves the registrar responding only on demand.
     fn agent_without_registrar(&mut self) -> (mesos_api::v1::AgentId, mesos_cluster::ConnectionId) {
         self.registrar_works = true;
         let agent = self.agent("cpus:4;mem:1024");

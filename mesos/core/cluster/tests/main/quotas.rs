@@ -28,7 +28,7 @@ fn weight(role: &str, weight: f64) -> WeightInfo {
 
 fn refused(world: &mut World, action: OperatorAction) -> OperatorError {
     let request = world.operate(action);
-    world.reply(request).expect("it is answered").expect_err("it is refused")
+    world.reply(request).expect("the request gets a reply").expect_err("the request is rejected")
 }
 
 fn done(world: &mut World, action: OperatorAction) {
@@ -42,7 +42,7 @@ fn rescinded(world: &World, connection: mesos_cluster::ConnectionId) -> usize {
 }
 
 #[test]
-fn check_22_quota_is_refused_by_the_first_rule_that_it_breaks() {
+fn invalid_quota_is_rejected_with_the_first_violated_rule() {
     let mut world = World::with(|options| {
         options.roles = Some(["*", "q", "q/x", "n"].map(str::to_owned).into());
     });
@@ -77,7 +77,7 @@ fn check_22_quota_is_refused_by_the_first_rule_that_it_breaks() {
     many.guarantee.extend((0..=12_000).map(|n| Resource { name: format!("e{n}"), ..one.clone() }));
     invalid(OperatorAction::SetQuota { info: requested(many), force: false }, "invalid resource");
     invalid(set("other", "cpus:1"), "Unknown role 'other'");
-    // The parent has no quota that could cover it; a nested role may not have one anyway.
+    // The parent has no quota to cover it. Nested roles cannot have one in any case.
     invalid(set("q/x", "cpus:1"), "Parent role 'q'");
     invalid(OperatorAction::RemoveQuota("q".into()), "has no quota set");
     invalid(OperatorAction::RemoveQuota("other".into()), "Unknown role 'other'");
@@ -96,7 +96,7 @@ fn check_22_quota_is_refused_by_the_first_rule_that_it_breaks() {
         matches!(&error, OperatorError::Invalid(text) if text.contains("nested role 'q/x'")),
         "{error:?}"
     );
-    // All guarantees together count.
+    // The capacity check uses the sum of all guarantees.
     assert!(matches!(refused(&mut world, set("n", "mem:1")), OperatorError::Conflict(_)));
     done(&mut world, OperatorAction::RemoveQuota("q".into()));
     done(&mut world, set("n", "mem:1"));
@@ -104,7 +104,7 @@ fn check_22_quota_is_refused_by_the_first_rule_that_it_breaks() {
 }
 
 #[test]
-fn quota_survives_a_failover_and_may_be_removed_then() {
+fn quota_survives_a_failover_and_can_then_be_removed() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
     done(&mut world, set("q", "cpus:2"));
@@ -123,7 +123,7 @@ fn quota_survives_a_failover_and_may_be_removed_then() {
 }
 
 #[test]
-fn second_request_for_a_role_is_refused_while_the_first_is_stored() {
+fn second_quota_request_is_rejected_while_the_first_is_being_stored() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
     world.registrar_works = false;
@@ -135,7 +135,7 @@ fn second_request_for_a_role_is_refused_while_the_first_is_stored() {
 }
 
 #[test]
-fn check_23_quota_takes_back_what_is_offered_until_it_is_covered() {
+fn setting_quota_rescinds_offers_until_the_guarantee_is_covered() {
     let mut world = World::new();
     for _ in 0..3 {
         world.agent("cpus:2;mem:512");
@@ -148,7 +148,7 @@ fn check_23_quota_takes_back_what_is_offered_until_it_is_covered() {
 }
 
 #[test]
-fn check_26_weights_are_positive_and_for_roles_that_there_are() {
+fn weights_must_be_positive_and_for_known_roles() {
     let mut world = World::with(|options| options.roles = Some(["a".to_owned()].into()));
     for (role, value, part) in [
         ("a", 0.0, "must be positive"),
@@ -165,7 +165,7 @@ fn check_26_weights_are_positive_and_for_roles_that_there_are() {
 }
 
 #[test]
-fn new_weight_of_a_role_with_frameworks_takes_all_offers_back() {
+fn changing_the_weight_of_an_active_role_rescinds_all_offers() {
     let mut world = World::new();
     world.agent("cpus:2;mem:512");
     let (id, connection) = world.framework(plain());
@@ -197,7 +197,7 @@ fn quotas_and_weights_need_authorization() {
 }
 
 #[test]
-fn role_keeps_no_offers_beyond_its_new_quota() {
+fn setting_quota_rescinds_the_roles_own_offers() {
     let mut world = World::new();
     for _ in 0..3 {
         world.agent("cpus:2;mem:512");
@@ -210,11 +210,14 @@ fn role_keeps_no_offers_beyond_its_new_quota() {
 }
 
 #[test]
-fn force_sets_no_quotas_that_cannot_be_added_up() {
+fn force_does_not_override_the_total_guarantee_limit() {
     let mut world = World::new();
     done(&mut world, forced("a", "cpus:2e12"));
     for guarantee in ["cpus:2e12", "mem:9e15"] {
         let error = refused(&mut world, forced("b", guarantee));
-        assert!(matches!(&error, OperatorError::Invalid(text) if text.contains("at most")), "{error:?}");
+        assert!(
+            matches!(&error, OperatorError::Invalid(text) if text.contains("must not exceed")),
+            "{error:?}"
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! RECONCILE: the matrix of what is known of a task and of its agent.
+//! RECONCILE, for each combination of task state and agent state.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ fn reconcile(tasks: &[(&str, Option<&AgentId>)]) -> Call {
     Call { reconcile: Some(call::Reconcile { tasks }), ..typed(call::Type::Reconcile) }
 }
 
-/// What a scheduler is told about a task that it asks for.
+/// Reconciles one task and returns the state sent to the scheduler, if any.
 fn ask(
     world: &mut World,
     connection: ConnectionId,
@@ -35,7 +35,7 @@ fn ask(
 }
 
 #[test]
-fn explicit_reconciliation_knows_seven_cases() {
+fn explicit_reconciliation_reports_each_task_and_agent_state() {
     use TaskState::*;
     for aware in [true, false] {
         let lost = |state| if aware { state } else { TaskLost };
@@ -72,7 +72,7 @@ fn explicit_reconciliation_knows_seven_cases() {
 }
 
 #[test]
-fn nothing_is_said_while_agents_have_yet_to_return() {
+fn reconciliation_is_silent_while_recovered_agents_may_reregister() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     world.fail_over();
@@ -89,7 +89,7 @@ fn nothing_is_said_while_agents_have_yet_to_return() {
 }
 
 #[test]
-fn answer_about_an_unreachable_agent_says_since_when() {
+fn reconciliation_for_an_unreachable_agent_includes_the_unreachable_time() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(partition_aware());
@@ -103,7 +103,7 @@ fn answer_about_an_unreachable_agent_says_since_when() {
 }
 
 #[test]
-fn implicit_reconciliation_tells_exactly_the_live_tasks() {
+fn implicit_reconciliation_reports_exactly_the_live_tasks() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -122,9 +122,9 @@ fn implicit_reconciliation_tells_exactly_the_live_tasks() {
     assert_eq!(world.cluster.counters().messages_reconcile_tasks, 1);
 }
 
-/// Others get their turn in between, and nobody holds all the answers in memory.
+/// Batching lets other inputs be processed, and avoids holding all updates in memory.
 #[test]
-fn many_tasks_are_reconciled_a_part_at_a_time() {
+fn large_reconciliation_is_processed_in_batches() {
     let mut world = World::new();
     let (id, connection) = world.framework(partition_aware());
     let names: Vec<String> = (0..2500).map(|number| format!("t{number}")).collect();
@@ -135,7 +135,7 @@ fn many_tasks_are_reconciled_a_part_at_a_time() {
     let told: Vec<_> = world.statuses(connection).into_iter().map(|it| it.task_id.value).collect();
     assert_eq!(told, names);
 
-    // A scheduler that is gone is told no more.
+    // Reconciliation stops when the scheduler disconnects.
     world.call(connection, &id, reconcile(&tasks));
     world.input(Input::SchedulerDisconnected(connection));
     world.advance(Duration::from_millis(100));
@@ -143,7 +143,7 @@ fn many_tasks_are_reconciled_a_part_at_a_time() {
 }
 
 #[test]
-fn implicit_reconciliation_of_many_tasks_tells_each_once() {
+fn large_implicit_reconciliation_reports_each_task_once() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:3000;mem:300000");
     let (id, connection) = world.framework(partition_aware());

@@ -1,4 +1,4 @@
-//! A new master: agents and frameworks come back to it.
+//! Master failover, and the agents and frameworks that reconnect afterwards.
 
 use std::time::Duration;
 
@@ -20,7 +20,7 @@ fn master_with_a_reused_id_assigns_no_agent_id_twice() {
 }
 
 #[test]
-fn agents_and_frameworks_return_in_any_order() {
+fn agents_and_frameworks_reconnect_in_either_order() {
     for agent_first in [true, false] {
         let mut world = World::new();
         let (agent, link) = world.agent("cpus:4;mem:1024");
@@ -51,7 +51,7 @@ fn agents_and_frameworks_return_in_any_order() {
         assert_eq!(framework.task(&"t".into()).unwrap().state(), TaskState::TaskRunning);
         assert!(framework.has_executor(&agent, &"e".into()));
         assert_eq!(world.subscribed(connection), Some(id.clone()));
-        assert!(world.statuses(connection).is_empty(), "its tasks are no news");
+        assert!(world.statuses(connection).is_empty(), "no updates are sent for a recovered agent's tasks");
         assert!(world.cluster.state().recovered_agents.is_empty());
         world.check();
         check_allocated(&world.cluster, &world.allocator);
@@ -59,7 +59,7 @@ fn agents_and_frameworks_return_in_any_order() {
 }
 
 #[test]
-fn recovered_framework_that_never_returns_stays() {
+fn recovered_framework_is_kept_even_if_it_never_resubscribes() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -69,14 +69,14 @@ fn recovered_framework_that_never_returns_stays() {
     world.reregister(peer(link), message);
     world.advance(Duration::from_secs(100_000));
     assert!(world.cluster.state().framework(&id).unwrap().is_recovered());
-    // Its task may end meanwhile.
+    // Its task can still finish.
     world.update(link, &id, &agent, "t", TaskState::TaskFinished);
     assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"));
     world.check();
 }
 
 #[test]
-fn agents_that_do_not_return_become_unreachable() {
+fn agents_that_do_not_reregister_become_unreachable() {
     let mut world = World::new();
     let (lost, _) = world.agent("cpus:4;mem:1024");
     let (back, link) = world.agent("cpus:4;mem:1024");
@@ -92,12 +92,12 @@ fn agents_that_do_not_return_become_unreachable() {
     assert!(state.recovered_agents.is_empty());
     assert!(world.registry.is_unreachable(&lost));
     assert!(world.events(connection).contains(&SchedulerEvent::AgentLost(lost)));
-    assert!(world.statuses(connection).is_empty(), "this master knows none of its tasks");
+    assert!(world.statuses(connection).is_empty(), "the new master does not know the agent's tasks");
     assert_eq!(world.cluster.counters().recovery_slave_removals, 1);
 }
 
 #[test]
-fn too_many_missing_agents_end_the_master() {
+fn exceeding_the_recovery_removal_limit_exits_the_master() {
     let mut world = World::new();
     let (lost, _) = world.agent("cpus:4;mem:1024");
     let contents = world.registry.clone();
@@ -113,7 +113,7 @@ fn too_many_missing_agents_end_the_master() {
 }
 
 #[test]
-fn allocator_is_told_how_many_agents_to_expect_and_the_weights() {
+fn recovery_sends_the_agent_count_and_weights_to_the_allocator() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
     world.agent("cpus:4;mem:1024");
@@ -132,11 +132,11 @@ fn allocator_is_told_how_many_agents_to_expect_and_the_weights() {
     };
     let mut world = World::before_recovery(|options| options.weights = vec![weight("a")]);
     world.input(Input::Recovered(Box::new(mesos_registry::Registry::from_proto(stored).unwrap())));
-    assert_eq!(world.allocator.calls, ["recover 0", "weights 2"], "the registry's count");
+    assert_eq!(world.allocator.calls, ["recover 0", "weights 2"], "the registry's weights take precedence");
 }
 
 #[test]
-fn registry_comes_once() {
+fn second_recovery_is_ignored() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
     let contents = world.registry.clone();
@@ -144,7 +144,7 @@ fn registry_comes_once() {
     assert!(world.cluster.state().recovered_agents.is_empty());
 }
 
-/// MESOS-9419: a message for a framework that has not come back yet.
+/// MESOS-9419: an executor message for a framework that has not resubscribed yet.
 #[test]
 fn mesos_9419() {
     let mut world = World::new();
@@ -164,8 +164,8 @@ fn mesos_9419() {
     assert_eq!(world.cluster.counters().invalid_executor_to_framework_messages, 1);
 }
 
-/// MESOS-10109: an agent of a machine that is scheduled for maintenance comes back with a framework that
-/// nobody knows.
+/// MESOS-10109: an agent on a machine that is scheduled for maintenance reregisters with an unknown
+/// framework.
 #[test]
 fn mesos_10109() {
     use mesos_api::v1::maintenance::{Schedule, Window};
@@ -187,7 +187,7 @@ fn mesos_10109() {
     world.check();
 }
 
-/// MESOS-7716: agents that do not know several roles do not say to which one resources are allocated.
+/// MESOS-7716: agents without MULTI_ROLE omit the allocation role.
 #[test]
 fn mesos_7716() {
     let mut world = World::new();
@@ -206,7 +206,7 @@ fn mesos_7716() {
     several.frameworks[0].capabilities =
         capable(&[mesos_api::v1::framework_info::capability::Type::MultiRole]).capabilities;
     world.reregister(peer(link), several);
-    assert!(world.cluster.state().agents.is_empty(), "nobody can say which role it was");
+    assert!(world.cluster.state().agents.is_empty(), "the allocation role is ambiguous");
     world.reregister(peer(link), message);
     let task = world.cluster.state().framework(&id).unwrap().task(&"t".into()).unwrap().clone();
     assert_eq!(task.role(), Some("web"));
@@ -228,17 +228,17 @@ fn another_host_cannot_take_the_id_of_a_recovered_agent() {
 }
 
 #[test]
-fn agent_that_returns_while_the_registry_is_read_is_taken_when_it_asks_again() {
+fn reregistration_during_recovery_is_dropped_and_succeeds_on_retry() {
     let mut old = World::new();
     let (agent, link) = old.agent("cpus:4;mem:1024");
     let (id, connection) = old.framework(plain());
     old.launch(connection, &id, &["t"]);
     let mut world = World::before_recovery(|options| options.master_info.id = "n".into());
     world.reregister(peer(link), old.memory_of(&agent));
-    assert!(world.said.is_empty(), "it is neither taken nor sent away");
+    assert!(world.said.is_empty(), "the agent is neither admitted nor shut down");
     world.registry = old.registry.clone();
     world.input(Input::Recovered(Box::new(old.registry.clone())));
-    // It is as the registry has it, and so waits for no write.
+    // The agent matches its registry entry, so no write is needed.
     world.registrar_works = false;
     world.reregister(peer(link), old.memory_of(&agent));
     assert!(world.cluster.state().agent(&agent).unwrap().is_connected());

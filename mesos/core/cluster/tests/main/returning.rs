@@ -1,4 +1,4 @@
-//! Agents that come back to the same master.
+//! Agent disconnection and reregistration.
 
 use std::time::Duration;
 
@@ -15,7 +15,7 @@ fn checkpointing() -> FrameworkInfo {
 }
 
 #[test]
-fn checkpointing_framework_keeps_its_tasks_over_a_broken_link() {
+fn checkpointing_framework_keeps_its_tasks_when_the_agent_disconnects() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(checkpointing());
@@ -23,7 +23,7 @@ fn checkpointing_framework_keeps_its_tasks_over_a_broken_link() {
     let offer = world.one_offer(&id);
     world.input(Input::AgentDisconnected(link));
     assert!(world.cluster.state().offer(&offer.id).is_none());
-    assert!(world.offer(&id, "*").is_empty(), "nothing of it is offered");
+    assert!(world.offer(&id, "*").is_empty(), "a disconnected agent is not offered");
     assert!(world.statuses(connection).is_empty());
     world.check();
     let message = world.memory_of(&agent);
@@ -34,7 +34,7 @@ fn checkpointing_framework_keeps_its_tasks_over_a_broken_link() {
     });
     assert!(reregistered.unwrap().reconciliations.is_empty());
     assert_eq!(world.offer(&id, "*").len(), 1);
-    // The timer of the broken link is over.
+    // The reregistration timer of the old disconnection has no effect.
     world.advance(Duration::from_secs(1200));
     assert!(world.cluster.state().agent(&agent).unwrap().is_connected());
     world.check();
@@ -42,7 +42,7 @@ fn checkpointing_framework_keeps_its_tasks_over_a_broken_link() {
 }
 
 #[test]
-fn other_frameworks_lose_theirs_at_once() {
+fn non_checkpointing_framework_loses_its_tasks_when_the_agent_disconnects() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(partition_aware());
@@ -58,7 +58,7 @@ fn other_frameworks_lose_theirs_at_once() {
 }
 
 #[test]
-fn what_has_outlived_a_broken_link_is_counted_again_and_ends_with_its_framework() {
+fn tasks_that_survive_a_disconnection_are_tracked_again_until_teardown() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -69,7 +69,7 @@ fn what_has_outlived_a_broken_link_is_counted_again_and_ends_with_its_framework(
     let mut message = world.memory_of(&agent);
     message.tasks.retain(|task| task.task_id.value == "t");
     world.input(Input::AgentDisconnected(link));
-    // An impatient agent says it twice.
+    // The agent retries its reregistration.
     world.reregister(peer(link), message.clone());
     world.reregister(peer(link), message);
     let told = [TaskState::TaskRunning, TaskState::TaskLost, TaskState::TaskRunning];
@@ -86,7 +86,7 @@ fn what_has_outlived_a_broken_link_is_counted_again_and_ends_with_its_framework(
 }
 
 #[test]
-fn what_has_outlived_a_broken_link_is_ended_by_a_drain() {
+fn tasks_that_survive_a_disconnection_are_killed_by_a_drain() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -99,7 +99,7 @@ fn what_has_outlived_a_broken_link_is_ended_by_a_drain() {
     world.check();
 }
 
-/// MESOS-675: the link of an agent may break twice.
+/// MESOS-675: the link to an agent may break twice.
 #[test]
 fn mesos_675() {
     let mut world = World::new();
@@ -110,7 +110,7 @@ fn mesos_675() {
     world.check();
 }
 
-/// MESOS-6286: an agent that answers pings but never registers again.
+/// MESOS-6286: an agent responds to pings but never reregisters.
 #[test]
 fn mesos_6286() {
     let mut world = World::new();
@@ -128,7 +128,7 @@ fn mesos_6286() {
 }
 
 #[test]
-fn tasks_that_the_agent_does_not_know_are_reconciled_with_it() {
+fn tasks_missing_from_a_reregistration_are_reconciled() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(checkpointing());
@@ -146,12 +146,12 @@ fn tasks_that_the_agent_does_not_know_are_reconciled_with_it() {
     let [status] = &reconcile.statuses[..] else { panic!() };
     assert_eq!((&status.task_id, status.state()), (&TaskId::from("lost"), TaskState::TaskStaging));
     assert_eq!(reconcile.framework.as_ref().and_then(|info| info.id.as_ref()), Some(&id));
-    // Until the agent says what became of it, the task stays.
+    // The task is kept until the agent reports its state.
     assert!(world.cluster.state().framework(&id).unwrap().task(&"lost".into()).is_some());
 }
 
 #[test]
-fn executors_that_the_agent_does_not_know_are_gone() {
+fn executors_missing_from_a_reregistration_are_removed() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(checkpointing());
@@ -167,7 +167,7 @@ fn executors_that_the_agent_does_not_know_are_gone() {
 }
 
 #[test]
-fn frameworks_that_ended_meanwhile_end_on_the_agent() {
+fn completed_frameworks_are_shut_down_on_a_reregistering_agent() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(checkpointing());
@@ -184,7 +184,7 @@ fn frameworks_that_ended_meanwhile_end_on_the_agent() {
 }
 
 #[test]
-fn changed_agent_is_stored_before_it_is_believed() {
+fn changed_agent_info_is_stored_before_it_takes_effect() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let mut message = world.memory_of(&agent);
@@ -193,7 +193,7 @@ fn changed_agent_is_stored_before_it_is_believed() {
     world.registrar_works = false;
     world.reregister(peer(link), message.clone());
     assert_eq!(world.cluster.state().agent(&agent).unwrap().total.cpus(), Some(4.0));
-    // The agent is impatient.
+    // The agent retries.
     world.reregister(peer(link), message);
     world.answer_registrar();
     let entry = world.cluster.state().agent(&agent).unwrap();
@@ -201,12 +201,12 @@ fn changed_agent_is_stored_before_it_is_believed() {
     assert_eq!(world.allocator.free(&agent).cpus(), Some(6.0));
     let count = world.messages(link).iter().filter(|it| matches!(it, ToAgent::Reregistered(_))).count();
     assert_eq!(count, 1);
-    assert_eq!(world.observations(), ["agent added"], "a change is no event");
+    assert_eq!(world.observations(), ["agent added"], "an update emits no event");
     world.check();
 }
 
 #[test]
-fn same_resources_in_another_order_are_no_change() {
+fn reordered_resources_need_no_registry_write() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let mut message = world.memory_of(&agent);
@@ -217,7 +217,7 @@ fn same_resources_in_another_order_are_no_change() {
 }
 
 #[test]
-fn agent_does_not_move_to_another_machine() {
+fn agent_cannot_move_to_another_machine() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let message = world.memory_of(&agent);
@@ -233,21 +233,21 @@ fn agent_does_not_move_to_another_machine() {
 }
 
 #[test]
-fn agent_may_return_over_another_connection() {
+fn agent_may_reregister_on_another_connection() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let message = world.memory_of(&agent);
     let new = world.connection();
     world.reregister(AgentPeer { ip: peer(link).ip, ..peer(new) }, message);
     assert!(world.messages(new).iter().any(|it| matches!(it, ToAgent::Reregistered(_))));
-    // The end of the old one is no news.
+    // Closing the old connection has no effect.
     world.input(Input::AgentDisconnected(link));
     assert!(world.cluster.state().agent(&agent).unwrap().is_connected());
     world.check();
 }
 
 #[test]
-fn agents_without_providers_are_told_what_they_must_remember() {
+fn agent_without_resource_providers_is_sent_its_checkpointed_resources() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let message = world.memory_of(&agent);
@@ -256,7 +256,7 @@ fn agents_without_providers_are_told_what_they_must_remember() {
 }
 
 #[test]
-fn unreachable_agent_returns_with_its_tasks() {
+fn unreachable_agent_reregisters_with_its_tasks() {
     for info in [plain(), partition_aware()] {
         let mut world = World::new();
         let (agent, link) = world.agent("cpus:4;mem:1024");
@@ -282,9 +282,9 @@ fn unreachable_agent_returns_with_its_tasks() {
     }
 }
 
-/// As after a reboot, for frameworks that do not checkpoint.
+/// This happens after a reboot, for non-checkpointing frameworks.
 #[test]
-fn task_that_an_unreachable_agent_returns_without_is_over_and_its_id_free() {
+fn task_missing_from_a_returning_unreachable_agent_completes_and_frees_its_id() {
     use TaskState::{TaskGone, TaskLost, TaskRunning, TaskStaging, TaskUnreachable};
     for (info, told) in [(plain(), vec![TaskLost]), (partition_aware(), vec![TaskUnreachable, TaskGone])] {
         let mut world = World::new();
@@ -307,7 +307,7 @@ fn task_that_an_unreachable_agent_returns_without_is_over_and_its_id_free() {
 }
 
 #[test]
-fn launch_that_may_still_reach_an_agent_that_was_unreachable_is_reconciled_with_it() {
+fn launch_in_flight_to_an_unreachable_agent_is_reconciled() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let message = world.memory_of(&agent);
@@ -334,7 +334,7 @@ fn launch_that_may_still_reach_an_agent_that_was_unreachable_is_reconciled_with_
 }
 
 #[test]
-fn agent_that_nobody_remembers_is_admitted_with_its_id() {
+fn unknown_agent_is_admitted_with_its_id() {
     let mut world = World::new();
     let link = world.connection();
     let mut message = mesos_api::internal::ReregisterSlaveMessage {
@@ -349,7 +349,7 @@ fn agent_that_nobody_remembers_is_admitted_with_its_id() {
     world.check();
 }
 
-/// MESOS-6785: a task id that was used again elsewhere while its agent was away.
+/// MESOS-6785: a task ID is reused on another agent while the original agent is unreachable.
 #[test]
 fn mesos_6785() {
     let mut world = World::new();
@@ -358,7 +358,7 @@ fn mesos_6785() {
     world.launch(connection, &id, &["t"]);
     let message = world.memory_of(&agent);
     world.input(Input::PingsTimedOut(agent.clone()));
-    // The master forgets the task, and the scheduler uses its id again.
+    // The master forgets the task, and the scheduler reuses its ID.
     world.fail_over();
     let (second, _) = world.agent("cpus:4;mem:1024");
     let connection = world.subscribe(FrameworkInfo { id: Some(id.clone()), ..plain() });
@@ -370,7 +370,7 @@ fn mesos_6785() {
 }
 
 #[test]
-fn gone_agent_is_shut_down_whenever_it_returns() {
+fn gone_agent_is_shut_down_whenever_it_reregisters() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let message = world.memory_of(&agent);
@@ -385,7 +385,7 @@ fn gone_agent_is_shut_down_whenever_it_returns() {
 }
 
 #[test]
-fn agent_marked_gone_while_it_returns_is_shut_down() {
+fn agent_marked_gone_during_reregistration_is_shut_down() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let mut message = world.memory_of(&agent);
@@ -402,7 +402,7 @@ fn agent_marked_gone_while_it_returns_is_shut_down() {
 }
 
 #[test]
-fn completed_tasks_that_the_agent_remembers_are_taken_over() {
+fn completed_tasks_reported_by_the_agent_are_adopted() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let mut message = world.memory_of(&agent);
@@ -425,7 +425,7 @@ fn completed_tasks_that_the_agent_remembers_are_taken_over() {
 }
 
 #[test]
-fn agent_whose_address_another_one_has_is_taken_for_disconnected() {
+fn agent_is_disconnected_when_another_takes_its_address() {
     let mut world = World::new();
     let (old, link) = world.agent("cpus:4;mem:1024");
     let mut message = world.memory_of(&old);
@@ -437,7 +437,7 @@ fn agent_whose_address_another_one_has_is_taken_for_disconnected() {
     world.check();
     world.advance(Duration::from_secs(600));
     assert!(world.cluster.state().unreachable_agents.contains_key(&old));
-    // What breaks now is the link of the other one.
+    // The connection now belongs to the other agent.
     world.input(Input::AgentDisconnected(link));
     assert!(!world.cluster.state().agent(&"other".into()).unwrap().is_connected());
     world.check();

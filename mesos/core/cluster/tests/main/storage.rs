@@ -1,4 +1,4 @@
-//! CREATE_VOLUME out of offers: a resource provider carries it out, and what it makes is offered later.
+//! CREATE_VOLUME on offered resources. A resource provider applies it, and the result is offered later.
 
 use mesos_api::internal::update_slave_message::{Operations, ResourceProvider, ResourceProviders};
 use mesos_api::internal::{ApplyOperationMessage, UpdateOperationStatusMessage, UpdateSlaveMessage};
@@ -23,7 +23,7 @@ pub(crate) fn pool(megabytes: f64) -> Resource {
     pool
 }
 
-/// What a piece of the pool becomes.
+/// Returns the volume created from a part of the pool.
 pub(crate) fn volume(source: &Resource) -> Resource {
     let mut volume = source.clone();
     let source = volume.disk.as_mut().unwrap().source.as_mut().unwrap();
@@ -47,12 +47,12 @@ pub(crate) struct Storage {
 }
 
 impl Storage {
-    /// An agent with a provider that has a pool of 100 MB, and a framework.
+    /// Creates a framework, and an agent whose resource provider has a 100 MB pool.
     pub(crate) fn new() -> Self {
         Self::with(&[Capability::ResourceProvider, Capability::AgentOperationFeedback])
     }
 
-    /// An agent that can do this, besides what all can.
+    /// Like [`Self::new`], with these agent capabilities in addition to the default ones.
     pub(crate) fn with(capabilities: &[Capability]) -> Self {
         let mut world = World::new();
         let link = world.connection();
@@ -93,7 +93,7 @@ impl Storage {
         self.accept(create(pool(40.0))).expect("the operation is sent")
     }
 
-    /// Accepts an offer for an operation; what the agent is told of it.
+    /// Accepts an offer for an operation and returns the message sent to the agent, if any.
     pub(crate) fn accept(&mut self, operation: Operation) -> Option<ApplyOperationMessage> {
         let offer = self.world.one_offer(&self.framework);
         let before = self.world.messages(self.link).len();
@@ -126,7 +126,7 @@ impl Storage {
         self.world.agent_says(self.link, FromAgent::OperationUpdate(update));
     }
 
-    /// The disks that are offered now.
+    /// Returns the disks in a new offer.
     pub(crate) fn offered(&mut self) -> Vec<(SourceType, f64)> {
         let offer = self.world.one_offer(&self.framework);
         let disks = offer.resources.iter().filter(|resource| resource.name == "disk");
@@ -142,7 +142,7 @@ impl Storage {
 }
 
 #[test]
-fn pending_operation_holds_its_disk_and_what_it_makes_is_offered() {
+fn pending_operation_holds_its_disk_and_the_result_is_offered() {
     let mut storage = Storage::new();
     let apply = storage.begin();
     assert_eq!(apply.resource_version_uuid.uuid.value, [1; 16]);
@@ -150,7 +150,7 @@ fn pending_operation_holds_its_disk_and_what_it_makes_is_offered() {
     assert_eq!(storage.offered(), [(SourceType::Raw, 60.0)]);
     let source = apply.operation_info.create_volume.as_ref().unwrap().source.clone();
     storage.end(&apply, OperationState::OperationFinished, vec![volume(&source)]);
-    // The same status again changes nothing.
+    // A duplicate status has no effect.
     storage.end(&apply, OperationState::OperationFinished, vec![volume(&source)]);
     assert!(storage.world.cluster.state().agent(&storage.agent).unwrap().operations.is_empty());
     storage.world.check();
@@ -158,7 +158,7 @@ fn pending_operation_holds_its_disk_and_what_it_makes_is_offered() {
 }
 
 #[test]
-fn disk_of_an_operation_that_failed_is_offered_again() {
+fn disk_of_a_failed_operation_is_offered_again() {
     let mut storage = Storage::new();
     let apply = storage.begin();
     storage.end(&apply, OperationState::OperationFailed, Vec::new());
@@ -166,9 +166,9 @@ fn disk_of_an_operation_that_failed_is_offered_again() {
     assert_eq!(storage.offered(), [(SourceType::Raw, 100.0)]);
 }
 
-/// The agent tells the new total before the status.
+/// The agent sends the new total before the status.
 #[test]
-fn what_the_total_has_already_is_not_converted_twice() {
+fn conversion_already_in_the_total_is_not_applied_twice() {
     let mut storage = Storage::new();
     let apply = storage.begin();
     let made = volume(&pool(40.0));
@@ -189,7 +189,7 @@ fn what_the_total_has_already_is_not_converted_twice() {
 }
 
 #[test]
-fn framework_that_ends_leaves_its_operation_to_the_provider() {
+fn operation_continues_after_its_framework_is_removed() {
     let mut storage = Storage::new();
     let apply = storage.begin();
     let teardown = typed(mesos_api::v1::scheduler::call::Type::Teardown);
@@ -203,7 +203,7 @@ fn framework_that_ends_leaves_its_operation_to_the_provider() {
 }
 
 #[test]
-fn agent_that_goes_takes_its_operations_with_it() {
+fn removing_an_agent_releases_its_operations() {
     let mut storage = Storage::new();
     storage.begin();
     let gone = mesos_api::internal::UnregisterSlaveMessage { slave_id: storage.agent.clone() };
@@ -213,7 +213,7 @@ fn agent_that_goes_takes_its_operations_with_it() {
 }
 
 #[test]
-fn what_is_no_raw_disk_of_a_provider_is_refused() {
+fn create_volume_requires_an_offered_raw_disk_of_a_provider() {
     let mut storage = Storage::new();
     let offer = storage.world.one_offer(&storage.framework);
     let mut own = pool(40.0);

@@ -1,4 +1,4 @@
-//! Subscription, failover, disconnection and the end of frameworks.
+//! Framework subscription, failover, disconnection and removal.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -14,7 +14,7 @@ use mesos_cluster::{
 use crate::harness::*;
 
 #[test]
-fn new_framework_gets_an_id_of_this_master() {
+fn new_framework_id_is_prefixed_with_the_master_id() {
     let mut world = World::new();
     let (first, connection) = world.framework(plain());
     assert_eq!(first.value, "m-0000");
@@ -27,9 +27,9 @@ fn new_framework_gets_an_id_of_this_master() {
     world.check();
 }
 
-/// The texts that schedulers get to read.
+/// Also checks the error messages that schedulers receive.
 #[test]
-fn refused_subscription_gets_one_error_and_is_closed() {
+fn rejected_subscription_gets_one_error_and_is_closed() {
     let mut world = World::with(|options| {
         options.root_submissions = false;
         options.roles = Some(BTreeSet::from(["*".to_owned(), "web".to_owned()]));
@@ -83,7 +83,7 @@ fn suppressed_roles_must_be_among_the_roles() {
 }
 
 #[test]
-fn framework_without_the_right_to_its_role_is_refused() {
+fn framework_not_authorized_for_its_role_is_rejected() {
     let mut world = World::new();
     world.authorizer = Authorizer::Rules(|_, action, _| action != Action::RegisterFramework);
     let connection = world.subscribe(plain());
@@ -92,7 +92,7 @@ fn framework_without_the_right_to_its_role_is_refused() {
 }
 
 #[test]
-fn authenticated_principal_is_taken_over_and_must_not_differ() {
+fn framework_principal_defaults_to_and_must_match_the_authenticated_one() {
     let mut world = World::new();
     let mut subscribe = |named: Option<&str>| {
         let connection = world.connection();
@@ -114,7 +114,7 @@ fn authenticated_principal_is_taken_over_and_must_not_differ() {
 }
 
 #[test]
-fn scheduler_that_leaves_while_it_is_authorized_is_forgotten() {
+fn scheduler_that_disconnects_during_authorization_is_not_subscribed() {
     let mut world = World::new();
     world.authorizer = Authorizer::Waiting;
     let connection = world.subscribe(plain());
@@ -134,8 +134,8 @@ fn second_http_subscription_takes_over() {
     assert_eq!(world.errors(first), ["Framework failed over"]);
     assert!(world.is_closed(first));
     assert_eq!(world.subscribed(second), Some(id.clone()));
-    assert!(world.cluster.state().offer(&offer.id).is_none(), "its offers are taken back");
-    // The end of the old stream is no news.
+    assert!(world.cluster.state().offer(&offer.id).is_none(), "the old scheduler's offers are removed");
+    // Closing the old stream has no effect.
     world.input(Input::SchedulerDisconnected(first));
     assert!(world.cluster.state().framework(&id).unwrap().is_active());
     world.check();
@@ -163,7 +163,7 @@ fn driver_takes_over_another_pid_only_by_force() {
 }
 
 #[test]
-fn driver_that_returns_from_its_pid_is_reregistered() {
+fn driver_that_resubscribes_from_the_same_pid_is_reregistered() {
     let mut world = World::new();
     let connection = world.connection();
     world.subscribe_as(driver(connection), plain(), false);
@@ -174,7 +174,7 @@ fn driver_that_returns_from_its_pid_is_reregistered() {
 }
 
 #[test]
-fn driver_that_did_not_hear_its_id_is_told_again() {
+fn repeated_driver_registration_creates_only_one_framework() {
     let mut world = World::new();
     let connection = world.connection();
     world.subscribe_as(driver(connection), plain(), false);
@@ -184,7 +184,7 @@ fn driver_that_did_not_hear_its_id_is_told_again() {
 }
 
 #[test]
-fn driver_that_upgrades_to_http_is_told_to_stop() {
+fn driver_gets_an_error_when_its_framework_upgrades_to_http() {
     let mut world = World::new();
     let old = world.connection();
     world.subscribe_as(driver(old), plain(), false);
@@ -195,9 +195,10 @@ fn driver_that_upgrades_to_http_is_told_to_stop() {
     assert_eq!((framework.connection(), framework.pid()), (Some(new), None));
 }
 
-/// A v0 driver that starts with an id of another master is told registered, a v1 client SUBSCRIBED.
+/// A v0 driver that subscribes with an ID from another master receives a registered message, and a v1 client
+/// receives SUBSCRIBED.
 #[test]
-fn unknown_id_is_taken_over_from_another_master() {
+fn framework_id_from_another_master_is_accepted() {
     let mut world = World::new();
     let connection = world.connection();
     let info = FrameworkInfo { id: Some("old-0007".into()), ..plain() };
@@ -208,7 +209,7 @@ fn unknown_id_is_taken_over_from_another_master() {
 }
 
 #[test]
-fn id_that_was_claimed_in_our_name_is_not_given_again() {
+fn framework_id_claimed_by_a_scheduler_is_not_generated_again() {
     let mut world = World::new();
     let claimed = FrameworkInfo { id: Some("m-0000".into()), ..plain() };
     let (first, _) = world.framework(claimed);
@@ -240,13 +241,13 @@ fn disconnected_framework_loses_its_offers_and_keeps_its_tasks() {
 }
 
 #[test]
-fn framework_that_does_not_return_in_time_is_removed() {
+fn framework_is_removed_when_its_failover_timeout_expires() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(FrameworkInfo { failover_timeout: Some(60.0), ..plain() });
     world.launch(connection, &id, &["t"]);
     world.input(Input::SchedulerDisconnected(connection));
-    // A return and a second disconnection start the time anew.
+    // Resubscribing and disconnecting again restarts the timeout.
     world.advance(Duration::from_secs(50));
     let info = FrameworkInfo { id: Some(id.clone()), failover_timeout: Some(60.0), ..plain() };
     let connection = world.subscribe(info.clone());
@@ -267,7 +268,7 @@ fn framework_that_does_not_return_in_time_is_removed() {
 }
 
 #[test]
-fn without_failover_timeout_a_closed_stream_is_the_end() {
+fn without_a_failover_timeout_disconnection_removes_the_framework() {
     let mut world = World::new();
     let (id, connection) = world.framework(plain());
     world.input(Input::SchedulerDisconnected(connection));
@@ -285,14 +286,14 @@ fn teardown_completes_the_framework() {
     world.call(connection, &id, typed(call::Type::Teardown));
     assert!(world.is_closed(connection));
     assert_eq!(world.completed(&id)[&"t".into()], TaskState::TaskKilled);
-    assert!(world.statuses(connection).is_empty(), "nobody is told");
+    assert!(world.statuses(connection).is_empty(), "no updates are sent");
     assert!(world.cluster.state().roles.is_empty());
     assert_eq!(world.cluster.counters().tasks_killed, 1);
     world.check();
 }
 
 #[test]
-fn only_so_many_completed_frameworks_are_kept() {
+fn completed_framework_history_is_bounded() {
     let mut world = World::with(|options| options.max_completed_frameworks = 2);
     let mut ids = Vec::new();
     for _ in 0..3 {
@@ -305,7 +306,7 @@ fn only_so_many_completed_frameworks_are_kept() {
 }
 
 #[test]
-fn resubscription_updates_what_may_change() {
+fn resubscription_updates_only_the_mutable_fields() {
     let mut world = World::new();
     let first = FrameworkInfo { principal: Some("p".into()), checkpoint: Some(true), ..plain() };
     let (id, _) = world.framework(first);
@@ -333,7 +334,7 @@ fn resubscription_updates_what_may_change() {
 }
 
 #[test]
-fn offers_of_a_role_that_is_left_are_rescinded_and_its_tasks_go_on() {
+fn leaving_a_role_rescinds_its_offers_and_keeps_its_tasks() {
     let mut world = World::new();
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let multi = |roles: &[&str]| FrameworkInfo {
@@ -346,7 +347,7 @@ fn offers_of_a_role_that_is_left_are_rescinded_and_its_tasks_go_on() {
     let offer = world.offer(&id, "a").pop().unwrap();
     let second = world.subscribe(FrameworkInfo { id: Some(id.clone()), ..multi(&["b"]) });
     assert!(world.events(connection).contains(&SchedulerEvent::Rescind(offer.id)));
-    assert!(world.cluster.state().roles.contains_key("a"), "a task still holds resources of it");
+    assert!(world.cluster.state().roles.contains_key("a"), "a task still holds resources of the role");
     world.check();
 
     let link = ConnectionId(1);
@@ -357,7 +358,7 @@ fn offers_of_a_role_that_is_left_are_rescinded_and_its_tasks_go_on() {
 }
 
 #[test]
-fn agents_of_a_framework_hear_of_its_new_scheduler() {
+fn agents_are_notified_of_a_scheduler_failover() {
     let mut world = World::new();
     let (_, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -372,7 +373,7 @@ fn agents_of_a_framework_hear_of_its_new_scheduler() {
 }
 
 #[test]
-fn calls_from_elsewhere_are_dropped() {
+fn calls_from_other_connections_are_dropped() {
     let mut world = World::new();
     let (id, connection) = world.framework(plain());
     let stranger = world.connection();
@@ -382,7 +383,7 @@ fn calls_from_elsewhere_are_dropped() {
 }
 
 #[test]
-fn driver_that_does_not_know_it_is_disconnected_is_told() {
+fn call_from_a_disconnected_driver_gets_an_error() {
     let mut world = World::new();
     let connection = world.connection();
     let info = FrameworkInfo { failover_timeout: Some(60.0), ..plain() };
@@ -395,7 +396,7 @@ fn driver_that_does_not_know_it_is_disconnected_is_told() {
 }
 
 #[test]
-fn disconnected_driver_that_never_calls_is_told_again_until_it_is_back() {
+fn disconnection_error_is_repeated_until_the_driver_resubscribes() {
     let minute = std::time::Duration::from_secs(60);
     let mut world = World::new();
     let connection = world.connection();
@@ -412,7 +413,7 @@ fn disconnected_driver_that_never_calls_is_told_again_until_it_is_back() {
 }
 
 #[test]
-fn deactivated_driver_gets_no_offers_until_it_returns() {
+fn deactivated_driver_gets_no_offers_until_it_resubscribes() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
     let connection = world.connection();
@@ -428,7 +429,7 @@ fn deactivated_driver_gets_no_offers_until_it_returns() {
 }
 
 #[test]
-fn roles_of_suppress_and_revive_must_be_ones_own() {
+fn suppress_and_revive_accept_only_subscribed_roles() {
     let mut world = World::new();
     let info = FrameworkInfo { roles: vec!["a".into(), "b".into()], ..capable(&[Capable::MultiRole]) };
     let (id, connection) = world.framework(info);
@@ -447,7 +448,7 @@ fn roles_of_suppress_and_revive_must_be_ones_own() {
 }
 
 #[test]
-fn events_and_messages_say_the_same() {
+fn v1_events_correspond_to_v0_messages() {
     use mesos_api::v1::scheduler::event::Type;
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
@@ -479,7 +480,7 @@ fn events_and_messages_say_the_same() {
     );
 }
 
-/// MESOS-2842: a framework names another principal when it subscribes again.
+/// MESOS-2842: a framework resubscribes with a different principal.
 #[test]
 fn mesos_2842() {
     let mut world = World::new();
@@ -491,11 +492,15 @@ fn mesos_2842() {
     assert_eq!(world.cluster.state().framework(&id).unwrap().info.principal(), "p");
     world.fail_over();
     world.subscribe(again);
-    assert_eq!(world.cluster.state().framework(&id).unwrap().info.principal(), "q", "nobody knew better");
+    assert_eq!(
+        world.cluster.state().framework(&id).unwrap().info.principal(),
+        "q",
+        "the new master does not know the old principal"
+    );
 }
 
 #[test]
-fn nobody_takes_over_the_framework_of_another_principal() {
+fn another_principal_cannot_take_over_a_framework() {
     let mut world = World::new();
     let (id, owner) = world.framework(FrameworkInfo { principal: Some("ann".into()), ..plain() });
     let mut subscribe = |principal: &str| {
@@ -514,8 +519,8 @@ fn nobody_takes_over_the_framework_of_another_principal() {
     assert_eq!(subscribe("ann"), (vec![], true));
 }
 
-/// MESOS-9870: a role comes and goes together with its suppression; MESOS-8223: it is suppressed from
-/// the first moment.
+/// MESOS-9870: a role is added and removed together with its suppression. MESOS-8223: a role is suppressed
+/// from the start.
 #[test]
 fn mesos_9870() {
     let mut world = World::new();

@@ -1,4 +1,4 @@
-//! Status updates, acknowledgements and the ends of tasks and executors.
+//! Status updates, acknowledgements, and the termination of tasks and executors.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use mesos_cluster::{ConnectionId, FromAgent, Input, SchedulerEvent, ToAgent};
 use crate::harness::*;
 
 #[test]
-fn update_goes_to_the_scheduler_and_its_acknowledgement_to_the_agent() {
+fn update_is_forwarded_to_the_scheduler_and_its_acknowledgement_to_the_agent() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -33,7 +33,7 @@ fn update_goes_to_the_scheduler_and_its_acknowledgement_to_the_agent() {
 }
 
 #[test]
-fn terminal_task_frees_its_resources_at_once_and_goes_when_acknowledged() {
+fn terminal_task_frees_its_resources_immediately_and_completes_when_acknowledged() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -43,12 +43,15 @@ fn terminal_task_frees_its_resources_at_once_and_goes_when_acknowledged() {
     assert!(world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some());
     assert_eq!(world.cluster.counters().tasks_finished, 1);
     world.check();
-    // Sent again, it is not counted again.
+    // A repeated terminal update is not counted again.
     world.update(link, &id, &agent, "t", TaskState::TaskFinished);
     assert_eq!(world.cluster.counters().tasks_finished, 1);
 
     world.acknowledge(connection, &id, &agent, "t", &uuid);
-    assert!(world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some(), "an old uuid");
+    assert!(
+        world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some(),
+        "the acknowledged UUID is stale"
+    );
     let uuid = world.update(link, &id, &agent, "t", TaskState::TaskFinished);
     world.acknowledge(connection, &id, &agent, "t", &uuid);
     assert!(world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_none());
@@ -57,7 +60,7 @@ fn terminal_task_frees_its_resources_at_once_and_goes_when_acknowledged() {
     check_allocated(&world.cluster, &world.allocator);
 }
 
-/// The agent knows more than the scheduler has acknowledged.
+/// The agent's latest state is ahead of the update that the scheduler has acknowledged.
 #[test]
 fn resources_are_free_when_the_latest_state_is_terminal() {
     let mut world = World::new();
@@ -71,7 +74,7 @@ fn resources_are_free_when_the_latest_state_is_terminal() {
     assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"));
     let task = world.cluster.state().framework(&id).unwrap().task(&"t".into()).unwrap().clone();
     assert_eq!((task.state(), task.reported_state()), (TaskState::TaskFailed, TaskState::TaskRunning));
-    // Acknowledging the update of the running task does not end it.
+    // Acknowledging the TASK_RUNNING update does not complete the task.
     world.acknowledge(connection, &id, &agent, "t", &uuid);
     assert!(world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some());
     world.check();
@@ -95,7 +98,7 @@ fn task_is_counted_once_when_only_its_latest_state_is_terminal() {
 }
 
 #[test]
-fn a_task_that_has_ended_stays_ended() {
+fn terminal_state_is_final() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -108,14 +111,14 @@ fn a_task_that_has_ended_stays_ended() {
 }
 
 #[test]
-fn wrong_acknowledgements_have_no_effect() {
+fn invalid_acknowledgements_have_no_effect() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (other, other_link) = world.agent("cpus:0.1;mem:1");
     let (id, connection) = world.framework(plain());
     let offer = world.offer(&id, "*").into_iter().find(|offer| offer.agent_id == agent).unwrap();
     world.accept(connection, &id, &[offer.id], vec![launch(vec![task("t", &agent)])]);
-    // Before this master has sent an update: meant for another one.
+    // This master has not sent an update yet, so the acknowledgement was meant for another master.
     let acknowledged = |world: &World, link| {
         world.messages(link).iter().filter(|it| matches!(it, ToAgent::Acknowledge(_))).count()
     };
@@ -123,7 +126,7 @@ fn wrong_acknowledgements_have_no_effect() {
     assert_eq!(acknowledged(&world, link), 0);
     let uuid = world.update(link, &id, &agent, "t", TaskState::TaskFinished);
     world.acknowledge(connection, &id, &other, "t", &uuid);
-    assert_eq!(acknowledged(&world, other_link), 1, "the other agent may know better");
+    assert_eq!(acknowledged(&world, other_link), 1, "the acknowledgement is forwarded to the named agent");
     world.acknowledge(connection, &id, &agent, "t", &[7; 15]);
     world.acknowledge(connection, &id, &"nobody".into(), "t", &uuid);
     assert!(world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some());
@@ -131,7 +134,7 @@ fn wrong_acknowledgements_have_no_effect() {
 }
 
 #[test]
-fn updates_that_no_agent_may_send_are_ignored() {
+fn invalid_updates_are_ignored() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (_, stranger) = world.agent("cpus:4;mem:1024");
@@ -149,7 +152,7 @@ fn updates_that_no_agent_may_send_are_ignored() {
 }
 
 #[test]
-fn update_of_a_task_that_nobody_knows_is_passed_on() {
+fn update_for_an_unknown_task_is_forwarded() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -160,7 +163,7 @@ fn update_of_a_task_that_nobody_knows_is_passed_on() {
 }
 
 #[test]
-fn update_for_a_framework_that_is_away_counts_for_resources_only() {
+fn update_for_a_disconnected_framework_frees_resources_but_is_not_forwarded() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(FrameworkInfo { failover_timeout: Some(60.0), ..plain() });
@@ -170,12 +173,12 @@ fn update_for_a_framework_that_is_away_counts_for_resources_only() {
     assert!(world.statuses(connection).is_empty());
     assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"));
     let task = world.cluster.state().framework(&id).unwrap().task(&"t".into()).unwrap().clone();
-    assert_eq!(task.info().status_update_state, None, "the scheduler has seen nothing");
+    assert_eq!(task.info().status_update_state, None, "no update was sent to the scheduler");
     world.check();
 }
 
 #[test]
-fn history_of_statuses_keeps_the_newest_of_each_run() {
+fn status_history_keeps_the_newest_of_each_run() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -189,7 +192,7 @@ fn history_of_statuses_keeps_the_newest_of_each_run() {
 }
 
 #[test]
-fn operators_see_states_and_check_results() {
+fn event_stream_reports_state_changes_and_check_results() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -197,7 +200,7 @@ fn operators_see_states_and_check_results() {
     world.update(link, &id, &agent, "t", TaskState::TaskRunning);
     world.said.clear();
     world.update(link, &id, &agent, "t", TaskState::TaskRunning);
-    assert!(world.observations().is_empty(), "nothing new");
+    assert!(world.observations().is_empty(), "an unchanged state emits no event");
     let uuid = world.uuid();
     let mut update = status_update(&id, &agent, "t", TaskState::TaskRunning, None, &uuid);
     update.status.reason = Some(Reason::TaskHealthCheckStatusUpdated as i32);
@@ -207,7 +210,7 @@ fn operators_see_states_and_check_results() {
 }
 
 #[test]
-fn end_of_an_executor_frees_it_and_is_told() {
+fn executor_exit_frees_its_resources_and_is_reported() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -225,7 +228,7 @@ fn end_of_an_executor_frees_it_and_is_told() {
     let events = world.events(connection);
     let failure = events.last().unwrap().clone().into_event().failure.unwrap();
     assert_eq!((failure.executor_id, failure.status), (Some("e".into()), Some(7 << 8)));
-    // It ends only once.
+    // A duplicate exit message is ignored.
     world.agent_says(link, FromAgent::ExecutorExited(exited));
     assert_eq!(world.events(connection).len(), events.len());
     world.check();
@@ -233,7 +236,7 @@ fn end_of_an_executor_frees_it_and_is_told() {
 }
 
 #[test]
-fn snapshot_stays_as_it_was() {
+fn snapshot_is_unaffected_by_later_changes() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -246,7 +249,8 @@ fn snapshot_stays_as_it_was() {
     assert!(world.cluster.snapshot().framework(&id).is_none());
 }
 
-/// How often the scheduler was told of a uuid, and the agent that it is acknowledged.
+/// Returns how many times the update with this UUID was sent to the scheduler, and how many times its
+/// acknowledgement was sent to the agent.
 fn told(world: &World, scheduler: ConnectionId, agent: ConnectionId, uuid: &[u8]) -> (usize, usize) {
     let statuses = world.statuses(scheduler).into_iter();
     let messages = world.messages(agent).into_iter();
@@ -259,10 +263,10 @@ fn send(world: &mut World, link: ConnectionId, update: &StatusUpdate) {
     world.agent_says(link, FromAgent::StatusUpdate(message));
 }
 
-/// The agent was killed between the update and the acknowledgement: it sends again what the scheduler has dealt
-/// with.
+/// The agent was killed between the update and its acknowledgement, so it resends an update that the
+/// scheduler has already handled.
 #[test]
-fn acknowledged_update_that_comes_again_is_acknowledged_by_the_master() {
+fn resent_acknowledged_update_is_acknowledged_by_the_master() {
     for state in [TaskState::TaskRunning, TaskState::TaskFinished] {
         let mut world = World::new();
         let (agent, link) = world.agent("cpus:4;mem:1024");
@@ -273,14 +277,18 @@ fn acknowledged_update_that_comes_again_is_acknowledged_by_the_master() {
         send(&mut world, link, &update);
         world.input(Input::AgentDisconnected(link));
         world.acknowledge(connection, &id, &agent, "t", &uuid);
-        assert_eq!(told(&world, connection, link, &uuid), (1, 0), "nobody is there to be told");
+        assert_eq!(told(&world, connection, link, &uuid), (1, 0), "the agent is disconnected");
         let message = world.memory_of(&agent);
         world.reregister(peer(link), message);
         send(&mut world, link, &update);
         assert_eq!(told(&world, connection, link, &uuid), (1, 1));
         let known = world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some();
-        assert_eq!(known, state == TaskState::TaskRunning, "its end was acknowledged");
-        // Also when it is a completed one.
+        assert_eq!(
+            known,
+            state == TaskState::TaskRunning,
+            "an acknowledged terminal update completes the task"
+        );
+        // The same applies to a completed task.
         send(&mut world, link, &update);
         assert_eq!(told(&world, connection, link, &uuid), (1, 2));
         world.check();
@@ -289,7 +297,7 @@ fn acknowledged_update_that_comes_again_is_acknowledged_by_the_master() {
 }
 
 #[test]
-fn completed_task_that_an_unreachable_agent_brings_back_is_completed_again() {
+fn completed_task_reported_by_a_returning_unreachable_agent_is_completed_again() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
@@ -308,9 +316,9 @@ fn completed_task_that_an_unreachable_agent_brings_back_is_completed_again() {
     world.check();
 }
 
-/// Agents send what is in flight when they come back, and again when they hear of the framework.
+/// Agents resend in-flight updates when they reregister, and again when they receive a framework update.
 #[test]
-fn update_that_comes_again_at_once_is_passed_on_only_as_a_retry_or_to_another_connection() {
+fn duplicate_update_is_forwarded_only_as_a_retry_or_to_a_new_connection() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(FrameworkInfo { failover_timeout: Some(1e6), ..plain() });
@@ -324,7 +332,7 @@ fn update_that_comes_again_at_once_is_passed_on_only_as_a_retry_or_to_another_co
     update.latest_state = Some(TaskState::TaskFinished as i32);
     send(&mut world, link, &update);
     assert_eq!(told(&world, connection, link, &uuid), (1, 0));
-    assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"), "the latest state counts");
+    assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"), "the latest state is applied");
     world.advance(Duration::from_secs(8));
     send(&mut world, link, &update);
     assert_eq!(told(&world, connection, link, &uuid), (2, 0), "a retry");
@@ -333,6 +341,6 @@ fn update_that_comes_again_at_once_is_passed_on_only_as_a_retry_or_to_another_co
     world.advance(Duration::from_secs(1));
     let (_, second) = world.framework(again);
     send(&mut world, link, &update);
-    assert_eq!(told(&world, second, link, &uuid), (1, 0), "another scheduler has not seen it");
+    assert_eq!(told(&world, second, link, &uuid), (1, 0), "the new scheduler has not received it");
     world.check();
 }

@@ -1,4 +1,4 @@
-//! Tasks as their agent told of them.
+//! Lazily decoded tasks, as reported by reregistering agents.
 
 use std::sync::Arc;
 
@@ -10,8 +10,8 @@ use mesos_resources::{Resources, format, validate};
 
 use super::Task;
 
-/// What the model asks of a task again and again, and the rest in the bytes that came: there may be hundreds of
-/// thousands after a failover, and hardly anybody looks at their labels.
+/// A task with only its frequently used fields decoded. A failover can bring in hundreds of thousands of
+/// tasks, and fields such as labels are rarely read.
 #[derive(Clone, Debug)]
 pub(super) struct Packed {
     pub(super) id: Arc<TaskId>,
@@ -22,7 +22,7 @@ pub(super) struct Packed {
     pub(super) executor: Option<Box<ExecutorId>>,
     pub(super) state: TaskState,
     pub(super) status_update_state: Option<TaskState>,
-    /// The fields of the `Task` that were not read.
+    /// The encoded bytes of the remaining `Task` fields.
     rest: Box<[u8]>,
 }
 
@@ -37,13 +37,14 @@ impl Packed {
             state: self.state as i32,
             resources: resources.to_protos(),
             status_update_state: self.status_update_state.map(|state| state as i32),
-            // They were checked when they came. Text that is no UTF-8 costs a task what hangs on it.
+            // The bytes were checked on receipt. If a string is not valid UTF-8, the remaining fields are
+            // dropped.
             ..rest.merge_slice(&self.rest).map(|()| rest).unwrap_or_default()
         }
     }
 }
 
-/// The numbers of the fields of `Task` that are read.
+/// Field numbers of the `Task` fields that are decoded eagerly.
 mod field {
     pub(super) const TASK_ID: u32 = 2;
     pub(super) const FRAMEWORK_ID: u32 = 3;
@@ -54,37 +55,38 @@ mod field {
     pub(super) const STATUS_UPDATE_STATE: u32 = 9;
 }
 
-/// The text of an identifier, which is a message with nothing else.
+/// Returns the string in an encoded ID message, which is its only field.
 pub(crate) fn text(identifier: &[u8]) -> Result<&str, String> {
     let last = protobuf::fields(identifier).filter(|field| field.number == 1).last();
     match last.map(|field| field.value) {
         Some(Value::Bytes(text)) => {
-            std::str::from_utf8(text).map_err(|_| "an identifier is no UTF-8".to_owned())
+            std::str::from_utf8(text).map_err(|_| "invalid ID: not valid UTF-8".to_owned())
         }
-        _ => Err("an identifier is no text".to_owned()),
+        _ => Err("invalid ID: expected a string value".to_owned()),
     }
 }
 
-/// Reads the tasks of one agent. What a task shares with the one before it is not read again: most have the
-/// resources of their neighbours.
+/// A decoder for one agent's tasks. Values shared with the previous task are reused, since adjacent tasks
+/// usually have the same resources.
 pub(crate) struct Reader<'a, R> {
-    /// The role of a framework whose agent does not say to which one resources are allocated.
+    /// Returns a framework's role, for agents that omit the allocation role.
     role: R,
     agent: Option<Arc<AgentId>>,
     framework: Option<Arc<FrameworkId>>,
     resources: Known<'a>,
-    /// The resources of the task at hand, as they stand in it.
+    /// The encoded resources of the current task.
     found: Vec<&'a [u8]>,
-    /// Its fields that are not read.
+    /// The current task's fields that stay encoded.
     rest: Vec<&'a [u8]>,
 }
 
-/// Resources, and the bytes that they were read from.
+/// Decoded resources, with the bytes that they were decoded from.
 #[derive(Default)]
 struct Known<'a> {
     bytes: Vec<&'a [u8]>,
     resources: Resources,
-    /// Whether the role is of the framework, so that those of another one differ.
+    /// Whether the role was taken from the framework, in which case other frameworks cannot reuse the
+    /// resources.
     injected: bool,
 }
 
@@ -100,11 +102,11 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
         }
     }
 
-    /// Reads a task whose bytes were [checked](protobuf::check).
+    /// Decodes a task whose bytes have been [checked](protobuf::check).
     ///
     /// # Errors
     ///
-    /// Names the rule that the task breaks.
+    /// Returns a description of the violated rule.
     pub(crate) fn read(&mut self, task: &'a [u8]) -> Result<Task, String> {
         let (mut id, mut framework, mut agent, mut executor) = ("", "", "", None);
         let (mut state, mut status_update_state) = (TaskState::default(), None);
@@ -124,7 +126,7 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
                 _ => self.rest.push(entry.raw),
             }
         }
-        // What the agent cannot mean: a state that only the master knows.
+        // These states are valid only in the master, not in an agent's report.
         if matches!(state, TaskState::TaskUnreachable | TaskState::TaskUnknown) {
             state = TaskState::TaskLost;
         }
@@ -182,7 +184,7 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
     }
 }
 
-/// Allocates a resource of which that is not said. Says whether it was such a one.
+/// Sets a resource's allocation role if it has none. Returns whether the role was missing.
 pub(crate) fn allocate(
     resource: &mut Resource,
     role: impl FnOnce() -> Result<Option<String>, String>,
@@ -194,7 +196,7 @@ pub(crate) fn allocate(
     Ok(true)
 }
 
-/// The state of this number, of which protobuf takes the lower half; those without a name were left out before.
+/// Converts a varint to a state, using the low 32 bits as protobuf does. Unknown values were removed earlier.
 fn state_of(number: u64) -> TaskState {
     TaskState::try_from(number as i32).unwrap_or_default()
 }

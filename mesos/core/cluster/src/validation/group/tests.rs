@@ -48,13 +48,13 @@ fn task_refused(change: impl Fn(&mut TaskInfo), error: &str) {
 }
 
 #[test]
-fn valid_group_takes_all_it_needs() {
+fn valid_group_requires_task_and_executor_resources() {
     let needs = verdict(&executor(), &tasks()).unwrap();
     assert_eq!(needs.total(), resources("cpus:2.1;mem:96;disk:32"));
 }
 
 #[test]
-fn executor_has_processors_memory_and_disk() {
+fn executor_requires_cpus_memory_and_disk() {
     let with = |text: &'static str| move |it: &mut ExecutorInfo| it.resources = resources(text).to_protos();
     executor_refused(
         with("cpus:0.001;mem:32;disk:32"),
@@ -69,7 +69,7 @@ fn executor_has_processors_memory_and_disk() {
 }
 
 #[test]
-fn type_of_the_executor_is_set() {
+fn executor_type_is_validated() {
     executor_refused(|it| it.r#type = None, "'ExecutorInfo.type' must be set");
     executor_refused(|it| it.r#type = Some(ExecutorType::Unknown as i32), "Unknown executor type");
     executor_refused(|it| it.command = Some(CommandInfo::default()), "must not be set for 'DEFAULT'");
@@ -85,7 +85,7 @@ fn type_of_the_executor_is_set() {
 }
 
 #[test]
-fn rules_for_each_task() {
+fn each_task_is_validated() {
     task_refused(|it| it.executor = None, "Task 'b' is invalid: 'TaskInfo.executor' must be set");
     task_refused(
         |it| it.executor.as_mut().unwrap().name = Some("other".into()),

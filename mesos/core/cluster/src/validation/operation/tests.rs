@@ -26,7 +26,7 @@ fn reservation(role: &str, principal: Option<&str>) -> ReservationInfo {
     }
 }
 
-/// cpus allocated to "web" and reserved for a role.
+/// Returns CPUs allocated to "web" and reserved for a role.
 fn reserved(role: &str, principal: Option<&str>) -> Vec<Proto> {
     resources("cpus:1").push_reservation(&reservation(role, principal)).to_protos()
 }
@@ -57,7 +57,7 @@ fn expect(verdict: Verdict, error: Option<&str>) {
 }
 
 #[test]
-fn rules_for_reserve() {
+fn reserve_is_validated() {
     let framework = of_p();
     let check = |resources: Vec<Proto>, error: Option<&str>| {
         expect(reserve(&Reserve { resources }, Author::Framework(&framework), ALL), error);
@@ -75,7 +75,7 @@ fn rules_for_reserve() {
 }
 
 #[test]
-fn framework_without_principal_may_name_none() {
+fn framework_without_principal_may_reserve_with_or_without_one() {
     let framework = framework("f");
     let verdict = |principal| {
         let reserve = Reserve { resources: reserved("web", principal) };
@@ -86,7 +86,7 @@ fn framework_without_principal_may_name_none() {
 }
 
 #[test]
-fn reserve_for_a_role_that_the_framework_left_is_refused() {
+fn reserve_for_an_unsubscribed_role_is_rejected() {
     let mut framework = of_p();
     framework.roles = BTreeSet::from(["ops".to_owned()]);
     let reserve = Reserve { resources: reserved("web", Some("p")) };
@@ -97,7 +97,7 @@ fn reserve_for_a_role_that_the_framework_left_is_refused() {
 }
 
 #[test]
-fn old_agents_know_neither_hierarchies_nor_refinement() {
+fn hierarchical_and_refined_reservations_require_agent_capabilities() {
     let mut nested = resources("cpus:1");
     nested.allocate("web/a");
     let once = nested.push_reservation(&reservation("web/a", Some("p")));
@@ -119,13 +119,13 @@ fn old_agents_know_neither_hierarchies_nor_refinement() {
 }
 
 #[test]
-fn operators_reserve_what_is_not_allocated() {
+fn operator_cannot_reserve_allocated_resources() {
     let allocated = Reserve { resources: reserved("web", Some("p")) };
     expect(reserve(&allocated, Author::Operator(Some("p")), ALL), Some("with an allocated resource"));
 }
 
 #[test]
-fn rules_for_unreserve() {
+fn unreserve_is_validated() {
     let check = |resources: Vec<Proto>, error: Option<&str>| {
         expect(unreserve(&Unreserve { resources }), error);
     };
@@ -135,7 +135,7 @@ fn rules_for_unreserve() {
 }
 
 #[test]
-fn rules_for_create() {
+fn create_is_validated() {
     let framework = of_p();
     let agent = agent("a");
     let check = |volumes: Vec<Proto>, error: Option<&str>| {
@@ -155,7 +155,7 @@ fn rules_for_create() {
 }
 
 #[test]
-fn ids_of_volumes_are_unique_on_the_agent() {
+fn persistence_ids_are_unique_per_agent() {
     let mut agent = agent("a");
     let mut existing = Resources::from_protos([volume("v", Some("p"))]).unwrap();
     existing.unallocate();
@@ -165,7 +165,7 @@ fn ids_of_volumes_are_unique_on_the_agent() {
 }
 
 #[test]
-fn rules_for_destroy() {
+fn destroy_is_validated() {
     let mut agent = agent("a");
     let destroy = Destroy { volumes: vec![volume("v", Some("p"))] };
     expect(super::destroy(&destroy, &agent), Some("Persistent volumes not found"));

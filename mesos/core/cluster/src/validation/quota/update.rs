@@ -1,4 +1,4 @@
-//! Quotas with limits, as UPDATE_QUOTA sets them.
+//! Validation of UPDATE_QUOTA, which sets quotas with limits.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,14 +9,14 @@ use mesos_resources::{Name, Scalar, roles};
 use super::super::Verdict;
 use crate::snapshot::Snapshot;
 
-/// So many roles may one call name, and so many resources each of their lists.
+/// The maximum number of roles per call, and of resources per list.
 const LISTED_MAX: usize = 1000;
 
-/// Checks quotas that are to take the place of those that their roles have, and returns them.
+/// Validates and returns the quotas that will replace those of their roles.
 ///
 /// # Errors
 ///
-/// Names the field that breaks a rule, or the two roles whose limits contradict each other.
+/// Returns an error that names the invalid field, or the two roles whose limits conflict.
 pub fn update(
     configs: &[QuotaConfig],
     whitelist: Option<&BTreeSet<String>>,
@@ -24,17 +24,17 @@ pub fn update(
 ) -> Result<Vec<RoleQuota>, String> {
     const FIELD: &str = "update_quota.quota_configs";
     if configs.is_empty() {
-        return Err(format!("'{FIELD}' names no role"));
+        return Err(format!("'{FIELD}' must not be empty"));
     }
     if configs.len() > LISTED_MAX {
-        return Err(format!("'{FIELD}' names {} roles, and may name {LISTED_MAX}", configs.len()));
+        return Err(format!("'{FIELD}' has {} roles, but the maximum is {LISTED_MAX}", configs.len()));
     }
     let mut named = BTreeSet::new();
     for (at, config) in configs.iter().enumerate() {
         let field = format!("{FIELD}[{at}]");
         one(&field, config, whitelist)?;
         if !named.insert(&config.role) {
-            return Err(format!("'{field}.role' names role '{}' a second time", config.role));
+            return Err(format!("'{field}.role' is a duplicate of role '{}'", config.role));
         }
     }
     let quotas: Vec<RoleQuota> = configs.iter().map(RoleQuota::from_config).collect();
@@ -47,32 +47,32 @@ pub fn update(
 
 fn one(field: &str, config: &QuotaConfig, whitelist: Option<&BTreeSet<String>>) -> Verdict {
     let role = &config.role;
-    roles::validate(role).map_err(|error| format!("'{field}.role' is no role: {error}"))?;
+    roles::validate(role).map_err(|error| format!("'{field}.role' is not a valid role: {error}"))?;
     if role == roles::DEFAULT {
-        return Err(format!("'{field}.role' is '*', the role of everybody, which can have no quota"));
+        return Err(format!("'{field}.role' must not be the default role '*', which cannot have a quota"));
     }
     if whitelist.is_some_and(|known| !known.contains(role)) {
-        return Err(format!("'{field}.role' is '{role}', which is not among --roles"));
+        return Err(format!("'{field}.role' is '{role}', which is not listed in --roles"));
     }
     amounts(&format!("{field}.guarantees"), &config.guarantees)?;
     amounts(&format!("{field}.limits"), &config.limits)?;
     if config.guarantee_is_limit() {
-        return Err(format!("'{field}.guarantee_is_limit' cannot be set: SET_QUOTA makes such quotas"));
+        return Err(format!("'{field}.guarantee_is_limit' must not be set; use SET_QUOTA for such quotas"));
     }
     let quota = RoleQuota::from_config(config);
     let guarantee = quota.guarantee();
     if roles::is_hierarchical(role) && !guarantee.is_empty() {
         return Err(format!(
-            "'{field}.guarantees' must be empty: only roles at the top can be guaranteed something, and '{role}' \
-             is below another one; it can have limits"
+            "'{field}.guarantees' must be empty: only top-level roles can have guarantees; nested role \
+             '{role}' can only have limits"
         ));
     }
     for (name, most) in quota.limits.iter().flatten() {
         let guaranteed = guarantee.get(name);
         if guaranteed > *most {
             return Err(format!(
-                "'{field}.limits[{name}]' is {most}, which is less than the {guaranteed} that role '{role}' is \
-                 guaranteed"
+                "'{field}.limits[{name}]' is {most}, which is less than the guarantee of {guaranteed} for \
+                 role '{role}'"
             ));
         }
     }
@@ -81,30 +81,34 @@ fn one(field: &str, config: &QuotaConfig, whitelist: Option<&BTreeSet<String>>) 
 
 fn amounts(field: &str, all: &[Amount]) -> Verdict {
     if all.len() > LISTED_MAX {
-        return Err(format!("'{field}' names {} resources, and may name {LISTED_MAX}", all.len()));
+        return Err(format!("'{field}' has {} resources, but the maximum is {LISTED_MAX}", all.len()));
     }
     let mut named = BTreeSet::new();
     for Amount { name, value } in all {
         if name.is_empty() {
-            return Err(format!("'{field}' has an amount without the name of a resource"));
+            return Err(format!("'{field}' has an entry without a resource name"));
         }
         if !(0.0..=Scalar::MAX.as_f64()).contains(value) {
-            return Err(format!("'{field}[{name}]' is {value}, which is no amount"));
+            return Err(format!("'{field}[{name}]' is {value}, which is not a valid amount"));
         }
         if *value > 0.0 && Scalar::from_f64(*value).is_zero() {
-            return Err(format!("'{field}[{name}]' is {value}, which would count as 0: the least is 0.001"));
+            return Err(format!(
+                "'{field}[{name}]' is {value}, which would round to 0; the minimum is 0.001"
+            ));
         }
         if name == Name::PORTS.as_str() {
-            return Err(format!("'{field}' names {name}, which are ranges: quotas are for scalars only"));
+            return Err(format!(
+                "'{field}' contains range resource '{name}', but quotas support only scalar resources"
+            ));
         }
         if !named.insert(name) {
-            return Err(format!("'{field}' names {name} twice"));
+            return Err(format!("'{field}' contains duplicate resource '{name}'"));
         }
     }
     Ok(())
 }
 
-/// No role may be allowed more than a role above it.
+/// Checks that no role's limit exceeds that of an ancestor.
 fn limits_of_nested_roles(all: &BTreeMap<&str, &RoleQuota>) -> Verdict {
     for (role, quota) in all {
         for above in roles::ancestors(role).filter_map(|above| all.get(above)) {
@@ -112,8 +116,8 @@ fn limits_of_nested_roles(all: &BTreeMap<&str, &RoleQuota>) -> Verdict {
             for (name, most) in quota.limits.iter().flatten() {
                 if let Some(least) = limits.get(name).filter(|least| *least < most) {
                     return Err(format!(
-                        "The limit of role '{role}' for {name} would be {most}, more than the {least} of role \
-                         '{}' above it",
+                        "The {name} limit of role '{role}' ({most}) would exceed the limit of its \
+                         ancestor '{}' ({least})",
                         above.role()
                     ));
                 }

@@ -6,7 +6,7 @@ use mesos_api::v1::{
 use super::*;
 use crate::testing::{agent, framework, resources};
 
-/// A valid command task.
+/// Returns a valid command task.
 fn task() -> TaskInfo {
     TaskInfo {
         name: "t".into(),
@@ -18,7 +18,7 @@ fn task() -> TaskInfo {
     }
 }
 
-/// A valid task with an executor.
+/// Returns a valid task with an executor.
 fn with_executor() -> TaskInfo {
     TaskInfo {
         command: None,
@@ -52,7 +52,7 @@ fn executor_refused(change: impl Fn(&mut ExecutorInfo), error: &str) {
 }
 
 #[test]
-fn valid_tasks_take_what_they_and_a_new_executor_need() {
+fn valid_task_requires_its_own_and_a_new_executors_resources() {
     assert_eq!(verdict(&task()).unwrap().total(), resources("cpus:1;mem:32"));
     let needs = verdict(&with_executor()).unwrap();
     assert!(needs.launches_executor);
@@ -60,7 +60,7 @@ fn valid_tasks_take_what_they_and_a_new_executor_need() {
 }
 
 #[test]
-fn rules_for_the_task_itself() {
+fn task_fields_are_validated() {
     refused(|it| it.task_id = "".into(), "ID must not be empty");
     refused(|it| it.task_id = "a/b".into(), "contains invalid characters");
     refused(|it| it.task_id = "..".into(), "is disallowed");
@@ -79,7 +79,7 @@ fn rules_for_the_task_itself() {
 }
 
 #[test]
-fn id_of_a_live_or_unreachable_task_is_taken() {
+fn id_of_a_live_or_unreachable_task_cannot_be_reused() {
     let mut framework = framework("f");
     let entry = std::sync::Arc::new(crate::tasks::task::Task::new(Default::default(), Resources::new()));
     framework.tasks.insert(mesos_api::v1::TaskId::from("live"), entry.clone());
@@ -94,7 +94,7 @@ fn id_of_a_live_or_unreachable_task_is_taken() {
 }
 
 #[test]
-fn rules_for_resources() {
+fn task_resources_are_validated() {
     refused(|it| it.resources.clear(), "Task uses no resources");
     refused(|it| it.resources = resources("cpus:5").to_protos(), "is more than available");
     refused(|it| it.resources = resources("gpus:0.5").to_protos(), "must be an unsigned integer");
@@ -115,13 +115,13 @@ fn rules_for_resources() {
 }
 
 #[test]
-fn exactly_one_of_command_and_executor() {
+fn task_requires_exactly_one_of_command_and_executor() {
     refused(|it| it.command = None, "at least one (but not both)");
     refused(|it| it.executor = with_executor().executor, "at least one (but not both)");
 }
 
 #[test]
-fn rules_for_the_executor() {
+fn executor_is_validated() {
     use mesos_api::v1::executor_info::Type;
     executor_refused(|it| it.executor_id = "a/b".into(), "contains invalid characters");
     executor_refused(|it| it.framework_id = None, "'ExecutorInfo.framework_id' must be set");
@@ -148,7 +148,7 @@ fn ports_of_task_and_executor_do_not_overlap() {
 }
 
 #[test]
-fn running_executor_costs_nothing_and_must_be_the_same() {
+fn running_executor_needs_no_resources_and_must_match() {
     let mut agent = agent("a");
     let executor = with_executor().executor.unwrap();
     agent.executors.entry("f".into()).or_default().insert("e".into(), std::sync::Arc::new(executor));

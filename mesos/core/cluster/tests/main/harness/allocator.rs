@@ -1,4 +1,4 @@
-//! An allocator that offers all it has, and checks what it is told.
+//! A fake allocator that offers all free resources and asserts that its inputs are consistent.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,16 +10,16 @@ use mesos_resources::Resources;
 pub(crate) struct Allocator {
     pub(crate) agents: BTreeMap<AgentId, AgentBook>,
     pub(crate) frameworks: BTreeMap<FrameworkId, bool>,
-    /// What is allocated, to whom, where.
+    /// The allocated resources, by framework and agent.
     pub(crate) allocated: BTreeMap<(FrameworkId, AgentId), Resources>,
-    /// What was said about filters.
+    /// The recovered resources, with the `refuse_seconds` of their filters.
     pub(crate) recovered: Vec<(FrameworkId, Resources, Option<f64>)>,
     pub(crate) calls: Vec<String>,
 }
 
 pub(crate) struct AgentBook {
     pub(crate) total: Resources,
-    /// What is held by anybody, also by frameworks that nobody knows any more.
+    /// The resources held by any framework, including unknown ones.
     pub(crate) held: Resources,
     pub(crate) active: bool,
 }
@@ -46,7 +46,11 @@ impl Allocator {
     fn recover(&mut self, framework: &FrameworkId, agent: &AgentId, resources: &Resources) {
         if let Some(book) = self.agents.get_mut(agent) {
             let plain = unallocated(resources);
-            assert!(book.held.contains(&plain), "{plain} of {} on {agent} is given back", book.held);
+            assert!(
+                book.held.contains(&plain),
+                "recovering {plain} on {agent}, but only {} is held",
+                book.held
+            );
             book.held -= plain;
         }
         if !self.frameworks.contains_key(framework) {
@@ -54,7 +58,10 @@ impl Allocator {
         }
         let key = (framework.clone(), agent.clone());
         let held = self.allocated.entry(key.clone()).or_default();
-        assert!(held.contains(resources), "{framework} gives back {resources} of {held} on {agent}");
+        assert!(
+            held.contains(resources),
+            "{framework} recovers {resources} on {agent}, but holds only {held}"
+        );
         *held -= resources;
         if held.is_empty() {
             self.allocated.remove(&key);
@@ -68,7 +75,7 @@ impl Allocator {
         free
     }
 
-    /// Offers all that is free, for a role.
+    /// Offers all free resources to one role of a framework.
     pub(crate) fn offer(&mut self, framework: &FrameworkId, role: &str) -> Option<Output> {
         if self.frameworks.get(framework) != Some(&true) {
             return None;
@@ -95,15 +102,15 @@ impl Allocator {
                 assert!(self.frameworks.insert(id.clone(), *active).is_none(), "{id} is added twice");
                 for (agent, used) in used {
                     if self.agents.contains_key(agent) {
-                        // The agent came with what the framework uses.
+                        // The agent already reported these resources as used.
                         self.charge(id, agent, used);
                     }
                 }
             }
             Input::RemoveFramework(id) => {
-                assert!(self.frameworks.remove(id).is_some(), "{id} is not there");
+                assert!(self.frameworks.remove(id).is_some(), "{id} is unknown");
                 let left: Vec<_> = self.allocated.keys().filter(|(framework, _)| framework == id).collect();
-                assert!(left.is_empty(), "{id} still holds something on {left:?}");
+                assert!(left.is_empty(), "{id} still holds resources on {left:?}");
             }
             Input::ActivateFramework(id) => {
                 assert_eq!(self.frameworks.insert(id.clone(), true), Some(false), "{id} was active");
@@ -124,18 +131,18 @@ impl Allocator {
                 assert!(self.agents.insert(id.clone(), book).is_none(), "{id} is added twice");
             }
             Input::RemoveAgent(id) => {
-                assert!(self.agents.remove(id).is_some(), "{id} is not there");
+                assert!(self.agents.remove(id).is_some(), "{id} is unknown");
             }
             Input::ActivateAgent(id) => {
-                let book = self.agents.get_mut(id).expect("the agent is there");
+                let book = self.agents.get_mut(id).expect("the agent exists");
                 assert!(!std::mem::replace(&mut book.active, true), "{id} was active");
             }
             Input::DeactivateAgent(id) => {
-                let book = self.agents.get_mut(id).expect("the agent is there");
+                let book = self.agents.get_mut(id).expect("the agent exists");
                 assert!(std::mem::replace(&mut book.active, false), "{id} was inactive");
             }
             Input::AddResourceProvider { agent: id, total, used } => {
-                let book = self.agents.get_mut(id).expect("the agent is there");
+                let book = self.agents.get_mut(id).expect("the agent exists");
                 book.total += total;
                 used.values().for_each(|used| book.held += unallocated(used));
                 for (framework, used) in used {
@@ -158,20 +165,22 @@ impl Allocator {
             }
             Input::UpdateAllocation { framework, agent, offered, conversions } => {
                 let key = (framework.clone(), agent.clone());
-                let held = self.allocated.get(&key).expect("something is allocated").clone();
+                let held =
+                    self.allocated.get(&key).expect("the framework has an allocation on the agent").clone();
                 assert!(held.contains(offered), "{offered} is not allocated");
-                let book = self.agents.get_mut(agent).expect("the agent is there");
+                let book = self.agents.get_mut(agent).expect("the agent exists");
                 let mut held = held;
                 for conversion in conversions {
-                    held = held.convert(conversion).expect("what is converted is allocated");
+                    held = held.convert(conversion).expect("the consumed resources are allocated");
                     let plain = mesos_resources::Conversion::new(
                         unallocated(&conversion.consumed),
                         unallocated(&conversion.converted),
                     );
                     if !plain.consumed.is_empty() {
-                        book.total = book.total.convert(&plain).expect("what is converted is there");
+                        book.total =
+                            book.total.convert(&plain).expect("the consumed resources are in the total");
                     }
-                    book.held = book.held.convert(&plain).expect("what is converted is held");
+                    book.held = book.held.convert(&plain).expect("the consumed resources are held");
                 }
                 self.allocated.insert(key, held);
             }
@@ -186,7 +195,8 @@ impl Allocator {
                 }
                 if let (Ok(()), Some(book)) = (&result, self.agents.get_mut(agent)) {
                     for operation in operations {
-                        book.total = book.total.apply(operation).expect("it applies to the free part");
+                        book.total =
+                            book.total.apply(operation).expect("the operation applies to the free resources");
                     }
                 }
                 return vec![Output::Available { token: *token, result }];

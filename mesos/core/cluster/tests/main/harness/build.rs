@@ -1,4 +1,4 @@
-//! Messages for tests, and the check of the books.
+//! Message builders and accounting checks for tests.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ pub(crate) fn typed(r#type: call::Type) -> Call {
     Call { r#type: Some(r#type as i32), ..Call::default() }
 }
 
-/// A framework of the role "*" that is not special in any way.
+/// Returns a framework with the role "*" and no capabilities.
 pub(crate) fn plain() -> FrameworkInfo {
     FrameworkInfo { user: "nobody".into(), name: "plain".into(), ..FrameworkInfo::default() }
 }
@@ -71,7 +71,7 @@ pub(crate) fn register_message(connection: ConnectionId, text: &str) -> internal
     }
 }
 
-/// A command task of `cpus:1;mem:32`.
+/// Returns a command task that uses `cpus:1;mem:32`.
 pub(crate) fn task(id: &str, agent: &AgentId) -> TaskInfo {
     TaskInfo {
         name: id.into(),
@@ -83,7 +83,7 @@ pub(crate) fn task(id: &str, agent: &AgentId) -> TaskInfo {
     }
 }
 
-/// A task with an executor of `cpus:0.1;mem:32`.
+/// Returns a task whose executor uses `cpus:0.1;mem:32`.
 pub(crate) fn executor_task(id: &str, agent: &AgentId, executor: &str) -> TaskInfo {
     TaskInfo {
         command: None,
@@ -105,7 +105,7 @@ pub(crate) fn launch(tasks: Vec<TaskInfo>) -> Operation {
     }
 }
 
-/// A group with the default executor of `cpus:0.1;mem:32;disk:32`.
+/// Returns a task group whose default executor uses `cpus:0.1;mem:32;disk:32`.
 pub(crate) fn launch_group(framework: &FrameworkId, executor: &str, tasks: Vec<TaskInfo>) -> Operation {
     let executor = ExecutorInfo {
         r#type: Some(executor_info::Type::Default as i32),
@@ -145,13 +145,17 @@ pub(crate) fn status_update(
     }
 }
 
-/// Whether all books agree: the agents', the frameworks', the offers' and the allocator's.
+/// Asserts that the accounting of agents, frameworks, offers and the allocator is consistent.
 pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
     let state = cluster.state();
     for (id, agent) in state.agents.iter() {
         let mut held = agent.allocated() + &agent.offered;
         held.unallocate();
-        assert!(agent.total.contains(&held.non_shared()), "{id} has {} and gives {held}", agent.total);
+        assert!(
+            agent.total.contains(&held.non_shared()),
+            "{id} has {} but {held} is used or offered",
+            agent.total
+        );
         let mut offered = Resources::new();
         for offer in &agent.offers {
             offered += &state.offers[offer].resources;
@@ -175,7 +179,7 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
                 *used.entry(framework.clone()).or_default() += own;
             }
         }
-        // What a resource provider is converting.
+        // Resources that a resource provider is converting.
         for operation in agent.operations.values() {
             let is_pending = operation.latest_status.state() == OperationState::OperationPending;
             let source = mesos_resources::consumed(&operation.info).filter(|_| is_pending).cloned();
@@ -185,7 +189,7 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
         }
         used.retain(|_, used| !used.is_empty());
         let books: BTreeMap<_, _> = agent.used.iter().map(|(id, used)| (id.clone(), used.clone())).collect();
-        assert_eq!(used, books, "what is used on {id}");
+        assert_eq!(used, books, "resources used on {id}");
         for (framework, tasks) in &agent.pending_tasks {
             for task in tasks.keys() {
                 assert!(state.frameworks[framework].pending_tasks.contains_key(task));
@@ -198,12 +202,12 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
             assert!(agent.tasks[id].contains_key(task.id()));
         }
         for (agent, used) in framework.used_by_agent() {
-            assert_eq!(state.agents[agent].used.get(id), Some(used), "what {id} uses on {agent}");
+            assert_eq!(state.agents[agent].used.get(id), Some(used), "resources used by {id} on {agent}");
         }
         for offer in framework.offers.keys() {
             assert!(state.offers.contains_key(offer));
         }
-        assert!(framework.is_active() || framework.offers.is_empty(), "{id} is away and has offers");
+        assert!(framework.is_active() || framework.offers.is_empty(), "{id} is inactive but has offers");
         for role in &framework.roles {
             assert!(state.roles[role].contains_key(id));
         }
@@ -229,8 +233,8 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
     assert_eq!(allocator.agents.len(), state.agents.len());
 }
 
-/// Whether what the allocator counts as allocated is what is used or offered: nothing waits for the
-/// authorizer.
+/// Asserts that the allocator's allocations equal the used and offered resources. This holds only while
+/// nothing is awaiting authorization.
 pub(crate) fn check_allocated(cluster: &Cluster, allocator: &Allocator) {
     let state = cluster.state();
     let mut expected: BTreeMap<(FrameworkId, AgentId), Resources> = BTreeMap::new();
@@ -245,7 +249,7 @@ pub(crate) fn check_allocated(cluster: &Cluster, allocator: &Allocator) {
     assert_eq!(allocator.allocated, expected);
 }
 
-/// A dynamic reservation for a role, by nobody.
+/// Returns a dynamic reservation for a role, without a principal.
 pub(crate) fn dynamic(role: &str) -> ReservationInfo {
     ReservationInfo {
         r#type: Some(ReservationType::Dynamic as i32),

@@ -1,4 +1,4 @@
-//! A world around a cluster: it performs effects at once and keeps what was said.
+//! A test harness that drives a cluster, performing its effects immediately and recording them.
 
 mod allocator;
 mod build;
@@ -20,13 +20,13 @@ use stout::{Time, WireMessage};
 pub(crate) use allocator::Allocator;
 pub(crate) use build::*;
 
-/// How the authorizer answers.
+/// The behavior of the fake authorizer.
 pub(crate) enum Authorizer {
-    /// Yes, at once.
+    /// Allows every request immediately.
     Permissive,
-    /// As this says, at once.
+    /// Decides immediately using this function.
     Rules(fn(&Subject, Action, &Object) -> bool),
-    /// When the test calls [`World::answer_authorizer`].
+    /// Responds when the test calls [`World::answer_authorizer`].
     Waiting,
 }
 
@@ -36,9 +36,9 @@ pub(crate) struct World {
     pub(crate) allocator: Allocator,
     pub(crate) registry: Registry,
     pub(crate) authorizer: Authorizer,
-    /// Whether the registrar answers at once.
+    /// Whether the registrar responds immediately.
     pub(crate) registrar_works: bool,
-    /// Everything that was said, oldest first.
+    /// All recorded effects, oldest first.
     pub(crate) said: Vec<Effect>,
     timers: Vec<(Time, Timer)>,
     questions: Vec<(Token, usize)>,
@@ -54,7 +54,7 @@ impl World {
         Self::with(|_| {})
     }
 
-    /// A world whose options are changed.
+    /// Creates a world with modified options.
     pub(crate) fn with(change: impl FnOnce(&mut Options)) -> Self {
         let mut world = Self::before_recovery(change);
         world.input(Input::Recovered(Box::default()));
@@ -83,31 +83,31 @@ impl World {
         }
     }
 
-    /// Another master takes over: the same registry, the same time, nothing else.
+    /// Fails over to a new master, which keeps only the registry and the current time.
     pub(crate) fn fail_over(&mut self) {
         self.fail_over_to(&"n".repeat(self.failovers as usize + 1));
     }
 
-    /// A failover to a master with this id.
+    /// Fails over to a master with this ID.
     pub(crate) fn fail_over_to(&mut self, id: &str) {
         let registry = std::mem::take(&mut self.registry);
         let (now, connection, failovers) = (self.now, self.next_connection, self.failovers + 1);
         *self = Self::before_recovery(|options| {
             options.master_info.id = id.into();
-            // Another master draws other UUIDs.
+            // Each master must generate different UUIDs.
             options.seed = failovers;
         });
         self.registry = registry;
         self.now = now;
         self.next_connection = connection;
         self.failovers = failovers;
-        // As it is read by the other one.
+        // Round-trip the registry, as the new master would read it from storage.
         let registry = Registry::decode(&self.registry.encode()).unwrap();
         self.input(Input::Recovered(Box::new(registry)));
         self.said.clear();
     }
 
-    /// Something happens; effects are performed until nothing is left to do.
+    /// Applies an input and performs effects until there are none left.
     pub(crate) fn input(&mut self, input: Input) {
         let mut inputs = VecDeque::from([input]);
         while let Some(input) = inputs.pop_front() {
@@ -166,21 +166,21 @@ impl World {
         done
     }
 
-    /// The registrar stores what has waited.
+    /// Completes the pending registry writes.
     pub(crate) fn answer_registrar(&mut self) {
         for input in self.store() {
             self.input(input);
         }
     }
 
-    /// The authorizer answers what has waited.
+    /// Completes the pending authorization requests.
     pub(crate) fn answer_authorizer(&mut self, allowed: bool) {
         for (token, count) in std::mem::take(&mut self.questions) {
             self.input(Input::Authorized { token, allowed: vec![allowed; count] });
         }
     }
 
-    /// Time passes; timers fire in their order.
+    /// Advances the clock, firing timers in order.
     pub(crate) fn advance(&mut self, time: Duration) {
         let end = self.now + time;
         loop {
@@ -209,7 +209,7 @@ impl World {
 
     // Schedulers.
 
-    /// Subscribes over a new stream.
+    /// Subscribes on a new HTTP stream.
     pub(crate) fn subscribe(&mut self, info: mesos_api::v1::FrameworkInfo) -> ConnectionId {
         let connection = self.connection();
         self.subscribe_as(SchedulerPeer::Http(connection), info, false);
@@ -232,14 +232,14 @@ impl World {
         }));
     }
 
-    /// Subscribes a framework and returns its id and connection.
+    /// Subscribes a framework and returns its ID and connection.
     pub(crate) fn framework(&mut self, info: mesos_api::v1::FrameworkInfo) -> (FrameworkId, ConnectionId) {
         let connection = self.subscribe(info);
         let id = self.subscribed(connection).expect("the framework is subscribed");
         (id, connection)
     }
 
-    /// The id that a connection was told with SUBSCRIBED.
+    /// Returns the framework ID from the last SUBSCRIBED event on a connection.
     pub(crate) fn subscribed(&self, connection: ConnectionId) -> Option<FrameworkId> {
         self.events(connection).into_iter().rev().find_map(|event| match event {
             SchedulerEvent::Subscribed { framework, .. } => Some(framework),
@@ -290,7 +290,7 @@ impl World {
             .any(|effect| matches!(effect, Effect::CloseScheduler(closed) if *closed == connection))
     }
 
-    /// The statuses that a scheduler was sent.
+    /// Returns the statuses sent to a scheduler.
     pub(crate) fn statuses(&self, connection: ConnectionId) -> Vec<TaskStatus> {
         self.events(connection)
             .into_iter()
@@ -299,7 +299,7 @@ impl World {
             .collect()
     }
 
-    /// The states that a scheduler was told of one task.
+    /// Returns the states sent to a scheduler for one task.
     pub(crate) fn states(&self, connection: ConnectionId, task: &str) -> Vec<TaskState> {
         self.statuses(connection)
             .into_iter()
@@ -308,14 +308,14 @@ impl World {
             .collect()
     }
 
-    /// The newest status that a scheduler was sent.
+    /// Returns the last status sent to a scheduler.
     pub(crate) fn last_status(&self, connection: ConnectionId) -> TaskStatus {
         self.statuses(connection).pop().expect("a status was sent")
     }
 
     // Offers.
 
-    /// The allocator offers all that is free to a framework; returns the offers as it sees them.
+    /// Offers all free resources to a framework, and returns the offers as the framework receives them.
     pub(crate) fn offer(&mut self, framework: &FrameworkId, role: &str) -> Vec<Offer> {
         let before = self.said.len();
         if let Some(output) = self.allocator.offer(framework, role) {
@@ -331,12 +331,12 @@ impl World {
         offers.flatten().collect()
     }
 
-    /// One offer of the only agent.
+    /// Returns the offer for the only agent.
     pub(crate) fn one_offer(&mut self, framework: &FrameworkId) -> Offer {
-        self.offer(framework, "*").pop().expect("there is an offer")
+        self.offer(framework, "*").pop().expect("an offer is made")
     }
 
-    /// Launches tasks of `cpus:1;mem:32` with these ids on the agent of the first free offer.
+    /// Launches tasks with these IDs, each using `cpus:1;mem:32`, on the agent of a new offer.
     pub(crate) fn launch(&mut self, from: ConnectionId, framework: &FrameworkId, tasks: &[&str]) -> AgentId {
         let offer = self.one_offer(framework);
         let tasks = tasks.iter().map(|id| task(id, &offer.agent_id)).collect();
@@ -346,7 +346,7 @@ impl World {
 
     // Agents.
 
-    /// Registers an agent with these resources; its name is its host name.
+    /// Registers an agent with these resources. Its hostname is derived from its connection ID.
     pub(crate) fn agent(&mut self, resources: &str) -> (AgentId, ConnectionId) {
         let connection = self.connection();
         let peer = peer(connection);
@@ -371,7 +371,7 @@ impl World {
         self.input(Input::ReregisterAgent { peer, principal: None, report });
     }
 
-    /// The message with which an agent comes back, with all that the model knows of it.
+    /// Builds an agent's reregistration message from the model's current state.
     pub(crate) fn memory_of(&self, agent: &AgentId) -> internal::ReregisterSlaveMessage {
         let state = self.cluster.state();
         let entry = state.agent(agent).expect("the agent is registered");
@@ -401,7 +401,7 @@ impl World {
         self.input(Input::Agent { from, message: Box::new(message) });
     }
 
-    /// An agent's update of a task; returns its uuid.
+    /// Sends a status update from an agent and returns its UUID.
     pub(crate) fn update(
         &mut self,
         from: ConnectionId,
@@ -486,7 +486,7 @@ impl World {
             .collect()
     }
 
-    /// Whether the model's books agree with each other and with the allocator's.
+    /// Asserts that the model's accounting is consistent, internally and with the allocator.
     pub(crate) fn check(&self) {
         check_books(&self.cluster, &self.allocator);
     }
