@@ -19,20 +19,20 @@ use crate::tasks::task::Task;
 
 /// Adds resources to an entry of a per-framework map. Empty entries are never stored.
 fn credit<K: AsRef<str> + Ord + Clone>(
-    book: &mut IdMap<K, Resources>,
+    map: &mut IdMap<K, Resources>,
     key: impl Into<Arc<K>>,
     resources: &Resources,
 ) {
     if !resources.is_empty() {
-        book.add(key, resources.clone());
+        map.add(key, resources.clone());
     }
 }
 
-fn debit<K: AsRef<str> + Ord + Clone>(book: &mut IdMap<K, Resources>, key: &K, resources: &Resources) {
-    if let Some(held) = book.get_mut(key) {
+fn debit<K: AsRef<str> + Ord + Clone>(map: &mut IdMap<K, Resources>, key: &K, resources: &Resources) {
+    if let Some(held) = map.get_mut(key) {
         *held -= resources;
         if held.is_empty() {
-            book.remove(key);
+            map.remove(key);
         }
     }
 }
@@ -93,15 +93,15 @@ impl Framework {
         roles.entry(role.to_owned()).or_default().insert(self.id.clone(), ());
     }
 
-    fn arrive(&mut self, agent: &AgentId) {
+    fn add_presence(&mut self, agent: &AgentId) {
         self.on_agents.add(agent.clone(), Presence { count: 1, used: Resources::new() });
     }
 
-    fn leave(&mut self, agent: &AgentId) {
-        self.lessen(agent, |presence| presence.count = presence.count.saturating_sub(1));
+    fn remove_presence(&mut self, agent: &AgentId) {
+        self.reduce_presence(agent, |presence| presence.count = presence.count.saturating_sub(1));
     }
 
-    fn lessen(&mut self, agent: &AgentId, change: impl FnOnce(&mut Presence)) {
+    fn reduce_presence(&mut self, agent: &AgentId, change: impl FnOnce(&mut Presence)) {
         if let Some(presence) = self.on_agents.get_mut(agent) {
             change(presence);
             if presence.count == 0 && presence.used.is_empty() {
@@ -158,7 +158,7 @@ impl Cluster {
         }
         let Some(role) = role_of(resources) else { return };
         let Some(entry) = self.framework_mut(framework) else { return };
-        entry.lessen(agent, |presence| presence.used -= resources);
+        entry.reduce_presence(agent, |presence| presence.used -= resources);
         if let Some(holders) = entry.holders.get_mut(role) {
             *holders = holders.saturating_sub(1);
             if *holders == 0 {
@@ -203,7 +203,7 @@ impl Cluster {
         let task = Arc::new(task);
         let Some(entry) = self.framework_mut(&framework) else { return };
         entry.tasks.insert(id.clone(), Arc::clone(&task));
-        entry.arrive(&agent);
+        entry.add_presence(&agent);
         let info = Arc::clone(&entry.info);
         if let Some(agent) = self.agent_mut(&agent) {
             agent.tasks.add(framework.clone(), IdSet::of(id));
@@ -217,7 +217,9 @@ impl Cluster {
 
     /// Adds one framework's tasks as reported by their agent. The framework and the agent must exist.
     pub(crate) fn adopt_tasks(&mut self, tasks: &[Arc<Task>], cx: &mut Step<'_>) {
-        let Some((framework_id, agent_id)) = tasks.first().map(|task| task.shared_place()) else { return };
+        let Some((framework_id, agent_id)) = tasks.first().map(|task| task.shared_owner_ids()) else {
+            return;
+        };
         let Some(framework) = self.state.frameworks.get_mut(&*framework_id).map(Arc::make_mut) else {
             return;
         };
@@ -289,7 +291,7 @@ impl Cluster {
         let entry = self.framework_mut(framework)?;
         let task = entry.tasks.remove(id)?;
         let agent = task.agent_id().clone();
-        entry.leave(&agent);
+        entry.remove_presence(&agent);
         if let Some(agent) = self.agent_mut(&agent) {
             take(&mut agent.tasks, framework, id);
             take(&mut agent.killed_tasks, framework, id);
@@ -312,7 +314,12 @@ impl Cluster {
     }
 
     /// Moves a task to its framework's unreachable tasks.
-    pub(crate) fn shelve_task(&mut self, framework: &FrameworkId, id: &TaskId, cx: &mut Step<'_>) {
+    pub(crate) fn move_task_to_unreachable(
+        &mut self,
+        framework: &FrameworkId,
+        id: &TaskId,
+        cx: &mut Step<'_>,
+    ) {
         if let Some(task) = self.take_task(framework, id, cx)
             && let Some(framework) = self.framework_mut(framework)
         {
@@ -346,7 +353,7 @@ impl Cluster {
     ) {
         if let Some(entry) = self.framework_mut(framework) {
             entry.executors.entry(agent.clone()).or_default().insert(id, executor);
-            entry.arrive(agent);
+            entry.add_presence(agent);
         }
     }
 
@@ -366,7 +373,7 @@ impl Cluster {
         if let Some(entry) = self.framework_mut(framework)
             && take_entry(&mut entry.executors, agent, executor).is_some()
         {
-            entry.leave(agent);
+            entry.remove_presence(agent);
         }
         self.free_resources(framework, agent, &resources);
         self.recover_resources(framework, agent, resources, None, cx);
@@ -384,14 +391,14 @@ mod tests {
 
     #[test]
     fn empty_resource_entries_are_removed() {
-        let mut book = IdMap::<&str, _>::default();
-        credit(&mut book, "a", &resources("cpus:2"));
-        credit(&mut book, "a", &resources("cpus:1"));
-        credit(&mut book, "b", &Resources::new());
-        debit(&mut book, &"a", &resources("cpus:1"));
-        assert_eq!(book.get(&"a"), Some(&resources("cpus:2")));
-        debit(&mut book, &"a", &resources("cpus:2"));
-        assert!(book.is_empty());
+        let mut map = IdMap::<&str, _>::default();
+        credit(&mut map, "a", &resources("cpus:2"));
+        credit(&mut map, "a", &resources("cpus:1"));
+        credit(&mut map, "b", &Resources::new());
+        debit(&mut map, &"a", &resources("cpus:1"));
+        assert_eq!(map.get(&"a"), Some(&resources("cpus:2")));
+        debit(&mut map, &"a", &resources("cpus:2"));
+        assert!(map.is_empty());
     }
 
     #[test]

@@ -8,9 +8,8 @@ use mesos_api::v1::{AgentId, FrameworkId, MasterInfo, TaskId};
 use stout::Time;
 
 use crate::agents::agent::Agent;
-use crate::agents::removal::Shelved;
+use crate::agents::removal::UnreachableTasks;
 use crate::agents::transition::{RemovalQueue, Transition};
-use crate::bounds::Claims;
 use crate::connection::{ConnectionId, Token};
 use crate::counters::Counters;
 use crate::effect::Effect;
@@ -18,7 +17,8 @@ use crate::frameworks::framework::Framework;
 use crate::input::{FromAgent, Input, Timer};
 use crate::operator::drain::Draining;
 use crate::options::Options;
-use crate::pending::{AllocatorAnswer, Question, Write};
+use crate::pending::{PendingAllocatorCall, PendingAuthorization, Write};
+use crate::resource_limits::Claims;
 use crate::snapshot::Snapshot;
 use crate::step::Step;
 use crate::support::ids::Ids;
@@ -51,11 +51,11 @@ pub struct Cluster {
     pub(crate) transitions: HashMap<AgentId, Transition>,
     pub(crate) removals: RemovalQueue,
     /// The tasks that agents had when they became unreachable.
-    pub(crate) shelved: BTreeMap<AgentId, Shelved>,
+    pub(crate) unreachable_tasks_by_agent: BTreeMap<AgentId, UnreachableTasks>,
     pub(crate) draining: Draining,
-    pub(crate) questions: BTreeMap<Token, Question>,
+    pub(crate) authorizations: BTreeMap<Token, PendingAuthorization>,
     pub(crate) writes: BTreeMap<Token, Write>,
-    pub(crate) allocator_answers: BTreeMap<Token, AllocatorAnswer>,
+    pub(crate) allocator_calls: BTreeMap<Token, PendingAllocatorCall>,
     /// Operations whose framework has been unknown since the failover, as a map from UUID to agent.
     pub(crate) awaited_operations: BTreeMap<FrameworkId, BTreeMap<Vec<u8>, AgentId>>,
     /// Whether those frameworks still have time to resubscribe.
@@ -79,11 +79,11 @@ impl Cluster {
             registering: BTreeSet::new(),
             transitions: HashMap::new(),
             removals: RemovalQueue::new(options.agent_removal_rate),
-            shelved: BTreeMap::new(),
+            unreachable_tasks_by_agent: BTreeMap::new(),
             draining: Draining::default(),
-            questions: BTreeMap::new(),
+            authorizations: BTreeMap::new(),
             writes: BTreeMap::new(),
-            allocator_answers: BTreeMap::new(),
+            allocator_calls: BTreeMap::new(),
             awaited_operations: BTreeMap::new(),
             awaits_frameworks: true,
             options,
@@ -125,7 +125,7 @@ impl Cluster {
             Input::Due(timer) => self.due(timer, cx),
             Input::Operator { request, subject, action } => self.operator(request, subject, action, cx),
         }
-        self.drain_on(cx);
+        self.advance_drains(cx);
     }
 
     /// Counts a message that was dropped because it arrived before recovery.
@@ -224,7 +224,7 @@ impl Cluster {
             Output::Offers { framework, offers } => self.offer(&framework, offers, cx),
             Output::InverseOffers { framework, agents } => self.inverse_offer(&framework, agents, cx),
             Output::Available { token, result } => {
-                self.allocator_answered(Token(token), result.map_err(|error| error.to_string()), cx);
+                self.handle_allocator_response(Token(token), result.map_err(|error| error.to_string()), cx);
             }
             // The master actor requests these and handles the response itself.
             Output::InverseOfferStatuses { .. } => {}
@@ -235,12 +235,14 @@ impl Cluster {
         match timer {
             Timer::OfferExpired(offer) => self.offer_expired(&offer, cx),
             Timer::FrameworkFailover { framework, epoch } => self.failover_expired(&framework, epoch, cx),
-            Timer::DisconnectedDriver { framework, epoch } => self.tell_disconnected(framework, epoch, cx),
+            Timer::DisconnectedDriver { framework, epoch } => {
+                self.send_disconnected_error(framework, epoch, cx)
+            }
             Timer::AgentReregistration { agent, epoch } => self.reregistration_expired(agent, epoch, cx),
             Timer::RecoveredAgents => self.recovered_agents_expired(cx),
             Timer::RemovalPermit => self.removal_permit(cx),
             Timer::RegistryGc => self.registry_gc(cx),
-            Timer::Reconcile(reconciliation) => self.reconcile_on(reconciliation, cx),
+            Timer::Reconcile(reconciliation) => self.reconcile_batch(reconciliation, cx),
         }
     }
 }

@@ -148,12 +148,12 @@ impl TaskEnd {
 }
 
 impl Counters {
-    pub(crate) fn ended(&mut self, state: TaskState, source: Source, reason: Reason) {
+    pub(crate) fn count_terminal_reason(&mut self, state: TaskState, source: Source, reason: Reason) {
         let end = TaskEnd { state: state as i32, source: source as i32, reason: reason as i32 };
         *self.task_ends.entry(end).or_default() += 1;
     }
 
-    pub(crate) fn ended_in(&mut self, state: TaskState) {
+    pub(crate) fn count_terminal_state(&mut self, state: TaskState) {
         match state {
             TaskState::TaskFinished => self.tasks_finished += 1,
             TaskState::TaskFailed => self.tasks_failed += 1,
@@ -180,7 +180,7 @@ mod tests {
     #[test]
     fn terminal_task_metric_path_uses_v0_names() {
         let mut counters = Counters::default();
-        counters.ended(TaskState::TaskLost, Source::Master, Reason::AgentRemoved);
+        counters.count_terminal_reason(TaskState::TaskLost, Source::Master, Reason::AgentRemoved);
         let paths: Vec<String> = counters.task_ends.keys().map(TaskEnd::path).collect();
         assert_eq!(paths, ["master/task_lost/source_master/reason_slave_removed"]);
     }

@@ -181,12 +181,12 @@ pub struct Reconciliation {
     pub(crate) framework: FrameworkId,
     /// The connection that made the call.
     pub(crate) connection: ConnectionId,
-    pub(crate) left: LeftToReconcile,
+    pub(crate) remaining: RemainingTasks,
 }
 
 /// The tasks of a [`Reconciliation`] that have not been reported yet.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum LeftToReconcile {
+pub(crate) enum RemainingTasks {
     /// The remaining tasks of an explicit reconciliation.
     Named(VecDeque<scheduler::call::reconcile::Task>),
     /// All of the framework's tasks after this one.

@@ -30,7 +30,6 @@
 
 mod accounting;
 mod agents;
-mod bounds;
 mod capabilities;
 mod cluster;
 mod connection;
@@ -43,6 +42,7 @@ mod operations;
 mod operator;
 mod options;
 mod pending;
+mod resource_limits;
 mod snapshot;
 mod step;
 mod support;
@@ -62,7 +62,7 @@ pub use frameworks::event::{HEARTBEAT_INTERVAL_SECONDS, SchedulerEvent};
 pub use frameworks::framework::{Framework, FrameworkState, roles_of};
 pub use input::{FromAgent, Input, OperatorAction, Subscribe, Timer};
 pub use mesos_registry::{Registry, RoleQuota};
-pub use offers::introduction::Introduction;
+pub use offers::agent_fields::AgentFields;
 pub use offers::offer::{Offer, OfferNumber};
 pub use operator::drain::Deactivation;
 pub use operator::observation::Observation;

@@ -2,7 +2,7 @@
 
 pub(crate) mod accept;
 pub(crate) mod acceptance;
-pub(crate) mod introduction;
+pub(crate) mod agent_fields;
+pub(crate) mod encoding;
 pub(crate) mod lifecycle;
 pub(crate) mod offer;
-pub(crate) mod shown_offer;

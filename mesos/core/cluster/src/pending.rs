@@ -22,7 +22,7 @@ use crate::step::Step;
 
 /// The work to resume when the authorizer responds.
 #[derive(Debug)]
-pub(crate) enum Question {
+pub(crate) enum PendingAuthorization {
     Subscribe(Subscribe),
     Register(Registration),
     Reregister(Reregistration),
@@ -82,44 +82,60 @@ pub(crate) enum Write {
 
 /// The work to resume when the allocator responds.
 #[derive(Debug)]
-pub(crate) enum AllocatorAnswer {
+pub(crate) enum PendingAllocatorCall {
     OperatorOperation(OperatorOperation),
 }
 
 impl Cluster {
     /// Sends requests to the authorizer. With an empty list, the work is resumed immediately.
-    pub(crate) fn ask(
+    pub(crate) fn authorize(
         &mut self,
         subject: Subject,
-        questions: Vec<(Action, Object)>,
-        question: Question,
+        auth_requests: Vec<(Action, Object)>,
+        pending: PendingAuthorization,
         cx: &mut Step<'_>,
     ) -> Token {
         let token = self.ids.token();
-        if questions.is_empty() {
-            self.answered(question, token, &[], cx);
+        if auth_requests.is_empty() {
+            self.finish_authorization(pending, token, &[], cx);
             return token;
         }
-        self.questions.insert(token, question);
-        cx.push(Effect::Authorize { token, subject, questions });
+        self.authorizations.insert(token, pending);
+        cx.push(Effect::Authorize { token, subject, questions: auth_requests });
         token
     }
 
     pub(crate) fn authorized(&mut self, token: Token, allowed: &[bool], cx: &mut Step<'_>) {
-        if let Some(question) = self.questions.remove(&token) {
-            self.answered(question, token, allowed, cx);
+        if let Some(pending) = self.authorizations.remove(&token) {
+            self.finish_authorization(pending, token, allowed, cx);
         }
     }
 
-    fn answered(&mut self, question: Question, token: Token, allowed: &[bool], cx: &mut Step<'_>) {
+    fn finish_authorization(
+        &mut self,
+        pending: PendingAuthorization,
+        token: Token,
+        allowed: &[bool],
+        cx: &mut Step<'_>,
+    ) {
         let all = allowed.iter().all(|allowed| *allowed);
-        match question {
-            Question::Subscribe(subscribe) => self.subscription_authorized(subscribe, all, cx),
-            Question::Register(registration) => self.registration_authorized(registration, all, cx),
-            Question::Reregister(registration) => self.reregistration_authorized(registration, all, cx),
-            Question::Accept(acceptance) => self.acceptance_authorized(acceptance, token, allowed, cx),
-            Question::Operator { request, action } => self.operator_authorized(request, action, all, cx),
-            Question::OperatorOperation(operation) => self.operator_operation_authorized(operation, all, cx),
+        match pending {
+            PendingAuthorization::Subscribe(subscribe) => self.subscription_authorized(subscribe, all, cx),
+            PendingAuthorization::Register(registration) => {
+                self.registration_authorized(registration, all, cx)
+            }
+            PendingAuthorization::Reregister(registration) => {
+                self.reregistration_authorized(registration, all, cx)
+            }
+            PendingAuthorization::Accept(acceptance) => {
+                self.acceptance_authorized(acceptance, token, allowed, cx)
+            }
+            PendingAuthorization::Operator { request, action } => {
+                self.operator_authorized(request, action, all, cx)
+            }
+            PendingAuthorization::OperatorOperation(operation) => {
+                self.operator_operation_authorized(operation, all, cx)
+            }
         }
     }
 
@@ -158,9 +174,14 @@ impl Cluster {
         }
     }
 
-    pub(crate) fn allocator_answered(&mut self, token: Token, result: Result<(), String>, cx: &mut Step<'_>) {
-        match self.allocator_answers.remove(&token) {
-            Some(AllocatorAnswer::OperatorOperation(operation)) => {
+    pub(crate) fn handle_allocator_response(
+        &mut self,
+        token: Token,
+        result: Result<(), String>,
+        cx: &mut Step<'_>,
+    ) {
+        match self.allocator_calls.remove(&token) {
+            Some(PendingAllocatorCall::OperatorOperation(operation)) => {
                 self.operator_operation_available(operation, result, cx);
             }
             None => {}
@@ -168,8 +189,8 @@ impl Cluster {
     }
 
     /// Rejects a subscription with an error, and closes the connection unless it belongs to a framework.
-    pub(crate) fn refuse(&mut self, connection: ConnectionId, error: &str, cx: &mut Step<'_>) {
-        cx.tell(Some(connection), crate::frameworks::event::SchedulerEvent::Error(error.to_owned()));
+    pub(crate) fn reject_subscription(&mut self, connection: ConnectionId, error: &str, cx: &mut Step<'_>) {
+        cx.notify(Some(connection), crate::frameworks::event::SchedulerEvent::Error(error.to_owned()));
         if !self.schedulers.contains_key(&connection) {
             cx.push(Effect::CloseScheduler(connection));
         }

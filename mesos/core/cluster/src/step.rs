@@ -27,7 +27,7 @@ impl<'a> Step<'a> {
     }
 
     /// Sends an event to a scheduler, if it is connected.
-    pub(crate) fn tell(&mut self, to: Option<ConnectionId>, event: SchedulerEvent) {
+    pub(crate) fn notify(&mut self, to: Option<ConnectionId>, event: SchedulerEvent) {
         if let Some(to) = to {
             self.push(Effect::Scheduler { to, event: Box::new(event) });
         }

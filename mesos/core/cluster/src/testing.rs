@@ -68,7 +68,7 @@ pub(crate) fn agent(id: &str) -> Agent {
         resource_version: None,
         resource_providers: Default::default(),
         accepting: Default::default(),
-        introduction: None,
+        agent_fields: None,
         epoch: 0,
     }
 }

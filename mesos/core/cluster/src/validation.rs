@@ -19,9 +19,9 @@ pub mod resource;
 pub mod task;
 
 /// The result of a validation, with an error message on failure.
-pub type Verdict = Result<(), String>;
+pub type ValidationResult = Result<(), String>;
 
 /// Prefixes a validation error with context.
-pub(crate) fn within(verdict: Verdict, what: &str) -> Verdict {
-    verdict.map_err(|error| format!("{what}: {error}"))
+pub(crate) fn with_context(validated: ValidationResult, what: &str) -> ValidationResult {
+    validated.map_err(|error| format!("{what}: {error}"))
 }

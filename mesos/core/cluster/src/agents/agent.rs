@@ -13,7 +13,7 @@ use stout::Time;
 
 use crate::capabilities::AgentCapabilities;
 use crate::connection::{AgentPeer, Token};
-use crate::offers::introduction::Introduction;
+use crate::offers::agent_fields::AgentFields;
 use crate::offers::offer::OfferNumber;
 use crate::operator::drain::Deactivation;
 use crate::support::id_map::{IdMap, IdSet};
@@ -114,7 +114,7 @@ pub struct Agent {
     /// ACCEPT calls for this agent that are awaiting authorization.
     pub(crate) accepting: OrdSet<Token>,
     /// The agent fields shared by this agent's offers, cached from the first offer on.
-    pub(crate) introduction: Option<Arc<Introduction>>,
+    pub(crate) agent_fields: Option<Arc<AgentFields>>,
     /// The number of disconnections and reconnections, used to detect stale timers.
     pub(crate) epoch: u64,
 }

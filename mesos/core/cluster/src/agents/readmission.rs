@@ -11,7 +11,7 @@ use mesos_api::v1::{AgentId, ExecutorInfo, FrameworkId, FrameworkInfo, TaskState
 use mesos_resources::Resources;
 use stout::Time;
 
-use crate::agents::registration::{AgentParts, Refusal};
+use crate::agents::registration::{AgentParts, Rejection};
 use crate::agents::report::{AgentReport, CompletedFramework};
 use crate::agents::reregistration::Reregistration;
 use crate::cluster::Cluster;
@@ -40,7 +40,7 @@ impl Cluster {
             Ok(agent) => agent,
             Err((peer, error)) => {
                 self.claims.remove(&id);
-                self.refuse_agent(&peer, Refusal::ShutDown(error), cx);
+                self.reject_agent(&peer, Rejection::ShutDown(error), cx);
                 return;
             }
         };
@@ -49,7 +49,7 @@ impl Cluster {
         agent.used = IdMap::with_capacity(frameworks.len());
         let to = agent.peer.connection;
         // Schedulers already know about the tasks of a recovered agent.
-        let news = match () {
+        let update_text = match () {
             () if self.state.recovered_agents.contains_key(&id) => None,
             () if self.state.unreachable_agents.contains_key(&id) => Some("Unreachable agent re-registered"),
             () => Some("Unknown agent re-registered"),
@@ -57,24 +57,25 @@ impl Cluster {
         self.counters.slave_reregistrations += 1;
         self.insert_agent(agent);
         let recovered = self.recover_frameworks(&frameworks);
-        self.take_in_executors(&id, executors);
-        self.take_in_tasks(&tasks, news, cx);
-        let launching = self.shelved.get(&id).map(|it| it.launching.clone()).unwrap_or_default();
+        self.add_reported_executors(&id, executors);
+        self.add_reported_tasks(&tasks, update_text, cx);
+        let launching =
+            self.unreachable_tasks_by_agent.get(&id).map(|it| it.launching.clone()).unwrap_or_default();
         let reconciliations = self.await_launches(&id, &launching, cx);
         let end = (TaskState::TaskGone, Reason::AgentReregistered);
-        self.end_unreachable_tasks(&id, end, "Unreachable agent re-registered without the task", cx);
-        self.take_in_completed(&completed);
+        self.complete_unreachable_tasks(&id, end, "Unreachable agent re-registered without the task", cx);
+        self.add_completed_tasks(&completed);
         self.announce_agent(&id, cx);
         let message = SlaveReregisteredMessage {
             slave_id: id.clone(),
             reconciliations,
-            connection: self.ping_promise(),
+            connection: self.connection_info(),
         };
         cx.send(to, ToAgent::Reregistered(message));
         let reported = frameworks.iter().filter_map(|info| info.id.as_ref());
         self.shut_down_completed(&id, reported.chain(launching.iter().map(|task| task.framework_id())), cx);
-        self.tell_agent_of_frameworks(&id, &frameworks, &recovered, cx);
-        self.end_tasks(&id, cx);
+        self.sync_agent_frameworks(&id, &frameworks, &recovered, cx);
+        self.kill_tasks_if_draining(&id, cx);
     }
 
     /// Creates the frameworks that only the agent knows about. The allocator is notified later.
@@ -90,13 +91,13 @@ impl Cluster {
             let framework = Framework::new(id.clone(), (**info).clone(), state, Time::EPOCH, &self.options);
             self.state.frameworks.insert(id.clone(), Arc::new(framework));
             self.track_roles(&id);
-            self.take_in_awaited_operations(&id);
+            self.attach_awaited_operations(&id);
             recovered.insert(id);
         }
         recovered
     }
 
-    pub(crate) fn take_in_executors(&mut self, id: &AgentId, executors: Vec<ExecutorInfo>) {
+    pub(crate) fn add_reported_executors(&mut self, id: &AgentId, executors: Vec<ExecutorInfo>) {
         for executor in executors {
             let Some(framework) = executor.framework_id.clone() else { continue };
             // The resources were validated when the report was read.
@@ -106,17 +107,22 @@ impl Cluster {
     }
 
     /// Adds the agent's tasks, except those of completed frameworks, and notifies their schedulers.
-    pub(crate) fn take_in_tasks(&mut self, tasks: &[Arc<Task>], news: Option<&str>, cx: &mut Step<'_>) {
-        for together in tasks.chunk_by(|one, next| one.framework_id() == next.framework_id()) {
-            let Some(framework) = together.first().map(|task| task.framework_id()) else { continue };
-            if let Some(message) = news.filter(|_| self.connected_framework(framework).is_some()) {
-                for task in together.iter().filter(|task| self.task(framework, task.id()).is_none()) {
+    pub(crate) fn add_reported_tasks(
+        &mut self,
+        tasks: &[Arc<Task>],
+        update_text: Option<&str>,
+        cx: &mut Step<'_>,
+    ) {
+        for group in tasks.chunk_by(|one, next| one.framework_id() == next.framework_id()) {
+            let Some(framework) = group.first().map(|task| task.framework_id()) else { continue };
+            if let Some(message) = update_text.filter(|_| self.connected_framework(framework).is_some()) {
+                for task in group.iter().filter(|task| self.task(framework, task.id()).is_none()) {
                     let update =
                         status::with_details(task, task.state(), Reason::AgentReregistered, message, cx);
                     self.forward(framework, update, None, cx);
                 }
             }
-            self.adopt_tasks(together, cx);
+            self.adopt_tasks(group, cx);
         }
     }
 
@@ -134,15 +140,18 @@ impl Cluster {
             framework.and_then(|it| it.unreachable_tasks.get(task.id())).is_some_and(|it| it.agent_id() == id)
         };
         let missing: Vec<_> = launching.iter().filter(is_missing).cloned().collect();
-        self.take_in_tasks(&missing, None, cx);
-        let ask = |together: &[Arc<Task>]| {
-            let framework = together.first()?.framework_id();
-            self.reconcile_missing(id, framework, together.iter().map(|task| task.id()), cx)
+        self.add_reported_tasks(&missing, None, cx);
+        let reconcile = |group: &[Arc<Task>]| {
+            let framework = group.first()?.framework_id();
+            self.reconcile_missing(id, framework, group.iter().map(|task| task.id()), cx)
         };
-        missing.chunk_by(|one, next| one.framework_id() == next.framework_id()).filter_map(ask).collect()
+        missing
+            .chunk_by(|one, next| one.framework_id() == next.framework_id())
+            .filter_map(reconcile)
+            .collect()
     }
 
-    fn take_in_completed(&mut self, completed: &[CompletedFramework]) {
+    fn add_completed_tasks(&mut self, completed: &[CompletedFramework]) {
         for completed in completed {
             let Some(framework) = self.framework_mut(&completed.id) else { continue };
             for task in completed.tasks() {
@@ -170,7 +179,7 @@ impl Cluster {
 
     /// Sends the agent the current address of each framework that has one, and adds newly recovered
     /// frameworks to the allocator.
-    pub(crate) fn tell_agent_of_frameworks(
+    pub(crate) fn sync_agent_frameworks(
         &self,
         id: &AgentId,
         frameworks: &[Arc<FrameworkInfo>],

@@ -11,7 +11,7 @@ use mesos_api::v1::{AgentId, ExecutorId, ExecutorInfo, FrameworkId, TaskId, Task
 use mesos_resources::Resources;
 
 use crate::agents::agent::{Agent, AgentState};
-use crate::agents::registration::{Refusal, totals};
+use crate::agents::registration::{Rejection, totals};
 use crate::agents::report::AgentReport;
 use crate::agents::reregistration::Reregistration;
 use crate::agents::unreachable::UnreachableCause;
@@ -22,7 +22,7 @@ use crate::tasks::task::is_terminal;
 
 impl Cluster {
     /// Reconnects a registered agent, whose configuration may have changed.
-    pub(crate) fn welcome_back(&mut self, registration: Reregistration, cx: &mut Step<'_>) {
+    pub(crate) fn reconnect_agent(&mut self, registration: Reregistration, cx: &mut Step<'_>) {
         let Reregistration { id, peer, report, .. } = registration;
         let Some(agent) = self.agent(&id) else { return };
         let old_connection = agent.peer.connection;
@@ -36,7 +36,7 @@ impl Cluster {
         let totals = match totals(&report.info, &checkpointed) {
             Ok(totals) => totals,
             Err(error) => {
-                self.refuse_agent(&peer, Refusal::ShutDown(error), cx);
+                self.reject_agent(&peer, Rejection::ShutDown(error), cx);
                 return;
             }
         };
@@ -65,11 +65,11 @@ impl Cluster {
             capabilities: Some(agent.capabilities.to_proto()),
             total: Some(agent.total.clone()),
         });
-        let has_survivors = !was_connected && self.take_back_given_up(&id, &report, cx);
+        let has_survivors = !was_connected && self.restore_lost_tasks(&id, &report, cx);
         self.reconcile_agent(&id, &report, cx);
-        self.tell_of_ended_operations(&id, cx);
+        self.resend_terminal_operation_statuses(&id, cx);
         if has_survivors {
-            self.end_tasks(&id, cx);
+            self.kill_tasks_if_draining(&id, cx);
         }
         if !was_connected && self.agent(&id).is_some_and(Agent::is_active) {
             cx.allocate(Allocate::ActivateAgent(id.clone()));
@@ -80,7 +80,7 @@ impl Cluster {
             }
         }
         let recovered = self.recover_frameworks(&report.frameworks);
-        self.tell_agent_of_frameworks(&id, &report.frameworks, &recovered, cx);
+        self.sync_agent_frameworks(&id, &report.frameworks, &recovered, cx);
         if self.agent(&id).is_some_and(|agent| !agent.capabilities.resource_provider) {
             self.send_checkpoint(&id, cx);
         }
@@ -89,7 +89,7 @@ impl Cluster {
     /// Restores the tasks and executors of non-checkpointing frameworks, and returns whether there were any.
     /// They were declared lost when the link broke, but are still running if the agent survived. If left
     /// untracked, they could not be killed and their resources would be offered again.
-    fn take_back_given_up(&mut self, id: &AgentId, report: &AgentReport, cx: &mut Step<'_>) -> bool {
+    fn restore_lost_tasks(&mut self, id: &AgentId, report: &AgentReport, cx: &mut Step<'_>) -> bool {
         let mut used = BTreeMap::new();
         for framework in report.frameworks.iter().filter_map(|info| info.id.as_ref()) {
             let Some(entry) = self.framework_mut(framework).filter(|it| !it.info.checkpoint()) else {
@@ -100,15 +100,15 @@ impl Cluster {
                 report.tasks.iter().filter(|it| it.framework_id() == framework && it.holds_resources());
             let tasks: Vec<_> = alive.cloned().collect();
             for task in &tasks {
-                let given_up = entry.completed_tasks.get(task.id());
-                if given_up.is_some_and(|it| it.agent_id() == id && it.state() == TaskState::TaskLost) {
+                let lost = entry.completed_tasks.get(task.id());
+                if lost.is_some_and(|it| it.agent_id() == id && it.state() == TaskState::TaskLost) {
                     entry.completed_tasks.remove(task.id());
                 }
             }
             let executors = report.executors.iter().filter(|it| it.framework_id.as_ref() == Some(framework));
             let before = self.used_on(id, framework);
-            self.take_in_executors(id, executors.cloned().collect());
-            self.take_in_tasks(&tasks, Some("Disconnected agent re-registered"), cx);
+            self.add_reported_executors(id, executors.cloned().collect());
+            self.add_reported_tasks(&tasks, Some("Disconnected agent re-registered"), cx);
             let more = &self.used_on(id, framework) - &before;
             if !more.is_empty() {
                 used.insert(framework.clone(), more);
@@ -141,7 +141,7 @@ impl Cluster {
         let reregistered = SlaveReregisteredMessage {
             slave_id: id.clone(),
             reconciliations,
-            connection: self.ping_promise(),
+            connection: self.connection_info(),
         };
         cx.send(to, ToAgent::Reregistered(reregistered));
         self.remove_missing_executors(&agent, &report.executors, cx);

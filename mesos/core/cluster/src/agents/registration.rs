@@ -14,12 +14,12 @@ use mesos_resources::{Resources, apply_checkpointed, format};
 
 use crate::agents::agent::{Agent, AgentState, Machine};
 use crate::agents::removal::RemovalReason;
-use crate::bounds::Claim;
 use crate::capabilities::AgentCapabilities;
 use crate::cluster::Cluster;
 use crate::connection::{AgentPeer, ConnectionId};
 use crate::effect::{Effect, ToAgent};
-use crate::pending::{Question, Write};
+use crate::pending::{PendingAuthorization, Write};
+use crate::resource_limits::Claim;
 use crate::snapshot::MachineState;
 use crate::step::Step;
 use crate::support::id_map::IdSet;
@@ -35,7 +35,7 @@ pub(crate) struct Registration {
 }
 
 /// The reason for rejecting an agent.
-pub(crate) enum Refusal {
+pub(crate) enum Rejection {
     /// The agent is sent a shutdown message.
     ShutDown(String),
     /// The agent gets no response and will retry.
@@ -62,8 +62,8 @@ impl Cluster {
         format::upgrade_all(&mut message.checkpointed_resources);
         let subject = Subject::maybe_named(principal.clone());
         let registration = Registration { peer, principal, message };
-        let questions = vec![(Action::RegisterAgent, Object::any())];
-        self.ask(subject, questions, Question::Register(registration), cx);
+        let auth_requests = vec![(Action::RegisterAgent, Object::any())];
+        self.authorize(subject, auth_requests, PendingAuthorization::Register(registration), cx);
     }
 
     pub(crate) fn registration_authorized(
@@ -73,19 +73,19 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         let Registration { peer, message, .. } = &registration;
-        let verdict = match allowed {
-            true => self.check_joining(peer, &message.slave, message.version()),
-            false => Err(Refusal::Ignore(format!(
+        let validated = match allowed {
+            true => self.check_admission(peer, &message.slave, message.version()),
+            false => Err(Rejection::Ignore(format!(
                 "not authorized to register as agent {}",
                 text::principal(registration.principal.as_deref())
             ))),
         };
-        let verdict = verdict.and_then(|()| {
+        let validated = validated.and_then(|()| {
             let known = self.agent_connections.get(&peer.connection);
-            self.claims.check(known, &Claim::of(&message.slave)).map_err(Refusal::ShutDown)
+            self.claims.check(known, &Claim::of(&message.slave)).map_err(Rejection::ShutDown)
         });
-        if let Err(refusal) = verdict {
-            self.refuse_agent(peer, refusal, cx);
+        if let Err(rejection) = validated {
+            self.reject_agent(peer, rejection, cx);
             self.registering.remove(&registration.peer.connection);
             return;
         }
@@ -119,34 +119,34 @@ impl Cluster {
     }
 
     /// Checks whether an agent may register or reregister. The checks are in order of precedence.
-    pub(crate) fn check_joining(
+    pub(crate) fn check_admission(
         &self,
         peer: &AgentPeer,
         info: &AgentInfo,
         version: &str,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), Rejection> {
         let machine = Machine { hostname: info.hostname.to_lowercase(), ip: peer.ip.clone() };
         if self.state.machines.get(&machine).is_some_and(|machine| machine.is_down()) {
-            return Err(Refusal::ShutDown("Machine is `DOWN`".to_owned()));
+            return Err(Rejection::ShutDown("Machine is `DOWN`".to_owned()));
         }
-        validation::agent::version(version).map_err(Refusal::Ignore)?;
+        validation::agent::version(version).map_err(Rejection::Ignore)?;
         if info.domain.is_some() && self.options.master_info.domain.is_none() {
-            return Err(Refusal::Ignore(
+            return Err(Rejection::Ignore(
                 "the agent has a domain configured, but the master does not".to_owned(),
             ));
         }
         if self.options.require_agent_domain && info.domain.is_none() {
-            return Err(Refusal::Ignore(
+            return Err(Rejection::Ignore(
                 "the agent has no domain configured, but the master requires one".to_owned(),
             ));
         }
         Ok(())
     }
 
-    pub(crate) fn refuse_agent(&self, peer: &AgentPeer, refusal: Refusal, cx: &mut Step<'_>) {
-        let (Refusal::ShutDown(text) | Refusal::Ignore(text)) = &refusal;
+    pub(crate) fn reject_agent(&self, peer: &AgentPeer, rejection: Rejection, cx: &mut Step<'_>) {
+        let (Rejection::ShutDown(text) | Rejection::Ignore(text)) = &rejection;
         cx.warn(format!("rejecting agent at {}: {text}", peer.pid));
-        if let Refusal::ShutDown(text) = refusal {
+        if let Rejection::ShutDown(text) = rejection {
             let message = ShutdownMessage { message: Some(text) };
             cx.send(peer.connection, ToAgent::Shutdown(message));
         }
@@ -182,13 +182,13 @@ impl Cluster {
         let agent = match self.make_agent(parts, cx) {
             Ok(agent) => agent,
             Err((peer, error)) => {
-                self.refuse_agent(&peer, Refusal::ShutDown(error), cx);
+                self.reject_agent(&peer, Rejection::ShutDown(error), cx);
                 return;
             }
         };
         // Other agents may have registered during the registry write.
         if let Err(error) = self.claims.raise(&agent.id, &Claim::of(&agent.info)) {
-            self.refuse_agent(&agent.peer, Refusal::ShutDown(error), cx);
+            self.reject_agent(&agent.peer, Rejection::ShutDown(error), cx);
             return;
         }
         let (id, connection) = (agent.id.clone(), agent.peer.connection);
@@ -237,7 +237,7 @@ impl Cluster {
             resource_version,
             resource_providers: Default::default(),
             accepting: Default::default(),
-            introduction: None,
+            agent_fields: None,
             epoch: 0,
         })
     }
@@ -250,7 +250,7 @@ impl Cluster {
         Arc::make_mut(machine).agents += IdSet::of(Arc::clone(&id));
         self.state.unreachable_agents.remove(&*id);
         self.state.recovered_agents.remove(&id);
-        self.expect_drain(&id);
+        self.update_drain_tracking(&id);
         self.state.agents.insert(id, Arc::new(agent));
     }
 
@@ -278,13 +278,13 @@ impl Cluster {
     }
 
     /// Returns the ping timeout to send to an agent.
-    pub(crate) fn ping_promise(&self) -> Option<MasterSlaveConnection> {
+    pub(crate) fn connection_info(&self) -> Option<MasterSlaveConnection> {
         let total = self.options.total_ping_timeout();
         Some(MasterSlaveConnection { total_ping_timeout_seconds: Some(total.as_secs_f64()) })
     }
 
     fn send_registered(&self, id: &mesos_api::v1::AgentId, to: ConnectionId, cx: &mut Step<'_>) {
-        let message = SlaveRegisteredMessage { slave_id: id.clone(), connection: self.ping_promise() };
+        let message = SlaveRegisteredMessage { slave_id: id.clone(), connection: self.connection_info() };
         cx.send(to, ToAgent::Registered(message));
     }
 }

@@ -57,7 +57,7 @@ impl Cluster {
         }
         for id in &forgotten {
             self.forget_deactivation(id);
-            self.shelved.remove(id);
+            self.unreachable_tasks_by_agent.remove(id);
         }
         if !forgotten.is_empty() {
             self.forget_unreachable_tasks(&forgotten);

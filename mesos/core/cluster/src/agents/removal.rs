@@ -46,27 +46,27 @@ pub(crate) enum RemovalReason {
 
 /// The tasks that an agent had when it became unreachable.
 #[derive(Debug)]
-pub(crate) struct Shelved {
+pub(crate) struct UnreachableTasks {
     tasks: IdMap<FrameworkId, IdSet<TaskId>>,
     /// Copies of the tasks that were still staging, as they were at that time.
     pub(crate) launching: Vec<Arc<Task>>,
 }
 
 /// The outcome for a task whose agent leaves the cluster.
-struct Fate {
+struct TaskOutcome {
     state: TaskState,
     reason: Reason,
     /// Whether the task is moved to the framework's unreachable tasks.
-    shelved: bool,
+    is_unreachable: bool,
 }
 
-fn fate(departure: Departure, partition_aware: bool) -> Fate {
+fn task_outcome(departure: Departure, partition_aware: bool) -> TaskOutcome {
     let (state, reason) = match (departure, partition_aware) {
         (Departure::Unreachable { .. }, true) => (TaskState::TaskUnreachable, Reason::AgentRemoved),
         (Departure::Gone, true) => (TaskState::TaskGoneByOperator, Reason::AgentRemovedByOperator),
         _ => (TaskState::TaskLost, Reason::AgentRemoved),
     };
-    Fate { state, reason, shelved: matches!(departure, Departure::Unreachable { .. }) }
+    TaskOutcome { state, reason, is_unreachable: matches!(departure, Departure::Unreachable { .. }) }
 }
 
 impl Cluster {
@@ -125,25 +125,32 @@ impl Cluster {
         self.forget_deactivation(id);
         let Some(agent) = self.agent(id) else { return };
         let message = format!("Agent {} removed: {cause}", agent.info.hostname);
-        self.take_down(id, Departure::Removed, &message, cx);
+        self.drop_agent(id, Departure::Removed, &message, cx);
         cx.observe(Observation::AgentRemoved(id.clone()));
     }
 
     /// Removes an agent from the cluster state. Its tasks become terminal or unreachable, its executors and
     /// offers are removed, and all frameworks are notified.
-    pub(crate) fn take_down(&mut self, id: &AgentId, departure: Departure, message: &str, cx: &mut Step<'_>) {
+    pub(crate) fn drop_agent(
+        &mut self,
+        id: &AgentId,
+        departure: Departure,
+        message: &str,
+        cx: &mut Step<'_>,
+    ) {
         let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
         if matches!(departure, Departure::Unreachable { .. }) && !agent.tasks.is_empty() {
             let frameworks = agent.tasks.iter().filter_map(|(id, tasks)| Some((self.framework(id)?, tasks)));
             let all = frameworks.flat_map(|(it, tasks)| tasks.keys().filter_map(|id| it.tasks.get(id)));
             let launching = all.filter(|task| task.state() == TaskState::TaskStaging).cloned().collect();
-            self.shelved.insert(id.clone(), Shelved { tasks: agent.tasks.clone(), launching });
+            self.unreachable_tasks_by_agent
+                .insert(id.clone(), UnreachableTasks { tasks: agent.tasks.clone(), launching });
         }
         // Remove the agent first, so that the resources recovered below are not offered again.
         cx.allocate(Allocate::RemoveAgent(id.clone()));
         for (framework, tasks) in agent.tasks.iter() {
             for task in tasks.keys() {
-                self.depart(framework, task, departure, message, cx);
+                self.transition_departing_task(framework, task, departure, message, cx);
             }
         }
         for (framework, executors) in &agent.executors {
@@ -153,7 +160,7 @@ impl Cluster {
         }
         self.rescind_agent_offers(id, cx);
         self.rescind_agent_inverse_offers(id, cx);
-        self.void_acceptances_of_agent(id, Reason::AgentRemoved, "Agent removed", cx);
+        self.abort_agent_acceptances(id, Reason::AgentRemoved, "Agent removed", cx);
         self.forget_agent_operations(id, departure, cx);
         for cause in [UnreachableCause::Pings, UnreachableCause::Disconnected] {
             if self.removals.cancel(id, cause) {
@@ -168,10 +175,10 @@ impl Cluster {
         }
         self.leave_machine(&agent);
         cx.push(Effect::ForgetAgent { agent: id.clone(), connection });
-        self.tell_agent_lost(id, cx);
+        self.broadcast_agent_lost(id, cx);
     }
 
-    fn depart(
+    fn transition_departing_task(
         &mut self,
         id: &FrameworkId,
         task: &TaskId,
@@ -181,15 +188,15 @@ impl Cluster {
     ) {
         let Some(framework) = self.framework(id) else { return };
         let Some(entry) = framework.tasks.get(task) else { return };
-        let fate = fate(departure, framework.capabilities.partition_aware);
-        let mut update = status::about(entry, fate.state, fate.reason, message, cx);
+        let outcome = task_outcome(departure, framework.capabilities.partition_aware);
+        let mut update = status::for_task(entry, outcome.state, outcome.reason, message, cx);
         if let Departure::Unreachable { since } = departure {
             status::unreachable_since(&mut update, since);
         }
-        let reported = entry.end_was_reported();
+        let reported = entry.terminal_update_sent();
         self.update_task(id, task, &update, cx);
-        match fate.shelved {
-            true => self.shelve_task(id, task, cx),
+        match outcome.is_unreachable {
+            true => self.move_task_to_unreachable(id, task, cx),
             false => self.complete_task(id, task, cx),
         }
         if !reported {
@@ -199,15 +206,15 @@ impl Cluster {
 
     /// Completes the remaining unreachable tasks of an agent that was marked gone or reregistered without
     /// them. `end` is the state and reason sent to partition-aware frameworks.
-    pub(crate) fn end_unreachable_tasks(
+    pub(crate) fn complete_unreachable_tasks(
         &mut self,
         agent: &AgentId,
         end: (TaskState, Reason),
         message: &str,
         cx: &mut Step<'_>,
     ) {
-        let Some(shelved) = self.shelved.remove(agent) else { return };
-        let frameworks = shelved.tasks.iter().filter_map(|(id, tasks)| Some((self.framework(id)?, tasks)));
+        let Some(saved) = self.unreachable_tasks_by_agent.remove(agent) else { return };
+        let frameworks = saved.tasks.iter().filter_map(|(id, tasks)| Some((self.framework(id)?, tasks)));
         let all =
             frameworks.flat_map(|(it, tasks)| tasks.keys().filter_map(|id| it.unreachable_tasks.get(id)));
         let tasks: Vec<_> = all.filter(|task| task.agent_id() == agent).cloned().collect();
@@ -215,8 +222,8 @@ impl Cluster {
             // A scheduler that already received TASK_LOST or the task's own terminal update needs no further
             // update.
             let last = task.info().statuses.last().map(|status| status.state());
-            if last == Some(TaskState::TaskUnreachable) && !task.end_was_reported() {
-                self.tell_gone(&mut task, end, message, cx);
+            if last == Some(TaskState::TaskUnreachable) && !task.terminal_update_sent() {
+                self.send_terminal_update(&mut task, end, message, cx);
             }
             if let Some(framework) = self.framework_mut(task.framework_id()) {
                 framework.unreachable_tasks.remove(task.id());
@@ -225,7 +232,7 @@ impl Cluster {
         }
     }
 
-    fn tell_gone(
+    fn send_terminal_update(
         &mut self,
         task: &mut Arc<Task>,
         end: (TaskState, Reason),
@@ -237,7 +244,7 @@ impl Cluster {
             true => end,
             false => (TaskState::TaskLost, Reason::AgentRemoved),
         };
-        let update = status::about(task, state, reason, message, cx);
+        let update = status::for_task(task, state, reason, message, cx);
         let entry = Arc::make_mut(task);
         entry.record(update.status.clone());
         if !is_terminal(entry.state()) {
@@ -248,8 +255,8 @@ impl Cluster {
                 status: Box::new(update.status.clone()),
                 state,
             });
-            self.counters.ended_in(state);
-            self.counters.ended(state, update.status.source(), reason);
+            self.counters.count_terminal_state(state);
+            self.counters.count_terminal_reason(state, update.status.source(), reason);
         }
         self.forward(task.framework_id(), update, None, cx);
     }
@@ -264,9 +271,9 @@ impl Cluster {
     }
 
     /// Notifies every connected framework, since any of them may be waiting for a response from the agent.
-    pub(crate) fn tell_agent_lost(&self, id: &AgentId, cx: &mut Step<'_>) {
+    pub(crate) fn broadcast_agent_lost(&self, id: &AgentId, cx: &mut Step<'_>) {
         for framework in self.state.frameworks.values() {
-            cx.tell(framework.connection(), SchedulerEvent::AgentLost(id.clone()));
+            cx.notify(framework.connection(), SchedulerEvent::AgentLost(id.clone()));
         }
     }
 }
@@ -279,7 +286,7 @@ mod tests {
     fn task_outcome_depends_on_departure_and_partition_awareness() {
         use TaskState::{TaskGoneByOperator, TaskLost, TaskUnreachable};
         let unreachable = Departure::Unreachable { since: Time::EPOCH };
-        for (departure, aware, state, reason, shelved) in [
+        for (departure, aware, state, reason, is_unreachable) in [
             (unreachable, true, TaskUnreachable, Reason::AgentRemoved, true),
             (unreachable, false, TaskLost, Reason::AgentRemoved, true),
             (Departure::Gone, true, TaskGoneByOperator, Reason::AgentRemovedByOperator, false),
@@ -287,10 +294,10 @@ mod tests {
             (Departure::Removed, true, TaskLost, Reason::AgentRemoved, false),
             (Departure::Removed, false, TaskLost, Reason::AgentRemoved, false),
         ] {
-            let fate = fate(departure, aware);
+            let outcome = task_outcome(departure, aware);
             assert_eq!(
-                (fate.state, fate.reason, fate.shelved),
-                (state, reason, shelved),
+                (outcome.state, outcome.reason, outcome.is_unreachable),
+                (state, reason, is_unreachable),
                 "{departure:?} {aware}"
             );
         }

@@ -10,9 +10,9 @@ use mesos_api::protobuf::{self, Value};
 use mesos_api::v1::{AgentId, AgentInfo, ExecutorInfo, FrameworkId, FrameworkInfo, Resource};
 use mesos_resources::{Resources, format};
 
-use crate::bounds::Claim;
 use crate::capabilities::AgentCapabilities;
 use crate::frameworks::framework::roles_of;
+use crate::resource_limits::Claim;
 use crate::tasks::task::{self, Reader, Task, allocate};
 use crate::validation;
 
@@ -61,11 +61,11 @@ pub struct ReportReader {
     /// A cache of validated frameworks, keyed by their encoding. Most agents report the same frameworks.
     frameworks: HashMap<Box<[u8]>, Arc<FrameworkInfo>>,
     /// The size of the cached encodings in bytes.
-    remembered: usize,
+    cached_bytes: usize,
 }
 
 /// The capacity of a reader's framework cache in bytes.
-const REMEMBERED_MAX: usize = 128 << 10;
+const CACHE_BYTES_MAX: usize = 128 << 10;
 
 impl ReportReader {
     /// Decodes and validates a message, keeping only the parts that are needed.
@@ -112,7 +112,7 @@ impl ReportReader {
         format::upgrade_all(&mut info);
         format::upgrade_all(&mut checkpointed);
         // The `AgentInfo` is retained for every agent, so drop the spare capacity.
-        info.resources = without_room(info.resources);
+        info.resources = with_exact_capacity(info.resources);
         let of_executors: Vec<_> = executors
             .iter()
             .filter_map(|it| Resources::from_protos(it.resources.iter().cloned()).ok())
@@ -140,8 +140,8 @@ impl ReportReader {
         let info: Arc<FrameworkInfo> =
             Arc::new(protobuf::decode(bytes).map_err(|error| protobuf::describe(&error))?);
         validation::framework::info(&info)?;
-        self.remembered += bytes.len();
-        if self.remembered > REMEMBERED_MAX {
+        self.cached_bytes += bytes.len();
+        if self.cached_bytes > CACHE_BYTES_MAX {
             *self = Self::default();
         } else {
             self.frameworks.insert(bytes.into(), Arc::clone(&info));
@@ -154,7 +154,7 @@ impl CompletedFramework {
     fn read(archived: Bytes) -> Result<Self, String> {
         let info = messages(&archived, field::FRAMEWORK_INFO).last().unwrap_or_default();
         // A missing ID becomes the empty ID, which matches no framework.
-        let id = messages(info, field::ID).last().map(task::text).transpose()?.unwrap_or_default();
+        let id = messages(info, field::ID).last().map(task::id_value).transpose()?.unwrap_or_default();
         Ok(Self { id: id.into(), archived })
     }
 
@@ -168,7 +168,7 @@ impl CompletedFramework {
 
 /// Moves the elements to a vector of exact capacity. Shrinking in place would not oblige the memory allocator
 /// to release anything.
-fn without_room<T>(mut list: Vec<T>) -> Vec<T> {
+fn with_exact_capacity<T>(mut list: Vec<T>) -> Vec<T> {
     let mut exact = Vec::with_capacity(list.len());
     exact.append(&mut list);
     exact
@@ -234,29 +234,29 @@ mod tests {
 
     #[test]
     fn inconsistent_report_is_rejected() {
-        let refused = |change: fn(&mut ReregisterSlaveMessage), error: &str| {
+        let rejected = |change: fn(&mut ReregisterSlaveMessage), error: &str| {
             let mut message = message();
             change(&mut message);
             let found = read(&message).unwrap_err();
             assert!(found.contains(error), "{found} instead of {error}");
         };
         assert!(read(&message()).is_ok());
-        refused(|it| it.slave.id = None, "Agent ID is missing");
-        refused(|it| it.slave.id = Some("a/b".into()), "invalid characters");
-        refused(|it| it.frameworks.push(it.frameworks[0].clone()), "duplicate FrameworkID");
-        refused(|it| it.frameworks[0].id = None, "Framework has no FrameworkID");
-        refused(
+        rejected(|it| it.slave.id = None, "Agent ID is missing");
+        rejected(|it| it.slave.id = Some("a/b".into()), "invalid characters");
+        rejected(|it| it.frameworks.push(it.frameworks[0].clone()), "duplicate FrameworkID");
+        rejected(|it| it.frameworks[0].id = None, "Framework has no FrameworkID");
+        rejected(
             |it| it.executor_infos[0].framework_id = Some("g".into()),
             "Executor has an invalid FrameworkID",
         );
-        refused(|it| it.executor_infos.push(it.executor_infos[0].clone()), "duplicate ExecutorID");
-        refused(|it| it.tasks[0].task_id = "".into(), "Task has an invalid TaskID");
-        refused(|it| it.tasks[0].agent_id = "b".into(), "Task has an invalid SlaveID");
-        refused(|it| it.tasks[0].framework_id = "g".into(), "g");
-        refused(|it| it.tasks[0].executor_id = Some("x".into()), "Task has an invalid ExecutorID");
-        refused(|it| it.tasks.push(it.tasks[0].clone()), "duplicate TaskID");
-        refused(|it| it.tasks[1].resources[0].name = "".into(), "Task uses invalid resources");
-        refused(|it| it.resource_version_uuid = Some(Uuid { value: vec![1] }), "is not a valid UUID");
+        rejected(|it| it.executor_infos.push(it.executor_infos[0].clone()), "duplicate ExecutorID");
+        rejected(|it| it.tasks[0].task_id = "".into(), "Task has an invalid TaskID");
+        rejected(|it| it.tasks[0].agent_id = "b".into(), "Task has an invalid SlaveID");
+        rejected(|it| it.tasks[0].framework_id = "g".into(), "g");
+        rejected(|it| it.tasks[0].executor_id = Some("x".into()), "Task has an invalid ExecutorID");
+        rejected(|it| it.tasks.push(it.tasks[0].clone()), "duplicate TaskID");
+        rejected(|it| it.tasks[1].resources[0].name = "".into(), "Task uses invalid resources");
+        rejected(|it| it.resource_version_uuid = Some(Uuid { value: vec![1] }), "is not a valid UUID");
     }
 
     #[test]
@@ -270,7 +270,7 @@ mod tests {
         let first = named("one");
         assert_eq!(named("another").name, "another");
         assert!(Arc::ptr_eq(&first, &named("one")));
-        let long = named(&"x".repeat(REMEMBERED_MAX));
+        let long = named(&"x".repeat(CACHE_BYTES_MAX));
         assert_eq!((Arc::strong_count(&first), Arc::strong_count(&long)), (1, 1));
     }
 

@@ -7,12 +7,12 @@ use mesos_api::v1::{AgentId, AgentInfo};
 use mesos_registry::Operation;
 use mesos_resources::Resources;
 
-use crate::agents::registration::Refusal;
+use crate::agents::registration::Rejection;
 use crate::agents::report::AgentReport;
 use crate::agents::transition::Transition;
 use crate::cluster::Cluster;
 use crate::connection::AgentPeer;
-use crate::pending::{Question, Write};
+use crate::pending::{PendingAuthorization, Write};
 use crate::step::Step;
 use crate::support::text;
 
@@ -47,7 +47,7 @@ impl Cluster {
         match self.transitions.get(&id) {
             Some(Transition::Reregistering | Transition::MarkingGone) => return,
             _ if self.state.gone_agents.contains_key(&id) => {
-                self.refuse_agent(&peer, Refusal::ShutDown(GONE.to_owned()), cx);
+                self.reject_agent(&peer, Rejection::ShutDown(GONE.to_owned()), cx);
                 return;
             }
             Some(Transition::MarkingUnreachable | Transition::Removing) => {
@@ -70,8 +70,8 @@ impl Cluster {
         self.transitions.insert(id.clone(), Transition::Reregistering);
         let subject = Subject::maybe_named(principal.clone());
         let registration = Reregistration { id, peer, principal, report };
-        let questions = vec![(Action::RegisterAgent, Object::any())];
-        self.ask(subject, questions, Question::Reregister(registration), cx);
+        let auth_requests = vec![(Action::RegisterAgent, Object::any())];
+        self.authorize(subject, auth_requests, PendingAuthorization::Reregister(registration), cx);
     }
 
     pub(crate) fn reregistration_authorized(
@@ -81,22 +81,22 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         let Reregistration { id, peer, principal, report } = &registration;
-        if self.overtaken(id, peer, cx) {
+        if self.is_superseded(id, peer, cx) {
             return;
         }
-        let verdict = match allowed {
-            false => Err(Refusal::Ignore(format!(
+        let validated = match allowed {
+            false => Err(Rejection::Ignore(format!(
                 "not authorized to re-register as agent {}",
                 text::principal(principal.as_deref())
             ))),
-            true => self.check_joining(peer, &report.info, &report.version),
+            true => self.check_admission(peer, &report.info, &report.version),
         };
-        let verdict = verdict.and_then(|()| self.check_same_machine(id, peer, &report.info));
+        let validated = validated.and_then(|()| self.check_same_machine(id, peer, &report.info));
         // Do not shut the agent down for exceeding a limit, because that would kill its tasks.
-        let verdict =
-            verdict.and_then(|()| self.claims.check(Some(id), &report.claim).map_err(Refusal::Ignore));
-        if let Err(refusal) = verdict {
-            self.refuse_agent(peer, refusal, cx);
+        let validated =
+            validated.and_then(|()| self.claims.check(Some(id), &report.claim).map_err(Rejection::Ignore));
+        if let Err(rejection) = validated {
+            self.reject_agent(peer, rejection, cx);
             self.end_transition(id, Transition::Reregistering);
             return;
         }
@@ -115,7 +115,7 @@ impl Cluster {
     }
 
     /// Rejects an agent that has moved to another machine, because maintenance is scheduled per machine.
-    fn check_same_machine(&self, id: &AgentId, peer: &AgentPeer, info: &AgentInfo) -> Result<(), Refusal> {
+    fn check_same_machine(&self, id: &AgentId, peer: &AgentPeer, info: &AgentInfo) -> Result<(), Rejection> {
         let has_moved = match self.agent(id) {
             Some(agent) => agent.peer.ip != peer.ip || agent.info.hostname != info.hostname,
             // The registry does not store IP addresses.
@@ -123,7 +123,7 @@ impl Cluster {
         };
         if has_moved {
             let text = "Agent attempted to re-register with different IP / hostname";
-            return Err(Refusal::ShutDown(text.to_owned()));
+            return Err(Rejection::ShutDown(text.to_owned()));
         }
         Ok(())
     }
@@ -135,7 +135,7 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         let id = registration.id.clone();
-        if self.overtaken(&id, &registration.peer, cx) {
+        if self.is_superseded(&id, &registration.peer, cx) {
             return;
         }
         if let Err(error) = result.and_then(|()| self.claims.raise(&id, &registration.report.claim)) {
@@ -145,7 +145,7 @@ impl Cluster {
         }
         self.take_over_connection(&id, &registration.peer, cx);
         if self.state.agents.contains_key(&id) {
-            self.welcome_back(registration, cx);
+            self.reconnect_agent(registration, cx);
         } else {
             self.readmit(registration, cx);
         }
@@ -161,12 +161,12 @@ impl Cluster {
     }
 
     /// Returns whether the reregistration was superseded, for example by an operator marking the agent gone.
-    fn overtaken(&self, id: &AgentId, peer: &AgentPeer, cx: &mut Step<'_>) -> bool {
-        let going_on = self.transitions.get(id) == Some(&Transition::Reregistering);
-        if !going_on && self.state.gone_agents.contains_key(id) {
-            self.refuse_agent(peer, Refusal::ShutDown(GONE.to_owned()), cx);
+    fn is_superseded(&self, id: &AgentId, peer: &AgentPeer, cx: &mut Step<'_>) -> bool {
+        let in_progress = self.transitions.get(id) == Some(&Transition::Reregistering);
+        if !in_progress && self.state.gone_agents.contains_key(id) {
+            self.reject_agent(peer, Rejection::ShutDown(GONE.to_owned()), cx);
         }
-        !going_on
+        !in_progress
     }
 
     pub(crate) fn end_transition(&mut self, id: &AgentId, transition: Transition) {

@@ -74,8 +74,9 @@ impl Cluster {
             agent.executors.get(framework).into_iter().flat_map(|it| it.keys().cloned()).collect();
         for task in agent.tasks.get(framework).cloned().unwrap_or_default().keys() {
             let Some(entry) = self.task(framework, task) else { continue };
-            let update = status::about(entry, TaskState::TaskLost, Reason::AgentDisconnected, &message, cx);
-            let reported = entry.end_was_reported();
+            let update =
+                status::for_task(entry, TaskState::TaskLost, Reason::AgentDisconnected, &message, cx);
+            let reported = entry.terminal_update_sent();
             self.update_task(framework, task, &update, cx);
             self.complete_task(framework, task, cx);
             if !reported {
@@ -109,17 +110,17 @@ impl Cluster {
     pub(crate) fn schedule_unreachable(&mut self, id: AgentId, cause: UnreachableCause, cx: &mut Step<'_>) {
         if self.removals.push(id, cause) {
             self.counters.slave_unreachable_scheduled += 1;
-            self.let_through(cx);
+            self.process_removal_queue(cx);
         }
     }
 
     pub(crate) fn removal_permit(&mut self, cx: &mut Step<'_>) {
         self.removals.disarm();
-        self.let_through(cx);
+        self.process_removal_queue(cx);
     }
 
     /// Marks as many agents unreachable as the rate limit currently allows.
-    pub(crate) fn let_through(&mut self, cx: &mut Step<'_>) {
+    pub(crate) fn process_removal_queue(&mut self, cx: &mut Step<'_>) {
         while let Some((id, cause)) = self.removals.pop(cx.now) {
             let done = match cause {
                 UnreachableCause::Failover => self.mark_recovered_unreachable(&id, cx),
@@ -176,7 +177,7 @@ impl Cluster {
         }
         self.counters.slave_removals += 1;
         self.counters.slave_removals_reason_unhealthy += 1;
-        self.take_down(id, Departure::Unreachable { since }, message, cx);
+        self.drop_agent(id, Departure::Unreachable { since }, message, cx);
         self.state.unreachable_agents.insert(id.clone(), since);
     }
 
@@ -210,6 +211,6 @@ impl Cluster {
         self.counters.slave_removals_reason_unhealthy += 1;
         self.counters.recovery_slave_removals += 1;
         self.state.unreachable_agents.insert(id.clone(), since);
-        self.tell_agent_lost(id, cx);
+        self.broadcast_agent_lost(id, cx);
     }
 }

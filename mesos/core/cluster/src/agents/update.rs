@@ -5,17 +5,17 @@ use std::sync::Arc;
 
 use imbl::OrdMap;
 use mesos_allocation::Input as Allocate;
-use mesos_api::internal::reconcile_operations_message::Operation as Asked;
+use mesos_api::internal::reconcile_operations_message::Operation as UnknownOperation;
 use mesos_api::internal::update_slave_message::ResourceProvider;
 use mesos_api::internal::{ReconcileOperationsMessage, UpdateSlaveMessage};
 use mesos_api::v1::{self, AgentId, FrameworkId, Operation, ResourceProviderId, ResourceProviderInfo, Uuid};
 use mesos_resources::{Resource, Resources, is_over, operation_provider_id};
 
-use crate::bounds::Claim;
 use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::effect::ToAgent;
 use crate::operations::storage::used_by;
+use crate::resource_limits::Claim;
 use crate::step::Step;
 use crate::support::wire::is_uuid;
 
@@ -90,12 +90,12 @@ impl Cluster {
             return;
         };
         match read(message) {
-            Ok(report) => self.take_report(&id, report, cx),
+            Ok(report) => self.apply_agent_update(&id, report, cx),
             Err(error) => cx.warn(format!("ignoring update of agent {id}: {error}")),
         }
     }
 
-    fn take_report(&mut self, id: &AgentId, report: Report, cx: &mut Step<'_>) {
+    fn apply_agent_update(&mut self, id: &AgentId, report: Report, cx: &mut Step<'_>) {
         let Some(agent) = self.agent(id) else { return };
         let own = |item: &Resource| item.provider_id().is_none();
         let revocable = match &report.oversubscribed {
@@ -176,11 +176,11 @@ impl Cluster {
     ) -> BTreeMap<FrameworkId, Resources> {
         let mut used = BTreeMap::new();
         let Some(agent) = self.agent_mut(id) else { return used };
-        let (mut missing, mut ended) = (Vec::new(), Vec::new());
+        let (mut missing, mut terminal) = (Vec::new(), Vec::new());
         for (uuid, operation) in agent.operations.clone() {
-            let Some(news) = reported.remove(&uuid) else {
+            let Some(current) = reported.remove(&uuid) else {
                 let provider = operation_provider_id(&operation.info).ok().flatten();
-                missing.push(Asked {
+                missing.push(UnknownOperation {
                     operation_uuid: Uuid { value: uuid },
                     resource_provider_id: provider.map(Into::into),
                     operation_id: operation.info.id.clone(),
@@ -188,17 +188,17 @@ impl Cluster {
                 continue;
             };
             // The converted resources are already part of the new total.
-            if is_over(news.latest_status.state()) && !is_over(operation.latest_status.state()) {
+            if is_over(current.latest_status.state()) && !is_over(operation.latest_status.state()) {
                 let mut operation = v1::Operation::clone(&operation);
-                operation.latest_status = news.latest_status;
+                operation.latest_status = current.latest_status;
                 let operation = Arc::new(operation);
                 agent.operations.insert(uuid, Arc::clone(&operation));
-                ended.push(operation);
+                terminal.push(operation);
             }
         }
-        for operation in ended {
-            self.end_storage(id, &operation, true, cx);
-            self.pass_on_latest_status(id, &operation, cx);
+        for operation in terminal {
+            self.complete_storage_operation(id, &operation, true, cx);
+            self.forward_latest_status(id, &operation, cx);
         }
         for operation in reported.into_values() {
             self.adopt_operation(id, operation, &mut used, cx);
@@ -227,7 +227,7 @@ impl Cluster {
         operation.framework_id.take_if(|owner| self.state.completed_frameworks.contains(owner));
         self.track_operation(id, operation.clone());
         if is_over(operation.latest_status.state()) {
-            self.pass_on_latest_status(id, &operation, cx);
+            self.forward_latest_status(id, &operation, cx);
         } else if let Some(owner) = operation.framework_id {
             let used = used_by(&operation.info);
             self.use_resources(&owner, id, &used);
@@ -239,9 +239,9 @@ impl Cluster {
 
     /// Forwards an operation's latest status. The agent has already sent it once and may not retry for a long
     /// time.
-    fn pass_on_latest_status(&mut self, id: &AgentId, operation: &Operation, cx: &mut Step<'_>) {
+    fn forward_latest_status(&mut self, id: &AgentId, operation: &Operation, cx: &mut Step<'_>) {
         if operation.latest_status.uuid.is_some() {
-            self.pass_on_operation_status(id, &operation.uuid.value, &operation.latest_status, cx);
+            self.forward_operation_status(id, &operation.uuid.value, &operation.latest_status, cx);
         }
     }
 }

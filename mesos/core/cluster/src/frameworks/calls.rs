@@ -36,7 +36,7 @@ impl Cluster {
         }
         if self.connected_framework(&id) != Some(from) {
             // The link broke without the driver noticing. The error makes it stop.
-            cx.tell(Some(from), SchedulerEvent::Error(DISCONNECTED.to_owned()));
+            cx.notify(Some(from), SchedulerEvent::Error(DISCONNECTED.to_owned()));
             return;
         }
         self.dispatch(&id, call, cx);
@@ -53,11 +53,11 @@ impl Cluster {
             (Type::Decline, Call { decline: Some(decline), .. }) => self.decline(id, decline, cx),
             (Type::AcceptInverseOffers, Call { accept_inverse_offers: Some(accept), .. }) => {
                 let call::AcceptInverseOffers { inverse_offer_ids, filters } = accept;
-                self.answer_inverse_offers(id, &inverse_offer_ids, Status::Accept, filters, cx);
+                self.respond_to_inverse_offers(id, &inverse_offer_ids, Status::Accept, filters, cx);
             }
             (Type::DeclineInverseOffers, Call { decline_inverse_offers: Some(decline), .. }) => {
                 let call::DeclineInverseOffers { inverse_offer_ids, filters } = decline;
-                self.answer_inverse_offers(id, &inverse_offer_ids, Status::Decline, filters, cx);
+                self.respond_to_inverse_offers(id, &inverse_offer_ids, Status::Decline, filters, cx);
             }
             (Type::Revive, Call { revive, .. }) => {
                 self.counters.messages_revive_offers += 1;
@@ -102,7 +102,7 @@ impl Cluster {
     fn decline(&mut self, id: &FrameworkId, decline: call::Decline, cx: &mut Step<'_>) {
         self.counters.messages_decline_offers += 1;
         // Ignore offers made to other frameworks. Apache Mesos would remove them.
-        let offers = self.take_offers_to(id, &decline.offer_ids).into_iter().map(Arc::unwrap_or_clone);
+        let offers = self.take_framework_offers(id, &decline.offer_ids).into_iter().map(Arc::unwrap_or_clone);
         let resources: Vec<_> = offers.map(|offer| (offer.agent, offer.resources)).collect();
         if !resources.is_empty() {
             cx.allocate(Allocate::RecoverResources {
@@ -113,7 +113,7 @@ impl Cluster {
         }
     }
 
-    fn answer_inverse_offers(
+    fn respond_to_inverse_offers(
         &mut self,
         id: &FrameworkId,
         offers: &[OfferId],
@@ -124,12 +124,12 @@ impl Cluster {
         for offer in offers {
             let own = self.framework(id).is_some_and(|it| it.inverse_offers.contains_key(offer));
             if let (true, Some(offer)) = (own, self.state.inverse_offers.get(offer).cloned()) {
-                let answer = InverseOfferStatus {
+                let response = InverseOfferStatus {
                     status: status as i32,
                     framework_id: id.clone(),
                     timestamp: time_info(cx.now),
                 };
-                self.report_inverse_offer(&offer, Some(answer), filters, cx);
+                self.report_inverse_offer(&offer, Some(response), filters, cx);
                 self.take_inverse_offer(&offer.id);
             }
         }

@@ -45,13 +45,13 @@ impl Cluster {
             framework.epoch += 1;
             let epoch = framework.epoch;
             cx.after(timeout, Timer::FrameworkFailover { framework: id.clone(), epoch });
-            self.tell_disconnected(id, epoch, cx);
+            self.send_disconnected_error(id, epoch, cx);
         }
     }
 
     /// Sends the disconnection error to a framework's driver, and repeats it periodically while the framework
     /// is disconnected.
-    pub(crate) fn tell_disconnected(&self, id: FrameworkId, epoch: u64, cx: &mut Step<'_>) {
+    pub(crate) fn send_disconnected_error(&self, id: FrameworkId, epoch: u64, cx: &mut Step<'_>) {
         let framework = self.framework(&id).filter(|framework| framework.epoch == epoch);
         let Some(FrameworkState::Disconnected { last, .. }) = framework.map(|it| &it.state) else { return };
         if last.pid().is_none() {
@@ -60,7 +60,7 @@ impl Cluster {
         // The driver may be resubscribing, or its address may now belong to another framework.
         let connection = last.connection();
         if self.schedulers.get(&connection) == Some(&id) && !self.subscribing.contains(&connection) {
-            cx.tell(Some(connection), SchedulerEvent::Error(DISCONNECTED.to_owned()));
+            cx.notify(Some(connection), SchedulerEvent::Error(DISCONNECTED.to_owned()));
         }
         cx.after(REMINDER_INTERVAL, Timer::DisconnectedDriver { framework: id, epoch });
     }

@@ -8,8 +8,8 @@ use mesos_api::{internal, protobuf};
 use stout::WireMessage;
 
 use crate::capabilities::FrameworkCapabilities;
+use crate::offers::encoding;
 use crate::offers::offer::Offer;
-use crate::offers::shown_offer;
 use crate::support::wire::pid_or_none;
 
 /// The interval between heartbeats on a scheduler's stream, in seconds.
@@ -83,7 +83,7 @@ impl SchedulerEvent {
                 ..of(Type::Subscribed)
             },
             Self::Offers { offers, capabilities } => {
-                let offers = offers.iter().map(|offer| offer.shown_to(capabilities)).collect();
+                let offers = offers.iter().map(|offer| offer.to_proto_for(capabilities)).collect();
                 Event { offers: Some(event::Offers { offers }), ..of(Type::Offers) }
             }
             Self::Rescind(offer_id) => {
@@ -136,7 +136,7 @@ impl SchedulerEvent {
     pub fn into_protobuf_record(self) -> bytes::Bytes {
         match self {
             // Offers are by far the most frequent large event.
-            Self::Offers { offers, capabilities } => shown_offer::record(&offers, capabilities),
+            Self::Offers { offers, capabilities } => encoding::record(&offers, capabilities),
             other => mesos_api::recordio::encode(&protobuf::encode(&other.into_event())).into(),
         }
     }
@@ -155,8 +155,8 @@ impl SchedulerEvent {
                 wire(&internal::FrameworkReregisteredMessage { framework_id, master_info: *master })
             }
             Self::Offers { offers, capabilities } => wire(&internal::ResourceOffersMessage {
-                pids: offers.iter().map(|offer| offer.introduction.peer.pid.clone()).collect(),
-                offers: offers.iter().map(|offer| offer.shown_to(capabilities)).collect(),
+                pids: offers.iter().map(|offer| offer.agent_fields.peer.pid.clone()).collect(),
+                offers: offers.iter().map(|offer| offer.to_proto_for(capabilities)).collect(),
             }),
             Self::Rescind(offer_id) => wire(&internal::RescindResourceOfferMessage { offer_id }),
             Self::InverseOffers { offers: inverse_offers, agent_pids: pids } => {

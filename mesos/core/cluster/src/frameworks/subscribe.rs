@@ -37,7 +37,7 @@ impl Cluster {
                 "rejecting subscription of framework '{}': {error}",
                 subscribe.subscribe.framework_info.name
             ));
-            self.refuse(connection, &error, cx);
+            self.reject_subscription(connection, &error, cx);
             return;
         }
         let info = &mut subscribe.subscribe.framework_info;
@@ -51,9 +51,14 @@ impl Cluster {
             info.principal = Some(principal.clone());
         }
         let subject = Subject::maybe_named(info.principal.clone());
-        let questions = vec![(Action::RegisterFramework, Object::any().with_framework(info.clone()))];
+        let auth_requests = vec![(Action::RegisterFramework, Object::any().with_framework(info.clone()))];
         self.subscribing.insert(connection);
-        self.ask(subject, questions, crate::pending::Question::Subscribe(subscribe), cx);
+        self.authorize(
+            subject,
+            auth_requests,
+            crate::pending::PendingAuthorization::Subscribe(subscribe),
+            cx,
+        );
     }
 
     /// Validates a subscription. The error is sent to the scheduler.
@@ -104,17 +109,17 @@ impl Cluster {
         if !allowed {
             let error = format!("Not authorized to use roles '{}'", braces(roles_of(info)));
             cx.info(format!("rejecting subscription of framework '{}': {error}", info.name));
-            self.refuse(connection, &error, cx);
+            self.reject_subscription(connection, &error, cx);
             return;
         }
         // The framework may have been removed during authorization.
         if let Err(error) = self.check_not_completed(info) {
-            self.refuse(connection, &error, cx);
+            self.reject_subscription(connection, &error, cx);
             return;
         }
         match id_of(info).cloned() {
             None => self.subscribe_new(subscribe, cx),
-            Some(id) => self.subscribe_again(&id, subscribe, cx),
+            Some(id) => self.resubscribe(&id, subscribe, cx),
         }
     }
 
@@ -122,7 +127,7 @@ impl Cluster {
         let connection = subscribe.peer.connection();
         if let Some(known) = self.schedulers.get(&connection) {
             // The driver did not receive the first response.
-            cx.tell(
+            cx.notify(
                 Some(connection),
                 SchedulerEvent::Subscribed {
                     framework: known.clone(),
@@ -141,7 +146,7 @@ impl Cluster {
         self.add_framework(framework, call.suppressed_roles.into_iter().collect(), cx);
         self.schedulers.insert(connection, id.clone());
         cx.push(Effect::WatchScheduler { framework: id.clone(), connection });
-        self.welcome(&id, false, cx);
+        self.send_subscribed(&id, false, cx);
         if let Some(framework) = self.state.frameworks.get(&id) {
             cx.observe(Observation::FrameworkAdded(Arc::clone(framework)));
         }
@@ -159,7 +164,7 @@ impl Cluster {
         }
     }
 
-    fn subscribe_again(&mut self, id: &FrameworkId, subscribe: Subscribe, cx: &mut Step<'_>) {
+    fn resubscribe(&mut self, id: &FrameworkId, subscribe: Subscribe, cx: &mut Step<'_>) {
         let connection = subscribe.peer.connection();
         if self.schedulers.get(&connection).is_some_and(|known| known != id) {
             cx.warn(format!("dropping subscription of {id}: another framework is using this connection"));
@@ -173,7 +178,7 @@ impl Cluster {
                 "rejecting subscription of {id} from {connection}: the framework belongs to another \
                  principal"
             ));
-            self.refuse(connection, "Changing framework's principal is not allowed", cx);
+            self.reject_subscription(connection, "Changing framework's principal is not allowed", cx);
             return;
         }
         let info = subscribe.framework_info;
@@ -199,7 +204,7 @@ impl Cluster {
                 framework.reregistered_time = cx.now;
             }
             cx.allocate(Allocate::ActivateFramework(id.clone()));
-            self.welcome(id, !is_driver, cx);
+            self.send_subscribed(id, !is_driver, cx);
         } else {
             let same_driver = framework.state.last_peer().is_some_and(|last| {
                 last.pid().is_some() && peer.pid().is_some() && last.connection() == connection
@@ -209,7 +214,7 @@ impl Cluster {
                     "rejecting subscription of {id} from {connection}: the sender is not the framework's \
                      scheduler"
                 ));
-                self.refuse(connection, "Framework failed over", cx);
+                self.reject_subscription(connection, "Framework failed over", cx);
                 return;
             }
             self.update_framework(id, &info, suppressed, cx);
@@ -217,21 +222,21 @@ impl Cluster {
                 framework.reregistered_time = cx.now;
             }
             if same_driver && !force {
-                self.return_of_driver(id, peer, cx);
+                self.reconnect_driver(id, peer, cx);
                 return;
             }
             self.fail_over(id, peer, same_driver, cx);
         }
         self.observe_update(id, cx);
-        self.tell_agents_of_framework(id, cx);
+        self.send_framework_update_to_agents(id, cx);
     }
 
     /// Reconnects a driver that lost its connection but kept running.
-    fn return_of_driver(&mut self, id: &FrameworkId, peer: SchedulerPeer, cx: &mut Step<'_>) {
+    fn reconnect_driver(&mut self, id: &FrameworkId, peer: SchedulerPeer, cx: &mut Step<'_>) {
         // Any responses to offers that it sent while disconnected were lost.
         self.remove_framework_offers(id, true, cx);
         self.reactivate(id, peer, cx);
-        self.welcome(id, true, cx);
+        self.send_subscribed(id, true, cx);
         self.observe_update(id, cx);
     }
 
@@ -240,7 +245,7 @@ impl Cluster {
         let Some(framework) = self.framework(id) else { return };
         if !same_driver {
             if framework.is_connected() {
-                cx.tell(framework.connection(), SchedulerEvent::Error("Framework failed over".to_owned()));
+                cx.notify(framework.connection(), SchedulerEvent::Error("Framework failed over".to_owned()));
             }
             if let Some(old) = framework.state.last_peer().map(SchedulerPeer::connection)
                 && self.schedulers.remove(&old).is_some()
@@ -250,7 +255,7 @@ impl Cluster {
         }
         self.remove_framework_offers(id, false, cx);
         self.reactivate(id, peer, cx);
-        self.welcome(id, false, cx);
+        self.send_subscribed(id, false, cx);
     }
 
     fn reactivate(&mut self, id: &FrameworkId, peer: SchedulerPeer, cx: &mut Step<'_>) {
@@ -270,10 +275,10 @@ impl Cluster {
         cx.push(Effect::WatchScheduler { framework: id.clone(), connection });
     }
 
-    fn welcome(&self, id: &FrameworkId, again: bool, cx: &mut Step<'_>) {
+    fn send_subscribed(&self, id: &FrameworkId, again: bool, cx: &mut Step<'_>) {
         let event = SchedulerEvent::Subscribed { framework: id.clone(), master: self.master_info(), again };
-        cx.tell(self.connected_framework(id), event);
-        self.tell_of_unacknowledged_operations(id, cx);
+        cx.notify(self.connected_framework(id), event);
+        self.resend_unacknowledged_operation_statuses(id, cx);
     }
 
     fn observe_update(&self, id: &FrameworkId, cx: &mut Step<'_>) {
@@ -292,7 +297,7 @@ impl Cluster {
         let id = framework.id.clone();
         self.state.frameworks.insert(id.clone(), Arc::new(framework));
         self.track_roles(&id);
-        self.take_in_awaited_operations(&id);
+        self.attach_awaited_operations(&id);
         let Some(framework) = self.framework(&id) else { return };
         cx.allocate(Allocate::AddFramework {
             id: id.clone(),
@@ -352,7 +357,7 @@ impl Cluster {
     }
 
     /// Sends the scheduler's new address to the agents that run the framework's tasks or executors.
-    fn tell_agents_of_framework(&self, id: &FrameworkId, cx: &mut Step<'_>) {
+    fn send_framework_update_to_agents(&self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         for agent in framework.agents() {
             if let Some(to) = self.connected_agent(agent) {

@@ -22,7 +22,7 @@ impl Cluster {
         cx.info(format!("removing framework {id} ({})", framework.info.name));
         self.deactivate(id, false, cx);
         self.remove_framework_offers(id, false, cx);
-        self.void_acceptances_of_framework(id, cx);
+        self.abort_framework_acceptances(id, cx);
         self.shut_down_on_agents(id, cx);
         self.kill_all_tasks(id, cx);
         self.remove_all_executors(id, cx);
@@ -67,15 +67,17 @@ impl Cluster {
         let Some(framework) = self.framework(id) else { return };
         let message = format!("Framework {id} removed");
         for task in framework.tasks.clone().values() {
-            let update = status::about(task, TaskState::TaskKilled, Reason::FrameworkRemoved, &message, cx);
+            let update =
+                status::for_task(task, TaskState::TaskKilled, Reason::FrameworkRemoved, &message, cx);
             self.update_task(id, task.id(), &update, cx);
             self.complete_task(id, task.id(), cx);
         }
         // Tasks on unreachable agents hold no resources, so only their state changes.
         let Some(framework) = self.framework_mut(id) else { return };
-        let shelved: Vec<_> = framework.unreachable_tasks.values().cloned().collect();
-        for mut task in shelved {
-            let update = status::about(&task, TaskState::TaskKilled, Reason::FrameworkRemoved, &message, cx);
+        let unreachable: Vec<_> = framework.unreachable_tasks.values().cloned().collect();
+        for mut task in unreachable {
+            let update =
+                status::for_task(&task, TaskState::TaskKilled, Reason::FrameworkRemoved, &message, cx);
             let key = task.id().clone();
             let entry = Arc::make_mut(&mut task);
             if !crate::tasks::task::is_terminal(entry.state()) {

@@ -12,12 +12,12 @@ use mesos_resources::{Resources, format, validate};
 
 use crate::cluster::Cluster;
 use crate::offers::acceptance::{Acceptance, Planned, PlannedTask};
-use crate::operations::conversion::questions_about;
-use crate::operations::feedback::Named;
-use crate::operations::storage::use_older_name;
-use crate::pending::Question;
+use crate::operations::conversion::auth_requests_for;
+use crate::operations::feedback::OperationRef;
+use crate::operations::storage::convert_to_legacy_type;
+use crate::pending::PendingAuthorization;
 use crate::step::Step;
-use crate::tasks::status::Made;
+use crate::tasks::status::MasterUpdate;
 use crate::validation;
 use crate::validation::check::infer_health_check_type;
 
@@ -39,7 +39,7 @@ impl Cluster {
             }
         }
         if let Err(error) = validation::offer::accepted(&accept.offer_ids, id, &self.state) {
-            self.refuse_acceptance(id, &accept, &error, cx);
+            self.reject_acceptance(id, &accept, &error, cx);
             return;
         }
         let mut offered = Resources::new();
@@ -60,11 +60,16 @@ impl Cluster {
         }
         let mut acceptance =
             Acceptance { framework: id.clone(), agent, offered, filters: accept.filters, plan };
-        let questions = self.list_and_question(&mut acceptance);
+        let auth_requests = self.prepare_authorization(&mut acceptance);
         let principal = self.framework(id).and_then(|framework| framework.info.principal.clone());
         let place = (acceptance.framework.clone(), acceptance.agent.clone());
-        let token = self.ask(Subject::maybe_named(principal), questions, Question::Accept(acceptance), cx);
-        if self.questions.contains_key(&token) {
+        let token = self.authorize(
+            Subject::maybe_named(principal),
+            auth_requests,
+            PendingAuthorization::Accept(acceptance),
+            cx,
+        );
+        if self.authorizations.contains_key(&token) {
             if let Some(framework) = self.framework_mut(&place.0) {
                 framework.accepting.insert(token);
             }
@@ -76,7 +81,7 @@ impl Cluster {
 
     /// Rejects an ACCEPT call with invalid offers. Any valid offers are recovered, and the tasks and
     /// operations are dropped.
-    fn refuse_acceptance(&mut self, id: &FrameworkId, accept: &call::Accept, error: &str, cx: &mut Step<'_>) {
+    fn reject_acceptance(&mut self, id: &FrameworkId, accept: &call::Accept, error: &str, cx: &mut Step<'_>) {
         cx.warn(format!("ACCEPT call of framework {id} used invalid offers: {error}"));
         for offer in &accept.offer_ids {
             if let Some(offer) = self.state.offer(offer).filter(|offer| *offer.framework == *id) {
@@ -89,7 +94,13 @@ impl Cluster {
         }
         for operation in accept.operations.iter().filter(|operation| operation.id.is_some()) {
             let message = format!("Operation attempted with invalid offers: {error}");
-            self.drop_operation(id, &Named::of(operation), OperationState::OperationDropped, &message, cx);
+            self.drop_operation(
+                id,
+                &OperationRef::of(operation),
+                OperationState::OperationDropped,
+                &message,
+                cx,
+            );
         }
     }
 
@@ -102,16 +113,16 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) -> Option<Planned> {
         let r#type = operation.r#type();
-        let verdict = match validate::operation(&mut operation) {
+        let validated = match validate::operation(&mut operation) {
             Err(error) => Err(error.to_string()),
             Ok(()) if matches!(r#type, Type::Launch | Type::LaunchGroup) && operation.id.is_some() => {
                 Err("The `id` field was set on this operation, but launch operations report through task \
                      status updates"
                     .to_owned())
             }
-            Ok(()) => use_older_name(&mut operation),
+            Ok(()) => convert_to_legacy_type(&mut operation),
         };
-        if let Err(error) = verdict {
+        if let Err(error) = validated {
             let reason = match r#type {
                 Type::LaunchGroup => Reason::TaskGroupInvalid,
                 _ => Reason::TaskInvalid,
@@ -120,7 +131,7 @@ impl Cluster {
                 self.fail_task(id, task, reason, &error, cx);
             }
             if tasks_of(&operation).is_empty() {
-                let named = Named::of(&operation);
+                let named = OperationRef::of(&operation);
                 self.drop_operation(id, &named, OperationState::OperationError, &error, cx);
             }
             return None;
@@ -143,7 +154,7 @@ impl Cluster {
                 Some(Planned::LaunchGroup { executor, tasks })
             }
             Type::Reserve | Type::Unreserve | Type::Create | Type::Destroy => {
-                Some(Planned::Convert { operation: Box::new(operation), questions: 0 })
+                Some(Planned::Convert { operation: Box::new(operation), auth_count: 0 })
             }
             Type::CreateVolume | Type::DestroyVolume | Type::CreateBlock | Type::DestroyBlock => {
                 Some(Planned::Storage(Box::new(operation)))
@@ -154,7 +165,7 @@ impl Cluster {
     }
 
     /// Marks the tasks as pending and returns the authorization requests, in order.
-    fn list_and_question(&mut self, acceptance: &mut Acceptance) -> Vec<(Action, Object)> {
+    fn prepare_authorization(&mut self, acceptance: &mut Acceptance) -> Vec<(Action, Object)> {
         let Acceptance { framework: id, agent, plan, .. } = acceptance;
         let Some(info) = self.framework(id).map(|framework| Arc::clone(&framework.info)) else {
             return Vec::new();
@@ -164,17 +175,17 @@ impl Cluster {
             match planned {
                 Planned::Launch(tasks) | Planned::LaunchGroup { tasks, .. } => {
                     for task in tasks {
-                        task.listed = self.list_pending(id, agent, &task.info);
+                        task.listed = self.add_pending(id, agent, &task.info);
                         let object = Object::any()
                             .with_task_info(Arc::clone(&task.info))
                             .with_framework(Arc::clone(&info));
                         all.push((Action::RunTask, object));
                     }
                 }
-                Planned::Convert { operation, questions } => {
-                    let asked = questions_about(operation);
-                    *questions = asked.len();
-                    all.extend(asked);
+                Planned::Convert { operation, auth_count } => {
+                    let requested = auth_requests_for(operation);
+                    *auth_count = requested.len();
+                    all.extend(requested);
                 }
                 Planned::Storage(_) => {}
             }
@@ -182,7 +193,7 @@ impl Cluster {
         all
     }
 
-    fn list_pending(&mut self, id: &FrameworkId, agent: &AgentId, task: &Arc<TaskInfo>) -> bool {
+    fn add_pending(&mut self, id: &FrameworkId, agent: &AgentId, task: &Arc<TaskInfo>) -> bool {
         let Some(framework) = self.framework_mut(id) else { return false };
         if framework.pending_tasks.contains_key(&task.task_id) {
             return false;
@@ -206,7 +217,7 @@ impl Cluster {
     ) {
         let aware = self.framework(id).is_some_and(|it| it.capabilities.partition_aware);
         let state = if aware { TaskState::TaskDropped } else { TaskState::TaskLost };
-        self.end_unlaunched(id, task, state, reason, message, cx);
+        self.report_unlaunched_task(id, task, state, reason, message, cx);
     }
 
     /// Reports an invalid or unauthorized task as TASK_ERROR.
@@ -218,10 +229,10 @@ impl Cluster {
         message: &str,
         cx: &mut Step<'_>,
     ) {
-        self.end_unlaunched(id, task, TaskState::TaskError, reason, message, cx);
+        self.report_unlaunched_task(id, task, TaskState::TaskError, reason, message, cx);
     }
 
-    pub(crate) fn end_unlaunched(
+    pub(crate) fn report_unlaunched_task(
         &mut self,
         id: &FrameworkId,
         task: &TaskInfo,
@@ -230,7 +241,7 @@ impl Cluster {
         message: &str,
         cx: &mut Step<'_>,
     ) {
-        let update = Made {
+        let update = MasterUpdate {
             framework: id,
             agent: Some(&task.agent_id),
             task: &task.task_id,
@@ -240,8 +251,8 @@ impl Cluster {
             message,
         }
         .update(cx);
-        self.counters.ended_in(state);
-        self.counters.ended(state, Source::Master, reason);
+        self.counters.count_terminal_state(state);
+        self.counters.count_terminal_reason(state, Source::Master, reason);
         self.forward(id, update, None, cx);
     }
 }

@@ -11,8 +11,8 @@ use mesos_resources::{Conversion, Resources};
 use crate::accounting::take_entry;
 use crate::cluster::Cluster;
 use crate::connection::Token;
-use crate::operations::feedback::Named;
-use crate::pending::Question;
+use crate::operations::feedback::OperationRef;
+use crate::pending::PendingAuthorization;
 use crate::step::Step;
 
 /// An ACCEPT call with valid offers that is awaiting authorization.
@@ -37,7 +37,7 @@ pub(crate) enum Planned {
     /// RESERVE, UNRESERVE, CREATE or DESTROY, with its number of authorization requests.
     Convert {
         operation: Box<Operation>,
-        questions: usize,
+        auth_count: usize,
     },
     /// A storage operation.
     Storage(Box<Operation>),
@@ -75,7 +75,7 @@ impl Acceptance {
 impl Cluster {
     /// Removes a task from the pending tasks. Returns `false` if it was not pending, for example because it
     /// was killed during authorization.
-    pub(crate) fn unlist_pending(&mut self, id: &FrameworkId, agent: &AgentId, task: &PlannedTask) -> bool {
+    pub(crate) fn remove_pending(&mut self, id: &FrameworkId, agent: &AgentId, task: &PlannedTask) -> bool {
         if !task.listed {
             return false;
         }
@@ -108,11 +108,11 @@ impl Cluster {
             agent.accepting.remove(&token);
         }
         if self.connected_agent(&acceptance.agent).is_none() {
-            self.lose_acceptance(acceptance, Reason::AgentDisconnected, "Agent disconnected", cx);
+            self.abort_acceptance(acceptance, Reason::AgentDisconnected, "Agent disconnected", cx);
             return;
         }
         let Acceptance { framework, agent, offered, filters, plan } = acceptance;
-        let mut rest = Remaining {
+        let mut remaining = Remaining {
             framework,
             agent,
             shared: offered.shared(),
@@ -120,32 +120,38 @@ impl Cluster {
             conversions: Vec::new(),
         };
         // The results are in request order.
-        let mut answers = allowed.iter().copied();
+        let mut results = allowed.iter().copied();
         for planned in plan {
             match planned {
                 Planned::Launch(tasks) => {
                     for task in tasks {
-                        let allowed = answers.next().unwrap_or(false);
-                        self.launch(&mut rest, task, allowed, cx);
+                        let allowed = results.next().unwrap_or(false);
+                        self.launch(&mut remaining, task, allowed, cx);
                     }
                 }
                 Planned::LaunchGroup { executor, tasks } => {
-                    let allowed: Vec<bool> = tasks.iter().map(|_| answers.next().unwrap_or(false)).collect();
-                    self.launch_group(&mut rest, *executor, tasks, &allowed, cx);
+                    let allowed: Vec<bool> = tasks.iter().map(|_| results.next().unwrap_or(false)).collect();
+                    self.launch_group(&mut remaining, *executor, tasks, &allowed, cx);
                 }
-                Planned::Convert { operation, questions } => {
-                    let allowed = (0..questions).fold(true, |all, _| all & answers.next().unwrap_or(false));
-                    self.convert(&mut rest, *operation, allowed, cx);
+                Planned::Convert { operation, auth_count } => {
+                    let allowed = (0..auth_count).fold(true, |all, _| all & results.next().unwrap_or(false));
+                    self.convert(&mut remaining, *operation, allowed, cx);
                 }
-                Planned::Storage(operation) => self.begin_storage(&mut rest, *operation, cx),
+                Planned::Storage(operation) => self.start_storage_operation(&mut remaining, *operation, cx),
             }
         }
-        self.settle(rest, &offered, filters, cx);
+        self.settle(remaining, &offered, filters, cx);
     }
 
     /// Reports the conversions to the allocator and recovers the unused resources.
-    fn settle(&mut self, rest: Remaining, offered: &Resources, filters: Option<Filters>, cx: &mut Step<'_>) {
-        let Remaining { framework, agent, resources, conversions, .. } = rest;
+    fn settle(
+        &mut self,
+        remaining: Remaining,
+        offered: &Resources,
+        filters: Option<Filters>,
+        cx: &mut Step<'_>,
+    ) {
+        let Remaining { framework, agent, resources, conversions, .. } = remaining;
         if !conversions.is_empty() {
             cx.allocate(Allocate::UpdateAllocation {
                 framework: framework.clone(),
@@ -166,16 +172,16 @@ impl Cluster {
 
     /// Aborts an ACCEPT call whose agent is unavailable. Its tasks and operations are dropped and its
     /// resources recovered.
-    fn lose_acceptance(&mut self, acceptance: Acceptance, reason: Reason, message: &str, cx: &mut Step<'_>) {
+    fn abort_acceptance(&mut self, acceptance: Acceptance, reason: Reason, message: &str, cx: &mut Step<'_>) {
         for task in acceptance.tasks() {
             // A task that was killed during authorization already has a terminal update.
-            if self.unlist_pending(&acceptance.framework, &acceptance.agent, task) || !task.listed {
+            if self.remove_pending(&acceptance.framework, &acceptance.agent, task) || !task.listed {
                 self.drop_task(&acceptance.framework, &task.info, reason, message, cx);
             }
         }
         for planned in &acceptance.plan {
             if let Planned::Convert { operation, .. } | Planned::Storage(operation) = planned {
-                let named = Named::of(operation);
+                let named = OperationRef::of(operation);
                 let state = OperationState::OperationDropped;
                 self.drop_operation(&acceptance.framework, &named, state, message, cx);
             }
@@ -185,10 +191,10 @@ impl Cluster {
     }
 
     fn take_acceptance(&mut self, token: Token) -> Option<Acceptance> {
-        match self.questions.remove(&token)? {
-            Question::Accept(acceptance) => Some(acceptance),
+        match self.authorizations.remove(&token)? {
+            PendingAuthorization::Accept(acceptance) => Some(acceptance),
             other => {
-                self.questions.insert(token, other);
+                self.authorizations.insert(token, other);
                 None
             }
         }
@@ -196,7 +202,7 @@ impl Cluster {
 
     /// Aborts the pending ACCEPT calls for an agent that is being removed or deactivated. The allocator must
     /// be notified first.
-    pub(crate) fn void_acceptances_of_agent(
+    pub(crate) fn abort_agent_acceptances(
         &mut self,
         id: &AgentId,
         reason: Reason,
@@ -209,14 +215,14 @@ impl Cluster {
                 if let Some(framework) = self.framework_mut(&acceptance.framework) {
                     framework.accepting.remove(&token);
                 }
-                self.lose_acceptance(acceptance, reason, message, cx);
+                self.abort_acceptance(acceptance, reason, message, cx);
             }
         }
     }
 
     /// Cancels the pending ACCEPT calls of a framework that is being removed, and recovers their resources.
     /// No updates are sent.
-    pub(crate) fn void_acceptances_of_framework(&mut self, id: &FrameworkId, cx: &mut Step<'_>) {
+    pub(crate) fn abort_framework_acceptances(&mut self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework_mut(id) else { return };
         for token in std::mem::take(&mut framework.accepting) {
             if let Some(acceptance) = self.take_acceptance(token) {
@@ -224,7 +230,7 @@ impl Cluster {
                     agent.accepting.remove(&token);
                 }
                 for task in acceptance.tasks() {
-                    self.unlist_pending(id, &acceptance.agent, task);
+                    self.remove_pending(id, &acceptance.agent, task);
                 }
                 self.recover_resources(id, &acceptance.agent, acceptance.offered, None, cx);
             }

@@ -48,7 +48,7 @@ impl Cluster {
             made.iter().for_each(|offer| cx.after(timeout, Timer::OfferExpired(offer.id.clone())));
         }
         let event = SchedulerEvent::Offers { offers: made, capabilities };
-        cx.tell(self.connected_framework(framework), event);
+        cx.notify(self.connected_framework(framework), event);
     }
 
     /// Creates an offer and records it everywhere except in the framework. Returns the resources as an error
@@ -75,7 +75,7 @@ impl Cluster {
             framework: Arc::clone(framework),
             role: Arc::clone(role),
             resources,
-            introduction: entry.introduction(),
+            agent_fields: entry.offer_fields(),
             executors: executors.unwrap_or_default(),
             unavailability,
             agent,
@@ -86,7 +86,7 @@ impl Cluster {
 
     /// Removes an offer without sending any notification.
     pub(crate) fn take_offer(&mut self, number: OfferNumber) -> Option<Arc<Offer>> {
-        let offer = self.unmake_offer(number)?;
+        let offer = self.detach_offer(number)?;
         if let Some(framework) = self.framework_mut(&offer.framework) {
             framework.offers.remove(&number);
         }
@@ -94,7 +94,11 @@ impl Cluster {
     }
 
     /// Removes those of the given offers that belong to the framework, without sending any notification.
-    pub(crate) fn take_offers_to(&mut self, framework: &FrameworkId, ids: &[OfferId]) -> Vec<Arc<Offer>> {
+    pub(crate) fn take_framework_offers(
+        &mut self,
+        framework: &FrameworkId,
+        ids: &[OfferId],
+    ) -> Vec<Arc<Offer>> {
         let Some(Framework { offers, .. }) = self.framework_mut(framework) else { return Vec::new() };
         // Fast path: most schedulers respond to all of their offers in the order received.
         let numbers: Vec<_> = if offers.values().map(|offer| &offer.id).eq(ids) {
@@ -107,11 +111,11 @@ impl Cluster {
             };
             ids.iter().filter_map(take).collect()
         };
-        numbers.into_iter().filter_map(|number| self.unmake_offer(number)).collect()
+        numbers.into_iter().filter_map(|number| self.detach_offer(number)).collect()
     }
 
     /// Removes an offer from everywhere except the framework.
-    fn unmake_offer(&mut self, number: OfferNumber) -> Option<Arc<Offer>> {
+    fn detach_offer(&mut self, number: OfferNumber) -> Option<Arc<Offer>> {
         let offer = self.state.offers.remove(&number)?;
         if let Some(agent) = self.agent_mut(&offer.agent) {
             agent.offers.retain(|other| *other != number);
@@ -131,7 +135,7 @@ impl Cluster {
         let Some(offer) = self.take_offer(number) else { return };
         self.recover_resources(&offer.framework, &offer.agent, offer.resources.clone(), filters, cx);
         if rescind {
-            cx.tell(self.connected_framework(&offer.framework), SchedulerEvent::Rescind(offer.id.clone()));
+            cx.notify(self.connected_framework(&offer.framework), SchedulerEvent::Rescind(offer.id.clone()));
         }
     }
 
@@ -210,7 +214,7 @@ impl Cluster {
             offers.push(offer);
         }
         if !offers.is_empty() {
-            cx.tell(
+            cx.notify(
                 self.connected_framework(framework),
                 SchedulerEvent::InverseOffers { offers, agent_pids },
             );
@@ -234,7 +238,7 @@ impl Cluster {
         let Some(offer) = self.take_inverse_offer(id) else { return };
         self.report_inverse_offer(&offer, None, None, cx);
         if rescind {
-            cx.tell(
+            cx.notify(
                 self.connected_framework(&offer.framework_id),
                 SchedulerEvent::RescindInverse(id.clone()),
             );

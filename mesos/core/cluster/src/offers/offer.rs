@@ -6,7 +6,7 @@ use mesos_api::v1::resource::AllocationInfo;
 use mesos_api::v1::{self, AgentId, ExecutorId, FrameworkId, OfferId, Unavailability};
 use mesos_resources::Resources;
 
-use crate::offers::introduction::Introduction;
+use crate::offers::agent_fields::AgentFields;
 
 /// The internal key of an offer, which is the number at the end of its ID.
 ///
@@ -40,7 +40,7 @@ pub struct Offer {
     /// The offered resources, allocated to `role`.
     pub resources: Resources,
     /// The agent's identity and address.
-    pub introduction: Arc<Introduction>,
+    pub agent_fields: Arc<AgentFields>,
     /// The framework's executors on the agent.
     pub executors: Vec<ExecutorId>,
     /// The scheduled unavailability of the agent's machine.
@@ -52,7 +52,7 @@ impl Offer {
     /// post-reservation-refinement format, regardless of the framework's capabilities.
     #[must_use]
     pub fn to_proto(&self) -> v1::Offer {
-        let Introduction { info, peer, .. } = &*self.introduction;
+        let AgentFields { info, peer, .. } = &*self.agent_fields;
         v1::Offer {
             id: self.id.clone(),
             framework_id: (*self.framework).clone(),

@@ -15,14 +15,14 @@ use mesos_resources::{Resources, conversions, format, operation_provider_id};
 use crate::cluster::Cluster;
 use crate::effect::ToAgent;
 use crate::offers::acceptance::Remaining;
-use crate::operations::feedback::{Named, check_id};
+use crate::operations::feedback::{OperationRef, check_id};
 use crate::step::Step;
 use crate::validation;
-use crate::validation::operation::Author;
+use crate::validation::operation::Requester;
 
 /// Returns the authorization requests for an operation, at least one for each of the four types. Its
 /// resources must be in the post-reservation-refinement format.
-pub(crate) fn questions_about(operation: &Operation) -> Vec<(Action, Object)> {
+pub(crate) fn auth_requests_for(operation: &Operation) -> Vec<(Action, Object)> {
     let (action, resources) = match operation.r#type() {
         Type::Reserve => (Action::ReserveResources, operation.reserve.as_ref().map(|it| &it.resources)),
         Type::Unreserve => (Action::UnreserveResources, operation.unreserve.as_ref().map(|it| &it.resources)),
@@ -31,7 +31,7 @@ pub(crate) fn questions_about(operation: &Operation) -> Vec<(Action, Object)> {
         _ => return Vec::new(),
     };
     let mut names = BTreeSet::new();
-    let mut questions = Vec::new();
+    let mut auth_requests = Vec::new();
     for resource in resources.into_iter().flatten() {
         let name = match action {
             // Only one reservation can be pushed at a time, and the earlier ones are already authorized.
@@ -46,13 +46,13 @@ pub(crate) fn questions_about(operation: &Operation) -> Vec<(Action, Object)> {
                 .map(|persistence| persistence.principal().to_owned()),
         };
         if let Some(name) = name.filter(|name| names.insert(name.clone())) {
-            questions.push((action, Object::of_value(name).with_resource(resource.clone())));
+            auth_requests.push((action, Object::of_value(name).with_resource(resource.clone())));
         }
     }
-    if questions.is_empty() {
-        questions.push((action, Object::any()));
+    if auth_requests.is_empty() {
+        auth_requests.push((action, Object::any()));
     }
-    questions
+    auth_requests
 }
 
 fn reservation_role(resource: &Resource) -> String {
@@ -74,18 +74,18 @@ fn purpose(r#type: Type) -> &'static str {
 /// Validates one of the four operations, using the rules for the framework or operator that requested it.
 pub(crate) fn check(
     operation: &Operation,
-    author: Author<'_>,
+    requester: Requester<'_>,
     agent: &crate::agents::agent::Agent,
-) -> validation::Verdict {
+) -> validation::ValidationResult {
     match operation {
         Operation { reserve: Some(reserve), .. } if operation.r#type() == Type::Reserve => {
-            validation::operation::reserve(reserve, author, agent.capabilities)
+            validation::operation::reserve(reserve, requester, agent.capabilities)
         }
         Operation { unreserve: Some(unreserve), .. } if operation.r#type() == Type::Unreserve => {
             validation::operation::unreserve(unreserve)
         }
         Operation { create: Some(create), .. } if operation.r#type() == Type::Create => {
-            validation::operation::create(create, author, agent)
+            validation::operation::create(create, requester, agent)
         }
         Operation { destroy: Some(destroy), .. } if operation.r#type() == Type::Destroy => {
             validation::operation::destroy(destroy, agent)
@@ -98,46 +98,46 @@ impl Cluster {
     /// Applies an operation of an ACCEPT call, or drops it if it is invalid.
     pub(crate) fn convert(
         &mut self,
-        rest: &mut Remaining,
+        remaining: &mut Remaining,
         operation: Operation,
         allowed: bool,
         cx: &mut Step<'_>,
     ) {
-        let named = Named::of(&operation);
-        if let Err(error) = self.try_convert(rest, operation, allowed, cx) {
-            self.drop_operation(&rest.framework, &named, OperationState::OperationError, &error, cx);
+        let named = OperationRef::of(&operation);
+        if let Err(error) = self.try_convert(remaining, operation, allowed, cx) {
+            self.drop_operation(&remaining.framework, &named, OperationState::OperationError, &error, cx);
         }
     }
 
     fn try_convert(
         &mut self,
-        rest: &mut Remaining,
+        remaining: &mut Remaining,
         operation: Operation,
         allowed: bool,
         cx: &mut Step<'_>,
     ) -> Result<(), String> {
         let r#type = operation.r#type();
-        let framework = self.framework(&rest.framework).ok_or("the framework has been removed")?;
+        let framework = self.framework(&remaining.framework).ok_or("the framework has been removed")?;
         if !allowed {
             return Err(format!("Not authorized to {} as '{}'", purpose(r#type), framework.info.principal()));
         }
-        let agent = self.agent(&rest.agent).ok_or("the agent has been removed")?;
-        check(&operation, Author::Framework(framework), agent)?;
+        let agent = self.agent(&remaining.agent).ok_or("the agent has been removed")?;
+        check(&operation, Requester::Framework(framework), agent)?;
         check_id(framework, agent, &operation)?;
         let conversions = conversions(&operation).map_err(|error| error.to_string())?;
-        let mut after = rest.resources.clone();
+        let mut after = remaining.resources.clone();
         for conversion in &conversions {
             after = after.convert(conversion).map_err(|error| error.to_string())?;
         }
         if r#type == Type::Destroy {
-            self.rescind_volumes(&rest.agent, &operation, cx);
+            self.rescind_volumes(&remaining.agent, &operation, cx);
         }
-        self.apply_to_agent(Some(&rest.framework), &rest.agent, operation, cx)?;
-        rest.resources = after;
+        self.apply_to_agent(Some(&remaining.framework), &remaining.agent, operation, cx)?;
+        remaining.resources = after;
         if matches!(r#type, Type::Create | Type::Destroy) {
-            rest.shared = rest.resources.shared();
+            remaining.shared = remaining.resources.shared();
         }
-        rest.conversions.extend(conversions);
+        remaining.conversions.extend(conversions);
         Ok(())
     }
 
@@ -298,7 +298,7 @@ mod tests {
 
     fn names(operation: &Operation) -> Vec<Option<String>> {
         let name = |object: Object| object.value.map(|value| value.to_string());
-        questions_about(operation).into_iter().map(|(_, object)| name(object)).collect()
+        auth_requests_for(operation).into_iter().map(|(_, object)| name(object)).collect()
     }
 
     #[test]

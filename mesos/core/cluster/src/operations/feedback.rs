@@ -15,7 +15,7 @@ use crate::connection::SchedulerPeer;
 use crate::effect::ToAgent;
 use crate::frameworks::event::SchedulerEvent;
 use crate::frameworks::framework::Framework;
-use crate::offers::shown_offer::show_resources;
+use crate::offers::encoding::adapt_resources;
 use crate::snapshot::Snapshot;
 use crate::step::Step;
 use crate::validation;
@@ -25,24 +25,24 @@ const UNACKNOWLEDGED_MAX: usize = 10_000;
 
 /// An operation's type and ID.
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Named {
+pub(crate) struct OperationRef {
     r#type: Type,
     id: Option<OperationId>,
 }
 
-impl Named {
+impl OperationRef {
     pub(crate) fn of(operation: &Operation) -> Self {
         Self { r#type: operation.r#type(), id: operation.id.clone() }
     }
 }
 
 /// The party that acknowledges an operation's status updates.
-enum Audience {
+enum Acknowledger {
     Framework(FrameworkId),
     /// A framework that has not subscribed since the failover.
     Awaited,
     /// No framework requested feedback, so the master acknowledges the updates itself.
-    Nobody,
+    Master,
 }
 
 /// Checks that an operation's ID, if set, is valid and that feedback can be delivered to the framework.
@@ -62,9 +62,9 @@ pub(crate) fn check_id(framework: &Framework, agent: &Agent, operation: &Operati
         return Err(format!("Too many unacknowledged operations (the limit is {UNACKNOWLEDGED_MAX})"));
     }
     let provider = operation_provider_id(operation).map_err(|error| error.to_string())?;
-    let tells = agent.capabilities.resource_provider
+    let supports_feedback = agent.capabilities.resource_provider
         && (provider.is_some() || agent.capabilities.agent_operation_feedback);
-    match tells {
+    match supports_feedback {
         true => Ok(()),
         false => Err(format!(
             "The `id` field was set on this operation, but agent {} does not support operation feedback",
@@ -74,7 +74,7 @@ pub(crate) fn check_id(framework: &Framework, agent: &Agent, operation: &Operati
 }
 
 /// Fills in a status with the IDs that the operation's framework expects.
-fn shown(operation: &v1::Operation, status: &OperationStatus) -> OperationStatus {
+fn with_operation_ids(operation: &v1::Operation, status: &OperationStatus) -> OperationStatus {
     let provider = operation_provider_id(&operation.info).ok().flatten();
     OperationStatus {
         operation_id: operation.info.id.clone(),
@@ -89,7 +89,7 @@ impl Cluster {
     pub(crate) fn drop_operation(
         &self,
         id: &FrameworkId,
-        operation: &Named,
+        operation: &OperationRef,
         state: OperationState,
         error: &str,
         cx: &mut Step<'_>,
@@ -102,11 +102,11 @@ impl Cluster {
                 message: Some(error.to_owned()),
                 ..OperationStatus::default()
             };
-            self.tell_of_operation(id, status, Uuid::default(), cx);
+            self.send_operation_status(id, status, Uuid::default(), cx);
         }
     }
 
-    fn tell_of_operation(
+    fn send_operation_status(
         &self,
         id: &FrameworkId,
         mut status: OperationStatus,
@@ -116,7 +116,7 @@ impl Cluster {
         let Some(framework) = self.framework(id) else { return };
         // The v0 driver API has no such event.
         let Some(&SchedulerPeer::Http(to)) = framework.state.peer() else { return };
-        show_resources(&mut status.converted_resources, framework.capabilities);
+        adapt_resources(&mut status.converted_resources, framework.capabilities);
         let update = UpdateOperationStatusMessage {
             framework_id: Some(id.clone()),
             slave_id: status.agent_id.clone(),
@@ -124,19 +124,19 @@ impl Cluster {
             latest_status: None,
             operation_uuid,
         };
-        cx.tell(Some(to), SchedulerEvent::OperationUpdate(Box::new(update)));
+        cx.notify(Some(to), SchedulerEvent::OperationUpdate(Box::new(update)));
     }
 
-    fn audience(&self, operation: &v1::Operation) -> Audience {
+    fn acknowledger(&self, operation: &v1::Operation) -> Acknowledger {
         let Some(id) = operation.framework_id.as_ref().filter(|_| operation.info.id.is_some()) else {
-            return Audience::Nobody;
+            return Acknowledger::Master;
         };
         match self.framework(id).map(|framework| framework.state.last_peer()) {
-            Some(Some(SchedulerPeer::Pid { .. })) => Audience::Nobody,
-            Some(Some(SchedulerPeer::Http(_))) => Audience::Framework(id.clone()),
-            Some(None) => Audience::Awaited,
-            None if self.awaits_frameworks => Audience::Awaited,
-            None => Audience::Nobody,
+            Some(Some(SchedulerPeer::Pid { .. })) => Acknowledger::Master,
+            Some(Some(SchedulerPeer::Http(_))) => Acknowledger::Framework(id.clone()),
+            Some(None) => Acknowledger::Awaited,
+            None if self.awaits_frameworks => Acknowledger::Awaited,
+            None => Acknowledger::Master,
         }
     }
 
@@ -150,13 +150,13 @@ impl Cluster {
             let operation = self.agent(&agent).and_then(|agent| agent.operations.get(&uuid));
             let latest = operation.map(|operation| operation.latest_status.clone());
             if let Some(latest) = latest.filter(|latest| is_over(latest.state())) {
-                self.pass_on_operation_status(&agent, &uuid, &latest, cx);
+                self.forward_operation_status(&agent, &uuid, &latest, cx);
             }
         }
     }
 
     /// Forwards a status to the framework, or acknowledges it directly if no framework will.
-    pub(crate) fn pass_on_operation_status(
+    pub(crate) fn forward_operation_status(
         &mut self,
         agent: &AgentId,
         uuid: &Vec<u8>,
@@ -165,12 +165,17 @@ impl Cluster {
     ) {
         let known = self.agent(agent).and_then(|agent| agent.operations.get(uuid)).cloned();
         let Some(operation) = known else { return };
-        match self.audience(&operation) {
-            Audience::Framework(id) => {
-                self.tell_of_operation(&id, shown(&operation, status), operation.uuid.clone(), cx);
+        match self.acknowledger(&operation) {
+            Acknowledger::Framework(id) => {
+                self.send_operation_status(
+                    &id,
+                    with_operation_ids(&operation, status),
+                    operation.uuid.clone(),
+                    cx,
+                );
             }
-            Audience::Awaited => {}
-            Audience::Nobody => {
+            Acknowledger::Awaited => {}
+            Acknowledger::Master => {
                 if let Some(status_uuid) = &status.uuid {
                     self.acknowledge_to_agent(agent, &operation, status_uuid.clone(), cx);
                 }
@@ -239,14 +244,14 @@ impl Cluster {
     }
 
     /// Resends the unacknowledged operation statuses to a framework that has subscribed.
-    pub(crate) fn tell_of_unacknowledged_operations(&self, id: &FrameworkId, cx: &mut Step<'_>) {
+    pub(crate) fn resend_unacknowledged_operation_statuses(&self, id: &FrameworkId, cx: &mut Step<'_>) {
         let Some(framework) = self.framework(id) else { return };
         for uuid in framework.operation_ids.values() {
             let agent = framework.operations.get(uuid).and_then(|agent| self.agent(agent));
             let Some(operation) = agent.and_then(|agent| agent.operations.get(uuid)) else { continue };
             if operation.latest_status.uuid.is_some() {
-                let status = shown(operation, &operation.latest_status);
-                self.tell_of_operation(id, status, operation.uuid.clone(), cx);
+                let status = with_operation_ids(operation, &operation.latest_status);
+                self.send_operation_status(id, status, operation.uuid.clone(), cx);
             }
         }
     }
@@ -254,14 +259,14 @@ impl Cluster {
     /// Resends the terminal statuses that frameworks could not acknowledge while the agent was disconnected.
     /// Its resource providers do not resend an already acknowledged status, even if a later report made the
     /// master track it again.
-    pub(crate) fn tell_of_ended_operations(&mut self, agent: &AgentId, cx: &mut Step<'_>) {
+    pub(crate) fn resend_terminal_operation_statuses(&mut self, agent: &AgentId, cx: &mut Step<'_>) {
         let all = self.agent(agent).into_iter().flat_map(|agent| agent.operations.iter());
-        let ended: Vec<_> = all
+        let terminal: Vec<_> = all
             .map(|(uuid, operation)| (uuid.clone(), operation.latest_status.clone()))
             .filter(|(_, status)| status.uuid.is_some() && is_over(status.state()))
             .collect();
-        for (uuid, status) in ended {
-            self.pass_on_operation_status(agent, &uuid, &status, cx);
+        for (uuid, status) in terminal {
+            self.forward_operation_status(agent, &uuid, &status, cx);
         }
     }
 
@@ -269,22 +274,22 @@ impl Cluster {
     pub(crate) fn reconcile_operations(
         &self,
         id: &FrameworkId,
-        asked: &[reconcile_operations::Operation],
+        requested: &[reconcile_operations::Operation],
         cx: &mut Step<'_>,
     ) {
-        for status in self.state.operation_statuses(id, asked) {
-            self.tell_of_operation(id, status, Uuid::default(), cx);
+        for status in self.state.operation_statuses(id, requested) {
+            self.send_operation_status(id, status, Uuid::default(), cx);
         }
     }
 
     /// Notifies the framework of a non-terminal operation that its agent is leaving the cluster.
-    pub(crate) fn tell_of_departure(
+    pub(crate) fn report_agent_departure(
         &self,
         operation: &v1::Operation,
         departure: Departure,
         cx: &mut Step<'_>,
     ) {
-        let Audience::Framework(id) = self.audience(operation) else { return };
+        let Acknowledger::Framework(id) = self.acknowledger(operation) else { return };
         if is_over(operation.latest_status.state()) {
             return;
         }
@@ -298,7 +303,7 @@ impl Cluster {
             message: Some(message.to_owned()),
             ..OperationStatus::default()
         };
-        self.tell_of_operation(&id, shown(operation, &status), operation.uuid.clone(), cx);
+        self.send_operation_status(&id, with_operation_ids(operation, &status), operation.uuid.clone(), cx);
     }
 }
 
@@ -309,34 +314,34 @@ impl Snapshot {
     pub fn operation_statuses(
         &self,
         framework: &FrameworkId,
-        asked: &[reconcile_operations::Operation],
+        requested: &[reconcile_operations::Operation],
     ) -> Vec<OperationStatus> {
         let Some(framework) = self.framework(framework) else { return Vec::new() };
         let known = |id: &OperationId| {
             let uuid = framework.operation_ids.get(id)?;
             let operation = self.agent(framework.operations.get(uuid)?)?.operations.get(uuid)?;
-            let mut status = shown(operation, &operation.latest_status);
-            show_resources(&mut status.converted_resources, framework.capabilities);
+            let mut status = with_operation_ids(operation, &operation.latest_status);
+            adapt_resources(&mut status.converted_resources, framework.capabilities);
             // Omit the UUID, because only the original status update may be acknowledged.
             Some(OperationStatus { uuid: None, ..status })
         };
-        if asked.is_empty() {
+        if requested.is_empty() {
             return framework.operation_ids.keys().filter_map(known).collect();
         }
-        let answer = |asked: &reconcile_operations::Operation| {
-            known(&asked.operation_id).unwrap_or_else(|| OperationStatus {
-                operation_id: Some(asked.operation_id.clone()),
-                state: self.fate_of_operation(asked.agent_id.as_ref()) as i32,
-                agent_id: asked.agent_id.clone(),
-                resource_provider_id: asked.resource_provider_id.clone(),
+        let status_of = |requested: &reconcile_operations::Operation| {
+            known(&requested.operation_id).unwrap_or_else(|| OperationStatus {
+                operation_id: Some(requested.operation_id.clone()),
+                state: self.unknown_operation_state(requested.agent_id.as_ref()) as i32,
+                agent_id: requested.agent_id.clone(),
+                resource_provider_id: requested.resource_provider_id.clone(),
                 ..OperationStatus::default()
             })
         };
-        asked.iter().map(answer).collect()
+        requested.iter().map(status_of).collect()
     }
 
     /// Returns the state to report for an unknown operation, based on the state of its agent.
-    fn fate_of_operation(&self, agent: Option<&AgentId>) -> OperationState {
+    fn unknown_operation_state(&self, agent: Option<&AgentId>) -> OperationState {
         let Some(id) = agent else { return OperationState::OperationUnknown };
         if self.recovered_agents.contains_key(id) {
             OperationState::OperationRecovering

@@ -8,10 +8,10 @@ use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_api::v1::{self, AgentId, OperationState};
 use mesos_resources::{Conversion, Resources, consumed, is_over};
 
-use crate::bounds::Claim;
 use crate::cluster::Cluster;
 use crate::offers::acceptance::Remaining;
-use crate::operations::feedback::{Named, check_id};
+use crate::operations::feedback::{OperationRef, check_id};
+use crate::resource_limits::Claim;
 use crate::step::Step;
 use crate::validation;
 
@@ -24,7 +24,7 @@ pub(crate) fn used_by(operation: &Operation) -> Resources {
 
 /// Converts CREATE_DISK and DESTROY_DISK to their Mesos 1.5 equivalents, which all agents and resource
 /// providers support.
-pub(crate) fn use_older_name(operation: &mut Operation) -> Result<(), String> {
+pub(crate) fn convert_to_legacy_type(operation: &mut Operation) -> Result<(), String> {
     match operation.r#type() {
         Type::CreateDisk => {
             let create = operation.create_disk.take().unwrap_or_default();
@@ -63,43 +63,48 @@ pub(crate) fn use_older_name(operation: &mut Operation) -> Result<(), String> {
 
 impl Cluster {
     /// Starts a storage operation of an ACCEPT call, or drops it if it is invalid.
-    pub(crate) fn begin_storage(&mut self, rest: &mut Remaining, operation: Operation, cx: &mut Step<'_>) {
-        let named = Named::of(&operation);
-        if let Err(error) = self.try_begin_storage(rest, operation, cx) {
-            self.drop_operation(&rest.framework, &named, OperationState::OperationError, &error, cx);
+    pub(crate) fn start_storage_operation(
+        &mut self,
+        remaining: &mut Remaining,
+        operation: Operation,
+        cx: &mut Step<'_>,
+    ) {
+        let named = OperationRef::of(&operation);
+        if let Err(error) = self.try_start_storage_operation(remaining, operation, cx) {
+            self.drop_operation(&remaining.framework, &named, OperationState::OperationError, &error, cx);
         }
     }
 
-    fn try_begin_storage(
+    fn try_start_storage_operation(
         &mut self,
-        rest: &mut Remaining,
+        remaining: &mut Remaining,
         operation: Operation,
         cx: &mut Step<'_>,
     ) -> Result<(), String> {
-        let agent = self.agent(&rest.agent).ok_or("the agent has been removed")?;
+        let agent = self.agent(&remaining.agent).ok_or("the agent has been removed")?;
         if !agent.capabilities.resource_provider {
             return Err(format!(
                 "Not supported on agent {} because it does not have RESOURCE_PROVIDER capability",
-                rest.agent
+                remaining.agent
             ));
         }
         validation::operation::storage(&operation)?;
-        let framework = self.framework(&rest.framework).ok_or("the framework has been removed")?;
+        let framework = self.framework(&remaining.framework).ok_or("the framework has been removed")?;
         check_id(framework, agent, &operation)?;
         let used = used_by(&operation);
-        if !rest.resources.contains(&used) {
-            return Err(format!("{} does not contain {used}", rest.resources));
+        if !remaining.resources.contains(&used) {
+            return Err(format!("{} does not contain {used}", remaining.resources));
         }
-        self.send_operation(Some(&rest.framework), &rest.agent, operation, cx)?;
+        self.send_operation(Some(&remaining.framework), &remaining.agent, operation, cx)?;
         // The resources stay allocated to the framework until the operation is terminal.
-        self.use_resources(&rest.framework, &rest.agent, &used);
-        rest.resources -= &used;
+        self.use_resources(&remaining.framework, &remaining.agent, &used);
+        remaining.resources -= &used;
         Ok(())
     }
 
     /// Handles a terminal storage operation. `is_in_total` is whether the agent's total already includes the
     /// converted resources.
-    pub(crate) fn end_storage(
+    pub(crate) fn complete_storage_operation(
         &mut self,
         id: &AgentId,
         operation: &v1::Operation,

@@ -15,7 +15,7 @@ use crate::step::Step;
 const STATUSES_MAX: usize = 16;
 
 /// Records a status so that its acknowledgement can be matched.
-fn remember(statuses: &mut Vec<OperationStatus>, status: &OperationStatus) {
+fn record_status(statuses: &mut Vec<OperationStatus>, status: &OperationStatus) {
     if statuses.contains(status) {
         return;
     }
@@ -53,8 +53,8 @@ impl Cluster {
             return;
         };
         let latest = message.latest_status.as_ref().unwrap_or(&message.status);
-        let was_over = is_over(operation.latest_status.state());
-        if was_over
+        let was_terminal = is_over(operation.latest_status.state());
+        if was_terminal
             && is_over(message.status.state())
             && message.status.state != operation.latest_status.state
         {
@@ -63,15 +63,15 @@ impl Cluster {
             let first =
                 OperationStatus { uuid: message.status.uuid.take(), ..operation.latest_status.clone() };
             message.status = first;
-        } else if !was_over {
+        } else if !was_terminal {
             operation.latest_status = latest.clone();
         }
-        remember(&mut operation.statuses, &message.status);
-        let ended = (is_over(operation.latest_status.state()) && !was_over).then(|| operation.clone());
-        if let Some(ended) = ended {
-            self.end_storage(&id, &ended, false, cx);
+        record_status(&mut operation.statuses, &message.status);
+        let terminal = (is_over(operation.latest_status.state()) && !was_terminal).then(|| operation.clone());
+        if let Some(terminal) = terminal {
+            self.complete_storage_operation(&id, &terminal, false, cx);
         }
-        self.pass_on_operation_status(&id, uuid, &message.status, cx);
+        self.forward_operation_status(&id, uuid, &message.status, cx);
         // Mesos 1.5 agents send the terminal status of an operation on their own resources once and expect no
         // acknowledgement.
         if message.status.uuid.is_none() && is_over(message.status.state()) {
@@ -106,7 +106,7 @@ impl Cluster {
     pub(crate) fn forget_agent_operations(&mut self, id: &AgentId, departure: Departure, cx: &mut Step<'_>) {
         let Some(agent) = self.agent(id) else { return };
         for (uuid, operation) in agent.operations.clone() {
-            self.tell_of_departure(&operation, departure, cx);
+            self.report_agent_departure(&operation, departure, cx);
             self.forget_operation(id, &uuid, cx);
         }
     }
@@ -129,13 +129,13 @@ impl Cluster {
             }
             if is_over(latest.state()) {
                 // The operation was waiting for the framework's acknowledgement.
-                self.pass_on_operation_status(&agent, &uuid, &latest, cx);
+                self.forward_operation_status(&agent, &uuid, &latest, cx);
             }
         }
     }
 
     /// Attaches to a newly added framework the operations that agents reported before it was known.
-    pub(crate) fn take_in_awaited_operations(&mut self, id: &FrameworkId) {
+    pub(crate) fn attach_awaited_operations(&mut self, id: &FrameworkId) {
         for (uuid, agent) in self.awaited_operations.remove(id).unwrap_or_default() {
             let Some(operation) = self.agent(&agent).and_then(|agent| agent.operations.get(&uuid)).cloned()
             else {

@@ -15,7 +15,7 @@ use crate::cluster::Cluster;
 use crate::connection::RequestId;
 use crate::effect::{Effect, OperatorError, ToAgent};
 use crate::input::OperatorAction;
-use crate::pending::{Question, Write};
+use crate::pending::{PendingAuthorization, Write};
 use crate::step::Step;
 use crate::validation;
 
@@ -44,8 +44,13 @@ impl Cluster {
             _ => {}
         }
         let action = match self.operator_operation(request, &subject, action) {
-            Ok(Ok((operation, questions))) => {
-                self.ask(subject, questions, Question::OperatorOperation(operation), cx);
+            Ok(Ok((operation, auth_requests))) => {
+                self.authorize(
+                    subject,
+                    auth_requests,
+                    PendingAuthorization::OperatorOperation(operation),
+                    cx,
+                );
                 return;
             }
             Ok(Err(error)) => {
@@ -54,16 +59,21 @@ impl Cluster {
             }
             Err(action) => action,
         };
-        match self.questions_before(&action) {
-            Ok(questions) => {
-                self.ask(subject, questions, Question::Operator { request, action }, cx);
+        match self.validate_action(&action) {
+            Ok(auth_requests) => {
+                self.authorize(
+                    subject,
+                    auth_requests,
+                    PendingAuthorization::Operator { request, action },
+                    cx,
+                );
             }
             Err(error) => self.reply(request, Err(error), cx),
         }
     }
 
     /// Validates an action and returns its authorization requests.
-    fn questions_before(&self, action: &OperatorAction) -> Result<Vec<(Action, Object)>, OperatorError> {
+    fn validate_action(&self, action: &OperatorAction) -> Result<Vec<(Action, Object)>, OperatorError> {
         let invalid = OperatorError::Invalid;
         let about_machines = |action: Action, machines: &[MachineId]| {
             let object = |id: &MachineId| Object::any().with_machine(id.clone());
@@ -177,7 +187,7 @@ impl Cluster {
     /// Marks an agent gone. `request` is `None` if this completes a drain with `mark_gone` set.
     pub(crate) fn mark_gone(&mut self, request: Option<RequestId>, id: AgentId, cx: &mut Step<'_>) {
         if self.state.gone_agents.contains_key(&id) {
-            self.reply_if_asked(request, Ok(()), cx);
+            self.reply_if_requested(request, Ok(()), cx);
             return;
         }
         let busy = match self.transitions.get(&id) {
@@ -186,7 +196,7 @@ impl Cluster {
             Some(Transition::Removing) => Some("being transitioned to removed"),
             Some(Transition::MarkingUnreachable) => Some("being transitioned to unreachable"),
         };
-        let refusal = match busy {
+        let rejection = match busy {
             Some(busy) => OperatorError::Unavailable(format!("Agent '{id}' is {busy}")),
             None if !self.knows_agent(&id) => OperatorError::NotFound(format!("Agent '{id}' not found")),
             None => {
@@ -198,10 +208,10 @@ impl Cluster {
                 return;
             }
         };
-        self.reply_if_asked(request, Err(refusal), cx);
+        self.reply_if_requested(request, Err(rejection), cx);
     }
 
-    fn reply_if_asked(
+    fn reply_if_requested(
         &mut self,
         request: Option<RequestId>,
         result: Result<(), OperatorError>,
@@ -224,7 +234,7 @@ impl Cluster {
     ) {
         self.end_transition(id, Transition::MarkingGone);
         if let Err(error) = result {
-            self.reply_if_asked(request, Err(OperatorError::Conflict(error)), cx);
+            self.reply_if_requested(request, Err(OperatorError::Conflict(error)), cx);
             return;
         }
         self.forget_deactivation(id);
@@ -233,14 +243,14 @@ impl Cluster {
         self.state.recovered_agents.remove(id);
         if self.state.unreachable_agents.remove(id).is_some() {
             let end = (TaskState::TaskGoneByOperator, Reason::AgentRemovedByOperator);
-            self.end_unreachable_tasks(id, end, MARKED_GONE, cx);
+            self.complete_unreachable_tasks(id, end, MARKED_GONE, cx);
         }
         if let Some(agent) = self.agent(id) {
             let to = agent.peer.connection;
             let message = ShutdownMessage { message: Some(MARKED_GONE.to_owned()) };
             cx.send(to, ToAgent::Shutdown(message));
-            self.take_down(id, Departure::Gone, MARKED_GONE, cx);
+            self.drop_agent(id, Departure::Gone, MARKED_GONE, cx);
         }
-        self.reply_if_asked(request, Ok(()), cx);
+        self.reply_if_requested(request, Ok(()), cx);
     }
 }

@@ -122,19 +122,19 @@ impl Cluster {
                 let known = self.state.deactivated_agents.entry(id.clone()).or_default();
                 // A plain deactivation does not cancel a drain.
                 *known = if new.drain.is_some() { new } else { *known };
-                cx.info(format!("deactivated agent {id}: {}", told(known)));
+                cx.info(format!("deactivated agent {id}: {}", describe(known)));
             }
             DeactivationWrite::Reactivate => {
                 self.state.deactivated_agents.remove(id);
                 cx.info(format!("reactivated agent {id}"));
             }
         }
-        self.follow_deactivation(id, cx);
+        self.apply_deactivation(id, cx);
         self.reply(request, Ok(()), cx);
     }
 
     /// Applies the stored deactivation state to a registered agent.
-    fn follow_deactivation(&mut self, id: &AgentId, cx: &mut Step<'_>) {
+    fn apply_deactivation(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let deactivation = self.state.deactivated_agents.get(id).copied();
         let Some(agent) = self.agent_mut(id) else { return };
         let was_active = agent.is_active();
@@ -145,17 +145,17 @@ impl Cluster {
                 cx.allocate(Allocate::DeactivateAgent(id.clone()));
                 self.rescind_agent_offers(id, cx);
                 self.rescind_agent_inverse_offers(id, cx);
-                self.void_acceptances_of_agent(id, Reason::InvalidOffers, "Agent deactivated", cx);
+                self.abort_agent_acceptances(id, Reason::InvalidOffers, "Agent deactivated", cx);
             }
             (false, true) => cx.allocate(Allocate::ActivateAgent(id.clone())),
             _ => {}
         }
-        self.expect_drain(id);
-        self.end_tasks(id, cx);
+        self.update_drain_tracking(id);
+        self.kill_tasks_if_draining(id, cx);
     }
 
     /// Starts or stops tracking an agent, depending on whether it is being drained.
-    pub(crate) fn expect_drain(&mut self, id: &AgentId) {
+    pub(crate) fn update_drain_tracking(&mut self, id: &AgentId) {
         let deactivation = self.state.deactivated_agents.get(id);
         if deactivation.is_some_and(|it| it.draining().is_some()) {
             self.draining.agents.insert(id.clone());
@@ -166,7 +166,7 @@ impl Cluster {
     }
 
     /// Kills the tasks of an agent that is being drained.
-    pub(crate) fn end_tasks(&mut self, id: &AgentId, cx: &mut Step<'_>) {
+    pub(crate) fn kill_tasks_if_draining(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let Some(agent) = self.state.agents.get(id).map(Arc::clone) else { return };
         if agent.deactivation.is_none_or(|it| it.draining().is_none()) {
             return;
@@ -190,13 +190,13 @@ impl Cluster {
     }
 
     /// Advances the drains of the agents that have changed.
-    pub(crate) fn drain_on(&mut self, cx: &mut Step<'_>) {
+    pub(crate) fn advance_drains(&mut self, cx: &mut Step<'_>) {
         while let Some(id) = self.draining.changed.pop_first() {
-            self.drain_one(&id, cx);
+            self.advance_drain(&id, cx);
         }
     }
 
-    fn drain_one(&mut self, id: &AgentId, cx: &mut Step<'_>) {
+    fn advance_drain(&mut self, id: &AgentId, cx: &mut Step<'_>) {
         let Some(agent) = self.agent(id).filter(|agent| agent.is_connected()) else { return };
         let Some(config) = agent.deactivation.and_then(|it| it.draining()) else { return };
         // A task counts until its terminal update is acknowledged.
@@ -253,7 +253,7 @@ impl Cluster {
     }
 }
 
-fn told(deactivation: &Deactivation) -> &'static str {
+fn describe(deactivation: &Deactivation) -> &'static str {
     match deactivation.drain {
         Some(_) => "draining its tasks",
         None => "its tasks keep running",

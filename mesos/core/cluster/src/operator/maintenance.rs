@@ -37,7 +37,7 @@ impl MachineState {
 }
 
 /// Removes machines from their windows, and empty windows from the schedule.
-fn take_out(schedule: &mut Schedule, machines: &[MachineId]) {
+fn remove_from_schedule(schedule: &mut Schedule, machines: &[MachineId]) {
     let machines: BTreeSet<Machine> = machines.iter().map(Machine::from).collect();
     for window in &mut schedule.windows {
         window.machine_ids.retain(|id| !machines.contains(&Machine::from(id)));
@@ -75,7 +75,7 @@ impl Cluster {
 
     pub(crate) fn update_schedule(&mut self, request: RequestId, schedule: Schedule, cx: &mut Step<'_>) {
         // A machine may have gone down during authorization.
-        let (_, down) = self.coming_maintenance();
+        let (_, down) = self.pending_maintenance();
         self.store_schedule(request, schedule, &down, cx);
     }
 
@@ -101,14 +101,14 @@ impl Cluster {
         unavailability: Option<Unavailability>,
         cx: &mut Step<'_>,
     ) {
-        let (mut schedule, down) = self.coming_maintenance();
-        take_out(&mut schedule, &machine_ids);
+        let (mut schedule, down) = self.pending_maintenance();
+        remove_from_schedule(&mut schedule, &machine_ids);
         schedule.windows.extend(unavailability.map(|unavailability| Window { machine_ids, unavailability }));
         self.store_schedule(request, schedule, &down, cx);
     }
 
     /// Returns the schedule and the down machines as they will be after all pending registry writes.
-    fn coming_maintenance(&self) -> (Schedule, BTreeSet<Machine>) {
+    fn pending_maintenance(&self) -> (Schedule, BTreeSet<Machine>) {
         let mut down = validation::maintenance::down(&self.state);
         let windows = self.state.schedules.iter().flat_map(|schedule| &schedule.windows);
         let mut schedule = Schedule { windows: windows.cloned().collect() };
@@ -118,7 +118,7 @@ impl Cluster {
                 MaintenanceWrite::Schedule(next) => schedule.clone_from(next),
                 MaintenanceWrite::Start(machines) => down.extend(machines.iter().map(Machine::from)),
                 MaintenanceWrite::Stop(machines) => {
-                    take_out(&mut schedule, machines);
+                    remove_from_schedule(&mut schedule, machines);
                     for id in machines {
                         down.remove(&Machine::from(id));
                     }

@@ -11,11 +11,11 @@ use mesos_api::v1::{AgentId, WeightInfo};
 use mesos_registry::{Operation, RoleQuota};
 use mesos_resources::{Quantities, roles};
 
-use crate::bounds;
 use crate::cluster::Cluster;
 use crate::connection::RequestId;
 use crate::effect::OperatorError;
 use crate::pending::Write;
+use crate::resource_limits;
 use crate::step::Step;
 use crate::validation::quota;
 
@@ -31,27 +31,31 @@ pub(crate) enum RoleWrite {
     Weights(Vec<WeightInfo>),
 }
 
-type Questions = Vec<(Action, Object)>;
+type AuthRequests = Vec<(Action, Object)>;
 
 impl Cluster {
-    pub(crate) fn check_set_quota(&self, info: &Arc<QuotaInfo>) -> Result<Questions, OperatorError> {
+    pub(crate) fn check_set_quota(&self, info: &Arc<QuotaInfo>) -> Result<AuthRequests, OperatorError> {
         quota::set(info, self.options.roles.as_ref(), &self.state).map_err(OperatorError::Invalid)?;
-        Ok(vec![about_quota(info)])
+        Ok(vec![quota_auth_request(info)])
     }
 
-    pub(crate) fn check_remove_quota(&self, role: &str) -> Result<Questions, OperatorError> {
+    pub(crate) fn check_remove_quota(&self, role: &str) -> Result<AuthRequests, OperatorError> {
         quota::remove(role, self.options.roles.as_ref(), &self.state).map_err(OperatorError::Invalid)?;
-        Ok(self.state.quotas.get(role).map(|quota| about_quota(&quota.info)).into_iter().collect())
+        Ok(self.state.quotas.get(role).map(|quota| quota_auth_request(&quota.info)).into_iter().collect())
     }
 
-    pub(crate) fn check_update_quota(&self, configs: &[QuotaConfig]) -> Result<Questions, OperatorError> {
+    pub(crate) fn check_update_quota(&self, configs: &[QuotaConfig]) -> Result<AuthRequests, OperatorError> {
         let quotas = quota::update(configs, self.options.roles.as_ref(), &self.state);
-        Ok(quotas.map_err(OperatorError::Invalid)?.iter().map(|quota| about_quota(&quota.info)).collect())
+        Ok(quotas
+            .map_err(OperatorError::Invalid)?
+            .iter()
+            .map(|quota| quota_auth_request(&quota.info))
+            .collect())
     }
 
     /// Validates new weights and returns their authorization requests. An empty update still needs
     /// authorization.
-    pub(crate) fn check_weights(&self, infos: &[WeightInfo]) -> Result<Questions, OperatorError> {
+    pub(crate) fn check_weights(&self, infos: &[WeightInfo]) -> Result<AuthRequests, OperatorError> {
         let mut checked = infos.to_vec();
         quota::weights(&mut checked, self.options.roles.as_ref()).map_err(OperatorError::Invalid)?;
         if checked.is_empty() {
@@ -71,7 +75,7 @@ impl Cluster {
         let checked = quota::set(&info, self.options.roles.as_ref(), &self.state);
         let quotas = vec![RoleQuota { info, limits: None }];
         let checked = checked.map_err(OperatorError::Invalid).and_then(|()| {
-            match !force && quota::shortage(&quotas, &self.state).is_some() {
+            match !force && quota::capacity_shortfall(&quotas, &self.state).is_some() {
                 true => Err(OperatorError::Conflict(CAPACITY.to_owned())),
                 false => Ok(()),
             }
@@ -95,8 +99,8 @@ impl Cluster {
         };
         // Reducing a guarantee is always allowed, even if the total still exceeds the cluster's capacity.
         if !force
-            && quotas.iter().any(|quota| grows(quota, self.state.quotas.get(quota.role())))
-            && let Some((wanted, found)) = quota::shortage(&quotas, &self.state)
+            && quotas.iter().any(|quota| guarantee_increased(quota, self.state.quotas.get(quota.role())))
+            && let Some((wanted, found)) = quota::capacity_shortfall(&quotas, &self.state)
         {
             let text = format!(
                 "The total quota guarantee ({wanted}) would exceed the cluster's capacity ({found}); use \
@@ -110,7 +114,7 @@ impl Cluster {
     fn write_quotas(&mut self, request: RequestId, new: Vec<RoleQuota>, cx: &mut Step<'_>) {
         let changed: BTreeSet<&str> = new.iter().map(RoleQuota::role).collect();
         let others = self.state.quotas.values().filter(|quota| !changed.contains(quota.role()));
-        if let Err(error) = bounds::guarantees(&guaranteed(&new), &guaranteed(others)) {
+        if let Err(error) = resource_limits::guarantees(&guaranteed(&new), &guaranteed(others)) {
             return self.reply(request, Err(OperatorError::Invalid(error)), cx);
         }
         // Apply the quotas before the write completes, so that concurrent requests are validated against
@@ -197,11 +201,12 @@ impl Cluster {
         }
         let changed = || new.iter().zip(old.iter().map(Option::as_ref));
         let narrower: BTreeSet<&str> =
-            changed().filter(|(new, old)| narrows(new, *old)).map(|(new, _)| new.role()).collect();
+            changed().filter(|(new, old)| limit_decreased(new, *old)).map(|(new, _)| new.role()).collect();
         self.rescind_in_roles(&narrower, cx);
-        let grown: Vec<_> = changed().filter(|(new, old)| grows(new, *old)).map(|(new, _)| new).collect();
+        let grown: Vec<_> =
+            changed().filter(|(new, old)| guarantee_increased(new, *old)).map(|(new, _)| new).collect();
         if !grown.is_empty() {
-            self.make_room_for_quotas(&grown, cx);
+            self.rescind_for_quotas(&grown, cx);
         }
         // A guarantee without limits also caps the role's own allocation. Rescind its offers last, because
         // they count toward the rescinded total above.
@@ -215,13 +220,13 @@ impl Cluster {
         if named.is_empty() {
             return;
         }
-        let is_meant =
+        let is_affected =
             |role: &str| std::iter::once(role).chain(roles::ancestors(role)).any(|one| named.contains(one));
-        self.rescind_by_role(is_meant, cx);
+        self.rescind_by_role(is_affected, cx);
     }
 
-    fn rescind_by_role(&mut self, is_meant: impl Fn(&str) -> bool, cx: &mut Step<'_>) {
-        let offers = self.state.offers.iter().filter(|(_, offer)| is_meant(&offer.role));
+    fn rescind_by_role(&mut self, is_affected: impl Fn(&str) -> bool, cx: &mut Step<'_>) {
+        let offers = self.state.offers.iter().filter(|(_, offer)| is_affected(&offer.role));
         for offer in offers.map(|(number, _)| *number).collect::<Vec<_>>() {
             self.return_offer(offer, None, true, cx);
         }
@@ -243,7 +248,7 @@ impl Cluster {
     /// Rescinds offers agent by agent until the rescinded resources cover the guarantees and there is an
     /// agent for each framework in the roles. Resources that appear free do not count, because they may be
     /// offered before the allocator receives the quotas.
-    fn make_room_for_quotas(&mut self, quotas: &[&RoleQuota], cx: &mut Step<'_>) {
+    fn rescind_for_quotas(&mut self, quotas: &[&RoleQuota], cx: &mut Step<'_>) {
         let wanted = guaranteed(quotas.iter().copied());
         let members = quotas.iter().flat_map(|quota| {
             let below = self.state.roles.range::<_, String>(format!("{}/", quota.role())..);
@@ -284,18 +289,18 @@ fn guaranteed<'a>(quotas: impl IntoIterator<Item = &'a RoleQuota>) -> Quantities
 }
 
 /// Returns whether a role's guarantee is new or has increased.
-fn grows(new: &RoleQuota, old: Option<&RoleQuota>) -> bool {
+fn guarantee_increased(new: &RoleQuota, old: Option<&RoleQuota>) -> bool {
     // A role's first SET_QUOTA quota always rescinds offers, whatever its amounts.
     let is_first = old.is_none() && new.limits.is_none();
     is_first || !old.map(RoleQuota::guarantee).unwrap_or_default().contains(&new.guarantee())
 }
 
 /// Returns whether any of a role's limits is new or has decreased.
-fn narrows(new: &RoleQuota, old: Option<&RoleQuota>) -> bool {
+fn limit_decreased(new: &RoleQuota, old: Option<&RoleQuota>) -> bool {
     let before = |name| old.and_then(|old| old.limits.as_ref()?.get(name));
-    new.limits.iter().flatten().any(|(name, most)| before(name).is_none_or(|before| most < before))
+    new.limits.iter().flatten().any(|(name, limit)| before(name).is_none_or(|before| limit < before))
 }
 
-fn about_quota(info: &Arc<QuotaInfo>) -> (Action, Object) {
+fn quota_auth_request(info: &Arc<QuotaInfo>) -> (Action, Object) {
     (Action::UpdateQuota, Object::of_value(info.role()).with_quota(Arc::clone(info)))
 }

@@ -11,11 +11,11 @@ use crate::cluster::Cluster;
 use crate::connection::RequestId;
 use crate::effect::OperatorError;
 use crate::input::OperatorAction;
-use crate::operations::conversion::{check, questions_about};
+use crate::operations::conversion::{auth_requests_for, check};
 use crate::operator::actions::NO_AGENT;
-use crate::pending::AllocatorAnswer;
+use crate::pending::PendingAllocatorCall;
 use crate::step::Step;
-use crate::validation::operation::Author;
+use crate::validation::operation::Requester;
 
 /// An operator's operation on an agent's unallocated resources.
 #[derive(Debug)]
@@ -25,7 +25,7 @@ pub(crate) struct OperatorOperation {
     operation: Box<Operation>,
 }
 
-type Questions = Vec<(Action, Object)>;
+type AuthRequests = Vec<(Action, Object)>;
 
 fn operation_of(action: OperatorAction) -> Result<(AgentId, Operation), OperatorAction> {
     let of = |r#type: Type| Operation { r#type: Some(r#type as i32), ..Operation::default() };
@@ -54,12 +54,12 @@ impl Cluster {
         request: RequestId,
         subject: &Subject,
         action: OperatorAction,
-    ) -> Result<Result<(OperatorOperation, Questions), OperatorError>, OperatorAction> {
+    ) -> Result<Result<(OperatorOperation, AuthRequests), OperatorError>, OperatorAction> {
         let (agent, mut operation) = operation_of(action)?;
         Ok(match self.check_operator_operation(&agent, subject, &mut operation) {
-            Ok(questions) => {
+            Ok(auth_requests) => {
                 let operation = Box::new(operation);
-                Ok((OperatorOperation { request, agent, operation }, questions))
+                Ok((OperatorOperation { request, agent, operation }, auth_requests))
             }
             Err(error) => Err(OperatorError::Invalid(error)),
         })
@@ -70,13 +70,13 @@ impl Cluster {
         agent: &AgentId,
         subject: &Subject,
         operation: &mut Operation,
-    ) -> Result<Questions, String> {
+    ) -> Result<AuthRequests, String> {
         let Some(agent) = self.agent(agent) else { return Err(NO_AGENT.to_owned()) };
         validate::operation(operation).map_err(|error| error.to_string())?;
-        check(operation, Author::Operator(subject.principal.as_deref()), agent).map_err(|error| {
+        check(operation, Requester::Operator(subject.principal.as_deref()), agent).map_err(|error| {
             format!("Invalid {} operation on agent {}: {error}", operation.r#type().as_str_name(), agent.id)
         })?;
-        Ok(questions_about(operation))
+        Ok(auth_requests_for(operation))
     }
 
     pub(crate) fn operator_operation_authorized(
@@ -94,7 +94,7 @@ impl Cluster {
             self.reply(request, Err(OperatorError::Invalid(NO_AGENT.to_owned())), cx);
             return;
         }
-        if let Err(error) = self.make_room(&operation, cx) {
+        if let Err(error) = self.rescind_for_operation(&operation, cx) {
             self.reply(request, Err(OperatorError::Conflict(error)), cx);
             return;
         }
@@ -104,14 +104,18 @@ impl Cluster {
             token: token.0,
             operations: vec![(*operation.operation).clone()],
         });
-        self.allocator_answers.insert(token, AllocatorAnswer::OperatorOperation(operation));
+        self.allocator_calls.insert(token, PendingAllocatorCall::OperatorOperation(operation));
     }
 
     /// Rescinds offers until enough resources are free for the operation.
     ///
     /// Resources that appear free may be offered before the allocator receives the operation, so only
     /// rescinded resources are counted.
-    fn make_room(&mut self, operation: &OperatorOperation, cx: &mut Step<'_>) -> Result<(), String> {
+    fn rescind_for_operation(
+        &mut self,
+        operation: &OperatorOperation,
+        cx: &mut Step<'_>,
+    ) -> Result<(), String> {
         let conversions = conversions(&operation.operation).map_err(|error| error.to_string())?;
         let mut required: Resources = conversions.iter().map(|conversion| &conversion.consumed).sum();
         let mut recovered = Resources::new();

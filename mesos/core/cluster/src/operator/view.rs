@@ -10,7 +10,7 @@ use crate::frameworks::framework::Framework;
 
 /// Converts resources to the endpoint format, which includes both reservation formats where the older one can
 /// represent them.
-fn shown(resources: &Resources) -> Vec<Resource> {
+fn to_endpoint_format(resources: &Resources) -> Vec<Resource> {
     let mut protos = resources.to_protos();
     format::endpoint_all(&mut protos);
     protos
@@ -39,9 +39,9 @@ impl Agent {
             pid: Some(self.peer.pid.clone()),
             registered_time: Some(time(self.registered_time)),
             reregistered_time: self.reregistered_time.map(time),
-            total_resources: shown(&self.total),
-            allocated_resources: shown(&self.allocated()),
-            offered_resources: shown(&self.offered),
+            total_resources: to_endpoint_format(&self.total),
+            allocated_resources: to_endpoint_format(&self.allocated()),
+            offered_resources: to_endpoint_format(&self.offered),
             capabilities: self.capabilities.to_proto(),
             resource_providers: self.resource_providers.values().map(provider).collect(),
             deactivated: self.deactivation.map(|_| true),
@@ -65,8 +65,8 @@ impl Framework {
             unregistered_time: self.unregistered_time.map(time),
             offers: self.offers.values().map(|offer| offer.to_proto()).collect(),
             inverse_offers: self.inverse_offers.values().map(|offer| (**offer).clone()).collect(),
-            allocated_resources: shown(&self.allocated()),
-            offered_resources: shown(&offered),
+            allocated_resources: to_endpoint_format(&self.allocated()),
+            offered_resources: to_endpoint_format(&offered),
         }
     }
 

@@ -32,7 +32,7 @@ impl<K: Ord + Clone, V: Clone> History<K, V> {
         self.by_age.insert(age, (key, value));
         while self.by_age.len() > self.capacity {
             let Some(oldest) = self.by_age.get_min().map(|(age, _)| *age) else { return };
-            self.forget(oldest);
+            self.evict(oldest);
         }
     }
 
@@ -45,10 +45,10 @@ impl<K: Ord + Clone, V: Clone> History<K, V> {
     /// Removes and returns the newest entry with this key.
     pub fn remove(&mut self, key: &K) -> Option<V> {
         let age = *self.newest.get(key)?;
-        self.forget(age)
+        self.evict(age)
     }
 
-    fn forget(&mut self, age: u64) -> Option<V> {
+    fn evict(&mut self, age: u64) -> Option<V> {
         let (key, value) = self.by_age.remove(&age)?;
         if self.newest.get(&key) == Some(&age) {
             self.newest.remove(&key);

@@ -17,15 +17,15 @@ use imbl::OrdMap;
 pub struct IdMap<K: Ord, V> {
     /// The sorted entries of a small map, such as most of an agent's maps. This avoids a tree, which
     /// allocates sixteen slots up front.
-    few: EcoVec<(Key<Arc<K>>, V)>,
-    /// The entries once the map has outgrown `few`. One of the two is always empty.
-    many: OrdMap<Key<Arc<K>>, V>,
+    small: EcoVec<(Key<Arc<K>>, V)>,
+    /// The entries once the map has outgrown `small`. One of the two is always empty.
+    large: OrdMap<Key<Arc<K>>, V>,
 }
 
 /// A set of IDs, stored as the keys of an [`IdMap`].
 pub type IdSet<K> = IdMap<K, ()>;
 
-const FEW_MAX: usize = 16;
+const SMALL_LEN_MAX: usize = 16;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Key<K> {
@@ -34,7 +34,7 @@ struct Key<K> {
 }
 
 /// A borrowed key for lookups.
-struct Wanted<'a, K>(Key<&'a K>);
+struct LookupKey<'a, K>(Key<&'a K>);
 
 impl<K: AsRef<str>> Key<K> {
     fn of(id: K) -> Self {
@@ -54,13 +54,13 @@ impl<K: AsRef<str>> Key<Arc<K>> {
     }
 }
 
-impl<K: Ord> Equivalent<Key<Arc<K>>> for Wanted<'_, K> {
+impl<K: Ord> Equivalent<Key<Arc<K>>> for LookupKey<'_, K> {
     fn equivalent(&self, key: &Key<Arc<K>>) -> bool {
         self.compare(key).is_eq()
     }
 }
 
-impl<K: Ord> Comparable<Key<Arc<K>>> for Wanted<'_, K> {
+impl<K: Ord> Comparable<Key<Arc<K>>> for LookupKey<'_, K> {
     fn compare(&self, key: &Key<Arc<K>>) -> Ordering {
         (self.0.end, self.0.id).cmp(&(key.end, &*key.id))
     }
@@ -68,20 +68,20 @@ impl<K: Ord> Comparable<Key<Arc<K>>> for Wanted<'_, K> {
 
 impl<K: Ord, V> Default for IdMap<K, V> {
     fn default() -> Self {
-        Self { few: EcoVec::new(), many: OrdMap::new() }
+        Self { small: EcoVec::new(), large: OrdMap::new() }
     }
 }
 
 impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
     /// Creates an empty map with capacity for the expected number of IDs.
     pub(crate) fn with_capacity(ids: usize) -> Self {
-        Self { few: EcoVec::with_capacity(ids.min(FEW_MAX)), many: OrdMap::new() }
+        Self { small: EcoVec::with_capacity(ids.min(SMALL_LEN_MAX)), large: OrdMap::new() }
     }
 
     /// Returns the number of entries.
     #[must_use]
     pub fn len(&self) -> usize {
-        self.few.len() + self.many.len()
+        self.small.len() + self.large.len()
     }
 
     /// Returns whether the map is empty.
@@ -92,16 +92,16 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
 
     /// Returns the value for an ID.
     pub fn get(&self, id: &K) -> Option<&V> {
-        let wanted = Wanted(Key::of(id));
-        match self.among_few(&wanted) {
-            Ok(at) => Some(&self.few[at].1),
-            Err(_) => self.many.get(&wanted),
+        let wanted = LookupKey(Key::of(id));
+        match self.search_small(&wanted) {
+            Ok(at) => Some(&self.small[at].1),
+            Err(_) => self.large.get(&wanted),
         }
     }
 
-    /// Returns the index of an ID in `few`, or its insertion point.
-    fn among_few(&self, wanted: &Wanted<'_, K>) -> Result<usize, usize> {
-        self.few.binary_search_by(|(key, _)| wanted.compare(key).reverse())
+    /// Returns the index of an ID in `small`, or its insertion point.
+    fn search_small(&self, wanted: &LookupKey<'_, K>) -> Result<usize, usize> {
+        self.small.binary_search_by(|(key, _)| wanted.compare(key).reverse())
     }
 
     /// Returns whether the map contains the ID.
@@ -111,8 +111,8 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
 
     /// Returns all entries, in an order that depends only on the IDs.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (&K, &V)> + Clone {
-        let few = self.few.iter().map(|(key, value)| (&*key.id, value));
-        few.chain(self.many.iter().map(|(key, value)| (&*key.id, value)))
+        let small = self.small.iter().map(|(key, value)| (&*key.id, value));
+        small.chain(self.large.iter().map(|(key, value)| (&*key.id, value)))
     }
 
     /// Returns all IDs in iteration order.
@@ -128,33 +128,33 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
     /// Returns the entries in iteration order starting from an ID, which need not be in the map.
     pub(crate) fn iter_from(&self, from: Bound<K>) -> impl Iterator<Item = (&K, &V)> {
         let range = (from.map(Key::<Arc<K>>::shared), Bound::Unbounded);
-        let before = self.few.partition_point(|(key, _)| !range.contains(key));
-        let few = self.few[before..].iter().map(|(key, value)| (&*key.id, value));
-        few.chain(self.many.range::<_, Key<Arc<K>>>(range).map(|(key, value)| (&*key.id, value)))
+        let before = self.small.partition_point(|(key, _)| !range.contains(key));
+        let small = self.small[before..].iter().map(|(key, value)| (&*key.id, value));
+        small.chain(self.large.range::<_, Key<Arc<K>>>(range).map(|(key, value)| (&*key.id, value)))
     }
 
     pub(crate) fn get_mut(&mut self, id: &K) -> Option<&mut V> {
-        let wanted = Wanted(Key::of(id));
-        match self.among_few(&wanted) {
-            Ok(at) => Some(&mut self.few.make_mut()[at].1),
-            Err(_) => self.many.get_mut(&wanted),
+        let wanted = LookupKey(Key::of(id));
+        match self.search_small(&wanted) {
+            Ok(at) => Some(&mut self.small.make_mut()[at].1),
+            Err(_) => self.large.get_mut(&wanted),
         }
     }
 
     /// Inserts a value and returns the previous one.
     pub(crate) fn insert(&mut self, id: impl Into<Arc<K>>, value: V) -> Option<V> {
         let key = Key::shared(id);
-        if self.many.is_empty() {
-            match self.among_few(&Wanted(Key { end: key.end, id: &key.id })) {
-                Ok(at) => return Some(std::mem::replace(&mut self.few.make_mut()[at].1, value)),
-                Err(at) if self.few.len() < FEW_MAX => {
-                    self.few.insert(at, (key, value));
+        if self.large.is_empty() {
+            match self.search_small(&LookupKey(Key { end: key.end, id: &key.id })) {
+                Ok(at) => return Some(std::mem::replace(&mut self.small.make_mut()[at].1, value)),
+                Err(at) if self.small.len() < SMALL_LEN_MAX => {
+                    self.small.insert(at, (key, value));
                     return None;
                 }
-                Err(_) => self.many = std::mem::take(&mut self.few).into_iter().collect(),
+                Err(_) => self.large = std::mem::take(&mut self.small).into_iter().collect(),
             }
         }
-        self.many.insert(key, value)
+        self.large.insert(key, value)
     }
 
     /// Adds to the value for an ID. Optimized for the case where there is no value yet.
@@ -172,10 +172,10 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
     }
 
     pub(crate) fn remove(&mut self, id: &K) -> Option<V> {
-        let wanted = Wanted(Key::of(id));
-        match self.among_few(&wanted) {
-            Ok(at) => Some(self.few.remove(at).1),
-            Err(_) => self.many.remove(&wanted),
+        let wanted = LookupKey(Key::of(id));
+        match self.search_small(&wanted) {
+            Ok(at) => Some(self.small.remove(at).1),
+            Err(_) => self.large.remove(&wanted),
         }
     }
 }
@@ -183,7 +183,7 @@ impl<K: AsRef<str> + Ord + Clone, V: Clone> IdMap<K, V> {
 impl<K: AsRef<str> + Ord + Clone> IdSet<K> {
     /// Creates a set containing only this ID.
     pub(crate) fn of(id: impl Into<Arc<K>>) -> Self {
-        Self { few: EcoVec::from([(Key::shared(id), ())]), many: OrdMap::new() }
+        Self { small: EcoVec::from([(Key::shared(id), ())]), large: OrdMap::new() }
     }
 }
 

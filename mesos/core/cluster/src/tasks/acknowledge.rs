@@ -14,19 +14,24 @@ use crate::tasks::task::{Delivery, Task, is_terminal};
 impl Cluster {
     pub(crate) fn acknowledge(&mut self, id: &FrameworkId, acknowledge: Acknowledge, cx: &mut Step<'_>) {
         self.counters.messages_status_update_acknowledgement += 1;
-        match self.pass_on(id, acknowledge, cx) {
+        match self.forward_acknowledgement(id, acknowledge, cx) {
             true => self.counters.valid_status_update_acknowledgements += 1,
             false => self.counters.invalid_status_update_acknowledgements += 1,
         }
     }
 
-    fn pass_on(&mut self, id: &FrameworkId, acknowledge: Acknowledge, cx: &mut Step<'_>) -> bool {
+    fn forward_acknowledgement(
+        &mut self,
+        id: &FrameworkId,
+        acknowledge: Acknowledge,
+        cx: &mut Step<'_>,
+    ) -> bool {
         let Acknowledge { agent_id, task_id, uuid } = acknowledge;
         if !is_uuid(&uuid) {
             return false;
         }
         let own = self.task_mut(id, &task_id).filter(|task| *task.agent_id() == agent_id);
-        let mut is_end = false;
+        let mut is_terminal_ack = false;
         if let Some(task) = own {
             if task.status_update_state().is_none() {
                 // The acknowledgement was meant for another master. The agent will resend the update.
@@ -34,15 +39,15 @@ impl Cluster {
             }
             if task.last_sent(&uuid) {
                 task.delivery = Delivery::Acknowledged;
-                is_end = task.end_was_reported();
+                is_terminal_ack = task.terminal_update_sent();
             }
         }
         // A disconnected agent gets its acknowledgement when it resends the update.
         let Some(to) = self.connected_agent(&agent_id) else { return false };
-        if is_end {
+        if is_terminal_ack {
             self.complete_task(id, &task_id, cx);
         }
-        tell_agent(to, agent_id, id.clone(), task_id, uuid, cx);
+        send_acknowledgement(to, agent_id, id.clone(), task_id, uuid, cx);
         true
     }
 
@@ -81,13 +86,13 @@ impl Cluster {
             }
         }
         if let Some(to) = self.connected_agent(agent) {
-            tell_agent(to, agent.clone(), framework.clone(), id.clone(), uuid.to_vec(), cx);
+            send_acknowledgement(to, agent.clone(), framework.clone(), id.clone(), uuid.to_vec(), cx);
         }
         true
     }
 }
 
-fn tell_agent(
+fn send_acknowledgement(
     to: ConnectionId,
     agent: AgentId,
     framework: FrameworkId,

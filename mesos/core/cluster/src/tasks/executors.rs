@@ -30,7 +30,7 @@ impl Cluster {
             return;
         }
         self.counters.valid_executor_to_framework_messages += 1;
-        cx.tell(to, SchedulerEvent::Message(Box::new(message)));
+        cx.notify(to, SchedulerEvent::Message(Box::new(message)));
     }
 
     /// Frees the resources of an executor that exited. The agent reports the fate of its tasks separately.
@@ -46,6 +46,6 @@ impl Cluster {
             return; // Already removed, or a command executor.
         }
         let to = self.connected_framework(&message.framework_id);
-        cx.tell(to, SchedulerEvent::ExecutorExited(Box::new(message)));
+        cx.notify(to, SchedulerEvent::ExecutorExited(Box::new(message)));
     }
 }

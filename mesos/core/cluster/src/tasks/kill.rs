@@ -10,7 +10,7 @@ use crate::cluster::Cluster;
 use crate::effect::ToAgent;
 use crate::step::Step;
 use crate::support::id_map::IdSet;
-use crate::tasks::status::Made;
+use crate::tasks::status::MasterUpdate;
 
 impl Cluster {
     pub(crate) fn kill(&mut self, id: &FrameworkId, kill: &Kill, cx: &mut Step<'_>) {
@@ -20,8 +20,9 @@ impl Cluster {
         }
         let Some(task) = self.task(id, &kill.task_id) else {
             // Reconcile the unknown task instead.
-            let asked = reconcile::Task { task_id: kill.task_id.clone(), agent_id: kill.agent_id.clone() };
-            self.reconcile(id, vec![asked], cx);
+            let requested =
+                reconcile::Task { task_id: kill.task_id.clone(), agent_id: kill.agent_id.clone() };
+            self.reconcile(id, vec![requested], cx);
             return;
         };
         let agent = task.agent_id().clone();
@@ -55,7 +56,7 @@ impl Cluster {
         if let Some(agent) = self.agent_mut(&pending.agent_id) {
             take_entry(&mut agent.pending_tasks, id, task);
         }
-        let update = Made {
+        let update = MasterUpdate {
             framework: id,
             agent: Some(&pending.agent_id),
             task,
@@ -65,8 +66,12 @@ impl Cluster {
             message: "Killed before delivery to the agent",
         }
         .update(cx);
-        self.counters.ended_in(TaskState::TaskKilled);
-        self.counters.ended(TaskState::TaskKilled, Source::Master, Reason::TaskKilledDuringLaunch);
+        self.counters.count_terminal_state(TaskState::TaskKilled);
+        self.counters.count_terminal_reason(
+            TaskState::TaskKilled,
+            Source::Master,
+            Reason::TaskKilledDuringLaunch,
+        );
         self.forward(id, update, None, cx);
         true
     }

@@ -61,13 +61,13 @@ impl Cluster {
     /// Launches one task of a LAUNCH operation, independently of the other tasks.
     pub(crate) fn launch(
         &mut self,
-        rest: &mut Remaining,
+        remaining: &mut Remaining,
         planned: PlannedTask,
         allowed: bool,
         cx: &mut Step<'_>,
     ) {
-        let id = rest.framework.clone();
-        let pending = self.unlist_pending(&id, &rest.agent, &planned);
+        let id = remaining.framework.clone();
+        let pending = self.remove_pending(&id, &remaining.agent, &planned);
         let task = planned.info;
         if planned.listed && !pending {
             return; // Killed during authorization. The scheduler has been notified.
@@ -79,33 +79,33 @@ impl Cluster {
             self.fail_task(&id, &task, Reason::TaskUnauthorized, &error, cx);
             return;
         }
-        let Some(agent) = self.agent(&rest.agent) else { return };
+        let Some(agent) = self.agent(&remaining.agent) else { return };
         // More tasks may use a shared resource than there are offered copies.
-        let available = rest.resources.non_shared() + &rest.shared;
-        let verdict = if planned.listed {
+        let available = remaining.resources.non_shared() + &remaining.shared;
+        let validated = if planned.listed {
             validation::task::launch(&task, framework, agent, &available)
         } else {
             Err(format!("Task has duplicate ID: {}", task.task_id))
         };
-        let needs = match verdict {
-            Ok(needs) => needs,
+        let requirements = match validated {
+            Ok(requirements) => requirements,
             Err(error) => {
                 self.fail_task(&id, &task, Reason::TaskInvalid, &error, cx);
                 return;
             }
         };
-        let consumed = needs.total();
-        let additional = consumed.shared() - &rest.resources.shared();
+        let consumed = requirements.total();
+        let additional = consumed.shared() - &remaining.resources.shared();
         if !additional.is_empty() {
-            rest.conversions.push(Conversion::new(Resources::new(), additional));
+            remaining.conversions.push(Conversion::new(Resources::new(), additional));
         }
-        rest.resources -= &consumed;
-        let message = self.run_task_message(&rest.framework, &rest.agent, &task);
-        if let (true, Some(executor)) = (needs.launches_executor, &task.executor) {
-            self.add_executor(&id, &rest.agent, Arc::new(executor.clone()), &needs.executor);
+        remaining.resources -= &consumed;
+        let message = self.run_task_message(&remaining.framework, &remaining.agent, &task);
+        if let (true, Some(executor)) = (requirements.launches_executor, &task.executor) {
+            self.add_executor(&id, &remaining.agent, Arc::new(executor.clone()), &requirements.executor);
         }
-        self.add_task(Task::new(task_proto(&task, &id), needs.task), cx);
-        if let (Some(to), Some(message)) = (self.connected_agent(&rest.agent), message) {
+        self.add_task(Task::new(task_proto(&task, &id), requirements.task), cx);
+        if let (Some(to), Some(message)) = (self.connected_agent(&remaining.agent), message) {
             cx.send(to, ToAgent::RunTask(Box::new(message)));
         }
     }
@@ -135,23 +135,23 @@ impl Cluster {
     /// Launches a task group atomically.
     pub(crate) fn launch_group(
         &mut self,
-        rest: &mut Remaining,
+        remaining: &mut Remaining,
         executor: ExecutorInfo,
         tasks: Vec<PlannedTask>,
         allowed: &[bool],
         cx: &mut Step<'_>,
     ) {
-        let id = rest.framework.clone();
+        let id = remaining.framework.clone();
         let mut killed = BTreeSet::new();
         for task in &tasks {
-            let pending = self.unlist_pending(&id, &rest.agent, task);
+            let pending = self.remove_pending(&id, &remaining.agent, task);
             if task.listed && !pending {
                 killed.insert(task.info.task_id.clone());
             }
         }
         let alive = || tasks.iter().filter(|task| !killed.contains(&task.info.task_id));
-        let needs = match self.check_group(rest, &executor, &tasks, allowed) {
-            Ok(needs) => needs,
+        let requirements = match self.check_group(remaining, &executor, &tasks, allowed) {
+            Ok(requirements) => requirements,
             Err((reason, error)) => {
                 for task in alive() {
                     self.fail_task(&id, &task.info, reason, &error, cx);
@@ -163,33 +163,33 @@ impl Cluster {
             let message = "A task within the task group was killed before delivery to the agent";
             for task in alive() {
                 let reason = Reason::TaskKilledDuringLaunch;
-                self.end_unlaunched(&id, &task.info, TaskState::TaskKilled, reason, message, cx);
+                self.report_unlaunched_task(&id, &task.info, TaskState::TaskKilled, reason, message, cx);
             }
             return;
         }
-        rest.resources -= &needs.total();
-        let message = self.run_group_message(rest, &executor, &tasks);
-        if needs.launches_executor {
-            self.add_executor(&id, &rest.agent, Arc::new(executor), &needs.executor);
+        remaining.resources -= &requirements.total();
+        let message = self.run_group_message(remaining, &executor, &tasks);
+        if requirements.launches_executor {
+            self.add_executor(&id, &remaining.agent, Arc::new(executor), &requirements.executor);
         }
-        for (task, resources) in tasks.iter().zip(needs.tasks) {
+        for (task, resources) in tasks.iter().zip(requirements.tasks) {
             self.add_task(Task::new(task_proto(&task.info, &id), resources), cx);
         }
-        if let (Some(to), Some(message)) = (self.connected_agent(&rest.agent), message) {
+        if let (Some(to), Some(message)) = (self.connected_agent(&remaining.agent), message) {
             cx.send(to, ToAgent::RunTaskGroup(Box::new(message)));
         }
     }
 
     fn check_group(
         &self,
-        rest: &Remaining,
+        remaining: &Remaining,
         executor: &ExecutorInfo,
         tasks: &[PlannedTask],
         allowed: &[bool],
-    ) -> Result<validation::group::Needs, (Reason, String)> {
+    ) -> Result<validation::group::Requirements, (Reason, String)> {
         let gone = || (Reason::TaskGroupInvalid, "The framework or the agent has been removed".to_owned());
-        let framework = self.framework(&rest.framework).ok_or_else(gone)?;
-        let agent = self.agent(&rest.agent).ok_or_else(gone)?;
+        let framework = self.framework(&remaining.framework).ok_or_else(gone)?;
+        let agent = self.agent(&remaining.agent).ok_or_else(gone)?;
         if let Some((task, _)) = tasks.iter().zip(allowed).find(|(_, allowed)| !**allowed) {
             let own = task.info.command.as_ref().and_then(|command| command.user.as_deref());
             return Err((
@@ -210,17 +210,17 @@ impl Cluster {
             return Err(invalid(format!("Task '{id}' is invalid: Task has duplicate ID: {id}")));
         }
         let infos = tasks.iter().map(|task| &*task.info);
-        validation::group::launch(infos, executor, framework, agent, &rest.resources).map_err(invalid)
+        validation::group::launch(infos, executor, framework, agent, &remaining.resources).map_err(invalid)
     }
 
     fn run_group_message(
         &self,
-        rest: &Remaining,
+        remaining: &Remaining,
         executor: &ExecutorInfo,
         tasks: &[PlannedTask],
     ) -> Option<RunTaskGroupMessage> {
-        let framework = self.framework(&rest.framework)?;
-        let agent = self.agent(&rest.agent)?;
+        let framework = self.framework(&remaining.framework)?;
+        let agent = self.agent(&remaining.agent)?;
         let mut executor = executor.clone();
         let mut task_group = TaskGroupInfo { tasks: tasks.iter().map(|task| (*task.info).clone()).collect() };
         if !agent.capabilities.reservation_refinement {

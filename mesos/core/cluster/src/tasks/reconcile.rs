@@ -14,17 +14,17 @@ use crate::cluster::Cluster;
 use crate::connection::ConnectionId;
 use crate::frameworks::event::SchedulerEvent;
 use crate::frameworks::framework::Framework;
-use crate::input::{LeftToReconcile, Reconciliation, Timer};
+use crate::input::{Reconciliation, RemainingTasks, Timer};
 use crate::snapshot::Snapshot;
 use crate::step::Step;
-use crate::tasks::status::{Made, unreachable_since, with_details};
+use crate::tasks::status::{MasterUpdate, unreachable_since, with_details};
 use crate::tasks::task::Task;
 
 const LATEST: &str = "Reconciliation: Latest task state";
 
 /// The master's knowledge of a task that is being reconciled. The first matching variant applies.
 #[derive(Debug)]
-enum Known<'a> {
+enum TaskLookup<'a> {
     /// The task is awaiting authorization.
     Pending(&'a TaskInfo),
     /// The task is on an agent.
@@ -41,100 +41,108 @@ enum Known<'a> {
     Unknown(Option<&'a AgentId>),
 }
 
-fn known<'a>(
+fn lookup<'a>(
     state: &'a Snapshot,
     framework: &'a Framework,
     task: &TaskId,
     agent: Option<&'a AgentId>,
-) -> Known<'a> {
+) -> TaskLookup<'a> {
     if let Some(pending) = framework.pending_tasks.get(task) {
-        return Known::Pending(pending);
+        return TaskLookup::Pending(pending);
     }
     if let Some(task) = framework.tasks.get(task) {
-        return Known::Present(task);
+        return TaskLookup::Present(task);
     }
     let Some(id) = agent else {
-        return if state.recovered_agents.is_empty() { Known::Unknown(None) } else { Known::Undecided };
+        return if state.recovered_agents.is_empty() {
+            TaskLookup::Unknown(None)
+        } else {
+            TaskLookup::Undecided
+        };
     };
     if state.agents.contains_key(id) {
-        Known::Gone(id)
+        TaskLookup::Gone(id)
     } else if state.recovered_agents.contains_key(id) {
-        Known::Undecided
+        TaskLookup::Undecided
     } else if let Some(since) = state.unreachable_agents.get(id) {
-        Known::Unreachable(id, *since)
+        TaskLookup::Unreachable(id, *since)
     } else if state.gone_agents.contains_key(id) {
-        Known::GoneByOperator(id)
+        TaskLookup::GoneByOperator(id)
     } else {
-        Known::Unknown(Some(id))
+        TaskLookup::Unknown(Some(id))
     }
 }
 
 /// The number of tasks reconciled per batch.
-const TASKS_AT_ONCE: usize = 1000;
+const BATCH_SIZE: usize = 1000;
 
 /// The delay between batches, which lets other inputs be processed and the scheduler catch up.
-const PAUSE: Duration = Duration::from_millis(10);
+const BATCH_INTERVAL: Duration = Duration::from_millis(10);
 
 impl Cluster {
     /// Starts explicit reconciliation of the given tasks, or implicit reconciliation of all tasks if none are
     /// given.
-    pub(crate) fn reconcile(&mut self, id: &FrameworkId, asked: Vec<reconcile::Task>, cx: &mut Step<'_>) {
+    pub(crate) fn reconcile(&mut self, id: &FrameworkId, requested: Vec<reconcile::Task>, cx: &mut Step<'_>) {
         self.counters.messages_reconcile_tasks += 1;
         let Some(framework) = self.state.frameworks.get(id).map(Arc::clone) else { return };
         let Some(connection) = framework.connection() else { return };
-        let left = if asked.is_empty() {
+        let remaining = if requested.is_empty() {
             for pending in framework.pending_tasks.values() {
-                tell(connection, pending_update(&framework, pending, cx), cx);
+                send_update(connection, pending_update(&framework, pending, cx), cx);
             }
-            LeftToReconcile::After(None)
+            RemainingTasks::After(None)
         } else {
-            LeftToReconcile::Named(asked.into())
+            RemainingTasks::Named(requested.into())
         };
-        self.reconcile_on(Reconciliation { framework: id.clone(), connection, left }, cx);
+        self.reconcile_batch(Reconciliation { framework: id.clone(), connection, remaining }, cx);
     }
 
     /// Reconciles the next batch of tasks and schedules the remainder.
-    pub(crate) fn reconcile_on(&mut self, reconciliation: Reconciliation, cx: &mut Step<'_>) {
-        let Reconciliation { framework: id, connection, left } = reconciliation;
+    pub(crate) fn reconcile_batch(&mut self, reconciliation: Reconciliation, cx: &mut Step<'_>) {
+        let Reconciliation { framework: id, connection, remaining } = reconciliation;
         let Some(framework) = self.state.frameworks.get(&id).map(Arc::clone) else { return };
         if framework.connection() != Some(connection) {
             return;
         }
-        let left = match left {
-            LeftToReconcile::Named(mut asked) => {
-                for task in asked.drain(..asked.len().min(TASKS_AT_ONCE)) {
-                    let known = known(&self.state, &framework, &task.task_id, task.agent_id.as_ref());
-                    if let Some(update) = answer(&framework, &task.task_id, known, cx) {
-                        tell(connection, update, cx);
+        let remaining = match remaining {
+            RemainingTasks::Named(mut requested) => {
+                for task in requested.drain(..requested.len().min(BATCH_SIZE)) {
+                    let lookup = lookup(&self.state, &framework, &task.task_id, task.agent_id.as_ref());
+                    if let Some(update) = reconciliation_update(&framework, &task.task_id, lookup, cx) {
+                        send_update(connection, update, cx);
                     }
                 }
-                (!asked.is_empty()).then_some(LeftToReconcile::Named(asked))
+                (!requested.is_empty()).then_some(RemainingTasks::Named(requested))
             }
-            LeftToReconcile::After(last) => {
+            RemainingTasks::After(last) => {
                 let from = last.map_or(Bound::Unbounded, Bound::Excluded);
                 let mut tasks = framework.tasks.iter_from(from);
                 let mut last = None;
-                for (task_id, task) in tasks.by_ref().take(TASKS_AT_ONCE) {
+                for (task_id, task) in tasks.by_ref().take(BATCH_SIZE) {
                     let state = task.reported_state();
-                    tell(connection, with_details(task, state, Reason::Reconciliation, LATEST, cx), cx);
+                    send_update(
+                        connection,
+                        with_details(task, state, Reason::Reconciliation, LATEST, cx),
+                        cx,
+                    );
                     last = Some(task_id.clone());
                 }
-                tasks.next().map(|_| LeftToReconcile::After(last))
+                tasks.next().map(|_| RemainingTasks::After(last))
             }
         };
-        if let Some(left) = left {
-            let rest = Reconciliation { framework: id, connection, left };
-            cx.after(PAUSE, Timer::Reconcile(rest));
+        if let Some(remaining) = remaining {
+            let rest = Reconciliation { framework: id, connection, remaining };
+            cx.after(BATCH_INTERVAL, Timer::Reconcile(rest));
         }
     }
 }
 
-fn tell(to: ConnectionId, update: StatusUpdate, cx: &mut Step<'_>) {
-    cx.tell(Some(to), SchedulerEvent::Update { update: Box::new(update), agent_pid: None });
+fn send_update(to: ConnectionId, update: StatusUpdate, cx: &mut Step<'_>) {
+    cx.notify(Some(to), SchedulerEvent::Update { update: Box::new(update), agent_pid: None });
 }
 
 fn pending_update(framework: &Framework, task: &TaskInfo, cx: &Step<'_>) -> StatusUpdate {
-    Made {
+    MasterUpdate {
         framework: &framework.id,
         agent: Some(&task.agent_id),
         task: &task.task_id,
@@ -146,23 +154,30 @@ fn pending_update(framework: &Framework, task: &TaskInfo, cx: &Step<'_>) -> Stat
     .update(cx)
 }
 
-fn answer(framework: &Framework, task: &TaskId, known: Known<'_>, cx: &Step<'_>) -> Option<StatusUpdate> {
-    let (agent, state, message, since) = match known {
-        Known::Pending(pending) => return Some(pending_update(framework, pending, cx)),
-        Known::Present(task) => {
+fn reconciliation_update(
+    framework: &Framework,
+    task: &TaskId,
+    lookup: TaskLookup<'_>,
+    cx: &Step<'_>,
+) -> Option<StatusUpdate> {
+    let (agent, state, message, since) = match lookup {
+        TaskLookup::Pending(pending) => return Some(pending_update(framework, pending, cx)),
+        TaskLookup::Present(task) => {
             return Some(with_details(task, task.reported_state(), Reason::Reconciliation, LATEST, cx));
         }
-        Known::Undecided => return None,
-        Known::Gone(agent) => (Some(agent), TaskState::TaskGone, "Task is unknown to the agent", None),
-        Known::Unreachable(agent, since) => {
+        TaskLookup::Undecided => return None,
+        TaskLookup::Gone(agent) => (Some(agent), TaskState::TaskGone, "Task is unknown to the agent", None),
+        TaskLookup::Unreachable(agent, since) => {
             (Some(agent), TaskState::TaskUnreachable, "Task is unreachable", Some(since))
         }
-        Known::GoneByOperator(agent) => (Some(agent), TaskState::TaskGoneByOperator, "Task is gone", None),
-        Known::Unknown(agent) => (agent, TaskState::TaskUnknown, "Task is unknown", None),
+        TaskLookup::GoneByOperator(agent) => {
+            (Some(agent), TaskState::TaskGoneByOperator, "Task is gone", None)
+        }
+        TaskLookup::Unknown(agent) => (agent, TaskState::TaskUnknown, "Task is unknown", None),
     };
     // Frameworks that are not partition-aware receive TASK_LOST for all of these states.
     let state = if framework.capabilities.partition_aware { state } else { TaskState::TaskLost };
-    let mut update = Made {
+    let mut update = MasterUpdate {
         framework: &framework.id,
         agent,
         task,

@@ -9,7 +9,7 @@ use crate::step::{Step, time_info};
 use crate::tasks::task::Task;
 
 /// A status update whose source is the master. It has no UUID, so it needs no acknowledgement.
-pub(crate) struct Made<'a> {
+pub(crate) struct MasterUpdate<'a> {
     pub(crate) framework: &'a FrameworkId,
     pub(crate) agent: Option<&'a AgentId>,
     pub(crate) task: &'a TaskId,
@@ -19,7 +19,7 @@ pub(crate) struct Made<'a> {
     pub(crate) message: &'a str,
 }
 
-impl Made<'_> {
+impl MasterUpdate<'_> {
     pub(crate) fn update(&self, cx: &Step<'_>) -> StatusUpdate {
         let timestamp = cx.seconds();
         StatusUpdate {
@@ -44,14 +44,14 @@ impl Made<'_> {
 }
 
 /// Builds an update for a known task.
-pub(crate) fn about(
+pub(crate) fn for_task(
     task: &Task,
     state: TaskState,
     reason: Reason,
     message: &str,
     cx: &Step<'_>,
 ) -> StatusUpdate {
-    Made {
+    MasterUpdate {
         framework: task.framework_id(),
         agent: Some(task.agent_id()),
         task: task.id(),
@@ -63,7 +63,7 @@ pub(crate) fn about(
     .update(cx)
 }
 
-/// Like [`about`], but also includes the task's health, check status and container status.
+/// Like [`for_task`], but also includes the task's health, check status and container status.
 pub(crate) fn with_details(
     task: &Task,
     state: TaskState,
@@ -71,7 +71,7 @@ pub(crate) fn with_details(
     message: &str,
     cx: &Step<'_>,
 ) -> StatusUpdate {
-    let mut update = about(task, state, reason, message, cx);
+    let mut update = for_task(task, state, reason, message, cx);
     let info = task.info();
     let last = info.statuses.last();
     update.status.healthy = last.and_then(|status| status.healthy);

@@ -1,6 +1,6 @@
 //! The master's record of a task.
 
-mod packed;
+mod lazy;
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -9,8 +9,8 @@ use mesos_api::v1::{self, AgentId, ExecutorId, FrameworkId, TaskId, TaskState, T
 use mesos_resources::Resources;
 use stout::Time;
 
-use packed::Packed;
-pub(crate) use packed::{Reader, allocate, text};
+use lazy::Lazy;
+pub(crate) use lazy::{Reader, allocate, id_value};
 
 /// The maximum number of statuses kept per task. Apache Mesos keeps the newest of each run of equal states
 /// without a limit, so the history of a flapping task grows indefinitely.
@@ -20,7 +20,7 @@ pub const STATUS_HISTORY_MAX: usize = 64;
 /// to the history.
 #[derive(Clone, Debug)]
 pub struct Task {
-    form: Form,
+    repr: Repr,
     /// The task's resources.
     pub resources: Resources,
     /// The delivery state of the last update sent to the scheduler.
@@ -29,11 +29,11 @@ pub struct Task {
 
 /// The in-memory representation of a task.
 #[derive(Clone, Debug)]
-enum Form {
+enum Repr {
     /// A fully decoded protobuf message.
-    Open(Box<v1::Task>),
+    Decoded(Box<v1::Task>),
     /// The lazily decoded form reported by the agent, kept until the task is modified.
-    Packed(Packed),
+    Lazy(Lazy),
 }
 
 /// The delivery state of the last update sent to a scheduler.
@@ -78,11 +78,11 @@ pub fn is_removable(state: TaskState) -> bool {
 impl Task {
     /// Creates a task for which no update has been sent. `info.resources` must equal `resources`.
     pub(crate) fn new(info: v1::Task, resources: Resources) -> Self {
-        Self { form: Form::Open(Box::new(info)), resources, delivery: Delivery::None }
+        Self { repr: Repr::Decoded(Box::new(info)), resources, delivery: Delivery::None }
     }
 
-    fn packed(packed: Packed, resources: Resources) -> Self {
-        Self { form: Form::Packed(packed), resources, delivery: Delivery::None }
+    fn lazy(lazy: Lazy, resources: Resources) -> Self {
+        Self { repr: Repr::Lazy(lazy), resources, delivery: Delivery::None }
     }
 
     /// Returns the protobuf form, including statuses. A lazily decoded task is decoded on each call.
@@ -91,72 +91,72 @@ impl Task {
     /// to the last update sent to the scheduler.
     #[must_use]
     pub fn info(&self) -> Cow<'_, v1::Task> {
-        match &self.form {
-            Form::Open(info) => Cow::Borrowed(info),
-            Form::Packed(packed) => Cow::Owned(packed.unpack(&self.resources)),
+        match &self.repr {
+            Repr::Decoded(info) => Cow::Borrowed(info),
+            Repr::Lazy(lazy) => Cow::Owned(lazy.decode(&self.resources)),
         }
     }
 
     /// Returns the protobuf form for modification, decoding the task if necessary.
     pub(crate) fn info_mut(&mut self) -> &mut v1::Task {
-        if let Form::Packed(packed) = &self.form {
-            self.form = Form::Open(Box::new(packed.unpack(&self.resources)));
+        if let Repr::Lazy(lazy) = &self.repr {
+            self.repr = Repr::Decoded(Box::new(lazy.decode(&self.resources)));
         }
-        match &mut self.form {
-            Form::Open(info) => info,
-            Form::Packed(_) => unreachable!("the task was decoded above"),
+        match &mut self.repr {
+            Repr::Decoded(info) => info,
+            Repr::Lazy(_) => unreachable!("the task was decoded above"),
         }
     }
 
     /// Returns the task ID, which is unique within the framework.
     #[must_use]
     pub fn id(&self) -> &TaskId {
-        match &self.form {
-            Form::Open(info) => &info.task_id,
-            Form::Packed(packed) => &packed.id,
+        match &self.repr {
+            Repr::Decoded(info) => &info.task_id,
+            Repr::Lazy(lazy) => &lazy.id,
         }
     }
 
     /// Returns a shared handle to the task ID.
     pub(crate) fn shared_id(&self) -> Arc<TaskId> {
-        match &self.form {
-            Form::Open(info) => Arc::new(info.task_id.clone()),
-            Form::Packed(packed) => Arc::clone(&packed.id),
+        match &self.repr {
+            Repr::Decoded(info) => Arc::new(info.task_id.clone()),
+            Repr::Lazy(lazy) => Arc::clone(&lazy.id),
         }
     }
 
     /// Returns shared handles to the framework ID and the agent ID.
-    pub(crate) fn shared_place(&self) -> (Arc<FrameworkId>, Arc<AgentId>) {
-        match &self.form {
-            Form::Open(info) => (Arc::new(info.framework_id.clone()), Arc::new(info.agent_id.clone())),
-            Form::Packed(packed) => (Arc::clone(&packed.framework), Arc::clone(&packed.agent)),
+    pub(crate) fn shared_owner_ids(&self) -> (Arc<FrameworkId>, Arc<AgentId>) {
+        match &self.repr {
+            Repr::Decoded(info) => (Arc::new(info.framework_id.clone()), Arc::new(info.agent_id.clone())),
+            Repr::Lazy(lazy) => (Arc::clone(&lazy.framework), Arc::clone(&lazy.agent)),
         }
     }
 
     /// Returns the ID of the task's framework.
     #[must_use]
     pub fn framework_id(&self) -> &FrameworkId {
-        match &self.form {
-            Form::Open(info) => &info.framework_id,
-            Form::Packed(packed) => &packed.framework,
+        match &self.repr {
+            Repr::Decoded(info) => &info.framework_id,
+            Repr::Lazy(lazy) => &lazy.framework,
         }
     }
 
     /// Returns the ID of the task's agent.
     #[must_use]
     pub fn agent_id(&self) -> &AgentId {
-        match &self.form {
-            Form::Open(info) => &info.agent_id,
-            Form::Packed(packed) => &packed.agent,
+        match &self.repr {
+            Repr::Decoded(info) => &info.agent_id,
+            Repr::Lazy(lazy) => &lazy.agent,
         }
     }
 
     /// Returns the ID of the task's executor, or `None` for a command task.
     #[must_use]
     pub fn executor_id(&self) -> Option<&ExecutorId> {
-        match &self.form {
-            Form::Open(info) => info.executor_id.as_ref(),
-            Form::Packed(packed) => packed.executor.as_deref(),
+        match &self.repr {
+            Repr::Decoded(info) => info.executor_id.as_ref(),
+            Repr::Lazy(lazy) => lazy.executor.as_deref(),
         }
     }
 
@@ -168,17 +168,17 @@ impl Task {
     /// Returns the latest state known to the agent.
     #[must_use]
     pub fn state(&self) -> TaskState {
-        match &self.form {
-            Form::Open(info) => info.state(),
-            Form::Packed(packed) => packed.state,
+        match &self.repr {
+            Repr::Decoded(info) => info.state(),
+            Repr::Lazy(lazy) => lazy.state,
         }
     }
 
     /// Returns the state of the last update sent to the scheduler, if any.
     pub(crate) fn status_update_state(&self) -> Option<TaskState> {
-        match &self.form {
-            Form::Open(info) => info.status_update_state.is_some().then(|| info.status_update_state()),
-            Form::Packed(packed) => packed.status_update_state,
+        match &self.repr {
+            Repr::Decoded(info) => info.status_update_state.is_some().then(|| info.status_update_state()),
+            Repr::Lazy(lazy) => lazy.status_update_state,
         }
     }
 
@@ -191,7 +191,7 @@ impl Task {
     /// Returns whether a terminal update was sent to the scheduler, acknowledged or not. If so, no second one
     /// is sent when the agent is removed.
     #[must_use]
-    pub fn end_was_reported(&self) -> bool {
+    pub fn terminal_update_sent(&self) -> bool {
         self.status_update_state().is_some_and(is_terminal)
     }
 

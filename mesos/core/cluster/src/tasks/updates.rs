@@ -27,7 +27,7 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         self.counters.messages_status_update += 1;
-        match self.take_in(from, message, cx) {
+        match self.handle_status_update(from, message, cx) {
             Ok(()) => self.counters.valid_status_updates += 1,
             Err(error) => {
                 self.counters.invalid_status_updates += 1;
@@ -36,7 +36,7 @@ impl Cluster {
         }
     }
 
-    fn take_in(
+    fn handle_status_update(
         &mut self,
         from: ConnectionId,
         message: StatusUpdateMessage,
@@ -67,7 +67,7 @@ impl Cluster {
         if self.acknowledge_again(&agent, &update, &uuid, cx) {
             return Ok(());
         }
-        let again = self.sent_just_now(&update, &uuid, cx);
+        let again = self.was_recently_sent(&update, &uuid, cx);
         update.status.uuid = Some(uuid);
         let framework = update.framework_id.clone();
         let task = update.status.task_id.clone();
@@ -75,11 +75,11 @@ impl Cluster {
         let agent_pid = pid.or_else(|| self.agent(&agent).map(|agent| agent.peer.pid.clone()));
         let reached = self.connected_framework(&framework);
         if own && reached.is_some() && !again {
-            self.note_reported(&framework, &task, &update, cx.now);
+            self.record_sent_update(&framework, &task, &update, cx.now);
         }
         if !(own && again) {
             let event = SchedulerEvent::Update { update: Box::new(update.clone()), agent_pid };
-            cx.tell(reached, event);
+            cx.notify(reached, event);
         }
         if own {
             self.update_task(&framework, &task, &update, cx);
@@ -97,7 +97,7 @@ impl Cluster {
 
     /// Returns whether this update was sent on the scheduler's current connection too recently to be a retry.
     /// An agent resends its in-flight updates whenever it receives a framework update.
-    fn sent_just_now(&self, update: &StatusUpdate, uuid: &[u8], cx: &Step<'_>) -> bool {
+    fn was_recently_sent(&self, update: &StatusUpdate, uuid: &[u8], cx: &Step<'_>) -> bool {
         let Some(framework) = self.framework(&update.framework_id) else { return false };
         let Some(task) = framework.task(&update.status.task_id) else { return false };
         let Delivery::Sent(at) = task.delivery else { return false };
@@ -105,7 +105,13 @@ impl Cluster {
     }
 
     /// Records the update that is about to be sent to the scheduler.
-    fn note_reported(&mut self, framework: &FrameworkId, task: &TaskId, update: &StatusUpdate, now: Time) {
+    fn record_sent_update(
+        &mut self,
+        framework: &FrameworkId,
+        task: &TaskId,
+        update: &StatusUpdate,
+        now: Time,
+    ) {
         if let Some(task) = self.task_mut(framework, task)
             && update.uuid.is_some()
         {
@@ -125,7 +131,7 @@ impl Cluster {
         cx: &mut Step<'_>,
     ) {
         let event = SchedulerEvent::Update { update: Box::new(update), agent_pid };
-        cx.tell(self.connected_framework(framework), event);
+        cx.notify(self.connected_framework(framework), event);
     }
 
     /// Applies an update to a task. The latest state determines whether its resources are freed, and the
@@ -157,9 +163,9 @@ impl Cluster {
         if !is_removable(before) && is_removable(after) {
             // A short task can finish while an earlier update is unacknowledged, in which case only
             // `latest_state` is terminal.
-            self.counters.ended_in(after);
+            self.counters.count_terminal_state(after);
             if status.reason.is_some() && status.state() == after {
-                self.counters.ended(status.state(), status.source(), status.reason());
+                self.counters.count_terminal_reason(status.state(), status.source(), status.reason());
             }
         }
     }

@@ -8,25 +8,25 @@ use mesos_api::v1::{AgentInfo, FrameworkId, FrameworkInfo, Resource, TaskState};
 use mesos_resources::validate;
 use stout::Version;
 
-use super::{Verdict, executor, id, within};
+use super::{ValidationResult, executor, id, with_context};
 use crate::support::wire::is_uuid;
 use crate::tasks::task::Task;
 
 /// The minimum agent version that may register.
 const VERSION_MIN: Version = Version::new(1, 0, 0);
 
-fn resources(protos: &[Resource]) -> Verdict {
+fn resources(protos: &[Resource]) -> ValidationResult {
     validate::resources(protos).map_err(|error| error.to_string())
 }
 
-fn info(info: &AgentInfo) -> Verdict {
+fn info(info: &AgentInfo) -> ValidationResult {
     if let Some(name) = &info.id {
         id::id(&name.value)?;
     }
     resources(&info.resources)
 }
 
-fn resource_version(uuid: Option<&mesos_api::v1::Uuid>) -> Verdict {
+fn resource_version(uuid: Option<&mesos_api::v1::Uuid>) -> ValidationResult {
     match uuid {
         Some(uuid) if !is_uuid(&uuid.value) => Err("'resource_version_uuid' is not a valid UUID".to_owned()),
         _ => Ok(()),
@@ -38,7 +38,7 @@ fn resource_version(uuid: Option<&mesos_api::v1::Uuid>) -> Verdict {
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn register(message: &RegisterSlaveMessage) -> Verdict {
+pub fn register(message: &RegisterSlaveMessage) -> ValidationResult {
     info(&message.slave)?;
     if !message.checkpointed_resources.is_empty() && !message.slave.checkpoint() {
         return Err("Checkpointed resources provided when checkpointing is not enabled".to_owned());
@@ -65,7 +65,7 @@ pub(crate) fn frameworks(infos: &[Arc<FrameworkInfo>]) -> Result<Frameworks<'_>,
 }
 
 /// Validates a reregistration and its internal consistency, except for its tasks.
-pub(crate) fn reregister(message: &ReregisterSlaveMessage, frameworks: &Frameworks<'_>) -> Verdict {
+pub(crate) fn reregister(message: &ReregisterSlaveMessage, frameworks: &Frameworks<'_>) -> ValidationResult {
     info(&message.slave)?;
     if message.slave.id.is_none() {
         return Err("Agent ID is missing".to_owned());
@@ -92,13 +92,13 @@ pub(crate) fn tasks(
     message: &ReregisterSlaveMessage,
     frameworks: &Frameworks<'_>,
     tasks: &[Arc<Task>],
-) -> Verdict {
+) -> ValidationResult {
     let executors: BTreeSet<_> =
         message.executor_infos.iter().map(|info| (info.framework_id.as_ref(), &info.executor_id)).collect();
     let mut ids = BTreeSet::new();
     for task in tasks {
         let framework = Some(task.framework_id());
-        within(id::id(&task.id().value), "Task has an invalid TaskID")?;
+        with_context(id::id(&task.id().value), "Task has an invalid TaskID")?;
         if Some(task.agent_id()) != message.slave.id.as_ref() {
             return Err(format!("Task has an invalid SlaveID '{}'", task.agent_id()));
         }
@@ -124,7 +124,7 @@ pub(crate) fn tasks(
 /// # Errors
 ///
 /// Fails if the version is malformed or too old.
-pub fn version(version: &str) -> Verdict {
+pub fn version(version: &str) -> ValidationResult {
     let parsed: Version =
         version.parse().map_err(|error| format!("failed to parse version '{version}': {error}"))?;
     if parsed < VERSION_MIN {

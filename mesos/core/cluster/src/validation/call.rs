@@ -3,7 +3,7 @@
 use mesos_api::v1::scheduler::Call;
 use mesos_api::v1::scheduler::call::Type;
 
-use super::Verdict;
+use super::ValidationResult;
 use crate::support::wire::is_uuid;
 
 /// Checks that a call has the fields that its type requires. `principal` is the authenticated sender.
@@ -11,7 +11,7 @@ use crate::support::wire::is_uuid;
 /// # Errors
 ///
 /// Returns a description of the missing or inconsistent field.
-pub fn call(call: &Call, principal: Option<&str>) -> Verdict {
+pub fn call(call: &Call, principal: Option<&str>) -> ValidationResult {
     if call.r#type.is_none() {
         return Err("Expecting 'type' to be present".to_owned());
     }
@@ -50,7 +50,7 @@ pub fn call(call: &Call, principal: Option<&str>) -> Verdict {
     if is_uuid(uuid) { Ok(()) } else { Err("Not a valid UUID: expecting 16 bytes".to_owned()) }
 }
 
-fn subscribe(call: &Call, principal: Option<&str>) -> Verdict {
+fn subscribe(call: &Call, principal: Option<&str>) -> ValidationResult {
     let Some(subscribe) = &call.subscribe else {
         return Err("Expecting 'subscribe' to be present".to_owned());
     };

@@ -2,14 +2,14 @@
 
 use mesos_api::v1::{CheckInfo, CommandInfo, HealthCheck, check_info, health_check};
 
-use super::{Verdict, command};
+use super::{ValidationResult, command};
 
 /// Validates a `CheckInfo`.
 ///
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn check(check: &CheckInfo) -> Verdict {
+pub fn check(check: &CheckInfo) -> ValidationResult {
     use check_info::Type;
     if check.r#type.is_none() {
         return Err("CheckInfo must specify 'type'".to_owned());
@@ -45,7 +45,7 @@ pub fn check(check: &CheckInfo) -> Verdict {
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn health_check(check: &HealthCheck) -> Verdict {
+pub fn health_check(check: &HealthCheck) -> ValidationResult {
     use health_check::Type;
     if check.r#type.is_none() {
         return Err("HealthCheck must specify 'type'".to_owned());
@@ -92,7 +92,7 @@ pub fn infer_health_check_type(check: &mut HealthCheck) {
     }
 }
 
-fn probe(info: &CommandInfo, what: &str, whose: &str) -> Verdict {
+fn probe(info: &CommandInfo, what: &str, whose: &str) -> ValidationResult {
     if info.value.is_none() {
         let kind = if info.shell() { "'shell command'" } else { "'executable path'" };
         return Err(format!("{what} must contain {kind}"));
@@ -100,7 +100,7 @@ fn probe(info: &CommandInfo, what: &str, whose: &str) -> Verdict {
     command::command(info).map_err(|error| format!("{whose} `CommandInfo` is invalid: {error}"))
 }
 
-fn path(path: Option<&str>, what: &str) -> Verdict {
+fn path(path: Option<&str>, what: &str) -> ValidationResult {
     match path {
         Some(path) if !path.starts_with('/') => {
             Err(format!("The path '{path}' of {what} must start with '/'"))
@@ -109,7 +109,7 @@ fn path(path: Option<&str>, what: &str) -> Verdict {
     }
 }
 
-fn times<const N: usize>(times: [(&str, Option<f64>); N]) -> Verdict {
+fn times<const N: usize>(times: [(&str, Option<f64>); N]) -> ValidationResult {
     for (name, seconds) in times {
         // Also reject NaN, which Mesos 1.5 accepts.
         if seconds.is_some_and(|seconds| seconds.is_nan() || seconds < 0.0) {
@@ -123,8 +123,8 @@ fn times<const N: usize>(times: [(&str, Option<f64>); N]) -> Verdict {
 mod tests {
     use super::*;
 
-    fn expect(verdict: Verdict, error: Option<&str>) {
-        match (verdict, error) {
+    fn expect(validated: ValidationResult, error: Option<&str>) {
+        match (validated, error) {
             (Ok(()), None) => {}
             (Err(found), Some(expected)) if found.contains(expected) => {}
             (found, expected) => panic!("{found:?} instead of {expected:?}"),

@@ -5,14 +5,14 @@ use mesos_api::v1::environment::variable::Type as VariableType;
 use mesos_api::v1::secret::Type as SecretType;
 use mesos_api::v1::{CommandInfo, Environment, Secret};
 
-use super::Verdict;
+use super::ValidationResult;
 
 /// Validates a command's environment.
 ///
 /// # Errors
 ///
 /// Returns an error that names the invalid variable.
-pub fn command(command: &CommandInfo) -> Verdict {
+pub fn command(command: &CommandInfo) -> ValidationResult {
     command.environment.as_ref().map_or(Ok(()), environment)
 }
 
@@ -21,11 +21,11 @@ pub fn command(command: &CommandInfo) -> Verdict {
 /// # Errors
 ///
 /// Returns an error that names the invalid variable.
-pub fn environment(environment: &Environment) -> Verdict {
+pub fn environment(environment: &Environment) -> ValidationResult {
     environment.variables.iter().try_for_each(variable)
 }
 
-fn variable(variable: &Variable) -> Verdict {
+fn variable(variable: &Variable) -> ValidationResult {
     let name = &variable.name;
     // A variable without a type is a plain value.
     let r#type = variable.r#type.map_or(VariableType::Value, |_| variable.r#type());
@@ -66,7 +66,7 @@ fn variable(variable: &Variable) -> Verdict {
 /// # Errors
 ///
 /// Returns an error that names the missing or unexpected field.
-pub fn secret(secret: &Secret) -> Verdict {
+pub fn secret(secret: &Secret) -> ValidationResult {
     match (secret.r#type(), &secret.reference, &secret.value) {
         (SecretType::Reference, None, _) => {
             Err("Secret of type REFERENCE must have the 'reference' field set".to_owned())

@@ -3,14 +3,14 @@
 use mesos_api::v1::volume::source::Type as SourceType;
 use mesos_api::v1::{ContainerInfo, Volume};
 
-use super::Verdict;
+use super::ValidationResult;
 
 /// Validates a container's volumes.
 ///
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn container(container: &ContainerInfo) -> Verdict {
+pub fn container(container: &ContainerInfo) -> ValidationResult {
     container
         .volumes
         .iter()
@@ -22,7 +22,7 @@ pub fn container(container: &ContainerInfo) -> Verdict {
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn volume(volume: &Volume) -> Verdict {
+pub fn volume(volume: &Volume) -> ValidationResult {
     let origins = [volume.host_path.is_some(), volume.image.is_some(), volume.source.is_some()];
     if origins.iter().filter(|set| **set).count() != 1 {
         return Err("Only one of them should be set: 'host_path', 'image' and 'source'".to_owned());

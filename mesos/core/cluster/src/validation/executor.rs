@@ -4,7 +4,7 @@ use mesos_api::v1::executor_info::Type;
 use mesos_api::v1::{ExecutorInfo, container_info};
 use mesos_resources::Resources;
 
-use super::{Verdict, command, container, id, resource, within};
+use super::{ValidationResult, command, container, id, resource, with_context};
 use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
 
@@ -13,22 +13,22 @@ use crate::frameworks::framework::Framework;
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn executor(executor: &ExecutorInfo) -> Verdict {
+pub fn executor(executor: &ExecutorInfo) -> ValidationResult {
     r#type(executor)?;
     id::id(&executor.executor_id.value)?;
     if executor.shutdown_grace_period.as_ref().is_some_and(|period| period.nanoseconds < 0) {
         return Err("ExecutorInfo's 'shutdown_grace_period' must be non-negative".to_owned());
     }
     if let Some(info) = &executor.command {
-        within(command::command(info), "Executor's `CommandInfo` is invalid")?;
+        with_context(command::command(info), "Executor's `CommandInfo` is invalid")?;
     }
     if let Some(info) = &executor.container {
-        within(container::container(info), "Executor's `ContainerInfo` is invalid")?;
+        with_context(container::container(info), "Executor's `ContainerInfo` is invalid")?;
     }
     Ok(())
 }
 
-fn r#type(executor: &ExecutorInfo) -> Verdict {
+fn r#type(executor: &ExecutorInfo) -> ValidationResult {
     match executor.r#type() {
         Type::Unknown => Ok(()),
         Type::Custom if executor.command.is_none() => {
@@ -76,9 +76,9 @@ pub fn for_launch(
     }
     let resources = resource::resources(&executor.resources)
         .map_err(|error| format!("Executor uses invalid resources: {error}"))?;
-    within(resource::unique_persistence_ids(&resources), "Executor uses duplicate persistence ID")?;
-    within(resource::allocated_to_one_role(&resources), "Invalid executor resources")?;
-    within(
+    with_context(resource::unique_persistence_ids(&resources), "Executor uses duplicate persistence ID")?;
+    with_context(resource::allocated_to_one_role(&resources), "Invalid executor resources")?;
+    with_context(
         resource::not_mixed_with_revocable(&resources),
         "Executor mixes revocable and non-revocable resources",
     )?;

@@ -6,7 +6,7 @@ use mesos_api::v1::FrameworkInfo;
 use mesos_resources::roles::{ancestors, of_framework};
 use mesos_resources::validate;
 
-use super::{Verdict, id, within};
+use super::{ValidationResult, id, with_context};
 use crate::capabilities::FrameworkCapabilities;
 use crate::support::text::braces;
 
@@ -22,16 +22,16 @@ const ROLES_MAX: usize = 20_000;
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn info(info: &FrameworkInfo) -> Verdict {
+pub fn info(info: &FrameworkInfo) -> ValidationResult {
     if let Some(name) = info.id.as_ref().filter(|name| !name.value.is_empty()) {
-        within(id::id(&name.value), "'FrameworkInfo.id' is not a valid ID")?;
+        with_context(id::id(&name.value), "'FrameworkInfo.id' is not a valid ID")?;
     }
     roles(info)?;
     tree(info)
 }
 
 /// Limits the size of a framework's role tree. Ancestor roles also take up memory in the allocator.
-fn tree(info: &FrameworkInfo) -> Verdict {
+fn tree(info: &FrameworkInfo) -> ValidationResult {
     let mut all = BTreeSet::new();
     for role in of_framework(info) {
         let levels = role.split('/').count();
@@ -48,7 +48,7 @@ fn tree(info: &FrameworkInfo) -> Verdict {
     Ok(())
 }
 
-fn roles(info: &FrameworkInfo) -> Verdict {
+fn roles(info: &FrameworkInfo) -> ValidationResult {
     if !FrameworkCapabilities::new(&info.capabilities).multi_role {
         if !info.roles.is_empty() {
             return Err(
@@ -78,7 +78,7 @@ fn roles(info: &FrameworkInfo) -> Verdict {
 /// # Errors
 ///
 /// Returns an error that includes the invalid timeout.
-pub fn failover_timeout(info: &FrameworkInfo) -> Verdict {
+pub fn failover_timeout(info: &FrameworkInfo) -> ValidationResult {
     let seconds = info.failover_timeout();
     if seconds.abs() <= DURATION_SECONDS_MAX {
         Ok(())

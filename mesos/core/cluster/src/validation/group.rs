@@ -4,7 +4,7 @@ use mesos_api::v1::executor_info::Type as ExecutorType;
 use mesos_api::v1::{ExecutorInfo, TaskInfo, container_info};
 use mesos_resources::Resources;
 
-use super::{executor, resource, task, within};
+use super::{executor, resource, task, with_context};
 use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
 
@@ -15,7 +15,7 @@ const MEM_MIN: f64 = 32.0;
 
 /// The resources that a valid task group requires.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Needs {
+pub struct Requirements {
     /// The resources of each task.
     pub tasks: Vec<Resources>,
     /// The executor's resources.
@@ -24,7 +24,7 @@ pub struct Needs {
     pub launches_executor: bool,
 }
 
-impl Needs {
+impl Requirements {
     /// Returns the resources that the launch consumes from the offer.
     #[must_use]
     pub fn total(&self) -> Resources {
@@ -44,7 +44,7 @@ pub fn launch<'a>(
     framework: &Framework,
     agent: &Agent,
     available: &Resources,
-) -> Result<Needs, String> {
+) -> Result<Requirements, String> {
     let own = tasks
         .clone()
         .into_iter()
@@ -64,25 +64,25 @@ pub fn launch<'a>(
             task.task_id, info.executor_id
         ));
     }
-    enough(info, &resources)?;
-    let needs = Needs {
+    minimum_resources(info, &resources)?;
+    let requirements = Requirements {
         tasks: own,
         executor: resources,
         launches_executor: agent.executor(&framework.id, &info.executor_id).is_none(),
     };
-    together(&needs)?;
-    let total = needs.total();
+    combined_resources(&requirements)?;
+    let total = requirements.total();
     if !available.contains(&total) {
         return Err(format!(
             "Total resources {total} required by task group and its executor are more than available \
              {available}"
         ));
     }
-    Ok(needs)
+    Ok(requirements)
 }
 
 fn member(info: &TaskInfo, framework: &Framework, agent: &Agent) -> Result<Resources, String> {
-    let resources = task::alone(info, framework, agent)?;
+    let resources = task::without_executor(info, framework, agent)?;
     if info.executor.is_none() {
         return Err("'TaskInfo.executor' must be set".to_owned());
     }
@@ -110,23 +110,23 @@ fn kind(info: &ExecutorInfo) -> Result<(), String> {
     Ok(())
 }
 
-fn enough(info: &ExecutorInfo, resources: &Resources) -> Result<(), String> {
+fn minimum_resources(info: &ExecutorInfo, resources: &Resources) -> Result<(), String> {
     let id = &info.executor_id;
-    let shown = |amount: Option<f64>, unit: &str| {
+    let format_amount = |amount: Option<f64>, unit: &str| {
         amount.map_or_else(|| "None".to_owned(), |amount| format!("{amount}{unit}"))
     };
     let cpus = resources.cpus();
     if cpus.is_none_or(|cpus| cpus < CPUS_MIN) {
         return Err(format!(
             "Executor '{id}' uses less CPUs ({}) than the minimum required ({CPUS_MIN})",
-            shown(cpus, "")
+            format_amount(cpus, "")
         ));
     }
     let mem = resources.mem();
     if mem.is_none_or(|mem| mem < MEM_MIN) {
         return Err(format!(
             "Executor '{id}' uses less memory ({}) than the minimum required ({MEM_MIN}MB)",
-            shown(mem, "MB")
+            format_amount(mem, "MB")
         ));
     }
     if resources.disk().is_none() {
@@ -135,21 +135,24 @@ fn enough(info: &ExecutorInfo, resources: &Resources) -> Result<(), String> {
     Ok(())
 }
 
-fn together(needs: &Needs) -> Result<(), String> {
-    let total = needs.tasks.iter().sum::<Resources>() + &needs.executor;
-    within(resource::unique_persistence_ids(&total), "Task group and executor use duplicate persistence ID")?;
-    within(
+fn combined_resources(requirements: &Requirements) -> Result<(), String> {
+    let total = requirements.tasks.iter().sum::<Resources>() + &requirements.executor;
+    with_context(
+        resource::unique_persistence_ids(&total),
+        "Task group and executor use duplicate persistence ID",
+    )?;
+    with_context(
         resource::not_mixed_with_revocable(&total),
         "Task group and executor mix revocable and non-revocable resources",
     )?;
-    let parts: Vec<&Resources> = needs.tasks.iter().chain([&needs.executor]).collect();
+    let parts: Vec<&Resources> = requirements.tasks.iter().chain([&requirements.executor]).collect();
     if resource::overlap(&parts) {
-        let tasks: Vec<_> = needs.tasks.iter().map(ToString::to_string).collect();
+        let tasks: Vec<_> = requirements.tasks.iter().map(ToString::to_string).collect();
         return Err(format!(
             "There are overlapping resources in the task group's task resources [ {} ] and/or executor \
              resources {}",
             tasks.join(", "),
-            needs.executor
+            requirements.executor
         ));
     }
     Ok(())

@@ -1,6 +1,6 @@
 //! Validation of IDs, which are used as directory names.
 
-use super::Verdict;
+use super::ValidationResult;
 
 /// The maximum ID length in bytes, which is the limit for a file name.
 pub const ID_LENGTH_MAX: usize = 255;
@@ -10,7 +10,7 @@ pub const ID_LENGTH_MAX: usize = 255;
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn id(id: &str) -> Verdict {
+pub fn id(id: &str) -> ValidationResult {
     if id.is_empty() {
         return Err("ID must not be empty".to_owned());
     }

@@ -7,7 +7,7 @@ use mesos_api::v1::MachineId;
 use mesos_api::v1::machine_info::Mode;
 use mesos_api::v1::maintenance::Schedule;
 
-use super::Verdict;
+use super::ValidationResult;
 use crate::agents::agent::Machine;
 use crate::snapshot::Snapshot;
 
@@ -16,7 +16,7 @@ use crate::snapshot::Snapshot;
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn schedule(schedule: &Schedule, state: &Snapshot) -> Verdict {
+pub fn schedule(schedule: &Schedule, state: &Snapshot) -> ValidationResult {
     schedule_with(schedule, &down(state))
 }
 
@@ -27,7 +27,7 @@ pub(crate) fn down(state: &Snapshot) -> BTreeSet<Machine> {
 }
 
 /// Validates a schedule, given the machines that are down.
-pub(crate) fn schedule_with(schedule: &Schedule, down: &BTreeSet<Machine>) -> Verdict {
+pub(crate) fn schedule_with(schedule: &Schedule, down: &BTreeSet<Machine>) -> ValidationResult {
     let mut seen = BTreeSet::new();
     for window in &schedule.windows {
         if window.machine_ids.is_empty() {
@@ -38,7 +38,7 @@ pub(crate) fn schedule_with(schedule: &Schedule, down: &BTreeSet<Machine>) -> Ve
             return Err("Unavailability 'duration' is negative".to_owned());
         }
         for id in &window.machine_ids {
-            once(id, &mut seen)?;
+            unique_machine(id, &mut seen)?;
         }
     }
     match down.difference(&seen).next() {
@@ -52,15 +52,15 @@ pub(crate) fn schedule_with(schedule: &Schedule, down: &BTreeSet<Machine>) -> Ve
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn machines(machines: &[MachineId]) -> Verdict {
+pub fn machines(machines: &[MachineId]) -> ValidationResult {
     if machines.is_empty() {
         return Err("List of machines is empty".to_owned());
     }
     let mut seen = BTreeSet::new();
-    machines.iter().try_for_each(|id| once(id, &mut seen))
+    machines.iter().try_for_each(|id| unique_machine(id, &mut seen))
 }
 
-fn once(id: &MachineId, seen: &mut BTreeSet<Machine>) -> Verdict {
+fn unique_machine(id: &MachineId, seen: &mut BTreeSet<Machine>) -> ValidationResult {
     if id.hostname().is_empty() && id.ip().is_empty() {
         return Err("Both 'hostname' and 'ip' for a machine are empty".to_owned());
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use mesos_api::v1::{FrameworkId, OfferId};
 
-use super::Verdict;
+use super::ValidationResult;
 use crate::snapshot::Snapshot;
 
 /// Checks that a framework may accept these offers together.
@@ -12,7 +12,7 @@ use crate::snapshot::Snapshot;
 /// # Errors
 ///
 /// Returns an error that names the invalid offer.
-pub fn accepted(offers: &[OfferId], framework: &FrameworkId, state: &Snapshot) -> Verdict {
+pub fn accepted(offers: &[OfferId], framework: &FrameworkId, state: &Snapshot) -> ValidationResult {
     if offers.is_empty() {
         return Err("No offers specified".to_owned());
     }
@@ -58,7 +58,7 @@ mod tests {
     use mesos_resources::Resources;
 
     use super::*;
-    use crate::offers::introduction::Introduction;
+    use crate::offers::agent_fields::AgentFields;
     use crate::offers::offer::{Offer, OfferNumber};
     use crate::options::Options;
     use crate::testing;
@@ -74,7 +74,7 @@ mod tests {
                 agent: (*agent).into(),
                 role: (*role).into(),
                 resources: Resources::new(),
-                introduction: Introduction::new(Arc::clone(&entry.info), Arc::clone(&entry.peer)),
+                agent_fields: AgentFields::new(Arc::clone(&entry.info), Arc::clone(&entry.peer)),
                 executors: Vec::new(),
                 unavailability: None,
             };

@@ -7,7 +7,7 @@ use mesos_api::v1::offer::operation::{Create, Destroy, Reserve, Type, Unreserve}
 use mesos_api::v1::resource::disk_info::source::Type as SourceType;
 use mesos_resources::{Resource, Resources, consumed, roles};
 
-use super::{Verdict, resource, within};
+use super::{ValidationResult, resource, with_context};
 use crate::agents::agent::Agent;
 use crate::capabilities::AgentCapabilities;
 use crate::frameworks::framework::Framework;
@@ -15,14 +15,14 @@ use crate::support::text::braces;
 
 /// The requester of an operation.
 #[derive(Clone, Copy, Debug)]
-pub enum Author<'a> {
+pub enum Requester<'a> {
     /// A framework, using offered resources.
     Framework(&'a Framework),
     /// An operator, using unallocated resources.
     Operator(Option<&'a str>),
 }
 
-impl Author<'_> {
+impl Requester<'_> {
     fn principal(&self) -> Option<&str> {
         match self {
             Self::Framework(framework) => framework.info.principal.as_deref(),
@@ -40,14 +40,14 @@ impl Author<'_> {
 
 fn of_one_provider(protos: &[mesos_api::v1::Resource]) -> Result<Resources, String> {
     let resources = resource::resources(protos).map_err(|error| format!("Invalid resources: {error}"))?;
-    within(resource::one_provider(&resources), "Invalid resources")?;
+    with_context(resource::one_provider(&resources), "Invalid resources")?;
     if resources.is_empty() {
         return Err("Invalid resources: no resources specified".to_owned());
     }
     Ok(resources)
 }
 
-fn fits_agent(item: &Resource, agent: AgentCapabilities, what: &str, done: &str) -> Verdict {
+fn fits_agent(item: &Resource, agent: AgentCapabilities, what: &str, done: &str) -> ValidationResult {
     let role = item.reservation_role().unwrap_or(roles::DEFAULT);
     if !agent.hierarchical_role && roles::is_hierarchical(role) {
         return Err(format!(
@@ -69,7 +69,7 @@ fn fits_agent(item: &Resource, agent: AgentCapabilities, what: &str, done: &str)
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn storage(operation: &Operation) -> Verdict {
+pub fn storage(operation: &Operation) -> ValidationResult {
     let (field, types) = match operation.r#type() {
         Type::CreateVolume => {
             let target = operation.create_volume.as_ref().map(|create| create.target_type());
@@ -103,15 +103,15 @@ pub fn storage(operation: &Operation) -> Verdict {
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn reserve(reserve: &Reserve, author: Author<'_>, agent: AgentCapabilities) -> Verdict {
+pub fn reserve(reserve: &Reserve, requester: Requester<'_>, agent: AgentCapabilities) -> ValidationResult {
     let resources = of_one_provider(&reserve.resources)?;
     for item in &resources {
         if !item.is_dynamically_reserved() {
             return Err(format!("Resource {item} is not dynamically reserved"));
         }
         fits_agent(item, agent, "Resource", "reserved")?;
-        reserved_by(item, author)?;
-        match author.roles() {
+        reserved_by(item, requester)?;
+        match requester.roles() {
             Some(roles) => reserved_for(item, roles)?,
             None if item.allocation_role().is_some() => {
                 return Err(
@@ -126,14 +126,14 @@ pub fn reserve(reserve: &Reserve, author: Author<'_>, agent: AgentCapabilities) 
             return Err(format!("A persistent volume {item} must already be reserved"));
         }
     }
-    if author.roles().is_some() {
-        within(resource::allocated_to_one_role(&resources), "Invalid reservation resources")?;
+    if requester.roles().is_some() {
+        with_context(resource::allocated_to_one_role(&resources), "Invalid reservation resources")?;
     }
     Ok(())
 }
 
-fn reserved_by(item: &Resource, author: Author<'_>) -> Verdict {
-    let Some(principal) = author.principal() else { return Ok(()) };
+fn reserved_by(item: &Resource, requester: Requester<'_>) -> ValidationResult {
+    let Some(principal) = requester.principal() else { return Ok(()) };
     match item.reservations().last().and_then(|reservation| reservation.principal.as_deref()) {
         None => Err(format!(
             "A reserve operation was attempted by principal '{principal}', but there is a reserved resource \
@@ -147,7 +147,7 @@ fn reserved_by(item: &Resource, author: Author<'_>) -> Verdict {
     }
 }
 
-fn reserved_for(item: &Resource, roles: &BTreeSet<String>) -> Verdict {
+fn reserved_for(item: &Resource, roles: &BTreeSet<String>) -> ValidationResult {
     let role = item.reservation_role().unwrap_or(roles::DEFAULT);
     let Some(allocated) = item.allocation_role() else {
         return Err(format!(
@@ -176,7 +176,7 @@ fn reserved_for(item: &Resource, roles: &BTreeSet<String>) -> Verdict {
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn unreserve(unreserve: &Unreserve) -> Verdict {
+pub fn unreserve(unreserve: &Unreserve) -> ValidationResult {
     for item in &of_one_provider(&unreserve.resources)? {
         if !item.is_dynamically_reserved() {
             return Err(format!("Resource {item} is not dynamically reserved"));
@@ -196,14 +196,14 @@ pub fn unreserve(unreserve: &Unreserve) -> Verdict {
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn create(create: &Create, author: Author<'_>, agent: &Agent) -> Verdict {
+pub fn create(create: &Create, requester: Requester<'_>, agent: &Agent) -> ValidationResult {
     let volumes = of_one_provider(&create.volumes)?;
-    within(resource::persistent_volumes(&volumes), "Not a persistent volume")?;
+    with_context(resource::persistent_volumes(&volumes), "Not a persistent volume")?;
     let mut unallocated = volumes.clone();
     unallocated.unallocate();
     resource::unique_persistence_ids(&(&agent.checkpointed + &unallocated))?;
     for volume in &volumes {
-        if let Author::Framework(framework) = author
+        if let Requester::Framework(framework) = requester
             && volume.is_shared()
             && !framework.capabilities.shared_resources
         {
@@ -214,16 +214,16 @@ pub fn create(create: &Create, author: Author<'_>, agent: &Agent) -> Verdict {
             ));
         }
         fits_agent(volume, agent.capabilities, "Volume", "created")?;
-        created_by(volume, author)?;
+        created_by(volume, requester)?;
     }
-    if author.roles().is_some() {
-        within(resource::allocated_to_one_role(&volumes), "Invalid volume resources")?;
+    if requester.roles().is_some() {
+        with_context(resource::allocated_to_one_role(&volumes), "Invalid volume resources")?;
     }
     Ok(())
 }
 
-fn created_by(volume: &Resource, author: Author<'_>) -> Verdict {
-    let Some(principal) = author.principal() else { return Ok(()) };
+fn created_by(volume: &Resource, requester: Requester<'_>) -> ValidationResult {
+    let Some(principal) = requester.principal() else { return Ok(()) };
     let persistence = volume.disk().and_then(|disk| disk.persistence.as_ref());
     match persistence.and_then(|persistence| persistence.principal.as_deref()) {
         None => Err(format!(
@@ -243,10 +243,10 @@ fn created_by(volume: &Resource, author: Author<'_>) -> Verdict {
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn destroy(destroy: &Destroy, agent: &Agent) -> Verdict {
+pub fn destroy(destroy: &Destroy, agent: &Agent) -> ValidationResult {
     let mut volumes = of_one_provider(&destroy.volumes)?;
     volumes.unallocate();
-    within(resource::persistent_volumes(&volumes), "Not a persistent volume")?;
+    with_context(resource::persistent_volumes(&volumes), "Not a persistent volume")?;
     for volume in &volumes {
         let one = Resources::from(volume.clone());
         if volume.provider_id().is_none() && !agent.checkpointed.contains(&one) {

@@ -12,7 +12,7 @@ use mesos_api::v1::{WeightInfo, value};
 use mesos_registry::RoleQuota;
 use mesos_resources::{Quantities, Resources, format, roles, validate};
 
-use super::Verdict;
+use super::ValidationResult;
 use crate::snapshot::Snapshot;
 
 /// Validates a new quota for a role that has none.
@@ -20,7 +20,7 @@ use crate::snapshot::Snapshot;
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn set(info: &QuotaInfo, whitelist: Option<&BTreeSet<String>>, state: &Snapshot) -> Verdict {
+pub fn set(info: &QuotaInfo, whitelist: Option<&BTreeSet<String>>, state: &Snapshot) -> ValidationResult {
     const WHAT: &str = "Failed to validate set quota request";
     validate::resources(&info.guarantee)
         .map_err(|error| format!("{WHAT}: QuotaInfo with invalid resource: {error}"))?;
@@ -48,7 +48,7 @@ pub fn set(info: &QuotaInfo, whitelist: Option<&BTreeSet<String>>, state: &Snaps
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn remove(role: &str, whitelist: Option<&BTreeSet<String>>, state: &Snapshot) -> Verdict {
+pub fn remove(role: &str, whitelist: Option<&BTreeSet<String>>, state: &Snapshot) -> ValidationResult {
     if whitelist.is_some_and(|known| !known.contains(role)) {
         return Err(format!("Failed to validate remove quota request: Unknown role '{role}'"));
     }
@@ -59,7 +59,7 @@ pub fn remove(role: &str, whitelist: Option<&BTreeSet<String>>, state: &Snapshot
     tree(left).map_err(|error| format!("Failed to remove quota: {error}"))
 }
 
-fn content(info: &QuotaInfo) -> Verdict {
+fn content(info: &QuotaInfo) -> ValidationResult {
     let Some(role) = &info.role else { return Err("QuotaInfo must specify a role".to_owned()) };
     roles::validate(role).map_err(|error| format!("QuotaInfo with invalid role: {error}"))?;
     if role == roles::DEFAULT {
@@ -93,7 +93,7 @@ fn content(info: &QuotaInfo) -> Verdict {
 }
 
 /// Checks that each role's guarantee covers the sum of its children's guarantees.
-fn tree<'a>(quotas: impl Iterator<Item = &'a RoleQuota>) -> Verdict {
+fn tree<'a>(quotas: impl Iterator<Item = &'a RoleQuota>) -> ValidationResult {
     let quotas: BTreeMap<&str, Quantities> = quotas.map(|quota| (quota.role(), quota.guarantee())).collect();
     let mut children: BTreeMap<&str, Quantities> = BTreeMap::new();
     for (role, quantities) in &quotas {
@@ -118,7 +118,7 @@ fn tree<'a>(quotas: impl Iterator<Item = &'a RoleQuota>) -> Verdict {
 /// insufficient. The capacity is the sum of the active agents' resources, excluding static reservations.
 /// Dynamic reservations count because they can be released.
 #[must_use]
-pub fn shortage(quotas: &[RoleQuota], state: &Snapshot) -> Option<(Quantities, Quantities)> {
+pub fn capacity_shortfall(quotas: &[RoleQuota], state: &Snapshot) -> Option<(Quantities, Quantities)> {
     let changed: BTreeSet<&str> = quotas.iter().map(RoleQuota::role).collect();
     let others = state.quotas.values().filter(|quota| !changed.contains(quota.role()));
     // A nested role's guarantee is part of its ancestors' guarantees.
@@ -140,7 +140,7 @@ pub fn shortage(quotas: &[RoleQuota], state: &Snapshot) -> Option<(Quantities, Q
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn weights(infos: &mut [WeightInfo], whitelist: Option<&BTreeSet<String>>) -> Verdict {
+pub fn weights(infos: &mut [WeightInfo], whitelist: Option<&BTreeSet<String>>) -> ValidationResult {
     const WHAT: &str = "Failed to validate update weights request JSON";
     for info in infos {
         let role = info.role().trim().to_owned();

@@ -6,7 +6,7 @@ use mesos_api::v1::volume::Mode;
 use mesos_api::v1::{self, Resource as Proto};
 use mesos_resources::{Resources, validate};
 
-use super::{Verdict, id, within};
+use super::{ValidationResult, id, with_context};
 
 /// Validates each resource and converts the list.
 ///
@@ -17,13 +17,13 @@ pub fn resources(protos: &[Proto]) -> Result<Resources, String> {
     validate::resources(protos).map_err(|error| format!("Invalid resources: {error}"))?;
     let resources = Resources::from_protos(protos.iter().cloned())
         .map_err(|error| format!("Invalid resources: {error}"))?;
-    within(integral_gpus(&resources), "Invalid 'gpus' resource")?;
-    within(disks(protos, &resources), "Invalid DiskInfo")?;
-    within(dynamic_reservations(&resources), "Invalid ReservationInfo")?;
+    with_context(integral_gpus(&resources), "Invalid 'gpus' resource")?;
+    with_context(disks(protos, &resources), "Invalid DiskInfo")?;
+    with_context(dynamic_reservations(&resources), "Invalid ReservationInfo")?;
     Ok(resources)
 }
 
-fn integral_gpus(resources: &Resources) -> Verdict {
+fn integral_gpus(resources: &Resources) -> ValidationResult {
     match resources.get_scalar("gpus") {
         Some(gpus) if gpus.thousandths() % 1000 != 0 => {
             Err("The 'gpus' resource must be an unsigned integer".to_owned())
@@ -32,7 +32,7 @@ fn integral_gpus(resources: &Resources) -> Verdict {
     }
 }
 
-fn disks(protos: &[Proto], resources: &Resources) -> Verdict {
+fn disks(protos: &[Proto], resources: &Resources) -> ValidationResult {
     protos.iter().filter_map(|proto| proto.disk.as_ref()).try_for_each(disk)?;
     for volume in resources.iter().filter(|resource| resource.is_persistent_volume()) {
         if volume.is_revocable() {
@@ -45,7 +45,7 @@ fn disks(protos: &[Proto], resources: &Resources) -> Verdict {
     Ok(())
 }
 
-fn disk(disk: &v1::resource::DiskInfo) -> Verdict {
+fn disk(disk: &v1::resource::DiskInfo) -> ValidationResult {
     let Some(persistence) = &disk.persistence else {
         return if disk.volume.is_some() {
             Err("Non-persistent volume not supported".to_owned())
@@ -60,11 +60,11 @@ fn disk(disk: &v1::resource::DiskInfo) -> Verdict {
         Some(volume) if volume.host_path.is_some() => {
             Err("Expecting 'host_path' to be unset for persistent volume".to_owned())
         }
-        Some(_) => within(id::id(&persistence.id), "Invalid persistence ID for persistent volume"),
+        Some(_) => with_context(id::id(&persistence.id), "Invalid persistence ID for persistent volume"),
     }
 }
 
-fn dynamic_reservations(resources: &Resources) -> Verdict {
+fn dynamic_reservations(resources: &Resources) -> ValidationResult {
     match resources.iter().find(|resource| resource.is_dynamically_reserved() && resource.is_revocable()) {
         Some(resource) => Err(format!(
             "Dynamically reserved resource {resource} cannot be created from revocable resources"
@@ -78,7 +78,7 @@ fn dynamic_reservations(resources: &Resources) -> Verdict {
 /// # Errors
 ///
 /// Returns an error that names the duplicate ID.
-pub fn unique_persistence_ids(resources: &Resources) -> Verdict {
+pub fn unique_persistence_ids(resources: &Resources) -> ValidationResult {
     let mut seen = BTreeSet::new();
     for volume in resources.iter().filter(|resource| resource.is_persistent_volume()) {
         let id = volume.persistence_id().unwrap_or_default();
@@ -94,7 +94,7 @@ pub fn unique_persistence_ids(resources: &Resources) -> Verdict {
 /// # Errors
 ///
 /// Returns an error that names the resource.
-pub fn not_mixed_with_revocable(resources: &Resources) -> Verdict {
+pub fn not_mixed_with_revocable(resources: &Resources) -> ValidationResult {
     let mut kinds: BTreeMap<&str, bool> = BTreeMap::new();
     for resource in resources {
         let name = resource.name().as_str();
@@ -111,7 +111,7 @@ pub fn not_mixed_with_revocable(resources: &Resources) -> Verdict {
 /// # Errors
 ///
 /// Fails if a resource is unallocated or if there are several roles.
-pub fn allocated_to_one_role(resources: &Resources) -> Verdict {
+pub fn allocated_to_one_role(resources: &Resources) -> ValidationResult {
     let mut first = None;
     for resource in resources {
         let Some(role) = resource.allocation_role() else {
@@ -133,7 +133,7 @@ pub fn allocated_to_one_role(resources: &Resources) -> Verdict {
 /// # Errors
 ///
 /// Fails if the resources have different providers.
-pub fn one_provider(resources: &Resources) -> Verdict {
+pub fn one_provider(resources: &Resources) -> ValidationResult {
     let providers: BTreeSet<_> = resources.iter().map(|resource| resource.provider_id()).collect();
     if providers.len() <= 1 {
         Ok(())
@@ -150,7 +150,7 @@ pub fn one_provider(resources: &Resources) -> Verdict {
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn persistent_volumes(resources: &Resources) -> Verdict {
+pub fn persistent_volumes(resources: &Resources) -> ValidationResult {
     for resource in resources {
         let Some(disk) = resource.disk() else {
             return Err(format!("Resource {resource} does not have DiskInfo"));

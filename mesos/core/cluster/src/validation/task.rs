@@ -4,13 +4,13 @@ use mesos_api::v1::TaskInfo;
 use mesos_api::v1::executor_info::Type as ExecutorType;
 use mesos_resources::Resources;
 
-use super::{Verdict, check, command, container, executor, id, resource, within};
+use super::{ValidationResult, check, command, container, executor, id, resource, with_context};
 use crate::agents::agent::Agent;
 use crate::frameworks::framework::Framework;
 
 /// The resources that a valid task requires.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Needs {
+pub struct Requirements {
     /// The task's own resources.
     pub task: Resources,
     /// The executor's resources.
@@ -19,7 +19,7 @@ pub struct Needs {
     pub launches_executor: bool,
 }
 
-impl Needs {
+impl Requirements {
     /// Returns the resources that the launch consumes from the offer.
     #[must_use]
     pub fn total(&self) -> Resources {
@@ -37,54 +37,58 @@ pub fn launch(
     framework: &Framework,
     agent: &Agent,
     available: &Resources,
-) -> Result<Needs, String> {
-    let resources = alone(task, framework, agent)?;
+) -> Result<Requirements, String> {
+    let resources = without_executor(task, framework, agent)?;
     if task.executor.is_some() == task.command.is_some() {
         return Err(
             "Task should have at least one (but not both) of CommandInfo or ExecutorInfo present".to_owned()
         );
     }
-    let mut needs = Needs { task: resources, executor: Resources::new(), launches_executor: false };
+    let mut requirements =
+        Requirements { task: resources, executor: Resources::new(), launches_executor: false };
     if let Some(info) = &task.executor {
-        needs.executor = executor::for_launch(info, framework, agent)?;
+        requirements.executor = executor::for_launch(info, framework, agent)?;
         if info.r#type.is_some() && info.r#type() != ExecutorType::Custom {
             return Err("'ExecutorInfo.type' must be 'CUSTOM'".to_owned());
         }
         if info.command.is_none() {
             return Err("'ExecutorInfo.command' must be set".to_owned());
         }
-        if needs.executor.iter().any(|resource| resource.is_shared()) {
+        if requirements.executor.iter().any(|resource| resource.is_shared()) {
             return Err(format!(
                 "Executor resources {} should not contain any shared resources",
-                needs.executor
+                requirements.executor
             ));
         }
-        needs.launches_executor = agent.executor(&framework.id, &info.executor_id).is_none();
+        requirements.launches_executor = agent.executor(&framework.id, &info.executor_id).is_none();
     }
-    with_executor(&needs)?;
-    let total = needs.total();
+    with_executor(&requirements)?;
+    let total = requirements.total();
     if !available.contains(&total) {
         return Err(format!(
             "Total resources {total} required by task and its executor is more than available {available}"
         ));
     }
-    Ok(needs)
+    Ok(requirements)
 }
 
 /// Validates the combined resources of a task and its executor, whether or not the executor is new.
-fn with_executor(needs: &Needs) -> Verdict {
-    if needs.executor.is_empty() {
+fn with_executor(requirements: &Requirements) -> ValidationResult {
+    if requirements.executor.is_empty() {
         return Ok(()); // The task's own resources are already validated.
     }
-    if resource::overlap(&[&needs.task, &needs.executor]) {
+    if resource::overlap(&[&requirements.task, &requirements.executor]) {
         return Err(format!(
             "There are overlapping resources in the task resources {} and executor resources {}",
-            needs.task, needs.executor
+            requirements.task, requirements.executor
         ));
     }
-    let total = &needs.task + &needs.executor;
-    within(resource::unique_persistence_ids(&total), "Task and its executor use duplicate persistence ID")?;
-    within(
+    let total = &requirements.task + &requirements.executor;
+    with_context(
+        resource::unique_persistence_ids(&total),
+        "Task and its executor use duplicate persistence ID",
+    )?;
+    with_context(
         resource::not_mixed_with_revocable(&total),
         "Task and its executor mix revocable and non-revocable resources",
     )
@@ -95,7 +99,7 @@ fn with_executor(needs: &Needs) -> Verdict {
 /// # Errors
 ///
 /// Returns a description of the violated rule.
-pub fn alone(task: &TaskInfo, framework: &Framework, agent: &Agent) -> Result<Resources, String> {
+pub fn without_executor(task: &TaskInfo, framework: &Framework, agent: &Agent) -> Result<Resources, String> {
     id::id(&task.task_id.value)?;
     unique(task, framework)?;
     if task.agent_id != agent.id {
@@ -109,22 +113,22 @@ pub fn alone(task: &TaskInfo, framework: &Framework, agent: &Agent) -> Result<Re
         return Err("Task's 'kill_policy.grace_period' must be non-negative".to_owned());
     }
     if let Some(info) = &task.check {
-        within(check::check(info), "Task uses invalid check")?;
+        with_context(check::check(info), "Task uses invalid check")?;
     }
     if let Some(info) = &task.health_check {
-        within(check::health_check(info), "Task uses invalid health check")?;
+        with_context(check::health_check(info), "Task uses invalid health check")?;
     }
     let resources = own_resources(task)?;
     if let Some(info) = &task.command {
-        within(command::command(info), "Task's `CommandInfo` is invalid")?;
+        with_context(command::command(info), "Task's `CommandInfo` is invalid")?;
     }
     if let Some(info) = &task.container {
-        within(container::container(info), "Task's `ContainerInfo` is invalid")?;
+        with_context(container::container(info), "Task's `ContainerInfo` is invalid")?;
     }
     Ok(resources)
 }
 
-fn unique(task: &TaskInfo, framework: &Framework) -> Verdict {
+fn unique(task: &TaskInfo, framework: &Framework) -> ValidationResult {
     if framework.tasks.contains_key(&task.task_id) {
         return Err(format!("Task has duplicate ID: {}", task.task_id));
     }
@@ -143,9 +147,9 @@ fn own_resources(task: &TaskInfo) -> Result<Resources, String> {
     if resources.is_empty() {
         return Err("Task uses no resources".to_owned()); // All amounts are zero.
     }
-    within(resource::unique_persistence_ids(&resources), "Task uses duplicate persistence ID")?;
-    within(resource::allocated_to_one_role(&resources), "Invalid task resources")?;
-    within(
+    with_context(resource::unique_persistence_ids(&resources), "Task uses duplicate persistence ID")?;
+    with_context(resource::allocated_to_one_role(&resources), "Invalid task resources")?;
+    with_context(
         resource::not_mixed_with_revocable(&resources),
         "Task mixes revocable and non-revocable resources",
     )?;

@@ -17,9 +17,9 @@ fn new_agent_is_admitted_registered_and_watched() {
     assert!(world.registry.is_admitted(&id));
     let messages = world.messages(link);
     let [ToAgent::Registered(message)] = &messages[..] else { panic!("{messages:?}") };
-    let promise = message.connection.as_ref().unwrap();
-    assert_eq!(promise.total_ping_timeout_seconds, Some(75.0));
-    assert!(world.said.iter().any(|it| matches!(it, Effect::WatchAgent { agent, .. } if *agent == id)));
+    let connection_info = message.connection.as_ref().unwrap();
+    assert_eq!(connection_info.total_ping_timeout_seconds, Some(75.0));
+    assert!(world.effects.iter().any(|it| matches!(it, Effect::WatchAgent { agent, .. } if *agent == id)));
     assert_eq!(world.observations(), ["agent added"]);
     assert_eq!(world.cluster.counters().slave_registrations, 1);
     world.check();
@@ -45,12 +45,12 @@ fn repeated_registration_gets_the_same_agent_id() {
 #[test]
 fn concurrent_registrations_are_merged() {
     let mut world = World::new();
-    world.registrar_works = false;
+    world.registrar_responds = false;
     let link = world.connection();
     for _ in 0..2 {
         world.register(peer(link), register_message(link, "cpus:4;mem:1024"));
     }
-    world.answer_registrar();
+    world.flush_registrar();
     assert_eq!(world.messages(link).len(), 1);
 }
 
@@ -72,7 +72,7 @@ fn agent_that_lost_its_id_replaces_the_old_registration() {
 
 #[test]
 fn rejected_agents_are_ignored_or_shut_down() {
-    fn refused(world: &mut World, change: impl Fn(&mut RegisterSlaveMessage), shutdown: Option<&str>) {
+    fn rejected(world: &mut World, change: impl Fn(&mut RegisterSlaveMessage), shutdown: Option<&str>) {
         let link = world.connection();
         let mut message = register_message(link, "cpus:4;mem:1024");
         change(&mut message);
@@ -82,16 +82,17 @@ fn rejected_agents_are_ignored_or_shut_down() {
         // The rejection does not affect a later registration.
         world.register(peer(link), register_message(link, "cpus:4;mem:1024"));
         let agents = world.cluster.state().agents.keys().cloned().collect::<Vec<_>>();
-        assert_eq!(agents.len(), 1, "{:?}", world.said.last());
-        world.agent_says(link, FromAgent::Unregister(UnregisterSlaveMessage { slave_id: agents[0].clone() }));
+        assert_eq!(agents.len(), 1, "{:?}", world.effects.last());
+        world
+            .agent_sends(link, FromAgent::Unregister(UnregisterSlaveMessage { slave_id: agents[0].clone() }));
     }
     let mut world = World::new();
-    refused(&mut world, |it| it.version = Some("0.28.0".into()), None);
-    refused(&mut world, |it| it.version = Some("x".into()), None);
-    refused(&mut world, |it| it.version = None, None);
-    refused(&mut world, |it| it.slave.domain = Some(DomainInfo::default()), None);
-    refused(&mut world, |it| it.slave.resources[0].name = String::new(), None);
-    refused(
+    rejected(&mut world, |it| it.version = Some("0.28.0".into()), None);
+    rejected(&mut world, |it| it.version = Some("x".into()), None);
+    rejected(&mut world, |it| it.version = None, None);
+    rejected(&mut world, |it| it.slave.domain = Some(DomainInfo::default()), None);
+    rejected(&mut world, |it| it.slave.resources[0].name = String::new(), None);
+    rejected(
         &mut world,
         |it| {
             let mut reserved = resources("cpus:8");
@@ -121,9 +122,9 @@ fn agent_that_unregisters_is_removed() {
     world.launch(connection, &id, &["t"]);
     let stranger = world.connection();
     let message = || FromAgent::Unregister(UnregisterSlaveMessage { slave_id: agent.clone() });
-    world.agent_says(stranger, message());
+    world.agent_sends(stranger, message());
     assert!(world.cluster.state().agents.contains_key(&agent));
-    world.agent_says(link, message());
+    world.agent_sends(link, message());
     let status = world.last_status(connection);
     assert_eq!(status.state(), TaskState::TaskLost, "being partition-aware makes no difference");
     assert_eq!(status.message(), format!("Agent host{} removed: the agent unregistered", link.0));
@@ -153,16 +154,16 @@ fn updating_revocable_resources_rescinds_revocable_offers() {
         })
     };
     let plain_offer = world.one_offer(&id);
-    world.agent_says(link, update("cpus:2"));
+    world.agent_sends(link, update("cpus:2"));
     assert!(world.cluster.state().offer(&plain_offer.id).is_some(), "the offer has no revocable resources");
     let total = &world.cluster.state().agent(&agent).unwrap().total;
     assert_eq!(total.revocable().cpus(), Some(2.0));
     let offer = world.one_offer(&id);
-    world.agent_says(link, update("cpus:3"));
+    world.agent_sends(link, update("cpus:3"));
     assert!(world.events(connection).contains(&SchedulerEvent::Rescind(offer.id)));
-    let count = world.said.len();
-    world.agent_says(link, update("cpus:3"));
-    assert_eq!(world.said.len(), count, "an identical update has no effects");
+    let count = world.effects.len();
+    world.agent_sends(link, update("cpus:3"));
+    assert_eq!(world.effects.len(), count, "an identical update has no effects");
     world.check();
 }
 
@@ -188,7 +189,7 @@ fn updating_resource_providers_replaces_their_resources_and_rescinds_all_offers(
             ..Default::default()
         })
     };
-    world.agent_says(link, update(vec![provider.clone()]));
+    world.agent_sends(link, update(vec![provider.clone()]));
     assert!(world.events(connection).contains(&SchedulerEvent::Rescind(offer.id)));
     let entry = world.cluster.state().agent(&agent).unwrap();
     assert_eq!(entry.total.disk(), Some(100.0));
@@ -196,9 +197,9 @@ fn updating_resource_providers_replaces_their_resources_and_rescinds_all_offers(
     world.check();
     // An update with an invalid resource version UUID is ignored.
     let wrong = ResourceProvider { resource_version_uuid: Uuid { value: vec![] }, ..provider };
-    world.agent_says(link, update(vec![wrong]));
+    world.agent_sends(link, update(vec![wrong]));
     assert_eq!(world.cluster.state().agent(&agent).unwrap().total.disk(), Some(100.0));
-    world.agent_says(link, update(vec![]));
+    world.agent_sends(link, update(vec![]));
     assert_eq!(world.cluster.state().agent(&agent).unwrap().total.disk(), None);
     world.check();
 }
@@ -209,7 +210,7 @@ fn inputs_are_dropped_before_recovery() {
     let link = world.connection();
     world.register(peer(link), register_message(link, "cpus:4"));
     world.subscribe(plain());
-    assert!(world.said.is_empty());
+    assert!(world.effects.is_empty());
     assert_eq!(world.cluster.counters().dropped_messages, 2);
 }
 
@@ -231,7 +232,7 @@ fn mesos_7639() {
             update_oversubscribed_resources: Some(true),
             ..Default::default()
         };
-        world.agent_says(link, FromAgent::Update(update));
+        world.agent_sends(link, FromAgent::Update(update));
     };
     report(&mut world, "cpus:2");
     let (id, connection) = world.framework(capable(&[Capable::RevocableResources]));

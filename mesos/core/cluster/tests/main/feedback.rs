@@ -23,7 +23,7 @@ fn create_named(id: &str) -> Operation {
     named(id, create(pool(40.0)))
 }
 
-pub(crate) fn told(world: &World, connection: ConnectionId) -> Vec<OperationStatus> {
+pub(crate) fn sent(world: &World, connection: ConnectionId) -> Vec<OperationStatus> {
     let events = world.events(connection).into_iter();
     events
         .filter_map(|event| event.into_event().update_operation_status)
@@ -40,8 +40,8 @@ impl Storage {
         self.end(apply, OperationState::OperationFinished, vec![volume(&pool(40.0))]);
     }
 
-    fn told(&self) -> Vec<OperationStatus> {
-        told(&self.world, self.scheduler)
+    fn sent(&self) -> Vec<OperationStatus> {
+        sent(&self.world, self.scheduler)
     }
 
     pub(crate) fn subscribe_again(&mut self) {
@@ -77,16 +77,16 @@ impl Storage {
     }
 
     fn reconcile(&mut self, operations: &[&str]) -> Vec<OperationStatus> {
-        let asked = |id: &&str| call::reconcile_operations::Operation {
+        let requested = |id: &&str| call::reconcile_operations::Operation {
             operation_id: (*id).into(),
             agent_id: Some(self.agent.clone()),
             ..Default::default()
         };
-        let reconcile = call::ReconcileOperations { operations: operations.iter().map(asked).collect() };
+        let reconcile = call::ReconcileOperations { operations: operations.iter().map(requested).collect() };
         let call = Call { reconcile_operations: Some(reconcile), ..typed(call::Type::ReconcileOperations) };
-        let before = self.told().len();
+        let before = self.sent().len();
         self.world.call(self.scheduler, &self.framework, call);
-        self.told().split_off(before)
+        self.sent().split_off(before)
     }
 }
 
@@ -94,15 +94,15 @@ impl Storage {
 fn operation_status_is_resent_until_acknowledged() {
     let mut storage = Storage::new();
     let apply = storage.accept(create_named("o")).unwrap();
-    assert!(storage.told().is_empty());
+    assert!(storage.sent().is_empty());
     storage.finish(&apply);
-    let [status] = &storage.told()[..] else { panic!("{:?}", storage.told()) };
+    let [status] = &storage.sent()[..] else { panic!("{:?}", storage.sent()) };
     assert_eq!(status.state(), OperationState::OperationFinished);
     assert_eq!((&status.operation_id, &status.agent_id), (&Some("o".into()), &Some(storage.agent.clone())));
     assert_eq!((&status.resource_provider_id, &status.uuid), (&Some("p".into()), &Some([3; 16].into())));
     // The status is resent after a scheduler failover.
     storage.subscribe_again();
-    assert_eq!(storage.told().len(), 1);
+    assert_eq!(storage.sent().len(), 1);
     storage.acknowledge("o", [4; 16]);
     storage.acknowledge("other", [3; 16]);
     assert!(storage.acknowledged().is_empty() && storage.operations() == 1);
@@ -122,7 +122,7 @@ fn operation_without_an_id_produces_no_feedback() {
     let mut storage = Storage::new();
     let apply = storage.accept(create(pool(40.0))).unwrap();
     storage.finish(&apply);
-    assert_eq!((storage.told(), storage.acknowledged().len(), storage.operations()), (Vec::new(), 1, 0));
+    assert_eq!((storage.sent(), storage.acknowledged().len(), storage.operations()), (Vec::new(), 1, 0));
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn id_of_an_operation_in_progress_cannot_be_reused() {
     let mut storage = Storage::new();
     storage.accept(create_named("o")).unwrap();
     assert_eq!(storage.accept(create_named("o")), None);
-    let [status] = &storage.told()[..] else { panic!("{:?}", storage.told()) };
+    let [status] = &storage.sent()[..] else { panic!("{:?}", storage.sent()) };
     assert_eq!((status.state(), &status.uuid), (OperationState::OperationError, &None));
     assert!(status.message().contains("already used by an operation"), "{status:?}");
     storage.world.check();
@@ -142,7 +142,7 @@ fn operation_on_an_invalid_offer_is_reported_as_dropped() {
     let mut storage = Storage::new();
     let framework = storage.framework.clone();
     storage.world.accept(storage.scheduler, &framework, &["none".into()], vec![create_named("o")]);
-    assert_eq!(states(&storage.told()), [OperationState::OperationDropped]);
+    assert_eq!(states(&storage.sent()), [OperationState::OperationDropped]);
 }
 
 /// Subscribes a framework that reserves some of the agent's own resources, using an operation with an ID.
@@ -163,17 +163,17 @@ fn reserve(storage: &mut Storage) -> (FrameworkId, ConnectionId) {
 fn feedback_for_agent_resources_requires_the_agent_capability() {
     let mut storage = Storage::new();
     let (_, connection) = reserve(&mut storage);
-    assert!(told(&storage.world, connection).is_empty());
+    assert!(sent(&storage.world, connection).is_empty());
     let messages = storage.world.messages(storage.link);
     let Some(ToAgent::ApplyOperation(apply)) = messages.last() else { panic!("{messages:?}") };
     storage.end(apply, OperationState::OperationFinished, Vec::new());
-    let statuses = told(&storage.world, connection);
+    let statuses = sent(&storage.world, connection);
     assert_eq!(states(&statuses), [OperationState::OperationFinished]);
     assert_eq!(statuses[0].resource_provider_id, None);
 
     let mut storage = Storage::with(&[Capability::ResourceProvider]);
     let (_, connection) = reserve(&mut storage);
-    assert_eq!(states(&told(&storage.world, connection)), [OperationState::OperationError]);
+    assert_eq!(states(&sent(&storage.world, connection)), [OperationState::OperationError]);
     assert_eq!(storage.operations(), 0);
     storage.world.check();
 }
@@ -186,18 +186,18 @@ fn driver_cannot_set_operation_ids() {
     storage.world.subscribe_as(driver(connection), plain(), false);
     (storage.framework, storage.scheduler) = (storage.world.subscribed(connection).unwrap(), connection);
     assert_eq!(storage.accept(create_named("o")), None);
-    assert!(storage.told().is_empty());
+    assert!(storage.sent().is_empty());
     assert!(storage.accept(create(pool(40.0))).is_some());
 }
 
 #[test]
 fn agent_departure_is_reported_for_its_operations() {
-    let states_told = [
+    let expected_states = [
         OperationState::OperationUnreachable,
         OperationState::OperationGoneByOperator,
         OperationState::OperationUnknown,
     ];
-    for expected in states_told {
+    for expected in expected_states {
         let mut storage = Storage::new();
         storage.accept(create_named("o")).unwrap();
         let agent = storage.agent.clone();
@@ -208,10 +208,10 @@ fn agent_departure_is_reported_for_its_operations() {
             }
             _ => {
                 let gone = UnregisterSlaveMessage { slave_id: agent };
-                storage.world.agent_says(storage.link, FromAgent::Unregister(gone));
+                storage.world.agent_sends(storage.link, FromAgent::Unregister(gone));
             }
         }
-        let statuses = storage.told();
+        let statuses = storage.sent();
         assert_eq!(states(&statuses), [expected]);
         // No agent is left to receive an acknowledgement.
         assert_eq!(statuses[0].uuid, None);
@@ -235,7 +235,7 @@ fn operations_can_be_reconciled() {
 
 /// Fails the master over and reregisters the agent with its pending operation.
 fn failed_over(storage: &mut Storage, apply: &ApplyOperationMessage) {
-    let mut message = storage.world.memory_of(&storage.agent);
+    let mut message = storage.world.reregistration_of(&storage.agent);
     message.resource_version_uuid = Some([9; 16].into());
     storage.world.fail_over();
     assert_eq!(storage.world.cluster.state().agents.len(), 0);
@@ -265,7 +265,7 @@ fn operation_survives_master_failover() {
     // The resources being converted are not offered.
     assert_eq!(storage.offered(), [(SourceType::Raw, 60.0)]);
     storage.finish(&apply);
-    assert_eq!(states(&storage.told()), [OperationState::OperationError, OperationState::OperationFinished]);
+    assert_eq!(states(&storage.sent()), [OperationState::OperationError, OperationState::OperationFinished]);
     storage.acknowledge("o", [3; 16]);
     assert_eq!((storage.acknowledged().len(), storage.operations()), (1, 0));
     storage.world.check();
@@ -288,7 +288,7 @@ fn terminal_status_is_held_until_the_framework_resubscribes() {
     let free = storage.world.offer(&framework, "*").pop().unwrap();
     assert_eq!(free.resources.len(), 1, "{free:?}");
     storage.subscribe_again();
-    assert_eq!(states(&storage.told()), [OperationState::OperationFinished]);
+    assert_eq!(states(&storage.sent()), [OperationState::OperationFinished]);
     storage.acknowledge("o", [3; 16]);
     assert_eq!(storage.operations(), 0);
     storage.world.check();
@@ -336,7 +336,7 @@ fn disk_operations_are_converted_to_their_mesos_1_5_equivalents() {
     let mut other = disk(SourceType::Mount);
     other.create_disk.as_mut().unwrap().target_profile = Some("slow".into());
     assert_eq!(storage.accept(named("other", other)), None);
-    let statuses = storage.told();
+    let statuses = storage.sent();
     assert_eq!(states(&statuses), [OperationState::OperationError; 3]);
     assert!(statuses[2].message().contains("target_profile"), "{statuses:?}");
     storage.world.check();
@@ -348,7 +348,7 @@ fn duplicate_operation_status_is_forwarded_again() {
     let apply = storage.accept(create_named("o")).unwrap();
     storage.finish(&apply);
     storage.finish(&apply);
-    let uuids: Vec<Option<Uuid>> = storage.told().into_iter().map(|status| status.uuid).collect();
+    let uuids: Vec<Option<Uuid>> = storage.sent().into_iter().map(|status| status.uuid).collect();
     assert_eq!(uuids, [Some([3; 16].into()), Some([3; 16].into())]);
     storage.world.check();
 }

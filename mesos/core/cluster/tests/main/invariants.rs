@@ -33,8 +33,8 @@ enum Event {
     Acknowledge(usize),
     ExecutorExits(usize),
     Register,
-    AgentBreaks(usize),
-    AgentReturns(usize),
+    AgentDisconnects(usize),
+    AgentReregisters(usize),
     Pings(usize),
     Gone(usize),
     Drain { agent: usize, gone: bool },
@@ -66,8 +66,8 @@ fn event() -> impl Strategy<Value = Event> {
         5 => n.clone().prop_map(Acknowledge),
         1 => n.clone().prop_map(ExecutorExits),
         2 => Just(Register),
-        1 => n.clone().prop_map(AgentBreaks),
-        3 => n.clone().prop_map(AgentReturns),
+        1 => n.clone().prop_map(AgentDisconnects),
+        3 => n.clone().prop_map(AgentReregisters),
         1 => n.clone().prop_map(Pings),
         1 => n.clone().prop_map(Gone),
         1 => (n.clone(), prop::bool::weighted(0.2)).prop_map(|(agent, gone)| Drain { agent, gone }),
@@ -86,16 +86,16 @@ struct History {
     frameworks: Vec<(FrameworkId, ConnectionId, FrameworkInfo)>,
     agents: Vec<(AgentId, ConnectionId)>,
     /// The reregistration messages of lost agents.
-    memories: BTreeMap<AgentId, ReregisterSlaveMessage>,
+    reregistrations: BTreeMap<AgentId, ReregisterSlaveMessage>,
     /// The last update of each task.
     updates: BTreeMap<(FrameworkId, String), (AgentId, Vec<u8>)>,
     next_task: usize,
     /// The launched tasks and their frameworks.
     launched: Vec<(FrameworkId, String)>,
     /// Frameworks that were disconnected at some point and may have missed updates.
-    away: BTreeSet<FrameworkId>,
+    interrupted: BTreeSet<FrameworkId>,
     /// The statuses sent so far, saved before the world's effect log is cleared.
-    told: Vec<(ConnectionId, String, TaskState, Option<Reason>)>,
+    sent: Vec<(ConnectionId, String, TaskState, Option<Reason>)>,
     allows: bool,
     failed_over: bool,
 }
@@ -106,12 +106,12 @@ impl History {
             world: World::new(),
             frameworks: Vec::new(),
             agents: Vec::new(),
-            memories: BTreeMap::new(),
+            reregistrations: BTreeMap::new(),
             updates: BTreeMap::new(),
             next_task: 0,
             launched: Vec::new(),
-            away: BTreeSet::new(),
-            told: Vec::new(),
+            interrupted: BTreeSet::new(),
+            sent: Vec::new(),
             allows: true,
             failed_over: false,
         }
@@ -168,7 +168,7 @@ impl History {
         self.launched.extend(names);
     }
 
-    fn happen(&mut self, event: Event) {
+    fn apply(&mut self, event: Event) {
         use Event::*;
         match event {
             Subscribe { aware, checkpoint } => {
@@ -182,19 +182,19 @@ impl History {
             }
             Resubscribe(n) => {
                 let Some((id, _, info)) = self.framework(n) else { return };
-                self.away.insert(id.clone());
+                self.interrupted.insert(id.clone());
                 let connection = self.world.subscribe(FrameworkInfo { id: Some(id.clone()), ..info.clone() });
                 let count = self.frameworks.len();
                 self.frameworks[n % count] = (id, connection, info);
             }
             Disconnect(n) => {
                 let Some((id, connection, _)) = self.framework(n) else { return };
-                self.away.insert(id);
+                self.interrupted.insert(id);
                 self.world.input(Input::SchedulerDisconnected(connection));
             }
             Teardown(n) => {
                 let Some((id, connection, _)) = self.framework(n) else { return };
-                self.away.insert(id.clone());
+                self.interrupted.insert(id.clone());
                 self.world.call(connection, &id, typed(call::Type::Teardown));
             }
             Offer(n) => {
@@ -280,7 +280,7 @@ impl History {
                     executor_id: executor.clone(),
                     status: 0,
                 };
-                self.world.agent_says(link, FromAgent::ExecutorExited(message));
+                self.world.agent_sends(link, FromAgent::ExecutorExited(message));
             }
             Register => {
                 if self.agents.len() < 4 {
@@ -293,16 +293,16 @@ impl History {
                     self.agents.extend(registered.map(|id| (id, link)));
                 }
             }
-            AgentBreaks(n) => {
+            AgentDisconnects(n) => {
                 if let Some((_, link)) = self.agent(n) {
                     self.world.input(Input::AgentDisconnected(link));
                 }
             }
-            AgentReturns(n) => {
+            AgentReregisters(n) => {
                 let Some((id, link)) = self.agent(n) else { return };
                 let message = match self.world.cluster.state().agent(&id) {
-                    Some(_) => self.world.memory_of(&id),
-                    None => match self.memories.get(&id) {
+                    Some(_) => self.world.reregistration_of(&id),
+                    None => match self.reregistrations.get(&id) {
                         Some(message) => message.clone(),
                         None => return,
                     },
@@ -311,7 +311,7 @@ impl History {
             }
             Pings(n) => {
                 let Some((id, _)) = self.agent(n) else { return };
-                self.remember(&id);
+                self.save_reregistration(&id);
                 self.world.input(Input::PingsTimedOut(id));
             }
             Gone(n) => {
@@ -336,7 +336,7 @@ impl History {
                 }
             }
             Authorizer { waits, allows } => {
-                self.world.answer_authorizer(self.allows);
+                self.world.flush_authorizer(self.allows);
                 self.allows = allows;
                 self.world.authorizer = if waits {
                     crate::harness::Authorizer::Waiting
@@ -345,12 +345,12 @@ impl History {
                 };
             }
             Registrar(works) => {
-                self.world.registrar_works = works;
-                self.world.answer_registrar();
+                self.world.registrar_responds = works;
+                self.world.flush_registrar();
             }
             Wait(seconds) => {
                 for (id, _) in self.agents.clone() {
-                    self.remember(&id);
+                    self.save_reregistration(&id);
                 }
                 self.world.advance(Duration::from_secs(seconds));
             }
@@ -358,10 +358,10 @@ impl History {
         }
     }
 
-    fn remember(&mut self, id: &AgentId) {
+    fn save_reregistration(&mut self, id: &AgentId) {
         if self.world.cluster.state().agent(id).is_some() {
-            let message = self.world.memory_of(id);
-            self.memories.insert(id.clone(), message);
+            let message = self.world.reregistration_of(id);
+            self.reregistrations.insert(id.clone(), message);
         }
     }
 
@@ -386,47 +386,47 @@ impl History {
 
     fn fail_over(&mut self) {
         for (id, _) in self.agents.clone() {
-            self.remember(&id);
+            self.save_reregistration(&id);
         }
         self.failed_over = true;
-        self.world.answer_registrar();
+        self.world.flush_registrar();
         self.world.fail_over();
         for (id, ..) in &self.frameworks {
-            self.away.insert(id.clone());
+            self.interrupted.insert(id.clone());
         }
     }
 
     /// Saves the statuses that were sent and clears the effect log.
     fn digest(&mut self) {
         for (id, connection, _) in self.frameworks.clone() {
-            if self.away.contains(&id) {
+            if self.interrupted.contains(&id) {
                 continue;
             }
             for status in self.world.statuses(connection) {
                 let reason = status.reason.map(|_| status.reason());
                 let entry = (connection, status.task_id.value.clone(), status.state(), reason);
                 if reason != Some(Reason::Reconciliation) {
-                    self.told.push(entry);
+                    self.sent.push(entry);
                 }
             }
         }
-        self.world.said.clear();
+        self.world.effects.clear();
     }
 
     /// Asserts that every task of a partition-aware framework that never disconnected is either live or has
     /// terminated exactly once.
-    fn check_ends(&self) {
+    fn check_terminal_updates(&self) {
         let state = self.world.cluster.state();
         for (id, task) in &self.launched {
             let Some((_, connection, _)) = self.frameworks.iter().find(|(own, ..)| own == id) else {
                 continue;
             };
             let Some(framework) = state.framework(id) else { continue };
-            if self.away.contains(id) || !framework.capabilities.partition_aware {
+            if self.interrupted.contains(id) || !framework.capabilities.partition_aware {
                 continue;
             }
             let mut ends: Vec<_> = self
-                .told
+                .sent
                 .iter()
                 .filter(|(to, name, state, _)| to == connection && name == task && is_terminal(*state))
                 .map(|(_, _, state, reason)| (*state, *reason))
@@ -458,22 +458,22 @@ fn check_drained(cluster: &Cluster) {
 fn check_history(events: Vec<Event>) {
     let mut history = History::new();
     for event in events {
-        history.happen(event);
+        history.apply(event);
         history.world.check();
         history.digest();
     }
     // Complete all pending requests.
-    history.world.answer_authorizer(history.allows);
-    history.world.registrar_works = true;
-    history.world.answer_registrar();
-    history.world.answer_authorizer(history.allows);
-    history.world.answer_registrar();
+    history.world.flush_authorizer(history.allows);
+    history.world.registrar_responds = true;
+    history.world.flush_registrar();
+    history.world.flush_authorizer(history.allows);
+    history.world.flush_registrar();
     history.digest();
     history.world.check();
     check_allocated(&history.world.cluster, &history.world.allocator);
     check_drained(&history.world.cluster);
     if !history.failed_over {
-        history.check_ends();
+        history.check_terminal_updates();
     }
 }
 
@@ -494,7 +494,7 @@ fn agent_that_registers_after_another_is_gone_can_be_drained() {
 
 proptest! {
     #[test]
-    fn accounting_is_consistent_and_every_task_terminates_once(events in prop::collection::vec(event(), 1..120)) {
+    fn accounting_holds_and_every_task_terminates_once(events in prop::collection::vec(event(), 1..120)) {
         check_history(events);
     }
 
@@ -534,7 +534,7 @@ proptest! {
             let state = TaskState::try_from(r#type).unwrap_or(TaskState::TaskRunning);
             let update = status_update(&id, &agent, &text, state, None, &bytes);
             let message = mesos_api::internal::StatusUpdateMessage { update, pid: None };
-            world.agent_says(link, FromAgent::StatusUpdate(message));
+            world.agent_sends(link, FromAgent::StatusUpdate(message));
             world.check();
         }
     }

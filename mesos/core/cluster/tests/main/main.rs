@@ -1,26 +1,26 @@
 //! Scenario tests that drive the whole cluster model with a fake allocator, an in-memory registry and a
 //! configurable authorizer.
 
+mod agent_loss;
 mod agents;
-mod bounds;
-mod converting;
-mod disks;
-mod draining;
+mod conversion;
+mod drain;
 mod feedback;
 mod groups;
 mod harness;
 mod invariants;
-mod killing;
-mod launching;
-mod limits;
-mod losing;
+mod kill;
+mod launch;
 mod maintenance;
 mod offers;
 mod operators;
+mod quota_limits;
 mod quotas;
-mod reconciling;
-mod recovering;
-mod returning;
+mod reconciliation;
+mod recovery;
+mod reregistration;
+mod resource_limits;
+mod status_updates;
 mod storage;
-mod subscribing;
-mod updating;
+mod storage_invariants;
+mod subscription;

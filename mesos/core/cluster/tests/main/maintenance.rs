@@ -25,7 +25,7 @@ fn done(world: &mut World, action: OperatorAction) {
     assert_eq!(world.reply(request), Some(Ok(())));
 }
 
-fn refused(world: &mut World, action: OperatorAction) -> String {
+fn rejected(world: &mut World, action: OperatorAction) -> String {
     let request = world.operate(action);
     match world.reply(request) {
         Some(Err(OperatorError::Invalid(text))) => text,
@@ -95,7 +95,7 @@ fn plan_maintenance_affects_and_authorizes_only_the_given_machines() {
     let request = world.operate(plan(2, false));
     assert_eq!(world.reply(request), Some(Err(OperatorError::Forbidden)));
     done(&mut world, OperatorAction::StartMaintenance(vec![machine(ConnectionId(3))]));
-    assert!(refused(&mut world, plan(3, false)).contains("cannot be removed"));
+    assert!(rejected(&mut world, plan(3, false)).contains("cannot be removed"));
     done(&mut world, plan(1, false));
     assert_eq!(stored(&world), windows(&[2, 3]));
     world.check();
@@ -107,12 +107,12 @@ fn machine_goes_down_and_comes_up() {
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(partition_aware());
     world.launch(connection, &id, &["t"]);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     let start = || OperatorAction::StartMaintenance(vec![machine(link)]);
     let stop = || OperatorAction::StopMaintenance(vec![machine(link)]);
-    assert!(refused(&mut world, start()).contains("is not in DRAINING mode"));
+    assert!(rejected(&mut world, start()).contains("is not in DRAINING mode"));
     done(&mut world, schedule(&[link]));
-    assert!(refused(&mut world, stop()).contains("is not in DOWN mode"));
+    assert!(rejected(&mut world, stop()).contains("is not in DOWN mode"));
     done(&mut world, start());
 
     assert_eq!(world.shutdown_text(link).as_deref(), Some("Operator initiated 'Machine DOWN'"));
@@ -124,15 +124,15 @@ fn machine_goes_down_and_comes_up() {
     // No agent may register on the machine now.
     world.register(peer(link), register_message(link, "cpus:4"));
     assert_eq!(world.shutdown_text(link).as_deref(), Some("Machine is `DOWN`"));
-    world.said.clear();
+    world.effects.clear();
     world.reregister(peer(link), message);
     assert_eq!(world.shutdown_text(link).as_deref(), Some("Machine is `DOWN`"));
-    assert!(refused(&mut world, schedule(&[])).contains("cannot be removed from the schedule"));
+    assert!(rejected(&mut world, schedule(&[])).contains("cannot be removed from the schedule"));
 
     done(&mut world, stop());
     assert!(world.cluster.state().machines.is_empty());
     assert!(world.cluster.state().schedules.is_empty());
-    world.said.clear();
+    world.effects.clear();
     world.register(peer(link), register_message(link, "cpus:4"));
     assert_eq!(world.cluster.state().agents.len(), 1);
     world.check();
@@ -142,9 +142,9 @@ fn machine_goes_down_and_comes_up() {
 fn unknown_machine_cannot_go_down() {
     let mut world = World::new();
     let link = world.connection();
-    let text = refused(&mut world, OperatorAction::StartMaintenance(vec![machine(link)]));
+    let text = rejected(&mut world, OperatorAction::StartMaintenance(vec![machine(link)]));
     assert!(text.contains("is not part of a maintenance schedule"), "{text}");
-    refused(&mut world, OperatorAction::StartMaintenance(vec![]));
+    rejected(&mut world, OperatorAction::StartMaintenance(vec![]));
 }
 
 #[test]

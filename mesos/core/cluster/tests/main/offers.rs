@@ -32,7 +32,7 @@ fn offer_identifies_its_framework_and_agent() {
     assert_eq!(offer.allocation_info, None, "the framework is not MULTI_ROLE");
     let events = world.events(connection);
     let Some(SchedulerEvent::Offers { offers, .. }) = events.last() else { panic!("{events:?}") };
-    assert_eq!(offers[0].introduction.peer.pid, peer(link).pid);
+    assert_eq!(offers[0].agent_fields.peer.pid, peer(link).pid);
     world.check();
 }
 

@@ -51,12 +51,12 @@ fn mark_agent_gone_result_depends_on_the_agent_state() {
     assert!(matches!(world.reply(request), Some(Err(OperatorError::NotFound(_)))));
 
     let (agent, _) = world.agent("cpus:4;mem:1024");
-    world.registrar_works = false;
+    world.registrar_responds = false;
     let first = world.operate(OperatorAction::MarkAgentGone(agent.clone()));
     let second = world.operate(OperatorAction::MarkAgentGone(agent.clone()));
     assert!(matches!(world.reply(second), Some(Err(OperatorError::Unavailable(_)))));
     assert_eq!(world.reply(first), None);
-    world.answer_registrar();
+    world.flush_registrar();
     assert_eq!(world.reply(first), Some(Ok(())));
     let again = world.operate(OperatorAction::MarkAgentGone(agent));
     assert_eq!(world.reply(again), Some(Ok(())));
@@ -65,10 +65,10 @@ fn mark_agent_gone_result_depends_on_the_agent_state() {
     world.input(Input::PingsTimedOut(agent.clone()));
     let busy = world.operate(OperatorAction::MarkAgentGone(agent.clone()));
     assert!(matches!(world.reply(busy), Some(Err(OperatorError::Unavailable(_)))));
-    world.answer_registrar();
+    world.flush_registrar();
     // The agent is now unreachable, and can be marked gone.
     let request = world.operate(OperatorAction::MarkAgentGone(agent.clone()));
-    world.answer_registrar();
+    world.flush_registrar();
     assert_eq!(world.reply(request), Some(Ok(())));
     assert!(world.cluster.state().unreachable_agents.is_empty());
     assert!(world.cluster.state().gone_agents.contains_key(&agent));
@@ -78,7 +78,7 @@ fn mark_agent_gone_result_depends_on_the_agent_state() {
 fn recovered_agent_may_be_marked_gone() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.fail_over();
     let request = world.operate(OperatorAction::MarkAgentGone(agent.clone()));
     assert_eq!(world.reply(request), Some(Ok(())));
@@ -138,9 +138,9 @@ fn invalid_or_conflicting_reservations_are_rejected() {
 impl World {
     /// Registers an agent, then leaves the registrar responding only on demand.
     fn agent_without_registrar(&mut self) -> (mesos_api::v1::AgentId, mesos_cluster::ConnectionId) {
-        self.registrar_works = true;
+        self.registrar_responds = true;
         let agent = self.agent("cpus:4;mem:1024");
-        self.registrar_works = false;
+        self.registrar_responds = false;
         agent
     }
 }

@@ -26,7 +26,7 @@ fn weight(role: &str, weight: f64) -> WeightInfo {
     WeightInfo { role: Some(role.to_owned()), weight }
 }
 
-fn refused(world: &mut World, action: OperatorAction) -> OperatorError {
+fn rejected(world: &mut World, action: OperatorAction) -> OperatorError {
     let request = world.operate(action);
     world.reply(request).expect("the request gets a reply").expect_err("the request is rejected")
 }
@@ -48,7 +48,7 @@ fn invalid_quota_is_rejected_with_the_first_violated_rule() {
     });
     world.agent("cpus:4;mem:1024");
     let mut invalid = |action: OperatorAction, part: &str| {
-        let error = refused(&mut world, action);
+        let error = rejected(&mut world, action);
         assert!(matches!(&error, OperatorError::Invalid(text) if text.contains(part)), "{error:?}");
     };
     invalid(set("", "cpus:1"), "invalid role");
@@ -82,22 +82,21 @@ fn invalid_quota_is_rejected_with_the_first_violated_rule() {
     invalid(OperatorAction::RemoveQuota("q".into()), "has no quota set");
     invalid(OperatorAction::RemoveQuota("other".into()), "Unknown role 'other'");
 
-    assert!(
-        matches!(refused(&mut world, set("q", "cpus:5")), OperatorError::Conflict(text) if text.contains("force"))
-    );
+    let error = rejected(&mut world, set("q", "cpus:5"));
+    assert!(matches!(error, OperatorError::Conflict(text) if text.contains("force")));
     done(&mut world, forced("q", "cpus:5"));
-    let error = refused(&mut world, set("q", "cpus:1"));
+    let error = rejected(&mut world, set("q", "cpus:1"));
     assert!(
         matches!(&error, OperatorError::Invalid(text) if text.contains("already has quota")),
         "{error:?}"
     );
-    let error = refused(&mut world, set("q/x", "cpus:1"));
+    let error = rejected(&mut world, set("q/x", "cpus:1"));
     assert!(
         matches!(&error, OperatorError::Invalid(text) if text.contains("nested role 'q/x'")),
         "{error:?}"
     );
     // The capacity check uses the sum of all guarantees.
-    assert!(matches!(refused(&mut world, set("n", "mem:1")), OperatorError::Conflict(_)));
+    assert!(matches!(rejected(&mut world, set("n", "mem:1")), OperatorError::Conflict(_)));
     done(&mut world, OperatorAction::RemoveQuota("q".into()));
     done(&mut world, set("n", "mem:1"));
     assert_eq!(world.cluster.state().quotas.keys().collect::<Vec<_>>(), ["n"]);
@@ -126,11 +125,11 @@ fn quota_survives_a_failover_and_can_then_be_removed() {
 fn second_quota_request_is_rejected_while_the_first_is_being_stored() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
-    world.registrar_works = false;
+    world.registrar_responds = false;
     let first = world.operate(set("q", "cpus:1"));
-    assert!(matches!(refused(&mut world, set("q", "cpus:2")), OperatorError::Invalid(_)));
+    assert!(matches!(rejected(&mut world, set("q", "cpus:2")), OperatorError::Invalid(_)));
     assert_eq!(world.reply(first), None);
-    world.answer_registrar();
+    world.flush_registrar();
     assert_eq!(world.reply(first), Some(Ok(())));
 }
 
@@ -158,7 +157,7 @@ fn weights_must_be_positive_and_for_known_roles() {
         ("b", 1.0, "Unknown role 'b'"),
         ("a/", 1.0, "Invalid role 'a/'"),
     ] {
-        let error = refused(&mut world, OperatorAction::UpdateWeights(vec![weight(role, value)]));
+        let error = rejected(&mut world, OperatorAction::UpdateWeights(vec![weight(role, value)]));
         assert!(matches!(&error, OperatorError::Invalid(text) if text.contains(part)), "{role}: {error:?}");
     }
     assert!(world.cluster.state().weights.is_empty());
@@ -192,7 +191,7 @@ fn quotas_and_weights_need_authorization() {
         OperatorAction::UpdateWeights(vec![weight("q", 2.0)]),
         OperatorAction::UpdateWeights(Vec::new()),
     ] {
-        assert_eq!(refused(&mut world, action), OperatorError::Forbidden);
+        assert_eq!(rejected(&mut world, action), OperatorError::Forbidden);
     }
 }
 
@@ -214,7 +213,7 @@ fn force_does_not_override_the_total_guarantee_limit() {
     let mut world = World::new();
     done(&mut world, forced("a", "cpus:2e12"));
     for guarantee in ["cpus:2e12", "mem:9e15"] {
-        let error = refused(&mut world, forced("b", guarantee));
+        let error = rejected(&mut world, forced("b", guarantee));
         assert!(
             matches!(&error, OperatorError::Invalid(text) if text.contains("must not exceed")),
             "{error:?}"

@@ -85,7 +85,7 @@ impl Storage {
             resource_providers: Some(ResourceProviders { providers: vec![provider] }),
             ..UpdateSlaveMessage::default()
         };
-        self.world.agent_says(self.link, FromAgent::Update(update));
+        self.world.agent_sends(self.link, FromAgent::Update(update));
     }
 
     /// Accepts an offer for an operation on 40 MB of the pool.
@@ -123,7 +123,7 @@ impl Storage {
             latest_status: None,
             operation_uuid: apply.operation_uuid.clone(),
         };
-        self.world.agent_says(self.link, FromAgent::OperationUpdate(update));
+        self.world.agent_sends(self.link, FromAgent::OperationUpdate(update));
     }
 
     /// Returns the disks in a new offer.
@@ -207,7 +207,7 @@ fn removing_an_agent_releases_its_operations() {
     let mut storage = Storage::new();
     storage.begin();
     let gone = mesos_api::internal::UnregisterSlaveMessage { slave_id: storage.agent.clone() };
-    storage.world.agent_says(storage.link, FromAgent::Unregister(gone));
+    storage.world.agent_sends(storage.link, FromAgent::Unregister(gone));
     storage.world.check();
     assert!(storage.world.cluster.state().framework(&storage.framework).unwrap().allocated().is_empty());
 }

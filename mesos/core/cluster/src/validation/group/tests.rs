@@ -26,55 +26,55 @@ fn tasks() -> Vec<TaskInfo> {
         .to_vec()
 }
 
-fn verdict(executor: &ExecutorInfo, tasks: &[TaskInfo]) -> Result<Needs, String> {
+fn validated(executor: &ExecutorInfo, tasks: &[TaskInfo]) -> Result<Requirements, String> {
     let available = resources("cpus:4;mem:1024;disk:1024;ports:[1-100]");
     launch(tasks, executor, &framework("f"), &agent("a"), &available)
 }
 
-fn executor_refused(change: impl Fn(&mut ExecutorInfo), error: &str) {
+fn executor_rejected(change: impl Fn(&mut ExecutorInfo), error: &str) {
     let mut executor = executor();
     change(&mut executor);
     let mut tasks = tasks();
     tasks.iter_mut().for_each(|task| task.executor = Some(executor.clone()));
-    let found = verdict(&executor, &tasks).unwrap_err();
+    let found = validated(&executor, &tasks).unwrap_err();
     assert!(found.contains(error), "{found} instead of {error}");
 }
 
-fn task_refused(change: impl Fn(&mut TaskInfo), error: &str) {
+fn task_rejected(change: impl Fn(&mut TaskInfo), error: &str) {
     let mut tasks = tasks();
     change(&mut tasks[1]);
-    let found = verdict(&executor(), &tasks).unwrap_err();
+    let found = validated(&executor(), &tasks).unwrap_err();
     assert!(found.contains(error), "{found} instead of {error}");
 }
 
 #[test]
 fn valid_group_requires_task_and_executor_resources() {
-    let needs = verdict(&executor(), &tasks()).unwrap();
-    assert_eq!(needs.total(), resources("cpus:2.1;mem:96;disk:32"));
+    let requirements = validated(&executor(), &tasks()).unwrap();
+    assert_eq!(requirements.total(), resources("cpus:2.1;mem:96;disk:32"));
 }
 
 #[test]
 fn executor_requires_cpus_memory_and_disk() {
     let with = |text: &'static str| move |it: &mut ExecutorInfo| it.resources = resources(text).to_protos();
-    executor_refused(
+    executor_rejected(
         with("cpus:0.001;mem:32;disk:32"),
         "Executor 'x' uses less CPUs (0.001) than the minimum required (0.01)",
     );
-    executor_refused(with("mem:32;disk:32"), "uses less CPUs (None)");
-    executor_refused(
+    executor_rejected(with("mem:32;disk:32"), "uses less CPUs (None)");
+    executor_rejected(
         with("cpus:0.1;mem:16;disk:32"),
         "Executor 'x' uses less memory (16MB) than the minimum required (32MB)",
     );
-    executor_refused(with("cpus:0.1;mem:32"), "Executor 'x' uses no disk");
+    executor_rejected(with("cpus:0.1;mem:32"), "Executor 'x' uses no disk");
 }
 
 #[test]
 fn executor_type_is_validated() {
-    executor_refused(|it| it.r#type = None, "'ExecutorInfo.type' must be set");
-    executor_refused(|it| it.r#type = Some(ExecutorType::Unknown as i32), "Unknown executor type");
-    executor_refused(|it| it.command = Some(CommandInfo::default()), "must not be set for 'DEFAULT'");
+    executor_rejected(|it| it.r#type = None, "'ExecutorInfo.type' must be set");
+    executor_rejected(|it| it.r#type = Some(ExecutorType::Unknown as i32), "Unknown executor type");
+    executor_rejected(|it| it.command = Some(CommandInfo::default()), "must not be set for 'DEFAULT'");
     let docker = ContainerInfo { r#type: container_info::Type::Docker as i32, ..ContainerInfo::default() };
-    executor_refused(
+    executor_rejected(
         |it| {
             it.r#type = Some(ExecutorType::Custom as i32);
             it.command = Some(CommandInfo::default());
@@ -86,20 +86,20 @@ fn executor_type_is_validated() {
 
 #[test]
 fn each_task_is_validated() {
-    task_refused(|it| it.executor = None, "Task 'b' is invalid: 'TaskInfo.executor' must be set");
-    task_refused(
+    task_rejected(|it| it.executor = None, "Task 'b' is invalid: 'TaskInfo.executor' must be set");
+    task_rejected(
         |it| it.executor.as_mut().unwrap().name = Some("other".into()),
         "The `ExecutorInfo` of task 'b' is different from executor 'x'",
     );
-    task_refused(|it| it.resources.clear(), "Task 'b' is invalid: Task uses no resources");
+    task_rejected(|it| it.resources.clear(), "Task 'b' is invalid: Task uses no resources");
     let mesos = ContainerInfo {
         r#type: container_info::Type::Mesos as i32,
         network_infos: vec![NetworkInfo::default()],
         ..ContainerInfo::default()
     };
-    task_refused(|it| it.container = Some(mesos.clone()), "NetworkInfos must not be set on the task");
+    task_rejected(|it| it.container = Some(mesos.clone()), "NetworkInfos must not be set on the task");
     let docker = ContainerInfo { r#type: container_info::Type::Docker as i32, ..ContainerInfo::default() };
-    task_refused(
+    task_rejected(
         |it| it.container = Some(docker.clone()),
         "Docker ContainerInfo is not supported on the task",
     );
@@ -107,7 +107,7 @@ fn each_task_is_validated() {
 
 #[test]
 fn the_whole_group_must_fit() {
-    task_refused(|it| it.resources = resources("cpus:3").to_protos(), "are more than available");
+    task_rejected(|it| it.resources = resources("cpus:3").to_protos(), "are more than available");
 }
 
 #[test]
@@ -115,5 +115,5 @@ fn ports_of_tasks_do_not_overlap() {
     let mut tasks = tasks();
     tasks[0].resources = resources("cpus:1;ports:[1-10]").to_protos();
     tasks[1].resources = resources("cpus:1;ports:[10-11]").to_protos();
-    assert!(verdict(&executor(), &tasks).unwrap_err().contains("overlapping resources"));
+    assert!(validated(&executor(), &tasks).unwrap_err().contains("overlapping resources"));
 }

@@ -48,8 +48,8 @@ fn of_p() -> Framework {
     framework
 }
 
-fn expect(verdict: Verdict, error: Option<&str>) {
-    match (verdict, error) {
+fn expect(validated: ValidationResult, error: Option<&str>) {
+    match (validated, error) {
         (Ok(()), None) => {}
         (Err(found), Some(expected)) if found.contains(expected) => {}
         (found, expected) => panic!("{found:?} instead of {expected:?}"),
@@ -60,7 +60,7 @@ fn expect(verdict: Verdict, error: Option<&str>) {
 fn reserve_is_validated() {
     let framework = of_p();
     let check = |resources: Vec<Proto>, error: Option<&str>| {
-        expect(reserve(&Reserve { resources }, Author::Framework(&framework), ALL), error);
+        expect(reserve(&Reserve { resources }, Requester::Framework(&framework), ALL), error);
     };
     check(reserved("web", Some("p")), None);
     check(resources("cpus:1").to_protos(), Some("is not dynamically reserved"));
@@ -77,12 +77,12 @@ fn reserve_is_validated() {
 #[test]
 fn framework_without_principal_may_reserve_with_or_without_one() {
     let framework = framework("f");
-    let verdict = |principal| {
+    let validated = |principal| {
         let reserve = Reserve { resources: reserved("web", principal) };
-        super::reserve(&reserve, Author::Framework(&framework), ALL)
+        super::reserve(&reserve, Requester::Framework(&framework), ALL)
     };
-    expect(verdict(None), None);
-    expect(verdict(Some("p")), None);
+    expect(validated(None), None);
+    expect(validated(Some("p")), None);
 }
 
 #[test]
@@ -91,7 +91,7 @@ fn reserve_for_an_unsubscribed_role_is_rejected() {
     framework.roles = BTreeSet::from(["ops".to_owned()]);
     let reserve = Reserve { resources: reserved("web", Some("p")) };
     expect(
-        super::reserve(&reserve, Author::Framework(&framework), ALL),
+        super::reserve(&reserve, Requester::Framework(&framework), ALL),
         Some("but the framework only has roles '{ ops }'"),
     );
 }
@@ -108,7 +108,7 @@ fn hierarchical_and_refined_reservations_require_agent_capabilities() {
         let mut unallocated = resources.clone();
         unallocated.unallocate();
         let reserve = Reserve { resources: unallocated.to_protos() };
-        expect(super::reserve(&reserve, Author::Operator(Some("p")), agent), error);
+        expect(super::reserve(&reserve, Requester::Operator(Some("p")), agent), error);
     };
     check(&once, ALL, None);
     check(&twice, ALL, None);
@@ -121,7 +121,7 @@ fn hierarchical_and_refined_reservations_require_agent_capabilities() {
 #[test]
 fn operator_cannot_reserve_allocated_resources() {
     let allocated = Reserve { resources: reserved("web", Some("p")) };
-    expect(reserve(&allocated, Author::Operator(Some("p")), ALL), Some("with an allocated resource"));
+    expect(reserve(&allocated, Requester::Operator(Some("p")), ALL), Some("with an allocated resource"));
 }
 
 #[test]
@@ -139,7 +139,7 @@ fn create_is_validated() {
     let framework = of_p();
     let agent = agent("a");
     let check = |volumes: Vec<Proto>, error: Option<&str>| {
-        expect(create(&Create { volumes }, Author::Framework(&framework), &agent), error);
+        expect(create(&Create { volumes }, Requester::Framework(&framework), &agent), error);
     };
     check(vec![volume("v", Some("p"))], None);
     check(reserved("web", Some("p")), Some("Not a persistent volume"));
@@ -161,7 +161,7 @@ fn persistence_ids_are_unique_per_agent() {
     existing.unallocate();
     agent.checkpointed = existing;
     let create = Create { volumes: vec![volume("v", Some("p"))] };
-    expect(super::create(&create, Author::Framework(&of_p()), &agent), Some("is not unique"));
+    expect(super::create(&create, Requester::Framework(&of_p()), &agent), Some("is not unique"));
 }
 
 #[test]

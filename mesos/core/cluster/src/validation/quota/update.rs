@@ -6,7 +6,7 @@ use mesos_api::ext::v1::{Amount, QuotaConfig};
 use mesos_registry::RoleQuota;
 use mesos_resources::{Name, Scalar, roles};
 
-use super::super::Verdict;
+use super::super::ValidationResult;
 use crate::snapshot::Snapshot;
 
 /// The maximum number of roles per call, and of resources per list.
@@ -32,7 +32,7 @@ pub fn update(
     let mut named = BTreeSet::new();
     for (at, config) in configs.iter().enumerate() {
         let field = format!("{FIELD}[{at}]");
-        one(&field, config, whitelist)?;
+        validate_config(&field, config, whitelist)?;
         if !named.insert(&config.role) {
             return Err(format!("'{field}.role' is a duplicate of role '{}'", config.role));
         }
@@ -45,7 +45,11 @@ pub fn update(
     Ok(quotas)
 }
 
-fn one(field: &str, config: &QuotaConfig, whitelist: Option<&BTreeSet<String>>) -> Verdict {
+fn validate_config(
+    field: &str,
+    config: &QuotaConfig,
+    whitelist: Option<&BTreeSet<String>>,
+) -> ValidationResult {
     let role = &config.role;
     roles::validate(role).map_err(|error| format!("'{field}.role' is not a valid role: {error}"))?;
     if role == roles::DEFAULT {
@@ -67,11 +71,11 @@ fn one(field: &str, config: &QuotaConfig, whitelist: Option<&BTreeSet<String>>) 
              '{role}' can only have limits"
         ));
     }
-    for (name, most) in quota.limits.iter().flatten() {
+    for (name, limit) in quota.limits.iter().flatten() {
         let guaranteed = guarantee.get(name);
-        if guaranteed > *most {
+        if guaranteed > *limit {
             return Err(format!(
-                "'{field}.limits[{name}]' is {most}, which is less than the guarantee of {guaranteed} for \
+                "'{field}.limits[{name}]' is {limit}, which is less than the guarantee of {guaranteed} for \
                  role '{role}'"
             ));
         }
@@ -79,7 +83,7 @@ fn one(field: &str, config: &QuotaConfig, whitelist: Option<&BTreeSet<String>>) 
     Ok(())
 }
 
-fn amounts(field: &str, all: &[Amount]) -> Verdict {
+fn amounts(field: &str, all: &[Amount]) -> ValidationResult {
     if all.len() > LISTED_MAX {
         return Err(format!("'{field}' has {} resources, but the maximum is {LISTED_MAX}", all.len()));
     }
@@ -109,16 +113,18 @@ fn amounts(field: &str, all: &[Amount]) -> Verdict {
 }
 
 /// Checks that no role's limit exceeds that of an ancestor.
-fn limits_of_nested_roles(all: &BTreeMap<&str, &RoleQuota>) -> Verdict {
+fn limits_of_nested_roles(all: &BTreeMap<&str, &RoleQuota>) -> ValidationResult {
     for (role, quota) in all {
-        for above in roles::ancestors(role).filter_map(|above| all.get(above)) {
-            let Some(limits) = &above.limits else { continue };
-            for (name, most) in quota.limits.iter().flatten() {
-                if let Some(least) = limits.get(name).filter(|least| *least < most) {
+        for ancestor in roles::ancestors(role).filter_map(|ancestor| all.get(ancestor)) {
+            let Some(limits) = &ancestor.limits else { continue };
+            for (name, limit) in quota.limits.iter().flatten() {
+                if let Some(ancestor_limit) =
+                    limits.get(name).filter(|ancestor_limit| *ancestor_limit < limit)
+                {
                     return Err(format!(
-                        "The {name} limit of role '{role}' ({most}) would exceed the limit of its \
-                         ancestor '{}' ({least})",
-                        above.role()
+                        "The {name} limit of role '{role}' ({limit}) would exceed the limit of its \
+                         ancestor '{}' ({ancestor_limit})",
+                        ancestor.role()
                     ));
                 }
             }

@@ -33,49 +33,49 @@ fn with_executor() -> TaskInfo {
     }
 }
 
-fn verdict(task: &TaskInfo) -> Result<Needs, String> {
+fn validated(task: &TaskInfo) -> Result<Requirements, String> {
     launch(task, &framework("f"), &agent("a"), &resources("cpus:4;mem:1024;ports:[1-100];gpus:2"))
 }
 
-fn refused(change: impl Fn(&mut TaskInfo), error: &str) {
+fn rejected(change: impl Fn(&mut TaskInfo), error: &str) {
     let mut task = task();
     change(&mut task);
-    let found = verdict(&task).unwrap_err();
+    let found = validated(&task).unwrap_err();
     assert!(found.contains(error), "{found} instead of {error}");
 }
 
-fn executor_refused(change: impl Fn(&mut ExecutorInfo), error: &str) {
+fn executor_rejected(change: impl Fn(&mut ExecutorInfo), error: &str) {
     let mut task = with_executor();
     task.executor.as_mut().map(change);
-    let found = verdict(&task).unwrap_err();
+    let found = validated(&task).unwrap_err();
     assert!(found.contains(error), "{found} instead of {error}");
 }
 
 #[test]
 fn valid_task_requires_its_own_and_a_new_executors_resources() {
-    assert_eq!(verdict(&task()).unwrap().total(), resources("cpus:1;mem:32"));
-    let needs = verdict(&with_executor()).unwrap();
-    assert!(needs.launches_executor);
-    assert_eq!(needs.total(), resources("cpus:1.1;mem:64"));
+    assert_eq!(validated(&task()).unwrap().total(), resources("cpus:1;mem:32"));
+    let requirements = validated(&with_executor()).unwrap();
+    assert!(requirements.launches_executor);
+    assert_eq!(requirements.total(), resources("cpus:1.1;mem:64"));
 }
 
 #[test]
 fn task_fields_are_validated() {
-    refused(|it| it.task_id = "".into(), "ID must not be empty");
-    refused(|it| it.task_id = "a/b".into(), "contains invalid characters");
-    refused(|it| it.task_id = "..".into(), "is disallowed");
-    refused(|it| it.agent_id = "b".into(), "Task uses invalid agent b while agent a is expected");
+    rejected(|it| it.task_id = "".into(), "ID must not be empty");
+    rejected(|it| it.task_id = "a/b".into(), "contains invalid characters");
+    rejected(|it| it.task_id = "..".into(), "is disallowed");
+    rejected(|it| it.agent_id = "b".into(), "Task uses invalid agent b while agent a is expected");
     let grace = KillPolicy { grace_period: Some(DurationInfo { nanoseconds: -1 }) };
-    refused(|it| it.kill_policy = Some(grace), "must be non-negative");
-    refused(|it| it.check = Some(CheckInfo::default()), "Task uses invalid check");
-    refused(|it| it.health_check = Some(HealthCheck::default()), "Task uses invalid health check");
+    rejected(|it| it.kill_policy = Some(grace), "must be non-negative");
+    rejected(|it| it.check = Some(CheckInfo::default()), "Task uses invalid check");
+    rejected(|it| it.health_check = Some(HealthCheck::default()), "Task uses invalid health check");
     let environment = Environment { variables: vec![Default::default()] };
-    refused(
+    rejected(
         |it| it.command.as_mut().unwrap().environment = Some(environment.clone()),
         "Task's `CommandInfo` is invalid",
     );
     let container = ContainerInfo { volumes: vec![Volume::default()], ..ContainerInfo::default() };
-    refused(|it| it.container = Some(container.clone()), "Task's `ContainerInfo` is invalid");
+    rejected(|it| it.container = Some(container.clone()), "Task's `ContainerInfo` is invalid");
 }
 
 #[test]
@@ -95,16 +95,16 @@ fn id_of_a_live_or_unreachable_task_cannot_be_reused() {
 
 #[test]
 fn task_resources_are_validated() {
-    refused(|it| it.resources.clear(), "Task uses no resources");
-    refused(|it| it.resources = resources("cpus:5").to_protos(), "is more than available");
-    refused(|it| it.resources = resources("gpus:0.5").to_protos(), "must be an unsigned integer");
-    refused(|it| it.resources[0].name = String::new(), "Task uses invalid resources");
-    refused(|it| it.resources[0].allocation_info = None, "not allocated to a role");
-    refused(
+    rejected(|it| it.resources.clear(), "Task uses no resources");
+    rejected(|it| it.resources = resources("cpus:5").to_protos(), "is more than available");
+    rejected(|it| it.resources = resources("gpus:0.5").to_protos(), "must be an unsigned integer");
+    rejected(|it| it.resources[0].name = String::new(), "Task uses invalid resources");
+    rejected(|it| it.resources[0].allocation_info = None, "not allocated to a role");
+    rejected(
         |it| it.resources[0].allocation_info.as_mut().unwrap().role = Some("other".into()),
         "have multiple allocation roles",
     );
-    refused(
+    rejected(
         |it| {
             let mut more = resources("cpus:1").to_protos();
             more[0].revocable = Some(Default::default());
@@ -116,25 +116,25 @@ fn task_resources_are_validated() {
 
 #[test]
 fn task_requires_exactly_one_of_command_and_executor() {
-    refused(|it| it.command = None, "at least one (but not both)");
-    refused(|it| it.executor = with_executor().executor, "at least one (but not both)");
+    rejected(|it| it.command = None, "at least one (but not both)");
+    rejected(|it| it.executor = with_executor().executor, "at least one (but not both)");
 }
 
 #[test]
 fn executor_is_validated() {
     use mesos_api::v1::executor_info::Type;
-    executor_refused(|it| it.executor_id = "a/b".into(), "contains invalid characters");
-    executor_refused(|it| it.framework_id = None, "'ExecutorInfo.framework_id' must be set");
-    executor_refused(|it| it.framework_id = Some("g".into()), "invalid FrameworkID");
-    executor_refused(|it| it.command = None, "'ExecutorInfo.command' must be set");
-    executor_refused(
+    executor_rejected(|it| it.executor_id = "a/b".into(), "contains invalid characters");
+    executor_rejected(|it| it.framework_id = None, "'ExecutorInfo.framework_id' must be set");
+    executor_rejected(|it| it.framework_id = Some("g".into()), "invalid FrameworkID");
+    executor_rejected(|it| it.command = None, "'ExecutorInfo.command' must be set");
+    executor_rejected(
         |it| {
             it.r#type = Some(Type::Default as i32);
             it.command = None;
         },
         "'ExecutorInfo.type' must be 'CUSTOM'",
     );
-    executor_refused(|it| it.resources = resources("cpus:9").to_protos(), "is more than available");
+    executor_rejected(|it| it.resources = resources("cpus:9").to_protos(), "is more than available");
 }
 
 #[test]
@@ -142,9 +142,9 @@ fn ports_of_task_and_executor_do_not_overlap() {
     let mut task = with_executor();
     task.resources = resources("cpus:1;ports:[1-10]").to_protos();
     task.executor.as_mut().unwrap().resources = resources("ports:[10-20]").to_protos();
-    assert!(verdict(&task).unwrap_err().contains("overlapping resources"));
+    assert!(validated(&task).unwrap_err().contains("overlapping resources"));
     task.executor.as_mut().unwrap().resources = resources("ports:[11-20]").to_protos();
-    assert!(verdict(&task).is_ok());
+    assert!(validated(&task).is_ok());
 }
 
 #[test]
@@ -153,9 +153,9 @@ fn running_executor_needs_no_resources_and_must_match() {
     let executor = with_executor().executor.unwrap();
     agent.executors.entry("f".into()).or_default().insert("e".into(), std::sync::Arc::new(executor));
     let available = resources("cpus:1;mem:32");
-    let needs = launch(&with_executor(), &framework("f"), &agent, &available).unwrap();
-    assert!(!needs.launches_executor);
-    assert_eq!(needs.total(), available);
+    let requirements = launch(&with_executor(), &framework("f"), &agent, &available).unwrap();
+    assert!(!requirements.launches_executor);
+    assert_eq!(requirements.total(), available);
 
     let mut other = with_executor();
     other.executor.as_mut().unwrap().name = Some("other".into());

@@ -8,7 +8,7 @@ use mesos_resources::Resources;
 
 #[derive(Default)]
 pub(crate) struct Allocator {
-    pub(crate) agents: BTreeMap<AgentId, AgentBook>,
+    pub(crate) agents: BTreeMap<AgentId, AgentEntry>,
     pub(crate) frameworks: BTreeMap<FrameworkId, bool>,
     /// The allocated resources, by framework and agent.
     pub(crate) allocated: BTreeMap<(FrameworkId, AgentId), Resources>,
@@ -17,7 +17,7 @@ pub(crate) struct Allocator {
     pub(crate) calls: Vec<String>,
 }
 
-pub(crate) struct AgentBook {
+pub(crate) struct AgentEntry {
     pub(crate) total: Resources,
     /// The resources held by any framework, including unknown ones.
     pub(crate) held: Resources,
@@ -32,8 +32,8 @@ fn unallocated(resources: &Resources) -> Resources {
 
 impl Allocator {
     pub(crate) fn allocate(&mut self, framework: &FrameworkId, agent: &AgentId, resources: &Resources) {
-        if let Some(book) = self.agents.get_mut(agent) {
-            book.held += unallocated(resources);
+        if let Some(entry) = self.agents.get_mut(agent) {
+            entry.held += unallocated(resources);
         }
         self.charge(framework, agent, resources);
     }
@@ -44,14 +44,14 @@ impl Allocator {
     }
 
     fn recover(&mut self, framework: &FrameworkId, agent: &AgentId, resources: &Resources) {
-        if let Some(book) = self.agents.get_mut(agent) {
+        if let Some(entry) = self.agents.get_mut(agent) {
             let plain = unallocated(resources);
             assert!(
-                book.held.contains(&plain),
+                entry.held.contains(&plain),
                 "recovering {plain} on {agent}, but only {} is held",
-                book.held
+                entry.held
             );
-            book.held -= plain;
+            entry.held -= plain;
         }
         if !self.frameworks.contains_key(framework) {
             return;
@@ -69,9 +69,9 @@ impl Allocator {
     }
 
     pub(crate) fn free(&self, agent: &AgentId) -> Resources {
-        let Some(book) = self.agents.get(agent) else { return Resources::new() };
-        let mut free = book.total.clone();
-        free -= &book.held;
+        let Some(entry) = self.agents.get(agent) else { return Resources::new() };
+        let mut free = entry.total.clone();
+        free -= &entry.held;
         free
     }
 
@@ -82,7 +82,7 @@ impl Allocator {
         }
         let mut given = Vec::new();
         let active: Vec<AgentId> =
-            self.agents.iter().filter(|(_, book)| book.active).map(|(id, _)| id.clone()).collect();
+            self.agents.iter().filter(|(_, entry)| entry.active).map(|(id, _)| id.clone()).collect();
         for agent in active {
             let mut free = self.free(&agent).reservable_to(role);
             if !free.is_empty() {
@@ -127,24 +127,24 @@ impl Allocator {
                         self.charge(framework, id, used);
                     }
                 }
-                let book = AgentBook { total: total.clone(), held, active: true };
-                assert!(self.agents.insert(id.clone(), book).is_none(), "{id} is added twice");
+                let entry = AgentEntry { total: total.clone(), held, active: true };
+                assert!(self.agents.insert(id.clone(), entry).is_none(), "{id} is added twice");
             }
             Input::RemoveAgent(id) => {
                 assert!(self.agents.remove(id).is_some(), "{id} is unknown");
             }
             Input::ActivateAgent(id) => {
-                let book = self.agents.get_mut(id).expect("the agent exists");
-                assert!(!std::mem::replace(&mut book.active, true), "{id} was active");
+                let entry = self.agents.get_mut(id).expect("the agent exists");
+                assert!(!std::mem::replace(&mut entry.active, true), "{id} was active");
             }
             Input::DeactivateAgent(id) => {
-                let book = self.agents.get_mut(id).expect("the agent exists");
-                assert!(std::mem::replace(&mut book.active, false), "{id} was inactive");
+                let entry = self.agents.get_mut(id).expect("the agent exists");
+                assert!(std::mem::replace(&mut entry.active, false), "{id} was inactive");
             }
             Input::AddResourceProvider { agent: id, total, used } => {
-                let book = self.agents.get_mut(id).expect("the agent exists");
-                book.total += total;
-                used.values().for_each(|used| book.held += unallocated(used));
+                let entry = self.agents.get_mut(id).expect("the agent exists");
+                entry.total += total;
+                used.values().for_each(|used| entry.held += unallocated(used));
                 for (framework, used) in used {
                     if self.frameworks.contains_key(framework) {
                         self.charge(framework, id, used);
@@ -152,8 +152,8 @@ impl Allocator {
                 }
             }
             Input::UpdateAgent { id, total, .. } => {
-                if let (Some(book), Some(total)) = (self.agents.get_mut(id), total) {
-                    book.total = total.clone();
+                if let (Some(entry), Some(total)) = (self.agents.get_mut(id), total) {
+                    entry.total = total.clone();
                 }
             }
             Input::RecoverResources { framework, resources, filters } => {
@@ -168,7 +168,7 @@ impl Allocator {
                 let held =
                     self.allocated.get(&key).expect("the framework has an allocation on the agent").clone();
                 assert!(held.contains(offered), "{offered} is not allocated");
-                let book = self.agents.get_mut(agent).expect("the agent exists");
+                let entry = self.agents.get_mut(agent).expect("the agent exists");
                 let mut held = held;
                 for conversion in conversions {
                     held = held.convert(conversion).expect("the consumed resources are allocated");
@@ -177,10 +177,10 @@ impl Allocator {
                         unallocated(&conversion.converted),
                     );
                     if !plain.consumed.is_empty() {
-                        book.total =
-                            book.total.convert(&plain).expect("the consumed resources are in the total");
+                        entry.total =
+                            entry.total.convert(&plain).expect("the consumed resources are in the total");
                     }
-                    book.held = book.held.convert(&plain).expect("the consumed resources are held");
+                    entry.held = entry.held.convert(&plain).expect("the consumed resources are held");
                 }
                 self.allocated.insert(key, held);
             }
@@ -193,10 +193,12 @@ impl Allocator {
                         Err(error) => result = Err(error),
                     }
                 }
-                if let (Ok(()), Some(book)) = (&result, self.agents.get_mut(agent)) {
+                if let (Ok(()), Some(entry)) = (&result, self.agents.get_mut(agent)) {
                     for operation in operations {
-                        book.total =
-                            book.total.apply(operation).expect("the operation applies to the free resources");
+                        entry.total = entry
+                            .total
+                            .apply(operation)
+                            .expect("the operation applies to the free resources");
                     }
                 }
                 return vec![Output::Available { token: *token, result }];
@@ -207,8 +209,8 @@ impl Allocator {
                 self.calls.push(format!("unavailability {agent} {}", unavailability.is_some()));
             }
             Input::UpdateInverseOffer { status, .. } => {
-                let answer = status.as_ref().map(|status| status.status().as_str_name());
-                self.calls.push(format!("inverse offer {}", answer.unwrap_or("ended")));
+                let response = status.as_ref().map(|status| status.status().as_str_name());
+                self.calls.push(format!("inverse offer {}", response.unwrap_or("ended")));
             }
             Input::Recover { expected_agents, .. } => self.calls.push(format!("recover {expected_agents}")),
             Input::UpdateWeights(weights) => self.calls.push(format!("weights {}", weights.len())),

@@ -146,7 +146,7 @@ pub(crate) fn status_update(
 }
 
 /// Asserts that the accounting of agents, frameworks, offers and the allocator is consistent.
-pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
+pub(crate) fn check_accounting(cluster: &Cluster, allocator: &Allocator) {
     let state = cluster.state();
     for (id, agent) in state.agents.iter() {
         let mut held = agent.allocated() + &agent.offered;
@@ -188,8 +188,9 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
             }
         }
         used.retain(|_, used| !used.is_empty());
-        let books: BTreeMap<_, _> = agent.used.iter().map(|(id, used)| (id.clone(), used.clone())).collect();
-        assert_eq!(used, books, "resources used on {id}");
+        let recorded: BTreeMap<_, _> =
+            agent.used.iter().map(|(id, used)| (id.clone(), used.clone())).collect();
+        assert_eq!(used, recorded, "resources used on {id}");
         for (framework, tasks) in &agent.pending_tasks {
             for task in tasks.keys() {
                 assert!(state.frameworks[framework].pending_tasks.contains_key(task));
@@ -225,10 +226,10 @@ pub(crate) fn check_books(cluster: &Cluster, allocator: &Allocator) {
     }
     let active: Vec<_> = state.frameworks.values().map(|it| (it.id.clone(), it.is_active())).collect();
     assert_eq!(allocator.frameworks.clone().into_iter().collect::<Vec<_>>(), active);
-    for (id, book) in &allocator.agents {
+    for (id, entry) in &allocator.agents {
         let agent = &state.agents[id];
-        assert_eq!(book.active, agent.is_active(), "{id}");
-        assert_eq!(book.total, agent.total, "total of {id}");
+        assert_eq!(entry.active, agent.is_active(), "{id}");
+        assert_eq!(entry.total, agent.total, "total of {id}");
     }
     assert_eq!(allocator.agents.len(), state.agents.len());
 }

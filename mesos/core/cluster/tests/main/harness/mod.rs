@@ -26,7 +26,7 @@ pub(crate) enum Authorizer {
     Permissive,
     /// Decides immediately using this function.
     Rules(fn(&Subject, Action, &Object) -> bool),
-    /// Responds when the test calls [`World::answer_authorizer`].
+    /// Responds when the test calls [`World::flush_authorizer`].
     Waiting,
 }
 
@@ -37,11 +37,11 @@ pub(crate) struct World {
     pub(crate) registry: Registry,
     pub(crate) authorizer: Authorizer,
     /// Whether the registrar responds immediately.
-    pub(crate) registrar_works: bool,
+    pub(crate) registrar_responds: bool,
     /// All recorded effects, oldest first.
-    pub(crate) said: Vec<Effect>,
+    pub(crate) effects: Vec<Effect>,
     timers: Vec<(Time, Timer)>,
-    questions: Vec<(Token, usize)>,
+    authorizations: Vec<(Token, usize)>,
     writes: VecDeque<(Token, mesos_registry::Operation)>,
     next_connection: u64,
     failovers: u64,
@@ -58,7 +58,7 @@ impl World {
     pub(crate) fn with(change: impl FnOnce(&mut Options)) -> Self {
         let mut world = Self::before_recovery(change);
         world.input(Input::Recovered(Box::default()));
-        world.said.clear();
+        world.effects.clear();
         world
     }
 
@@ -71,10 +71,10 @@ impl World {
             allocator: Allocator::default(),
             registry: Registry::new(),
             authorizer: Authorizer::Permissive,
-            registrar_works: true,
-            said: Vec::new(),
+            registrar_responds: true,
+            effects: Vec::new(),
             timers: Vec::new(),
-            questions: Vec::new(),
+            authorizations: Vec::new(),
             writes: VecDeque::new(),
             next_connection: 0,
             failovers: 0,
@@ -104,7 +104,7 @@ impl World {
         // Round-trip the registry, as the new master would read it from storage.
         let registry = Registry::decode(&self.registry.encode()).unwrap();
         self.input(Input::Recovered(Box::new(registry)));
-        self.said.clear();
+        self.effects.clear();
     }
 
     /// Applies an input and performs effects until there are none left.
@@ -115,7 +115,7 @@ impl World {
             self.cluster.apply(input, self.now, &mut effects);
             for effect in effects {
                 self.perform(&effect, &mut inputs);
-                self.said.push(effect);
+                self.effects.push(effect);
             }
         }
     }
@@ -127,7 +127,7 @@ impl World {
             }
             Effect::Registry { token, operation } => {
                 self.writes.push_back((*token, operation.clone()));
-                if self.registrar_works {
+                if self.registrar_responds {
                     inputs.extend(self.store());
                 }
             }
@@ -141,7 +141,7 @@ impl World {
                         .map(|(action, object)| rules(subject, *action, object))
                         .collect(),
                 }),
-                Authorizer::Waiting => self.questions.push((*token, questions.len())),
+                Authorizer::Waiting => self.authorizations.push((*token, questions.len())),
             },
             Effect::After(wait, timer) => self.timers.push((self.now + *wait, timer.clone())),
             Effect::Scheduler { .. }
@@ -167,15 +167,15 @@ impl World {
     }
 
     /// Completes the pending registry writes.
-    pub(crate) fn answer_registrar(&mut self) {
+    pub(crate) fn flush_registrar(&mut self) {
         for input in self.store() {
             self.input(input);
         }
     }
 
     /// Completes the pending authorization requests.
-    pub(crate) fn answer_authorizer(&mut self, allowed: bool) {
-        for (token, count) in std::mem::take(&mut self.questions) {
+    pub(crate) fn flush_authorizer(&mut self, allowed: bool) {
+        for (token, count) in std::mem::take(&mut self.authorizations) {
             self.input(Input::Authorized { token, allowed: vec![allowed; count] });
         }
     }
@@ -265,7 +265,7 @@ impl World {
     }
 
     pub(crate) fn events(&self, connection: ConnectionId) -> Vec<SchedulerEvent> {
-        self.said
+        self.effects
             .iter()
             .filter_map(|effect| match effect {
                 Effect::Scheduler { to, event } if *to == connection => Some((**event).clone()),
@@ -285,7 +285,7 @@ impl World {
     }
 
     pub(crate) fn is_closed(&self, connection: ConnectionId) -> bool {
-        self.said
+        self.effects
             .iter()
             .any(|effect| matches!(effect, Effect::CloseScheduler(closed) if *closed == connection))
     }
@@ -317,11 +317,11 @@ impl World {
 
     /// Offers all free resources to a framework, and returns the offers as the framework receives them.
     pub(crate) fn offer(&mut self, framework: &FrameworkId, role: &str) -> Vec<Offer> {
-        let before = self.said.len();
+        let before = self.effects.len();
         if let Some(output) = self.allocator.offer(framework, role) {
             self.input(Input::Allocation(output));
         }
-        let offers = self.said[before..].iter().filter_map(|effect| match effect {
+        let offers = self.effects[before..].iter().filter_map(|effect| match effect {
             Effect::Scheduler { event, .. } => match &**event {
                 SchedulerEvent::Offers { .. } => event.clone().into_event().offers.map(|event| event.offers),
                 _ => None,
@@ -372,7 +372,7 @@ impl World {
     }
 
     /// Builds an agent's reregistration message from the model's current state.
-    pub(crate) fn memory_of(&self, agent: &AgentId) -> internal::ReregisterSlaveMessage {
+    pub(crate) fn reregistration_of(&self, agent: &AgentId) -> internal::ReregisterSlaveMessage {
         let state = self.cluster.state();
         let entry = state.agent(agent).expect("the agent is registered");
         let frameworks: Vec<_> = entry.tasks.keys().chain(entry.executors.keys()).collect();
@@ -397,7 +397,7 @@ impl World {
         message
     }
 
-    pub(crate) fn agent_says(&mut self, from: ConnectionId, message: FromAgent) {
+    pub(crate) fn agent_sends(&mut self, from: ConnectionId, message: FromAgent) {
         self.input(Input::Agent { from, message: Box::new(message) });
     }
 
@@ -413,7 +413,7 @@ impl World {
         let uuid = self.uuid();
         let update = status_update(framework, agent, task, state, Some(state), &uuid);
         let pid = Some(peer(from).pid);
-        self.agent_says(from, FromAgent::StatusUpdate(internal::StatusUpdateMessage { update, pid }));
+        self.agent_sends(from, FromAgent::StatusUpdate(internal::StatusUpdateMessage { update, pid }));
         uuid
     }
 
@@ -432,7 +432,7 @@ impl World {
     }
 
     pub(crate) fn messages(&self, connection: ConnectionId) -> Vec<ToAgent> {
-        self.said
+        self.effects
             .iter()
             .filter_map(|effect| match effect {
                 Effect::Agent { to, message } if *to == connection => Some((**message).clone()),
@@ -462,14 +462,14 @@ impl World {
     }
 
     pub(crate) fn reply(&self, request: RequestId) -> Option<Result<(), OperatorError>> {
-        self.said.iter().find_map(|effect| match effect {
-            Effect::Reply { request: answered, result } if *answered == request => Some(result.clone()),
+        self.effects.iter().find_map(|effect| match effect {
+            Effect::Reply { request: replied, result } if *replied == request => Some(result.clone()),
             _ => None,
         })
     }
 
     pub(crate) fn observations(&self) -> Vec<&'static str> {
-        self.said
+        self.effects
             .iter()
             .filter_map(|effect| match effect {
                 Effect::Observe(observation) => Some(match observation {
@@ -488,7 +488,7 @@ impl World {
 
     /// Asserts that the model's accounting is consistent, internally and with the allocator.
     pub(crate) fn check(&self) {
-        check_books(&self.cluster, &self.allocator);
+        check_accounting(&self.cluster, &self.allocator);
     }
 
     pub(crate) fn completed(&self, framework: &FrameworkId) -> BTreeMap<TaskId, TaskState> {

@@ -29,13 +29,13 @@ const OFFERS_OFFERS: u32 = 1;
 /// A buffer size that fits most offers.
 const OFFER_BYTES: usize = 512;
 /// The maximum header size: a varint length, a decimal length and four more bytes.
-const HEAD_BYTES_MAX: usize = 10 + 20 + 4;
+const HEADER_BYTES_MAX: usize = 10 + 20 + 4;
 
 impl Offer {
     /// Converts to the protobuf form for a framework with these capabilities.
     #[must_use]
-    pub fn shown_to(&self, capabilities: FrameworkCapabilities) -> v1::Offer {
-        as_framework_sees(self.to_proto(), capabilities)
+    pub fn to_proto_for(&self, capabilities: FrameworkCapabilities) -> v1::Offer {
+        adapt_offer(self.to_proto(), capabilities)
     }
 
     /// Appends the fields that describe the offered resources and their recipient.
@@ -70,10 +70,10 @@ impl Offer {
 }
 
 /// Encodes an OFFERS event as a RecordIO record for a framework with these capabilities. The result is
-/// equivalent to encoding the output of [`Offer::shown_to`], but skips building the messages.
+/// equivalent to encoding the output of [`Offer::to_proto_for`], but skips building the messages.
 pub(crate) fn record(offers: &[Arc<Offer>], capabilities: FrameworkCapabilities) -> Bytes {
-    let mut bytes = Vec::with_capacity(HEAD_BYTES_MAX + offers.len() * OFFER_BYTES);
-    bytes.resize(HEAD_BYTES_MAX, 0);
+    let mut bytes = Vec::with_capacity(HEADER_BYTES_MAX + offers.len() * OFFER_BYTES);
+    bytes.resize(HEADER_BYTES_MAX, 0);
     let (mut terms, mut own) = (Vec::with_capacity(OFFER_BYTES), Vec::with_capacity(64));
     for alike in offers.chunk_by(|one, next| one.role == next.role && one.resources.is_like(&next.resources))
     {
@@ -82,35 +82,35 @@ pub(crate) fn record(offers: &[Arc<Offer>], capabilities: FrameworkCapabilities)
         for offer in alike {
             own.clear();
             offer.encode_own(&mut own);
-            let parts = [&own[..], offer.introduction.encoded(), &terms[..]];
+            let parts = [&own[..], offer.agent_fields.encoded(), &terms[..]];
             protobuf::put_message(&mut bytes, OFFERS_OFFERS, parts.into_iter());
         }
     }
-    let head = head(bytes.len() - HEAD_BYTES_MAX);
-    let begin = HEAD_BYTES_MAX - head.len();
-    bytes[begin..HEAD_BYTES_MAX].copy_from_slice(&head);
+    let header = header(bytes.len() - HEADER_BYTES_MAX);
+    let begin = HEADER_BYTES_MAX - header.len();
+    bytes[begin..HEADER_BYTES_MAX].copy_from_slice(&header);
     Bytes::from(bytes).slice(begin..)
 }
 
 /// Returns the record header for a list of offers with this encoded length.
-fn head(list: usize) -> Vec<u8> {
+fn header(list: usize) -> Vec<u8> {
     let mut event = protobuf::encode(&Event { r#type: Some(event::Type::Offers as i32), ..Event::default() });
     protobuf::put_head(&mut event, EVENT_OFFERS, list);
     [itoa::Buffer::new().format(event.len() + list).as_bytes(), b"\n", &event].concat()
 }
 
 /// Converts an offer to the format that the framework supports.
-fn as_framework_sees(mut shown: v1::Offer, capabilities: FrameworkCapabilities) -> v1::Offer {
+fn adapt_offer(mut shown: v1::Offer, capabilities: FrameworkCapabilities) -> v1::Offer {
     shown.resources.retain(|resource| resource.name != EPHEMERAL_PORTS);
     if !capabilities.multi_role {
         shown.allocation_info = None;
     }
-    show_resources(&mut shown.resources, capabilities);
+    adapt_resources(&mut shown.resources, capabilities);
     shown
 }
 
 /// Converts resources to the format that the framework supports.
-pub(crate) fn show_resources(resources: &mut Vec<v1::Resource>, capabilities: FrameworkCapabilities) {
+pub(crate) fn adapt_resources(resources: &mut Vec<v1::Resource>, capabilities: FrameworkCapabilities) {
     if !capabilities.multi_role {
         // MESOS-8237: older schedulers compare entire `Resource` messages.
         format::unallocate_all(resources);
@@ -132,7 +132,7 @@ mod tests {
 
     use super::*;
     use crate::frameworks::event::SchedulerEvent;
-    use crate::offers::introduction::Introduction;
+    use crate::offers::agent_fields::AgentFields;
     use crate::offers::offer::OfferNumber;
 
     fn offer() -> v1::Offer {
@@ -154,17 +154,17 @@ mod tests {
     /// MESOS-8237: a framework without MULTI_ROLE sees no allocation info.
     #[test]
     fn mesos_8237() {
-        let shown = as_framework_sees(offer(), FrameworkCapabilities::default());
+        let shown = adapt_offer(offer(), FrameworkCapabilities::default());
         assert_eq!(shown.allocation_info, None);
         assert!(shown.resources.iter().all(|resource| resource.allocation_info.is_none()));
         let capable = FrameworkCapabilities { multi_role: true, ..FrameworkCapabilities::default() };
-        let shown = as_framework_sees(offer(), capable);
+        let shown = adapt_offer(offer(), capable);
         assert!(shown.resources.iter().all(|resource| resource.allocation_info.is_some()));
     }
 
     #[test]
     fn framework_without_refinement_sees_the_old_form_of_reservations() {
-        let shown = as_framework_sees(offer(), FrameworkCapabilities::default());
+        let shown = adapt_offer(offer(), FrameworkCapabilities::default());
         let mem = shown.resources.iter().find(|resource| resource.name == "mem").unwrap();
         assert!(mem.reservations.is_empty());
         assert_eq!(mem.role.as_deref(), Some("web"));
@@ -173,7 +173,7 @@ mod tests {
 
     #[test]
     fn ephemeral_ports_are_hidden() {
-        let shown = as_framework_sees(offer(), FrameworkCapabilities::default());
+        let shown = adapt_offer(offer(), FrameworkCapabilities::default());
         assert!(shown.resources.iter().all(|resource| resource.name != EPHEMERAL_PORTS));
     }
 
@@ -206,7 +206,7 @@ mod tests {
                 agent: "s".into(),
                 role: "a/b".into(),
                 resources: resources.clone(),
-                introduction: Introduction::new(Arc::clone(&agent.info), Arc::clone(&agent.peer)),
+                agent_fields: AgentFields::new(Arc::clone(&agent.info), Arc::clone(&agent.peer)),
                 executors,
                 unavailability: start.map(|start| v1::Unavailability { start, duration: None }),
             })

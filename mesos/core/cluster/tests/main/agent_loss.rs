@@ -39,7 +39,7 @@ fn tasks_of_an_unreachable_agent_are_unreachable_or_lost() {
 
 /// Returns whether a `ForgetAgent` effect was emitted for an agent.
 fn is_forgotten(world: &World, id: &AgentId, link: ConnectionId) -> bool {
-    world.said.iter().any(|effect| {
+    world.effects.iter().any(|effect| {
         matches!(effect, Effect::ForgetAgent { agent, connection } if agent == id && *connection == link)
     })
 }
@@ -50,12 +50,12 @@ fn registry_is_written_before_frameworks_are_notified() {
     let (agent, _) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
     world.launch(connection, &id, &["t"]);
-    world.registrar_works = false;
+    world.registrar_responds = false;
     world.input(Input::PingsTimedOut(agent.clone()));
     world.input(Input::PingsTimedOut(agent.clone()));
     assert!(world.statuses(connection).is_empty());
     assert!(world.cluster.state().agent(&agent).is_some());
-    world.answer_registrar();
+    world.flush_registrar();
     assert_eq!(world.states(connection, "t"), [TaskState::TaskLost]);
 }
 
@@ -120,7 +120,7 @@ fn tasks_of_a_gone_agent_are_terminal() {
 #[test]
 fn tasks_of_an_unreachable_agent_terminate_once_when_it_is_marked_gone() {
     use TaskState::{TaskFinished, TaskGoneByOperator, TaskLost, TaskUnreachable};
-    for (info, told) in
+    for (info, expected) in
         [(plain(), vec![TaskLost]), (partition_aware(), vec![TaskUnreachable, TaskGoneByOperator])]
     {
         let mut world = World::new();
@@ -130,9 +130,9 @@ fn tasks_of_an_unreachable_agent_terminate_once_when_it_is_marked_gone() {
         world.update(link, &id, &agent, "over", TaskFinished);
         world.input(Input::PingsTimedOut(agent.clone()));
         world.operate(OperatorAction::MarkAgentGone(agent));
-        assert_eq!(world.states(connection, "t"), told);
+        assert_eq!(world.states(connection, "t"), expected);
         assert_eq!(world.states(connection, "over"), [TaskFinished]);
-        assert_eq!(world.completed(&id)[&"t".into()], *told.last().unwrap());
+        assert_eq!(world.completed(&id)[&"t".into()], *expected.last().unwrap());
         assert!(world.cluster.state().framework(&id).unwrap().unreachable_tasks.is_empty());
         let counters = world.cluster.counters();
         assert_eq!(counters.tasks_lost + counters.tasks_gone_by_operator, 1);

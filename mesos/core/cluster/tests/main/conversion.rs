@@ -143,7 +143,7 @@ fn invalid_operations_are_dropped_without_affecting_the_others() {
     world.accept(connection, &id, &[offer.id], operations);
     assert_eq!(world.cluster.state().agent(&agent).unwrap().checkpointed, reserved("cpus:1"));
     let dropped = world
-        .said
+        .effects
         .iter()
         .filter(|it| matches!(it, Effect::Log(_, text) if text.starts_with("dropping")))
         .count();
@@ -266,9 +266,9 @@ fn resource_provider_capable_agent_applies_operations_and_reports_status() {
         operation_uuid: message.operation_uuid.clone(),
     };
     let stranger = world.connection();
-    world.agent_says(stranger, FromAgent::OperationUpdate(report.clone()));
+    world.agent_sends(stranger, FromAgent::OperationUpdate(report.clone()));
     assert_eq!(world.cluster.state().agent(&agent).unwrap().operations.len(), 1);
-    world.agent_says(link, FromAgent::OperationUpdate(report));
+    world.agent_sends(link, FromAgent::OperationUpdate(report));
     assert!(matches!(world.messages(link).last(), Some(ToAgent::AcknowledgeOperation(_))));
     assert!(world.cluster.state().agent(&agent).unwrap().operations.is_empty());
     assert!(world.cluster.state().framework(&id).unwrap().operations.is_empty());
@@ -287,7 +287,7 @@ fn operations_missing_from_an_agent_update_are_reconciled() {
         update_oversubscribed_resources: Some(false),
         ..Default::default()
     };
-    world.agent_says(link, FromAgent::Update(update));
+    world.agent_sends(link, FromAgent::Update(update));
     let messages = world.messages(link);
     let Some(ToAgent::ReconcileOperations(message)) = messages.last() else { panic!("{messages:?}") };
     assert_eq!(message.operations.len(), 1);

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use mesos_api::v1::{self, AgentId};
 use mesos_resources::{Name, Quantities, Resources, Scalar};
 
-use crate::validation::Verdict;
+use crate::validation::ValidationResult;
 
 /// The maximum amount of one resource that an agent may have or use, equivalent to ten petabytes of disk.
 const AGENT_MAX: f64 = 1e10;
@@ -64,7 +64,7 @@ pub(crate) struct Claims {
 
 impl Claims {
     /// Checks that an agent's claim is within the limits. `id` is `None` for a new agent.
-    pub(crate) fn check(&self, id: Option<&AgentId>, claim: &Claim) -> Verdict {
+    pub(crate) fn check(&self, id: Option<&AgentId>, claim: &Claim) -> ValidationResult {
         for (name, amount) in &claim.0 {
             if amount.as_f64() > AGENT_MAX {
                 return Err(format!(
@@ -83,7 +83,7 @@ impl Claims {
 
     /// Records a claim if it is within the limits. Claims are never lowered, because resources that an agent
     /// no longer has may still be in use.
-    pub(crate) fn raise(&mut self, id: &AgentId, claim: &Claim) -> Verdict {
+    pub(crate) fn raise(&mut self, id: &AgentId, claim: &Claim) -> ValidationResult {
         self.check(Some(id), claim)?;
         for (name, amount) in &claim.0 {
             let own = self.agents.entry(id.clone()).or_default();
@@ -102,7 +102,7 @@ impl Claims {
 }
 
 /// Checks that new quota guarantees, added to those of the other roles, are within the limit.
-pub(crate) fn guarantees(new: &Quantities, others: &Quantities) -> Verdict {
+pub(crate) fn guarantees(new: &Quantities, others: &Quantities) -> ValidationResult {
     match new.iter().find(|(name, amount)| (others.get(name) + *amount).as_f64() > CLUSTER_MAX) {
         Some((name, _)) => Err(format!(
             "The total guarantee of '{name}' over all roles must not exceed {CLUSTER_MAX}, even with \

@@ -13,7 +13,7 @@ use super::Task;
 /// A task with only its frequently used fields decoded. A failover can bring in hundreds of thousands of
 /// tasks, and fields such as labels are rarely read.
 #[derive(Clone, Debug)]
-pub(super) struct Packed {
+pub(super) struct Lazy {
     pub(super) id: Arc<TaskId>,
     /// Shared by the tasks of a framework on an agent.
     pub(super) framework: Arc<FrameworkId>,
@@ -26,8 +26,8 @@ pub(super) struct Packed {
     rest: Box<[u8]>,
 }
 
-impl Packed {
-    pub(super) fn unpack(&self, resources: &Resources) -> v1::Task {
+impl Lazy {
+    pub(super) fn decode(&self, resources: &Resources) -> v1::Task {
         let mut rest = v1::Task::default();
         v1::Task {
             task_id: (*self.id).clone(),
@@ -56,11 +56,11 @@ mod field {
 }
 
 /// Returns the string in an encoded ID message, which is its only field.
-pub(crate) fn text(identifier: &[u8]) -> Result<&str, String> {
+pub(crate) fn id_value(identifier: &[u8]) -> Result<&str, String> {
     let last = protobuf::fields(identifier).filter(|field| field.number == 1).last();
     match last.map(|field| field.value) {
-        Some(Value::Bytes(text)) => {
-            std::str::from_utf8(text).map_err(|_| "invalid ID: not valid UTF-8".to_owned())
+        Some(Value::Bytes(bytes)) => {
+            std::str::from_utf8(bytes).map_err(|_| "invalid ID: not valid UTF-8".to_owned())
         }
         _ => Err("invalid ID: expected a string value".to_owned()),
     }
@@ -73,7 +73,7 @@ pub(crate) struct Reader<'a, R> {
     role: R,
     agent: Option<Arc<AgentId>>,
     framework: Option<Arc<FrameworkId>>,
-    resources: Known<'a>,
+    resources: CachedResources<'a>,
     /// The encoded resources of the current task.
     found: Vec<&'a [u8]>,
     /// The current task's fields that stay encoded.
@@ -82,7 +82,7 @@ pub(crate) struct Reader<'a, R> {
 
 /// Decoded resources, with the bytes that they were decoded from.
 #[derive(Default)]
-struct Known<'a> {
+struct CachedResources<'a> {
     bytes: Vec<&'a [u8]>,
     resources: Resources,
     /// Whether the role was taken from the framework, in which case other frameworks cannot reuse the
@@ -96,7 +96,7 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
             role,
             agent: None,
             framework: None,
-            resources: Known::default(),
+            resources: CachedResources::default(),
             found: Vec::new(),
             rest: Vec::new(),
         }
@@ -114,10 +114,10 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
         self.rest.clear();
         for entry in protobuf::fields(task) {
             match (entry.number, entry.value) {
-                (field::TASK_ID, Value::Bytes(value)) => id = text(value)?,
-                (field::FRAMEWORK_ID, Value::Bytes(value)) => framework = text(value)?,
-                (field::EXECUTOR_ID, Value::Bytes(value)) => executor = Some(text(value)?),
-                (field::AGENT_ID, Value::Bytes(value)) => agent = text(value)?,
+                (field::TASK_ID, Value::Bytes(value)) => id = id_value(value)?,
+                (field::FRAMEWORK_ID, Value::Bytes(value)) => framework = id_value(value)?,
+                (field::EXECUTOR_ID, Value::Bytes(value)) => executor = Some(id_value(value)?),
+                (field::AGENT_ID, Value::Bytes(value)) => agent = id_value(value)?,
                 (field::STATE, Value::Varint(value)) => state = state_of(value),
                 (field::RESOURCES, Value::Bytes(value)) => self.found.push(value),
                 (field::STATUS_UPDATE_STATE, Value::Varint(value)) => {
@@ -132,7 +132,7 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
         }
         let framework = self.framework(framework);
         let resources = self.resources(&framework)?;
-        let packed = Packed {
+        let lazy = Lazy {
             id: Arc::new(id.into()),
             framework,
             agent: self.agent(agent),
@@ -141,7 +141,7 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
             status_update_state,
             rest: self.rest.concat().into(),
         };
-        Ok(Task::packed(packed, resources))
+        Ok(Task::lazy(lazy, resources))
     }
 
     fn agent(&mut self, id: &str) -> Arc<AgentId> {
@@ -156,7 +156,7 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
             Some(known) if known.value == id => Arc::clone(known),
             _ => {
                 if self.resources.injected {
-                    self.resources = Known::default();
+                    self.resources = CachedResources::default();
                 }
                 Arc::clone(self.framework.insert(Arc::new(id.into())))
             }
@@ -179,7 +179,8 @@ impl<'a, R: Fn(&FrameworkId) -> Result<Option<String>, String>> Reader<'a, R> {
             protos.push(resource);
         }
         let resources = Resources::from_protos(protos).map_err(|error| error.to_string())?;
-        self.resources = Known { bytes: self.found.clone(), resources: resources.clone(), injected };
+        self.resources =
+            CachedResources { bytes: self.found.clone(), resources: resources.clone(), injected };
         Ok(resources)
     }
 }

@@ -12,11 +12,11 @@ use crate::harness::*;
 fn master_with_a_reused_id_assigns_no_agent_id_twice() {
     let mut world = World::new();
     world.fail_over_to("same");
-    let [(gone, _), (away, _)] = ["cpus:1", "cpus:2"].map(|resources| world.agent(resources));
+    let [(gone, _), (recovered, _)] = ["cpus:1", "cpus:2"].map(|resources| world.agent(resources));
     world.operate(OperatorAction::MarkAgentGone(gone.clone()));
     world.fail_over_to("same");
     let (new, _) = world.agent("cpus:4");
-    assert_eq!([gone, away, new].map(|id| id.value), ["same-S0", "same-S1", "same-S2"]);
+    assert_eq!([gone, recovered, new].map(|id| id.value), ["same-S0", "same-S1", "same-S2"]);
 }
 
 #[test]
@@ -28,7 +28,7 @@ fn agents_and_frameworks_reconnect_in_either_order() {
         let offer = world.one_offer(&id);
         world.accept(connection, &id, &[offer.id], vec![launch(vec![executor_task("t", &agent, "e")])]);
         world.update(link, &id, &agent, "t", TaskState::TaskRunning);
-        let message = world.memory_of(&agent);
+        let message = world.reregistration_of(&agent);
         let info = FrameworkInfo { id: Some(id.clone()), ..plain() };
         world.fail_over();
         assert!(world.cluster.state().recovered_agents.contains_key(&agent));
@@ -64,7 +64,7 @@ fn recovered_framework_is_kept_even_if_it_never_resubscribes() {
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
     world.launch(connection, &id, &["t"]);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.fail_over();
     world.reregister(peer(link), message);
     world.advance(Duration::from_secs(100_000));
@@ -80,7 +80,7 @@ fn agents_that_do_not_reregister_become_unreachable() {
     let mut world = World::new();
     let (lost, _) = world.agent("cpus:4;mem:1024");
     let (back, link) = world.agent("cpus:4;mem:1024");
-    let message = world.memory_of(&back);
+    let message = world.reregistration_of(&back);
     world.fail_over();
     let (_, connection) = world.framework(plain());
     world.reregister(peer(link), message);
@@ -104,7 +104,7 @@ fn exceeding_the_recovery_removal_limit_exits_the_master() {
     let mut world = World::before_recovery(|options| options.recovery_agent_removal_limit = 0.0);
     world.input(Input::Recovered(Box::new(contents)));
     world.advance(Duration::from_secs(600));
-    let text = world.said.iter().find_map(|effect| match effect {
+    let text = world.effects.iter().find_map(|effect| match effect {
         Effect::Exit(text) => Some(text),
         _ => None,
     });
@@ -151,7 +151,7 @@ fn mesos_9419() {
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
     world.launch(connection, &id, &["t"]);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.fail_over();
     world.reregister(peer(link), message);
     let message = mesos_api::internal::ExecutorToFrameworkMessage {
@@ -160,7 +160,7 @@ fn mesos_9419() {
         executor_id: "e".into(),
         data: Vec::new(),
     };
-    world.agent_says(link, mesos_cluster::FromAgent::ExecutorMessage(message));
+    world.agent_sends(link, mesos_cluster::FromAgent::ExecutorMessage(message));
     assert_eq!(world.cluster.counters().invalid_executor_to_framework_messages, 1);
 }
 
@@ -178,7 +178,7 @@ fn mesos_10109() {
     let window = Window { machine_ids: vec![machine], ..Window::default() };
     let schedule = Schedule { windows: vec![window] };
     world.operate(mesos_cluster::OperatorAction::UpdateMaintenanceSchedule(schedule));
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.fail_over();
     world.reregister(peer(link), message);
     assert!(world.cluster.state().framework(&id).unwrap().is_recovered());
@@ -195,7 +195,7 @@ fn mesos_7716() {
     let (id, connection) = world.framework(FrameworkInfo { role: Some("web".into()), ..plain() });
     let offer = world.offer(&id, "web").pop().unwrap();
     world.accept(connection, &id, &[offer.id], vec![launch(vec![executor_task("t", &agent, "e")])]);
-    let mut message = world.memory_of(&agent);
+    let mut message = world.reregistration_of(&agent);
     message.agent_capabilities.clear();
     message.tasks[0].resources.iter_mut().for_each(|it| it.allocation_info = None);
     message.executor_infos[0].resources.iter_mut().for_each(|it| it.allocation_info = None);
@@ -217,7 +217,7 @@ fn mesos_7716() {
 fn another_host_cannot_take_the_id_of_a_recovered_agent() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.fail_over();
     let (other, mut copy) = (world.connection(), message.clone());
     copy.slave.hostname = "elsewhere".into();
@@ -234,13 +234,13 @@ fn reregistration_during_recovery_is_dropped_and_succeeds_on_retry() {
     let (id, connection) = old.framework(plain());
     old.launch(connection, &id, &["t"]);
     let mut world = World::before_recovery(|options| options.master_info.id = "n".into());
-    world.reregister(peer(link), old.memory_of(&agent));
-    assert!(world.said.is_empty(), "the agent is neither admitted nor shut down");
+    world.reregister(peer(link), old.reregistration_of(&agent));
+    assert!(world.effects.is_empty(), "the agent is neither admitted nor shut down");
     world.registry = old.registry.clone();
     world.input(Input::Recovered(Box::new(old.registry.clone())));
     // The agent matches its registry entry, so no write is needed.
-    world.registrar_works = false;
-    world.reregister(peer(link), old.memory_of(&agent));
+    world.registrar_responds = false;
+    world.reregister(peer(link), old.reregistration_of(&agent));
     assert!(world.cluster.state().agent(&agent).unwrap().is_connected());
     assert!(world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some());
     world.check();

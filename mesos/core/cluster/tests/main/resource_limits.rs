@@ -11,7 +11,7 @@ fn huge() -> Vec<Resource> {
     resources("cpus:9e15").to_protos()
 }
 
-fn refusal(world: &mut World, resources: &str) -> Option<String> {
+fn rejection(world: &mut World, resources: &str) -> Option<String> {
     let link = world.connection();
     world.register(peer(link), register_message(link, resources));
     world.shutdown_text(link)
@@ -21,7 +21,7 @@ fn refusal(world: &mut World, resources: &str) -> Option<String> {
 fn agent_over_the_resource_limit_is_rejected_with_a_reason() {
     let mut world = World::new();
     for resources in ["cpus:9e15", "cpus(a):6e9;cpus(b):6e9"] {
-        assert!(refusal(&mut world, resources).unwrap().contains("at most 10000000000 of 'cpus'"));
+        assert!(rejection(&mut world, resources).unwrap().contains("at most 10000000000 of 'cpus'"));
     }
     assert!(world.cluster.state().agents.is_empty());
 }
@@ -30,9 +30,9 @@ fn agent_over_the_resource_limit_is_rejected_with_a_reason() {
 fn marking_an_agent_gone_frees_capacity_under_the_cluster_limit() {
     let mut world = World::new();
     let agents: Vec<_> = (0..300).map(|_| world.agent("disk:1e10").0).collect();
-    assert!(refusal(&mut world, "disk:1e10").unwrap().contains("over all agents must not exceed"));
+    assert!(rejection(&mut world, "disk:1e10").unwrap().contains("over all agents must not exceed"));
     world.operate(OperatorAction::MarkAgentGone(agents[0].clone()));
-    assert_eq!(refusal(&mut world, "disk:1e10"), None);
+    assert_eq!(rejection(&mut world, "disk:1e10"), None);
 }
 
 #[test]
@@ -42,18 +42,18 @@ fn reregistration_over_the_resource_limit_is_rejected() {
     let (id, connection) = world.framework(plain());
     let offer = world.one_offer(&id);
     world.accept(connection, &id, &[offer.id], vec![launch(vec![executor_task("t", &agent, "e")])]);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.fail_over();
-    let mut is_let_in = |change: fn(&mut ReregisterSlaveMessage)| {
+    let mut is_admitted = |change: fn(&mut ReregisterSlaveMessage)| {
         let mut message = message.clone();
         change(&mut message);
         world.reregister(peer(link), message);
         world.cluster.state().agents.contains_key(&agent)
     };
-    assert!(!is_let_in(|it| it.slave.resources = huge()));
-    assert!(!is_let_in(|it| it.tasks[0].resources = huge()));
-    assert!(!is_let_in(|it| it.executor_infos[0].resources = huge()));
-    assert!(is_let_in(|_| {}));
+    assert!(!is_admitted(|it| it.slave.resources = huge()));
+    assert!(!is_admitted(|it| it.tasks[0].resources = huge()));
+    assert!(!is_admitted(|it| it.executor_infos[0].resources = huge()));
+    assert!(is_admitted(|_| {}));
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn agent_update_over_the_resource_limit_is_ignored() {
         UpdateSlaveMessage { oversubscribed_resources: huge(), ..empty.clone() },
         UpdateSlaveMessage { resource_providers: Some(ResourceProviders { providers }), ..empty },
     ] {
-        world.agent_says(link, FromAgent::Update(message));
+        world.agent_sends(link, FromAgent::Update(message));
         assert_eq!(world.cluster.state().agents[&agent].total, resources("cpus:4"));
     }
 }

@@ -66,14 +66,14 @@ fn deactivation_drops_tasks_awaiting_authorization() {
     let offer = world.one_offer(&id);
     world.authorizer = Authorizer::Waiting;
     let request = world.operate(OperatorAction::DeactivateAgent(agent.clone()));
-    world.registrar_works = false;
-    world.answer_authorizer(true);
+    world.registrar_responds = false;
+    world.flush_authorizer(true);
     world.accept(connection, &id, &[offer.id], vec![launch(vec![task("t", &agent)])]);
-    world.answer_registrar();
+    world.flush_registrar();
     assert_eq!(world.reply(request), Some(Ok(())));
     let status = world.last_status(connection);
     assert_eq!((status.state(), status.reason()), (TaskState::TaskDropped, Reason::InvalidOffers));
-    world.answer_authorizer(true);
+    world.flush_authorizer(true);
     assert!(!world.messages(link).iter().any(|it| matches!(it, ToAgent::RunTask(_))));
     world.check();
 }
@@ -108,7 +108,7 @@ fn agent_is_drained_once_its_tasks_and_executors_have_terminated() {
         executor_id: "e".into(),
         status: 0,
     };
-    world.agent_says(link, FromAgent::ExecutorExited(exited));
+    world.agent_sends(link, FromAgent::ExecutorExited(exited));
     assert_eq!(state(&world, &agent), Some(DrainState::Drained));
     // Deactivating a drained agent leaves it drained.
     done(&mut world, OperatorAction::DeactivateAgent(agent.clone()));
@@ -125,7 +125,7 @@ fn drain_continues_after_master_failover() {
     let (id, connection) = world.framework(info.clone());
     world.launch(connection, &id, &["t"]);
     done(&mut world, drain(&agent, DrainConfig::default()));
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.fail_over();
     assert_eq!(state(&world, &agent), Some(DrainState::Draining));
     let connection = world.subscribe(FrameworkInfo { id: Some(id.clone()), ..info });
@@ -142,7 +142,7 @@ fn drain_continues_after_master_failover() {
     let uuid = world.update(link, &id, &agent, "t", TaskState::TaskKilled);
     world.acknowledge(connection, &id, &agent, "t", &uuid);
     assert_eq!(state(&world, &agent), Some(DrainState::Drained));
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.fail_over();
     world.reregister(peer(link), message);
     assert_eq!(state(&world, &agent), Some(DrainState::Drained));

@@ -41,7 +41,7 @@ fn pending_task_is_killed_immediately_and_never_launched() {
     assert_eq!(status.message(), "Killed before delivery to the agent");
     assert_eq!(status.agent_id, Some(agent.clone()));
     // A later authorization failure does not produce a second terminal update.
-    world.answer_authorizer(false);
+    world.flush_authorizer(false);
     assert_eq!(world.states(connection, "a"), [TaskState::TaskKilled]);
     assert_eq!(world.states(connection, "b"), [TaskState::TaskError]);
     assert!(!world.messages(link).iter().any(|it| matches!(it, ToAgent::RunTask(_))));
@@ -81,7 +81,7 @@ fn kill_for_a_disconnected_agent_is_sent_when_it_reregisters() {
     world.input(Input::AgentDisconnected(link));
     world.call(connection, &id, kill("t", None));
     assert!(!world.messages(link).iter().any(|it| matches!(it, ToAgent::KillTask(_))));
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.reregister(peer(link), message);
     let killed: Vec<_> = world
         .messages(link)

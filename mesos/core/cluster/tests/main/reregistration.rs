@@ -26,7 +26,7 @@ fn checkpointing_framework_keeps_its_tasks_when_the_agent_disconnects() {
     assert!(world.offer(&id, "*").is_empty(), "a disconnected agent is not offered");
     assert!(world.statuses(connection).is_empty());
     world.check();
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.reregister(peer(link), message);
     let reregistered = world.messages(link).into_iter().find_map(|message| match message {
         ToAgent::Reregistered(message) => Some(message),
@@ -66,14 +66,14 @@ fn tasks_that_survive_a_disconnection_are_tracked_again_until_teardown() {
     let tasks = vec![executor_task("t", &agent, "e"), task("over", &agent)];
     world.accept(connection, &id, &[offer.id], vec![launch(tasks)]);
     world.update(link, &id, &agent, "t", TaskState::TaskRunning);
-    let mut message = world.memory_of(&agent);
+    let mut message = world.reregistration_of(&agent);
     message.tasks.retain(|task| task.task_id.value == "t");
     world.input(Input::AgentDisconnected(link));
     // The agent retries its reregistration.
     world.reregister(peer(link), message.clone());
     world.reregister(peer(link), message);
-    let told = [TaskState::TaskRunning, TaskState::TaskLost, TaskState::TaskRunning];
-    assert_eq!(world.states(connection, "t"), told);
+    let expected = [TaskState::TaskRunning, TaskState::TaskLost, TaskState::TaskRunning];
+    assert_eq!(world.states(connection, "t"), expected);
     assert_eq!(world.last_status(connection).reason(), Reason::AgentReregistered);
     assert_eq!(world.completed(&id).into_keys().collect::<Vec<_>>(), ["over".into()]);
     assert_eq!(world.allocator.free(&agent), resources("cpus:2.9;mem:960"));
@@ -91,7 +91,7 @@ fn tasks_that_survive_a_disconnection_are_killed_by_a_drain() {
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
     world.launch(connection, &id, &["t"]);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.input(Input::AgentDisconnected(link));
     world.operate(OperatorAction::DrainAgent { agent, config: Default::default() });
     world.reregister(peer(link), message);
@@ -134,7 +134,7 @@ fn tasks_missing_from_a_reregistration_are_reconciled() {
     let (id, connection) = world.framework(checkpointing());
     world.launch(connection, &id, &["lost", "known"]);
     world.input(Input::AgentDisconnected(link));
-    let mut message = world.memory_of(&agent);
+    let mut message = world.reregistration_of(&agent);
     message.tasks.retain(|task| task.task_id.value == "known");
     world.reregister(peer(link), message);
     let reregistered = world.messages(link).into_iter().find_map(|message| match message {
@@ -158,7 +158,7 @@ fn executors_missing_from_a_reregistration_are_removed() {
     let offer = world.one_offer(&id);
     world.accept(connection, &id, &[offer.id], vec![launch(vec![executor_task("t", &agent, "e")])]);
     world.input(Input::AgentDisconnected(link));
-    let mut message = world.memory_of(&agent);
+    let mut message = world.reregistration_of(&agent);
     message.executor_infos.clear();
     world.reregister(peer(link), message);
     assert_eq!(world.allocator.free(&agent), resources("cpus:3;mem:992"));
@@ -172,7 +172,7 @@ fn completed_frameworks_are_shut_down_on_a_reregistering_agent() {
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(checkpointing());
     world.launch(connection, &id, &["t"]);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.input(Input::AgentDisconnected(link));
     world.call(connection, &id, typed(call::Type::Teardown));
     assert!(!world.messages(link).iter().any(|it| matches!(it, ToAgent::ShutdownFramework(_))));
@@ -187,15 +187,15 @@ fn completed_frameworks_are_shut_down_on_a_reregistering_agent() {
 fn changed_agent_info_is_stored_before_it_takes_effect() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let mut message = world.memory_of(&agent);
+    let mut message = world.reregistration_of(&agent);
     message.slave.resources = resources("cpus:6;mem:1024").to_protos();
     message.version = Some("1.5.2".into());
-    world.registrar_works = false;
+    world.registrar_responds = false;
     world.reregister(peer(link), message.clone());
     assert_eq!(world.cluster.state().agent(&agent).unwrap().total.cpus(), Some(4.0));
     // The agent retries.
     world.reregister(peer(link), message);
-    world.answer_registrar();
+    world.flush_registrar();
     let entry = world.cluster.state().agent(&agent).unwrap();
     assert_eq!((entry.total.cpus(), entry.version.as_str()), (Some(6.0), "1.5.2"));
     assert_eq!(world.allocator.free(&agent).cpus(), Some(6.0));
@@ -209,9 +209,9 @@ fn changed_agent_info_is_stored_before_it_takes_effect() {
 fn reordered_resources_need_no_registry_write() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let mut message = world.memory_of(&agent);
+    let mut message = world.reregistration_of(&agent);
     message.slave.resources.reverse();
-    world.registrar_works = false;
+    world.registrar_responds = false;
     world.reregister(peer(link), message);
     assert!(world.messages(link).iter().any(|it| matches!(it, ToAgent::Reregistered(_))));
 }
@@ -220,7 +220,7 @@ fn reordered_resources_need_no_registry_write() {
 fn agent_cannot_move_to_another_machine() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     let moved = world.connection();
     world.reregister(AgentPeer { ip: "10.9.9.9".into(), ..peer(moved) }, message.clone());
     let text = "Agent attempted to re-register with different IP / hostname";
@@ -236,7 +236,7 @@ fn agent_cannot_move_to_another_machine() {
 fn agent_may_reregister_on_another_connection() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     let new = world.connection();
     world.reregister(AgentPeer { ip: peer(link).ip, ..peer(new) }, message);
     assert!(world.messages(new).iter().any(|it| matches!(it, ToAgent::Reregistered(_))));
@@ -250,7 +250,7 @@ fn agent_may_reregister_on_another_connection() {
 fn agent_without_resource_providers_is_sent_its_checkpointed_resources() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.reregister(peer(link), message);
     assert!(matches!(world.messages(link).last(), Some(ToAgent::CheckpointResources(_))));
 }
@@ -263,7 +263,7 @@ fn unreachable_agent_reregisters_with_its_tasks() {
         let (id, connection) = world.framework(info);
         world.launch(connection, &id, &["t"]);
         world.update(link, &id, &agent, "t", TaskState::TaskRunning);
-        let message = world.memory_of(&agent);
+        let message = world.reregistration_of(&agent);
         world.input(Input::PingsTimedOut(agent.clone()));
         assert!(world.cluster.state().framework(&id).unwrap().unreachable_tasks.contains(&"t".into()));
         assert!(world.registry.is_unreachable(&agent));
@@ -286,19 +286,20 @@ fn unreachable_agent_reregisters_with_its_tasks() {
 #[test]
 fn task_missing_from_a_returning_unreachable_agent_completes_and_frees_its_id() {
     use TaskState::{TaskGone, TaskLost, TaskRunning, TaskStaging, TaskUnreachable};
-    for (info, told) in [(plain(), vec![TaskLost]), (partition_aware(), vec![TaskUnreachable, TaskGone])] {
+    for (info, expected) in [(plain(), vec![TaskLost]), (partition_aware(), vec![TaskUnreachable, TaskGone])]
+    {
         let mut world = World::new();
         let (agent, link) = world.agent("cpus:4;mem:1024");
         let (id, connection) = world.framework(info);
         world.launch(connection, &id, &["t", "kept"]);
         world.update(link, &id, &agent, "t", TaskRunning);
-        let mut message = world.memory_of(&agent);
+        let mut message = world.reregistration_of(&agent);
         message.tasks.retain(|task| task.task_id.value == "kept");
         world.input(Input::PingsTimedOut(agent.clone()));
         world.reregister(peer(link), message);
-        assert_eq!(world.states(connection, "t")[1..], told);
-        assert_eq!(world.states(connection, "kept"), [told[0], TaskStaging]);
-        assert_eq!(world.completed(&id), [("t".into(), *told.last().unwrap())].into());
+        assert_eq!(world.states(connection, "t")[1..], expected);
+        assert_eq!(world.states(connection, "kept"), [expected[0], TaskStaging]);
+        assert_eq!(world.completed(&id), [("t".into(), *expected.last().unwrap())].into());
         world.launch(connection, &id, &["t"]);
         assert!(world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some());
         world.check();
@@ -310,22 +311,22 @@ fn task_missing_from_a_returning_unreachable_agent_completes_and_frees_its_id() 
 fn launch_in_flight_to_an_unreachable_agent_is_reconciled() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     let (id, connection) = world.framework(partition_aware());
     world.launch(connection, &id, &["late"]);
-    let (ended, its_connection) = world.framework(plain());
-    world.launch(its_connection, &ended, &["unwanted"]);
+    let (removed, its_connection) = world.framework(plain());
+    world.launch(its_connection, &removed, &["unwanted"]);
     world.input(Input::PingsTimedOut(agent.clone()));
-    world.call(its_connection, &ended, typed(call::Type::Teardown));
-    world.said.clear();
+    world.call(its_connection, &removed, typed(call::Type::Teardown));
+    world.effects.clear();
     world.reregister(peer(link), message);
-    let [ToAgent::Reregistered(answer), ToAgent::ShutdownFramework(shutdown)] = &world.messages(link)[..]
+    let [ToAgent::Reregistered(response), ToAgent::ShutdownFramework(shutdown)] = &world.messages(link)[..]
     else {
         panic!("{:?}", world.messages(link))
     };
-    let asked: Vec<_> =
-        answer.reconciliations.iter().flat_map(|it| &it.statuses).map(|it| &it.task_id).collect();
-    assert_eq!((asked, &shutdown.framework_id), (vec![&"late".into()], &ended));
+    let requested: Vec<_> =
+        response.reconciliations.iter().flat_map(|it| &it.statuses).map(|it| &it.task_id).collect();
+    assert_eq!((requested, &shutdown.framework_id), (vec![&"late".into()], &removed));
     world.update(link, &id, &agent, "late", TaskState::TaskRunning);
     assert_eq!(world.states(connection, "late"), [TaskState::TaskRunning]);
     assert_eq!(world.allocator.free(&agent), resources("cpus:3;mem:992"));
@@ -356,7 +357,7 @@ fn mesos_6785() {
     let (agent, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
     world.launch(connection, &id, &["t"]);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.input(Input::PingsTimedOut(agent.clone()));
     // The master forgets the task, and the scheduler reuses its ID.
     world.fail_over();
@@ -373,9 +374,9 @@ fn mesos_6785() {
 fn gone_agent_is_shut_down_whenever_it_reregisters() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.operate(OperatorAction::MarkAgentGone(agent.clone()));
-    world.said.clear();
+    world.effects.clear();
     world.reregister(peer(link), message.clone());
     assert_eq!(world.shutdown_text(link).as_deref(), Some("Agent has been marked gone"));
     world.fail_over();
@@ -388,13 +389,13 @@ fn gone_agent_is_shut_down_whenever_it_reregisters() {
 fn agent_marked_gone_during_reregistration_is_shut_down() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let mut message = world.memory_of(&agent);
+    let mut message = world.reregistration_of(&agent);
     message.slave.resources = resources("cpus:6").to_protos();
-    world.registrar_works = false;
+    world.registrar_responds = false;
     world.reregister(peer(link), message.clone());
     let request = world.operate(OperatorAction::MarkAgentGone(agent.clone()));
     world.reregister(peer(link), message);
-    world.answer_registrar();
+    world.flush_registrar();
     assert_eq!(world.reply(request), Some(Ok(())));
     assert!(world.cluster.state().agents.is_empty());
     assert_eq!(world.shutdown_text(link).as_deref(), Some("Agent has been marked gone"));
@@ -405,7 +406,7 @@ fn agent_marked_gone_during_reregistration_is_shut_down() {
 fn completed_tasks_reported_by_the_agent_are_adopted() {
     let mut world = World::new();
     let (agent, link) = world.agent("cpus:4;mem:1024");
-    let mut message = world.memory_of(&agent);
+    let mut message = world.reregistration_of(&agent);
     world.fail_over();
     let (id, _) = world.framework(plain());
     let task = Task {
@@ -428,7 +429,7 @@ fn completed_tasks_reported_by_the_agent_are_adopted() {
 fn agent_is_disconnected_when_another_takes_its_address() {
     let mut world = World::new();
     let (old, link) = world.agent("cpus:4;mem:1024");
-    let mut message = world.memory_of(&old);
+    let mut message = world.reregistration_of(&old);
     message.slave.id = Some("other".into());
     world.reregister(peer(link), message);
     let state = world.cluster.state();

@@ -10,7 +10,7 @@ use mesos_cluster::{FromAgent, Input, ToAgent};
 use mesos_resources::{Conversion, Resources};
 use proptest::prelude::*;
 
-use crate::feedback::{named, told};
+use crate::feedback::{named, sent};
 use crate::harness::*;
 use crate::storage::{Storage, create, pool, volume};
 
@@ -27,14 +27,14 @@ enum Event {
         fails: bool,
     },
     Acknowledge(usize),
-    TellAgain,
+    ResendStatuses,
     Resubscribe,
     /// The framework is removed and a new one subscribes.
     Replace,
-    AgentBreaks,
+    AgentDisconnects,
     /// The agent reregisters, and may send terminal statuses before its resource update.
-    AgentReturns {
-        tells_first: bool,
+    AgentReregisters {
+        statuses_first: bool,
     },
     FailOver,
 }
@@ -46,11 +46,11 @@ fn event() -> impl Strategy<Value = Event> {
         6 => (any::<bool>(), prop::bool::weighted(0.1)).prop_map(|(named, lost)| Begin { named, lost }),
         5 => (n.clone(), prop::bool::weighted(0.3)).prop_map(|(operation, fails)| End { operation, fails }),
         4 => n.prop_map(Acknowledge),
-        2 => Just(TellAgain),
+        2 => Just(ResendStatuses),
         1 => Just(Resubscribe),
         1 => Just(Replace),
-        1 => Just(AgentBreaks),
-        3 => any::<bool>().prop_map(|tells_first| AgentReturns { tells_first }),
+        1 => Just(AgentDisconnects),
+        3 => any::<bool>().prop_map(|statuses_first| AgentReregisters { statuses_first }),
         1 => Just(FailOver),
     ]
 }
@@ -63,7 +63,7 @@ fn is_pending(operation: &v1::Operation) -> bool {
 struct History {
     storage: Storage,
     /// The agent's reregistration message.
-    memory: ReregisterSlaveMessage,
+    reregistration: ReregisterSlaveMessage,
     /// The resource provider's total resources.
     total: Resources,
     /// The provider's operations, kept until their terminal status is acknowledged.
@@ -77,11 +77,19 @@ struct History {
 impl History {
     fn new() -> Self {
         let storage = Storage::new();
-        let mut memory = storage.world.memory_of(&storage.agent);
-        memory.resource_version_uuid = Some([9; 16].into());
+        let mut reregistration = storage.world.reregistration_of(&storage.agent);
+        reregistration.resource_version_uuid = Some([9; 16].into());
         let read = storage.world.messages(storage.link).len();
         let total = Resources::from_protos([pool(100.0)]).unwrap();
-        Self { storage, memory, total, operations: BTreeMap::new(), read, is_connected: true, count: 0 }
+        Self {
+            storage,
+            reregistration,
+            total,
+            operations: BTreeMap::new(),
+            read,
+            is_connected: true,
+            count: 0,
+        }
     }
 
     fn next(&mut self) -> u8 {
@@ -113,8 +121,8 @@ impl History {
                     }
                 }
                 ToAgent::ReconcileOperations(message) => {
-                    for asked in message.operations {
-                        let uuid = asked.operation_uuid;
+                    for requested in message.operations {
+                        let uuid = requested.operation_uuid;
                         if !self.operations.contains_key(&uuid.value) {
                             let operation = v1::Operation { uuid: uuid.clone(), ..Default::default() };
                             self.operations.insert(uuid.value.clone(), operation);
@@ -137,11 +145,11 @@ impl History {
             ..Default::default()
         };
         operation.latest_status = status;
-        self.tell(uuid);
+        self.send_status(uuid);
     }
 
     /// Sends an operation's latest status to the master.
-    fn tell(&mut self, uuid: &[u8]) {
+    fn send_status(&mut self, uuid: &[u8]) {
         let Some(operation) = self.operations.get(uuid).filter(|_| self.is_connected) else { return };
         let update = UpdateOperationStatusMessage {
             framework_id: operation.framework_id.clone(),
@@ -150,7 +158,7 @@ impl History {
             latest_status: None,
             operation_uuid: operation.uuid.clone(),
         };
-        self.storage.world.agent_says(self.storage.link, FromAgent::OperationUpdate(update));
+        self.storage.world.agent_sends(self.storage.link, FromAgent::OperationUpdate(update));
     }
 
     /// Sends the agent's resources and operations to the master.
@@ -167,14 +175,19 @@ impl History {
         let Some(offer) = world.offer(framework, "*").pop() else { return };
         let mut free = Resources::from_protos(offer.resources).unwrap();
         free.unallocate();
-        let has_room = free.contains(&Resources::from_protos([pool(10.0)]).unwrap());
+        let has_capacity = free.contains(&Resources::from_protos([pool(10.0)]).unwrap());
         let wanted = create(pool(10.0));
         let wanted = if is_named { named(&name, wanted) } else { wanted };
-        world.accept(*scheduler, framework, &[offer.id], has_room.then_some(wanted).into_iter().collect());
+        world.accept(
+            *scheduler,
+            framework,
+            &[offer.id],
+            has_capacity.then_some(wanted).into_iter().collect(),
+        );
         self.read(is_lost);
     }
 
-    fn happen(&mut self, event: Event) {
+    fn apply(&mut self, event: Event) {
         match event {
             Event::Begin { named, lost } => self.begin(named, lost),
             Event::End { operation, fails } => {
@@ -193,15 +206,15 @@ impl History {
                 self.end(uuid, OperationState::OperationFinished, vec![made]);
             }
             Event::Acknowledge(n) => {
-                let told = self.told();
-                if let Some(status) = told.get(n % told.len().max(1)) {
+                let sent = self.sent();
+                if let Some(status) = sent.get(n % sent.len().max(1)) {
                     self.acknowledge(status);
                 }
             }
-            Event::TellAgain => {
+            Event::ResendStatuses => {
                 let ended = self.operations.values().filter(|operation| !is_pending(operation));
                 for uuid in ended.map(|operation| operation.uuid.value.clone()).collect::<Vec<_>>() {
-                    self.tell(&uuid);
+                    self.send_status(&uuid);
                 }
             }
             Event::Resubscribe => self.storage.subscribe_again(),
@@ -209,15 +222,15 @@ impl History {
                 self.storage.world.input(Input::SchedulerDisconnected(self.storage.scheduler));
                 (self.storage.framework, self.storage.scheduler) = self.storage.world.framework(plain());
             }
-            Event::AgentBreaks => {
+            Event::AgentDisconnects => {
                 self.is_connected = false;
                 self.storage.world.input(Input::AgentDisconnected(self.storage.link));
             }
-            Event::AgentReturns { tells_first } => {
-                self.storage.world.reregister(peer(self.storage.link), self.memory.clone());
+            Event::AgentReregisters { statuses_first } => {
+                self.storage.world.reregister(peer(self.storage.link), self.reregistration.clone());
                 self.is_connected = true;
-                if tells_first {
-                    self.happen(Event::TellAgain);
+                if statuses_first {
+                    self.apply(Event::ResendStatuses);
                 }
                 self.provide();
             }
@@ -230,9 +243,9 @@ impl History {
     }
 
     /// Returns the statuses sent to the framework that can be acknowledged.
-    fn told(&self) -> Vec<OperationStatus> {
-        let told = told(&self.storage.world, self.storage.scheduler).into_iter();
-        told.filter(|status| status.uuid.is_some()).collect()
+    fn sent(&self) -> Vec<OperationStatus> {
+        let sent = sent(&self.storage.world, self.storage.scheduler).into_iter();
+        sent.filter(|status| status.uuid.is_some()).collect()
     }
 
     fn acknowledge(&mut self, status: &OperationStatus) {
@@ -244,15 +257,15 @@ impl History {
 
     /// Reconnects the agent and the framework, and completes all operations.
     fn settle(&mut self) {
-        self.happen(Event::AgentReturns { tells_first: false });
-        self.happen(Event::Resubscribe);
+        self.apply(Event::AgentReregisters { statuses_first: false });
+        self.apply(Event::Resubscribe);
         while self.operations.values().any(is_pending) {
-            self.happen(Event::End { operation: 0, fails: false });
+            self.apply(Event::End { operation: 0, fails: false });
         }
         // The master acknowledges the operations of removed frameworks once it stops waiting for them.
         self.storage.world.advance(Duration::from_mins(10));
-        self.happen(Event::TellAgain);
-        for status in self.told() {
+        self.apply(Event::ResendStatuses);
+        for status in self.sent() {
             self.acknowledge(&status);
         }
     }
@@ -263,7 +276,7 @@ proptest! {
     fn no_disk_is_lost_and_every_operation_completes(events in prop::collection::vec(event(), 1..60)) {
         let mut history = History::new();
         for event in events {
-            history.happen(event);
+            history.apply(event);
             history.storage.world.check();
         }
         history.settle();

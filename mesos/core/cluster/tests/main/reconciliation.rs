@@ -52,7 +52,7 @@ fn explicit_reconciliation_reports_each_task_and_agent_state() {
         world.update(link, &id, &known, "present", TaskRunning);
         world.authorizer = Authorizer::Waiting;
         world.launch(connection, &id, &["pending"]);
-        world.said.clear();
+        world.effects.clear();
 
         let unknown: AgentId = "unknown".into();
         let cases = [
@@ -111,14 +111,14 @@ fn implicit_reconciliation_reports_exactly_the_live_tasks() {
     world.update(link, &id, &agent, "a", TaskState::TaskRunning);
     let uuid = world.update(link, &id, &agent, "b", TaskState::TaskFinished);
     world.acknowledge(connection, &id, &agent, "b", &uuid);
-    world.said.clear();
+    world.effects.clear();
     world.call(connection, &id, reconcile(&[]));
-    let told: Vec<_> = world
+    let sent: Vec<_> = world
         .statuses(connection)
         .into_iter()
         .map(|status| (status.task_id.value.clone(), status.state()))
         .collect();
-    assert_eq!(told, [("a".into(), TaskState::TaskRunning), ("c".into(), TaskState::TaskStaging)]);
+    assert_eq!(sent, [("a".into(), TaskState::TaskRunning), ("c".into(), TaskState::TaskStaging)]);
     assert_eq!(world.cluster.counters().messages_reconcile_tasks, 1);
 }
 
@@ -132,8 +132,8 @@ fn large_reconciliation_is_processed_in_batches() {
     world.call(connection, &id, reconcile(&tasks));
     assert_eq!(world.statuses(connection).len(), 1000);
     world.advance(Duration::from_secs(1));
-    let told: Vec<_> = world.statuses(connection).into_iter().map(|it| it.task_id.value).collect();
-    assert_eq!(told, names);
+    let sent: Vec<_> = world.statuses(connection).into_iter().map(|it| it.task_id.value).collect();
+    assert_eq!(sent, names);
 
     // Reconciliation stops when the scheduler disconnects.
     world.call(connection, &id, reconcile(&tasks));
@@ -154,10 +154,10 @@ fn large_implicit_reconciliation_reports_each_task_once() {
     for name in &names {
         world.update(link, &id, &agent, name, TaskState::TaskRunning);
     }
-    world.said.clear();
+    world.effects.clear();
     world.call(connection, &id, reconcile(&[]));
     assert_eq!(world.statuses(connection).len(), 1000);
     world.advance(Duration::from_secs(1));
-    let told: Vec<_> = world.statuses(connection).into_iter().map(|it| it.task_id.value).collect();
-    assert_eq!(told, names);
+    let sent: Vec<_> = world.statuses(connection).into_iter().map(|it| it.task_id.value).collect();
+    assert_eq!(sent, names);
 }

@@ -70,7 +70,7 @@ fn resources_are_free_when_the_latest_state_is_terminal() {
     let uuid = world.uuid();
     let latest = Some(TaskState::TaskFailed);
     let update = status_update(&id, &agent, "t", TaskState::TaskRunning, latest, &uuid);
-    world.agent_says(link, FromAgent::StatusUpdate(StatusUpdateMessage { update, pid: None }));
+    world.agent_sends(link, FromAgent::StatusUpdate(StatusUpdateMessage { update, pid: None }));
     assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"));
     let task = world.cluster.state().framework(&id).unwrap().task(&"t".into()).unwrap().clone();
     assert_eq!((task.state(), task.reported_state()), (TaskState::TaskFailed, TaskState::TaskRunning));
@@ -89,7 +89,7 @@ fn task_is_counted_once_when_only_its_latest_state_is_terminal() {
     let uuid = world.uuid();
     let latest = Some(TaskState::TaskFinished);
     let update = status_update(&id, &agent, "t", TaskState::TaskRunning, latest, &uuid);
-    world.agent_says(link, FromAgent::StatusUpdate(StatusUpdateMessage { update, pid: None }));
+    world.agent_sends(link, FromAgent::StatusUpdate(StatusUpdateMessage { update, pid: None }));
     assert_eq!(world.cluster.counters().tasks_finished, 1);
     world.acknowledge(connection, &id, &agent, "t", &uuid);
     world.update(link, &id, &agent, "t", TaskState::TaskFinished);
@@ -145,7 +145,7 @@ fn invalid_updates_are_ignored() {
     world.update(link, &id, &agent, "t", TaskState::TaskUnreachable);
     world.update(link, &id, &agent, "t", TaskState::TaskUnknown);
     let update = status_update(&id, &agent, "t", TaskState::TaskRunning, None, b"short");
-    world.agent_says(link, FromAgent::StatusUpdate(StatusUpdateMessage { update, pid: None }));
+    world.agent_sends(link, FromAgent::StatusUpdate(StatusUpdateMessage { update, pid: None }));
     assert!(world.statuses(connection).is_empty());
     assert_eq!(world.cluster.counters().invalid_status_updates, 4);
     world.check();
@@ -198,14 +198,14 @@ fn event_stream_reports_state_changes_and_check_results() {
     let (id, connection) = world.framework(plain());
     world.launch(connection, &id, &["t"]);
     world.update(link, &id, &agent, "t", TaskState::TaskRunning);
-    world.said.clear();
+    world.effects.clear();
     world.update(link, &id, &agent, "t", TaskState::TaskRunning);
     assert!(world.observations().is_empty(), "an unchanged state emits no event");
     let uuid = world.uuid();
     let mut update = status_update(&id, &agent, "t", TaskState::TaskRunning, None, &uuid);
     update.status.reason = Some(Reason::TaskHealthCheckStatusUpdated as i32);
     update.status.healthy = Some(true);
-    world.agent_says(link, FromAgent::StatusUpdate(StatusUpdateMessage { update, pid: None }));
+    world.agent_sends(link, FromAgent::StatusUpdate(StatusUpdateMessage { update, pid: None }));
     assert_eq!(world.observations(), ["task updated"]);
 }
 
@@ -223,13 +223,13 @@ fn executor_exit_frees_its_resources_and_is_reported() {
         executor_id: "e".into(),
         status: 7 << 8,
     };
-    world.agent_says(link, FromAgent::ExecutorExited(exited.clone()));
+    world.agent_sends(link, FromAgent::ExecutorExited(exited.clone()));
     assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"));
     let events = world.events(connection);
     let failure = events.last().unwrap().clone().into_event().failure.unwrap();
     assert_eq!((failure.executor_id, failure.status), (Some("e".into()), Some(7 << 8)));
     // A duplicate exit message is ignored.
-    world.agent_says(link, FromAgent::ExecutorExited(exited));
+    world.agent_sends(link, FromAgent::ExecutorExited(exited));
     assert_eq!(world.events(connection).len(), events.len());
     world.check();
     check_allocated(&world.cluster, &world.allocator);
@@ -251,7 +251,12 @@ fn snapshot_is_unaffected_by_later_changes() {
 
 /// Returns how many times the update with this UUID was sent to the scheduler, and how many times its
 /// acknowledgement was sent to the agent.
-fn told(world: &World, scheduler: ConnectionId, agent: ConnectionId, uuid: &[u8]) -> (usize, usize) {
+fn delivery_counts(
+    world: &World,
+    scheduler: ConnectionId,
+    agent: ConnectionId,
+    uuid: &[u8],
+) -> (usize, usize) {
     let statuses = world.statuses(scheduler).into_iter();
     let messages = world.messages(agent).into_iter();
     let acknowledged = |message: &ToAgent| matches!(message, ToAgent::Acknowledge(it) if it.uuid == uuid);
@@ -260,7 +265,7 @@ fn told(world: &World, scheduler: ConnectionId, agent: ConnectionId, uuid: &[u8]
 
 fn send(world: &mut World, link: ConnectionId, update: &StatusUpdate) {
     let message = StatusUpdateMessage { update: update.clone(), pid: Some(peer(link).pid) };
-    world.agent_says(link, FromAgent::StatusUpdate(message));
+    world.agent_sends(link, FromAgent::StatusUpdate(message));
 }
 
 /// The agent was killed between the update and its acknowledgement, so it resends an update that the
@@ -277,11 +282,11 @@ fn resent_acknowledged_update_is_acknowledged_by_the_master() {
         send(&mut world, link, &update);
         world.input(Input::AgentDisconnected(link));
         world.acknowledge(connection, &id, &agent, "t", &uuid);
-        assert_eq!(told(&world, connection, link, &uuid), (1, 0), "the agent is disconnected");
-        let message = world.memory_of(&agent);
+        assert_eq!(delivery_counts(&world, connection, link, &uuid), (1, 0), "the agent is disconnected");
+        let message = world.reregistration_of(&agent);
         world.reregister(peer(link), message);
         send(&mut world, link, &update);
-        assert_eq!(told(&world, connection, link, &uuid), (1, 1));
+        assert_eq!(delivery_counts(&world, connection, link, &uuid), (1, 1));
         let known = world.cluster.state().framework(&id).unwrap().task(&"t".into()).is_some();
         assert_eq!(
             known,
@@ -290,7 +295,7 @@ fn resent_acknowledged_update_is_acknowledged_by_the_master() {
         );
         // The same applies to a completed task.
         send(&mut world, link, &update);
-        assert_eq!(told(&world, connection, link, &uuid), (1, 2));
+        assert_eq!(delivery_counts(&world, connection, link, &uuid), (1, 2));
         world.check();
         check_allocated(&world.cluster, &world.allocator);
     }
@@ -305,7 +310,7 @@ fn completed_task_reported_by_a_returning_unreachable_agent_is_completed_again()
     let (uuid, state) = (world.uuid(), TaskState::TaskFailed);
     let update = status_update(&id, &agent, "t", state, Some(state), &uuid);
     send(&mut world, link, &update);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.acknowledge(connection, &id, &agent, "t", &uuid);
     world.input(Input::PingsTimedOut(agent.clone()));
     world.reregister(peer(link), message);
@@ -331,16 +336,16 @@ fn duplicate_update_is_forwarded_only_as_a_retry_or_to_a_new_connection() {
     world.advance(Duration::from_secs(2));
     update.latest_state = Some(TaskState::TaskFinished as i32);
     send(&mut world, link, &update);
-    assert_eq!(told(&world, connection, link, &uuid), (1, 0));
+    assert_eq!(delivery_counts(&world, connection, link, &uuid), (1, 0));
     assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"), "the latest state is applied");
     world.advance(Duration::from_secs(8));
     send(&mut world, link, &update);
-    assert_eq!(told(&world, connection, link, &uuid), (2, 0), "a retry");
+    assert_eq!(delivery_counts(&world, connection, link, &uuid), (2, 0), "a retry");
 
     let again = FrameworkInfo { id: Some(id.clone()), failover_timeout: Some(1e6), ..plain() };
     world.advance(Duration::from_secs(1));
     let (_, second) = world.framework(again);
     send(&mut world, link, &update);
-    assert_eq!(told(&world, second, link, &uuid), (1, 0), "the new scheduler has not received it");
+    assert_eq!(delivery_counts(&world, second, link, &uuid), (1, 0), "the new scheduler has not received it");
     world.check();
 }

@@ -17,7 +17,7 @@ const DOMAIN: u32 = 11;
 
 /// An agent's identity and address, shared by all offers of its resources.
 #[derive(Debug)]
-pub struct Introduction {
+pub struct AgentFields {
     /// The `AgentInfo` that the agent reported.
     pub info: Arc<AgentInfo>,
     /// The agent's connection at the time of the offer.
@@ -26,7 +26,7 @@ pub struct Introduction {
     encoded: OnceLock<Box<[u8]>>,
 }
 
-impl Introduction {
+impl AgentFields {
     pub(crate) fn new(info: Arc<AgentInfo>, peer: Arc<AgentPeer>) -> Arc<Self> {
         Arc::new(Self { info, peer, encoded: OnceLock::new() })
     }
@@ -46,7 +46,7 @@ impl Introduction {
     }
 }
 
-impl PartialEq for Introduction {
+impl PartialEq for AgentFields {
     fn eq(&self, other: &Self) -> bool {
         self.info == other.info && self.peer == other.peer
     }
@@ -54,15 +54,15 @@ impl PartialEq for Introduction {
 
 impl Agent {
     /// Returns the agent fields for a new offer, reusing the cached ones if they are current.
-    pub(crate) fn introduction(&mut self) -> Arc<Introduction> {
-        let current = |made: &&Arc<Introduction>| {
+    pub(crate) fn offer_fields(&mut self) -> Arc<AgentFields> {
+        let current = |made: &&Arc<AgentFields>| {
             Arc::ptr_eq(&made.info, &self.info) && Arc::ptr_eq(&made.peer, &self.peer)
         };
-        if let Some(made) = self.introduction.as_ref().filter(current) {
+        if let Some(made) = self.agent_fields.as_ref().filter(current) {
             return Arc::clone(made);
         }
-        let made = Introduction::new(Arc::clone(&self.info), Arc::clone(&self.peer));
-        self.introduction = Some(Arc::clone(&made));
+        let made = AgentFields::new(Arc::clone(&self.info), Arc::clone(&self.peer));
+        self.agent_fields = Some(Arc::clone(&made));
         made
     }
 }

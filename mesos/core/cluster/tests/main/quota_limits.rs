@@ -32,7 +32,7 @@ fn done(world: &mut World, action: OperatorAction) {
 }
 
 #[track_caller]
-fn refused(world: &mut World, action: OperatorAction) -> OperatorError {
+fn rejected(world: &mut World, action: OperatorAction) -> OperatorError {
     let before = world.cluster.state().quotas.clone();
     let request = world.operate(action);
     let error = world.reply(request).expect("the request gets a reply").expect_err("the request is rejected");
@@ -77,12 +77,12 @@ fn invalid_quota_rejects_the_whole_update_and_names_the_field() {
         ),
         (QuotaConfig { guarantee_is_limit: Some(true), ..config("a", "cpus:1", "") }, "SET_QUOTA"),
     ] {
-        let error = refused(&mut world, update(&[good.clone(), bad]));
+        let error = rejected(&mut world, update(&[good.clone(), bad]));
         assert!(matches!(&error, OperatorError::Invalid(text) if text.contains(part)), "{part}: {error:?}");
     }
-    assert!(matches!(refused(&mut world, update(&[])), OperatorError::Invalid(_)));
+    assert!(matches!(rejected(&mut world, update(&[])), OperatorError::Invalid(_)));
     let many: Vec<_> = (0..1001).map(|number| config(&format!("r{number}"), "", "")).collect();
-    assert!(matches!(refused(&mut world, update(&many)), OperatorError::Invalid(_)));
+    assert!(matches!(rejected(&mut world, update(&many)), OperatorError::Invalid(_)));
 }
 
 #[test]
@@ -90,12 +90,12 @@ fn guarantees_over_cluster_capacity_need_force_unless_they_decrease() {
     let mut world = World::new();
     world.agent("cpus:4;mem:1024");
     let both = [config("a", "cpus:3", ""), config("b", "cpus:2", "")];
-    let error = refused(&mut world, update(&both));
+    let error = rejected(&mut world, update(&both));
     assert!(matches!(&error, OperatorError::Conflict(text) if text.contains("cpus:5")), "{error:?}");
     done(&mut world, OperatorAction::UpdateQuota { configs: both.to_vec(), force: true });
     done(&mut world, update(&[config("a", "cpus:2.5", "cpus:9")]));
     assert!(matches!(
-        refused(&mut world, update(&[config("b", "cpus:2.1", "")])),
+        rejected(&mut world, update(&[config("b", "cpus:2.1", "")])),
         OperatorError::Conflict(_)
     ));
 }
@@ -149,5 +149,5 @@ fn every_role_needs_authorization() {
     });
     done(&mut world, update(&[config("a", "cpus:1", "")]));
     let both = update(&[config("a", "cpus:2", ""), config("b", "cpus:1", "")]);
-    assert_eq!(refused(&mut world, both), OperatorError::Forbidden);
+    assert_eq!(rejected(&mut world, both), OperatorError::Forbidden);
 }

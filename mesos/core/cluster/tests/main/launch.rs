@@ -76,7 +76,7 @@ fn offers_of_one_agent_can_be_accepted_together() {
     let (agent, link) = world.agent("cpus:1;mem:16");
     let (id, connection) = world.framework(plain());
     let first = world.one_offer(&id);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     let mut larger = message.clone();
     larger.slave.resources = resources("cpus:1;mem:32").to_protos();
     world.reregister(peer(link), larger);
@@ -227,7 +227,7 @@ fn tasks_are_pending_during_authorization() {
     assert!(framework.pending_tasks.contains_key(&TaskId::from("t")));
     assert_eq!(framework.pending().next().unwrap().state(), TaskState::TaskStaging);
     assert!(world.allocator.free(&agent).is_empty(), "no resources are free during authorization");
-    world.answer_authorizer(true);
+    world.flush_authorizer(true);
     let framework = world.cluster.state().framework(&id).unwrap();
     assert!(framework.pending_tasks.is_empty() && framework.task(&"t".into()).is_some());
     world.check();
@@ -250,7 +250,7 @@ fn pending_task_is_lost_if_its_agent_disconnects_or_is_removed() {
                 true => world.input(Input::PingsTimedOut(agent)),
                 false => world.input(Input::AgentDisconnected(link)),
             }
-            world.answer_authorizer(true);
+            world.flush_authorizer(true);
             let statuses = world.statuses(connection);
             assert_eq!(statuses.len(), 1, "{statuses:?}");
             assert_eq!((statuses[0].state(), statuses[0].reason()), (state, reason));
@@ -269,10 +269,10 @@ fn pending_task_is_not_launched_on_an_agent_that_was_removed_and_reregistered() 
     let (id, connection) = world.framework(plain());
     world.authorizer = Authorizer::Waiting;
     world.launch(connection, &id, &["t"]);
-    let message = world.memory_of(&agent);
+    let message = world.reregistration_of(&agent);
     world.input(Input::PingsTimedOut(agent.clone()));
     world.reregister(peer(link), message);
-    world.answer_authorizer(true);
+    world.flush_authorizer(true);
     assert!(world.cluster.state().agent(&agent).is_some());
     assert_eq!(world.states(connection, "t"), [TaskState::TaskLost]);
     assert!(!world.messages(link).iter().any(|it| matches!(it, ToAgent::RunTask(_))));
@@ -287,7 +287,7 @@ fn teardown_during_authorization_cancels_pending_tasks() {
     world.authorizer = Authorizer::Waiting;
     world.launch(connection, &id, &["t"]);
     world.call(connection, &id, typed(mesos_api::v1::scheduler::call::Type::Teardown));
-    world.answer_authorizer(true);
+    world.flush_authorizer(true);
     assert!(!world.messages(link).iter().any(|it| matches!(it, ToAgent::RunTask(_))));
     assert_eq!(world.allocator.free(&agent), resources("cpus:4;mem:1024"));
     assert!(world.cluster.state().agent(&agent).unwrap().pending_tasks.is_empty());
@@ -312,7 +312,7 @@ fn storage_operation_is_dropped_if_the_agent_lacks_the_capability() {
     let dropped = "dropping CREATE_VOLUME operation of framework m-0000: Not supported on agent m-S0";
     assert!(
         world
-            .said
+            .effects
             .iter()
             .any(|it| matches!(it, mesos_cluster::Effect::Log(_, text) if text.starts_with(dropped)))
     );

@@ -119,7 +119,7 @@ fn scheduler_that_disconnects_during_authorization_is_not_subscribed() {
     world.authorizer = Authorizer::Waiting;
     let connection = world.subscribe(plain());
     world.input(Input::SchedulerDisconnected(connection));
-    world.answer_authorizer(true);
+    world.flush_authorizer(true);
     assert_eq!(world.subscribed(connection), None);
     assert!(world.cluster.state().frameworks.is_empty());
 }
@@ -154,7 +154,7 @@ fn driver_takes_over_another_pid_only_by_force() {
     assert_eq!(world.errors(new), ["Framework failed over"]);
     assert_eq!(world.cluster.state().framework(&id).unwrap().connection(), Some(old));
 
-    world.said.clear();
+    world.effects.clear();
     world.subscribe_as(driver(new), info, true);
     assert_eq!(world.errors(old), ["Framework failed over"]);
     assert_eq!(world.cluster.state().framework(&id).unwrap().connection(), Some(new));
@@ -168,7 +168,7 @@ fn driver_that_resubscribes_from_the_same_pid_is_reregistered() {
     let connection = world.connection();
     world.subscribe_as(driver(connection), plain(), false);
     let id = world.subscribed(connection).unwrap();
-    world.said.clear();
+    world.effects.clear();
     world.subscribe_as(driver(connection), FrameworkInfo { id: Some(id), ..plain() }, false);
     assert!(matches!(world.events(connection)[..], [SchedulerEvent::Subscribed { again: true, .. }]));
 }
@@ -363,7 +363,7 @@ fn agents_are_notified_of_a_scheduler_failover() {
     let (_, link) = world.agent("cpus:4;mem:1024");
     let (id, connection) = world.framework(plain());
     world.launch(connection, &id, &["t"]);
-    world.said.clear();
+    world.effects.clear();
     let new = world.connection();
     world.subscribe_as(driver(new), FrameworkInfo { id: Some(id.clone()), ..plain() }, true);
     let messages = world.messages(link);
@@ -390,7 +390,7 @@ fn call_from_a_disconnected_driver_gets_an_error() {
     world.subscribe_as(driver(connection), info, false);
     let id = world.subscribed(connection).unwrap();
     world.input(Input::SchedulerDisconnected(connection));
-    world.said.clear();
+    world.effects.clear();
     world.call(connection, &id, typed(call::Type::Revive));
     assert_eq!(world.errors(connection), ["Framework disconnected"]);
 }
@@ -407,7 +407,7 @@ fn disconnection_error_is_repeated_until_the_driver_resubscribes() {
     world.advance(2 * minute);
     assert_eq!(world.errors(connection), ["Framework disconnected"; 3]);
     world.subscribe_as(driver(connection), FrameworkInfo { id: Some(id), ..info }, false);
-    world.said.clear();
+    world.effects.clear();
     world.advance(2 * minute);
     assert!(world.errors(connection).is_empty());
 }
@@ -455,7 +455,7 @@ fn v1_events_correspond_to_v0_messages() {
     let (id, connection) = world.framework(plain());
     world.launch(connection, &id, &["t"]);
     world.update(link, &id, &agent, "t", TaskState::TaskRunning);
-    world.agent_says(
+    world.agent_sends(
         link,
         FromAgent::ExecutorMessage(mesos_api::internal::ExecutorToFrameworkMessage {
             slave_id: agent,
@@ -464,13 +464,13 @@ fn v1_events_correspond_to_v0_messages() {
             data: b"hello".to_vec(),
         }),
     );
-    let said: Vec<_> = world
+    let pairs: Vec<_> = world
         .events(connection)
         .into_iter()
         .map(|event| (event.clone().into_event().r#type(), event.into_message().0))
         .collect();
     assert_eq!(
-        said,
+        pairs,
         [
             (Type::Subscribed, "mesos.internal.FrameworkRegisteredMessage"),
             (Type::Offers, "mesos.internal.ResourceOffersMessage"),
@@ -514,8 +514,8 @@ fn another_principal_cannot_take_over_a_framework() {
         }));
         (world.errors(connection), world.is_closed(owner))
     };
-    let refusal = "Changing framework's principal is not allowed".to_owned();
-    assert_eq!(subscribe("bob"), (vec![refusal], false));
+    let rejection = "Changing framework's principal is not allowed".to_owned();
+    assert_eq!(subscribe("bob"), (vec![rejection], false));
     assert_eq!(subscribe("ann"), (vec![], true));
 }
 
