@@ -1,4 +1,4 @@
-//! What a caller says about a container, and what an agent says about all of them.
+//! Per-container configuration and agent-wide containerizer options.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -13,17 +13,18 @@ use mesos_provisioner::{Provisioner, RuntimeConfig};
 
 use crate::{Isolation, Logs, Volume};
 
-/// What a container is for.
+/// The purpose of a container.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum ContainerClass {
-    /// Runs an executor, a task of a group, or something standalone.
+    /// Runs an executor, a task of a task group, or a standalone command.
     #[default]
     Default,
-    /// Looks into its parent: shares the parent's sandbox and environment, and ends when the agent restarts.
+    /// Inspects its parent: shares the parent's sandbox and environment, and is destroyed when the agent
+    /// restarts.
     Debug,
 }
 
-/// What to run, where, and as whom.
+/// The command, sandbox, user and other settings of a container.
 ///
 /// ```
 /// use mesos_api::v1;
@@ -35,60 +36,64 @@ pub enum ContainerClass {
 /// ```
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct ContainerConfig {
-    /// The command: shell text or argv, its environment, and the URIs that are fetched first.
+    /// The command (shell text or argv), its environment, and the URIs to fetch before it starts.
     pub command: v1::CommandInfo,
-    /// The sandbox: created if it is missing, and the working directory of the command.
+    /// The sandbox, which is created if missing and is the command's working directory.
     ///
-    /// For a nested container it is ignored: its sandbox is `<parent's>/containers/<id>`, and that
-    /// of a [`ContainerClass::Debug`] container is its parent's.
+    /// Ignored for a nested container, whose sandbox is `<parent sandbox>/containers/<id>`. A
+    /// [`ContainerClass::Debug`] container uses its parent's sandbox.
     pub directory: PathBuf,
-    /// Who runs the command, and who owns the sandbox; the agent's own user if unset.
+    /// The user that runs the command and owns the sandbox. Defaults to the agent's user.
     ///
-    /// Already decided by the caller, who knows `--switch_user`: `command.user` is not looked at.
-    /// A nested container without a user runs as its parent's.
+    /// The caller has already resolved this using `--switch_user`, so `command.user` is ignored. A nested
+    /// container without a user inherits its parent's.
     pub user: Option<String>,
-    /// What the container may use. Reported as limits in its statistics, and enforced by those isolators that do.
+    /// The allocated resources. They are reported as limits in the statistics and enforced by isolators that
+    /// support it.
     ///
-    /// A nested container shares those of its root. One right below that may have `cpus` and `mem`, which are a part of them.
+    /// A nested container shares the resources of its root container. A direct child of the root may have its
+    /// own `cpus` and `mem`, which count toward the root's.
     pub resources: Vec<v1::Resource>,
-    /// What the environment starts from. `MESOS_SANDBOX` and the command's own variables are added
-    /// to it and win; a missing `PATH` is filled in.
+    /// The base environment. `MESOS_SANDBOX` and the command's own variables override it, and `PATH` gets a
+    /// default if unset.
     pub environment: BTreeMap<String, String>,
-    /// What the container is for.
+    /// The purpose of the container.
     pub class: ContainerClass,
-    /// Where the container's pid is also written, before its command starts (`forked.pid`).
+    /// An additional file that receives the container's pid before the command starts (`forked.pid`).
     pub pid_checkpoint: Option<PathBuf>,
-    /// Container details of the task, for the isolators: volumes, limits, rights. What none of them can do is refused.
+    /// The task's container settings for the isolators: volumes, limits and privileges. Settings that no
+    /// isolator supports are rejected.
     pub container: Option<v1::ContainerInfo>,
-    /// Directories that outlive it, such as persistent volumes.
+    /// Directories that outlive the container, such as persistent volumes.
     pub volumes: BTreeSet<Volume>,
-    /// Directories that it sees where the machine has them, and below which the machine sees what it mounts. They are made if
-    /// they are missing. This is for plugins of the agent: no framework can ask for it.
+    /// Directories that appear at their host paths in the container, with mounts below them propagating to
+    /// the host. They are created if missing. Only agent plugins use this; frameworks cannot request it.
     pub shared_directories: Vec<PathBuf>,
-    /// The directory that becomes the root of the container, such as an image that was unpacked. The machine's own if
-    /// unset. It takes the isolator `filesystem/linux`.
+    /// The container's root filesystem, such as an unpacked image. Defaults to the host's. Requires the
+    /// `filesystem/linux` isolator.
     pub rootfs: Option<PathBuf>,
-    /// What an image says about commands in it. The containerizer sets this and the root, if `container` has an image.
+    /// The image's runtime configuration. The containerizer sets this and `rootfs` if `container` has an
+    /// image.
     pub image: Option<RuntimeConfig>,
-    /// The roots of images that are volumes, by their place among those of `container`.
+    /// The root filesystems of image volumes, keyed by their index in the volumes of `container`.
     pub image_volumes: BTreeMap<usize, PathBuf>,
-    /// The image is not for the command, but for what that starts: the command is an executor, and a program of the
-    /// machine.
+    /// Whether the image applies to the task instead of the command. In that case the command is an executor
+    /// that runs from the host filesystem and starts the task.
     pub image_is_for_task: bool,
-    /// Belongs to no executor: kept over an agent's restart although no one claims it.
+    /// Whether the container has no executor. It survives an agent restart even though no executor claims it.
     pub standalone: bool,
-    /// Waits for somebody to read its output, and has a standard input that can be written. Without
-    /// this only a container with a terminal can be [attached](crate::Containerizer::attach) to.
+    /// Whether the container holds its output until a client attaches, and has a writable standard input.
+    /// Otherwise only a container with a terminal can be [attached](crate::Containerizer::attach) to.
     pub session: bool,
-    /// Makes the command a stand-in for a container that somebody else runs; these are its instructions, which it gets
-    /// from [`StandIn`](crate::StandIn). It keeps the agent's rights and no isolator applies to it: `user` only owns the
-    /// sandbox and the volumes, and fetches, and the variables of `command` count only for the logger. Nothing can be
-    /// nested in it.
+    /// Makes the command a proxy process for a container in an external runtime. The value holds its
+    /// instructions, which it reads through [`StandIn`](crate::StandIn). The proxy keeps the agent's
+    /// privileges and no isolator applies to it: `user` only owns the sandbox and volumes and fetches URIs,
+    /// and the variables of `command` are only used for the logger. It cannot have nested containers.
     pub stand_in: Option<String>,
 }
 
 impl ContainerConfig {
-    /// A container that runs `command` in `directory` as the agent's own user.
+    /// Creates a configuration that runs `command` in `directory` as the agent's user.
     pub fn new(command: v1::CommandInfo, directory: impl Into<PathBuf>) -> Self {
         Self { command, directory: directory.into(), ..Self::default() }
     }
@@ -96,13 +101,13 @@ impl ContainerConfig {
 
 /// The program that becomes the parent of each container.
 ///
-/// It must end up in [`launch_main`](crate::launch_main): the one binary, called with
+/// It must call [`launch_main`](crate::launch_main), as the Mesos binary does when invoked with
 /// `containerizer-launch`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Helper {
-    /// The program; the running one by default, even if its file was replaced meanwhile.
+    /// The executable. Defaults to the running one, which works even if its file has been replaced.
     pub program: PathBuf,
-    /// What stands before the arguments of [`launch_main`](crate::launch_main).
+    /// Arguments that precede those passed to [`launch_main`](crate::launch_main).
     pub arguments: Vec<String>,
 }
 
@@ -112,12 +117,12 @@ impl Default for Helper {
     }
 }
 
-/// Where the sandboxes of standalone containers are, and how long they stay.
+/// The location and retention period of standalone container sandboxes.
 #[derive(Clone)]
 pub struct StandaloneSandboxes {
-    /// Holds each of them by the id of its container, and nothing else.
+    /// Contains one sandbox per container ID and nothing else.
     pub directory: PathBuf,
-    /// Tells how long after its end a container is removed, as things are now. It may block.
+    /// Returns the current delay between a container's termination and its removal. May block.
     pub age_max: Arc<dyn Fn() -> Duration + Send + Sync>,
 }
 
@@ -127,35 +132,36 @@ impl fmt::Debug for StandaloneSandboxes {
     }
 }
 
-/// What holds for all containers of an agent.
+/// Options that apply to all containers of an agent.
 #[derive(Debug, Clone)]
 pub struct Options {
-    /// `--runtime_dir`: what survives an agent's restart, but not a reboot.
+    /// `--runtime_dir`: holds state that survives an agent restart but not a reboot.
     pub runtime_dir: PathBuf,
-    /// How URIs are fetched.
+    /// Options for fetching URIs.
     pub fetcher: FetchOptions,
-    /// Without this, URIs that ask for the cache are fetched anew each time.
+    /// The fetcher cache. If unset, URIs that request caching are downloaded every time.
     pub fetcher_cache: Option<Cache>,
-    /// How large `stdout` and `stderr` of a sandbox grow, and what becomes of the older ones.
+    /// Size limits and rotation of a sandbox's `stdout` and `stderr`.
     pub logs: Logs,
-    /// Gets a copy of what containers print.
+    /// A module that receives a copy of container output.
     pub logger: Option<Extension<dyn ContainerLogger>>,
     /// The program that becomes the parent of each container.
     pub helper: Helper,
-    /// How long a destroyed container may take to be gone before its helper is killed as well.
+    /// How long to wait for a destroyed container to exit before also killing its helper.
     pub destroy_timeout: Duration,
-    /// How containers are kept apart.
+    /// The launcher and isolators.
     pub isolation: Isolation,
-    /// Gives containers the files of images. Without it, images are refused.
+    /// Provisions container images. If unset, images are rejected.
     pub provisioner: Option<Provisioner>,
-    /// Without this, the sandbox of a standalone container stays until somebody removes the container.
+    /// If unset, a standalone container's sandbox is kept until the container is explicitly removed.
     pub standalone_sandboxes: Option<StandaloneSandboxes>,
-    /// How often old sandboxes are looked for, and what could not be removed of a container is tried again.
+    /// The interval between scans for expired sandboxes and between retries of failed container cleanups.
     pub tidy_interval: Duration,
 }
 
 impl Options {
-    /// The defaults, with `runtime_dir` for what must survive a restart of the agent. Nothing is kept apart.
+    /// Creates the default options, with no isolation. `runtime_dir` holds the state that must survive an
+    /// agent restart.
     pub fn new(runtime_dir: impl Into<PathBuf>) -> Self {
         Self {
             runtime_dir: runtime_dir.into(),

@@ -1,4 +1,4 @@
-//! What an agent asks of its containerizer, and the one that comes with it.
+//! The agent's containerizer interface and its built-in implementation.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -15,38 +15,40 @@ use crate::{
     Volume,
 };
 
-/// Launches containers, watches them, and ends them.
+/// Launches, monitors and destroys containers.
 ///
-/// [`start`] gives the one that runs them on this machine; a simulation has a model of one. Futures fail with a
-/// [`ContainerError`](crate::ContainerError).
+/// [`start`] returns the implementation that runs containers on this host; simulations use a model. Futures
+/// fail with a [`ContainerError`](crate::ContainerError).
 pub trait Containerizer: Send + Sync + 'static {
-    /// Finds what an earlier containerizer left running: `checkpointed` are the root containers
-    /// that the agent wants back, and those that are gone end at once, as far as [`Containerizer::wait`]
-    /// is concerned. Their nested containers and all standalone ones come back too; every other
-    /// container, and each debug container, is destroyed in the background.
+    /// Recovers the containers that a previous containerizer left running. `checkpointed` lists the root
+    /// containers that the agent expects; [`Containerizer::wait`] completes immediately for those that no
+    /// longer exist. Their nested containers and all standalone containers are also recovered. All other
+    /// containers, and all debug containers, are destroyed in the background.
     fn recover(&self, checkpointed: Vec<Recovered>) -> Future<()>;
 
-    /// Starts a container: creates its sandbox, starts its parent process, checkpoints the pid,
-    /// fetches, then lets the command run.
+    /// Launches a container: creates its sandbox, starts its parent process, checkpoints the pid, fetches
+    /// URIs, and runs the command.
     ///
-    /// Ready when the command was let go; that it could not be executed shows in the
-    /// [`Termination`]. After a failure the container is gone, and [`Containerizer::wait`] answers
-    /// as for one that never was.
+    /// Completes once the command is allowed to run; a failure to execute it is reported in the
+    /// [`Termination`]. If the launch fails, the container is removed and [`Containerizer::wait`] treats it
+    /// as unknown.
     fn launch(&self, id: &v1::ContainerId, config: ContainerConfig) -> Future<Launched>;
 
-    /// How the container ended, once it has; `None` if there is no such container.
+    /// Waits for the container to terminate and returns its termination, or `None` if the container is
+    /// unknown.
     ///
-    /// The end of a container that was launched or recovered is kept for the first who asks, so
-    /// nobody has to be quicker than the container. A nested container answers after its end too,
-    /// until it is [removed](Containerizer::remove) or its root ends; so does a standalone one, until it is
-    /// removed, launched again, or one of the oldest among very many.
+    /// The termination of a launched or recovered container is retained for the first caller, so callers do
+    /// not race with the container's exit. A nested container's termination remains available until it is
+    /// [removed](Containerizer::remove) or its root terminates. A standalone container's remains available
+    /// until it is removed, relaunched, or evicted as one of the oldest.
     fn wait(&self, id: &v1::ContainerId) -> Future<Option<Termination>>;
 
-    /// Ends the container and all in it, children first; answers like [`Containerizer::wait`].
+    /// Destroys the container and its nested containers, children first. Returns the same as
+    /// [`Containerizer::wait`].
     fn destroy(&self, id: &v1::ContainerId) -> Future<Option<Termination>>;
 
-    /// Changes what a root container may use: its sandbox shows these volumes from now on, and no
-    /// others. Of several changes at the same time the last one counts.
+    /// Updates the resources of a root container and replaces the set of volumes in its sandbox. Among
+    /// concurrent updates, the last one wins.
     fn update(
         &self,
         id: &v1::ContainerId,
@@ -54,44 +56,44 @@ pub trait Containerizer: Send + Sync + 'static {
         volumes: BTreeSet<Volume>,
     ) -> Future<()>;
 
-    /// What is known about a container that lives, `executor_pid` above all: the process that was
-    /// forked for it. As in Mesos 1.5 that is the parent of its command, which passes signals on and
-    /// does not outlive it; it stays the same from the launch to the end.
+    /// Returns the status of a live container, most notably `executor_pid`, the process forked for it. As in
+    /// Mesos 1.5, this is the command's parent, which forwards signals and does not outlive it. The pid is
+    /// stable for the container's lifetime.
     fn status(&self, id: &v1::ContainerId) -> Future<v1::ContainerStatus>;
 
-    /// All containers that live, parents before their children.
+    /// Returns all live containers, parents before their children.
     fn containers(&self) -> Future<Vec<ContainerSummary>>;
 
-    /// What a container that lives has gone beyond up to now, such as its memory: the end that is in store for it. An
-    /// executor may notice that its task was killed before the agent knows why.
+    /// Returns the pending termination of a live container that has exceeded a limit, such as its memory
+    /// limit. An executor may notice that its task was killed before the agent knows why.
     fn limitation(&self, id: &v1::ContainerId) -> Future<Option<Termination>>;
 
-    /// Ends the container like [`Containerizer::destroy`] because of what `cause` says: its state,
-    /// reason, message and resources become those of the termination.
+    /// Destroys the container like [`Containerizer::destroy`], using the state, reason, message and resources
+    /// of `cause` for the termination.
     fn destroy_because(&self, id: &v1::ContainerId, cause: Termination) -> Future<Option<Termination>>;
 
-    /// Sends a signal to the container's command; false if there is no such container, or it has
-    /// ended. One that is still being launched is destroyed, whatever the signal.
+    /// Sends a signal to the container's command. Returns `false` if the container is unknown or has
+    /// terminated. A container that is still launching is destroyed regardless of the signal.
     fn kill(&self, id: &v1::ContainerId, signal: Signal) -> Future<bool>;
 
-    /// Forgets a nested or standalone container that has ended, with its sandbox. Ready for an unknown
-    /// one too; fails while it runs.
+    /// Removes a terminated nested or standalone container and its sandbox. Succeeds for an unknown container
+    /// and fails for a running one.
     fn remove(&self, id: &v1::ContainerId) -> Future<()>;
 
-    /// A way to the input and output of a container that has a terminal, or is a session.
+    /// Attaches to the input and output of a container that has a terminal or is a session.
     fn attach(&self, id: &v1::ContainerId) -> Future<Attachment>;
 
-    /// What a container uses, all its processes together, and may use.
+    /// Returns the container's resource usage, summed over its processes, and its limits.
     fn usage(&self, id: &v1::ContainerId) -> Future<v1::ResourceStatistics>;
 }
 
-/// Starts a containerizer on `node`. Containers of an earlier one go on unwatched until
+/// Starts a containerizer on `node`. Containers of a previous containerizer run unmonitored until
 /// [`Containerizer::recover`] is called, which must happen before the first launch.
 pub fn start(node: &Node, options: Options) -> Arc<dyn Containerizer> {
     Arc::new(OfThisMachine { pid: node.spawn(ContainerizerProcess::new(options)) })
 }
 
-/// Containers as processes of this machine.
+/// Runs containers as processes on this host.
 struct OfThisMachine {
     pid: Pid<ContainerizerProcess>,
 }
@@ -166,24 +168,25 @@ impl Containerizer for OfThisMachine {
     }
 }
 
-/// One container that lives, as [`Containerizer::containers`] lists it.
+/// A live container, as listed by [`Containerizer::containers`].
 #[derive(Debug, Clone, PartialEq)]
 pub struct ContainerSummary {
-    /// Its id.
+    /// The container ID.
     pub container_id: v1::ContainerId,
-    /// Its sandbox.
+    /// The sandbox directory.
     pub directory: PathBuf,
-    /// Who runs it, if not the agent's own user.
+    /// The container's user, if it differs from the agent's.
     pub user: Option<String>,
-    /// What it is for.
+    /// The purpose of the container.
     pub class: ContainerClass,
-    /// Whether it belongs to no executor.
+    /// Whether the container has no executor.
     pub standalone: bool,
-    /// Whether its command [stands in](ContainerConfig::stand_in) for a container that somebody else runs.
+    /// Whether the command is a [proxy process](ContainerConfig::stand_in) for a container in an external
+    /// runtime.
     pub stand_in: bool,
-    /// The directory of its `stdout` and `stderr`; its sandbox, but for a debug container.
+    /// The directory of `stdout` and `stderr`. This is the sandbox, except for a debug container.
     pub log_directory: PathBuf,
-    /// How long it was in each state, the one of now last. Those of before a restart of the agent are not
-    /// known.
+    /// The time spent in each state, with the current state last. States before an agent restart are not
+    /// included.
     pub states: Vec<(ContainerState, Duration)>,
 }

@@ -1,31 +1,31 @@
-//! What can go wrong with a container.
+//! Container errors.
 
 use std::io;
 use std::path::PathBuf;
 
 use libprocess::FutureError;
 
-/// Why something could not be done to a container.
+/// An error from a container operation.
 ///
-/// The futures of [`Containerizer`](crate::Containerizer) fail with it: see [`ContainerError::of`].
+/// The futures of [`Containerizer`](crate::Containerizer) fail with this type; see [`ContainerError::of`].
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum ContainerError {
-    /// The id breaks a rule.
+    /// The container ID is invalid.
     #[error("invalid container id '{id}': {problem}")]
     InvalidId {
-        /// The id as given.
+        /// The ID as given.
         id: String,
-        /// The rule.
+        /// The rule that it violates.
         problem: &'static str,
     },
-    /// There is no such container.
+    /// The container does not exist.
     #[error("unknown container {id}")]
     Unknown {
         /// The container.
         id: String,
     },
-    /// The parent of a nested container is not there.
+    /// The parent of a nested container does not exist.
     #[error("cannot launch container {id}: its parent is unknown")]
     UnknownParent {
         /// The nested container.
@@ -37,7 +37,7 @@ pub enum ContainerError {
         /// The nested container.
         id: String,
     },
-    /// The container has not ended.
+    /// The container has not terminated.
     #[error("container {id} is still running")]
     Running {
         /// The container.
@@ -49,40 +49,40 @@ pub enum ContainerError {
         /// The container.
         id: String,
     },
-    /// Something was asked for that this containerizer cannot do.
+    /// The container requests a feature that this containerizer does not support.
     #[error("cannot launch container {id}: {what}")]
     Unsupported {
         /// The container.
         id: String,
-        /// What was asked for.
+        /// A description of the unsupported request.
         what: String,
     },
-    /// The container cannot be kept apart as it must be.
+    /// An isolator failed.
     #[error("{isolator} failed for container {id}: {problem}")]
     Isolator {
         /// The container.
         id: String,
         /// The isolator.
         isolator: &'static str,
-        /// What was found.
+        /// The cause.
         problem: String,
     },
-    /// A URI of the command breaks a rule.
+    /// A URI of the command is invalid.
     #[error("cannot launch container {id}: {cause}")]
     Fetch {
         /// The container.
         id: String,
-        /// What is wrong with it.
+        /// The reason it is invalid.
         cause: String,
     },
     /// A file or directory of the container could not be read or written.
     #[error("failed to {doing} {}: {cause}", path.display())]
     File {
-        /// What was attempted.
+        /// The attempted operation.
         doing: &'static str,
-        /// On what.
+        /// The affected path.
         path: PathBuf,
-        /// What was found.
+        /// The I/O error.
         cause: io::Error,
     },
     /// An image of the container could not be prepared.
@@ -90,7 +90,7 @@ pub enum ContainerError {
     Image {
         /// The container.
         id: String,
-        /// Why.
+        /// The cause.
         problem: String,
     },
     /// The parent process of the container could not be started.
@@ -98,54 +98,54 @@ pub enum ContainerError {
     Helper {
         /// The container.
         id: String,
-        /// The helper.
+        /// The helper executable.
         program: PathBuf,
-        /// What was found.
+        /// The I/O error.
         cause: io::Error,
     },
-    /// The parent process of the container could not bring the command to run: a URI could not be
-    /// fetched, a user is not there.
+    /// The container's parent process could not start the command, for example because a fetch failed or the
+    /// user does not exist.
     #[error("failed to launch container {id}: {problem}")]
     Launch {
         /// The container.
         id: String,
-        /// Why.
+        /// The cause.
         problem: String,
     },
-    /// What the container may use could not be changed.
+    /// The container's resources could not be updated.
     #[error("failed to update container {id}: {problem}")]
     Update {
         /// The container.
         id: String,
-        /// Why.
+        /// The cause.
         problem: String,
     },
-    /// Nobody can read its output or write its input but through files.
+    /// The container has no I/O switchboard, so its output is only available through files.
     #[error("I/O switchboard server was disabled for this container")]
     NotAttachable {
         /// The container.
         id: String,
     },
-    /// Processes of the container could not be ended.
+    /// Some of the container's processes could not be killed.
     #[error("failed to destroy container {id}: {problem}")]
     Undead {
         /// The container.
         id: String,
-        /// What is left.
+        /// A description of the remaining processes.
         problem: String,
     },
 }
 
 impl ContainerError {
-    /// Why, the cause first: for those who know what was attempted and on which container.
+    /// Formats the error with its cause first, for contexts that already name the operation and the container.
     ///
     /// ```
     /// use mesos_containerizer::ContainerError;
     ///
-    /// let cause = std::io::Error::other("there is no user 'web'");
+    /// let cause = std::io::Error::other("user 'web' does not exist");
     /// let error = ContainerError::File { doing: "create the sandbox", path: "/s".into(), cause };
-    /// assert_eq!(error.to_string(), "failed to create the sandbox /s: there is no user 'web'");
-    /// assert_eq!(error.cause_first(), "there is no user 'web' (while trying to create the sandbox /s)");
+    /// assert_eq!(error.to_string(), "failed to create the sandbox /s: user 'web' does not exist");
+    /// assert_eq!(error.cause_first(), "user 'web' does not exist (while trying to create the sandbox /s)");
     /// ```
     pub fn cause_first(&self) -> String {
         match self {
@@ -164,7 +164,7 @@ impl ContainerError {
         }
     }
 
-    /// The container error that a future of this crate failed with.
+    /// Returns the container error that a future of this crate failed with, if any.
     ///
     /// ```
     /// use libprocess::{Future, FutureError};

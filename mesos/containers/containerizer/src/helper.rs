@@ -1,22 +1,23 @@
 //! The parent process of each container.
 //!
-//! An agent starts no command by itself. It starts the helper once, as a *zygote*, and has that copy itself for each
-//! container. The copy goes on in two stages:
+//! The agent never starts a command directly. It starts the helper once as a *zygote*, which forks for each
+//! container. The fork runs in two stages:
 //!
-//! * the *supervisor* leads a session of its own, outlives the agent, pumps the container's output
-//!   into the sandbox, passes signals on, waits for the command, ends whatever the command leaves
-//!   behind, and writes down how the command ended;
-//! * the *init* stage moves into what isolators have prepared, has the URIs fetched with the user's
-//!   rights by a *fetch* stage, becomes the user, and then turns into the command. Where the container
-//!   has processes to itself, one more stays as its process 1.
+//! * The *supervisor* leads its own session and outlives the agent. It copies the container's output to the
+//!   sandbox, forwards signals, waits for the command, kills any leftover processes, and checkpoints the exit
+//!   status.
+//! * The *init* stage enters the isolation that the isolators prepared, fetches URIs as the container's user
+//!   in a *fetch* stage, switches to that user, and executes the command. If the container has its own PID
+//!   namespace, an additional process remains as its PID 1.
 //!
-//! The supervisor waits for one byte on its standard input before it lets the second stage go on, so
-//! that the agent can write the pid down first; the end of the input instead makes it give up. With
-//! the byte it writes down that the command begins. So wherever an agent is killed, the next one knows
-//! whether anything of the command can have run, and how it ended.
+//! The supervisor waits for one byte on its standard input before it releases the init stage, so that the
+//! agent can checkpoint the pid first. On end of input it aborts the launch instead. On receiving the byte it
+//! checkpoints that the command is starting. Whenever the agent is killed, the next agent can therefore
+//! determine whether the command may have run and how it exited.
 //!
-//! On its standard output the supervisor tells its pid, and then how the launch went: `fetched`, or `failed` and why.
-//! After the byte it makes no difference whether anybody is there to be told.
+//! The supervisor writes its pid to its standard output, followed by the launch result: `fetched`, or
+//! `failed` and the reason. Once the byte has arrived, the launch proceeds even if the agent no longer reads
+//! this output.
 
 mod confine;
 mod copy;
@@ -44,42 +45,43 @@ pub(crate) use task::LAUNCHER;
 
 use crate::runtime::ContainerDir;
 
-/// What stands in the command line of a supervisor before the container's runtime directory.
+/// The argument that precedes the container's runtime directory in a supervisor's command line.
 pub(crate) const SUPERVISE: &str = "supervise";
 
-/// The first argument of the stage that fetches.
+/// The first argument of the fetch stage.
 const FETCH: &str = "fetch";
 
-/// The first argument of what starts a task in an image.
+/// The first argument of the stage that starts a task in an image.
 pub(crate) const TASK: &str = "task";
 
-/// The same, once it runs from a file that the image cannot write to.
+/// Replaces [`TASK`] once the stage runs from a sealed file that the image cannot write to.
 const TASK_SEALED: &str = "task-sealed";
 
-/// This same program, even if its file was replaced meanwhile.
+/// The current executable, valid even if its file has been replaced.
 const PROGRAM: &str = "/proc/self/exe";
 
-/// How many arguments a stage has: its name, and the container's directory. Those before are what leads into it.
+/// The number of stage arguments: the stage name and the container's directory. Earlier arguments select the
+/// helper.
 const STAGE_ARGUMENTS: usize = 2;
 
-/// What the second stage reports last where it is not the command itself, before the command's wait status. The zero
-/// is in no reason for a failure, which may come before it.
+/// Precedes the command's wait status in the init stage's final report, when that stage is not itself the
+/// command. A failure reason may come before it, but never contains a NUL byte.
 const ENDED: &str = "\0ended ";
 
-/// The argument with which the helper pulls images, instead of being the parent of a container: see
+/// The argument that makes the helper pull images instead of supervising a container. See
 /// [`mesos_provisioner::Puller`].
 pub const PULL: &str = "pull";
 
-/// What the supervisor tells the agent once the command is about to run.
+/// The supervisor's report to the agent when the command is about to run.
 pub(crate) const FETCHED: &str = "fetched\n";
 
-/// What it tells instead, before the reason.
+/// The prefix of the supervisor's report of a failed launch, followed by the reason.
 pub(crate) const FAILED: &str = "failed ";
 
-/// The helper's `main`, for the program that [`Helper`](crate::Helper) names: `arguments` are those
-/// after [`Helper::arguments`](crate::Helper::arguments).
+/// Runs the helper. This is the entry point of the program named by [`Helper`](crate::Helper); `arguments`
+/// are those after [`Helper::arguments`](crate::Helper::arguments).
 ///
-/// It must run before the program starts a thread.
+/// Must be called before the program starts any threads.
 pub fn launch_main(arguments: Vec<OsString>) -> ExitCode {
     match arguments.as_slice() {
         [stage, _room] if stage == zygote::STAGE => zygote::main(),
@@ -98,11 +100,11 @@ pub fn launch_main(arguments: Vec<OsString>) -> ExitCode {
 }
 
 fn usage() -> ExitCode {
-    eprintln!("this is started by the agent, and for no one else to use");
+    eprintln!("this is an internal command of the agent and cannot be run directly");
     ExitCode::FAILURE
 }
 
-/// This same program, by one of its paths, as another stage of a container.
+/// Builds a command that runs this executable, at the path `program`, as another stage of a container.
 fn stage(program: &Path, name: &str, directory: &ContainerDir) -> Command {
     let mut arguments: Vec<OsString> = std::env::args_os().collect();
     arguments.truncate(arguments.len().saturating_sub(STAGE_ARGUMENTS));

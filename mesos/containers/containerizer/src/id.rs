@@ -1,4 +1,4 @@
-//! Ids of containers.
+//! Container IDs.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -7,14 +7,14 @@ use mesos_api::v1::ContainerId;
 
 use crate::ContainerError;
 
-/// As long as a file name may be.
+/// The maximum length of a file name.
 const LENGTH_MAX: usize = 255;
 
-/// Deep enough for every use, and shallow enough for the paths made of it.
+/// The maximum nesting depth: enough for any use, while keeping derived paths short enough.
 const DEPTH_MAX: usize = 32;
 
-/// A container id that keeps the rules: the names from the root container to this one. The order
-/// puts a container right before all that are nested in it.
+/// A validated container ID, stored as the names from the root container down to this one. A container sorts
+/// immediately before its descendants.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Id(Vec<String>);
 
@@ -24,7 +24,7 @@ impl Id {
         let mut next = Some(id);
         while let Some(ContainerId { value, parent }) = next {
             let problem =
-                if names.len() == DEPTH_MAX { Some("it is nested too deep") } else { problem(value) };
+                if names.len() == DEPTH_MAX { Some("it is nested too deeply") } else { problem(value) };
             if let Some(problem) = problem {
                 return Err(ContainerError::InvalidId { id: value.clone(), problem });
             }
@@ -35,7 +35,7 @@ impl Id {
         Ok(Self(names))
     }
 
-    /// The id with these names, if they keep the rules.
+    /// Builds an ID from its names, or returns `None` if they are invalid.
     pub(crate) fn from_names(names: Vec<String>) -> Option<Self> {
         let valid =
             !names.is_empty() && names.len() <= DEPTH_MAX && names.iter().all(|name| problem(name).is_none());
@@ -51,7 +51,7 @@ impl Id {
         (!parents.is_empty()).then(|| Self(parents.to_vec()))
     }
 
-    /// The container at the top of those that this one is nested in; itself if it is in none.
+    /// Returns the root container, which is `self` for a top-level container.
     pub(crate) fn root(&self) -> Self {
         Self(self.0.iter().take(1).cloned().collect())
     }
@@ -60,12 +60,12 @@ impl Id {
         self.0.len() == 1
     }
 
-    /// Whether `self` is nested in `other`, at any depth.
+    /// Returns whether `self` is nested in `other`, at any depth.
     pub(crate) fn is_within(&self, other: &Self) -> bool {
         self.0.len() > other.0.len() && self.0.starts_with(&other.0)
     }
 
-    /// The entries of this container and of all that are nested in it.
+    /// Returns the entries of this container and its descendants.
     pub(crate) fn family<'a, T>(
         &'a self,
         all: &'a BTreeMap<Self, T>,
@@ -86,10 +86,10 @@ impl Id {
 fn problem(name: &str) -> Option<&'static str> {
     match name {
         "" => Some("it is empty"),
-        name if name.len() > LENGTH_MAX => Some("it has more than 255 characters"),
-        name if name.contains(['/', '\\']) => Some("it holds a slash or backslash"),
-        name if name.contains(['.', ' ']) => Some("it holds a point or a space"),
-        name if name.chars().any(char::is_control) => Some("it holds a control character"),
+        name if name.len() > LENGTH_MAX => Some("it is longer than 255 characters"),
+        name if name.contains(['/', '\\']) => Some("it contains a slash or backslash"),
+        name if name.contains(['.', ' ']) => Some("it contains a period or space"),
+        name if name.chars().any(char::is_control) => Some("it contains a control character"),
         _ => None,
     }
 }
@@ -114,7 +114,7 @@ mod tests {
     }
 
     #[test]
-    fn rules_hold_for_parents_too() {
+    fn parent_ids_are_validated_too() {
         let long = "x".repeat(256);
         for bad in ["", "a/b", "a\\b", "a.b", "a b", "a\n", "..", &long] {
             assert!(Id::new(&nested(&[bad])).is_err(), "{bad:?}");
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn id_survives_the_way_there_and_back() {
+    fn id_round_trips_through_protobuf() {
         let wire = nested(&["a", "b", "c"]);
         let id = Id::new(&wire).unwrap();
         assert_eq!((id.to_string().as_str(), id.to_wire()), ("a.b.c", wire));
@@ -136,7 +136,7 @@ mod tests {
     }
 
     #[test]
-    fn containers_within_follow_theirs() {
+    fn nested_containers_sort_after_their_parent() {
         let id = |names: &[&str]| Id::new(&nested(names)).unwrap();
         assert!(id(&["a", "b"]).is_within(&id(&["a"])) && !id(&["a"]).is_within(&id(&["a"])));
         assert!(id(&["a"]) < id(&["a", "z"]) && id(&["a", "z"]) < id(&["a-", "b"]));

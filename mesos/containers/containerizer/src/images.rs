@@ -1,4 +1,4 @@
-//! What a container gets from images: its root, what runs there, and volumes.
+//! Provisions a container's images: its root filesystem, runtime configuration and image volumes.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -8,10 +8,10 @@ use mesos_provisioner::{ProvisionError, Provisioner, RuntimeConfig};
 
 use crate::{ContainerClass, ContainerConfig, ContainerError};
 
-/// The images of a container, and what each is for: a volume, by its place among them, or the root.
+/// The images of a container, each with the index of its volume, or `None` for the root filesystem.
 pub(crate) type Wanted = Vec<(Option<usize>, v1::Image)>;
 
-/// What was made of them.
+/// The provisioned images of a container.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Images {
     pub(crate) rootfs: Option<PathBuf>,
@@ -20,7 +20,7 @@ pub(crate) struct Images {
 }
 
 pub(crate) fn wanted(config: &ContainerConfig) -> Wanted {
-    // A container that looks into another one has that one's root.
+    // A debug container uses its parent's root filesystem.
     let Some(container) = config.container.as_ref().filter(|_| config.class != ContainerClass::Debug) else {
         return Vec::new();
     };
@@ -29,7 +29,7 @@ pub(crate) fn wanted(config: &ContainerConfig) -> Wanted {
     own.chain(volumes.filter_map(|(index, volume)| Some((Some(index), volume.image.clone()?)))).collect()
 }
 
-/// Makes a root file system of each image.
+/// Provisions a root filesystem for each image.
 pub(crate) async fn provision(
     provisioner: Provisioner,
     id: v1::ContainerId,

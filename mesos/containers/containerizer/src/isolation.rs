@@ -1,4 +1,4 @@
-//! How containers are kept apart: the launcher, and the isolators that were chosen.
+//! Container isolation: the launcher and the selected isolators.
 
 mod names;
 mod options;
@@ -21,20 +21,20 @@ use crate::{ContainerError, Termination};
 
 pub use options::{IsolationOptions, PortRange};
 
-/// What isolators of the operator are called in errors.
+/// The name of isolator modules in error messages.
 const MODULE: &str = "module";
 
-/// Why containers cannot be kept apart as was asked for.
+/// An error in the isolation configuration.
 #[derive(Debug, thiserror::Error)]
 #[error("invalid flag --{flag}: {reason}")]
 pub struct IsolationError {
-    /// The flag that asks for it.
+    /// The offending flag.
     pub flag: &'static str,
-    /// What the machine lacks, or what makes no sense.
+    /// The missing prerequisite or the problem with the value.
     pub reason: String,
 }
 
-/// How containers are kept apart. Clones are the same.
+/// The launcher and isolators of an agent. Clones share the same state.
 #[derive(Clone)]
 pub struct Isolation(Arc<Inner>);
 
@@ -52,20 +52,20 @@ impl fmt::Debug for Isolation {
 }
 
 impl Isolation {
-    /// Makes ready what containers will need. It blocks.
+    /// Creates the launcher and isolators. Blocks the calling thread.
     ///
     /// # Errors
     ///
-    /// What the machine lacks, and what to do about it.
+    /// Fails if the options are invalid or the host lacks a prerequisite. The error suggests a fix.
     pub fn new(options: IsolationOptions) -> Result<Self, IsolationError> {
         Self::with_modules(options, Vec::new())
     }
 
-    /// Like [`new`](Self::new), with isolators of the operator, which come after all others.
+    /// Like [`new`](Self::new), with isolator modules that run after all built-in isolators.
     ///
     /// # Errors
     ///
-    /// As [`new`](Self::new).
+    /// See [`new`](Self::new).
     pub fn with_modules(
         mut options: IsolationOptions,
         modules: Vec<Extension<dyn mesos_modules::Isolator>>,
@@ -87,25 +87,25 @@ impl Isolation {
         Ok(Self(Arc::new(Inner { names, launcher, isolators, of_stand_ins })))
     }
 
-    /// Keeps nothing apart: processes are found by their ancestry, and what they use is measured. It works
-    /// everywhere.
+    /// Creates an isolation that enforces nothing: it tracks processes by ancestry and measures their usage.
+    /// Works on any host.
     ///
     /// # Panics
     ///
-    /// Never: these isolators need nothing.
+    /// Never panics: these isolators have no prerequisites.
     #[must_use]
     pub fn posix() -> Self {
         let options = IsolationOptions { launcher: Some("posix".into()), ..IsolationOptions::default() };
-        Self::new(options).expect("measuring needs nothing")
+        Self::new(options).expect("the posix isolators have no prerequisites")
     }
 
-    /// The launcher's name: `linux` or `posix`.
+    /// Returns the launcher's name: `linux` or `posix`.
     #[must_use]
     pub fn launcher_name(&self) -> &'static str {
         if self.0.launcher.is_some() { "linux" } else { "posix" }
     }
 
-    /// The isolators that are in use, also those that nobody named.
+    /// Returns the enabled isolators, including implicitly enabled ones.
     #[must_use]
     pub fn isolators(&self) -> &[&'static str] {
         &self.0.names
@@ -119,12 +119,12 @@ impl Isolation {
         self.0.isolators.iter().any(|(name, _)| *name == MODULE)
     }
 
-    /// The isolators that apply to a container.
+    /// Returns the isolators that apply to a container.
     fn of(&self, subject: &Subject) -> &[(&'static str, Box<dyn Isolator>)] {
         if subject.record.stand_in { &self.0.of_stand_ins } else { &self.0.isolators }
     }
 
-    /// Takes up containers of before, and ends those in cgroups that nobody knows.
+    /// Recovers containers after an agent restart and destroys the cgroups of unknown ones.
     pub(crate) fn recover(&self, subjects: &[Subject], wait_max: Duration) -> Vec<String> {
         let mut problems = Vec::new();
         let isolated: Vec<_> = subjects.iter().filter(|subject| !subject.record.stand_in).cloned().collect();
@@ -145,13 +145,14 @@ impl Isolation {
             isolator,
             problem: problem.to_string(),
         };
-        // It would run in the machine's network, which is what it asks to be kept from.
+        // Otherwise the container would run in the host network, although it asked to be isolated from it.
         let mut networks = launch.config.container.iter().flat_map(|container| &container.network_infos);
         if let Some(name) = networks.find_map(|network| network.name.as_ref())
             && !self.0.names.contains(&"network/cni")
             && !self.has_modules()
         {
-            let what = format!("network '{name}': this agent has none, it needs --network_cni_config_dir");
+            let what =
+                format!("network '{name}': this agent has no CNI networks; set --network_cni_config_dir");
             return Err(ContainerError::Unsupported { id, what });
         }
         let mut info = LaunchInfo::default();
@@ -192,7 +193,7 @@ impl Isolation {
         Ok(())
     }
 
-    /// What is measured; what cannot be is left out.
+    /// Collects resource statistics, omitting those that cannot be measured.
     pub(crate) fn usage(
         &self,
         subject: &Subject,
@@ -202,13 +203,13 @@ impl Isolation {
         if !subject.id.is_root()
             && let Ok(measured) = processes.measured()
         {
-            // What bounds its root knows nothing of it alone.
+            // The isolators that limit the root container cannot measure a nested one separately.
             measured.add_cpu(statistics);
             measured.add_memory(statistics);
         }
         for (name, isolator) in self.of(subject) {
             if let Err(problem) = isolator.usage(subject, processes, statistics) {
-                tracing::debug!(container = %subject.id, isolator = name, %problem, "cannot be measured");
+                tracing::debug!(container = %subject.id, isolator = name, %problem, "failed to collect resource statistics");
             }
         }
     }
@@ -216,21 +217,21 @@ impl Isolation {
     pub(crate) fn status(&self, subject: &Subject, status: &mut v1::ContainerStatus) {
         for (name, isolator) in self.of(subject) {
             if let Err(problem) = isolator.status(subject, status) {
-                tracing::debug!(container = %subject.id, isolator = name, %problem, "nothing is known");
+                tracing::debug!(container = %subject.id, isolator = name, %problem, "failed to collect container status");
             }
         }
     }
 
-    /// Tries again to remove what containers have left behind.
+    /// Retries failed cleanups.
     pub(crate) fn tidy(&self, runtime: &RuntimeDir) {
         for (name, isolator) in &self.0.isolators {
             if let Err(problem) = isolator.tidy(runtime) {
-                tracing::warn!(isolator = name, %problem, "what a container has left behind is still there");
+                tracing::warn!(isolator = name, %problem, "failed to clean up after a terminated container");
             }
         }
     }
 
-    /// Ends what is left of a container's processes, then leaves nothing of it behind; says what stays.
+    /// Kills a container's remaining processes and cleans up all isolators. Returns the failures.
     pub(crate) fn cleanup(&self, subject: &Subject, wait_max: Duration) -> Vec<String> {
         let mut problems = Vec::new();
         if let Some(launcher) = &self.0.launcher {
@@ -244,13 +245,13 @@ impl Isolation {
     }
 }
 
-/// The launcher that is asked for; `None` for the one that works everywhere.
+/// Creates the requested launcher. Returns `None` for the POSIX launcher.
 fn launcher(options: &IsolationOptions) -> Result<Option<LinuxLauncher>, String> {
     match options.launcher.as_deref() {
         None => Ok(LinuxLauncher::new(options).ok()),
         Some("posix") => Ok(None),
         Some("linux") => LinuxLauncher::new(options).map(Some).map_err(|problem| problem.to_string()),
-        Some(other) => Err(format!("there is no launcher '{other}'; there are linux and posix")),
+        Some(other) => Err(format!("unknown launcher '{other}': expected linux or posix")),
     }
 }
 
@@ -259,11 +260,11 @@ fn unclaimed(volume: &v1::Volume) -> String {
     let kind = volume.source.as_ref().map(v1::volume::Source::r#type);
     let needs = match kind {
         Some(v1::volume::source::Type::DockerVolume) => {
-            "volumes of type DOCKER_VOLUME need --isolation=docker/volume"
+            "volumes of type DOCKER_VOLUME require --isolation=docker/volume"
         }
-        Some(v1::volume::source::Type::Secret) => "volumes of type SECRET need --isolation=volume/secret",
-        _ if volume.image.is_some() => "volumes with an image need --isolation=volume/image",
-        _ => "volumes of type HOST_PATH need --isolation=filesystem/linux",
+        Some(v1::volume::source::Type::Secret) => "volumes of type SECRET require --isolation=volume/secret",
+        _ if volume.image.is_some() => "volumes with an image require --isolation=volume/image",
+        _ => "volumes of type HOST_PATH require --isolation=filesystem/linux",
     };
     format!("volume '{path}': {needs}")
 }

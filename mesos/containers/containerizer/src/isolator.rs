@@ -1,4 +1,4 @@
-//! What keeps a container to itself, in one respect each: the trait, and the table of all there are.
+//! The isolator trait and the table of built-in isolators, each of which isolates one aspect of a container.
 
 mod cgroups;
 mod debts;
@@ -32,19 +32,19 @@ use crate::{ContainerConfig, Termination};
 pub(crate) use cgroups::built_in;
 pub(crate) use table::{Creation, ISOLATORS};
 
-/// Why an isolator could not do something.
+/// An isolator error.
 pub(crate) type Problem = Box<dyn Error + Send + Sync>;
 
-/// What a container has gone beyond, once it does; `None` when there is nothing to watch any more.
+/// A future that resolves when a container exceeds a limit, or to `None` when there is nothing left to watch.
 pub(crate) type Limited = Pin<Box<dyn Future<Output = Option<Termination>> + Send>>;
 
-/// A container as isolators know it.
+/// The view of a container that isolators receive.
 #[derive(Debug, Clone)]
 pub(crate) struct Subject {
     pub(crate) id: Id,
-    /// What is kept about it.
+    /// The container's runtime directory.
     pub(crate) directory: ContainerDir,
-    /// What is kept about the root container that it is in; its own for one that is none.
+    /// The runtime directory of its root container, which is its own if it is not nested.
     pub(crate) root: ContainerDir,
     pub(crate) record: Record,
 }
@@ -55,16 +55,16 @@ impl Subject {
     }
 }
 
-/// A container that is being made.
+/// A container that is being launched.
 pub(crate) struct Launch<'a> {
     pub(crate) subject: &'a Subject,
     pub(crate) config: &'a ContainerConfig,
-    /// The container that it is in.
+    /// The parent of a nested container.
     pub(crate) parent: Option<&'a Subject>,
 }
 
 impl Launch<'_> {
-    /// How the container was started that this one looks into, if it is a debug container.
+    /// Returns the launch description of the container being debugged, if this is a debug container.
     pub(crate) fn looked_into(&self) -> std::io::Result<Option<Spec>> {
         match self.parent.filter(|_| self.subject.record.debug) {
             Some(parent) => parent.directory.read_json(ContainerDir::LAUNCH_INFO),
@@ -73,38 +73,41 @@ impl Launch<'_> {
     }
 }
 
-/// Keeps containers within their bounds in one respect, and measures them in it.
+/// Isolates, limits or measures one aspect of a container.
 ///
-/// The names are those of Mesos, but for `isolate`: a container's first process moves itself into what was prepared
-/// for it, before anything of its command can run, so nobody has to do it from outside.
+/// The methods are named as in Mesos, but there is no `isolate`: a container's first process enters the
+/// prepared isolation itself before the command can run, so nothing has to move it from outside.
 ///
-/// All methods may block. Those about one container are called one after another, those about several at the same
-/// time. What must outlive the agent is in the kernel, or in the container's directory.
+/// All methods may block. Calls for one container are serialized, while calls for different containers run
+/// concurrently. State that must outlive the agent is kept in the kernel or the container's runtime
+/// directory.
 pub(crate) trait Isolator: Send + Sync {
-    /// Takes up containers of before the agent's restart, parents first.
+    /// Recovers containers after an agent restart. Parents come before their children.
     fn recover(&self, _subjects: &[Subject]) -> Result<(), Problem> {
         Ok(())
     }
 
-    /// Makes ready what the container needs, and says what its first process must do.
+    /// Prepares the container's isolation and records in `info` the steps that its first process must take.
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem>;
 
-    /// What tells when the container goes beyond its bounds. Called once for each that is launched or recovered.
+    /// Returns a future that resolves when the container exceeds a limit. Called once per launched or
+    /// recovered container.
     fn watch(&self, _subject: &Subject) -> Option<Limited> {
         None
     }
 
-    /// What the container has gone beyond up to now. Asked when it has ended, as that can be quicker than the watch.
+    /// Returns the limit that the container has exceeded so far, if any. Called on termination, which may
+    /// precede the watch's result.
     fn limitation(&self, _subject: &Subject) -> Option<Termination> {
         None
     }
 
-    /// Makes its bounds those that its record says.
+    /// Applies the resource limits in the container's record.
     fn update(&self, _subject: &Subject) -> Result<(), Problem> {
         Ok(())
     }
 
-    /// Adds what it measures.
+    /// Adds this isolator's measurements to the statistics.
     fn usage(
         &self,
         _subject: &Subject,
@@ -114,21 +117,23 @@ pub(crate) trait Isolator: Send + Sync {
         Ok(())
     }
 
-    /// Adds what it knows about the container.
+    /// Adds this isolator's information to the container status.
     fn status(&self, _subject: &Subject, _status: &mut ContainerStatus) -> Result<(), Problem> {
         Ok(())
     }
 
-    /// Leaves nothing of the container behind, whose processes have ended. Nothing was prepared is as good.
+    /// Releases the container's state after its processes have exited. Must succeed even if nothing was
+    /// prepared.
     fn cleanup(&self, _subject: &Subject) -> Result<(), Problem> {
         Ok(())
     }
 
-    /// Tries again what `cleanup` could not do. Called after recovery and from time to time, beside all other methods.
+    /// Retries failed cleanups. Called after recovery and then periodically, concurrently with all other
+    /// methods.
     fn tidy(&self, _runtime: &RuntimeDir) -> Result<(), Problem> {
         Ok(())
     }
 }
 
-/// Makes an isolator, or says what the machine lacks and what to do about it.
+/// An isolator constructor. Its errors name the missing prerequisite and the fix.
 pub(crate) type Create = fn(&IsolationOptions) -> Result<Box<dyn Isolator>, Problem>;

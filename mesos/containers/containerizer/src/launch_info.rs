@@ -1,4 +1,4 @@
-//! What isolators want of a container's first process, which does it to itself.
+//! The isolation settings that isolators produce and a container's first process applies to itself.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -11,64 +11,66 @@ use mesos_linux::seccomp::Filters;
 use mesos_provisioner::RuntimeConfig;
 use serde::{Deserialize, Serialize};
 
-/// In version 2 a cgroup that bounds others holds no processes: those of a container are in this one below its own.
+/// The child cgroup that holds a container's processes in cgroups v2, where a cgroup that limits its children
+/// cannot contain processes.
 const LEAF: &str = "leaf";
 
-/// In the order in which it is done.
+/// The isolation settings of a container's first process, in the order in which they are applied.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub(crate) struct LaunchInfo {
-    /// Where the process is, as its parent arranges it.
+    /// The PID namespace in which the supervisor forks the process.
     pub(crate) children: Children,
-    /// The cgroup by which the launcher finds all processes of the container.
+    /// The cgroup that the launcher uses to track all of the container's processes.
     pub(crate) launcher: Option<Cgroup>,
-    /// Directories of the cgroups that it joins.
+    /// The directories of the cgroups to join.
     pub(crate) cgroups: Vec<PathBuf>,
-    /// Namespaces of others that it enters.
+    /// Existing namespaces to enter.
     pub(crate) enter: Vec<(Namespace, PathBuf)>,
-    /// Namespaces that it gets anew.
+    /// New namespaces to create.
     pub(crate) create: Vec<Namespace>,
-    /// The name that it gives the machine, in a namespace of its own.
+    /// The hostname to set in a new UTS namespace.
     pub(crate) hostname: Option<String>,
-    /// What it mounts. Takes a mount namespace of its own.
+    /// The mounts to create. Requires a new mount namespace.
     pub(crate) mounts: Vec<Mount>,
-    /// Directories below which the machine sees what it mounts, all the same.
+    /// Directories below which mounts still propagate to the host.
     #[serde(default)]
     pub(crate) shared: Vec<PathBuf>,
-    /// The directory that becomes its root.
+    /// The root filesystem.
     pub(crate) rootfs: Option<PathBuf>,
-    /// The sandbox as it sees it, if that is not where the machine has it.
+    /// The sandbox path inside the container, if it differs from the host path.
     pub(crate) sandbox: Option<PathBuf>,
-    /// Variables that the command's own win over.
+    /// Environment variables, which the command's own override.
     pub(crate) environment: BTreeMap<String, String>,
-    /// Resource limits by name, soft and hard.
+    /// Resource limits as name, soft limit and hard limit.
     pub(crate) rlimits: Vec<(String, Option<u64>, Option<u64>)>,
-    /// What it and all that come after it can ever do.
+    /// The capability bounding set, which also applies to all descendants.
     pub(crate) bounding_capabilities: Option<Capabilities>,
-    /// What the command can do.
+    /// The command's effective capabilities.
     pub(crate) effective_capabilities: Option<Capabilities>,
-    /// Whether programs that it executes give it no more rights.
+    /// Whether to set `no_new_privs`, so that executing a program cannot grant privileges.
     pub(crate) no_new_privileges: bool,
-    /// The system calls it may make.
+    /// The system call filters.
     pub(crate) seccomp: Filters,
-    /// What its image says about commands.
+    /// The image's runtime configuration.
     pub(crate) image: Option<RuntimeConfig>,
-    /// Which volumes of the container somebody has seen to, by their place among them.
+    /// The indexes of the container's volumes that an isolator has handled.
     #[serde(skip)]
     pub(crate) volumes: BTreeSet<usize>,
 }
 
 impl LaunchInfo {
-    /// Whether what it mounts is for the container alone.
+    /// Returns whether the container gets its own mount namespace.
     pub(crate) fn has_mounts(&self) -> bool {
         self.create.contains(&Namespace::Mount)
     }
 
-    /// Whether its root may be another than the machine's: its own, or that of a container which it looks into.
+    /// Returns whether the root filesystem may differ from the host's: it is the container's own or that of
+    /// the container being debugged.
     pub(crate) fn leaves_machine(&self) -> bool {
         self.rootfs.is_some() || self.enter.iter().any(|(kind, _)| *kind == Namespace::Mount)
     }
 
-    /// Lets it join a cgroup. A process is in one cgroup of a hierarchy: of several, that is the lowest.
+    /// Adds a cgroup to join. A process is in only one cgroup per hierarchy, so the deepest one wins.
     pub(crate) fn join(&mut self, cgroup: &Cgroup) -> Result<(), KernelError> {
         if self.cgroups.iter().any(|joined| joined.starts_with(cgroup.path())) {
             return Ok(());
@@ -85,7 +87,8 @@ impl LaunchInfo {
         Ok(())
     }
 
-    /// Leaves the image to a process that the container's first one starts; returns what that one does to itself.
+    /// Splits off and returns the image-related settings, for the task that the container's first process
+    /// starts.
     pub(crate) fn split(&mut self) -> Self {
         let inner = std::mem::take(self);
         *self = Self {
@@ -115,18 +118,18 @@ impl LaunchInfo {
         }
     }
 
-    /// Where the command starts, if the image says it.
+    /// Returns the command's working directory, if the image specifies one.
     pub(crate) fn working_directory(&self) -> Option<PathBuf> {
         Some(Path::new("/").join(self.image.as_ref()?.working_dir.as_ref()?))
     }
 
-    /// The container's root, as the machine has it.
+    /// Returns the host path of the container's root filesystem.
     pub(crate) fn root(&self) -> &Path {
         self.rootfs.as_deref().unwrap_or(Path::new("/"))
     }
 }
 
-/// A path that is looked up within a directory: no link leads out of it. Without a path it is whatever is at `root`.
+/// A path resolved inside `root`, which symlinks cannot escape. An empty path refers to `root` itself.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Within {
     pub(crate) root: PathBuf,
@@ -139,33 +142,33 @@ impl Within {
         Self { root: root.into(), path: path.unwrap_or_else(|| ".".into()) }
     }
 
-    /// Whatever is at a path of the machine, be it a file or a directory.
+    /// Refers to the file or directory at a host path.
     pub(crate) fn at(path: impl Into<PathBuf>) -> Self {
         Self { root: path.into(), path: PathBuf::new() }
     }
 }
 
-/// Something that a container mounts for itself.
+/// A mount in the container's mount namespace.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) enum Mount {
-    /// A file or directory of the machine.
+    /// A bind mount of a host file or directory.
     Bind {
         from: Within,
         to: Within,
         read_only: bool,
-        /// Whether `to` is made if it is missing.
+        /// Whether to create `to` if it is missing.
         make: bool,
     },
-    /// A file that is in memory only.
+    /// A file that exists only in memory.
     Secret {
         data: Vec<u8>,
         to: Within,
         make: bool,
-        /// Who may read it, if not root alone.
+        /// The user that may read the file, in addition to root.
         user: Option<String>,
-        /// A directory on which something can be mounted for a moment.
+        /// A directory to use as a temporary mount point.
         staging: PathBuf,
     },
-    /// A file system without a device.
+    /// A filesystem without a backing device.
     Virtual { kind: String, to: Within, options: String },
 }

@@ -1,4 +1,4 @@
-//! Starting the helper of a container, and speaking to it.
+//! Starts a container's helper and performs the launch handshake with it.
 
 pub(crate) mod linux;
 mod zygotes;
@@ -25,49 +25,50 @@ use crate::{ContainerClass, ContainerConfig, ContainerError, Options, WindowSize
 use zygotes::Supervisor;
 pub(crate) use zygotes::Zygotes;
 
-/// A longer answer of a helper is cut.
+/// Longer responses from a helper are truncated.
 const ANSWER_SIZE_MAX: u64 = 128 * 1024;
 
-/// What an executor shows to its agent is not for the programs of its task's image.
+/// The executor's authentication token, which must not reach programs from its task's image.
 const EXECUTOR_TOKEN: &str = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
 
 const DEFAULT_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/// All that is needed to start a container.
+/// Everything needed to start a container.
 pub(crate) struct Plan {
     pub(crate) id: Id,
     pub(crate) config: ContainerConfig,
-    /// What its persistent volumes need.
+    /// The setup that its persistent volumes need.
     pub(crate) volumes: VolumeChange,
     /// The sandbox; for a debug container, that of its parent.
     pub(crate) sandbox: PathBuf,
     /// The sandbox of the parent of a nested container.
     pub(crate) parent: Option<PathBuf>,
-    /// Where `stdout` and `stderr` go.
+    /// The directory of `stdout` and `stderr`.
     pub(crate) log_directory: PathBuf,
     pub(crate) subject: Subject,
-    /// The container that it is nested in.
+    /// The parent of a nested container.
     pub(crate) within: Option<Subject>,
 }
 
-/// A helper that waits for the byte that lets it go on.
+/// A helper that is waiting for the byte that releases the command.
 pub(crate) struct Spawned {
     pub(crate) process: Identity,
     pub(crate) dialogue: Dialogue,
-    /// What tells that the container goes beyond its bounds.
+    /// Futures that resolve when the container exceeds a limit.
     pub(crate) bounds: Vec<Limited>,
 }
 
-/// The pipes to and from a helper that was just started.
+/// The pipes to and from a newly started helper.
 pub(crate) struct Dialogue {
     go: pipe::Sender,
     answer: pipe::Receiver,
 }
 
 impl Dialogue {
-    /// Lets the helper go on and waits until the command is about to run; else says why not.
+    /// Releases the helper and waits until the command is about to run. Returns the reason if the launch
+    /// fails.
     pub(crate) async fn go(mut self) -> Result<(), String> {
-        // A helper that is gone shows in the answer.
+        // If the helper has exited, reading its response shows that.
         let _ = self.go.write_all(b"g").await;
         drop(self.go);
         let mut answer = Vec::new();
@@ -76,19 +77,19 @@ impl Dialogue {
         match (answer.strip_prefix(crate::helper::FAILED), read) {
             _ if answer == FETCHED => Ok(()),
             (Some(problem), _) => Err(problem.to_owned()),
-            (None, Err(error)) => Err(format!("its answer could not be read: {error}")),
-            (None, Ok(_)) => Err("it gave no answer".to_owned()),
+            (None, Err(error)) => Err(format!("failed to read the helper's response: {error}")),
+            (None, Ok(_)) => Err("the helper sent no response".to_owned()),
         }
     }
 }
 
-/// Makes the directories and files of a container, starts its helper, and writes its pid down.
-/// Blocks; must run within a runtime all the same, which watches over the pipes to the helper.
+/// Creates a container's directories and files, starts its helper, and checkpoints the pid. Blocks, but must
+/// still run within a tokio runtime, which registers the pipes to the helper.
 pub(crate) fn spawn(plan: &Plan, options: &Options, zygotes: &Zygotes) -> Result<Spawned, ContainerError> {
     let spec = prepare(plan, options)?;
     let spawned = start(plan, options, zygotes, &spec)?;
     checkpoint(plan, spawned.process)?;
-    // Nothing of the command runs yet.
+    // The command has not started yet.
     Ok(Spawned { bounds: options.isolation.watch(&plan.subject), ..spawned })
 }
 
@@ -104,16 +105,16 @@ fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
     }
     .map_err(failed("create the sandbox", &plan.log_directory))?;
     match plan.config.rootfs.is_some() || plan.subject.record.stand_in {
-        // There they are mounted.
+        // These containers get mounts instead of symlinks.
         true => plan.volumes.give(&plan.sandbox)?,
         false => plan.volumes.make(&plan.sandbox, user)?,
     }
     let directory = &plan.subject.directory;
-    // What is there is of a container that had the id before.
+    // Remove any files left by a previous container with the same ID.
     directory.remove().map_err(failed("remove", directory.path()))?;
     directory.create().map_err(failed("create", directory.path()))?;
     let write = |name: &str| failed("write", &directory.file(name));
-    // First: whoever finds a trace of the container knows what it was.
+    // Write this first, so that recovery can identify any container that has left files behind.
     directory.write_json(ContainerDir::CONFIG, &plan.subject.record).map_err(write(ContainerDir::CONFIG))?;
     let launch = Launch { subject: &plan.subject, config: &plan.config, parent: plan.within.as_ref() };
     let mut isolation = options.isolation.prepare(&launch)?;
@@ -134,22 +135,23 @@ fn spec(
         Some(image) => image.command(&plan.config.command).map_err(|error| refused(error.to_string()))?,
         None if plan.config.command.value.as_deref().unwrap_or_default().is_empty() => {
             return Err(refused(
-                "its command is empty, and an image's needs --isolation=docker/runtime".into(),
+                "the command is empty, and using the image's command requires --isolation=docker/runtime"
+                    .into(),
             ));
         }
         None => plan.config.command.clone(),
     };
-    // Those around it would get at the machine's files through `/proc/<client>/root`.
+    // Other processes in that namespace could reach the host's files through `/proc/<client>/root`.
     if matches!(isolation.children, Children::In(_)) && mesos_fetcher::needs_hadoop(&command.uris) {
         return Err(refused(
-            "a container that shares its parent's processes cannot fetch with Hadoop".into(),
+            "a container that shares its parent's PID namespace cannot fetch with Hadoop".into(),
         ));
     }
     let mut environment = environment(plan, &isolation, task.is_some() || plan.subject.record.stand_in)?;
     if task.is_some() {
         environment.insert(LAUNCHER.into(), task_launcher(plan, options));
     }
-    // Variables that a command with the agent's rights does not get count for its output all the same.
+    // Variables that are withheld from a privileged command still configure its logs.
     let logs =
         options.logs.of(&environment).and_then(|logs| logs.of(&own_variables(plan))).map_err(refused)?;
     let copies = match &options.logger {
@@ -157,7 +159,7 @@ fn spec(
             .map_err(|problem| refused(problem.to_string()))?,
         None => Copies::default(),
     };
-    // It is in the spec once, with everything else.
+    // The spec stores the environment only once, already merged.
     command.environment = None;
     Ok(Spec {
         command: mesos_api::json::to_string(&command),
@@ -178,14 +180,14 @@ fn spec(
     })
 }
 
-/// Whose files of the cache a container reads and adds. What a nested one downloads can be exchanged meanwhile by those
-/// around it, and so is for nobody outside.
+/// Returns the owner of the cache entries that a container uses. A nested container's downloads can be
+/// tampered with by the other containers under its root, so they are not shared outside that root.
 fn cache_owner(plan: &Plan) -> String {
     let user = plan.config.user.clone().unwrap_or_default();
     if plan.id.is_root() { user } else { format!("{user}\0{}", plan.id.root()) }
 }
 
-/// What a container needs whose input or output is more than files.
+/// Returns the switchboard settings for a container that has a terminal or is a session.
 pub(crate) fn switchboard(config: &ContainerConfig) -> Option<SwitchboardSpec> {
     let terminal = config.container.as_ref().and_then(|container| container.tty_info.as_ref());
     (config.session || terminal.is_some()).then(|| SwitchboardSpec {
@@ -195,9 +197,9 @@ pub(crate) fn switchboard(config: &ContainerConfig) -> Option<SwitchboardSpec> {
     })
 }
 
-/// What the container around one has; nothing if that is not known any more.
+/// Returns the parent container's environment, or an empty one if it is no longer available.
 fn environment_around(directory: &ContainerDir) -> BTreeMap<String, String> {
-    // `<parent's>/containers/<id>`
+    // `<parent>/containers/<id>`
     let parent = directory.path().parent().and_then(Path::parent).map(ContainerDir::at);
     let spec = parent.and_then(|parent| parent.read_json::<Spec>(ContainerDir::LAUNCH_INFO).ok()?);
     let Some(Spec { mut environment, task, .. }) = spec else { return BTreeMap::new() };
@@ -208,29 +210,31 @@ fn environment_around(directory: &ContainerDir) -> BTreeMap<String, String> {
     environment
 }
 
-/// How the command starts a task in an image: words, one a line.
+/// Returns the command line that starts a task in an image, one argument per line.
 fn task_launcher(plan: &Plan, options: &Options) -> String {
-    // To the command, "this program" is another one.
+    // In the executor, `/proc/self/exe` may refer to a different program.
     let own = options.helper.program == Path::new("/proc/self/exe");
     let program = own.then(|| std::env::current_exe().ok()).flatten();
     let program = program.unwrap_or_else(|| options.helper.program.clone());
-    // So the kernel marks the path of a program whose file was replaced, as by an upgrade.
+    // The kernel appends this suffix if the executable has been replaced, for example by an upgrade.
     let mut words = vec![program.display().to_string().trim_end_matches(" (deleted)").to_owned()];
     words.extend(options.helper.arguments.iter().cloned());
     words.extend([TASK.to_owned(), plan.subject.directory.path().display().to_string()]);
     words.join("\n")
 }
 
-/// What the container starts from, then the sandbox, then what isolators add, then the command's own; the later wins.
+/// Merges the base environment, the sandbox variable, the isolators' variables and the command's own. Later
+/// ones take precedence.
 ///
-/// A stand-in, or a command that leaves an image to its task, stays root, and must not get anything of the task's.
+/// A proxy process, or a command whose image applies to its task, keeps running as root and must not receive
+/// any of the task's variables.
 fn environment(
     plan: &Plan,
     isolation: &LaunchInfo,
     stays_root: bool,
 ) -> Result<BTreeMap<String, String>, ContainerError> {
     let mut environment = match plan.config.class {
-        // Who looks into a container has all that it has.
+        // A debug container inherits its parent's environment.
         ContainerClass::Debug => environment_around(&plan.subject.directory),
         ContainerClass::Default => BTreeMap::new(),
     };
@@ -244,14 +248,14 @@ fn environment(
     environment.entry("PATH".into()).or_insert_with(|| DEFAULT_PATH.into());
     for (name, value) in &environment {
         if name.is_empty() || name.contains(['=', '\0']) || value.contains('\0') {
-            let what = format!("the variable '{}' cannot be set", name.escape_debug());
+            let what = format!("invalid name or value for environment variable '{}'", name.escape_debug());
             return Err(ContainerError::Unsupported { id: plan.id.to_string(), what });
         }
     }
     Ok(environment)
 }
 
-/// Those of the command, without secrets, which an isolator resolves.
+/// Returns the command's variables, except secrets, which an isolator resolves.
 fn own_variables(plan: &Plan) -> BTreeMap<String, String> {
     let all = plan.config.command.environment.iter().flat_map(|environment| &environment.variables);
     let plain = all.filter(|variable| variable.r#type() != variable::Type::Secret);
@@ -274,7 +278,7 @@ fn start(plan: &Plan, options: &Options, zygotes: &Zygotes, spec: &Spec) -> Resu
     })
 }
 
-/// The helper goes away by itself if this fails, since its input ends.
+/// Checkpoints the helper's pid. If this fails, the helper sees end of input and exits.
 fn checkpoint(plan: &Plan, process: Identity) -> Result<(), ContainerError> {
     let file = |path: PathBuf| move |cause| ContainerError::File { doing: "write", path, cause };
     let (pid, start) = (process.pid.to_string(), process.start_ticks.to_string());
@@ -288,35 +292,36 @@ fn checkpoint(plan: &Plan, process: Identity) -> Result<(), ContainerError> {
     Ok(())
 }
 
-/// Refuses what this containerizer has no means for.
+/// Rejects configurations that this containerizer does not support.
 pub(crate) fn check(id: &Id, config: &ContainerConfig, has_images: bool) -> Result<(), ContainerError> {
     let refuse = |what: &str| Err(ContainerError::Unsupported { id: id.to_string(), what: what.into() });
     let mesos = config.container.as_ref().and_then(|container| container.mesos.as_ref());
     let has_image = mesos.is_some_and(|mesos| mesos.image.is_some());
     if !has_image && config.command.value.as_deref().unwrap_or_default().is_empty() {
-        return refuse("its command is empty");
+        return refuse("the command is empty");
     }
     let text = |text: &String| text.contains('\0');
     if config.command.value.iter().any(text) || config.command.arguments.iter().any(text) {
-        return refuse("its command holds a zero byte");
+        return refuse("the command contains a NUL byte");
     }
     if let Some(container) = &config.container {
         if container.r#type() == v1::container_info::Type::Docker {
-            return refuse("this agent runs no Docker containers: it needs --containerizers=docker,mesos");
+            return refuse("Docker containers require an agent with --containerizers=docker,mesos");
         }
         if config.class == ContainerClass::Debug && !container.volumes.is_empty() {
-            return refuse("a debug container sees what its parent sees, and has no volumes of its own");
+            return refuse("a debug container shares its parent's mounts and cannot have its own volumes");
         }
         let wants_images = has_image || container.volumes.iter().any(|volume| volume.image.is_some());
         if wants_images && !has_images {
-            return refuse("this agent has no images: it needs --image_providers=docker");
+            return refuse("container images require an agent with --image_providers=docker");
         }
     }
     let can_bound =
         |resource: &v1::Resource| id.names().len() == 2 && ["cpus", "mem"].contains(&resource.name.as_str());
     if !id.is_root() && !config.resources.iter().all(can_bound) {
         return refuse(
-            "a nested container has no resources of its own, but for cpus and mem right below its root",
+            "a nested container cannot have its own resources, except cpus and mem in a direct child of \
+             the root",
         );
     }
     mesos_fetcher::validate(&config.command.uris, None)

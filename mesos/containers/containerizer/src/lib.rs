@@ -1,12 +1,12 @@
-//! Containers: launch, isolate, measure, destroy.
+//! The Mesos containerizer, which launches, isolates, measures and destroys containers.
 //!
-//! A [`Containerizer`] is the agent's handle on its containers. Each container has a parent process,
-//! the helper, which outlives the agent: it keeps the container's output within bounds in the
-//! sandbox, knows how the command ended, and leaves nothing of the container behind. So an agent can
-//! restart, [recover](Containerizer::recover) its containers, and still learn how each of them ended.
+//! A [`Containerizer`] is the agent's handle to its containers. Each container has a parent process, the
+//! helper, which outlives the agent. The helper writes the container's output to size-limited files in the
+//! sandbox, records the command's exit status, and kills leftover processes. An agent can therefore restart,
+//! [recover](Containerizer::recover) its containers, and still learn how each one terminated.
 //!
-//! The helper is the agent's own program, started anew once and copied for each container; its `main` must begin
-//! with [`launch_main`].
+//! The helper is the agent's own executable, started once and forked for each container. Its `main` must
+//! dispatch to [`launch_main`] before doing anything else.
 //!
 //! ```no_run
 //! use libprocess::Node;
@@ -35,9 +35,9 @@
 //! }
 //! ```
 //!
-//! How containers are kept apart is an [`Isolation`]: isolators by Mesos' names, each of which bounds, measures or hides
-//! one thing. Without one, resources are limits in the statistics only, and every container sees the machine's file
-//! system, processes and network.
+//! An [`Isolation`] configures the isolators, which have the same names as in Mesos. Each one limits,
+//! measures or hides one aspect of a container. Without isolators, resource limits are only reported in the
+//! statistics, and every container shares the host's filesystem, processes and network.
 
 #![forbid(unsafe_code)]
 

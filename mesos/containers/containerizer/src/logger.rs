@@ -1,4 +1,4 @@
-//! A module of the operator that gets what containers print.
+//! Support for container logger modules, which receive container output.
 
 use std::path::PathBuf;
 
@@ -10,14 +10,14 @@ use crate::ContainerConfig;
 use crate::isolator::module::{told, wait};
 use crate::isolator::{Problem, Subject};
 
-/// The sockets of the machine that get a copy of what a container prints.
+/// The host sockets that receive a copy of a container's output.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Copies {
     pub(crate) stdout: Option<PathBuf>,
     pub(crate) stderr: Option<PathBuf>,
 }
 
-/// Asks the module where it wants the output of a container that is about to be launched.
+/// Asks the module where to send the output of a container that is about to be launched.
 pub(crate) fn copies(
     logger: &Extension<dyn ContainerLogger>,
     subject: &Subject,
@@ -32,9 +32,11 @@ pub(crate) fn copies(
     let socket = |path: String| {
         let path = Some(PathBuf::from(path)).filter(|path| !path.as_os_str().is_empty());
         match path {
-            Some(path) if path.is_relative() => {
-                Err(format!("module '{}' wants output at a relative path, {}", logger.module, path.display()))
-            }
+            Some(path) if path.is_relative() => Err(format!(
+                "module '{}' returned the relative socket path {}: expected an absolute path",
+                logger.module,
+                path.display()
+            )),
             path => Ok(path),
         }
     };

@@ -1,4 +1,4 @@
-//! The actor that knows which containers there are.
+//! The containerizer actor, which tracks all containers.
 
 mod destroy;
 mod inspect;
@@ -34,18 +34,18 @@ use crate::{
 use metrics::Metrics;
 use update::Update;
 
-/// Launches containers, follows them, and ends them.
+/// Launches, monitors and destroys containers.
 pub(crate) struct ContainerizerProcess {
     options: Arc<Options>,
     runtime: RuntimeDir,
     zygotes: Arc<Zygotes>,
-    /// Every container that lives or is coming to its end.
+    /// All containers that are live or being destroyed.
     containers: BTreeMap<Id, Container>,
-    /// Containers that have ended and can still be asked about.
+    /// Terminated containers that can still be waited for.
     ended: BTreeMap<Id, Ended>,
-    /// The standalone ones among them, the first that ended first.
+    /// The standalone containers among them, in order of termination.
     standalone_ended: VecDeque<Id>,
-    /// Containers whose files are being removed, with what waits for that.
+    /// Containers whose files are being removed, with the operations waiting for the removal.
     removing: BTreeMap<Id, Vec<remove::Deferred>>,
     inspections: inspect::Inspections,
     metrics: Option<Metrics>,
@@ -58,11 +58,11 @@ struct Container {
     state: State,
     update: Update,
     waiters: Vec<Promise<Option<Termination>>>,
-    /// Why somebody else ended it.
+    /// The reason for an externally triggered destroy.
     cause: Option<Termination>,
-    /// Whether somebody will ask how it ended, be it after its end.
+    /// Whether a caller is expected to wait for the container, possibly after it has terminated.
     awaited: bool,
-    /// Whether there is something to fetch before its command runs.
+    /// Whether there are URIs to fetch before the command runs.
     fetches: bool,
     timeline: Timeline,
 }
@@ -75,33 +75,33 @@ enum HelperState {
 }
 
 enum State {
-    /// Its command does not run yet.
+    /// The command has not started yet.
     Launching(Promise<Launched>),
     Running,
     Destroying {
         stage: Stage,
-        /// Who waits for the launch, and what to tell them in the end.
+        /// The pending launch and the error to fail it with once the container is destroyed.
         launch: Option<(Promise<Launched>, ContainerError)>,
     },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Stage {
-    /// For nested containers to end, or for the helper to have started.
+    /// Waiting for nested containers to terminate or for the helper to start.
     Waiting,
-    /// Its processes are being killed.
+    /// The container's processes are being killed.
     Killing,
-    /// Its files are being read and removed.
+    /// The container's files are being read and removed.
     Finishing,
 }
 
 struct Ended {
     termination: Termination,
-    /// The sandbox of its parent, in which its own lies.
+    /// The parent's sandbox, which contains this container's.
     parent: Option<PathBuf>,
     /// The sandbox of a standalone container.
     standalone: Option<PathBuf>,
-    /// Told to the first who asks, then forgotten.
+    /// Whether the termination is dropped after the first wait.
     once: bool,
 }
 
@@ -148,7 +148,7 @@ impl ContainerizerProcess {
         config: ContainerConfig,
     ) -> Future<Launched> {
         if let Some(waiting) = Id::new(&id).ok().and_then(|id| self.removing.get_mut(&id)) {
-            // It would lose its new files with the old ones.
+            // Defer the launch, or the removal would delete the new container's files too.
             let (promise, launched) = Promise::pair();
             waiting.push(Box::new(move |p, cx| promise.associate(p.launch(cx, id, config))));
             return launched;
@@ -160,7 +160,7 @@ impl ContainerizerProcess {
         }
     }
 
-    /// What to do for a launch; `None` if the container is there.
+    /// Plans a launch. Returns `None` if the container already exists.
     fn plan(
         &self,
         id: &v1::ContainerId,
@@ -171,7 +171,7 @@ impl ContainerizerProcess {
             return Ok(None);
         }
         if self.ended.get(&id).is_some_and(|ended| !ended.once && ended.standalone.is_none()) {
-            let what = "a container with this id has ended and was not removed".to_owned();
+            let what = "a container with this ID has terminated and has not been removed".to_owned();
             return Err(ContainerError::Unsupported { id: id.to_string(), what });
         }
         launcher::check(&id, &config, self.options.provisioner.is_some())?;
@@ -183,7 +183,7 @@ impl ContainerizerProcess {
                     return Err(ContainerError::ParentEnding { id: id.to_string() });
                 }
                 Some(parent) if parent.record.stand_in => {
-                    let what = "nothing can be nested in a Docker container".to_owned();
+                    let what = "Docker containers do not support nested containers".to_owned();
                     return Err(ContainerError::Unsupported { id: id.to_string(), what });
                 }
                 Some(parent) => Some(parent),
@@ -224,7 +224,7 @@ impl ContainerizerProcess {
         Ok(Some(Plan { id, config, volumes, sandbox, parent, log_directory, subject, within }))
     }
 
-    /// Ends a container when it goes beyond one of its bounds.
+    /// Destroys a container when it exceeds one of its limits.
     fn watch_bounds(&self, cx: &mut Context<Self>, id: &Id, bounds: Vec<Limited>) {
         for bound in bounds {
             let id = id.clone();
@@ -247,12 +247,12 @@ impl ContainerizerProcess {
             update: Update::done(&plan.subject.record),
             waiters: Vec::new(),
             cause: None,
-            // Who launches it waits for it, and may find it gone already.
+            // The caller will wait for the container, which may have terminated by then.
             awaited: plan.id.is_root() && !plan.config.standalone,
             fetches: !plan.config.command.uris.is_empty(),
             timeline: Timeline::default(),
         };
-        info!(container = %plan.id, sandbox = %plan.sandbox.display(), "launching");
+        info!(container = %plan.id, sandbox = %plan.sandbox.display(), "launching container");
         let id = plan.id.clone();
         self.ended.remove(&id);
         self.containers.insert(id.clone(), container);
@@ -268,7 +268,7 @@ impl ContainerizerProcess {
         launched
     }
 
-    /// The images of a container are there, or cannot be had.
+    /// Continues a launch after image provisioning has succeeded or failed.
     fn provisioned(
         &mut self,
         cx: &mut Context<Self>,
@@ -318,10 +318,10 @@ impl ContainerizerProcess {
                     container.timeline.enter(ContainerState::Fetching, cx.now());
                 }
                 let exited = id.clone();
-                // How the command ended is in a file; how the helper did matters to no one.
+                // The command's exit status is in a file, and the helper's own is irrelevant.
                 cx.run(watch::ended(process), move |p, cx, ()| p.exited(cx, &exited));
                 if container.is_destroying() {
-                    // Without its byte the helper gives up.
+                    // Closing the pipe without sending the byte makes the helper abort.
                     drop(dialogue);
                     self.advance(cx, &id);
                 } else {
@@ -362,7 +362,7 @@ impl ContainerizerProcess {
     }
 
     fn fail_launch(&mut self, cx: &mut Context<Self>, id: &Id, error: ContainerError) {
-        warn!(container = %id, %error, "launch failed");
+        warn!(container = %id, %error, "failed to launch container");
         let Some(container) = self.containers.get_mut(id) else { return };
         container.timeline.enter(ContainerState::Destroying, cx.now());
         let destroying = State::Destroying { stage: Stage::Waiting, launch: None };
@@ -370,7 +370,7 @@ impl ContainerizerProcess {
             State::Launching(promise) => {
                 container.state = State::Destroying { stage: Stage::Waiting, launch: Some((promise, error)) };
             }
-            // Somebody destroys it already, and who launched it is told that.
+            // A destroy is already in progress, and the launch fails with that error instead.
             state => container.state = state,
         }
         self.advance(cx, id);
@@ -401,7 +401,7 @@ impl ContainerizerProcess {
         let found = Id::new(id).ok().and_then(|id| Some((self.containers.get(&id)?, id)));
         let Some((container, id)) = found else { return Future::ready(false) };
         if matches!(container.state, State::Launching(_)) {
-            // No command is there to take the signal, and a pull or a fetch may go on for hours.
+            // There is no command to signal yet, and a pull or fetch may take hours.
             self.begin_destroy(cx, &id);
             return Future::ready(true);
         }
@@ -411,7 +411,7 @@ impl ContainerizerProcess {
         cx.run_blocking(
             move || kill_command(&directory, helper, signal),
             move |p, cx, sent| {
-                // Processes that the freezer of cgroups v1 holds die only when they are thawed.
+                // Processes frozen by the cgroups v1 freezer die only after they are thawed.
                 let is_there = p.containers.get(&id).and_then(Container::process) == Some(helper);
                 if sent && signal == Signal::SIGKILL && is_there {
                     p.begin_destroy(cx, &id);
@@ -463,10 +463,10 @@ impl ContainerizerProcess {
     }
 }
 
-/// Sends a signal to the command of a helper; false if there is none.
+/// Sends a signal to a helper's command. Returns `false` if the command is not running.
 fn kill_command(directory: &ContainerDir, helper: Identity, signal: Signal) -> bool {
     let Ok(Some(command)) = directory.read_number::<u32>(ContainerDir::COMMAND_PID) else { return false };
-    // Another process may have the pid by now; the helper's child cannot be another.
+    // The pid may have been reused, so check that the process is the helper's child.
     match proc::stat(command) {
         Ok(Some(stat)) if stat.ppid == helper.pid && !stat.has_ended() => {
             kill(Pid::from_raw(command as i32), signal).is_ok()

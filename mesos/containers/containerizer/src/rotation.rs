@@ -1,48 +1,48 @@
-//! How large the files grow that a container's output goes to, and what becomes of the older ones.
+//! Size limits and rotation for container log files.
 
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use stout::Bytes;
 
-/// More older files than this are a mistake: each of them is renamed when a file is full.
+/// The maximum number of rotated files. Every rotation renames each of them, so more is a mistake.
 const KEPT_MAX: u32 = 1000;
 
-/// Smaller files are refused, as Mesos does: a page.
+/// The minimum size limit: one page, as in Mesos.
 const SIZE_MIN: Bytes = Bytes(4096);
 
-/// What happens to the file of one stream when it is full.
+/// The rotation policy for one stream's log file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Rotation {
-    /// How many bytes it may have; no bound if unset.
+    /// The maximum file size in bytes. Unlimited if unset.
     pub size_max: Option<u64>,
-    /// How many full ones are kept beside it, as `stdout.1`, `stdout.2` and so on, the newest first.
+    /// The number of rotated files to keep, named `stdout.1`, `stdout.2` and so on, newest first.
     pub kept: u32,
-    /// Whether those are packed with gzip.
+    /// Whether rotated files are compressed with gzip.
     pub compresses: bool,
-    /// Whether the newest of them is packed only when it is no longer the newest.
+    /// Whether compression of a rotated file is delayed until the next rotation.
     pub delays_compression: bool,
 }
 
 impl Rotation {
-    /// What a stream's file may hold unless something else is said: 100 MB.
+    /// The default maximum file size: 100 MB.
     pub const DEFAULT_SIZE_MAX: u64 = 100 * 1024 * 1024;
 }
 
 impl Default for Rotation {
-    /// 100 MB, and as much in one older file.
+    /// Returns a limit of 100 MB with one rotated file.
     fn default() -> Self {
         Self { size_max: Some(Self::DEFAULT_SIZE_MAX), kept: 1, compresses: false, delays_compression: false }
     }
 }
 
 impl Rotation {
-    /// Takes options in the language of `logrotate`, of which it knows `rotate COUNT`, `compress`,
-    /// `delaycompress` and their opposites. Those that change nothing here are passed over.
+    /// Applies `logrotate` options. Supports `rotate COUNT`, `compress`, `delaycompress` and their negations,
+    /// and ignores options that would have no effect.
     ///
     /// # Errors
     ///
-    /// Names the option that cannot be followed.
+    /// Fails on an unsupported or invalid option, which the error names.
     pub fn with_options(mut self, options: &str) -> Result<Self, String> {
         let mut words = options.split_whitespace();
         while let Some(word) = words.next() {
@@ -50,45 +50,46 @@ impl Rotation {
                 "rotate" => {
                     let count = words.next().and_then(|count| count.parse().ok());
                     let count = count.filter(|count| *count <= KEPT_MAX);
-                    self.kept = count.ok_or_else(|| format!("'rotate' needs a number up to {KEPT_MAX}"))?;
+                    self.kept =
+                        count.ok_or_else(|| format!("'rotate' requires a number up to {KEPT_MAX}"))?;
                 }
                 "compress" => self.compresses = true,
                 "nocompress" => self.compresses = false,
                 "delaycompress" => self.delays_compression = true,
                 "nodelaycompress" => self.delays_compression = false,
-                // The size is said elsewhere, and wins.
+                // The size is configured separately, and that setting takes precedence.
                 "size" => drop(words.next()),
                 "missingok" | "nomissingok" | "notifempty" | "ifempty" | "copytruncate"
                 | "nocopytruncate" | "nocreate" | "nodateext" | "nomail" => {}
-                word => return Err(format!("the option '{word}' of logrotate is not supported")),
+                word => return Err(format!("unsupported logrotate option '{word}'")),
             }
         }
         Ok(self)
     }
 }
 
-/// What is done with the output of containers.
+/// The log settings for container output.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Logs {
-    /// The file of the standard output, or of the terminal.
+    /// The rotation of standard output, or of terminal output.
     pub stdout: Rotation,
-    /// The file of the standard error.
+    /// The rotation of standard error.
     pub stderr: Rotation,
-    /// Beginning of the variables by which the command of a container may say something else about
-    /// itself; none may if unset.
+    /// The prefix of the environment variables with which a container can override these settings. If unset,
+    /// overrides are disabled.
     pub variable_prefix: Option<String>,
 }
 
 impl Logs {
-    /// The name of the module of Mesos that rotates files.
+    /// The name of Mesos' logrotate container logger module.
     pub const LOGROTATE_MODULE: &'static str = "org_apache_mesos_LogrotateContainerLogger";
 
-    /// What the parameters of [that module](Self::LOGROTATE_MODULE) say: the sizes and options of both
-    /// streams, and the prefix of variables. Those about its helper programs mean nothing here.
+    /// Parses the parameters of the [logrotate module](Self::LOGROTATE_MODULE): the sizes and options of both
+    /// streams, and the variable prefix. Parameters for its helper programs are ignored.
     ///
     /// # Errors
     ///
-    /// Names the parameter that is unknown or makes no sense.
+    /// Fails on an unknown or invalid parameter, which the error names.
     pub fn logrotate<'a>(parameters: impl IntoIterator<Item = (&'a str, &'a str)>) -> Result<Self, String> {
         let ten_megabytes = Rotation { size_max: Some(10 << 20), ..Rotation::default() };
         let mut logs = Self {
@@ -101,13 +102,13 @@ impl Logs {
                 "environment_variable_prefix" => logs.variable_prefix = Some(value.to_owned()),
                 "launcher_dir" | "logrotate_path" | "libprocess_num_worker_threads" => {}
                 key if logs.set(key, value)? => {}
-                key => return Err(format!("there is no parameter '{key}'")),
+                key => return Err(format!("unknown parameter '{key}'")),
             }
         }
         Ok(logs)
     }
 
-    /// False if there is no such setting.
+    /// Applies a setting. Returns `false` if the key is unknown.
     fn set(&mut self, key: &str, value: &str) -> Result<bool, String> {
         let stream = if key.contains("stdout") { &mut self.stdout } else { &mut self.stderr };
         match key {
@@ -126,17 +127,17 @@ impl Logs {
         Ok(true)
     }
 
-    /// What holds for a container with this environment.
+    /// Returns the effective settings for a container with this environment.
     ///
     /// # Errors
     ///
-    /// Names the variable that makes no sense.
+    /// Fails on an invalid variable, which the error names.
     pub(crate) fn of(&self, environment: &BTreeMap<String, String>) -> Result<Self, String> {
         let mut logs = self.clone();
         let Some(prefix) = &self.variable_prefix else { return Ok(logs) };
         for (name, value) in environment {
             if let Some(key) = name.strip_prefix(prefix.as_str()) {
-                // Others may have the same beginning.
+                // Ignore unknown keys, since unrelated variables may share the prefix.
                 logs.set(&key.to_lowercase(), value).map_err(|error| format!("variable {name}: {error}"))?;
             }
         }
@@ -149,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parameters_are_those_of_the_module() {
+    fn logrotate_module_parameters_are_parsed() {
         let logs = Logs::logrotate([
             ("max_stdout_size", "5MB"),
             ("logrotate_stdout_options", "rotate 9\n compress\n delaycompress\n missingok"),
@@ -165,7 +166,7 @@ mod tests {
             ("max_size", "1MB", "max_size"),
             ("max_stderr_size", "much", "max_stderr_size"),
             ("max_stderr_size", "1KB", "at least 4KB"),
-            ("logrotate_stdout_options", "rotate many", "'rotate' needs a number"),
+            ("logrotate_stdout_options", "rotate many", "'rotate' requires a number"),
             ("logrotate_stdout_options", "postrotate", "'postrotate'"),
         ] {
             let problem = Logs::logrotate([(key, value)]).unwrap_err();
@@ -174,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn container_may_say_something_else_where_that_is_allowed() {
+    fn environment_overrides_settings_only_when_a_prefix_is_set() {
         let environment = |name: &str, value: &str| BTreeMap::from([(name.to_owned(), value.to_owned())]);
         let logs = Logs::logrotate([("environment_variable_prefix", "LOG_")]).unwrap();
         let told = logs.of(&environment("LOG_MAX_STDERR_SIZE", "1MB")).unwrap();

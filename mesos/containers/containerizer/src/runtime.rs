@@ -1,20 +1,20 @@
-//! What is kept about containers in `--runtime_dir`, and how it is laid out.
+//! The layout of container state in `--runtime_dir`.
 //!
 //! `containers/<id>/` holds a container's files, and `containers/<child>/` those of the containers
 //! nested in it:
 //!
-//! | file | written by | holds |
+//! | file | written by | contents |
 //! |---|---|---|
-//! | `config` | agent | what a restarted agent must know: [`Record`] |
-//! | `launch_info` | agent | what the helper needs: [`Spec`](crate::helper::Spec) |
+//! | `config` | agent | the state needed for recovery: [`Record`] |
+//! | `launch_info` | agent | the helper's launch description: [`Spec`](crate::helper::Spec) |
 //! | `pid` | agent | the helper's pid |
-//! | `start_time` | agent | when that process started, against reuse of the pid |
-//! | `command_pid` | helper | the pid of the command |
+//! | `start_time` | agent | the helper's start time, to detect pid reuse |
+//! | `command_pid` | helper | the command's pid |
 //! | `message` | helper | why the command could not be started |
-//! | `stdin` | helper | the standard input of the command, or its terminal, where somebody may write it |
-//! | `switchboard` | helper | the socket of those who write the input and read the output |
-//! | `status` | helper | [`Progress`]: there before the command starts, and at its end its wait status |
-//! | `termination` | agent | how a nested or standalone container ended |
+//! | `stdin` | helper | the command's standard input or terminal, if clients can attach |
+//! | `switchboard` | helper | the socket for attaching to the input and output |
+//! | `status` | helper | [`Progress`]: created before the command starts, then overwritten with its wait status |
+//! | `termination` | agent | the termination of a nested or standalone container |
 
 use std::collections::BTreeSet;
 use std::io::{self, Write};
@@ -27,10 +27,10 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::id::Id;
 use crate::{ContainerClass, Termination, Volume};
 
-/// No file here is anywhere near that long, but for an environment.
+/// Far larger than any of these files, unless it contains a huge environment.
 const FILE_SIZE_MAX: u64 = 64 << 20;
 
-/// The directory of all containers.
+/// The runtime directory of all containers.
 #[derive(Debug, Clone)]
 pub(crate) struct RuntimeDir {
     path: PathBuf,
@@ -38,7 +38,7 @@ pub(crate) struct RuntimeDir {
 
 impl RuntimeDir {
     pub(crate) fn new(path: &Path) -> Self {
-        // A helper has another working directory.
+        // Make the path absolute, because helpers have a different working directory.
         Self { path: std::path::absolute(path).unwrap_or_else(|_| path.to_owned()) }
     }
 
@@ -51,7 +51,7 @@ impl RuntimeDir {
         ContainerDir { path }
     }
 
-    /// The ids of all containers that have a directory, parents first.
+    /// Returns the IDs of all containers that have a directory, parents first.
     pub(crate) fn list(&self) -> io::Result<Vec<Id>> {
         let mut found = Vec::new();
         let mut waiting = vec![(self.path.clone(), Vec::new())];
@@ -66,7 +66,7 @@ impl RuntimeDir {
                 let Ok(name) = entry.file_name().into_string() else { continue };
                 let mut names: Vec<String> = names.clone();
                 names.push(name);
-                // What is not one of ours is left alone.
+                // Skip entries that are not valid container IDs.
                 let Some(id) = Id::from_names(names.clone()) else { continue };
                 if entry.file_type()?.is_dir() {
                     found.push(id);
@@ -79,7 +79,7 @@ impl RuntimeDir {
     }
 }
 
-/// The directory of one container.
+/// The runtime directory of one container.
 #[derive(Debug, Clone)]
 pub(crate) struct ContainerDir {
     path: PathBuf,
@@ -109,7 +109,7 @@ impl ContainerDir {
         self.path.join(name)
     }
 
-    /// Makes the directory, for the agent's user only: there are environments in it.
+    /// Creates the directory, accessible only to the agent's user because it stores environment variables.
     pub(crate) fn create(&self) -> io::Result<()> {
         use std::os::unix::fs::DirBuilderExt;
         std::fs::DirBuilder::new().recursive(true).mode(0o700).create(&self.path)
@@ -123,7 +123,7 @@ impl ContainerDir {
         stout::fs::write_atomic(self.file(name), text.as_bytes())
     }
 
-    /// The text of a file; `None` if there is none, or if it is empty.
+    /// Reads a file as text. Returns `None` if it is missing or empty.
     pub(crate) fn read(&self, name: &str) -> io::Result<Option<String>> {
         match stout::fs::read_text(self.file(name), FILE_SIZE_MAX) {
             Ok(text) => Ok((!text.is_empty()).then_some(text)),
@@ -132,10 +132,10 @@ impl ContainerDir {
         }
     }
 
-    /// The number in a file; `None` if there is none.
+    /// Reads a file as a number. Returns `None` if it is missing or empty.
     pub(crate) fn read_number<T: std::str::FromStr>(&self, name: &str) -> io::Result<Option<T>> {
         let Some(text) = self.read(name)? else { return Ok(None) };
-        let invalid = || invalid(&self.file(name), "it holds no number");
+        let invalid = || invalid(&self.file(name), "expected a number");
         text.trim().parse().map(Some).map_err(|_| invalid())
     }
 
@@ -156,19 +156,19 @@ fn invalid(path: &Path, problem: &str) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, format!("failed to read {}: {problem}", path.display()))
 }
 
-/// How far a helper has brought its command, as the file `status` says.
+/// The progress of a container's command, as recorded in the `status` file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Progress {
-    /// Not at all: the agent never let the helper go on.
+    /// The agent never released the helper, so the command did not start.
     NotBegun,
-    /// It may have run.
+    /// The command may have run.
     Begun,
-    /// It has ended, with this wait status.
+    /// The command exited with this wait status.
     Ended(i32),
 }
 
 impl Progress {
-    /// All contents are of one length, so that the last one needs no room on the disk.
+    /// All values have the same length, so that the final write needs no additional disk space.
     const LENGTH: usize = 11;
 
     pub(crate) fn status(self) -> Option<i32> {
@@ -180,13 +180,13 @@ impl Progress {
 }
 
 impl ContainerDir {
-    /// Writes down that the command is about to be started.
+    /// Checkpoints that the command is about to start.
     pub(crate) fn begin(&self) -> io::Result<()> {
         self.write(Self::STATUS, &format!("{:<1$}\n", "begun", Progress::LENGTH))
     }
 
-    /// Writes down how the command ended, in the place that [`begin`](Self::begin) has made, so that
-    /// it is kept on a disk that is full by now.
+    /// Checkpoints the wait status by overwriting the file that [`begin`](Self::begin) created, which works
+    /// even if the disk has filled up.
     pub(crate) fn end(&self, status: i32) -> io::Result<()> {
         let text = format!("{status:<0$}\n", Progress::LENGTH);
         match std::fs::OpenOptions::new().write(true).open(self.file(Self::STATUS)) {
@@ -199,7 +199,7 @@ impl ContainerDir {
     pub(crate) fn progress(&self) -> io::Result<Progress> {
         let text = self.read(Self::STATUS)?;
         Ok(match text.as_deref().map(str::trim).map(str::parse) {
-            // A helper of before there was a first content has written the pid at least.
+            // Older helpers wrote no initial status, but did write the command's pid.
             None if self.file(Self::COMMAND_PID).exists() => Progress::Begun,
             None => Progress::NotBegun,
             Some(Ok(status)) => Progress::Ended(status),
@@ -208,33 +208,34 @@ impl ContainerDir {
     }
 }
 
-/// What a restarted agent must know about a container.
+/// The checkpointed state that a restarted agent needs to recover a container.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Record {
     pub(crate) directory: PathBuf,
     pub(crate) user: Option<String>,
     pub(crate) debug: bool,
     pub(crate) standalone: bool,
-    /// Whether somebody may write its input and read its output.
+    /// Whether clients can attach to its input and output.
     #[serde(default)]
     pub(crate) attachable: bool,
     #[serde(default)]
     pub(crate) resources: Resources,
     #[serde(default)]
     pub(crate) volumes: BTreeSet<Volume>,
-    /// The directory that is its root, if that is not the machine's.
+    /// Its root filesystem, if different from the host's.
     #[serde(default)]
     pub(crate) rootfs: Option<PathBuf>,
-    /// Whether it is a nested container with resources of its own, or is in one.
+    /// Whether it is a nested container with its own resources, or a descendant of one.
     #[serde(default)]
     pub(crate) bounded_apart: bool,
-    /// Whether its command stands in for a container that somebody else runs.
+    /// Whether its command is a proxy process for a container in an external runtime.
     #[serde(default)]
     pub(crate) stand_in: bool,
 }
 
 impl Record {
-    /// Whether its resources give it a volume to read only, as they may a shared one.
+    /// Returns whether the container's resources mark a volume as read-only, which is possible for shared
+    /// volumes.
     pub(crate) fn is_read_only(&self, volume: &Volume) -> bool {
         let mut given = self.resources.iter().filter_map(|resource| resource.disk.as_ref()?.volume.as_ref());
         given.any(|given| {
@@ -242,7 +243,7 @@ impl Record {
         })
     }
 
-    /// Those of its volumes that it may only read.
+    /// Returns the container's read-only volumes.
     pub(crate) fn read_only_volumes(&self) -> impl Iterator<Item = &Volume> {
         self.volumes.iter().filter(|volume| self.is_read_only(volume))
     }
@@ -252,7 +253,7 @@ impl Record {
     }
 }
 
-/// What a container may use.
+/// The resources allocated to a container.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub(crate) struct Resources(Vec<v1::Resource>);
 
@@ -281,7 +282,7 @@ impl Resources {
         self.0.iter()
     }
 
-    /// Whether some of this name can be taken back at any time.
+    /// Returns whether any resource with this name is revocable.
     pub(crate) fn has_revocable(&self, name: &str) -> bool {
         self.0.iter().any(|resource| resource.name == name && resource.revocable.is_some())
     }
@@ -296,14 +297,14 @@ impl Resources {
     }
 }
 
-/// Sums over a container's resources.
+/// The CPU and memory totals of a container's resources.
 #[derive(Debug, Clone, Copy, PartialEq, Default)]
 pub(crate) struct Limits {
     pub(crate) cpus: Option<f64>,
     pub(crate) mem_bytes: Option<u64>,
 }
 
-/// A resource that has an amount.
+/// Builds a scalar resource.
 pub(crate) fn scalar(name: &str, value: f64) -> v1::Resource {
     v1::Resource {
         name: name.to_owned(),
@@ -313,7 +314,7 @@ pub(crate) fn scalar(name: &str, value: f64) -> v1::Resource {
     }
 }
 
-/// A [`Termination`] as the file `termination` holds it.
+/// A [`Termination`] as stored in the `termination` file.
 #[derive(Debug, Clone, PartialEq, Default, Serialize, Deserialize)]
 pub(crate) struct TerminationRecord {
     status: Option<i32>,
@@ -360,7 +361,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nested_containers_lie_within_their_parents_and_are_listed_after_them() {
+    fn nested_containers_are_stored_inside_and_listed_after_their_parents() {
         let directory = tempfile::tempdir().unwrap();
         let runtime = RuntimeDir::new(directory.path());
         assert_eq!(runtime.list().unwrap(), []);
@@ -376,7 +377,7 @@ mod tests {
     }
 
     #[test]
-    fn files_hold_what_was_written() {
+    fn checkpoint_files_round_trip() {
         let directory = tempfile::tempdir().unwrap();
         let container = ContainerDir::at(directory.path());
         assert_eq!(container.read_number::<u32>(ContainerDir::PID).unwrap(), None);
@@ -384,7 +385,7 @@ mod tests {
         assert_eq!(container.read_number::<u32>(ContainerDir::PID).unwrap(), Some(42));
         container.write(ContainerDir::PID, "x").unwrap();
         let error = container.read_number::<u32>(ContainerDir::PID).unwrap_err().to_string();
-        assert!(error.ends_with("/pid: it holds no number"), "{error}");
+        assert!(error.ends_with("/pid: expected a number"), "{error}");
 
         let termination = Termination {
             status: Some(9),
@@ -400,7 +401,7 @@ mod tests {
     }
 
     #[test]
-    fn progress_is_known_at_each_step() {
+    fn progress_is_recorded_at_each_step() {
         let directory = tempfile::tempdir().unwrap();
         let container = ContainerDir::at(directory.path());
         assert_eq!(container.progress().unwrap(), Progress::NotBegun);

@@ -1,4 +1,4 @@
-//! Making the directories that containers work in.
+//! Creation and removal of container sandboxes.
 
 use std::ffi::OsStr;
 use std::fs::File;
@@ -11,12 +11,12 @@ use nix::fcntl::{AtFlags, OFlag, open, openat, readlinkat};
 use nix::sys::stat::{Mode, mkdirat};
 use nix::unistd::{Gid, Uid, UnlinkatFlags, User, fchown, geteuid, symlinkat, unlinkat};
 
-/// The user that gets a sandbox: nobody in particular unless we are root.
+/// Returns the owner for a sandbox, or `None` if no user is given or this process is not root.
 fn owner(user: Option<&str>) -> io::Result<Option<(Uid, Gid)>> {
     let Some(name) = user.filter(|_| geteuid().is_root()) else { return Ok(None) };
     match User::from_name(name)? {
         Some(user) => Ok(Some((user.uid, user.gid))),
-        None => Err(io::Error::new(io::ErrorKind::NotFound, format!("there is no user '{name}'"))),
+        None => Err(io::Error::new(io::ErrorKind::NotFound, format!("user '{name}' does not exist"))),
     }
 }
 
@@ -29,8 +29,8 @@ fn give(directory: &OwnedFd, owner: Option<(Uid, Gid)>) -> io::Result<()> {
 
 const DIRECTORY: OFlag = OFlag::O_DIRECTORY.union(OFlag::O_NOFOLLOW).union(OFlag::O_CLOEXEC);
 
-/// Opens a directory. The sandbox of a nested container, `<parent's>/containers/<id>`, lies where the user of another
-/// one can put links at any time: none is followed there.
+/// Opens a directory. A nested container's sandbox, `<parent sandbox>/containers/<id>`, is in a location
+/// where another container's user can create symlinks at any time, so none are followed there.
 pub(crate) fn open_directory(path: &Path) -> io::Result<OwnedFd> {
     if let Some(containers) = path.parent().filter(|above| above.ends_with("containers"))
         && let (Some(parent), Some(name)) = (containers.parent(), path.file_name())
@@ -41,15 +41,15 @@ pub(crate) fn open_directory(path: &Path) -> io::Result<OwnedFd> {
     Ok(open(path, OFlag::O_DIRECTORY | OFlag::O_CLOEXEC, Mode::empty())?)
 }
 
-/// Makes the sandbox of a root container and all directories above it.
+/// Creates a root container's sandbox and its parent directories.
 pub(crate) fn create(path: &Path, user: Option<&str>) -> io::Result<()> {
     let owner = owner(user)?;
     std::fs::create_dir_all(path)?;
     give(&open(path, DIRECTORY, Mode::empty())?, owner)
 }
 
-/// Makes `containers/<name>` in a parent's sandbox, where a user may have planted anything: no
-/// symbolic link is followed.
+/// Creates `containers/<name>` in a parent's sandbox. Symlinks are not followed, since the parent's user may
+/// have planted them.
 pub(crate) fn create_nested(parent: &Path, name: &str, user: Option<&str>) -> io::Result<()> {
     let owner = owner(user)?;
     let containers = enter(&open_directory(parent)?, "containers")?;
@@ -64,8 +64,8 @@ fn enter(parent: &OwnedFd, name: impl AsRef<OsStr>) -> io::Result<OwnedFd> {
     }
 }
 
-/// Makes `path` in a sandbox lead to `target`, with the directories above it made. Done already is
-/// as good; anything else in the place is an error.
+/// Creates a symlink to `target` at `path` in a sandbox, along with its parent directories. Succeeds if the
+/// same link already exists, and fails if anything else is at that path.
 pub(crate) fn link(sandbox: &Path, path: &Path, target: &Path, user: Option<&str>) -> io::Result<()> {
     let owner = owner(user)?;
     let (parents, name) = names(path)?;
@@ -82,8 +82,8 @@ pub(crate) fn link(sandbox: &Path, path: &Path, target: &Path, user: Option<&str
     }
 }
 
-/// Takes away what [`link`] has made, but for the directories above it; whatever else is in its place
-/// stays.
+/// Removes a symlink created by [`link`], but not its parent directories. Anything else at that path is left
+/// alone.
 pub(crate) fn unlink(sandbox: &Path, path: &Path, target: &Path) -> io::Result<()> {
     let (parents, name) = names(path)?;
     let mut directory = match open_directory(sandbox) {
@@ -104,7 +104,7 @@ pub(crate) fn unlink(sandbox: &Path, path: &Path, target: &Path) -> io::Result<(
     }
 }
 
-/// The names of a path in a sandbox: those of the directories, and the last.
+/// Splits a sandbox-relative path into its directory components and its file name.
 fn names(path: &Path) -> io::Result<(Vec<&OsStr>, &OsStr)> {
     let invalid = |text: &str| io::Error::new(io::ErrorKind::InvalidInput, text);
     let mut names = Vec::new();
@@ -112,37 +112,38 @@ fn names(path: &Path) -> io::Result<(Vec<&OsStr>, &OsStr)> {
         match component {
             Component::Normal(name) => names.push(name),
             Component::CurDir => {}
-            _ => return Err(invalid("it is not a path within the sandbox")),
+            _ => return Err(invalid("the path must be relative and within the sandbox")),
         }
     }
-    let name = names.pop().ok_or_else(|| invalid("it is an empty path"))?;
+    let name = names.pop().ok_or_else(|| invalid("the path is empty"))?;
     Ok((names, name))
 }
 
-/// Notes that a sandbox is in use up to now. Where that fails, it only looks older than it is.
+/// Updates a sandbox's modification time to mark it as in use. A failure only makes it look older than it is.
 pub(crate) fn note_use(path: &Path) {
     if let Ok(directory) = open(path, DIRECTORY, Mode::empty()) {
         let _ = File::from(directory).set_modified(std::time::SystemTime::now());
     }
 }
 
-/// Removes a sandbox, or a directory of sandboxes. One that is not there is no error. It blocks.
+/// Removes a sandbox or a directory of sandboxes. Succeeds if it does not exist. Blocks the calling thread.
 ///
 /// # Errors
 ///
-/// Something is mounted in it, whose files are not the sandbox's: then nothing is removed. Or a file cannot be removed.
+/// Fails without removing anything if the directory contains a mount, whose files do not belong to the
+/// sandbox. Also fails if a file cannot be removed.
 pub fn remove_sandbox(path: &Path) -> io::Result<()> {
     if !path.is_symlink()
         && let Some(mount) = mesos_linux::mounts::below(path)?.first()
     {
-        let text = format!("something is mounted at {}", mount.display());
+        let text = format!("a filesystem is still mounted at {}", mount.display());
         return Err(io::Error::new(io::ErrorKind::ResourceBusy, text));
     }
     stout::fs::remove_dir(path)
 }
 
-/// Removes `containers/<name>` from a parent's sandbox, if that is a directory and no link leads
-/// there.
+/// Removes `containers/<name>` from a parent's sandbox, provided that it is a directory and is not reached
+/// through a symlink.
 pub(crate) fn remove_nested(parent: &Path, name: &str) -> io::Result<()> {
     let containers =
         open_directory(parent).and_then(|parent| Ok(openat(parent, "containers", DIRECTORY, Mode::empty())?));
@@ -152,7 +153,7 @@ pub(crate) fn remove_nested(parent: &Path, name: &str) -> io::Result<()> {
             if matches!(found, Err(Errno::ENOENT)) {
                 return Ok(());
             }
-            // Below the opened directory, whatever has become of its name.
+            // Resolve through the open descriptor, in case the directory has been renamed or replaced.
             let held = File::from(directory);
             let path = format!("/proc/self/fd/{}/{name}", std::os::fd::AsRawFd::as_raw_fd(&held));
             remove_sandbox(Path::new(&path))
@@ -169,7 +170,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nested_sandbox_is_made_and_removed() {
+    fn nested_sandbox_is_created_and_removed() {
         let parent = tempfile::tempdir().unwrap();
         create_nested(parent.path(), "a", None).unwrap();
         create_nested(parent.path(), "a", None).unwrap();
@@ -191,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn planted_links_on_the_way_to_a_nested_sandbox_are_not_followed() {
+    fn planted_links_above_a_nested_sandbox_are_not_followed() {
         let (root, outside) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         let parent = root.path().join("containers/a");
         std::fs::create_dir_all(outside.path().join("a/containers/b")).unwrap();
@@ -204,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn links_are_made_within_the_sandbox_only() {
+    fn links_are_created_only_within_the_sandbox() {
         let (sandbox, outside) = (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap());
         let make = |path: &str, target: &Path| link(sandbox.path(), Path::new(path), target, None);
         for _ in 0..2 {
@@ -219,17 +220,17 @@ mod tests {
     }
 
     #[test]
-    fn unknown_user_is_refused_by_root_and_of_no_matter_to_others() {
+    fn unknown_user_is_rejected_only_when_running_as_root() {
         let directory = tempfile::tempdir().unwrap();
         let made = create(&directory.path().join("a/b"), Some("no-such-user"));
         assert_eq!(made.is_err(), geteuid().is_root());
     }
 
-    /// Needs root; says so when it is not.
+    /// Requires root, and reports that it is skipped otherwise.
     #[test]
     fn sandbox_belongs_to_its_user_as_root() {
         if !geteuid().is_root() {
-            eprintln!("skipped: needs root");
+            eprintln!("skipped: requires root");
             return;
         }
         let directory = tempfile::tempdir().unwrap();

@@ -1,4 +1,4 @@
-//! Commands that stand in for a container which somebody else runs, such as a Docker engine.
+//! Proxy processes: commands that represent a container in an external runtime, such as the Docker daemon.
 
 use std::fs::File;
 use std::io;
@@ -12,7 +12,7 @@ use crate::isolator::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::{ContainerDir, TerminationRecord};
 
-/// Tells a stand-in its runtime directory.
+/// The environment variable that gives a proxy process its runtime directory.
 const DIRECTORY: &str = "MESOS_STAND_IN_DIRECTORY";
 
 const INSTRUCTIONS: &str = "stand_in_instructions";
@@ -20,44 +20,46 @@ const STATUS: &str = "stand_in_status";
 const PINNED: &str = "stand_in_pinned";
 const LIMITATION: &str = "stand_in_limitation";
 
-/// How a [stand-in](crate::ContainerConfig::stand_in) speaks with the containerizer: by files, so that the agent may
-/// be away, and so that no status update waits for whoever runs the container.
+/// A [proxy process](crate::ContainerConfig::stand_in)'s channel to the containerizer. It uses files, so that
+/// it works while the agent is down and status updates never wait for the external runtime.
 #[derive(Debug, Clone)]
 pub struct StandIn(ContainerDir);
 
 impl StandIn {
-    /// That of this process; `None` if it was not launched as one.
+    /// Returns the channel of the current process, or `None` if it was not launched as a proxy.
     pub fn from_env() -> Option<Self> {
         std::env::var_os(DIRECTORY).map(|path| Self(ContainerDir::at(path)))
     }
 
-    /// What it was launched with.
+    /// Returns the instructions that the proxy was launched with.
     ///
     /// # Errors
     ///
-    /// The file cannot be read.
+    /// Fails if the file cannot be read.
     pub fn instructions(&self) -> io::Result<String> {
         Ok(self.0.read(INSTRUCTIONS)?.unwrap_or_default())
     }
 
-    /// Makes updates of the container wait until the result is dropped. An agent updates a container before it hands
-    /// a task over, so an executor that is quicker than its stand-in gets none while its status is not known.
+    /// Blocks updates of the container until the returned file is dropped. The agent updates a container
+    /// before delivering a task, so an executor that starts faster than its proxy receives no task until its
+    /// container status is known.
     ///
     /// # Errors
     ///
-    /// The file cannot be locked.
+    /// Fails if the file cannot be locked.
     pub fn hold_updates(&self) -> io::Result<File> {
         let file = File::open(self.0.file(INSTRUCTIONS))?;
         file.lock()?;
         Ok(file)
     }
 
-    /// Gives what is at `path` within `root` another path, which leads there until the container ends, whatever links
-    /// anybody makes in `root`. If nothing is there, a directory is made.
+    /// Mounts `path` within `root` at a stable path and returns it. That path stays valid until the container
+    /// terminates, regardless of symlinks later created in `root`. Creates a directory if `path` does not
+    /// exist.
     ///
     /// # Errors
     ///
-    /// It takes root, and Linux 5.12.
+    /// Fails without root privileges or before Linux 5.12.
     pub fn pin(&self, root: &Path, path: &Path) -> io::Result<PathBuf> {
         let source = Place::within(File::open(root)?, path, Missing::MakeDirectory)?;
         let missing = if source.is_directory()? { Missing::MakeDirectory } else { Missing::MakeFile };
@@ -72,35 +74,35 @@ impl StandIn {
         std::fs::read_dir(self.0.file(PINNED)).into_iter().flatten().flatten().map(|entry| entry.path())
     }
 
-    /// Tells the networks of the container.
+    /// Reports the container's networks.
     ///
     /// # Errors
     ///
-    /// The file cannot be written.
+    /// Fails if the file cannot be written.
     pub fn tell_status(&self, status: &ContainerStatus) -> io::Result<()> {
         self.0.write(STATUS, &mesos_api::json::to_string(status))
     }
 
-    /// Tells which of its bounds the container has gone beyond.
+    /// Reports the limit that the container exceeded.
     ///
     /// # Errors
     ///
-    /// The file cannot be written.
+    /// Fails if the file cannot be written.
     pub fn tell_limitation(&self, limitation: &Termination) -> io::Result<()> {
         self.0.write_json(LIMITATION, &TerminationRecord::from(limitation))
     }
 
-    /// Tells why the container could not be launched, for its [`Termination`].
+    /// Reports why the container could not be launched, for use in its [`Termination`].
     ///
     /// # Errors
     ///
-    /// The file cannot be written.
+    /// Fails if the file cannot be written.
     pub fn tell_launch_failure(&self, problem: &str) -> io::Result<()> {
         self.0.write(ContainerDir::MESSAGE, problem)
     }
 }
 
-/// The other end: what a stand-in has in the place of all isolators.
+/// The containerizer's end of the channel, which replaces all isolators for a proxy process.
 pub(crate) struct Counterpart;
 
 impl Isolator for Counterpart {
@@ -115,7 +117,7 @@ impl Isolator for Counterpart {
     }
 
     fn update(&self, subject: &Subject) -> Result<(), Problem> {
-        // Without the file the container has just ended, and there is nobody to wait for.
+        // If the file is missing, the container has just terminated and there is nothing to wait for.
         drop(StandIn(subject.directory.clone()).hold_updates());
         Ok(())
     }
@@ -137,9 +139,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pinned_path_follows_no_link_that_is_made_before_or_after_as_root() {
+    fn pinned_path_ignores_symlinks_created_before_or_after_as_root() {
         if !nix::unistd::geteuid().is_root() {
-            return mesos_testing::skip("mounts take root");
+            return mesos_testing::skip("mounting requires root");
         }
         let [runtime, volume] = [(); 2].map(|()| tempfile::tempdir().unwrap());
         let (stand_in, volume) = (StandIn(ContainerDir::at(runtime.path())), volume.path());

@@ -1,4 +1,4 @@
-//! Pseudo terminals, as far as a container needs them.
+//! Pseudoterminal support for containers.
 
 use std::fs::File;
 use std::io;
@@ -15,17 +15,18 @@ use rustix::pty::{OpenptFlags, grantpt, ioctl_tiocgptpeer, openpt, ptsname, unlo
 use rustix::termios::{Winsize, tcsetwinsize};
 use serde::{Deserialize, Serialize};
 
-/// How many characters a terminal shows.
+/// The size of a terminal in characters.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WindowSize {
-    /// Lines.
+    /// The number of lines.
     pub rows: u16,
-    /// Characters in a line.
+    /// The number of characters per line.
     pub columns: u16,
 }
 
 impl WindowSize {
-    /// The size that a message names; what does not fit in a terminal is the largest that does.
+    /// Returns the window size in `info`, with each dimension clamped to the maximum that a terminal
+    /// supports.
     pub fn of(info: &TtyInfo) -> Option<Self> {
         let within = |value: u32| u16::try_from(value).unwrap_or(u16::MAX);
         let size = info.window_size.as_ref()?;
@@ -33,18 +34,18 @@ impl WindowSize {
     }
 }
 
-/// A new terminal, seen from the side that is not the container's.
+/// A newly allocated pseudoterminal, as held by the supervisor.
 pub(crate) struct Terminal {
-    /// What is written here is typed; what is read here is shown.
+    /// The master side. Writes are terminal input, and reads return terminal output.
     pub(crate) master: OwnedFd,
-    /// The other side. While it is open, reading from the master waits.
+    /// The slave side. While it is open, reads from the master block instead of failing.
     pub(crate) slave: OwnedFd,
-    /// Where the other side can be opened.
+    /// The path of the slave device.
     pub(crate) path: PathBuf,
 }
 
 impl Terminal {
-    /// Makes a terminal that belongs to `owner`, if that is somebody else.
+    /// Allocates a terminal and changes its owner to `owner`, if given.
     pub(crate) fn open(owner: Option<(Uid, Gid)>, size: Option<WindowSize>) -> io::Result<Self> {
         let flags = OpenptFlags::RDWR | OpenptFlags::NOCTTY | OpenptFlags::CLOEXEC;
         let master = openpt(flags)?;
@@ -62,19 +63,19 @@ impl Terminal {
     }
 }
 
-/// Changes the size of a terminal, which its processes are told by SIGWINCH.
+/// Resizes a terminal, which sends SIGWINCH to its processes.
 pub(crate) fn resize(terminal: impl AsFd, size: WindowSize) -> io::Result<()> {
     let size = Winsize { ws_row: size.rows, ws_col: size.columns, ws_xpixel: 0, ws_ypixel: 0 };
     Ok(tcsetwinsize(terminal, size)?)
 }
 
-/// Opens a terminal as any other file.
+/// Opens a terminal without making it the controlling terminal.
 pub(crate) fn open(path: &Path) -> io::Result<File> {
     let flags = OFlag::O_RDWR | OFlag::O_NOCTTY | OFlag::O_CLOEXEC;
     Ok(File::from(nix::fcntl::open(path, flags, Mode::empty())?))
 }
 
-/// Makes a terminal that of the session which this process leads.
+/// Makes a terminal the controlling terminal of the session that this process leads.
 pub(crate) fn take_control(terminal: &File) -> io::Result<()> {
     Ok(ioctl_tiocsctty(terminal)?)
 }
@@ -88,7 +89,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_typed_on_one_side_comes_out_of_the_other() {
+    fn input_written_to_the_master_is_read_from_the_slave() {
         let size = WindowSize { rows: 30, columns: 100 };
         let terminal = Terminal::open(None, Some(size)).unwrap();
         assert!(terminal.path.starts_with("/dev/pts"));
@@ -102,7 +103,7 @@ mod tests {
     }
 
     #[test]
-    fn size_that_no_terminal_has_is_the_largest() {
+    fn oversized_window_is_clamped() {
         let size = mesos_api::v1::tty_info::WindowSize { rows: 24, columns: 1 << 20 };
         let info = TtyInfo { window_size: Some(size) };
         assert_eq!(WindowSize::of(&info), Some(WindowSize { rows: 24, columns: u16::MAX }));

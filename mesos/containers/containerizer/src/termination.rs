@@ -1,46 +1,45 @@
-//! How containers begin, end, and survive.
+//! The results of launching and terminating containers, and the input to recovery.
 
 use std::path::PathBuf;
 
 use mesos_api::v1;
 
-/// What came of a launch that did not fail.
+/// The result of a successful launch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Launched {
-    /// The container runs.
+    /// The container is now running.
     New,
-    /// A container with this id was there already; nothing was changed.
+    /// A container with this ID already exists, and nothing was changed.
     Already,
 }
 
-/// How a container ended.
+/// A description of how a container terminated.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Termination {
-    /// The wait status of its command as `waitpid` gives it: exit code `<< 8`, or a signal. Unset
-    /// when the command never ran or nobody could see it end.
+    /// The command's wait status as returned by `waitpid`: the exit code `<< 8`, or a signal. Unset if the
+    /// command never ran or its exit was not observed.
     pub status: Option<i32>,
-    /// The state its tasks get, when the containerizer ended it or could not start it.
+    /// The state for the container's tasks, if the containerizer destroyed it or failed to start it.
     pub state: Option<v1::TaskState>,
-    /// The reason its tasks get, with `state`.
+    /// The reason that accompanies `state`.
     pub reason: Option<v1::task_status::Reason>,
-    /// Why, for the person who reads it.
+    /// A human-readable explanation.
     pub message: Option<String>,
-    /// The agent ended while it launched the container: nothing of its command has run, not even what
-    /// comes before it.
+    /// Whether the agent exited during the launch, before the command or any of its setup steps ran.
     pub never_ran: bool,
-    /// The resources that ran out, if that is why.
+    /// The exhausted resources, if a limit caused the termination.
     pub limited_resources: Vec<v1::Resource>,
 }
 
-/// A container that an agent remembers from before its restart.
+/// A container that the agent checkpointed before it restarted.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Recovered {
-    /// Its id; a root container.
+    /// The ID of a root container.
     pub container_id: v1::ContainerId,
     /// The checkpointed pid (`forked.pid`).
     pub pid: u32,
-    /// Its sandbox.
+    /// The sandbox directory.
     pub directory: PathBuf,
-    /// What it may use.
+    /// The allocated resources.
     pub resources: Vec<v1::Resource>,
 }

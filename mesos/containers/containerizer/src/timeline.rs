@@ -1,28 +1,28 @@
-//! Where a container is in its life, and for how long it has been there.
+//! Container lifecycle states and the time spent in each.
 
 use std::fmt;
 use std::time::Duration;
 
 use libprocess::Time;
 
-/// What is happening to a container.
+/// The lifecycle state of a container.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 #[non_exhaustive]
 pub enum ContainerState {
     /// Its images are being fetched and unpacked.
     Provisioning,
-    /// Its sandbox and its parent process are being made.
+    /// Its sandbox and parent process are being created.
     Preparing,
     /// Its URIs are being fetched.
     Fetching,
-    /// Its command runs.
+    /// Its command is running.
     Running,
-    /// It is coming to its end.
+    /// It is being destroyed.
     Destroying,
 }
 
 impl ContainerState {
-    /// The name that Mesos gives it.
+    /// Returns the state's name in Mesos.
     pub fn name(self) -> &'static str {
         match self {
             Self::Provisioning => "PROVISIONING",
@@ -40,19 +40,19 @@ impl fmt::Display for ContainerState {
     }
 }
 
-/// The states that a container has been in, and when each began.
+/// The states that a container has entered, with their start times.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Timeline(Vec<(ContainerState, Time)>);
 
 impl Timeline {
-    /// The container is in a state from now on, unless it was already.
+    /// Records a transition, unless the container is already in that state.
     pub(crate) fn enter(&mut self, state: ContainerState, now: Time) {
         if self.0.last().is_none_or(|(last, _)| *last != state) {
             self.0.push((state, now));
         }
     }
 
-    /// How long the container was, or has been, in each of its states; the last one is that of now.
+    /// Returns the time spent in each state, with the current state last.
     pub(crate) fn spent(&self, now: Time) -> Vec<(ContainerState, Duration)> {
         let ends = self.0.iter().skip(1).map(|(_, begun)| *begun).chain([now]);
         self.0.iter().zip(ends).map(|((state, begun), end)| (*state, end - *begun)).collect()

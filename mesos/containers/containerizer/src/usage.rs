@@ -1,4 +1,4 @@
-//! What the processes of a container use, from `/proc`.
+//! Measures the resource usage of a container's processes from `/proc`.
 
 use std::cell::OnceCell;
 use std::collections::HashMap;
@@ -9,7 +9,7 @@ use mesos_api::v1::ResourceStatistics;
 use nix::unistd::{SysconfVar, sysconf};
 use stout::proc;
 
-/// All processes of the machine, read when they are first needed.
+/// A snapshot of all host processes, read on first use.
 #[derive(Debug, Default)]
 pub(crate) struct ProcessTable(OnceLock<io::Result<Ancestry>>);
 
@@ -24,7 +24,8 @@ impl ProcessTable {
         self.0.get().is_some()
     }
 
-    /// Supervisors and their descendants. Orphans come to them, so that none escapes.
+    /// Returns the supervisors and their descendants. Orphans are reparented to their supervisor, so none are
+    /// missed.
     fn families(&self, supervisors: &[u32]) -> io::Result<Vec<&proc::Stat>> {
         let read = self.0.get_or_init(|| {
             let mut ancestry = Ancestry::default();
@@ -45,7 +46,7 @@ impl ProcessTable {
     }
 }
 
-/// The processes of a container, looked at when somebody asks, and then once for all who do.
+/// A container's processes, measured on first use and then cached.
 #[derive(Debug)]
 pub(crate) struct Processes {
     supervisors: Vec<u32>,
@@ -53,7 +54,7 @@ pub(crate) struct Processes {
     measured: OnceCell<Measured>,
 }
 
-/// Sums over all processes.
+/// The totals over all of a container's processes.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) struct Measured {
     count: u32,
@@ -64,7 +65,7 @@ pub(crate) struct Measured {
 }
 
 impl Processes {
-    /// Those of containers of which `supervisors` are the parents, and do not count themselves.
+    /// Selects the descendants of `supervisors`. The supervisors themselves are not counted.
     pub(crate) fn below(supervisors: Vec<u32>, table: Arc<ProcessTable>) -> Self {
         Self { supervisors, table, measured: OnceCell::new() }
     }
@@ -92,7 +93,8 @@ impl Measured {
     }
 }
 
-/// Time of processes that have ended is in that of their parents, so the sums only grow.
+/// Sums the usage of the processes. The CPU time of exited processes is included in their parents', so CPU
+/// totals never decrease.
 fn measure(supervisors: &[u32], table: &ProcessTable) -> io::Result<Measured> {
     let constant =
         |variable, usual: i64| sysconf(variable).ok().flatten().filter(|value| *value > 0).unwrap_or(usual);
@@ -122,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn children_count_and_their_supervisor_does_not() {
+    fn children_are_counted_but_their_supervisor_is_not() {
         let mut child = std::process::Command::new("sh").args(["-c", "sleep 600; true"]).spawn().unwrap();
         let usage = loop {
             let usage = measure(&[child.id()], &ProcessTable::default()).unwrap();
@@ -136,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn no_container_uses_nothing() {
+    fn empty_container_has_zero_usage() {
         let processes = Processes::below(Vec::new(), Arc::default());
         let usage = processes.measured().unwrap();
         assert_eq!((usage.count, usage.resident_bytes, usage.user_secs), (0, 0, 0.0));

@@ -1,4 +1,4 @@
-//! Directories that outlive a container, as it sees them.
+//! Exposes directories that outlive a container, such as persistent volumes, in its sandbox.
 
 mod mounted;
 
@@ -14,22 +14,22 @@ pub(crate) use mounted::{has_own_root, set_modes};
 
 /// A directory that outlives the container, such as a persistent volume.
 ///
-/// A link in the sandbox leads there; in a container with a root of its own it is mounted there. It is given to the owner
-/// of the sandbox, without what is in it, unless another container uses it.
+/// It appears in the sandbox as a symlink, or as a mount if the container has its own root filesystem. Unless
+/// another container uses it, the directory (but not its contents) is assigned to the sandbox's owner.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Volume {
-    /// Where it is wanted: a relative path in the sandbox.
+    /// The target path, relative to the sandbox.
     pub path: PathBuf,
-    /// Where it is on the machine.
+    /// The directory on the host.
     pub directory: PathBuf,
 }
 
-/// What is to be done when the volumes of a container change.
+/// The operations needed to change a container's set of volumes.
 #[derive(Debug)]
 pub(crate) struct VolumeChange {
     remove: Vec<Volume>,
     add: Vec<Volume>,
-    /// Those of the new directories that no other container uses.
+    /// The added directories that no other container uses, and whose owner can therefore be changed.
     give: BTreeSet<PathBuf>,
 }
 
@@ -45,12 +45,12 @@ impl VolumeChange {
         Self { remove: current.difference(wanted).cloned().collect(), add, give }
     }
 
-    /// Whether there is something to be seen that was not there before.
+    /// Returns whether the change adds any volumes.
     pub(crate) fn adds(&self) -> bool {
         !self.add.is_empty()
     }
 
-    /// Gives the new directories that nobody else uses to the owner of a sandbox.
+    /// Assigns the added directories that no other container uses to the sandbox's owner.
     pub(crate) fn give(&self, sandbox: &Path) -> Result<(), ContainerError> {
         self.give.iter().try_for_each(|directory| {
             give(directory, sandbox).map_err(|cause| ContainerError::File {
@@ -61,7 +61,7 @@ impl VolumeChange {
         })
     }
 
-    /// Brings a sandbox to where it shall be; what is so already is left alone. It blocks.
+    /// Applies the change to a sandbox using symlinks. Idempotent and blocking.
     pub(crate) fn make(&self, sandbox: &Path, user: Option<&str>) -> Result<(), ContainerError> {
         let failed = |doing, path: PathBuf| move |cause| ContainerError::File { doing, path, cause };
         for Volume { path, directory } in &self.remove {
@@ -75,7 +75,7 @@ impl VolumeChange {
     }
 }
 
-/// Gives a directory, and nothing in it, to the owner of a sandbox.
+/// Changes the owner of a directory, but not of its contents, to the sandbox's owner.
 fn give(directory: &Path, sandbox: &Path) -> io::Result<()> {
     let (is, owner) = (directory.symlink_metadata()?, sandbox.metadata()?);
     if (is.uid(), is.gid()) == (owner.uid(), owner.gid()) {
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn links_come_and_go_and_the_directories_stay() {
+    fn links_are_added_and_removed_while_directories_remain() {
         let directory = tempfile::tempdir().unwrap();
         let path = |name: &str| directory.path().join(name);
         for name in ["sandbox", "a", "b"] {
@@ -111,7 +111,7 @@ mod tests {
         ];
         for change in sets.windows(2) {
             let change = VolumeChange::new(&change[0], &change[1], &BTreeSet::new());
-            // A second time after a crash, it is as good.
+            // Applying the change again, as after a crash, has the same result.
             for _ in 0..2 {
                 change.make(&path("sandbox"), None).unwrap();
             }
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn place_that_is_taken_is_an_error_and_what_the_task_put_there_stays() {
+    fn occupied_path_is_an_error_and_the_tasks_file_is_kept() {
         let directory = tempfile::tempdir().unwrap();
         let sandbox = directory.path().join("sandbox");
         fs::create_dir(&sandbox).unwrap();
@@ -146,11 +146,11 @@ mod tests {
         BTreeSet::new()
     }
 
-    /// Needs root; says so when it is not.
+    /// Requires root, and reports that it is skipped otherwise.
     #[test]
-    fn volume_is_given_to_the_owner_of_the_sandbox_but_not_what_is_in_it_as_root() {
+    fn volume_owner_changes_to_sandbox_owner_non_recursively_as_root() {
         if !geteuid().is_root() {
-            eprintln!("skipped: needs root");
+            eprintln!("skipped: requires root");
             return;
         }
         let directory = tempfile::tempdir().unwrap();
@@ -170,7 +170,7 @@ mod tests {
         assert_eq!(owner("volume"), (1234, 4321));
         assert_eq!((owner("volume/file"), owner("used")), ((0, 0), (0, 0)));
 
-        // Back to the agent's own user, when it runs the next container.
+        // Ownership returns to the agent's user when that user runs the next container.
         lchown(path("sandbox"), Some(0), Some(0)).unwrap();
         fs::remove_file(path("sandbox/a")).unwrap();
         change.make(&path("sandbox"), None).unwrap();

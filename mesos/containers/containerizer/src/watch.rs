@@ -1,4 +1,4 @@
-//! Noticing that a process has ended that is not our child.
+//! Waits for the exit of a process that is not a child of this one.
 
 use std::time::Duration;
 
@@ -7,11 +7,11 @@ use stout::Backoff;
 use stout::proc;
 use tokio::net::unix::pipe::Receiver;
 
-/// How often `/proc` is looked at where the kernel gives no descriptor for a process: at first, and after a while.
+/// The initial and maximum intervals for polling `/proc` when no pidfd is available.
 const POLL_INTERVAL_MIN: Duration = Duration::from_millis(5);
 const POLL_INTERVAL_MAX: Duration = Duration::from_millis(100);
 
-/// A process and when it started, so that no later one with the same id is taken for it.
+/// A pid and start time, which together identify a process even if the pid is reused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Identity {
     pub(crate) pid: u32,
@@ -19,7 +19,7 @@ pub(crate) struct Identity {
 }
 
 impl Identity {
-    /// The process that has this id now, unless it has ended and only its parent has not noticed.
+    /// Returns the process that currently has this pid, unless it is a zombie.
     pub(crate) fn of(pid: u32) -> Option<Self> {
         let stat = proc::stat(pid).ok()??;
         (!stat.has_ended()).then_some(Self { pid, start_ticks: stat.start_ticks })
@@ -29,14 +29,15 @@ impl Identity {
         Self::of(self.pid) == Some(self)
     }
 
-    /// Not the opposite: who can open no more files finds out neither.
+    /// Returns whether the process is known to have exited. This is not the negation of `lives`: both return
+    /// `false` when no file descriptors are available.
     fn has_ended(self) -> bool {
         let is_over = |stat: proc::Stat| stat.has_ended() || stat.start_ticks != self.start_ticks;
         proc::stat(self.pid).is_ok_and(|stat| stat.is_none_or(is_over))
     }
 }
 
-/// Ready when the process has ended.
+/// Waits until the process has exited.
 pub(crate) async fn ended(process: Identity) {
     if told_of_end(process).await.is_some() {
         return;
@@ -47,14 +48,16 @@ pub(crate) async fn ended(process: Identity) {
     }
 }
 
-/// `None` if the kernel cannot tell, or there is nothing to tell any more.
+/// Waits for the exit using a pidfd. Returns `None` if no pidfd is available or the process has already
+/// exited.
 async fn told_of_end(process: Identity) -> Option<()> {
     let descriptor = pidfd_open(Pid::from_raw(process.pid as i32)?, PidfdFlags::empty()).ok()?;
-    // Only now is it certain which process that is.
+    // Check after opening, to be sure that the pidfd refers to the right process.
     if !process.lives() {
         return None;
     }
-    // It is no pipe, but nothing is read: this is how tokio waits for any descriptor without `unsafe`.
+    // This is not a pipe, but nothing is read from it. It is how tokio can wait for an arbitrary descriptor
+    // without `unsafe`.
     Receiver::from_owned_fd_unchecked(descriptor).ok()?.readable().await.ok()
 }
 
@@ -65,7 +68,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn end_of_a_process_is_noticed_while_nobody_has_waited_for_it() {
+    async fn exit_is_detected_before_the_process_is_reaped() {
         let mut child = Command::new("sleep").arg("0.1").spawn().unwrap();
         let process = Identity::of(child.id()).unwrap();
         assert!(process.lives());
@@ -75,7 +78,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn another_process_with_the_same_id_is_no_reason_to_wait() {
+    async fn reused_pid_counts_as_exited() {
         let me = Identity::of(std::process::id()).unwrap();
         ended(Identity { start_ticks: me.start_ticks + 1, ..me }).await;
     }

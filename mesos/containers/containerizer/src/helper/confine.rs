@@ -1,4 +1,4 @@
-//! How a container's first process moves into what isolators have prepared for it.
+//! Applies the isolators' launch settings to a container's first process.
 
 use std::fs::OpenOptions;
 use std::io::{self, Write};
@@ -15,7 +15,7 @@ use nix::sys::stat::Mode;
 use crate::launch_info::{LaunchInfo, Mount, Within};
 use crate::sandbox;
 
-/// What programs expect in `/dev` that is no device.
+/// Symbolic links that programs expect in `/dev`.
 const DEVICE_LINKS: [(&str, &str); 5] = [
     ("pts/ptmx", "/dev/ptmx"),
     ("/proc/self/fd", "/dev/fd"),
@@ -24,15 +24,15 @@ const DEVICE_LINKS: [(&str, &str); 5] = [
     ("/proc/self/fd/2", "/dev/stderr"),
 ];
 
-/// From here on all that this process does counts for the container.
+/// Joins the container's cgroups, so that all further resource usage is charged to the container.
 pub(super) fn join_cgroups(info: &LaunchInfo) -> Result<(), String> {
     info.cgroups.iter().try_for_each(|cgroup| cgroups::join(cgroup)).map_err(|error| error.to_string())
 }
 
-/// Sees no more of the machine than the container shall.
+/// Enters the container's namespaces and sets up its mounts and root filesystem.
 pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
     let entered = || {
-        // Paths lead elsewhere once the mounts are those of another container.
+        // Enter the mount namespace last, because paths resolve differently afterward.
         let (mounts, others): (Vec<_>, Vec<_>) =
             info.enter.iter().partition(|(kind, _)| *kind == Namespace::Mount);
         others.into_iter().chain(mounts).try_for_each(|(kind, path)| kind.enter(path))?;
@@ -44,12 +44,13 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
         if !info.has_mounts() {
             return Ok(());
         }
-        // Copied while this namespace still passes its mounts on.
+        // Clone these while the namespace still propagates mounts.
         let shared: Vec<Tree> = info.shared.iter().map(|path| copy(path)).collect::<Result<_, _>>()?;
         mounts::keep_to_ourselves()?;
         info.mounts.iter().try_for_each(mount)?;
         info.rootfs.as_deref().map_or(Ok(()), mounts::change_root)?;
-        // Not before the old root is taken away: what is mounted in them would go with it, on the machine, too.
+        // Attach only after the old root is detached. Otherwise their submounts would be unmounted with it,
+        // on the host too.
         info.shared.iter().zip(shared).try_for_each(|(path, tree)| {
             let target =
                 std::fs::create_dir_all(path).and_then(|()| Place::at(path).map_err(|error| error.cause));
@@ -60,11 +61,11 @@ pub(super) fn enter(info: &LaunchInfo) -> Result<(), String> {
     entered().map_err(|error: KernelError| error.to_string())?;
     if info.rootfs.is_some() {
         for (target, link) in DEVICE_LINKS {
-            // Whatever is there already is as good.
+            // An existing entry is acceptable.
             let _ = symlink(target, link);
         }
         if let Some(directory) = info.working_directory() {
-            // If it cannot be made, that shows when the command is to start there.
+            // A failure is reported later, when the command changes into this directory.
             let _ = in_root(&directory, Missing::MakeDirectory);
         }
     }
@@ -75,13 +76,14 @@ fn copy(directory: &Path) -> Result<Tree, KernelError> {
     Tree::of(&Place::at(directory)?).map_err(|cause| KernelError::new("copy the mounts of", directory, cause))
 }
 
-/// Finds a path that an image has chosen, in the root that this process has by now. It still has rights by which
-/// `/proc/<pid>/root` would lead to the machine's files.
+/// Resolves a path supplied by an image, confined to the current root. The process is still privileged enough
+/// that `/proc/<pid>/root` would otherwise lead to the host's files.
 pub(super) fn in_root(path: &Path, missing: Missing) -> io::Result<Place> {
     Place::within(open("/", OFlag::O_PATH | OFlag::O_CLOEXEC, Mode::empty())?, path, missing)
 }
 
-/// No link leads out of the directory in which it is looked up, and none into that if it is a nested sandbox.
+/// Resolves a path without following symlinks out of its root, or symlinks to the root if that is a nested
+/// sandbox.
 fn find(Within { root, path }: &Within, missing: Missing) -> Result<Place, KernelError> {
     if path.as_os_str().is_empty() {
         return Place::at(root);
@@ -107,7 +109,7 @@ fn mount(mount: &Mount) -> Result<(), KernelError> {
             mounts::unmount(staging)
         }
         Mount::Bind { from, to, read_only, make } => {
-            // A path in a sandbox may not be there yet.
+            // A path in a sandbox may not exist yet.
             let source = find(from, Missing::MakeDirectory)?;
             let missing = match (make, source.is_directory().unwrap_or(true)) {
                 (false, _) => Missing::Refuse,
@@ -130,28 +132,32 @@ fn keep_secret(path: &Path, data: &[u8], user: Option<&str>) -> io::Result<()> {
     }
 }
 
-/// Takes from this process what it can do as root, but for what it still needs to become another user.
+/// Applies resource limits and the capability bounding set, keeping the privileges needed to switch users.
 pub(super) fn limit(info: &LaunchInfo) -> Result<(), String> {
     for (name, soft, hard) in &info.rlimits {
         limits::set(name, *soft, *hard).map_err(|error| {
             let value = |limit: &Option<u64>| limit.map_or("unlimited".to_owned(), |limit| limit.to_string());
-            format!("failed to limit {name} to {} and {}: {error}", value(soft), value(hard))
+            format!(
+                "failed to set {name} to soft limit {} and hard limit {}: {error}",
+                value(soft),
+                value(hard)
+            )
         })?;
     }
     if let Some(bounding) = info.bounding_capabilities {
-        bounding.bound().map_err(|error| format!("failed to give up capabilities: {error}"))?;
+        bounding.bound().map_err(|error| format!("failed to set the capability bounding set: {error}"))?;
     }
     Ok(())
 }
 
-/// The last thing before the command: whatever it needs beyond this, it cannot do any more.
+/// Drops the remaining privileges. This must be the last step before executing the command.
 pub(super) fn give_up_rights(info: &LaunchInfo) -> Result<(), String> {
     if let Some(effective) = info.effective_capabilities {
         effective.assume().map_err(|error| format!("failed to set the capabilities {effective}: {error}"))?;
     }
     if info.no_new_privileges {
         nix::sys::prctl::set_no_new_privs()
-            .map_err(|error| format!("failed to give up new privileges: {}", error.desc()))?;
+            .map_err(|error| format!("failed to set no_new_privs: {}", error.desc()))?;
     }
-    info.seccomp.apply().map_err(|error| format!("failed to bound system calls: {error}"))
+    info.seccomp.apply().map_err(|error| format!("failed to apply the seccomp filter: {error}"))
 }

@@ -1,4 +1,4 @@
-//! A copy of what a container prints, for a program that wants it.
+//! Forwards a copy of a container's output to a logger's socket.
 
 use std::io::Write;
 use std::os::unix::net::UnixStream;
@@ -7,16 +7,17 @@ use std::sync::mpsc;
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// So many pieces may wait for the program; what comes then is not for it.
+/// The maximum number of queued chunks. Further chunks are dropped.
 const WAITING_MAX: usize = 64;
 
-/// The time between two tries to reach it.
+/// The interval between connection attempts.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Sends a stream to the socket of a program, which may go, come back, and be slow: none of that holds the container up.
+/// Sends a stream to a Unix socket. A receiver that is slow, disconnects or restarts never blocks the
+/// container.
 pub(super) struct Copy {
     pieces: mpsc::SyncSender<Vec<u8>>,
-    /// Ends when all has been sent.
+    /// Disconnects when everything has been sent.
     sending: mpsc::Receiver<()>,
 }
 
@@ -44,7 +45,7 @@ impl Copy {
         let _ = self.pieces.try_send(bytes.to_vec());
     }
 
-    /// Waits until all was sent, but no longer than that.
+    /// Waits up to `wait_max` for the queued output to be sent.
     pub(super) fn finish(self, wait_max: Duration) {
         drop(self.pieces);
         let _ = self.sending.recv_timeout(wait_max);
@@ -59,7 +60,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn program_that_comes_back_gets_the_rest_and_a_slow_one_holds_nobody_up() {
+    fn restarted_receiver_gets_later_output_and_slow_receiver_does_not_block() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("socket");
         let copy = Copy::to(path.clone());
@@ -78,7 +79,7 @@ mod tests {
         };
         let mut first = accept(b"first\n");
         first.read_exact(&mut [0; 6]).unwrap();
-        // It reads no more.
+        // The receiver stops reading.
         let piece = vec![b'x'; 64 << 10];
         (0..10 * WAITING_MAX).for_each(|_| copy.send(&piece));
         drop(first);
@@ -88,7 +89,7 @@ mod tests {
             second.read_to_end(&mut text).unwrap();
             text
         });
-        // However many pieces wait, this one is not dropped.
+        // A blocking send, so that this chunk is not dropped even if the queue is full.
         copy.pieces.send(b"again\n".to_vec()).unwrap();
         copy.finish(Duration::from_secs(20));
         assert!(reader.join().unwrap().ends_with(b"again\n"));

@@ -1,4 +1,4 @@
-//! A stage of its own that fetches URIs, with the rights of the container's user.
+//! The fetch stage, which downloads URIs as the container's user.
 
 use std::io::{self, Read, Write};
 use std::os::fd::{AsFd, OwnedFd};
@@ -17,11 +17,11 @@ use super::{FETCH, PROGRAM, Spec, stage};
 use crate::runtime::ContainerDir;
 use crate::sandbox::open_directory;
 
-/// A longer reason for a failure is cut.
+/// Longer failure messages are truncated.
 const PROBLEM_SIZE_MAX: u64 = 64 * 1024;
 
-/// Fetches in another process, which sees the files and the network of the machine, and waits for it. This one
-/// still has the agent's rights, and serves it the cache on its standard input.
+/// Fetches in a child process that uses the host's filesystem and network, and waits for it. The current
+/// process still has the agent's privileges and serves the cache over the child's standard input.
 pub(super) fn fetch_apart(directory: &ContainerDir, spec: &Spec) -> Result<(), String> {
     let failed = |error: io::Error| format!("Failed to fetch: {error}");
     let (near, far) = UnixStream::pair().map_err(failed)?;
@@ -38,7 +38,7 @@ pub(super) fn fetch_apart(directory: &ContainerDir, spec: &Spec) -> Result<(), S
     let status = child.wait().map_err(failed)?;
     match (problem.is_empty(), status.success()) {
         (true, true) => Ok(()),
-        (true, false) => Err(format!("Failed to fetch: the fetcher ended with {status}")),
+        (true, false) => Err(format!("Failed to fetch: the fetcher terminated with {status}")),
         (false, _) => Err(String::from_utf8_lossy(&problem).into_owned()),
     }
 }
@@ -46,11 +46,11 @@ pub(super) fn fetch_apart(directory: &ContainerDir, spec: &Spec) -> Result<(), S
 fn serve_cache(spec: &Spec, stream: UnixStream) {
     let Some(cache) = &spec.fetcher_cache else { return };
     if let Err(error) = cache.serve(stream, &spec.cache_owner) {
-        eprintln!("Going on without the cache in {}: {error}", cache.directory.display());
+        eprintln!("Continuing without the fetcher cache in {}: {error}", cache.directory.display());
     }
 }
 
-/// The stage: says why it failed on its standard output.
+/// Runs the fetch stage. Writes the reason for a failure to standard output.
 pub(super) fn main(directory: &ContainerDir) -> ExitCode {
     match run(directory) {
         Ok(()) => ExitCode::SUCCESS,
@@ -65,7 +65,7 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     SigSet::all().thread_unblock().map_err(|error| format!("failed to unblock signals: {}", error.desc()))?;
     let spec = Spec::read(directory)?;
     let command = spec.command()?;
-    // Who owns the sandbox around this one may put something else in its place at any time.
+    // The owner of the parent sandbox can replace this directory at any time.
     let sandbox = open_directory(&spec.sandbox);
     sandbox
         .and_then(|sandbox| Ok(fchdir(sandbox)?))
@@ -77,11 +77,11 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     fetch_uris(&spec, &command)
 }
 
-/// Looks a user up.
+/// Looks up a user by name.
 pub(super) fn identity(name: &str) -> Result<Identity, String> {
     Identity::of(name)
         .map_err(|error| format!("Failed to switch to user '{name}': {error}"))?
-        .ok_or_else(|| format!("Failed to switch to user '{name}': there is no such user"))
+        .ok_or_else(|| format!("Failed to switch to user '{name}': no such user"))
 }
 
 fn fetch_uris(spec: &Spec, command: &CommandInfo) -> Result<(), String> {
@@ -95,7 +95,7 @@ fn fetch_uris(spec: &Spec, command: &CommandInfo) -> Result<(), String> {
     runtime.block_on(fetch(&plan, cache, |line| eprintln!("{line}"))).map_err(|error| told(&error))
 }
 
-/// The cause before the path, which may be long.
+/// Formats the error with the cause before the path, which may be long.
 fn told(error: &FetchError) -> String {
     match error {
         FetchError::Copy { uri, to, cause, .. } => {

@@ -1,4 +1,4 @@
-//! Hands what a container prints to all who read it.
+//! Broadcasts a container's output to attached clients.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{self, Read, Write};
@@ -10,23 +10,23 @@ use std::time::{Duration, Instant};
 
 use crate::switchboard::Frame;
 
-/// So much may be on its way to one reader.
+/// The maximum number of bytes queued for one reader.
 const PENDING_BYTES_MAX: usize = 4 << 20;
 
-/// So much may be on its way to the reader of a session, which holds the command up.
+/// The number of bytes queued for a session's reader at which the command's output blocks.
 const HELD_BYTES_MAX: usize = 256 << 10;
 
-/// So many may read at a time.
+/// The maximum number of concurrent readers.
 const READERS_MAX: usize = 64;
 
-/// How long a session waits for its first reader while its command runs, and after its end.
+/// How long a session waits for its first reader, while the command runs and after it exits.
 const FIRST_READER_WAIT_MAX: Duration = Duration::from_secs(60);
 const FIRST_READER_LAST_WAIT: Duration = Duration::from_secs(5);
 
-/// Readers of the output of one container.
+/// The readers of one container's output.
 ///
-/// Who reads a session holds its command up, so that nothing is lost; who reads another container and is
-/// too slow is cut off.
+/// A session's readers apply backpressure to the command, so that no output is lost. Slow readers of other
+/// containers are disconnected.
 pub(super) struct Hub {
     session: bool,
     state: Mutex<State>,
@@ -35,13 +35,13 @@ pub(super) struct Hub {
 
 struct State {
     readers: BTreeMap<u64, Reader>,
-    /// How many there ever were.
+    /// The total number of readers admitted so far.
     count: u64,
-    /// When a session stops to wait for its first reader.
+    /// The deadline for a session's first reader.
     give_up: Instant,
-    /// When a reader last got something.
+    /// The last time a reader made progress.
     moved: Instant,
-    /// There is no more output.
+    /// Whether the output has ended.
     over: bool,
 }
 
@@ -72,7 +72,7 @@ impl Hub {
         self.changed.wait(state).unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Holds back the output of a session until somebody reads it, or nobody does for too long.
+    /// Holds back a session's output until a reader attaches or the deadline passes.
     pub(super) fn wait_for_reader(&self) {
         let mut state = self.lock();
         while self.session && state.count == 0 {
@@ -84,7 +84,7 @@ impl Hub {
         }
     }
 
-    /// Hands a piece of output to all who read.
+    /// Sends a chunk of output to all readers.
     pub(super) fn publish(&self, output: &Frame) {
         let mut state = self.lock();
         while self.session && state.readers.values().any(|reader| reader.bytes >= HELD_BYTES_MAX) {
@@ -106,13 +106,13 @@ impl Hub {
         self.changed.notify_all();
     }
 
-    /// Sends the output to a new reader until it leaves, or there is no more.
+    /// Streams the output to a new reader until it disconnects or the output ends.
     pub(super) fn serve(self: &Arc<Self>, socket: UnixStream) {
         let Ok(watched) = socket.try_clone() else { return };
         let Some(number) = self.admit(&socket) else { return };
         let hub = Arc::clone(self);
         let watch = thread::Builder::new().spawn(move || {
-            // It has nothing more to say: this is its end.
+            // The client sends nothing more, so this read returns when it disconnects.
             let _ = (&watched).read(&mut [0]);
             hub.dismiss(number);
         });
@@ -130,11 +130,13 @@ impl Hub {
     fn admit(&self, socket: &UnixStream) -> Option<u64> {
         let mut state = self.lock();
         if state.readers.len() >= READERS_MAX {
-            let text = format!("{READERS_MAX} clients read the output of this container already");
+            let text = format!(
+                "too many clients are attached to this container's output: the limit is {READERS_MAX}"
+            );
             let _ = say(socket, &Frame::Failed(text));
             return None;
         }
-        // Before anything else can be written.
+        // This must be the first frame written.
         say(socket, &Frame::Welcome).ok()?;
         let reader = Reader { socket: socket.try_clone().ok()?, frames: VecDeque::new(), bytes: 0 };
         let number = state.count;
@@ -145,7 +147,8 @@ impl Hub {
         Some(number)
     }
 
-    /// What a reader gets next: at last the word that there is no more. `None` once it has been dismissed.
+    /// Returns the reader's next frame, or `None` if the reader was removed. At the end of the output, sends
+    /// the end frame and returns `None`.
     fn next(&self, number: u64) -> Option<Arc<[u8]>> {
         let mut state = self.lock();
         loop {
@@ -176,13 +179,13 @@ impl Hub {
     fn dismiss(&self, number: u64) {
         let mut state = self.lock();
         if let Some(reader) = state.readers.remove(&number) {
-            // What was written before is still read.
+            // The client can still read data that was already written.
             let _ = reader.socket.shutdown(Shutdown::Both);
         }
         self.changed.notify_all();
     }
 
-    /// The command has ended: a first reader must come soon.
+    /// Records that the command exited, which leaves only a short wait for a first reader.
     pub(super) fn command_ended(&self) {
         let mut state = self.lock();
         state.moved = Instant::now();
@@ -190,12 +193,13 @@ impl Hub {
         self.changed.notify_all();
     }
 
-    /// For how long no reader has got anything.
+    /// Returns the time since any reader last made progress.
     pub(super) fn idle(&self) -> Duration {
         self.lock().moved.elapsed()
     }
 
-    /// There is no more output. Waits until all who read have it, or none gets on for so long.
+    /// Marks the end of the output and waits until all readers have received it, or none has progressed for
+    /// `idle_max`.
     pub(super) fn finish(&self, idle_max: Duration) {
         let mut state = self.lock();
         state.over = true;
@@ -231,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn all_readers_get_all_and_the_end() {
+    fn every_reader_receives_all_output_and_the_end_frame() {
         let hub = Arc::new(Hub::new(false));
         let mut readers = [attach(&hub), attach(&hub)];
         while hub.lock().readers.len() < 2 {
@@ -249,7 +253,7 @@ mod tests {
     }
 
     #[test]
-    fn slow_reader_is_cut_off_and_holds_up_nobody() {
+    fn slow_reader_is_disconnected_without_blocking_the_publisher() {
         let hub = Arc::new(Hub::new(false));
         let mut slow = attach(&hub);
         let output = Frame::Stdout(vec![0; 64 << 10]);
@@ -261,7 +265,7 @@ mod tests {
     }
 
     #[test]
-    fn reader_of_a_session_gets_all_however_slow_it_is() {
+    fn slow_session_reader_receives_all_output() {
         const FRAMES: usize = 100;
         let hub = Arc::new(Hub::new(true));
         let publisher = Arc::clone(&hub);
@@ -282,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn session_goes_on_when_its_reader_has_left() {
+    fn session_continues_after_its_reader_disconnects() {
         let hub = Arc::new(Hub::new(true));
         drop(attach(&hub));
         for _ in 0..100 {

@@ -1,4 +1,4 @@
-//! The second stage: becomes the command.
+//! The init stage, which sets up the container and executes the command.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -26,17 +26,17 @@ use super::{FETCHED, Spec, confine, reaper};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::ContainerDir;
 
-/// What connects this stage with the supervisor.
+/// The pipes between the init stage and the supervisor.
 pub(super) struct Pipes {
-    /// A byte comes when the command may run.
+    /// Receives one byte when the command may run.
     pub(super) go: PipeReader,
-    /// For how the launch went. It is closed once the command runs.
+    /// Carries the launch result. Closed once the command is executed.
     pub(super) report: PipeWriter,
     pub(super) stdout: PipeWriter,
     pub(super) stderr: PipeWriter,
 }
 
-/// Runs the command of `directory`, unless the supervisor gives up first.
+/// Runs the command of `directory`, unless the supervisor aborts the launch first.
 pub(super) fn init(directory: &ContainerDir, spec: &Spec, pipes: Pipes) -> ! {
     match connect(pipes) {
         Ok(report) => give_up(&report, run(directory, spec, &report)),
@@ -44,14 +44,14 @@ pub(super) fn init(directory: &ContainerDir, spec: &Spec, pipes: Pipes) -> ! {
     }
 }
 
-/// Says why the command does not run.
+/// Reports why the command could not be started, and exits.
 fn give_up(mut report: &File, Err(problem): Result<Infallible, String>) -> ! {
     let _ = writeln!(io::stderr(), "{problem}");
     let _ = report.write_all(problem.as_bytes());
     exit(1)
 }
 
-/// Lets go of the supervisor's pipes to the agent, waits until the command may run, and returns where to report.
+/// Replaces the inherited pipes to the agent, waits until the command may run, and returns the report pipe.
 fn connect(Pipes { mut go, report, stdout, stderr }: Pipes) -> io::Result<File> {
     dup2_stdin(File::open("/dev/null")?)?;
     dup2_stdout(stdout)?;
@@ -64,13 +64,13 @@ fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallibl
     let command = spec.command()?;
     let isolation = &spec.isolation;
     tie_to_parent()?;
-    // Where it is, cannot be seen from within.
+    // Open it now, because its path is not visible inside the container.
     let stdin = Stdin::open(directory, spec)?;
     confine::join_cgroups(isolation)?;
     if !command.uris.is_empty() {
         fetch_apart(directory, spec)?;
     }
-    // An image has users of its own.
+    // An image has its own user database.
     let user = spec.user.as_deref().filter(|_| spec.task.is_none() && !spec.stand_in);
     let user = user.map(|name| Ok::<_, String>((name, identity(name)?))).transpose()?;
     confine::enter(isolation)?;
@@ -78,7 +78,7 @@ fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallibl
     become_command(spec, &command, user, stdin, report)
 }
 
-/// What is left to do within the container.
+/// Performs the remaining setup inside the container and executes the command.
 fn become_command(
     spec: &Spec,
     command: &CommandInfo,
@@ -87,20 +87,21 @@ fn become_command(
     mut report: &File,
 ) -> Result<Infallible, String> {
     let isolation = &spec.isolation;
-    // The supervisor has blocked signals, and blocked they would stay for the command.
+    // The supervisor blocked signals, and the command would inherit that mask.
     SigSet::all().thread_unblock().map_err(|error| format!("failed to unblock signals: {}", error.desc()))?;
-    setsid().map_err(|error| format!("failed to begin a session: {}", error.desc()))?;
+    setsid().map_err(|error| format!("failed to create a session: {}", error.desc()))?;
     stdin.take_control()?;
     confine::limit(isolation)?;
     if let Some((name, identity)) = user {
         become_user(name, &identity, isolation.effective_capabilities)?;
     }
-    // After the switch, which resets it: without its supervisor a container cannot be told apart.
+    // Switching users resets the parent death signal. A container cannot be identified without its
+    // supervisor.
     tie_to_parent()?;
     if !is_heard(report) {
-        return Err("the supervisor is gone".into());
+        return Err("the supervisor has exited".into());
     }
-    // The agent may be gone; the command runs all the same.
+    // The command runs even if the agent has exited.
     let _ = report.write_all(FETCHED.as_bytes());
     change_directory(isolation, &spec.sandbox)?;
     stdin.connect()?;
@@ -108,11 +109,11 @@ fn become_command(
     Err(exec(&spec.environment, command))
 }
 
-/// Goes where the command starts: the sandbox, unless an image says something else.
+/// Changes into the command's working directory: the sandbox, unless the image specifies another.
 pub(super) fn change_directory(isolation: &LaunchInfo, sandbox: &Path) -> Result<(), String> {
     let sandbox = isolation.sandbox.as_deref().unwrap_or(sandbox);
     let (what, path) = match isolation.working_directory() {
-        Some(directory) => ("the image's directory", directory),
+        Some(directory) => ("the image's working directory", directory),
         None => ("the sandbox", sandbox.to_owned()),
     };
     let entered = match isolation.leaves_machine() {
@@ -125,13 +126,14 @@ pub(super) fn change_directory(isolation: &LaunchInfo, sandbox: &Path) -> Result
     })
 }
 
-/// Lets this process end when its parent does.
+/// Arranges for this process to be killed when its parent exits.
 pub(super) fn tie_to_parent() -> Result<(), String> {
     prctl::set_pdeathsig(Signal::SIGKILL)
-        .map_err(|error| format!("failed to be tied to the supervisor: {}", error.desc()))
+        .map_err(|error| format!("failed to set the parent death signal: {}", error.desc()))
 }
 
-/// Whether the supervisor still listens. Its pid would not tell: in a container of its own, this process has no parent.
+/// Returns whether the supervisor still holds the report pipe open. The parent pid is of no use here, because
+/// the parent is not visible from a new PID namespace.
 fn is_heard(report: &File) -> bool {
     let mut polled = [PollFd::new(report.as_fd(), PollFlags::empty())];
     match poll(&mut polled, PollTimeout::ZERO) {
@@ -140,7 +142,7 @@ fn is_heard(report: &File) -> bool {
     }
 }
 
-/// Switches to a user; with `capabilities` to be set afterwards, what they are made of is kept.
+/// Switches to a user. If `capabilities` are to be set afterward, keeps the permitted set.
 pub(super) fn become_user(
     name: &str,
     identity: &Identity,
@@ -150,7 +152,7 @@ pub(super) fn become_user(
     if !geteuid().is_root() {
         return match identity.user == geteuid() {
             true => Ok(()),
-            false => Err(failed(&"the agent does not run as root")),
+            false => Err(failed(&"the agent is not running as root")),
         };
     }
     if capabilities.is_some() {
@@ -159,7 +161,7 @@ pub(super) fn become_user(
     identity.assume().map_err(|error| failed(&error))
 }
 
-/// Turns into the command; returns why that did not work.
+/// Executes the command. Returns only on failure, with the reason.
 pub(super) fn exec(environment: &BTreeMap<String, String>, info: &CommandInfo) -> String {
     let value = info.value.as_deref().unwrap_or_default();
     let mut command;
@@ -179,7 +181,7 @@ pub(super) fn exec(environment: &BTreeMap<String, String>, info: &CommandInfo) -
     format!("Failed to exec '{program}': {}", described(&error))
 }
 
-/// The error as `perror` would say it.
+/// Formats the error as `perror` would.
 fn described(error: &io::Error) -> String {
     match error.raw_os_error() {
         Some(code) => Errno::from_raw(code).desc().to_owned(),

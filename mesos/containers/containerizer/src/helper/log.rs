@@ -1,4 +1,4 @@
-//! A sandbox file that holds the end of a stream, within a bound.
+//! A size-limited, rotating log file in the sandbox.
 
 use std::fs::File;
 use std::io::{self, Read, Write};
@@ -16,16 +16,16 @@ use nix::unistd::{Gid, Uid, UnlinkatFlags, fchown, unlinkat};
 
 use crate::{Rotation, sandbox};
 
-/// Whom the files belong to, if not to this process's user.
+/// The owner of the files, if different from this process's user.
 pub(super) type Owner = Option<(Uid, Gid)>;
 
-/// What stands behind the name of a file that was packed.
+/// The file name suffix of a compressed log.
 const PACKED: &str = ".gz";
 
-/// Writes `<name>`, and renames it to `<name>.1` when it would exceed its bound.
+/// Writes to `<name>` and renames it to `<name>.1` when it would exceed its size limit.
 ///
-/// The directory belongs to the container's user, who may put anything in the place of the file.
-/// So it is looked up once, and no symbolic link in it is ever followed.
+/// The directory belongs to the container's user, who can replace the file with anything. The directory is
+/// therefore opened only once, and symbolic links in it are never followed.
 pub(super) struct Log {
     directory: OwnedFd,
     name: &'static str,
@@ -33,7 +33,7 @@ pub(super) struct Log {
     owner: Owner,
     file: File,
     size: u64,
-    /// Packs an older file.
+    /// The thread that is compressing a rotated file.
     packing: Option<JoinHandle<()>>,
 }
 
@@ -50,7 +50,7 @@ impl Log {
         Ok(Self { directory, name, rotation, owner, file, size, packing: None })
     }
 
-    /// Adds bytes to the file, to a new one if they would exceed its bound.
+    /// Appends bytes to the file, rotating first if they would exceed the size limit.
     pub(super) fn append(&mut self, bytes: &[u8]) -> io::Result<()> {
         let size_max = self.rotation.size_max.unwrap_or(u64::MAX);
         for piece in bytes.chunks(usize::try_from(size_max).unwrap_or(usize::MAX).max(1)) {
@@ -64,7 +64,7 @@ impl Log {
         Ok(())
     }
 
-    /// The name of the full file that is so old.
+    /// Returns the name of the rotated file of the given age.
     fn older(&self, age: u32) -> String {
         format!("{}.{age}", self.name)
     }
@@ -82,17 +82,17 @@ impl Log {
         Ok(())
     }
 
-    /// Makes every full file one older, and the file itself the newest of them. False if something is in
-    /// the way of that, such as a directory.
+    /// Increments the number of each rotated file and renames the current file to `<name>.1`. Returns `false`
+    /// if something, such as a directory, blocks that rename.
     fn shift(&self) -> bool {
-        // The oldest is replaced, or it goes with the one that is packed where it is not.
+        // Remove the oldest file explicitly, because renaming a compressed file would not overwrite it.
         let _ =
             unlinkat(&self.directory, self.older(self.rotation.kept).as_str(), UnlinkatFlags::NoRemoveDir);
         for age in (1..self.rotation.kept).rev() {
             let (from, to) = (self.older(age), self.older(age + 1));
             for suffix in ["", PACKED] {
                 let (from, to) = (format!("{from}{suffix}"), format!("{to}{suffix}"));
-                // What the user has removed is as good.
+                // The user may have removed the file.
                 let _ = renameat(&self.directory, from.as_str(), &self.directory, to.as_str());
             }
         }
@@ -103,7 +103,7 @@ impl Log {
         )
     }
 
-    /// Packs the newest full file that is to be packed, while the stream goes on.
+    /// Compresses the newest eligible rotated file in the background.
     fn begin_packing(&mut self) {
         let age = 1 + u32::from(self.rotation.delays_compression);
         if !self.rotation.compresses || age > self.rotation.kept {
@@ -112,12 +112,12 @@ impl Log {
         let (name, owner) = (self.older(age), self.owner);
         let size_max = self.rotation.size_max.unwrap_or(u64::MAX);
         let Ok(directory) = self.directory.try_clone() else { return };
-        // What cannot be packed stays as it is.
+        // A file that cannot be compressed is left as is.
         let packing = thread::Builder::new().spawn(move || drop(pack(&directory, &name, owner, size_max)));
         self.packing = packing.ok();
     }
 
-    /// Waits until no file is being packed.
+    /// Waits for any compression in progress to finish.
     pub(super) fn finish_packing(&mut self) {
         if let Some(packing) = self.packing.take() {
             let _ = packing.join();
@@ -125,8 +125,8 @@ impl Log {
     }
 }
 
-/// Puts a packed file in the place of a file. One beyond the bound is the user's work, and could keep this process, which
-/// is in none of the container's bounds, busy for days.
+/// Replaces a file with its compressed version. A file over the size limit was enlarged by the user and is
+/// rejected: it could keep this process, which is outside the container's resource limits, busy for days.
 fn pack(directory: &OwnedFd, name: &str, owner: Owner, size_max: u64) -> io::Result<()> {
     let flags = OFlag::O_RDONLY | OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_CLOEXEC;
     let file = File::from(openat(directory, name, flags, Mode::empty())?);
@@ -141,29 +141,29 @@ fn pack(directory: &OwnedFd, name: &str, owner: Owner, size_max: u64) -> io::Res
     }
     let mut encoder = GzEncoder::new(create(directory, &packed, owner)?, Compression::default());
     if let Err(error) = io::copy(&mut file.take(size_max), &mut encoder).and_then(|_| encoder.finish()) {
-        // Half of it is of no use.
+        // Remove the partial output.
         let _ = unlinkat(directory, packed.as_str(), UnlinkatFlags::NoRemoveDir);
         return Err(error);
     }
     Ok(unlinkat(directory, name, UnlinkatFlags::NoRemoveDir)?)
 }
 
-/// Refuses what the user has put in the place of a file of ours.
+/// Rejects anything that the user may have substituted for a log file.
 fn check(file: &File, name: &str, owner: Owner) -> io::Result<()> {
     let metadata = file.metadata()?;
     let refuse = |what| Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is {what}")));
     if !metadata.is_file() {
         return refuse("not a regular file");
     }
-    // Without `fs.protected_hardlinks` the user can give any file of the machine this name.
+    // Without `fs.protected_hardlinks`, the user can hard link any file on the host to this name.
     if metadata.nlink() > 1 && owner.is_some_and(|(user, _)| metadata.uid() != user.as_raw()) {
-        return refuse("a link to a file of another user");
+        return refuse("a hard link to a file owned by another user");
     }
     Ok(())
 }
 
 fn create(directory: &OwnedFd, name: &str, owner: Owner) -> io::Result<File> {
-    // O_NONBLOCK: a pipe in the place of the file must not hold us up. It means nothing to a file.
+    // O_NONBLOCK prevents blocking on a FIFO substituted for the file. It has no effect on regular files.
     let flags = OFlag::O_WRONLY
         | OFlag::O_CREAT
         | OFlag::O_APPEND
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn older_files_are_counted_and_packed() {
+    fn rotated_files_are_numbered_and_compressed() {
         for (compresses, delays_compression, names) in [
             (false, false, ["stdout", "stdout.1", "stdout.2", "stdout.3"]),
             (true, false, ["stdout", "stdout.1.gz", "stdout.2.gz", "stdout.3.gz"]),
@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn file_that_the_user_has_blown_up_is_not_packed() {
+    fn oversized_file_is_not_compressed() {
         let directory = tempfile::tempdir().unwrap();
         let rotation = Rotation { compresses: true, ..bounded(4) };
         let mut log = Log::open(directory.path(), "stdout", rotation, None).unwrap();
@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn full_file_starts_over_where_none_is_kept() {
+    fn full_file_is_truncated_when_no_rotated_files_are_kept() {
         let directory = tempfile::tempdir().unwrap();
         let mut log =
             Log::open(directory.path(), "stdout", Rotation { kept: 0, ..bounded(4) }, None).unwrap();
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn file_stays_within_its_bound_and_one_older_is_kept() {
+    fn file_stays_within_size_limit_and_one_rotated_file_is_kept() {
         let directory = tempfile::tempdir().unwrap();
         let mut log = Log::open(directory.path(), "stdout", bounded(10), None).unwrap();
         let read = |name: &str| fs::read_to_string(directory.path().join(name)).unwrap_or_default();
@@ -261,18 +261,18 @@ mod tests {
     }
 
     #[test]
-    fn hard_link_to_the_file_of_another_is_not_given_to_the_user() {
+    fn hard_link_to_another_users_file_is_rejected() {
         let directory = tempfile::tempdir().unwrap();
         let foreign = directory.path().join("foreign");
         fs::write(&foreign, "").unwrap();
         fs::hard_link(&foreign, directory.path().join("stdout")).unwrap();
         let user = (Uid::from_raw(Uid::effective().as_raw() + 1), Gid::effective());
         let error = Log::open(directory.path(), "stdout", bounded(4), Some(user)).err().unwrap();
-        assert!(error.to_string().contains("a file of another user"), "{error}");
+        assert!(error.to_string().contains("a file owned by another user"), "{error}");
     }
 
     #[test]
-    fn planted_links_and_pipes_are_not_written_through() {
+    fn planted_symlinks_and_fifos_are_not_written_to() {
         let (directory, outside) = (tempfile::tempdir().unwrap(), tempfile::NamedTempFile::new().unwrap());
         symlink(outside.path(), directory.path().join("stdout")).unwrap();
         assert!(Log::open(directory.path(), "stdout", bounded(4), None).is_err());
@@ -283,7 +283,7 @@ mod tests {
         log.append(b"1234").unwrap();
         fs::remove_file(directory.path().join("other")).unwrap();
         symlink(outside.path(), directory.path().join("other")).unwrap();
-        // The link is renamed away like the file would have been.
+        // Rotation renames the symlink just as it would the file.
         log.append(b"5678").unwrap();
         assert_eq!(fs::read_to_string(outside.path()).unwrap(), "");
         assert_eq!(fs::read_to_string(directory.path().join("other")).unwrap(), "5678");

@@ -1,4 +1,4 @@
-//! Where the output of a container goes: to files in its sandbox, and to whoever reads along.
+//! Routes a container's output to its sandbox files and to attached clients.
 
 use std::fs::File;
 use std::io::{self, PipeReader, Read};
@@ -19,13 +19,13 @@ use crate::Rotation;
 use crate::runtime::ContainerDir;
 use crate::switchboard::{DATA_SIZE_MAX, Frame};
 
-/// How long the last output may take to get any further.
+/// How long to wait for the remaining output to make progress.
 const IDLE_MAX: Duration = Duration::from_secs(10);
 
-/// How often it is looked whether it does.
+/// The interval between progress checks.
 const LOOK_INTERVAL: Duration = Duration::from_millis(500);
 
-/// So much is read of a stream that has no thread.
+/// The read size for a stream that has no pump thread.
 const GLIMPSE_BYTES: usize = 1024;
 
 /// The output of one container.
@@ -33,20 +33,21 @@ pub(super) struct Output {
     stdout: Arc<Outlet>,
     stderr: Arc<Outlet>,
     readers: Option<Arc<Hub>>,
-    /// What the terminal shows.
+    /// The master side of the terminal, from which its output is read.
     shown: Option<File>,
-    /// The other side of the terminal, without which it would end before the command begins.
+    /// The slave side of the terminal, held open so that the master does not reach end of file before the
+    /// command starts.
     terminal: Option<OwnedFd>,
-    /// The reading end of the standard input, open until the command has its own.
+    /// The read end of standard input, held open until the command has opened its own.
     stdin: Option<OwnedFd>,
-    /// The threads that take what is printed. Each ends with the drop of its sender.
+    /// One receiver per pump thread, which disconnects when that thread finishes.
     pumps: Vec<mpsc::Receiver<()>>,
-    /// The streams that have no thread, since nothing was printed to them yet.
+    /// Streams that have no pump thread because they have not produced output yet.
     silent: Vec<Stream>,
 }
 
 impl Output {
-    /// Opens the files, and listens for those who want to read along or write the input.
+    /// Opens the log files and listens for clients that attach to the output or input.
     pub(super) fn open(directory: &ContainerDir, spec: &Spec, owner: Owner) -> Result<Self, String> {
         let log = |name, rotation: Rotation| {
             let log = Log::open(&spec.log_directory, name, rotation, owner);
@@ -57,7 +58,7 @@ impl Output {
         let switchboard = spec.switchboard.as_ref();
         let switchboard = switchboard.map(|wanted| Switchboard::open(directory, wanted, owner)).transpose();
         let switchboard = switchboard
-            .map_err(|error| format!("failed to make the input and output of the container: {error}"))?;
+            .map_err(|error| format!("failed to set up the container's I/O switchboard: {error}"))?;
         let (readers, shown, terminal, stdin) = match switchboard {
             Some(Switchboard { hub, terminal: Some((shown, other_side)), stdin }) => {
                 (Some(hub), Some(shown), Some(other_side), stdin)
@@ -74,7 +75,7 @@ impl Output {
         Ok(Self { stdout, stderr, readers, shown, terminal, stdin, pumps: Vec::new(), silent: Vec::new() })
     }
 
-    /// Takes what the command prints from now on.
+    /// Starts consuming the command's output.
     pub(super) fn begin(&mut self, stdout: PipeReader, stderr: PipeReader) {
         let file = |pipe: PipeReader| File::from(OwnedFd::from(pipe));
         let shown = self.shown.take().map(|shown| (&self.stdout, shown));
@@ -82,7 +83,7 @@ impl Output {
             shown.into_iter().chain([(&self.stdout, file(stdout)), (&self.stderr, file(stderr))])
         {
             let stream = Stream { outlet: Arc::clone(outlet), file: Arc::new(file) };
-            // A session waits for its reader, even if it has nothing for it.
+            // A session waits for its reader even if it produces no output.
             match self.readers.as_ref().and_then(|_| stream.start_pump()) {
                 Some(pump) => self.pumps.push(pump),
                 None => self.silent.push(stream),
@@ -90,13 +91,13 @@ impl Output {
         }
     }
 
-    /// The streams for which it is to [`listen`](Self::listen) when they can be read.
+    /// Returns the streams to poll. Call [`listen`](Self::listen) when one becomes readable.
     pub(super) fn silent(&self) -> impl Iterator<Item = BorrowedFd<'_>> {
         self.silent.iter().map(|stream| stream.file.as_fd())
     }
 
-    /// Starts a thread for each stream that has begun, and forgets those that have ended without a word. Says whether it
-    /// has taken something itself, after which there may be more.
+    /// Starts a pump thread for each stream that has output, and drops streams that closed without any.
+    /// Returns whether it read data itself, in which case more may be available.
     pub(super) fn listen(&mut self) -> bool {
         let mut has_taken = false;
         self.silent.retain(|stream| {
@@ -106,7 +107,8 @@ impl Output {
             }
             let has_begun = polled[0].all() == Some(true);
             let Some(pump) = has_begun.then(|| stream.start_pump()).flatten() else {
-                // It has ended, which only a read can be trusted to tell; or the machine gives no thread just now.
+                // Either the stream closed, which only a read can confirm, or no thread can be spawned right
+                // now.
                 let goes_on = stream.outlet.take(&*stream.file, &mut [0; GLIMPSE_BYTES]);
                 has_taken |= goes_on;
                 return goes_on;
@@ -117,13 +119,13 @@ impl Output {
         has_taken
     }
 
-    /// What is to be dropped when the command has its own end of the standard input.
+    /// Returns the descriptor to drop once the command has opened its own end of standard input.
     pub(super) fn take_stdin(&mut self) -> Option<OwnedFd> {
         self.stdin.take()
     }
 
-    /// Waits until all that was printed has gone where it goes, unless nothing moves for too long. The
-    /// command, and all that it has left behind, has ended.
+    /// Waits until all output has been delivered or progress stalls. The command and its descendants must
+    /// have exited.
     pub(super) fn finish(mut self) {
         while self.listen() {}
         drop(self.terminal);
@@ -151,7 +153,7 @@ impl Output {
     }
 }
 
-/// Where something is printed, and where that goes.
+/// A source of output and its destination.
 #[derive(Clone)]
 struct Stream {
     outlet: Arc<Outlet>,
@@ -170,13 +172,13 @@ impl Stream {
     }
 }
 
-/// One stream of a container.
+/// The destinations of one output stream of a container.
 struct Outlet {
     log: Mutex<Log>,
-    /// For a program that wants to have it, too.
+    /// The copy for a container logger, if any.
     copy: Mutex<Option<Copy>>,
     readers: Option<Arc<Hub>>,
-    /// Says which stream it is.
+    /// Builds the frame that identifies this stream.
     frame: fn(Vec<u8>) -> Frame,
 }
 
@@ -189,8 +191,8 @@ impl Outlet {
         self.copy.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Takes all of a stream. What cannot be written to the file is dropped, so that the writer of the
-    /// stream does not stop because of a full disk.
+    /// Copies the stream until it ends. Data that cannot be written to the file is dropped, so that a full
+    /// disk does not block the writer.
     fn pump(&self, mut stream: impl Read) {
         if let Some(readers) = &self.readers {
             readers.wait_for_reader();
@@ -199,12 +201,12 @@ impl Outlet {
         while self.take(&mut stream, &mut buffer) {}
     }
 
-    /// Takes what one read brings; false at the end of the stream.
+    /// Forwards the data from a single read. Returns `false` at the end of the stream.
     fn take(&self, mut stream: impl Read, buffer: &mut [u8]) -> bool {
         let bytes = match stream.read(buffer) {
             Ok(0) => return false,
             Ok(count) => buffer.get(..count).unwrap_or_default(),
-            // A terminal ends with an error.
+            // A terminal signals its end with an error.
             Err(error) => return error.kind() == io::ErrorKind::Interrupted,
         };
         let _ = self.log().append(bytes);
@@ -223,7 +225,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pump_takes_all_and_goes_on_where_the_file_ends() {
+    fn pump_copies_whole_stream_and_appends_to_existing_file() {
         let directory = tempfile::tempdir().unwrap();
         for text in ["first\n", "second\n"] {
             let log = Mutex::new(Log::open(directory.path(), "stderr", Rotation::default(), None).unwrap());

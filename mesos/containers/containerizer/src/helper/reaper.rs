@@ -34,7 +34,7 @@ fn wait_for(command: Pid, signals: &SigSet, mut report: &File) -> ! {
             break status;
         }
     };
-    // If this fails, the supervisor is gone.
+    // If this fails, the supervisor has exited.
     let _ = report.write_all(format!("{ENDED}{status}").as_bytes());
     exit(0)
 }

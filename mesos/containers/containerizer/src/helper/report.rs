@@ -1,4 +1,4 @@
-//! What the second stage tells the supervisor, and the supervisor the agent.
+//! Launch reports from the init stage to the supervisor, and from the supervisor to the agent.
 
 use std::io::{self, PipeReader, Read, Write};
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
@@ -7,25 +7,25 @@ use nix::unistd::dup2_stdout;
 
 use super::{ENDED, FAILED, FETCHED};
 
-/// A longer reason for a failed launch is cut.
+/// Longer launch failure messages are truncated.
 const SIZE_MAX: usize = 64 * 1024;
 
-/// What the second stage has said so far. It ends when the command runs, or with the second stage.
+/// The init stage's report so far. It ends when the command is executed or the init stage exits.
 pub(super) struct Report {
-    /// Until it has ended.
+    /// `None` once the report has ended.
     pipe: Option<PipeReader>,
     text: Vec<u8>,
-    /// Whether the agent was told that the command is about to run.
+    /// Whether the agent was notified that the command is about to run.
     fetched: bool,
-    /// The standard input of the command, open until the second stage has its own.
+    /// The command's standard input, held open until the init stage has opened its own.
     stdin: Option<OwnedFd>,
 }
 
-/// What it comes to.
+/// The parsed result of a report.
 pub(super) struct Outcome {
     /// Why the launch failed.
     pub(super) problem: Option<String>,
-    /// How the command ended, if the second stage is not the command itself.
+    /// The command's wait status, if the init stage is not itself the command.
     pub(super) status: Option<i32>,
 }
 
@@ -34,12 +34,12 @@ impl Report {
         Self { pipe: Some(pipe), text: Vec::new(), fetched: false, stdin }
     }
 
-    /// Where more will come, unless it has ended.
+    /// Returns the pipe to poll, or `None` if the report has ended.
     pub(super) fn pipe(&self) -> Option<BorrowedFd<'_>> {
         self.pipe.as_ref().map(AsFd::as_fd)
     }
 
-    /// Takes what has come, and tells the agent how the launch went once that is known.
+    /// Reads the available data and sends the launch result to the agent once it is known.
     pub(super) fn read(&mut self) {
         let Some(pipe) = &mut self.pipe else { return };
         let mut buffer = [0; 1024];
@@ -69,14 +69,15 @@ impl Report {
         };
         let problem = match problem {
             "" if self.fetched => None,
-            "" => Some("it was ended before its command could start".to_owned()),
+            "" => Some("the container was terminated before its command started".to_owned()),
             problem => Some(problem.to_owned()),
         };
         Outcome { problem, status }
     }
 }
 
-/// Says the one thing that an agent is told, which may have gone meanwhile.
+/// Sends the launch result, the last message to the agent. Errors are ignored because the agent may have
+/// exited.
 pub(super) fn tell_agent(text: &str) {
     let mut stdout = io::stdout();
     let _ = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());

@@ -1,4 +1,4 @@
-//! What the agent tells the helper.
+//! The launch description that the agent passes to the helper.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -12,14 +12,14 @@ use crate::logger::Copies;
 use crate::runtime::ContainerDir;
 use crate::{Rotation, WindowSize};
 
-/// The content of the file `launch_info`.
+/// The contents of the `launch_info` file.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Spec {
-    /// The command as the JSON of a `CommandInfo`: shell text or argv, and URIs.
+    /// A JSON-encoded `CommandInfo`: shell text or argv, and URIs.
     pub(crate) command: String,
-    /// All of the environment.
+    /// The complete environment.
     pub(crate) environment: BTreeMap<String, String>,
-    /// Where URIs go, and where the command starts.
+    /// The destination of fetched URIs and the command's working directory.
     pub(crate) sandbox: PathBuf,
     /// The directory of `stdout` and `stderr`.
     pub(crate) log_directory: PathBuf,
@@ -28,34 +28,35 @@ pub(crate) struct Spec {
     pub(crate) fetcher: FetchOptions,
     #[serde(default)]
     pub(crate) fetcher_cache: Option<Cache>,
-    /// Whose files of the cache it uses.
+    /// The owner of the fetcher cache entries to use.
     #[serde(default)]
     pub(crate) cache_owner: String,
-    /// What happens to `stdout` and `stderr` when they are full.
+    /// Rotation settings for `stdout` and `stderr`.
     #[serde(default)]
     pub(crate) stdout: Rotation,
     #[serde(default)]
     pub(crate) stderr: Rotation,
-    /// Who gets a copy of both.
+    /// The sockets that receive copies of both streams.
     #[serde(default)]
     pub(crate) copies: Copies,
-    /// Where somebody may write the input and read the output of the command.
+    /// Set if clients can attach to the command's input and output.
     #[serde(default)]
     pub(crate) switchboard: Option<SwitchboardSpec>,
-    /// What its first process does to itself.
+    /// The isolation that the container's first process applies to itself.
     #[serde(default)]
     pub(crate) isolation: LaunchInfo,
-    /// What a process does to itself that its command starts, if that has an image and the command has none. The user
-    /// is that process's, then.
+    /// The isolation for the task that the command starts, if the task has an image and the command does not.
+    /// In that case `user` applies to the task.
     #[serde(default)]
     pub(crate) task: Option<LaunchInfo>,
-    /// Whether the command keeps the agent's rights, to have somebody else run the container.
+    /// Whether the command is a proxy process for an external runtime, and so keeps the agent's privileges.
     #[serde(default)]
     pub(crate) stand_in: bool,
 }
 
 impl Spec {
-    /// What holds for the work of the container: its task, if that has an image, or else its command.
+    /// Returns the isolation of the container's workload: that of the task if it has an image, otherwise that
+    /// of the command.
     pub(crate) fn into_work(self) -> LaunchInfo {
         self.task.unwrap_or(self.isolation)
     }
@@ -63,21 +64,21 @@ impl Spec {
     pub(super) fn read(directory: &ContainerDir) -> Result<Self, String> {
         let path = directory.file(ContainerDir::LAUNCH_INFO);
         let spec = directory.read_json(ContainerDir::LAUNCH_INFO).map_err(|error| error.to_string())?;
-        spec.ok_or_else(|| format!("there is no {}", path.display()))
+        spec.ok_or_else(|| format!("{} does not exist", path.display()))
     }
 
     pub(super) fn command(&self) -> Result<CommandInfo, String> {
         mesos_api::json::from_str(&self.command)
-            .map_err(|error| format!("failed to read the command: {error}"))
+            .map_err(|error| format!("failed to parse the command: {error}"))
     }
 }
 
-/// The input and output of a container that is more than two files.
+/// I/O settings of a container that clients can attach to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct SwitchboardSpec {
-    /// Whether the command waits for who reads its output.
+    /// Whether the command's output waits for a reader.
     pub(crate) session: bool,
-    /// Whether it has a terminal.
+    /// Whether the container has a terminal.
     pub(crate) terminal: bool,
     pub(crate) window: Option<WindowSize>,
 }

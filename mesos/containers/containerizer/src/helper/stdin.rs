@@ -1,4 +1,4 @@
-//! The standard input of a command, where somebody may write it.
+//! The standard input of a command that clients can attach to.
 
 use std::fs::File;
 use std::io;
@@ -9,7 +9,7 @@ use super::Spec;
 use crate::runtime::ContainerDir;
 use crate::terminal;
 
-/// A pipe or a terminal that waits for the command; nothing for most containers.
+/// The pipe or terminal prepared for the command. Most containers have none.
 pub(super) struct Stdin(Option<Connection>);
 
 struct Connection {
@@ -18,7 +18,7 @@ struct Connection {
 }
 
 impl Stdin {
-    /// Opens it. The supervisor waits for that.
+    /// Opens the pipe or terminal. The supervisor holds it open until then.
     pub(super) fn open(directory: &ContainerDir, spec: &Spec) -> Result<Self, String> {
         let Some(switchboard) = &spec.switchboard else { return Ok(Self(None)) };
         let place = directory.file(ContainerDir::STDIN);
@@ -28,16 +28,16 @@ impl Stdin {
         Ok(Self(Some(Connection { file, is_terminal })))
     }
 
-    /// Makes a terminal that of the session which this process has just begun.
+    /// Makes the terminal, if any, the controlling terminal of this process's new session.
     pub(super) fn take_control(&self) -> Result<(), String> {
         match &self.0 {
             Some(Connection { file, is_terminal: true }) => terminal::take_control(file)
-                .map_err(|error| format!("failed to take control of the terminal: {error}")),
+                .map_err(|error| format!("failed to set the controlling terminal: {error}")),
             _ => Ok(()),
         }
     }
 
-    /// Puts it in its place. A terminal takes that of the output as well.
+    /// Redirects standard input. A terminal also replaces standard output and standard error.
     pub(super) fn connect(self) -> Result<(), String> {
         let Some(Connection { file, is_terminal }) = self.0 else { return Ok(()) };
         let connect = || -> io::Result<()> {
@@ -48,6 +48,6 @@ impl Stdin {
             }
             Ok(())
         };
-        connect().map_err(|error| format!("failed to connect the standard input: {error}"))
+        connect().map_err(|error| format!("failed to redirect standard input: {error}"))
     }
 }

@@ -1,4 +1,4 @@
-//! The first stage: stays beside the container until it has ended.
+//! The supervisor stage, which runs alongside the container until it terminates.
 
 use std::io::{self, PipeReader, PipeWriter, Read, Write};
 use std::os::fd::AsFd;
@@ -24,13 +24,13 @@ use super::report::{Report, tell_agent};
 use super::{FAILED, Spec};
 use crate::runtime::ContainerDir;
 
-/// How long what the command leaves behind may take to end.
+/// How long to wait for the command's leftover processes to exit.
 const CLEANUP_WAIT_MAX: Duration = Duration::from_secs(10);
 
-/// How often it is looked after.
+/// The interval between checks for leftover processes.
 const CLEANUP_INTERVAL: Duration = Duration::from_millis(5);
 
-/// Passed on to the command. Whoever wants to end the container must not end its supervisor.
+/// Signals forwarded to the command. A signal meant to stop the container must not kill its supervisor.
 const FORWARDED: [Signal; 8] = [
     Signal::SIGHUP,
     Signal::SIGINT,
@@ -48,7 +48,8 @@ pub(super) fn supervise(directory: &ContainerDir) -> ! {
         Ok(()) => exit(0),
         Err(problem) => {
             tell_agent(&format!("{FAILED}{problem}"));
-            // Read by an agent that was not there to be told, unless it has given the container up and removes its files.
+            // For an agent that missed the report. Skipped if the agent aborted the launch and is removing
+            // the files.
             if directory.file(ContainerDir::LAUNCH_INFO).exists() {
                 let _ = directory.write(ContainerDir::MESSAGE, &problem);
             }
@@ -59,16 +60,16 @@ pub(super) fn supervise(directory: &ContainerDir) -> ! {
 
 fn run(directory: &ContainerDir) -> Result<(), String> {
     let said = |what: &'static str| move |error: &dyn std::fmt::Display| format!("failed to {what}: {error}");
-    setsid().map_err(|error| said("begin a session")(&error))?;
-    // Before there are threads: they inherit it.
+    setsid().map_err(|error| said("create a session")(&error))?;
+    // Block signals before spawning threads, which inherit the mask.
     let signals = block_signals().map_err(|error| said("block signals")(&error))?;
     reset_signal_actions().map_err(|error| said("reset signal actions")(&error))?;
-    prctl::set_child_subreaper(true).map_err(|error| said("adopt orphans")(&error))?;
+    prctl::set_child_subreaper(true).map_err(|error| said("become a child subreaper")(&error))?;
     let spec = Spec::read(directory)?;
     let owner = owner(&spec)?;
-    // Before there are threads, and open directories of the machine, which it would take into the container.
-    let mut started =
-        start(directory, &spec, owner).map_err(|error| said("start the second stage")(&error))?;
+    // Fork before spawning threads or opening host directories, which the child would carry into the
+    // container.
+    let mut started = start(directory, &spec, owner).map_err(|error| said("start the init stage")(&error))?;
     let (mut output, signals) = match get_ready(directory, &spec, owner, &signals) {
         Ok(Some(ready)) => ready,
         given_up => {
@@ -77,9 +78,9 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
             return given_up.map(drop);
         }
     };
-    // Only a kill of exactly this process needs the file; it can do without.
+    // Best effort: the file is only needed to signal exactly this process.
     let _ = directory.write(ContainerDir::COMMAND_PID, &started.pid.to_string());
-    // That it is gone shows in its report.
+    // If the init stage has exited, its report shows that.
     let _ = started.go.write_all(b"g");
 
     output.begin(started.stdout, started.stderr);
@@ -90,11 +91,11 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
         let _ = directory.write(ContainerDir::MESSAGE, &problem);
     }
     let status = outcome.status.unwrap_or(status);
-    let written = directory.end(status).map_err(|error| said("write down how the command ended")(&error));
+    let written = directory.end(status).map_err(|error| said("checkpoint the command's exit status")(&error));
     if let Some(cgroup) = &spec.isolation.launcher
         && cgroup.is_empty().is_ok_and(|empty| !empty)
     {
-        // What is left there may have escaped our sight; the agent looks again.
+        // The cgroup may hold processes that the descendant scan misses. The agent checks it again.
         let _ = cgroup.kill();
     }
     end_descendants(started.pid);
@@ -102,7 +103,8 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     written
 }
 
-/// Does all that comes before the command may run; `None` if the agent has gone, or has changed its mind.
+/// Finishes the setup and waits for the agent to release the command. Returns `None` if the agent exited or
+/// canceled the launch.
 fn get_ready(
     directory: &ContainerDir,
     spec: &Spec,
@@ -115,8 +117,8 @@ fn get_ready(
     if io::stdin().read_exact(&mut [0]).is_err() {
         return Ok(None);
     }
-    // From here on the command may run, and whoever finds the container must know.
-    directory.begin().map_err(|error| format!("failed to write down that the command begins: {error}"))?;
+    // From here on the command may run, and a recovering agent must be able to see that.
+    directory.begin().map_err(|error| format!("failed to checkpoint the start of the command: {error}"))?;
     Ok(Some((output, signals)))
 }
 
@@ -128,36 +130,38 @@ pub(super) fn block_signals() -> nix::Result<SigSet> {
     Ok(signals)
 }
 
-/// Whom the sandbox files belong to.
+/// Returns the owner for the sandbox files.
 fn owner(spec: &Spec) -> Result<Owner, String> {
     let Some(name) = spec.user.as_deref().filter(|_| nix::unistd::geteuid().is_root()) else {
         return Ok(None);
     };
     match User::from_name(name) {
         Ok(Some(user)) => Ok(Some((user.uid, user.gid))),
-        Ok(None) => Err(format!("there is no user '{name}'")),
+        Ok(None) => Err(format!("user '{name}' does not exist")),
         Err(error) => Err(format!("failed to look up user '{name}': {error}")),
     }
 }
 
 struct Started {
     pid: Pid,
-    /// A byte lets it go on.
+    /// Writing a byte releases the init stage.
     go: PipeWriter,
     stdout: PipeReader,
     stderr: PipeReader,
     report: PipeReader,
 }
 
-/// Starts the second stage, as a copy of this process: to load the program again would take longer than all that it does.
+/// Forks the init stage. Executing the program again would take longer than all of that stage's work.
 fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Started> {
     if spec.isolation.leaves_machine() && !Sealed::is_running()? {
-        return Err(io::Error::other("the container could write to this program"));
+        return Err(io::Error::other(
+            "the helper executable is not sealed, so the container could overwrite it",
+        ));
     }
     let ((go_reader, go), (report, report_writer)) = (io::pipe()?, io::pipe()?);
     let ((stdout, stdout_writer), (stderr, stderr_writer)) = (io::pipe()?, io::pipe()?);
     if let Some((user, group)) = owner {
-        // Else the user could not open `/dev/stdout`, where many programs are told to write.
+        // Otherwise the user could not open `/dev/stdout`, which many programs are configured to write to.
         [&stdout, &stderr].into_iter().try_for_each(|pipe| fchown(pipe, Some(user), Some(group)))?;
     }
     let theirs = Pipes { go: go_reader, report: report_writer, stdout: stdout_writer, stderr: stderr_writer };
@@ -170,13 +174,13 @@ fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Star
     })
 }
 
-/// Does all that there is to do while the command runs, and returns the wait status of the second stage.
+/// Runs the supervisor's event loop while the command runs, and returns the init stage's wait status.
 fn attend(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Output) -> i32 {
     let mut ended: Option<(i32, Instant)> = None;
     loop {
         let timeout = match ended {
             None => PollTimeout::NONE,
-            // The report ends with the second stage, unless somebody else has got hold of it.
+            // The report ends when the init stage exits, unless another process holds the pipe open.
             Some((status, at)) => match report.pipe().and(CLEANUP_WAIT_MAX.checked_sub(at.elapsed())) {
                 Some(left) => left.try_into().unwrap_or(PollTimeout::ZERO),
                 None => return status,
@@ -184,7 +188,7 @@ fn attend(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Ou
         };
         let files = [signals.as_fd()].into_iter().chain(report.pipe()).chain(output.silent());
         let mut polled: Vec<_> = files.map(|file| PollFd::new(file, PollFlags::POLLIN)).collect();
-        // If it was interrupted, nothing is ready.
+        // If the poll is interrupted, no descriptor is ready.
         let _ = poll(&mut polled, timeout);
         let mut ready = polled.iter().map(|file| file.any() == Some(true));
         let is_signalled = ready.next() == Some(true);
@@ -198,7 +202,7 @@ fn attend(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Ou
         if is_signalled
             && let Ok(Some(signal)) = signals.read_signal()
             && let Ok(signal) = Signal::try_from(signal.ssi_signo as i32)
-            // Another process may have its pid by now.
+            // After the command exits, its pid may be reused.
             && ended.is_none()
         {
             ended = take_signal(command, signal).map(|status| (status, Instant::now()));
@@ -206,8 +210,8 @@ fn attend(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Ou
     }
 }
 
-/// Kills what the command has left behind. Orphans come to us, so all of it is in sight, and when we have
-/// no child there is nothing to look for among all processes of the machine.
+/// Kills the command's leftover processes. Orphans are reparented to this subreaper, so all of them are its
+/// descendants, and the scan of the host's processes can be skipped if it has no children.
 fn end_descendants(command: Pid) {
     let me = std::process::id();
     let deadline = Instant::now() + CLEANUP_WAIT_MAX;

@@ -1,4 +1,4 @@
-//! Connects the container with those who read its output and write its input.
+//! The I/O switchboard server, which connects clients to a container's input and output.
 
 use std::fs::File;
 use std::io::{self, Write};
@@ -23,26 +23,27 @@ use crate::runtime::ContainerDir;
 use crate::switchboard::{Frame, short_path};
 use crate::terminal::{self, Terminal};
 
-/// How long a client may take for its first word.
+/// The timeout for a client's first frame.
 const FIRST_WORD_WAIT_MAX: Duration = Duration::from_secs(5);
 
-/// A pipe that can take anything takes so much at once.
+/// The number of bytes that a writable pipe accepts without blocking.
 const PIECE_SIZE: usize = 4096;
 
-/// After the system has refused a connection.
+/// The delay after a failure to accept a connection.
 const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
 
-/// What the container's parent has of its input and output.
+/// The supervisor's side of a container's input and output.
 pub(super) struct Switchboard {
     pub(super) hub: Arc<Hub>,
-    /// What the terminal shows, and its other side, without which it would end before the command begins.
+    /// The terminal's master side, and its slave side, which is held open so that the master does not reach
+    /// end of file before the command starts.
     pub(super) terminal: Option<(File, OwnedFd)>,
-    /// The reading end of the standard input, open until the command has its own.
+    /// The read end of standard input, held open until the command has opened its own.
     pub(super) stdin: Option<OwnedFd>,
 }
 
 impl Switchboard {
-    /// Makes the container's standard input, and listens.
+    /// Creates the container's standard input and starts listening for clients.
     pub(super) fn open(directory: &ContainerDir, spec: &SwitchboardSpec, owner: Owner) -> io::Result<Self> {
         let place = directory.file(ContainerDir::STDIN);
         let (input, terminal, stdin) = if spec.terminal {
@@ -52,7 +53,7 @@ impl Switchboard {
             (Input::new(master, true), Some((shown, slave)), None)
         } else {
             mkfifo(&place, Mode::S_IRUSR | Mode::S_IWUSR)?;
-            // Both directions at once: nobody has to be there on the other side.
+            // Opening for both reading and writing avoids blocking until the other end is opened.
             let reader = open(&place, OFlag::O_RDWR | OFlag::O_CLOEXEC, Mode::empty())?;
             if let Some((user, group)) = owner {
                 fchown(&reader, Some(user), Some(group))?;
@@ -95,9 +96,9 @@ fn serve(mut socket: UnixStream, hub: &Arc<Hub>, input: &Input) {
     }
 }
 
-/// The input of the container, for one writer at a time.
+/// The container's input, which accepts one writer at a time.
 struct Input {
-    /// Where it goes, until its end.
+    /// The destination of the input, or `None` after end of file.
     sink: Mutex<Option<File>>,
     has_terminal: bool,
     taken: AtomicBool,
@@ -113,18 +114,19 @@ impl Input {
             let _ = socket.write_all(&Frame::Busy.encode());
             return;
         }
-        // That the client has left shows when its first word is awaited.
+        // A disconnected client is detected by the next read.
         let _ = socket.write_all(&Frame::Welcome.encode());
         let answer = match self.relay(&mut socket) {
             Ok(()) => Frame::End,
             Err(refused) => refused,
         };
-        // Before the answer: who has it may come again.
+        // Release the input before responding, because the client may reconnect as soon as it has the
+        // response.
         self.taken.store(false, Ordering::Release);
         let _ = socket.write_all(&answer.encode());
     }
 
-    /// Takes the words of a client until its last.
+    /// Forwards a client's frames until it stops sending.
     fn relay(&self, socket: &mut UnixStream) -> Result<(), Frame> {
         loop {
             let Ok(Some(frame)) = Frame::read(socket) else { return Ok(()) };
@@ -136,7 +138,7 @@ impl Input {
                         return Err(Frame::Refused("the standard input has been closed".to_owned()));
                     };
                     match type_in(sink, &data, socket) {
-                        // The command reads no more: there is no use for the rest.
+                        // The command has stopped reading, so discard the remaining input.
                         Err(error) if is_unread(&error) => return Ok(()),
                         typed => {
                             typed.map_err(|error| {
@@ -155,18 +157,22 @@ impl Input {
                         Frame::Refused(format!("Unable to set the window size: {problem}"))
                     })?;
                 }
-                _ => return Err(Frame::Refused("that is no input".to_owned())),
+                _ => {
+                    return Err(Frame::Refused(
+                        "invalid frame: expected input data or a window size".to_owned(),
+                    ));
+                }
             }
         }
     }
 }
 
-/// Whether nobody is left on the other side: of a pipe, or of a terminal.
+/// Returns whether the error means that the other end of a pipe or terminal is closed.
 fn is_unread(error: &io::Error) -> bool {
     error.kind() == io::ErrorKind::BrokenPipe || error.raw_os_error() == Some(Errno::EIO as i32)
 }
 
-/// Writes as fast as the command reads, for as long as there is somebody whose input it is.
+/// Writes at the rate the command reads, stopping if the client disconnects.
 fn type_in(sink: &mut File, data: &[u8], client: &UnixStream) -> io::Result<()> {
     for piece in data.chunks(PIECE_SIZE) {
         loop {

@@ -1,8 +1,8 @@
-//! What a command executor starts where its task has an image.
+//! The stage through which a command executor starts a task that has an image.
 //!
-//! The executor itself is a program of the machine, and runs there. It starts its task by this stage, which moves into
-//! the image, becomes the user, and turns into the task's command. Nothing of the task's environment counts before that:
-//! this stage runs as root.
+//! The executor itself runs from the host filesystem. It starts its task through this stage, which enters the
+//! image, switches to the user, and executes the task's command. The task's environment is not applied before
+//! then, because this stage runs as root.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -18,19 +18,21 @@ use super::{PROGRAM, Spec, TASK_SEALED, confine, stage};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::ContainerDir;
 
-/// The variable that tells the executor how to start its task: words, one a line.
+/// The environment variable that gives the executor the command line for starting its task, one argument per
+/// line.
 pub(crate) const LAUNCHER: &str = "MESOS_TASK_LAUNCHER";
 
-/// The variable by which the executor tells the task's command, as the JSON of a `CommandInfo`.
+/// The environment variable in which the executor passes the task's command, as a JSON-encoded `CommandInfo`.
 const COMMAND: &str = "MESOS_TASK_COMMAND";
 
-/// Begins anew as a program that the image cannot write to: the executor has started this one by its path.
+/// Re-executes this program from a sealed copy that the image cannot write to, since the executor started it
+/// by path.
 pub(super) fn seal(directory: &ContainerDir) -> ExitCode {
     let error = match Sealed::of(PROGRAM.as_ref()) {
         Ok(sealed) => stage(&sealed.path(), TASK_SEALED, directory).exec(),
         Err(error) => error,
     };
-    eprintln!("failed to keep this program from the image: {error}");
+    eprintln!("failed to run a sealed copy of the helper executable: {error}");
     ExitCode::FAILURE
 }
 
@@ -43,14 +45,15 @@ pub(super) fn main(directory: &ContainerDir) -> ExitCode {
 fn run(directory: &ContainerDir) -> Result<Infallible, String> {
     let spec = Spec::read(directory)?;
     let info = spec.task.as_ref().ok_or("the task of this container has no image")?;
-    let command = std::env::var(COMMAND).map_err(|_| "there is no command".to_owned())?;
+    let command =
+        std::env::var(COMMAND).map_err(|_| format!("{COMMAND} is not set or is not valid UTF-8"))?;
     let command: CommandInfo = mesos_api::json::from_str(&command)
-        .map_err(|error| format!("failed to read the command: {error}"))?;
+        .map_err(|error| format!("failed to parse the command: {error}"))?;
     let command = match &info.image {
         Some(image) => image.command(&command).map_err(|error| error.to_string())?,
         None => command,
     };
-    // An image has users of its own.
+    // An image has its own user database.
     let user = spec.user.as_deref().map(|name| Ok::<_, String>((name, identity(name)?))).transpose()?;
     confine::enter(info)?;
     confine::limit(info)?;
@@ -62,7 +65,7 @@ fn run(directory: &ContainerDir) -> Result<Infallible, String> {
     Err(exec(&environment(info, &spec, &command), &command))
 }
 
-/// The executor's, then the image's, then the task's own; the later wins.
+/// Merges the environments of the executor, the image and the task. Later ones take precedence.
 fn environment(info: &LaunchInfo, spec: &Spec, command: &CommandInfo) -> BTreeMap<String, String> {
     let text = |text: std::ffi::OsString| text.to_string_lossy().into_owned();
     let mut all: BTreeMap<_, _> =

@@ -1,8 +1,9 @@
-//! The process of which each supervisor is a copy: to load and link the program for each would take a quarter of what a
-//! short container costs, and two megabytes that a copy shares.
+//! The process from which supervisors are forked. Loading and linking the program for each one would account
+//! for a quarter of the cost of a short-lived container, plus two megabytes that a fork shares.
 //!
-//! Its standard input is a socket, on which an agent sends [`Order`]s; it ends when that is closed. It knows nothing of the
-//! containers, and they do not need it: one that dies is replaced at the next launch.
+//! Its standard input is a socket on which the agent sends [`Order`]s, and it exits when that socket closes.
+//! It keeps no container state and running containers do not depend on it, so a dead zygote is simply
+//! replaced at the next launch.
 
 use std::ffi::OsStr;
 use std::io::{self, IoSlice, IoSliceMut, PipeReader, PipeWriter, Write};
@@ -27,29 +28,30 @@ use rustix::net::{
 use super::{STAGE_ARGUMENTS, SUPERVISE, supervisor};
 use crate::runtime::ContainerDir;
 
-/// Its first argument.
+/// The zygote's first argument.
 pub(super) const STAGE: &str = "zygote";
 
-/// No path is longer.
+/// The maximum length of a path.
 const PATH_BYTES_MAX: usize = 4096;
 
-/// All file descriptors from this one on are other people's.
+/// File descriptors from this number up are inherited and must be closed.
 const FIRST_UNWANTED: i32 = 3;
 
-/// What is answered in the place of a pid, before the reason why there is no supervisor.
+/// Sent instead of a pid if the supervisor could not be started, followed by the reason.
 pub(crate) const NO_PID: u32 = 0;
 
-/// Its arguments. The second one is room for the directory of a container, by which a supervisor is known.
+/// Returns the zygote's arguments. The second one reserves space for the container directory, which
+/// identifies a supervisor in its command line.
 pub(crate) fn arguments() -> [String; STAGE_ARGUMENTS] {
     [STAGE.to_owned(), " ".repeat(SUPERVISE.len() + PATH_BYTES_MAX)]
 }
 
-/// The wish for a supervisor.
+/// A request to fork a supervisor.
 pub(crate) struct Order {
     pub(crate) directory: ContainerDir,
-    /// Its standard input.
+    /// The supervisor's standard input.
     pub(crate) go: PipeReader,
-    /// Its standard output, which begins with the four bytes of its pid.
+    /// The supervisor's standard output, which starts with its four-byte pid.
     pub(crate) answer: PipeWriter,
 }
 
@@ -64,7 +66,7 @@ impl Order {
         Ok(())
     }
 
-    /// `None` when no more will come.
+    /// Receives the next request, or `None` if there will be no more.
     fn receive(socket: BorrowedFd<'_>) -> Option<Self> {
         let mut room = [MaybeUninit::uninit(); rustix::cmsg_space!(ScmRights(2))];
         let mut control = RecvAncillaryBuffer::new(&mut room);
@@ -78,12 +80,12 @@ impl Order {
     }
 
     fn refuse(mut self, error: &io::Error) {
-        // Nobody else could be told.
+        // There is nowhere else to report the error.
         let _ = self.answer.write_all(&[&NO_PID.to_ne_bytes(), error.to_string().as_bytes()].concat());
     }
 }
 
-/// Returns when its agent has gone.
+/// Runs the zygote until the agent disconnects.
 pub(super) fn main() -> ExitCode {
     match serve() {
         Ok(Some(directory)) => supervisor::supervise(&directory),
@@ -97,15 +99,15 @@ pub(super) fn main() -> ExitCode {
     }
 }
 
-/// Returns the directory of its container in a copy, and nothing in the zygote.
+/// Serves requests. Returns the container directory in a forked child, and `None` in the zygote.
 fn serve() -> io::Result<Option<ContainerDir>> {
-    // What the agent was started with, such as a lock or a secret of who started it, is not for containers.
+    // Descriptors that the agent inherited, such as locks or secrets, must not leak into containers.
     for inherited in close_fds::iter_open_fds(FIRST_UNWANTED).collect::<Vec<_>>() {
         let _ = nix::unistd::close(inherited);
     }
     std::env::set_current_dir("/")?;
     setsid()?;
-    // One that was started by a descriptor is named after the number.
+    // A process executed from a file descriptor is named after the descriptor's number.
     prctl::set_name(c"mesos")?;
     let title = Title::of_last(STAGE_ARGUMENTS)?;
     title.set(&[STAGE.as_ref()])?;
@@ -115,7 +117,7 @@ fn serve() -> io::Result<Option<ContainerDir>> {
     let socket = io::stdin();
     loop {
         let mut polled = [socket.as_fd(), ended.as_fd()].map(|file| PollFd::new(file, PollFlags::POLLIN));
-        // If it was interrupted, nothing is ready.
+        // If the poll is interrupted, no descriptor is ready.
         let _ = poll(&mut polled, PollTimeout::NONE);
         let [is_ordered, has_ended] = polled.map(|file| file.any() == Some(true));
         if has_ended {
@@ -138,7 +140,7 @@ fn serve() -> io::Result<Option<ContainerDir>> {
     }
 }
 
-/// Makes a copy what a supervisor would be that was started by itself.
+/// Gives a forked child the command line and standard streams of a directly started supervisor.
 fn take_over(order: &mut Order, title: Title) -> io::Result<()> {
     title.set(&[SUPERVISE.as_ref(), order.directory.path().as_os_str()])?;
     dup2_stdin(&order.go)?;

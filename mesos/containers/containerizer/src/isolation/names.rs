@@ -1,4 +1,4 @@
-//! Which isolators a flag names.
+//! Resolves the `--isolation` flag to a list of isolators.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,7 @@ use mesos_linux::cgroups::Hierarchies;
 use super::IsolationOptions;
 use crate::isolator::{Creation, ISOLATORS, built_in};
 
-/// Names that stand for others.
+/// Aliases and their expansions.
 const SHORT: [(&str, &str); 4] = [
     ("process", "posix/cpu,posix/mem"),
     ("posix", "posix/cpu,posix/mem"),
@@ -15,7 +15,7 @@ const SHORT: [(&str, &str); 4] = [
     ("posix/disk", "disk/du"),
 ];
 
-/// Volumes that a file system isolator brings with it.
+/// Volume isolators that a filesystem isolator enables implicitly.
 const VOLUMES: [(&str, &str); 6] = [
     ("filesystem/linux", "volume/host_path"),
     ("filesystem/linux", "volume/image"),
@@ -25,7 +25,7 @@ const VOLUMES: [(&str, &str); 6] = [
     ("filesystem/shared", "volume/sandbox_path"),
 ];
 
-/// The isolators that a flag stands for, in the order in which they prepare a container.
+/// Returns the isolators that the flag selects, in the order in which they prepare a container.
 pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, String> {
     let mut chosen = BTreeSet::new();
     for name in options.isolation.split(',').flat_map(|name| in_full(name.trim()).split(',')) {
@@ -38,7 +38,7 @@ pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, S
             return Err(format!("'{name}' is not supported: {reason}"));
         }
         if !chosen.insert(row.name) {
-            return Err(format!("'{name}' is named twice"));
+            return Err(format!("'{name}' is listed more than once"));
         }
     }
     let of_kind =
@@ -54,7 +54,7 @@ pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, S
         chosen.insert("filesystem/posix");
     }
     chosen.insert("environment_secret");
-    // Mesos always has it, so the flags of its agents do not name it.
+    // Mesos always enables this isolator, so existing agent configurations do not list it.
     if options.network_cni_config_dir.is_some() {
         chosen.insert("network/cni");
     }
@@ -66,7 +66,7 @@ pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, S
     Ok(ISOLATORS.iter().map(|row| row.name).filter(|name| chosen.contains(name)).collect())
 }
 
-/// What a short name stands for; any other stands for itself.
+/// Expands an alias. Other names are returned unchanged.
 fn in_full(name: &str) -> &str {
     SHORT.iter().find(|(short, _)| *short == name).map_or(name, |(_, names)| *names)
 }
@@ -74,10 +74,11 @@ fn in_full(name: &str) -> &str {
 fn unknown(name: &str) -> String {
     let known = ISOLATORS.iter().filter(|row| matches!(row.creation, Creation::Isolator(_)));
     let known: Vec<_> = known.map(|row| row.name).collect();
-    format!("there is no isolator '{name}'; there are {}", known.join(", "))
+    format!("unknown isolator '{name}': expected one of {}", known.join(", "))
 }
 
-/// Those whose controllers this machine has; events are counted only if some are named.
+/// Returns the cgroups isolators whose controllers this host has. `perf_event` is included only if events are
+/// configured.
 fn all_cgroups(options: &IsolationOptions) -> Vec<&'static str> {
     let hierarchies = Hierarchies::mounted().unwrap_or_default();
     let controller = |name: &str| match name {
@@ -100,7 +101,7 @@ mod tests {
     }
 
     #[test]
-    fn flag_names_isolators_and_brings_what_they_need() {
+    fn flag_expands_aliases_and_adds_implied_isolators() {
         let names = |flag| resolve(flag).unwrap().join(",");
         assert_eq!(
             names("process"),
@@ -113,20 +114,20 @@ mod tests {
     }
 
     #[test]
-    fn directory_of_networks_brings_their_isolator() {
+    fn cni_config_dir_enables_the_cni_isolator() {
         let network_cni_config_dir = Some("/etc/networks".into());
         let options = super::IsolationOptions { network_cni_config_dir, ..Default::default() };
         assert!(super::resolve(&options).unwrap().contains(&"network/cni"));
     }
 
     #[test]
-    fn what_makes_no_sense_is_refused_by_name() {
+    fn invalid_isolator_lists_are_rejected_by_name() {
         for (flag, text) in [
-            ("cgroups/cpu,cgroups/cpu", "'cgroups/cpu' is named twice"),
-            ("posix/disk,disk/du", "'disk/du' is named twice"),
+            ("cgroups/cpu,cgroups/cpu", "'cgroups/cpu' is listed more than once"),
+            ("posix/disk,disk/du", "'disk/du' is listed more than once"),
             ("filesystem/linux,filesystem/posix", "only one of filesystem/linux and filesystem/posix"),
-            ("posix/cpu,nonsense", "no isolator 'nonsense'; there are filesystem/linux,"),
-            ("", "no isolator ''"),
+            ("posix/cpu,nonsense", "unknown isolator 'nonsense': expected one of filesystem/linux,"),
+            ("", "unknown isolator ''"),
             ("network/port_mapping", "'network/port_mapping' is not supported"),
             ("appc/runtime", "'appc/runtime' is not supported"),
         ] {

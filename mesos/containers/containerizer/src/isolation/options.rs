@@ -1,75 +1,78 @@
-//! What an operator says about isolation.
+//! Operator settings for isolation.
 
 use std::path::PathBuf;
 use std::time::Duration;
 
 use mesos_api::v1::{CapabilityInfo, DeviceWhitelist};
 
-/// The first and the last port of a range.
+/// An inclusive range of ports.
 pub type PortRange = (u64, u64);
 
-/// What an agent's flags say about how containers are kept apart. The names are those of the flags.
+/// The agent's isolation flags. Fields are named after the flags.
 #[derive(Debug, Clone, PartialEq)]
 pub struct IsolationOptions {
-    /// `--isolation`: isolators by name, separated by commas.
+    /// `--isolation`: comma-separated isolator names.
     pub isolation: String,
-    /// `--launcher`: `linux` or `posix`; the first if the machine has what it needs, if unset.
+    /// `--launcher`: `linux` or `posix`. Defaults to `linux` if the host supports it.
     pub launcher: Option<String>,
-    /// `--sandbox_directory`: where a container with a root of its own sees its sandbox.
+    /// `--sandbox_directory`: the sandbox's mount point in a container with its own root filesystem.
     pub sandbox_directory: PathBuf,
-    /// `--cgroups_hierarchy`: where cgroup hierarchies are mounted that nobody has mounted yet.
+    /// `--cgroups_hierarchy`: the mount point for cgroup hierarchies that are not mounted yet.
     pub cgroups_hierarchy: PathBuf,
-    /// `--cgroups_root`: the cgroup in each hierarchy in which those of containers are.
+    /// `--cgroups_root`: the parent cgroup of all containers in each hierarchy.
     pub cgroups_root: PathBuf,
-    /// `--cgroups_enable_cfs`: whether cpus are a limit, and not only a share.
+    /// `--cgroups_enable_cfs`: whether `cpus` is a hard limit in addition to a share.
     pub cgroups_enable_cfs: bool,
-    /// `--cgroups_limit_swap`: whether the limit of memory counts swap as well.
+    /// `--cgroups_limit_swap`: whether the memory limit includes swap.
     pub cgroups_limit_swap: bool,
     /// `--cgroups_cpu_enable_pids_and_tids_count`: whether processes and threads are counted.
     pub cgroups_cpu_enable_pids_and_tids_count: bool,
-    /// `--cgroups_pids_max`: how many processes and threads a container may have.
+    /// `--cgroups_pids_max`: the maximum number of processes and threads per container.
     pub cgroups_pids_max: Option<u64>,
-    /// `--cgroups_net_cls_primary_handle`: the first half of the class of what containers send.
+    /// `--cgroups_net_cls_primary_handle`: the upper 16 bits of each container's class ID.
     pub cgroups_net_cls_primary_handle: Option<String>,
-    /// `--cgroups_net_cls_secondary_handles`: the first and the last of those that the second half is taken from.
+    /// `--cgroups_net_cls_secondary_handles`: the inclusive range for the lower 16 bits of the class ID.
     pub cgroups_net_cls_secondary_handles: Option<String>,
-    /// `--revocable_cpu_low_priority`: whether containers with revocable cpus come last.
+    /// `--revocable_cpu_low_priority`: whether containers with revocable CPUs run at low priority.
     pub revocable_cpu_low_priority: bool,
-    /// `--allowed_devices`: devices that containers may use beside the usual ones.
+    /// `--allowed_devices`: devices that containers may access in addition to the defaults.
     pub allowed_devices: Option<DeviceWhitelist>,
-    /// `--effective_capabilities`: what containers can do that do not say it.
+    /// `--effective_capabilities`: the capabilities of containers that do not request any.
     pub effective_capabilities: Option<CapabilityInfo>,
-    /// `--bounding_capabilities`: what containers can be given at most.
+    /// `--bounding_capabilities`: the maximum set of capabilities that a container can be granted.
     pub bounding_capabilities: Option<CapabilityInfo>,
-    /// `--container_disk_watch_interval`: how often is looked what a sandbox takes.
+    /// `--container_disk_watch_interval`: the interval between disk usage checks.
     pub container_disk_watch_interval: Duration,
-    /// `--enforce_container_disk_quota`: whether a container ends whose sandbox takes more than it may.
+    /// `--enforce_container_disk_quota`: whether to enforce the disk quotas of containers.
     pub enforce_container_disk_quota: bool,
-    /// `--work_dir`: where sandboxes are, and what isolators must know after a reboot.
+    /// `--work_dir`: holds sandboxes and the isolator state that must survive a reboot.
     pub work_dir: PathBuf,
-    /// `--xfs_project_range`: the projects that sandboxes and volumes may become, such as `[5000-10000]`.
+    /// `--xfs_project_range`: the XFS project IDs for sandboxes and volumes, such as `[5000-10000]`.
     pub xfs_project_range: String,
-    /// `--disallow_sharing_agent_pid_namespace`: whether no container may see the machine's processes.
+    /// `--disallow_sharing_agent_pid_namespace`: whether to forbid containers from sharing the agent's PID
+    /// namespace.
     pub disallow_sharing_agent_pid_namespace: bool,
-    /// `--container_ports_watch_interval`: how often is looked on which ports containers listen.
+    /// `--container_ports_watch_interval`: the interval between checks of containers' listening ports.
     pub container_ports_watch_interval: Duration,
-    /// The ports of the agent's resources, with `--check_agent_port_range_only`: containers may listen on all others.
+    /// The agent's port resources, set with `--check_agent_port_range_only`. Containers may listen on any
+    /// port outside them.
     pub agent_ports: Option<Vec<PortRange>>,
-    /// `--network_cni_config_dir`: descriptions of networks that containers can join.
+    /// `--network_cni_config_dir`: the directory of CNI network configurations.
     pub network_cni_config_dir: Option<PathBuf>,
-    /// `--network_cni_plugins_dir`: directories of plugins, with colons between them.
+    /// `--network_cni_plugins_dir`: colon-separated directories of CNI plugins.
     pub network_cni_plugins_dir: Option<String>,
-    /// `--docker_volume_plugins_dir`: where volume plugins of Docker are found, with colons between the directories.
+    /// `--docker_volume_plugins_dir`: colon-separated directories of Docker volume plugins.
     pub docker_volume_plugins_dir: String,
-    /// `--perf_events`: what is counted, by the names of `perf list`, with commas between them.
+    /// `--perf_events`: comma-separated events to sample, named as in `perf list`.
     pub perf_events: Option<String>,
-    /// `--perf_interval`: how often is counted.
+    /// `--perf_interval`: the interval between samples.
     pub perf_interval: Duration,
-    /// `--perf_duration`: for how long.
+    /// `--perf_duration`: the duration of each sample.
     pub perf_duration: Duration,
-    /// `--nvidia_gpu_devices`: the numbers of the devices that containers may get; all, if unset.
+    /// `--nvidia_gpu_devices`: the indexes of the GPUs available to containers. Defaults to all.
     pub nvidia_gpu_devices: Option<String>,
-    /// `--seccomp_profile_name`, in `--seccomp_config_dir`: which system calls containers may make.
+    /// `--seccomp_profile_name` in `--seccomp_config_dir`: the profile that restricts containers' system
+    /// calls.
     pub seccomp_profile: Option<PathBuf>,
 }
 
@@ -112,7 +115,7 @@ impl Default for IsolationOptions {
 }
 
 impl IsolationOptions {
-    /// Whether an isolator is among those that were chosen.
+    /// Returns whether the named isolator is enabled.
     pub(crate) fn uses(&self, name: &str) -> bool {
         self.isolation.split(',').any(|chosen| chosen == name)
     }

@@ -1,7 +1,7 @@
-//! Isolators that bound and measure a container by its cgroups.
+//! Isolators that limit and measure containers using cgroups.
 //!
-//! A root container has a cgroup of its own in each hierarchy, which all containers nested in it share. One right below it
-//! that has resources gets cgroups for processors and memory within those.
+//! A root container has its own cgroup in each hierarchy, shared by all of its nested containers. A direct
+//! child that has resources gets its own CPU and memory cgroups below the root's.
 
 pub(super) mod blkio;
 pub(super) mod cpu;
@@ -22,7 +22,7 @@ use crate::isolation::IsolationOptions;
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::cgroup_of;
 
-/// How long a cgroup may take to be removed whose processes have ended.
+/// The timeout for removing a cgroup whose processes have exited.
 const REMOVE_WAIT_MAX: Duration = Duration::from_secs(10);
 
 /// The cgroups of all containers in one hierarchy.
@@ -30,13 +30,14 @@ const REMOVE_WAIT_MAX: Duration = Duration::from_secs(10);
 pub(super) struct Controller {
     hierarchy: Hierarchy,
     root: PathBuf,
-    /// Its name in version 2.
+    /// The controller's name in cgroups v2.
     name: String,
-    /// Whether nested containers with resources have cgroups of their own.
+    /// Whether nested containers with resources get their own cgroups.
     nests: bool,
 }
 
-/// Version 2, for what each of its cgroups can do without a controller, if the machine or the operator has chosen it.
+/// Returns the cgroups v2 hierarchy for a feature that needs no controller there, if the host or the operator
+/// has selected v2.
 pub(crate) fn built_in(
     options: &IsolationOptions,
     hierarchies: &Hierarchies,
@@ -48,14 +49,14 @@ pub(crate) fn built_in(
 }
 
 impl Controller {
-    /// Finds a controller, which has another name in version 2, if it is there at all.
+    /// Finds a controller. `name_v2` is its name in cgroups v2, if it exists there.
     pub(super) fn new(
         options: &IsolationOptions,
         name: &str,
         name_v2: Option<&str>,
     ) -> Result<Self, Problem> {
         if !nix::unistd::geteuid().is_root() {
-            return Err("cgroups take root: start the agent as root".into());
+            return Err("cgroups require root privileges: start the agent as root".into());
         }
         let mut hierarchies = Hierarchies::mounted()?;
         if let Some(hierarchy) = built_in(options, &hierarchies, name) {
@@ -67,15 +68,15 @@ impl Controller {
                 nests: false,
             });
         }
-        // Mounted in version 1, a controller that nobody uses yet would be missing in version 2.
+        // Check v2 first: mounting an unused controller in v1 would remove it from v2.
         let found = match name_v2.and_then(|name| hierarchies.find(name)) {
             Some(found) => Some(found),
             None => hierarchies.find_or_mount(name, &options.cgroups_hierarchy)?,
         };
         let found = found.ok_or_else(|| {
             format!(
-                "the kernel offers no cgroup controller '{name}': see /proc/cgroups, and whether the kernel was \
-                 started with cgroup_disable"
+                "cgroup controller '{name}' is not available: check /proc/cgroups and the cgroup_disable \
+                 kernel parameter"
             )
         })?;
         let name = name_v2.unwrap_or(name).to_owned();
@@ -83,7 +84,7 @@ impl Controller {
         Ok(Self { hierarchy: found, root: options.cgroups_root.clone(), name, nests: false })
     }
 
-    /// The same, with cgroups for nested containers that have resources.
+    /// Enables separate cgroups for nested containers that have resources.
     fn nesting(self) -> Self {
         Self { nests: true, ..self }
     }
@@ -92,14 +93,15 @@ impl Controller {
         self.hierarchy.version
     }
 
-    /// The names of the container whose cgroup a container is in, which may be itself.
+    /// Returns the ID components of the container that owns this container's cgroup, which may be the
+    /// container itself.
     fn owner<'a>(&self, subject: &'a Subject) -> &'a [String] {
         let names = subject.id.names();
         let depth = if self.nests && subject.record.bounded_apart { 2 } else { 1 };
         names.get(..depth).unwrap_or(names)
     }
 
-    /// Whether a container has a cgroup of its own.
+    /// Returns whether the container has its own cgroup.
     fn is_own(&self, subject: &Subject) -> bool {
         self.owner(subject) == subject.id.names()
     }
@@ -108,12 +110,13 @@ impl Controller {
         Cgroup::new(&self.hierarchy, self.root.join(cgroup_of(names)))
     }
 
-    /// The cgroup that a container is in.
+    /// Returns the cgroup that the container runs in.
     pub(super) fn cgroup(&self, subject: &Subject) -> Cgroup {
         self.cgroup_of(self.owner(subject))
     }
 
-    /// Makes the cgroup of a container that has its own, and gives it back; any other joins the one around it.
+    /// Creates and returns the container's cgroup if it has its own. Other containers join the enclosing
+    /// cgroup.
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<Option<Cgroup>, Problem> {
         let subject = launch.subject;
         let (cgroup, is_own) = (self.cgroup(subject), self.is_own(subject));

@@ -1,7 +1,8 @@
-//! What containers have from plugins and must give back, such as addresses and volumes.
+//! Pending cleanups of resources that containers acquire from plugins, such as IP addresses and volumes.
 //!
-//! A plugin may fail for a while, and remembers beyond a reboot. So a debt is written down in `--work_dir` before it is
-//! made, and stays there until it is paid. It is due once a mark in the container's runtime directory is gone.
+//! A plugin may fail temporarily, and its state survives a reboot. Each resource is therefore checkpointed
+//! under `--work_dir` before it is acquired, and stays there until it is released. Cleanup becomes due once a
+//! marker file in the container's runtime directory no longer exists.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -18,22 +19,24 @@ use crate::runtime::{ContainerDir, RuntimeDir};
 
 const OWED: &str = "owed";
 
-/// Who gives back what containers have taken.
+/// Releases resources that containers have acquired.
 pub(super) trait Payer {
-    /// One thing that is to be given back.
+    /// A resource to be released.
     type Debt: Serialize + DeserializeOwned;
 
-    /// After a crash it may have been given back already, or never have been taken. After an error it is asked again.
+    /// Releases a resource. After a crash, it may already have been released or never acquired. A failed call
+    /// is retried.
     fn pay(&self, id: &Id, directory: &ContainerDir, debt: &Self::Debt) -> Result<(), Problem>;
 }
 
-/// The debts of all containers, of one kind.
+/// The pending cleanups of one kind, for all containers.
 pub(super) struct Debts<P> {
     pub(super) payer: P,
-    /// Has a directory for each container that owes something.
+    /// Contains a directory for each container with pending cleanups.
     directory: PathBuf,
     mark: String,
-    /// The containers that somebody sees to right now: a plugin that hangs for one holds up no other.
+    /// The containers with an operation in progress. Locking is per container, so a plugin that hangs for one
+    /// does not block the others.
     busy: Mutex<BTreeSet<Id>>,
     freed: Condvar,
 }
@@ -44,11 +47,12 @@ impl<P: Payer> Debts<P> {
         Self { payer, directory, mark, busy: Mutex::default(), freed: Condvar::new() }
     }
 
-    /// Lets a container make debts. Plugins know it by its id, so those of one that had the id before are paid first.
+    /// Prepares a container to acquire resources. Plugins identify containers by ID, so this first releases
+    /// the resources of any previous container with the same ID.
     pub(super) fn open(&self, subject: &Subject) -> Result<(), Problem> {
         self.alone(&subject.id, || {
             self.pay(&subject.id, &subject.directory).map_err(|problem| {
-                format!("a container of this id has not given back what it had: {problem}")
+                format!("failed to release the resources of a previous container with this ID: {problem}")
             })?;
             File::create(subject.directory.file(&self.mark))?;
             ContainerDir::at(&self.directory).create()?;
@@ -56,21 +60,21 @@ impl<P: Payer> Debts<P> {
         })
     }
 
-    /// Writes down all that a container owes.
+    /// Checkpoints the complete list of a container's resources.
     pub(super) fn note(&self, id: &Id, debts: &[P::Debt]) -> Result<(), Problem> {
         Ok(self.account(id).write_json(OWED, &debts)?)
     }
 
-    /// Pays for a container that has ended.
+    /// Releases the resources of a terminated container.
     pub(super) fn close(&self, subject: &Subject) -> Result<(), Problem> {
         self.alone(&subject.id, || {
             stout::fs::remove_file(subject.directory.file(&self.mark))?;
             let paid = self.pay(&subject.id, &subject.directory);
-            paid.map_err(|problem| format!("{problem}; it will be tried again").into())
+            paid.map_err(|problem| format!("{problem}; the cleanup will be retried").into())
         })
     }
 
-    /// Pays for all containers that are gone.
+    /// Releases the resources of all containers that no longer exist.
     pub(super) fn pay_due(&self, runtime: &RuntimeDir) -> Result<(), Problem> {
         let mut paid = Ok(());
         for entry in fs::read_dir(&self.directory).into_iter().flatten().flatten() {
@@ -85,7 +89,7 @@ impl<P: Payer> Debts<P> {
         paid
     }
 
-    /// The last one first. One that fails does not spare the others.
+    /// Releases a container's resources in reverse order, continuing past failures.
     fn pay(&self, id: &Id, directory: &ContainerDir) -> Result<(), Problem> {
         let account = self.account(id);
         if !account.path().exists() {

@@ -1,4 +1,4 @@
-//! Isolators that measure and bound what the files of a container take.
+//! Isolators that measure and limit a container's disk usage.
 
 pub(super) mod du;
 pub(super) mod xfs;
@@ -10,7 +10,7 @@ use mesos_api::v1::{DiskStatistics, Resource, ResourceStatistics};
 
 use super::Subject;
 
-/// What a directory may take.
+/// The disk quota of a directory.
 #[derive(Debug, Clone, PartialEq)]
 struct Quota {
     directory: PathBuf,
@@ -19,7 +19,7 @@ struct Quota {
     resources: Vec<Resource>,
 }
 
-/// The sandbox, and the volumes that a container has disk for.
+/// Returns the quotas of the sandbox and volumes for which the container has disk resources.
 fn quotas(subject: &Subject) -> Vec<Quota> {
     let mut found: Vec<Quota> = Vec::new();
     for resource in subject.record.resources.iter().filter(|resource| resource.name == "disk") {
@@ -29,7 +29,7 @@ fn quotas(subject: &Subject) -> Vec<Quota> {
             let volume = subject.record.volumes.iter().find(|volume| volume.path == Path::new(path))?;
             Some(volume.directory.clone())
         });
-        // A volume that is nowhere on this machine cannot be measured.
+        // A volume without a directory on this host cannot be measured.
         let directory = match (path, volume) {
             (Some(_), None) => continue,
             (_, volume) => volume.unwrap_or_else(|| subject.record.directory.clone()),
@@ -53,7 +53,7 @@ fn quotas(subject: &Subject) -> Vec<Quota> {
 }
 
 impl Quota {
-    /// Whether the file system itself keeps it.
+    /// Returns whether this is a `MOUNT` disk, whose filesystem size enforces the quota.
     fn is_mounted(&self) -> bool {
         let source = |resource: &Resource| resource.disk.as_ref()?.source.clone();
         self.resources.iter().filter_map(source).any(|source| source.r#type() == source::Type::Mount)

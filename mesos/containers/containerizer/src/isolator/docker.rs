@@ -1,4 +1,4 @@
-//! Isolators for what Docker has brought about. None of them needs its engine.
+//! Isolators for Docker images and volume plugins. None of them requires the Docker daemon.
 
 mod driver;
 pub(super) mod runtime;

@@ -1,4 +1,4 @@
-//! Isolators that say what files a container sees. There is always one of them.
+//! Isolators that define a container's view of the filesystem. Exactly one is always enabled.
 
 pub(super) mod linux;
 pub(super) mod posix;

@@ -1,7 +1,7 @@
-//! `gpu/nvidia`: graphics processors, each for one container at a time.
+//! `gpu/nvidia`: assigns each GPU exclusively to one container.
 //!
-//! A container gets the right to use as many devices as it has `gpus`, and no others. Nothing is asked of NVIDIA's
-//! libraries, so programs and images bring their own.
+//! A container may access only as many devices as it has `gpus`. NVIDIA's libraries are not used, so programs
+//! and images must provide their own.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -14,15 +14,15 @@ use super::{Isolator, Launch, Problem, Subject};
 use crate::isolation::IsolationOptions;
 use crate::launch_info::{LaunchInfo, Mount, Within};
 
-/// Devices that every container with a graphics processor needs.
+/// Devices that every container with a GPU needs.
 const SHARED: [&str; 3] = ["nvidiactl", "nvidia-uvm", "nvidia-uvm-tools"];
 
-/// In a container's directory: the numbers of those that it has.
+/// The file in a container's runtime directory that lists its GPU indexes.
 const ASSIGNED: &str = "gpus";
 
 struct Gpu {
     devices: Devices,
-    /// By number.
+    /// The indexes of all available GPUs.
     all: BTreeSet<u32>,
     used: Kept<BTreeSet<u32>>,
 }
@@ -31,7 +31,7 @@ fn path(number: u32) -> PathBuf {
     PathBuf::from(format!("/dev/nvidia{number}"))
 }
 
-/// The devices that it takes to use these graphics processors.
+/// Returns the device paths needed to use these GPUs.
 fn paths(numbers: &BTreeSet<u32>) -> impl Iterator<Item = PathBuf> {
     let shared = SHARED.iter().map(|name| Path::new("/dev").join(name)).filter(|_| !numbers.is_empty());
     numbers.iter().copied().map(path).chain(shared).filter(|path| path.exists())
@@ -39,38 +39,42 @@ fn paths(numbers: &BTreeSet<u32>) -> impl Iterator<Item = PathBuf> {
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     if !options.uses("cgroups/devices") {
-        return Err("it needs cgroups/devices: add that to --isolation".into());
+        return Err("cgroups/devices is required: add it to --isolation".into());
     }
     let all: BTreeSet<u32> = match &options.nvidia_gpu_devices {
         Some(list) => {
             let number = |text: &str| {
-                text.trim().parse().map_err(|_| format!("--nvidia_gpu_devices: '{text}' is no number"))
+                text.trim().parse().map_err(|_| format!("--nvidia_gpu_devices: '{text}' is not a number"))
             };
             list.split(',').map(number).collect::<Result<_, _>>()?
         }
         None => (0..256).filter(|number| DeviceRule::of(&path(*number)).is_ok()).collect(),
     };
     if all.is_empty() {
-        return Err("there is no /dev/nvidia0: install NVIDIA's driver, or leave it out".into());
+        return Err("/dev/nvidia0 does not exist: install the NVIDIA driver, or remove this isolator from \
+             --isolation"
+            .into());
     }
     if let Some(missing) = all.iter().find(|number| DeviceRule::of(&path(**number)).is_err()) {
-        return Err(format!("--nvidia_gpu_devices: there is no device {}", path(*missing).display()).into());
+        return Err(
+            format!("--nvidia_gpu_devices: device {} does not exist", path(*missing).display()).into()
+        );
     }
     Ok(Box::new(Gpu { devices: Devices::new(options)?, all, used: Kept::default() }))
 }
 
-/// How many a container has.
+/// Returns the number of GPUs in a container's resources.
 fn count(subject: &Subject) -> Result<usize, Problem> {
     let gpus = subject.record.resources.iter().filter(|resource| resource.name == "gpus");
     let sum: f64 = gpus.filter_map(|resource| resource.scalar.as_ref()).map(|scalar| scalar.value).sum();
     match sum.fract() == 0.0 && sum >= 0.0 {
         true => Ok(sum as usize),
-        false => Err(format!("{sum} gpus cannot be given: it must be a whole number").into()),
+        false => Err(format!("cannot allocate {sum} gpus: the amount must be a whole number").into()),
     }
 }
 
 impl Gpu {
-    /// Gives a container as many as it shall have, and takes back what it has beyond.
+    /// Grows or shrinks a container's GPU assignment to match its resources.
     fn assign(&self, subject: &Subject) -> Result<(), Problem> {
         let wanted = count(subject)?;
         let had = self.used.get(&subject.id).map(|used| BTreeSet::clone(&used)).unwrap_or_default();
@@ -84,10 +88,13 @@ impl Gpu {
             let chosen: BTreeSet<u32> = had.iter().chain(free).take(wanted).copied().collect();
             match chosen.len() == wanted {
                 true => Ok(chosen),
-                false => Err(format!("{wanted} gpus were asked for, but only {} are free", chosen.len())),
+                false => {
+                    Err(format!("{wanted} gpus were requested, but only {} are available", chosen.len()))
+                }
             }
         })?;
-        // Whenever the agent dies, the next one takes none for free that the container may use.
+        // Checkpoint the union first, so that after a crash no GPU that the container can access is
+        // considered free.
         subject.directory.write_json(ASSIGNED, &(&had | &*now))?;
         let rules: Vec<_> = paths(&now).flat_map(|path| DeviceRule::of(&path)).collect();
         self.devices.grant(subject, &rules)?;
@@ -103,7 +110,7 @@ impl Isolator for Gpu {
         Ok(())
     }
 
-    /// Comes after `cgroups/devices`, which makes the cgroup. A nested container has those of its root.
+    /// Runs after `cgroups/devices`, which creates the cgroup. A nested container shares its root's GPUs.
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         if launch.subject.id.is_root() {
             self.assign(launch.subject)?;

@@ -1,11 +1,12 @@
-//! What an isolator remembers of each container.
+//! Per-container isolator state.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use crate::id::Id;
 
-/// Isolators are asked from many threads, as they may block; this is the one place where these meet.
+/// A thread-safe map from container ID to state. Isolators may block, so they are called from many threads,
+/// which synchronize here.
 #[derive(Debug)]
 pub(super) struct Kept<T>(Mutex<BTreeMap<Id, Arc<T>>>);
 
@@ -17,11 +18,11 @@ impl<T> Default for Kept<T> {
 
 impl<T> Kept<T> {
     fn all(&self) -> MutexGuard<'_, BTreeMap<Id, Arc<T>>> {
-        // Each change is a single step: what somebody panicked over is whole.
+        // Each update is a single step, so the map is consistent even after a panic.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Keeps something of a container, made with a look at all others.
+    /// Inserts a container's value, computed from all existing entries while the lock is held.
     pub(super) fn insert_with<E>(
         &self,
         id: &Id,

@@ -1,4 +1,4 @@
-//! Isolators that take rights away from a container's processes.
+//! Isolators that restrict the privileges of a container's processes.
 
 pub(super) mod capabilities;
 pub(super) mod nnp;

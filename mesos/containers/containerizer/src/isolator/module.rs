@@ -1,4 +1,4 @@
-//! Isolators that are modules of the operator.
+//! Isolators implemented by operator-provided modules.
 
 use std::path::Path;
 
@@ -17,7 +17,7 @@ pub(crate) fn create(extension: Extension<dyn mesos_modules::Isolator>) -> Box<d
     Box::new(Module(extension))
 }
 
-/// What a module is told of a container.
+/// Describes a container for a module request.
 pub(crate) fn told(subject: &Subject) -> Option<Container> {
     Some(Container {
         id: subject.id.to_string(),
@@ -27,7 +27,7 @@ pub(crate) fn told(subject: &Subject) -> Option<Container> {
     })
 }
 
-/// Waits for an answer, as isolators may.
+/// Blocks on a future, which isolators are allowed to do.
 pub(crate) fn wait<T>(answer: impl Future<Output = T>) -> Result<T, Problem> {
     Ok(Handle::try_current()?.block_on(answer))
 }
@@ -44,18 +44,23 @@ impl Isolator for Module {
             info.environment.insert(variable.name, variable.value.unwrap_or_default());
         }
         if launch.config.class == ContainerClass::Debug {
-            // It sees what its parent sees.
+            // A debug container shares its parent's mounts.
             return Ok(());
         }
         if !given.mounts.is_empty() && !info.has_mounts() {
             let module = &self.0.module;
-            return Err(format!("what module '{module}' mounts needs --isolation=filesystem/linux").into());
+            return Err(
+                format!("the mounts of module '{module}' require --isolation=filesystem/linux").into()
+            );
         }
         for mount in given.mounts {
             if !Path::new(&mount.source).is_absolute() || !Path::new(&mount.source).exists() {
                 let module = &self.0.module;
-                let text =
-                    format!("module '{module}' mounts '{}', which is not on this machine", mount.source);
+                let text = format!(
+                    "mount source '{}' of module '{module}' is not an existing absolute path on this \
+                         host",
+                    mount.source
+                );
                 return Err(text.into());
             }
             let (to, make) = place(launch, info, Path::new(&mount.target))?;

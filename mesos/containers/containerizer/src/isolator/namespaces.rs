@@ -1,4 +1,4 @@
-//! Isolators that show a container less of the machine.
+//! Isolators that give containers their own Linux namespaces.
 
 pub(super) mod ipc;
 pub(super) mod pid;
@@ -11,16 +11,16 @@ use super::{Problem, Subject};
 use crate::isolation::IsolationOptions;
 use crate::runtime::ContainerDir;
 
-/// What is mounted for a namespace must not be seen by others.
+/// Requires `filesystem/linux`, because the mounts for a namespace must not be visible to other containers.
 fn needs_mounts(options: &IsolationOptions) -> Result<(), Problem> {
     match options.uses("filesystem/linux") {
         true => Ok(()),
-        false => Err("it needs filesystem/linux: add that to --isolation".into()),
+        false => Err("filesystem/linux is required: add it to --isolation".into()),
     }
 }
 
-/// The file that stands for a namespace of a container that runs.
+/// Returns the path of a running container's namespace file.
 pub(super) fn of(namespace: Namespace, subject: &Subject) -> Result<PathBuf, Problem> {
     let pid = subject.directory.read_number::<u32>(ContainerDir::COMMAND_PID)?;
-    Ok(namespace.of(pid.ok_or("the parent's command does not run")?))
+    Ok(namespace.of(pid.ok_or("the parent's command is not running")?))
 }

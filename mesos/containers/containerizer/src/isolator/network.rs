@@ -1,4 +1,4 @@
-//! Isolators that give containers a network, or watch over what they do with the machine's.
+//! Isolators that connect containers to networks or monitor their use of the host network.
 
 pub(super) mod cni;
 pub(super) mod ports;

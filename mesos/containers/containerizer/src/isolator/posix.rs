@@ -1,4 +1,4 @@
-//! Isolators that work wherever there are processes.
+//! Isolators that work on any POSIX system.
 
 pub(super) mod cpu;
 pub(super) mod mem;
@@ -10,7 +10,7 @@ use super::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::{Measured, Processes};
 
-/// Bounds nothing, and tells a part of what was measured of the processes.
+/// An isolator that enforces no limits and reports a subset of the process measurements.
 struct Measuring(fn(&Measured, &mut ResourceStatistics));
 
 impl Isolator for Measuring {

@@ -1,20 +1,20 @@
-//! All isolators by their names in `--isolation`, in the order in which they prepare a container.
+//! The built-in isolators by their `--isolation` names, in the order in which they prepare a container.
 
 use super::{
     Create, cgroups, disk, docker, filesystem, gpu, linux, namespaces, network, posix, secrets, volumes,
 };
 
-/// One isolator.
+/// An entry of the isolator table.
 pub(crate) struct Row {
     pub(crate) name: &'static str,
     pub(crate) creation: Creation,
 }
 
-/// What is behind a name.
+/// The handling of an isolator name.
 pub(crate) enum Creation {
-    /// An isolator.
+    /// A supported isolator, with its constructor.
     Isolator(Create),
-    /// Nothing: why.
+    /// An unsupported isolator, with the reason.
     Refused(&'static str),
 }
 
@@ -24,7 +24,8 @@ macro_rules! rows {
     ($($name:literal => $creation:expr),* $(,)?) => { &[$(Row { name: $name, creation: $creation }),*] };
 }
 
-/// What a mount shows must be there before something is mounted on it, so file systems come first.
+/// The isolator table. Filesystem isolators come first, because a mount must exist before anything is mounted
+/// below it.
 pub(crate) const ISOLATORS: &[Row] = rows![
     "filesystem/linux" => Isolator(filesystem::linux::create),
     "filesystem/posix" => Isolator(filesystem::posix::create),
@@ -59,6 +60,6 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "linux/seccomp" => Isolator(linux::seccomp::create),
     "network/cni" => Isolator(network::cni::create),
     "network/ports" => Isolator(network::ports::create),
-    "network/port_mapping" => Refused("network/cni gives containers a network of their own, with mapped ports"),
-    "appc/runtime" => Refused("Appc was given up by its makers; Docker and OCI images are there instead"),
+    "network/port_mapping" => Refused("use network/cni, which gives containers their own network with port mappings"),
+    "appc/runtime" => Refused("Appc has been discontinued; use Docker or OCI images"),
 ];

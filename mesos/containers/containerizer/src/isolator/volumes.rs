@@ -1,4 +1,4 @@
-//! Isolators that show a container files from elsewhere.
+//! Isolators that mount volumes into a container.
 
 pub(super) mod host_path;
 pub(super) mod image;
@@ -13,22 +13,22 @@ use super::{Launch, Problem};
 use crate::launch_info::{LaunchInfo, Mount, Within};
 use crate::runtime::Record;
 
-/// The volumes of a container, each with its place among them.
+/// Returns a container's volumes with their indexes.
 pub(super) fn volumes<'a>(launch: &Launch<'a>) -> impl Iterator<Item = (usize, &'a Volume)> {
     launch.config.container.iter().flat_map(|container| &container.volumes).enumerate()
 }
 
-/// Where the container sees a volume: at an absolute path, or at one in its sandbox. And whether the place is made if
-/// it is missing.
+/// Returns a volume's mount point, given an absolute path or one relative to the sandbox, and whether to
+/// create it if it is missing.
 pub(super) fn place(launch: &Launch<'_>, info: &LaunchInfo, path: &Path) -> Result<(Within, bool), Problem> {
     let failed = |problem: &str| Err(format!("volume '{}': {problem}", path.display()).into());
     if path.file_name().is_none() {
-        return failed("this is no place for a volume");
+        return failed("invalid mount point");
     }
     let has_root = info.rootfs.is_some();
     if !has_root && path.is_absolute() && !path.exists() {
-        // It would be made on the machine itself.
-        return failed("there is no such path on this machine");
+        // Creating it would modify the host filesystem.
+        return failed("the mount point does not exist on this host");
     }
     Ok(match (path.is_absolute(), &info.sandbox) {
         (true, _) => (Within::new(info.root(), path), has_root),
@@ -37,7 +37,7 @@ pub(super) fn place(launch: &Launch<'_>, info: &LaunchInfo, path: &Path) -> Resu
     })
 }
 
-/// Mounts a volume for the container alone.
+/// Adds a bind mount for a volume, private to the container.
 pub(super) fn bind(
     launch: &Launch<'_>,
     info: &mut LaunchInfo,
@@ -49,17 +49,17 @@ pub(super) fn bind(
     Ok(())
 }
 
-/// Where a path of a sandbox is if it lies in a persistent volume, and whether that may only be read.
+/// If a sandbox path is inside a persistent volume, returns its location and whether the volume is read-only.
 pub(super) fn persistent(owner: &Record, path: &Path) -> Option<(Within, bool)> {
     let path = owner.directory.join(path);
-    // From the end, since one may lie in another.
+    // Search in reverse, because volumes can be nested.
     owner.volumes.iter().rev().find_map(|volume| {
         let rest = path.strip_prefix(owner.directory.join(&volume.path)).ok()?;
         Some((Within::new(&volume.directory, rest), owner.is_read_only(volume)))
     })
 }
 
-/// Mounts what `owner` sees at a path in its sandbox. No link of its user leads out of that.
+/// Mounts a path from the sandbox of `owner`. Symlinks created by its user cannot escape that sandbox.
 fn bind_from_sandbox(
     launch: &Launch<'_>,
     info: &mut LaunchInfo,
@@ -73,7 +73,7 @@ fn bind_from_sandbox(
     bind(launch, info, &Volume { mode: mode as i32, ..volume.clone() }, from)
 }
 
-/// Whether a path goes up nowhere and begins nowhere but here.
+/// Returns whether a path is relative and has no `..` components.
 fn is_below(path: &Path) -> bool {
     use std::path::Component::{CurDir, Normal};
     path.components().all(|part| matches!(part, Normal(_) | CurDir))

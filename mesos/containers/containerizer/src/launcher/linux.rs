@@ -1,4 +1,4 @@
-//! The launcher that knows the processes of a container by their cgroup.
+//! The Linux launcher, which tracks a container's processes with a cgroup.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -14,16 +14,17 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::Problem;
 use crate::launch_info::LaunchInfo;
 
-/// An empty cgroup that is younger may belong to a container that another agent is just making.
+/// A younger empty cgroup may belong to a container that another agent is creating.
 const ORPHAN_AGE_MIN: Duration = Duration::from_secs(60);
 
-/// The files in each cgroup of version 1 whose names are also good for containers.
+/// Control files of every v1 cgroup whose names are also valid container IDs.
 const TAKEN: [&str; 2] = ["tasks", "notify_on_release"];
 
-/// Stands behind such a name in that of a cgroup. No container has a name with a point.
+/// Appended to such an ID to form the cgroup name. It cannot collide, because container IDs contain no
+/// periods.
 const SUFFIX: &str = ".container";
 
-/// Gives each container a cgroup in which all its processes are, wherever they hide, and by which they end.
+/// Places each container in a cgroup that its processes cannot escape, and uses that cgroup to kill them.
 #[derive(Debug)]
 pub(crate) struct LinuxLauncher {
     hierarchy: Hierarchy,
@@ -33,20 +34,20 @@ pub(crate) struct LinuxLauncher {
 impl LinuxLauncher {
     pub(crate) fn new(options: &IsolationOptions) -> Result<Self, Problem> {
         if !nix::unistd::geteuid().is_root() {
-            return Err(
-                "the linux launcher takes root: start the agent as root, or use --launcher=posix".into()
-            );
+            return Err("the linux launcher requires root privileges: start the agent as root, or use \
+                 --launcher=posix"
+                .into());
         }
         let hierarchies = Hierarchies::mounted()?;
         let hierarchy = hierarchies.find("freezer").or_else(|| hierarchies.unified()).ok_or(
-            "neither the freezer of cgroups v1 nor cgroups v2 are mounted: mount one, or use --launcher=posix",
+            "neither the cgroups v1 freezer nor cgroups v2 is mounted: mount one, or use --launcher=posix",
         )?;
         let launcher = Self { hierarchy, root: options.cgroups_root.clone() };
         Cgroup::new(&launcher.hierarchy, &launcher.root).create()?;
         Ok(launcher)
     }
 
-    /// The cgroup of a container, which may not be there.
+    /// Returns a container's cgroup, which may not exist.
     pub(crate) fn cgroup(&self, id: &Id) -> Cgroup {
         Cgroup::new(&self.hierarchy, self.root.join(cgroup_of(id.names())))
     }
@@ -59,15 +60,18 @@ impl LinuxLauncher {
         Ok(())
     }
 
-    /// Ends the containers of which nothing is known but their cgroups; says what stays. All together may take `wait_max`.
+    /// Destroys orphaned containers that are known only by their cgroups, within `wait_max` in total. Returns
+    /// the failures.
     ///
-    /// Another agent may use the same root. Each container of it has a supervisor, which names the container.
+    /// Another agent may use the same root cgroup. Its containers are recognized by their supervisors, whose
+    /// command lines name them.
     pub(crate) fn end_orphans(&self, known: &BTreeSet<Id>, wait_max: Duration) -> Vec<String> {
         let mut children = match Cgroup::new(&self.hierarchy, &self.root).children() {
             Ok(children) => children,
             Err(error) => return vec![error.to_string()],
         };
-        // Before supervisors are looked for: another agent may start one right after that, and fill its cgroup.
+        // Filter before listing supervisors: another agent may start one right afterward and populate its
+        // cgroup.
         children.retain(|cgroup| !is_being_made(cgroup));
         let (supervised, begun) = (supervised(), Instant::now());
         let mut problems = Vec::new();
@@ -78,7 +82,7 @@ impl LinuxLauncher {
             if is_known || supervised.contains(&name) {
                 continue;
             }
-            warn!(cgroup = %cgroup.path().display(), "ending a container that nobody knows");
+            warn!(cgroup = %cgroup.path().display(), "destroying unknown orphan container");
             let left = wait_max.saturating_sub(begun.elapsed());
             problems.extend(cgroup.destroy(left).err().map(|stuck| stuck.to_string()));
         }
@@ -86,7 +90,8 @@ impl LinuxLauncher {
     }
 }
 
-/// Where the cgroup of a container is below the root of all: those nested in it are in `mesos` there.
+/// Returns a container's cgroup path relative to the root cgroup. Nested containers are under `mesos` in
+/// their parent's cgroup.
 pub(crate) fn cgroup_of(names: &[String]) -> PathBuf {
     let free = |name: &String| format!("{name}{}", if TAKEN.contains(&name.as_str()) { SUFFIX } else { "" });
     names.iter().map(free).collect::<Vec<_>>().join("/mesos/").into()
@@ -98,7 +103,7 @@ fn is_being_made(cgroup: &Cgroup) -> bool {
     age < ORPHAN_AGE_MIN && cgroup.is_empty().unwrap_or(true)
 }
 
-/// The names of root containers, of whichever agent, that have a supervisor.
+/// Returns the names of all root containers that have a supervisor, regardless of agent.
 fn supervised() -> BTreeSet<String> {
     let mut names = BTreeSet::new();
     for process in stout::proc::snapshot().unwrap_or_default() {
@@ -108,7 +113,7 @@ fn supervised() -> BTreeSet<String> {
         let Some((_, containers)) = arguments.next().and_then(|path| path.split_once("/containers/")) else {
             continue;
         };
-        // The runtime directory may itself lie in one of this name.
+        // The runtime directory's own path may contain `containers` as well.
         names.extend(containers.split('/').map(str::to_owned));
     }
     names

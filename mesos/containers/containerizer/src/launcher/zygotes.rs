@@ -1,4 +1,4 @@
-//! The agent's side of the [processes of which supervisors are copies](crate::helper::zygote).
+//! The agent's side of the [zygote processes](crate::helper::zygote) from which supervisors are forked.
 
 use std::io::{self, PipeReader, PipeWriter, Read};
 use std::os::fd::{AsFd, OwnedFd};
@@ -22,20 +22,21 @@ use crate::helper::zygote::{self, NO_PID, Order};
 use crate::runtime::ContainerDir;
 use crate::watch::Identity;
 
-/// One that takes longer to answer is taken for stopped. The first answer waits until the program is loaded.
+/// A zygote that takes longer to respond is considered hung. The first response includes the time to load the
+/// program.
 const ANSWER_WAIT_MAX: Duration = Duration::from_secs(30);
 
-/// Those of one containerizer. Each starts when it is needed first, and ends with this.
+/// The zygotes of one containerizer. Each starts on first use and is killed on drop.
 #[derive(Default)]
 pub(crate) struct Zygotes {
     plain: Slot,
-    /// Runs from a file that nobody can write to, which takes root or a copy of the program.
+    /// Runs from a read-only executable, which requires root privileges or a copy of the program.
     sealed: Slot,
 }
 
 type Slot = Mutex<Option<Arc<Zygote>>>;
 
-/// A supervisor that was just started, with its standard input and output.
+/// A newly started supervisor, with its standard input and output.
 pub(super) struct Supervisor {
     pub(super) process: Identity,
     pub(super) go: PipeWriter,
@@ -43,7 +44,7 @@ pub(super) struct Supervisor {
 }
 
 impl Zygotes {
-    /// Starts the supervisor of a container; `sealed` if a copy of that goes into an image. Blocks.
+    /// Starts a container's supervisor. Set `sealed` if a fork of it will enter an image. Blocks.
     pub(super) fn supervisor(
         &self,
         helper: &Helper,
@@ -57,22 +58,22 @@ impl Zygotes {
                 Some(zygote) => Arc::clone(zygote),
                 none => Arc::clone(none.insert(Arc::new(Zygote::start(helper, sealed)?))),
             };
-            // Too many open files are no fault of the zygote.
+            // Running out of file descriptors is no reason to replace the zygote.
             let ((go_reader, go), (mut answer, answer_writer)) = (io::pipe()?, io::pipe()?);
             let order = Order { directory: directory.clone(), go: go_reader, answer: answer_writer };
             let error = match order.send(zygote.socket.as_fd()).and_then(|()| read_pid(&mut answer)) {
                 Ok(NO_PID) => return Err(refusal(answer)),
                 Ok(pid) => {
-                    // One that has failed already says why as any other does.
+                    // A supervisor that has already exited reports its failure in the usual way.
                     let start_ticks = proc::stat(pid)?.map_or(0, |stat| stat.start_ticks);
                     return Ok(Supervisor { process: Identity { pid, start_ticks }, go, answer });
                 }
                 Err(error) => error,
             };
-            // Others may wait for it, too.
+            // Kill it now, because other launches may be waiting for it too.
             zygote.kill();
             if lock(slot).take_if(|current| Arc::ptr_eq(current, &zygote)).is_some() {
-                warn!(%error, "replacing the process that starts containers");
+                warn!(%error, "replacing the failed zygote process that starts containers");
             }
             if std::mem::replace(&mut is_last_try, true) {
                 return Err(error);
@@ -91,18 +92,18 @@ fn read_pid(answer: &mut PipeReader) -> io::Result<u32> {
         let left = deadline.saturating_duration_since(Instant::now());
         let mut polled = [PollFd::new(answer.as_fd(), PollFlags::POLLIN)];
         match poll(&mut polled, left.try_into().unwrap_or(PollTimeout::ZERO)) {
-            Ok(0) => return Err(io::Error::new(io::ErrorKind::TimedOut, "it does not answer")),
+            Ok(0) => return Err(io::Error::new(io::ErrorKind::TimedOut, "timed out waiting for a response")),
             Ok(_) => break,
             Err(Errno::EINTR) => {}
             Err(error) => return Err(error.into()),
         }
     }
     let mut pid = [0; 4];
-    answer.read_exact(&mut pid).map_err(|_| io::Error::other("it ended at once"))?;
+    answer.read_exact(&mut pid).map_err(|_| io::Error::other("it exited without responding"))?;
     Ok(u32::from_ne_bytes(pid))
 }
 
-/// Why there is no supervisor.
+/// Reads the reason why the supervisor could not be started.
 fn refusal(answer: PipeReader) -> io::Error {
     io::read_to_string(answer.take(ANSWER_SIZE_MAX)).map_or_else(|error| error, io::Error::other)
 }
@@ -127,7 +128,7 @@ impl Zygote {
     }
 
     fn kill(&self) {
-        // The pid stays its own until it was waited for.
+        // The pid cannot be reused until the process has been reaped.
         let _ = kill(Pid::from_raw(self.process.id() as i32), Signal::SIGKILL);
     }
 }

@@ -1,4 +1,4 @@
-//! How containers come to their end.
+//! Container destruction.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -21,13 +21,13 @@ use crate::runtime::{ContainerDir, Progress, TerminationRecord};
 use crate::watch::{self, Identity};
 use crate::{ContainerError, ContainerState, Termination, sandbox};
 
-/// How long the helper may take to notice that all below it is dead, before that is looked at again.
+/// How long to wait for the helper to exit before killing its descendants again.
 const KILL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// The ends of so many standalone containers are remembered.
+/// The maximum number of retained standalone container terminations.
 const STANDALONE_ENDED_MAX: usize = 1000;
 
-/// How long a helper may take that was itself killed.
+/// How long to wait for the helper to exit after it has been killed.
 const LAST_WAIT: Duration = Duration::from_secs(5);
 
 impl ContainerizerProcess {
@@ -49,15 +49,16 @@ impl ContainerizerProcess {
         termination
     }
 
-    /// Ends a container that went beyond its bounds. If it has just ended for that, this is still why.
+    /// Destroys a container that exceeded a limit. The cause is recorded even if the container has just
+    /// exited because of it.
     pub(super) fn destroy_limited(&mut self, cx: &mut Context<Self>, id: &Id, cause: Termination) {
         let Some(container) = self.containers.get_mut(id) else { return };
-        info!(container = %id, message = cause.message, "it goes beyond its bounds");
+        info!(container = %id, message = cause.message, "container exceeded a resource limit");
         container.cause.get_or_insert(cause);
         self.begin_destroy(cx, id);
     }
 
-    /// Sets out to end a container, unless that is under way.
+    /// Starts destroying a container, unless that is already in progress.
     pub(super) fn begin_destroy(&mut self, cx: &mut Context<Self>, id: &Id) {
         let Some(container) = self.containers.get_mut(id) else { return };
         container.timeline.enter(ContainerState::Destroying, cx.now());
@@ -67,20 +68,20 @@ impl ContainerizerProcess {
                 let error = ContainerError::Destroyed { id: id.to_string() };
                 container.state = destroying(Some((promise, error)));
             }
-            State::Running => info!(container = %id, "destroying"),
+            State::Running => info!(container = %id, "destroying container"),
             state @ State::Destroying { .. } => container.state = state,
         }
         if container.helper == HelperState::Starting
             && let Some(provisioner) = &self.options.provisioner
         {
-            // An image that is being pulled for it is not to be waited for.
+            // Cancel any image pull instead of waiting for it.
             drop(provisioner.destroy(&id.to_wire()));
         }
         self.advance(cx, id);
     }
 
-    /// Takes the next step towards the end of a container: first those nested in it end, then its
-    /// processes, then its files.
+    /// Takes the next step in destroying a container: first its nested containers, then its processes, then
+    /// its files.
     pub(super) fn advance(&mut self, cx: &mut Context<Self>, id: &Id) {
         let family = id.family(&self.containers).map(|(other, _)| other);
         let children: Vec<Id> = family.filter(|other| other.parent().as_ref() == Some(id)).cloned().collect();
@@ -138,11 +139,11 @@ impl ContainerizerProcess {
         }
     }
 
-    /// The helper of a container has ended.
+    /// Handles the exit of a container's helper.
     pub(super) fn exited(&mut self, cx: &mut Context<Self>, id: &Id) {
         let Some(container) = self.containers.get_mut(id) else { return };
         container.helper = HelperState::Gone;
-        // What it had to say about the launch is on its way.
+        // During a launch, the helper's response is still in flight.
         if !matches!(container.state, State::Launching(_)) {
             self.begin_destroy(cx, id);
         }
@@ -156,12 +157,12 @@ impl ContainerizerProcess {
             return;
         };
         if ended {
-            // Who has watched it from its start tells of that.
+            // The watch that was started with the helper reports its exit.
             return;
         }
-        warn!(container = %id, "its processes cannot be killed");
+        warn!(container = %id, "failed to kill the container's processes");
         *stage = Stage::Waiting;
-        let problem = "its processes do not end".to_owned();
+        let problem = "its processes did not exit after SIGKILL".to_owned();
         for waiter in std::mem::take(&mut container.waiters) {
             waiter.fail(ContainerError::Undead { id: id.to_string(), problem: problem.clone() });
         }
@@ -174,10 +175,10 @@ impl ContainerizerProcess {
         let Some(container) = self.containers.remove(id) else { return };
         let Finished { termination, problem } = finished;
         if let Some(problem) = problem {
-            warn!(container = %id, problem, "the end of a container left something behind");
+            warn!(container = %id, problem, "container cleanup was incomplete");
             self.count_destroy_error();
         }
-        info!(container = %id, status = termination.status, message = termination.message, "ended");
+        info!(container = %id, status = termination.status, message = termination.message, "container terminated");
         let ended = container.end(id, &termination);
         let failed = match container.state {
             State::Destroying { launch: Some((promise, error)), .. } => {
@@ -201,7 +202,7 @@ impl ContainerizerProcess {
         }
     }
 
-    /// Remembers how a container ended for those who will ask.
+    /// Retains a container's termination for later waits.
     fn keep_end(&mut self, cx: &mut Context<Self>, id: &Id, ended: Ended) {
         if ended.standalone.is_some() {
             self.standalone_ended.retain(|other| other != id);
@@ -211,11 +212,12 @@ impl ContainerizerProcess {
         self.forget_oldest(cx);
     }
 
-    /// Forgets how the first of very many standalone containers ended. Their sandboxes stay until they are old.
+    /// Evicts the oldest standalone container terminations over the limit. Their sandboxes stay until they
+    /// expire.
     fn forget_oldest(&mut self, cx: &mut Context<Self>) {
         while self.standalone_ended.len() > STANDALONE_ENDED_MAX {
             let Some(id) = self.standalone_ended.pop_front() else { return };
-            // One that runs again is not in the way.
+            // Skip containers that have been relaunched.
             if self.containers.contains_key(&id) || self.ended.remove(&id).is_none() {
                 continue;
             }
@@ -224,7 +226,7 @@ impl ContainerizerProcess {
                 move || directory.remove(),
                 move |_, _, removed| {
                     if let Err(error) = removed {
-                        warn!(container = %id, %error, "what is left of a container cannot be removed");
+                        warn!(container = %id, %error, "failed to remove the container's runtime directory");
                     }
                 },
             );
@@ -239,7 +241,7 @@ impl ContainerizerProcess {
 }
 
 impl Container {
-    /// What is to be remembered of its end, if anybody may ask.
+    /// Returns the termination to retain, if a caller may still ask for it.
     fn end(&self, id: &Id, termination: &Termination) -> Option<Ended> {
         let end =
             |parent, standalone, once| Ended { termination: termination.clone(), parent, standalone, once };
@@ -254,17 +256,17 @@ impl Container {
     }
 }
 
-/// The processes of a container that is to end.
+/// The processes of a container that is being destroyed.
 struct Members {
     directory: ContainerDir,
     helper: Identity,
-    /// Holds all of them but the helper, if there is one.
+    /// The cgroup, if any, that holds all of them except the helper.
     cgroup: Option<Cgroup>,
 }
 
 impl Members {
-    /// Kills all below the helper until the helper itself ends; after `wait_max` the helper is killed as well. False
-    /// if even that did not end it.
+    /// Kills the helper's descendants until the helper exits, and kills the helper too after `wait_max`.
+    /// Returns `false` if it still does not exit.
     async fn end(self: Arc<Self>, wait_max: Duration) -> bool {
         let helper = self.helper;
         let deadline = Instant::now() + wait_max;
@@ -275,7 +277,7 @@ impl Members {
             }
         }
         if helper.lives() {
-            // That it ended by itself meanwhile is fine.
+            // The helper may have exited in the meantime.
             let _ = kill(Pid::from_raw(helper.pid as i32), Signal::SIGKILL);
         }
         self.signal().await;
@@ -288,7 +290,7 @@ impl Members {
                 return Ok(());
             }
             if let Some(cgroup) = &self.cgroup {
-                // Before its first process has joined it, the cgroup is no help.
+                // The cgroup is empty until the first process has joined it.
                 if cgroup.is_empty().is_ok_and(|empty| !empty) {
                     return cgroup.kill().map_err(|error| error.to_string());
                 }
@@ -298,21 +300,21 @@ impl Members {
             signalled.map(drop).map_err(|error| error.to_string())
         });
         if let Ok(Err(error)) = signalled.await {
-            warn!(%error, "processes of a container cannot be ended");
+            warn!(%error, "failed to signal the container's processes");
         }
     }
 }
 
-/// What is left to do once the processes of a container are gone.
+/// The remaining cleanup after a container's processes have exited.
 struct Finish {
     subject: Subject,
     isolation: Isolation,
-    /// How long its cgroups may take to be gone.
+    /// The timeout for destroying its cgroups.
     wait_max: Duration,
     cause: Option<Termination>,
     /// Whether the termination must outlive the container.
     keep: bool,
-    /// Why it was not launched.
+    /// The launch error, if any.
     problem: Option<String>,
 }
 
@@ -339,7 +341,7 @@ impl Finish {
             sandbox::note_use(&self.subject.record.directory);
         }
         let done = if self.keep {
-            // There may be secrets in it. None was written is as good.
+            // The file may contain secrets. It may also never have been written.
             let _ = std::fs::remove_file(self.subject.directory.file(ContainerDir::LAUNCH_INFO));
             self.subject
                 .directory
@@ -352,7 +354,7 @@ impl Finish {
     }
 
     fn termination(&self, problems: &mut Vec<String>) -> Termination {
-        // What cannot be read may have run.
+        // If the status is unreadable, assume that the command may have run.
         let progress = self.subject.directory.progress().unwrap_or_else(|error| {
             problems.push(error.to_string());
             Progress::Begun
@@ -367,7 +369,8 @@ impl Finish {
         if status.is_none() {
             problems.extend(self.end_strays());
         }
-        // Those that are nested share the bounds of their root, and only some of them were killed for it.
+        // Nested containers share their root's limits, so attribute a limitation only to those that were
+        // killed.
         let killed = status.is_none_or(|status| [9, 137 << 8].contains(&status));
         let limited =
             || self.isolation.limitation(&self.subject).filter(|_| killed || self.subject.id.is_root());
@@ -382,8 +385,8 @@ impl Finish {
             },
             (None, None) => {
                 let message = match progress {
-                    Progress::NotBegun => Some("the agent ended before it let the command start"),
-                    Progress::Begun => Some("nobody saw the container's command end"),
+                    Progress::NotBegun => Some("the agent exited before starting the container's command"),
+                    Progress::Begun => Some("the exit status of the container's command is unknown"),
                     Progress::Ended(_) => None,
                 };
                 let never_ran = progress == Progress::NotBegun;
@@ -397,7 +400,7 @@ impl Finish {
         }
     }
 
-    /// A helper that was killed could not end what it had started; the sessions are still known.
+    /// Kills the processes left by a helper that was itself killed, finding them by session ID.
     fn end_strays(&self) -> Option<String> {
         let number = |name| self.subject.directory.read_number::<u32>(name).ok().flatten();
         let sessions: Vec<u32> =
@@ -405,7 +408,7 @@ impl Finish {
         if sessions.is_empty() {
             return None;
         }
-        // No process has this id: only the sessions count.
+        // No process has this pid, so only the sessions match.
         let signalled = proc::signal_family(u32::MAX, &sessions, Signal::SIGKILL);
         signalled.err().map(|error| error.to_string())
     }

@@ -1,4 +1,4 @@
-//! Finding out how containers are: mostly all of them at once.
+//! Container status and usage queries, which are batched because they usually cover all containers.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Weak};
@@ -12,12 +12,12 @@ use crate::id::Id;
 use crate::isolator::Subject;
 use crate::usage::{ProcessTable, Processes};
 
-/// So many threads inspect at a time, and each is given so many inspections at most: to read a few files of the kernel
-/// takes less than to wake a thread for it.
+/// The maximum number of inspection threads and of inspections per batch. Reading a few kernel files is
+/// cheaper than waking a thread.
 const THREADS_MAX: usize = 4;
 const BATCH_MAX: usize = 64;
 
-/// What was asked about containers and is not answered yet.
+/// Pending status and usage queries.
 #[derive(Default)]
 pub(super) struct Inspections {
     waiting: VecDeque<Box<dyn FnOnce() + Send>>,
@@ -26,7 +26,7 @@ pub(super) struct Inspections {
 }
 
 impl Inspections {
-    /// The processes of the machine, read once for all who ask before that is done.
+    /// Returns the host's process table, shared by all queries that arrive before it is read.
     fn table(&mut self) -> Arc<ProcessTable> {
         let table = self.table.upgrade().filter(|table| !table.is_read()).unwrap_or_default();
         self.table = Arc::downgrade(&table);
@@ -90,7 +90,7 @@ impl ContainerizerProcess {
         look: impl FnOnce() -> T + Send + 'static,
     ) -> Future<T> {
         if self.options.isolation.has_modules() {
-            // One that hangs would hold up a batch for all of its deadlines together.
+            // Do not batch: a hung module would block a batch for the sum of all its timeouts.
             return cx.node().run_blocking(look);
         }
         let (promise, seen) = Promise::pair();

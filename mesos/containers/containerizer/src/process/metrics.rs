@@ -1,11 +1,11 @@
-//! What is counted.
+//! Containerizer metrics.
 
 use libprocess::metrics::{self, Counter, PullGauge};
 use mesos_fetcher::Cache;
 
 /// The containerizer's counters.
 pub(super) struct Metrics {
-    /// Containers that could not be ended, or not without a trace.
+    /// Containers that could not be destroyed or fully cleaned up.
     pub(super) destroy_errors: Counter,
     fetches_succeeded: Counter,
     fetches_failed: Counter,
@@ -13,7 +13,7 @@ pub(super) struct Metrics {
 }
 
 impl Metrics {
-    /// `None` if another containerizer of this node has them.
+    /// Registers the metrics. Returns `None` if another containerizer on this node has already done so.
     pub(super) fn register(metrics: &metrics::Metrics, cache: Option<Cache>) -> Option<Self> {
         let total = cache.as_ref().map_or(0.0, |cache| cache.size_max as f64);
         let used = move || used_bytes(cache.clone());
@@ -28,13 +28,13 @@ impl Metrics {
         })
     }
 
-    /// The URIs of a container were fetched, or could not be.
+    /// Records the result of fetching a container's URIs.
     pub(super) fn fetched(&self, succeeded: bool) {
         if succeeded { self.fetches_succeeded.inc() } else { self.fetches_failed.inc() }
     }
 }
 
-/// Other processes fill the cache, so only its directory knows.
+/// Measures the cache directory, since other processes write to the cache.
 async fn used_bytes(cache: Option<Cache>) -> Option<f64> {
     let size = tokio::task::spawn_blocking(move || cache.map_or(Ok(0), |cache| cache.size()));
     Some(size.await.ok()?.ok()? as f64)

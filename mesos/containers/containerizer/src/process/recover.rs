@@ -1,4 +1,4 @@
-//! Finding the containers of an agent that was here before.
+//! Container recovery after an agent restart.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -15,7 +15,7 @@ use crate::timeline::Timeline;
 use crate::watch::{self, Identity};
 use crate::{ContainerError, ContainerState, Recovered, Termination};
 
-/// What the runtime directory says about a container.
+/// A container's checkpointed state in the runtime directory.
 struct Found {
     id: Id,
     record: Option<Record>,
@@ -44,8 +44,8 @@ impl ContainerizerProcess {
         recovered
     }
 
-    /// Lets isolators take up all containers that are there, watches these again, and then ends those that nobody wants
-    /// back.
+    /// Recovers the isolators for all containers found, resumes watching their limits, and then destroys the
+    /// containers in `ends`.
     fn recover_isolation(&mut self, cx: &mut Context<Self>, ends: Vec<Id>, promise: Promise<()>) {
         let subject =
             |(id, container): (&Id, &Container)| Subject::new(&self.runtime, id, container.record.clone());
@@ -58,7 +58,7 @@ impl ContainerizerProcess {
         };
         cx.run_blocking(work, move |p, cx, (problems, watched)| {
             for problem in problems {
-                warn!(problem, "not all of the containers' isolation could be recovered");
+                warn!(problem, "failed to recover part of the container isolation");
                 p.count_destroy_error();
             }
             for (id, bounds) in watched {
@@ -77,7 +77,7 @@ impl ContainerizerProcess {
         });
     }
 
-    /// Keeps what was found; returns the containers that are to end.
+    /// Registers the containers found and returns those to destroy.
     fn take_back(
         &mut self,
         cx: &mut Context<Self>,
@@ -115,8 +115,8 @@ impl ContainerizerProcess {
             self.insert_recovered(cx, id, record, helper, claimed, claim.is_some());
         }
         for (id, gone) in wanted {
-            warn!(container = %id, pid = gone.pid, "nothing is known about a container that was here");
-            let message = Some("nothing is left of the container".to_owned());
+            warn!(container = %id, pid = gone.pid, "found no runtime state for checkpointed container");
+            let message = Some("the container no longer exists".to_owned());
             let termination = Termination { message, ..Termination::default() };
             self.ended.insert(id, Ended { termination, parent: None, standalone: None, once: true });
         }
@@ -136,7 +136,7 @@ impl ContainerizerProcess {
         let name = id.names().last().map(String::as_str).unwrap_or_default();
         let log_directory =
             parent.map_or_else(|| record.directory.clone(), |parent| parent.join("containers").join(name));
-        info!(container = %id, alive = helper.is_some(), orphan = !claimed, "recovered");
+        info!(container = %id, alive = helper.is_some(), orphan = !claimed, "recovered container");
         let update = Update::done(&record);
         let mut timeline = Timeline::default();
         timeline.enter(ContainerState::Running, cx.now());
@@ -148,7 +148,7 @@ impl ContainerizerProcess {
             update,
             waiters: Vec::new(),
             cause: None,
-            // Its agent can ask only now, and it may be gone before that.
+            // The agent can wait only after recovery, and the container may terminate before then.
             awaited,
             fetches: false,
             timeline,
@@ -160,12 +160,13 @@ impl ContainerizerProcess {
         }
     }
 
-    /// The directory in which the sandbox of a nested container lies; its parent is known already.
+    /// Returns the directory that contains a nested container's sandbox. The parent must have been recovered
+    /// already.
     fn nested_parent(&self, id: &Id) -> Option<PathBuf> {
         let parent = id.parent()?;
         match self.containers.get(&parent) {
             Some(container) => Some(container.log_directory.clone()),
-            // It has ended, and its sandbox lies in that of its own parent.
+            // The parent has terminated, and its sandbox is inside the grandparent's.
             None => {
                 let name = parent.names().last()?;
                 Some(self.ended.get(&parent)?.parent.as_ref()?.join("containers").join(name))
@@ -174,7 +175,7 @@ impl ContainerizerProcess {
     }
 }
 
-/// What can be said of a container whose record is lost.
+/// Returns a fallback record for a container whose record is lost.
 fn unrecorded(claim: Option<&Recovered>) -> Record {
     Record {
         directory: claim.map(|claim| claim.directory.clone()).unwrap_or_default(),
@@ -195,22 +196,23 @@ fn scan(runtime: &RuntimeDir) -> io::Result<Vec<Found>> {
     Ok(ids.into_iter().map(|id| look_at(&runtime.container(&id), id)).collect())
 }
 
-/// A file that cannot be read counts as missing: what then cannot be claimed is destroyed.
+/// Reads a container's checkpointed state. Unreadable files count as missing, and a container that then
+/// cannot be claimed is destroyed.
 fn look_at(directory: &ContainerDir, id: Id) -> Found {
     let record = directory.read_json::<Record>(ContainerDir::CONFIG).unwrap_or_else(|error| {
-        warn!(container = %id, %error, "the record of a container is lost");
+        warn!(container = %id, %error, "failed to read the container's checkpointed config");
         None
     });
     let termination = directory.read_json::<TerminationRecord>(ContainerDir::TERMINATION).ok().flatten();
     Found { record, helper: helper(directory), termination: termination.map(Termination::from), id }
 }
 
-/// The helper of a container, if it lives.
+/// Returns the container's helper if it is still running.
 fn helper(directory: &ContainerDir) -> Option<Identity> {
     let pid = directory.read_number::<u32>(ContainerDir::PID).ok().flatten()?;
     let start_ticks = directory.read_number::<u64>(ContainerDir::START_TIME).ok().flatten();
     let identity = Identity::of(pid)?;
-    // Start times repeat after a reboot; the command line of a helper names its directory.
+    // Start times can repeat after a reboot, so also check that the command line names this directory.
     let same_start = start_ticks.is_none_or(|start_ticks| start_ticks == identity.start_ticks);
     (same_start && is_helper_of(pid, directory.path())).then_some(identity)
 }

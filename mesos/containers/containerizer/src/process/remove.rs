@@ -1,4 +1,4 @@
-//! Removing what is left of containers that have ended: when somebody asks for it, and from time to time.
+//! Removes the files of terminated containers, on request and periodically.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -50,7 +50,7 @@ impl ContainerizerProcess {
         let name = id.names().last().cloned().unwrap_or_default();
         let (parent, standalone) = match self.ended.remove(id) {
             Some(ended) => (ended.parent, ended.standalone),
-            // A sandbox outlives what is known of its container, as after a reboot.
+            // A sandbox can outlive its container's runtime state, for example after a reboot.
             None => {
                 let sandboxes = self.options.standalone_sandboxes.as_ref().filter(|_| id.is_root());
                 (None, sandboxes.map(|sandboxes| sandboxes.directory.join(&name)))
@@ -61,7 +61,7 @@ impl ContainerizerProcess {
         Remains { name, parent, standalone, directory: self.runtime.container(id) }
     }
 
-    /// Has isolators try again what they could not remove, now and from time to time.
+    /// Retries failed isolator cleanups, now and periodically.
     pub(super) fn tidy_isolation(&mut self, cx: &mut Context<Self>) {
         let (isolation, runtime) = (self.options.isolation.clone(), self.runtime.clone());
         cx.run_blocking(
@@ -72,7 +72,7 @@ impl ContainerizerProcess {
         );
     }
 
-    /// Removes standalone containers that ended long ago, now and from time to time.
+    /// Garbage collects expired standalone containers, now and periodically.
     pub(super) fn collect_sandboxes(&mut self, cx: &mut Context<Self>) {
         let Some(sandboxes) = self.options.standalone_sandboxes.clone() else { return };
         let living = self.containers.iter().filter(|(_, container)| container.record.standalone);
@@ -86,8 +86,8 @@ impl ContainerizerProcess {
                     }
                     let removed = p.remove(cx, &id.to_wire());
                     cx.run(removed, move |_, _, removed| match removed {
-                        Ok(()) => info!(container = %id, "removed an old sandbox"),
-                        Err(error) => warn!(container = %id, %error, "an old sandbox stays"),
+                        Ok(()) => info!(container = %id, "removed expired sandbox"),
+                        Err(error) => warn!(container = %id, %error, "failed to remove expired sandbox"),
                     });
                 }
                 cx.delay(p.options.tidy_interval, Self::collect_sandboxes);
@@ -96,8 +96,8 @@ impl ContainerizerProcess {
     }
 }
 
-/// The containers whose sandboxes have not been used for too long. Those that live are marked as used, so that a reboot,
-/// which ends them unseen, does not make them look old.
+/// Returns the containers whose sandboxes have expired. Sandboxes of live containers are touched, so that
+/// they do not look old after a reboot, which terminates containers without a record.
 fn expired(sandboxes: &StandaloneSandboxes, living: &[Id]) -> Vec<Id> {
     let Ok(entries) = std::fs::read_dir(&sandboxes.directory) else { return Vec::new() };
     let age_max = (sandboxes.age_max)();
@@ -113,10 +113,10 @@ fn expired(sandboxes: &StandaloneSandboxes, living: &[Id]) -> Vec<Id> {
     expired.collect()
 }
 
-/// The files of a container that has ended.
+/// The files of a terminated container.
 struct Remains {
     name: String,
-    /// The sandbox in which that of a nested container lies.
+    /// The parent's sandbox, for a nested container.
     parent: Option<PathBuf>,
     /// The sandbox of a standalone container.
     standalone: Option<PathBuf>,

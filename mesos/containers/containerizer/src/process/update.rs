@@ -1,4 +1,4 @@
-//! Changing what a container may use while it runs.
+//! Resource and volume updates of running containers.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -14,24 +14,24 @@ use crate::runtime::{ContainerDir, Record};
 use crate::volumes::VolumeChange;
 use crate::{ContainerError, Volume};
 
-/// Where a container is on its way to what it may use, which its record says.
+/// The progress of applying the resources and volumes in a container's record.
 #[derive(Debug, Default)]
 pub(super) struct Update {
-    /// The volumes that its sandbox shows for sure.
+    /// The volumes that are known to be present in the sandbox.
     linked: BTreeSet<Volume>,
-    /// Whether one is being made.
+    /// Whether an update is in progress.
     busy: bool,
-    /// Who asked for one since.
+    /// The requests that have arrived since the last update started.
     waiting: Vec<Promise<()>>,
 }
 
 impl Update {
-    /// A container that has what its record says.
+    /// Creates the state of a container that already matches its record.
     pub(super) fn done(record: &Record) -> Self {
         Self { linked: record.volumes.clone(), ..Self::default() }
     }
 
-    /// The container is gone.
+    /// Fails the pending updates because the container no longer exists.
     pub(super) fn give_up(self, id: &Id) {
         for promise in self.waiting {
             promise.fail(ContainerError::Unknown { id: id.to_string() });
@@ -61,12 +61,12 @@ impl ContainerizerProcess {
         updated
     }
 
-    /// Makes what was asked for last, for all who asked, unless something is being made.
+    /// Applies the latest requested state on behalf of all waiting callers, unless an update is in progress.
     pub(super) fn advance_update(&mut self, cx: &mut Context<Self>, id: &Id) {
         let used = self.used_besides(id);
         let Some(container) = self.containers.get_mut(id) else { return };
         let Container { record, update, helper, state, .. } = container;
-        // Until the helper is started, its sandbox is being made; until its command runs, its mounts are.
+        // The sandbox is not ready until the helper has started, nor are the mounts until the command runs.
         let needs_mounts = record.rootfs.is_some() || record.read_only_volumes().next().is_some();
         let is_early =
             *helper == HelperState::Starting || (needs_mounts && matches!(state, State::Launching(_)));
@@ -81,21 +81,22 @@ impl ContainerizerProcess {
         let isolation = self.options.isolation.clone();
         let work = move || {
             let made = match record.rootfs {
-                // What somebody else has mounted stays so until the container ends.
+                // An external runtime's mounts are fixed until the container terminates.
                 _ if record.stand_in && change.adds() => Err(ContainerError::Update {
                     id: subject.id.to_string(),
-                    problem: "a Docker container gets no more volumes while it runs".to_owned(),
+                    problem: "volumes cannot be added to a running Docker container".to_owned(),
                 }),
                 _ if record.stand_in => Ok(()),
                 None => change.make(&record.directory, record.user.as_deref()),
                 Some(_) => change.mount(&subject),
             };
             let made = made.and_then(|()| isolation.update(&subject));
-            // Not before: a link that is missing must not count as made after a crash.
+            // Checkpoint only after success, so that a missing symlink is not considered present after a
+            // crash.
             if made.is_ok()
                 && let Err(error) = directory.write_json(ContainerDir::CONFIG, &record)
             {
-                warn!(directory = %directory.path().display(), %error, "what a container may use is not written down");
+                warn!(directory = %directory.path().display(), %error, "failed to checkpoint the container's resources");
             }
             made.map(|()| record.volumes)
         };
@@ -120,7 +121,7 @@ impl ContainerizerProcess {
         });
     }
 
-    /// The directories of volumes that containers have besides this one.
+    /// Returns the volume directories used by all other containers.
     pub(super) fn used_besides(&self, id: &Id) -> BTreeSet<PathBuf> {
         let others = self.containers.iter().filter(|(other, _)| *other != id);
         let volumes = others.flat_map(|(_, container)| &container.record.volumes);

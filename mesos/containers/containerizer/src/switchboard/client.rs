@@ -1,4 +1,4 @@
-//! The agent's side of a connection to the parent of a container.
+//! The agent's client for a container's I/O switchboard.
 
 use std::io;
 use std::path::PathBuf;
@@ -11,27 +11,27 @@ use super::{DATA_SIZE_MAX, Frame, short_path};
 use crate::WindowSize;
 use crate::runtime::ContainerDir;
 
-/// A way to the input and the output of a container that runs.
+/// A handle for attaching to the input and output of a running container.
 #[derive(Debug, Clone)]
 pub struct Attachment {
     directory: PathBuf,
 }
 
-/// Why one cannot go on with the input or output of a container.
+/// An error while attaching to or streaming a container's input or output.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum AttachError {
-    /// Somebody else writes the input of the container.
+    /// Another client is attached to the container's input.
     #[error("Multiple input connections are not allowed")]
     Busy,
-    /// What was asked for makes no sense for this container.
+    /// The request is invalid for this container.
     #[error("{0}")]
     Refused(String),
-    /// The parent of the container cannot do it.
+    /// The container's supervisor failed to carry out the request.
     #[error("{0}")]
     Failed(String),
-    /// The parent of the container is gone, or does not answer as one.
-    #[error("failed to speak to the parent of the container: {0}")]
+    /// The container's supervisor is unreachable or violated the protocol.
+    #[error("failed to communicate with the container's I/O switchboard: {0}")]
     Connection(#[from] io::Error),
 }
 
@@ -58,21 +58,23 @@ impl Attachment {
         }
     }
 
-    /// The output of the container from now on; of a session, from its beginning if nobody had it before.
+    /// Attaches to the container's output from this point on. A session's first reader receives it from the
+    /// beginning.
     ///
     /// # Errors
     ///
-    /// Why there is none, as when the container has just ended.
+    /// Fails if the output is unavailable, for example because the container has just terminated.
     pub async fn output(&self) -> Result<ContainerOutput, AttachError> {
         let (stream, read) = self.connect(Frame::WantOutput).await?;
         Ok(ContainerOutput { stream, read })
     }
 
-    /// The input of the container, which has one writer at a time.
+    /// Attaches to the container's input, which accepts one writer at a time.
     ///
     /// # Errors
     ///
-    /// [`AttachError::Busy`] if there is one, or why there is no way to it.
+    /// Fails with [`AttachError::Busy`] if another writer is attached, or with another error if the input is
+    /// unreachable.
     pub async fn input(&self) -> Result<ContainerInput, AttachError> {
         let (stream, read) = self.connect(Frame::WantInput).await?;
         let (answers, stream) = stream.into_split();
@@ -80,7 +82,7 @@ impl Attachment {
     }
 }
 
-/// What a frame says against what was asked for.
+/// Converts an error frame to an error. Returns `None` for other frames.
 fn refusal(frame: Frame) -> Option<AttachError> {
     match frame {
         Frame::Busy => Some(AttachError::Busy),
@@ -90,19 +92,19 @@ fn refusal(frame: Frame) -> Option<AttachError> {
     }
 }
 
-/// A piece of what a container prints.
+/// A chunk of container output.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Output {
-    /// Its standard output, or its terminal.
+    /// Data from standard output or the terminal.
     Stdout(Vec<u8>),
-    /// Its standard error.
+    /// Data from standard error.
     Stderr(Vec<u8>),
 }
 
-/// What a container prints, as it comes.
+/// A stream of container output.
 ///
-/// A session waits for who reads this; another container goes on, and drops a reader that leaves more
-/// than some megabytes unread.
+/// A session blocks until its reader catches up. Other containers keep running and disconnect a reader that
+/// falls more than a few megabytes behind.
 #[derive(Debug)]
 pub struct ContainerOutput {
     stream: UnixStream,
@@ -110,15 +112,16 @@ pub struct ContainerOutput {
 }
 
 impl ContainerOutput {
-    /// The next piece, or `None` when the container has ended and all was read.
+    /// Returns the next chunk, or `None` once the container has terminated and all output has been read.
     ///
     /// # Errors
     ///
-    /// The output is cut off: the reader was too slow, or the parent of the container was killed.
+    /// Fails if the stream is cut off because the reader was too slow or the container's supervisor was
+    /// killed.
     ///
     /// # Cancel safety
     ///
-    /// Nothing is lost when the future is dropped.
+    /// This method is cancel safe: dropping the future loses no data.
     pub async fn next(&mut self) -> Result<Option<Output>, AttachError> {
         loop {
             match Frame::take(&mut self.read)? {
@@ -133,13 +136,16 @@ impl ContainerOutput {
             }
             self.read.reserve(DATA_SIZE_MAX);
             if self.stream.read_buf(&mut self.read).await? == 0 {
-                return Err(AttachError::Failed("the output of the container was cut off".to_owned()));
+                return Err(AttachError::Failed(
+                    "the container's output stream closed unexpectedly".to_owned(),
+                ));
             }
         }
     }
 }
 
-/// The input of a container. Dropping it lets somebody else write, and ends nothing.
+/// A writer for a container's input. Dropping it lets another client attach and does not close standard
+/// input.
 #[derive(Debug)]
 pub struct ContainerInput {
     stream: OwnedWriteHalf,
@@ -148,12 +154,11 @@ pub struct ContainerInput {
 }
 
 impl ContainerInput {
-    /// Writes to the standard input of the command, or types on its terminal. Waits for as long as the
-    /// command reads nothing.
+    /// Writes to the command's standard input or terminal. Waits while the command is not reading.
     ///
     /// # Errors
     ///
-    /// The parent of the container does not listen any more; [`ContainerInput::answer`] may know why.
+    /// Fails if the supervisor has closed the connection. [`ContainerInput::answer`] may return the reason.
     pub async fn write(&mut self, mut data: &[u8]) -> io::Result<()> {
         while !data.is_empty() {
             let (piece, rest) = data.split_at(data.len().min(DATA_SIZE_MAX));
@@ -163,20 +168,20 @@ impl ContainerInput {
         Ok(())
     }
 
-    /// Ends the standard input of the command. A terminal has no such end.
+    /// Closes the command's standard input. Has no effect on a terminal.
     ///
     /// # Errors
     ///
-    /// As [`ContainerInput::write`].
+    /// See [`ContainerInput::write`].
     pub async fn close(&mut self) -> io::Result<()> {
         self.send(&Frame::Stdin(Vec::new())).await
     }
 
-    /// Tells the terminal of the container its size.
+    /// Sets the window size of the container's terminal.
     ///
     /// # Errors
     ///
-    /// As [`ContainerInput::write`].
+    /// See [`ContainerInput::write`].
     pub async fn resize(&mut self, size: WindowSize) -> io::Result<()> {
         self.send(&Frame::Resize(size)).await
     }
@@ -185,32 +190,33 @@ impl ContainerInput {
         self.stream.write_all(&frame.encode()).await
     }
 
-    /// Says that there is no more. [`ContainerInput::answer`] then tells when all was written.
+    /// Signals that this client has no more input. [`ContainerInput::answer`] then completes once everything
+    /// has been written.
     ///
     /// # Errors
     ///
-    /// As [`ContainerInput::write`].
+    /// See [`ContainerInput::write`].
     pub async fn finish(&mut self) -> io::Result<()> {
         self.stream.shutdown().await
     }
 
-    /// Ready when no more input is taken: because all was written after [`ContainerInput::finish`], or
-    /// the container has ended.
+    /// Waits until no more input is accepted, either because everything was written after
+    /// [`ContainerInput::finish`] or because the container terminated.
     ///
     /// # Errors
     ///
-    /// Why the input goes no further.
+    /// Fails with the reason if the input was rejected or could not be delivered.
     ///
     /// # Cancel safety
     ///
-    /// Nothing is lost when the future is dropped.
+    /// This method is cancel safe: dropping the future loses no data.
     pub async fn answer(&mut self) -> Result<(), AttachError> {
         loop {
             if let Some(frame) = Frame::take(&mut self.read)? {
                 return refusal(frame).map_or(Ok(()), Err);
             }
             match self.answers.read_buf(&mut self.read).await {
-                // Its parent leaves with the container.
+                // The supervisor exits when the container terminates.
                 Ok(0) => return Ok(()),
                 Ok(_) => {}
                 Err(error) if error.kind() == io::ErrorKind::ConnectionReset => return Ok(()),

@@ -1,40 +1,40 @@
-//! What goes over a connection between an agent and the parent of a container.
+//! The frame format of the I/O switchboard protocol.
 
 use std::borrow::Cow;
 use std::io::{self, Read};
 
 use crate::WindowSize;
 
-/// The kind, and the length of what follows.
+/// The header size: the frame kind and the payload length.
 const HEAD_SIZE: usize = 5;
 
-/// So much of the input or output goes into one frame at most.
+/// The maximum payload size of a frame.
 pub(crate) const DATA_SIZE_MAX: usize = 64 * 1024;
 
-/// One thing that is said.
+/// A protocol message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Frame {
-    /// The first word of who wants the output.
+    /// The first frame of a client that reads the output.
     WantOutput,
-    /// The first word of who wants to write the input.
+    /// The first frame of a client that writes the input.
     WantInput,
-    /// The answer to the first word.
+    /// Accepts a client's first frame.
     Welcome,
-    /// The answer instead: somebody else writes the input.
+    /// Rejects a client because another one is writing the input.
     Busy,
-    /// The answer instead, or later: why this goes no further.
+    /// Reports a failure, in response to the first frame or later.
     Failed(String),
-    /// What was asked for makes no sense for this container.
+    /// Rejects a request that is invalid for this container.
     Refused(String),
-    /// For the command's standard input; nothing means its end.
+    /// Data for the command's standard input. An empty payload means end of file.
     Stdin(Vec<u8>),
-    /// The window of the terminal has this size now.
+    /// The terminal's new window size.
     Resize(WindowSize),
-    /// From the command's standard output, or its terminal.
+    /// Data from the command's standard output or terminal.
     Stdout(Vec<u8>),
-    /// From the command's standard error.
+    /// Data from the command's standard error.
     Stderr(Vec<u8>),
-    /// All was said: there is no more output, or all input has been written.
+    /// The end of the stream: there is no more output, or all input has been written.
     End,
 }
 
@@ -91,7 +91,7 @@ impl Frame {
         })
     }
 
-    /// Reads the next frame; `None` at the end of the stream.
+    /// Reads the next frame. Returns `None` at the end of the stream.
     pub(crate) fn read(stream: &mut impl Read) -> io::Result<Option<Self>> {
         let mut head = [0; HEAD_SIZE];
         let [kind, length @ ..] = &mut head;
@@ -105,7 +105,7 @@ impl Frame {
         Self::decode(*kind, content).map(Some)
     }
 
-    /// Takes the first frame out of what has been read so far, if all of it is there.
+    /// Removes and returns the first frame in the buffer, if it is complete.
     pub(crate) fn take(read: &mut Vec<u8>) -> io::Result<Option<Self>> {
         let &[kind, a, b, c, d, ref rest @ ..] = read.as_slice() else { return Ok(None) };
         let length = content_length([a, b, c, d])?;
@@ -122,7 +122,7 @@ fn content_length(length: [u8; 4]) -> io::Result<usize> {
 }
 
 fn invalid() -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, "the other side does not speak as a container's parent does")
+    io::Error::new(io::ErrorKind::InvalidData, "received an invalid I/O switchboard frame")
 }
 
 #[cfg(test)]
@@ -130,7 +130,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn frames_are_read_as_they_were_written_however_they_are_cut() {
+    fn frames_round_trip_across_arbitrary_chunk_boundaries() {
         let frames = [
             Frame::WantOutput,
             Frame::WantInput,
@@ -157,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_frame_is_refused() {
+    fn malformed_frames_are_rejected() {
         for bytes in [&[0, 0, 0, 0, 0][..], &[7, 0xff, 0, 0, 0], &[8, 0, 0, 0, 1, 9], &[7, 0, 0]] {
             assert!(Frame::read(&mut &*bytes).is_err(), "{bytes:?}");
         }

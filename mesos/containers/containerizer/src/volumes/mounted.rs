@@ -1,4 +1,5 @@
-//! Volumes that come and go while a container runs, where a link is not enough: it has a root of its own, or may only read.
+//! Mounts and unmounts volumes in a running container when a symlink is not enough: the container has its own
+//! root filesystem, or the volume is read-only.
 
 use std::fs::File;
 use std::io;
@@ -16,7 +17,7 @@ use crate::isolator::Subject;
 use crate::runtime::ContainerDir;
 
 impl VolumeChange {
-    /// Brings the mounts of a container to where they shall be; what is so already is left alone. It blocks.
+    /// Applies the change to a container's mounts. Idempotent and blocking.
     pub(crate) fn mount(&self, subject: &Subject) -> Result<(), ContainerError> {
         if self.add.is_empty() && self.remove.is_empty() {
             return Ok(());
@@ -42,21 +43,21 @@ impl VolumeChange {
     }
 }
 
-/// A way into a container.
+/// A handle to a container's mount namespace.
 struct Inside {
     mounts: File,
-    /// Where it sees its sandbox.
+    /// The sandbox path inside the container.
     sandbox: std::path::PathBuf,
 }
 
 impl Inside {
-    /// `None` if its command has ended.
+    /// Opens the container's mount namespace. Returns `None` if its command has exited.
     fn of(subject: &Subject) -> io::Result<Option<Self>> {
         let directory = &subject.directory;
         if directory.progress()?.status().is_some() {
             return Ok(None);
         }
-        let early = || io::Error::other("its command does not run yet");
+        let early = || io::Error::other("its command has not started yet");
         let command = directory.read_number(ContainerDir::COMMAND_PID)?.ok_or_else(early)?;
         let mounts = match has_own_root(subject)
             .and_then(|own| Ok((own, File::open(Namespace::Mount.of(command))?)))
@@ -72,13 +73,15 @@ impl Inside {
     }
 }
 
-/// Another process may have the pid by now; the helper's child cannot be another.
+/// Returns whether `pid` is still the container's command. The pid may have been reused, so this checks that
+/// it is the helper's child.
 fn is_command(directory: &ContainerDir, pid: u32) -> io::Result<bool> {
     let helper = directory.read_number(ContainerDir::PID)?;
     Ok(stout::proc::stat(pid).ok().flatten().is_some_and(|stat| Some(stat.ppid) == helper))
 }
 
-/// Makes what the links of a container lead to read-only for it, or writable again, as its resources say.
+/// Makes the targets of a container's volume symlinks read-only or writable inside the container, according
+/// to its resources.
 pub(crate) fn set_modes(subject: &Subject) -> io::Result<()> {
     let Some(mounts) = own_mounts(&subject.directory)? else { return Ok(()) };
     let is_read_only = |path: &Path| statvfs(path).map(|found| found.flags().contains(FsFlags::ST_RDONLY));
@@ -87,7 +90,7 @@ pub(crate) fn set_modes(subject: &Subject) -> io::Result<()> {
         let wanted = subject.record.is_read_only(volume) || is_read_only(directory)?;
         let (source, tree) = (place(directory)?, Tree::of(&place(directory)?)?);
         with_mounts_of(&mounts, || {
-            // Whatever else the container has put in the place stays.
+            // Leave anything else that the container has put at this path.
             let Ok(target) = place(directory) else { return Ok(()) };
             if !target.is_same(&source)? {
                 return Ok(());
@@ -103,7 +106,7 @@ pub(crate) fn set_modes(subject: &Subject) -> io::Result<()> {
     Ok(())
 }
 
-/// The mount namespace of a container, if its command runs, and in another one than the agent.
+/// Returns a container's mount namespace, if its command is running in a different one than the agent.
 fn own_mounts(directory: &ContainerDir) -> io::Result<Option<File>> {
     let Some(pid) = directory.read_number(ContainerDir::COMMAND_PID)? else { return Ok(None) };
     let opened = File::open(Namespace::Mount.of(pid));
@@ -116,7 +119,8 @@ fn own_mounts(directory: &ContainerDir) -> io::Result<Option<File>> {
     Ok((mounts.metadata()?.ino() != ours.ino()).then_some(mounts))
 }
 
-/// Whether the first process of a container has left the machine's root, which it does after all its mounts.
+/// Returns whether a container's first process has switched its root, which it does after creating all its
+/// mounts.
 pub(crate) fn has_own_root(subject: &Subject) -> io::Result<bool> {
     let Some(pid) = subject.directory.read_number::<u32>(ContainerDir::COMMAND_PID)? else {
         return Ok(false);
@@ -137,9 +141,9 @@ fn attach(mounts: &File, directory: &Path, path: &Path, read_only: bool) -> io::
     })
 }
 
-/// Whatever else the container has put in the place stays.
+/// Unmounts a volume, leaving anything else that the container has put at its path.
 fn detach(mounts: &File, directory: &Path, path: &Path) -> io::Result<()> {
-    // It may have been destroyed already.
+    // The volume may have been destroyed already.
     let volume = place(directory).ok();
     with_mounts_of(mounts, || {
         let Ok(target) = Place::within(File::open("/")?, path, Missing::Refuse) else { return Ok(()) };

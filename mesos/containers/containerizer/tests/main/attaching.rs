@@ -1,4 +1,4 @@
-//! Input and output of containers that somebody is attached to.
+//! Tests for attaching to container input and output.
 
 use mesos_api::v1::tty_info::WindowSize as Window;
 use mesos_api::v1::{ContainerId, ContainerInfo, TtyInfo, container_info};
@@ -38,7 +38,7 @@ async fn output(f: &Fixture, id: &ContainerId) -> ContainerOutput {
     f.containerizer.attach(id).await.unwrap().output().await.unwrap()
 }
 
-/// Reads the standard output until it holds a text.
+/// Reads standard output until it contains `text`.
 async fn read_until(output: &mut ContainerOutput, text: &str) -> String {
     let mut all = String::new();
     while !all.contains(text) {
@@ -106,14 +106,14 @@ fn input_that_nobody_reads_is_no_failure() {
         let mut output = output(&f, &id).await;
         read_until(&mut output, "deaf").await;
         let mut input = f.containerizer.attach(&id).await.unwrap().input().await.unwrap();
-        // The other side may have gone before the last of it.
+        // The supervisor may close the connection before the write completes.
         let _ = input.write(&[b'x'; 100_000]).await;
         input.answer().await.unwrap();
         assert_eq!(f.containerizer.destroy(&id).await, Ok(Some(signalled(9))));
         f
     };
     run(test);
-    // With a process 1 beside the command.
+    // Repeat with a separate PID 1 alongside the command.
     isolated("filesystem/linux,namespaces/pid", test);
 }
 
@@ -128,7 +128,7 @@ fn terminal_has_a_size_and_signals() {
         read_until(&mut output, "30 100").await;
         let mut input = f.containerizer.attach(&id).await.unwrap().input().await.unwrap();
         input.write(b"typed\n").await.unwrap();
-        // Echoed by the terminal, then answered.
+        // The terminal echoes the input, and then the script prints it.
         assert!(read_until(&mut output, "<typed>").await.contains("typed\r\n"));
         input.resize(WindowSize { rows: 40, columns: 120 }).await.unwrap();
         input.write(b"\n").await.unwrap();
@@ -154,7 +154,7 @@ fn terminal_is_found_again_after_a_restart() {
         let mut input = f.containerizer.attach(&id).await.unwrap().input().await.unwrap();
         input.write(b"again\n").await.unwrap();
         read_until(&mut output, "again").await;
-        // What a terminal takes for the end.
+        // Ctrl-D, the terminal's end-of-file character.
         input.write(b"\x04").await.unwrap();
         while output.next().await.unwrap().is_some() {}
         assert_eq!(f.wait(&id).await, exited(0));

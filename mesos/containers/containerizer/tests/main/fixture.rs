@@ -1,4 +1,4 @@
-//! A containerizer in a directory that is gone after the test.
+//! A test fixture: a containerizer in a temporary directory.
 
 use std::fs;
 use std::future::Future;
@@ -17,7 +17,7 @@ use mesos_testing::Leftovers;
 pub(crate) use mesos_testing::{LAUNCH, processes_with, tests};
 use tempfile::TempDir;
 
-/// Longer than any test takes.
+/// The timeout for a whole test.
 const PATIENCE: Duration = Duration::from_secs(60);
 
 pub(crate) const SANDBOX_AGE_MAX: Duration = Duration::from_secs(24 * 3600);
@@ -29,12 +29,12 @@ pub(crate) struct Fixture {
     pub(crate) isolation: Isolation,
 }
 
-/// Runs a test against a containerizer of its own, and sees to it that nothing is left running.
+/// Runs a test against a fresh containerizer and checks that no processes are left behind.
 pub(crate) fn run<T: Future<Output = Fixture>>(test: impl FnOnce(Fixture) -> T) {
     run_with(Isolation::posix(), test);
 }
 
-/// The same with containers that are kept apart.
+/// Like [`run`], with the given isolation.
 pub(crate) fn run_with<T: Future<Output = Fixture>>(isolation: Isolation, test: impl FnOnce(Fixture) -> T) {
     let directory = TempDir::new().unwrap();
     let guard = Leftovers(directory.path().display().to_string());
@@ -42,9 +42,9 @@ pub(crate) fn run_with<T: Future<Output = Fixture>>(isolation: Isolation, test: 
     runtime.block_on(async {
         let fixture = Fixture::start(directory, helper(), isolation).await;
         fixture.containerizer.recover(Vec::new()).await.unwrap();
-        // An emulated machine takes seconds for each container.
+        // An emulated machine takes seconds per container.
         let patience = PATIENCE * if std::env::var_os("MESOS_TEST_GUEST").is_some() { 4 } else { 1 };
-        let fixture = tokio::time::timeout(patience, test(fixture)).await.expect("the test takes too long");
+        let fixture = tokio::time::timeout(patience, test(fixture)).await.expect("the test timed out");
         for container in fixture.containerizer.containers().await.unwrap() {
             fixture.containerizer.destroy(&container.container_id).await.unwrap();
         }
@@ -52,7 +52,7 @@ pub(crate) fn run_with<T: Future<Output = Fixture>>(isolation: Isolation, test: 
         drop(fixture.directory);
     });
     drop(runtime);
-    assert_eq!(processes_with(&guard.0), Vec::<u32>::new(), "processes are left");
+    assert_eq!(processes_with(&guard.0), Vec::<u32>::new(), "processes were left running");
 }
 
 impl Fixture {
@@ -66,12 +66,12 @@ impl Fixture {
         Self { directory, node, containerizer, isolation }
     }
 
-    /// The containerizer of an agent that was started again.
+    /// Simulates an agent restart.
     pub(crate) async fn restarted(self) -> Self {
         self.restarted_with(helper()).await
     }
 
-    /// The same, with another program as the helper of what is launched from now on.
+    /// Simulates an agent restart with a different helper for subsequent launches.
     pub(crate) async fn restarted_with(self, helper: Helper) -> Self {
         self.node.shutdown().await;
         Self::start(self.directory, helper, self.isolation).await
@@ -102,10 +102,10 @@ impl Fixture {
     }
 
     pub(crate) async fn wait(&self, id: &ContainerId) -> Termination {
-        self.containerizer.wait(id).await.unwrap().expect("there is such a container")
+        self.containerizer.wait(id).await.unwrap().expect("the container should be known")
     }
 
-    /// Launches and waits.
+    /// Launches a container and waits for it to terminate.
     pub(crate) async fn run(&self, id: &ContainerId, script: &str) -> Termination {
         self.launch(id, script).await;
         self.wait(id).await
@@ -115,7 +115,7 @@ impl Fixture {
         fs::read_to_string(self.sandbox(id).join(name)).unwrap_or_default()
     }
 
-    /// Waits until the helper has written down how the command ended.
+    /// Waits until the helper has checkpointed the command's wait status.
     pub(crate) async fn read_status_soon(&self, id: &ContainerId) -> i32 {
         loop {
             let text = fs::read_to_string(self.runtime(id).join("status")).unwrap_or_default();
@@ -126,7 +126,7 @@ impl Fixture {
         }
     }
 
-    /// Waits until the container has written something into a sandbox file.
+    /// Waits until the container has written a complete line to a sandbox file.
     pub(crate) async fn read_soon(&self, id: &ContainerId, name: &str) -> String {
         loop {
             let text = self.read(id, name);
@@ -138,7 +138,7 @@ impl Fixture {
     }
 }
 
-/// Makes containers of the images in the directory `images`.
+/// Starts a provisioner that reads images from the `images` directory.
 async fn provisioner(node: &Node, directory: &Path) -> Provisioner {
     provisioner_of(node, directory, Source::Directory(directory.join("images"))).await
 }
@@ -151,7 +151,7 @@ pub(crate) async fn provisioner_of(node: &Node, directory: &Path, source: Source
     loop {
         match Provisioner::start(node, options.clone()).await {
             Ok(provisioner) => return provisioner,
-            // The one before lets go of the store when its process has ended.
+            // The previous provisioner releases the store when its actor terminates.
             Err(error) if error.cause.to_string().contains("another agent") => {
                 tokio::time::sleep(Duration::from_millis(5)).await;
             }
@@ -175,7 +175,7 @@ fn helper() -> Helper {
     Helper { arguments: vec![LAUNCH.to_owned()], ..Helper::default() }
 }
 
-/// Waits until something is so.
+/// Waits until a condition holds.
 pub(crate) async fn until(is_so: impl Fn() -> bool) {
     while !is_so() {
         tokio::time::sleep(Duration::from_millis(5)).await;

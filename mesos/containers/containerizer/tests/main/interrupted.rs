@@ -1,4 +1,4 @@
-//! Agents that are killed while they launch a container.
+//! Tests for agents that are killed during a container launch.
 
 use std::time::Duration;
 
@@ -14,11 +14,11 @@ fixture::tests![
     status_is_kept_on_a_full_disk_as_root,
 ];
 
-/// What a launch writes, in this order, before it lets the helper go on.
+/// The files that a launch writes, in order, before it releases the helper.
 const WRITTEN: [&str; 4] = ["config", "launch_info", "start_time", "pid"];
 
-/// A launch by an agent that is killed just after it has let the helper go on, or else just before; with what it would
-/// remember.
+/// Simulates an agent that is killed just after releasing the helper, or just before if `release` is false.
+/// Also returns the state that the agent would have checkpointed.
 async fn interrupted(f: Fixture, let_go: bool, script: &str) -> (Fixture, Recovered, HeldLaunch) {
     let (id, runtime_dir) = (ContainerId::from("c"), f.directory.path().join("run"));
     let helper = Helper { program: "/bin/sh".into(), arguments: HeldLaunch::helper_arguments(&runtime_dir) };
@@ -37,7 +37,7 @@ async fn interrupted(f: Fixture, let_go: bool, script: &str) -> (Fixture, Recove
 }
 
 fn launch_that_its_agent_did_not_live_to_finish_has_run_nothing() {
-    // How many of the files there are, and whether the pid is where the agent looks for it.
+    // Each step is the number of files written, and whether the pid reached the agent's checkpoint.
     let steps = (0..=WRITTEN.len()).map(|written| (written, false)).chain([(WRITTEN.len(), true)]);
     for (written, forked) in steps {
         run(|f| async move {

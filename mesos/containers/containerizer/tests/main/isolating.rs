@@ -1,4 +1,4 @@
-//! Containers that are kept apart by a real kernel. These tests need root.
+//! Isolation tests against the real kernel. They require root.
 
 mod bounds;
 pub(crate) mod crashes;
@@ -44,7 +44,7 @@ pub(crate) fn tests() -> Vec<mesos_testing::Test> {
     .concat()
 }
 
-/// The cgroups of one test, which must have been left empty.
+/// The root cgroup of one test, which must be empty when the test ends.
 struct Cgroups(String);
 
 impl Cgroups {
@@ -53,7 +53,7 @@ impl Cgroups {
         Self(format!("mesos_test_{}_{}", std::process::id(), NEXT.fetch_add(1, Ordering::Relaxed)))
     }
 
-    /// Its directories in all hierarchies.
+    /// Returns its directory in each hierarchy.
     fn directories(&self) -> Vec<PathBuf> {
         let hierarchies = fs::read_dir("/sys/fs/cgroup").unwrap();
         let directories = hierarchies.map(|entry| entry.unwrap().path().join(&self.0));
@@ -66,19 +66,19 @@ impl Drop for Cgroups {
         let left: Vec<_> =
             self.directories().into_iter().filter(|path| fs::remove_dir(path).is_err()).collect();
         if !std::thread::panicking() {
-            assert!(left.is_empty(), "cgroups are left in {left:?}");
+            assert!(left.is_empty(), "cgroups were left behind in {left:?}");
         }
     }
 }
 
-/// Runs a test with these isolators and the linux launcher, if there is root.
+/// Runs a test with these isolators and the Linux launcher. Skipped without root.
 pub(crate) fn isolated<T: Future<Output = Fixture>>(isolation: &str, test: impl FnOnce(Fixture) -> T) {
     isolated_with(IsolationOptions { isolation: isolation.into(), ..IsolationOptions::default() }, test);
 }
 
 fn isolated_with<T: Future<Output = Fixture>>(options: IsolationOptions, test: impl FnOnce(Fixture) -> T) {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("it takes root to keep containers apart");
+        return mesos_testing::skip("container isolation requires root");
     }
     let cgroups = Cgroups::new();
     let options =

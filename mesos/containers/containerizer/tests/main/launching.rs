@@ -1,4 +1,4 @@
-//! What a container is given, and how it ends.
+//! Tests for launching and terminating containers.
 
 use std::fs;
 use std::io::Read;
@@ -55,7 +55,7 @@ fn exit_code_and_output_are_kept() {
 
 fn what_the_agent_holds_open_is_not_for_the_command() {
     run(|f| async {
-        // Like what a shell or an init system leaves open: a copy is not closed when a program starts.
+        // Simulate a descriptor leaked by a shell or init system: a duplicate is not closed on exec.
         let inherited = nix::unistd::dup(fs::File::open("/etc/hostname").unwrap()).unwrap();
         let script = format!("test ! -e /proc/self/fd/{}", inherited.as_raw_fd());
         assert_eq!(f.run(&ContainerId::from("c"), &script).await, exited(0));
@@ -88,7 +88,7 @@ fn kill_ends_a_launch_that_is_under_way() {
         let (id, server) = (ContainerId::from("c"), TcpListener::bind("127.0.0.1:0").unwrap());
         let uri = Uri { value: format!("http://{}/never", server.local_addr().unwrap()), ..Uri::default() };
         let config = f.config(&id, CommandInfo { uris: vec![uri], ..shell("true") });
-        // While it fetches, and so early that there may be no process yet.
+        // Kill once during the fetch, and once so early that there may be no process yet.
         for fetches in [true, false] {
             let launch = f.containerizer.launch(&id, config.clone());
             let _client = fetches.then(|| server.accept().unwrap());
@@ -212,7 +212,7 @@ fn failed_fetch_fails_the_launch() {
     });
 }
 
-/// A daemon as they are: in its own session, its parent gone. Its environment holds the sandbox.
+/// Starts a typical daemon: orphaned and in its own session. Its environment contains the sandbox path.
 const DAEMON: &str = "(setsid sh -c 'sleep 600 & exec sleep 600' >/dev/null 2>&1 &) ; ";
 
 fn destroy_takes_what_hides_in_other_sessions() {
@@ -244,7 +244,7 @@ fn destroyed_launch_is_told() {
         let uri = Uri { value: uri, ..Default::default() };
         let command = CommandInfo { uris: vec![uri], ..shell("touch ran") };
         let launch = f.containerizer.launch(&id, f.config(&id, command));
-        // The fetch is under way.
+        // Wait until the fetch is in flight.
         let (mut stream, _) = listener.accept().unwrap();
         stream.read_exact(&mut [0]).unwrap();
         let termination = f.containerizer.destroy(&id).await.unwrap().unwrap();
@@ -252,7 +252,7 @@ fn destroyed_launch_is_told() {
         let error = launch.await.unwrap_err();
         assert!(matches!(container_error(&error), ContainerError::Destroyed { .. }), "{error}");
 
-        // So early that there may be no process yet.
+        // Destroy so early that there may be no process yet.
         let launch = f.containerizer.launch(&id, f.config(&id, shell("touch ran")));
         f.containerizer.destroy(&id).await.unwrap();
         assert!(launch.await.is_err());
@@ -300,18 +300,18 @@ fn what_cannot_be_done_is_refused() {
             change(&mut config);
             f.containerizer.launch(&id, config).await.unwrap_err().to_string()
         };
-        assert!(refusal("a.b", |_| ()).await.contains("invalid container id 'a.b': it holds a point"));
+        assert!(refusal("a.b", |_| ()).await.contains("invalid container id 'a.b': it contains a period"));
         assert!(refusal("c", |config| config.command.value = None).await.contains("command is empty"));
-        assert!(refusal("c", |config| config.command.value = Some("a\0".into())).await.contains("zero byte"));
+        assert!(refusal("c", |config| config.command.value = Some("a\0".into())).await.contains("NUL byte"));
         assert!(
             refusal("c", |config| config.container = Some(ContainerInfo { r#type: 1, ..Default::default() }))
                 .await
-                .contains("no Docker containers")
+                .contains("Docker containers require")
         );
         assert!(
             refusal("c", |config| config.environment = [("A=B".into(), "c".into())].into())
                 .await
-                .contains("variable 'A=B' cannot be set")
+                .contains("invalid name or value for environment variable 'A=B'")
         );
         assert!(
             refusal("c", |config| {
@@ -337,7 +337,7 @@ fn killed_helper_leaves_nothing_behind() {
         nix::sys::signal::kill(nix::unistd::Pid::from_raw(helper as i32), Signal::SIGKILL).unwrap();
         let termination = f.wait(&id).await;
         assert_eq!(termination.status, None);
-        assert!(termination.message.unwrap().contains("nobody saw"));
+        assert!(termination.message.unwrap().contains("exit status of the container's command is unknown"));
         while !processes_with(&f.sandbox(&id).display().to_string()).is_empty() {
             tokio::time::sleep(std::time::Duration::from_millis(5)).await;
         }
@@ -354,14 +354,14 @@ fn group_of_the_command_does_not_hold_its_helper() {
     });
 }
 
-/// Needs root; says so when it is not.
+/// Requires root, and reports that it is skipped otherwise.
 fn user_is_switched_as_root() {
     if !nix::unistd::geteuid().is_root() {
-        eprintln!("skipped: needs root");
+        eprintln!("skipped: requires root");
         return;
     }
     run(|f| async {
-        // The temporary directory is its owner's only.
+        // By default, only its owner can access the temporary directory.
         fs::set_permissions(f.directory.path(), std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
         let id = ContainerId::from("c");
         let secret = f.directory.path().join("secret");
@@ -372,9 +372,9 @@ fn user_is_switched_as_root() {
         f.containerizer.launch(&id, config).await.unwrap();
         assert_eq!(f.wait(&id).await, exited(0));
         assert!(f.read(&id, "stdout").starts_with("nobody\nnobody\nnobody\n"), "{}", f.read(&id, "stdout"));
-        assert_ne!(f.read(&id, "stdout").lines().last(), Some("0"), "root's groups are gone");
+        assert_ne!(f.read(&id, "stdout").lines().last(), Some("0"), "root's groups were not dropped");
 
-        // What the user may not read is not fetched for it.
+        // A file that the user cannot read is not fetched.
         let id = ContainerId::from("thief");
         let uri = Uri { value: secret.display().to_string(), ..Default::default() };
         let mut config = f.config(&id, CommandInfo { uris: vec![uri], ..shell("true") });
@@ -402,8 +402,8 @@ fn pid_is_written_down_before_the_command_runs() {
     });
 }
 
-/// Mesos' launcher forks `mesos-containerizer launch`, whose pid it tells, and which then stays as the parent of
-/// the command.
+/// Mesos' launcher forks `mesos-containerizer launch` and reports its pid. That process remains the command's
+/// parent.
 fn signal_to_the_pid_that_is_told_reaches_the_command() {
     run(|f| async {
         let id = ContainerId::from("c");

@@ -1,4 +1,4 @@
-//! What a container uses, and what its output may take.
+//! Tests for resource usage and log size limits.
 
 use std::collections::BTreeSet;
 
@@ -31,7 +31,7 @@ fn output_stays_within_its_bound() {
         for length in [now.len(), before.len()] {
             assert!(length as u64 <= bound && length > 0, "{length}");
         }
-        // No line is lost between the two.
+        // No line is lost across the rotation.
         let both = format!("{before}{now}");
         let numbers: Vec<u64> = both.lines().filter_map(|line| line.parse().ok()).skip(1).collect();
         assert!(numbers.windows(2).all(|pair| pair[1] == pair[0] + 1));
@@ -51,7 +51,7 @@ fn usage_is_that_of_all_processes() {
                 break usage;
             }
         };
-        // The shell and two of its children; the helper does not count.
+        // The shell and its two children; the helper is not counted.
         assert_eq!((used.processes, used.threads), (Some(3), Some(3)));
         assert!(used.mem_rss_bytes.unwrap() > 1 << 20);
         assert!(used.timestamp > 1e9);

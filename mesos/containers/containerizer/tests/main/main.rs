@@ -1,7 +1,7 @@
-//! Containers of real processes.
+//! Integration tests that run real containers.
 //!
-//! This program is also the helper of the containers that it starts, which a test harness could not
-//! be: a helper must not have threads. So it brings its own `main`.
+//! This program also acts as the helper for the containers that it starts. A helper must be single-threaded,
+//! which rules out the standard test harness, so it has its own `main`.
 
 mod attaching;
 mod fixture;

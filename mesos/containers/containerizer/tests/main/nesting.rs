@@ -1,4 +1,4 @@
-//! Containers in containers.
+//! Tests for nested containers.
 
 use mesos_api::v1::volume::{Mode, Source, source};
 use mesos_api::v1::{ContainerId, ContainerInfo, Resource, Volume, container_info};
@@ -31,7 +31,7 @@ fn nested_container_lies_in_its_parent_and_answers_until_removed() {
         }
         assert_eq!(f.containerizer.destroy(&child).await, Ok(Some(signalled(15))));
         let error = f.containerizer.launch(&child, f.config(&child, shell("true"))).await.unwrap_err();
-        assert!(error.to_string().contains("was not removed"), "{error}");
+        assert!(error.to_string().contains("has not been removed"), "{error}");
         assert!(f.runtime(&child).join("termination").exists());
         f.containerizer.remove(&child).await.unwrap();
         f.containerizer.remove(&child).await.unwrap();
@@ -73,7 +73,7 @@ fn parent_must_be_there() {
         let mut config = f.config(&child, shell("true"));
         config.resources = vec![Resource::default()];
         let error = f.containerizer.launch(&child, config).await.unwrap_err();
-        assert!(error.to_string().contains("no resources of its own"), "{error}");
+        assert!(error.to_string().contains("cannot have its own resources"), "{error}");
         f
     });
 }
@@ -99,7 +99,7 @@ fn debug_container_works_in_its_parents_sandbox() {
             ..Default::default()
         });
         let error = f.containerizer.launch(&other, config).await.unwrap_err().to_string();
-        assert!(error.contains("no volumes of its own"), "{error}");
+        assert!(error.contains("cannot have its own volumes"), "{error}");
         f
     });
 }
@@ -144,7 +144,7 @@ fn volumes_lead_to_the_parents_sandbox() {
         let host = Volume { source: None, host_path: Some("/etc".into()), ..shared.clone() };
         let read_only = Volume { mode: Mode::Ro as i32, ..shared };
         for (volume, text) in
-            [(host, "need --isolation=filesystem/linux"), (read_only, "read-only volumes need")]
+            [(host, "require --isolation=filesystem/linux"), (read_only, "read-only volumes require")]
         {
             config.container = Some(container(&volume));
             let error = f.containerizer.launch(&other, config.clone()).await.unwrap_err().to_string();

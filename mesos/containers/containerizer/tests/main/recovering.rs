@@ -1,4 +1,4 @@
-//! Containers that outlive their agent.
+//! Tests for recovering containers after an agent restart.
 
 use std::time::Duration;
 
@@ -40,7 +40,7 @@ fn container_is_taken_back_and_its_end_is_seen() {
         let command: u32 =
             std::fs::read_to_string(f.runtime(&id).join("command_pid")).unwrap().parse().unwrap();
         let parent = stout::proc::stat(command).unwrap().unwrap().ppid;
-        assert_eq!(parent, was.pid, "the process that was forked for the container, as in Mesos 1.5");
+        assert_eq!(parent, was.pid, "the pid must be that of the command's parent, as in Mesos 1.5");
         std::fs::write(f.sandbox(&id).join("go"), "").unwrap();
         assert_eq!(f.wait(&id).await, exited(5));
         assert_eq!(f.read(&id, "stdout"), "up\ndown\n");
@@ -120,7 +120,7 @@ fn other_process_with_the_pid_is_not_taken_for_the_container() {
         let was = recovered(&f, &id).await;
         let kept = std::fs::read(f.runtime(&id).join("config")).unwrap();
         f.containerizer.destroy(&id).await.unwrap();
-        // As if the machine had started again, and this process had got the pid.
+        // Simulate a reboot after which this process has the container's pid.
         std::fs::create_dir_all(f.runtime(&id)).unwrap();
         std::fs::write(f.runtime(&id).join("config"), kept).unwrap();
         std::fs::write(f.runtime(&id).join("pid"), std::process::id().to_string()).unwrap();
@@ -129,7 +129,7 @@ fn other_process_with_the_pid_is_not_taken_for_the_container() {
         f.containerizer.recover(vec![Recovered { pid: std::process::id(), ..was }]).await.unwrap();
         let termination = f.wait(&id).await;
         assert_eq!(termination.status, None);
-        assert!(termination.message.unwrap().contains("nobody saw"));
+        assert!(termination.message.unwrap().contains("exit status of the container's command is unknown"));
         f
     });
 }
@@ -141,7 +141,7 @@ fn lost_container_ends_at_once() {
             Recovered { container_id: id.clone(), pid: 1, directory: f.sandbox(&id), resources: Vec::new() };
         f.containerizer.recover(vec![gone]).await.unwrap();
         let termination = f.wait(&id).await;
-        assert!(termination.message.unwrap().contains("nothing is left"));
+        assert!(termination.message.unwrap().contains("no longer exists"));
         assert_eq!(f.containerizer.wait(&id).await, Ok(None));
         f
     });
@@ -165,7 +165,10 @@ fn volumes_of_a_container_are_known_after_a_restart() {
         f.containerizer.recover(vec![was]).await.unwrap();
         f.containerizer.update(&id, Vec::new(), [kept.clone()].into()).await.unwrap();
         assert_eq!(std::fs::read_link(f.sandbox(&id).join("kept")).unwrap(), kept.directory);
-        assert!(f.sandbox(&id).join("gone").symlink_metadata().is_err(), "no link is left to what may go");
+        assert!(
+            f.sandbox(&id).join("gone").symlink_metadata().is_err(),
+            "the removed volume is still linked"
+        );
         assert!(gone.directory.is_dir());
         f
     });

@@ -1,4 +1,4 @@
-//! What becomes of the sandboxes of standalone containers.
+//! Tests for removing the sandboxes of standalone containers.
 
 use std::fs::{self, File};
 use std::time::SystemTime;
@@ -26,7 +26,7 @@ fn old_sandboxes_go_unless_their_containers_run() {
         let [running, young, old, unknown] = ["running", "young", "old", "unknown"].map(ContainerId::from);
         launch(&f, &running, "exec sleep 600").await;
         for id in [&young, &old] {
-            // Its age counts from its end.
+            // A sandbox's age is measured from its container's termination.
             launch(&f, id, "touch -d 2001-01-01 .").await;
             assert_eq!(f.wait(id).await, exited(0));
         }
@@ -49,7 +49,7 @@ fn old_sandboxes_go_unless_their_containers_run() {
 fn launch_waits_for_the_removal_of_the_sandbox_before() {
     run(|f| async {
         let id = ContainerId::from("c");
-        // As after a reboot: nothing is known of its container.
+        // As after a reboot, the sandbox has no runtime state.
         for number in 0..500 {
             fs::create_dir_all(f.sandbox(&id).join(number.to_string())).unwrap();
         }
@@ -67,7 +67,7 @@ fn removal_crosses_no_mount() {
         let Some(disk) = SmallDisk::mount(&f.sandbox(&id).join("data"), 1) else { return f };
         fs::write(f.sandbox(&id).join("data/file"), "precious").unwrap();
         let error = f.containerizer.remove(&id).await.unwrap_err().to_string();
-        assert!(error.contains("something is mounted at") && error.ends_with("/c/data"), "{error}");
+        assert!(error.contains("a filesystem is still mounted at") && error.ends_with("/c/data"), "{error}");
         assert_eq!(f.read(&id, "data/file"), "precious");
         drop(disk);
         f.containerizer.remove(&id).await.unwrap();
@@ -76,14 +76,14 @@ fn removal_crosses_no_mount() {
     });
 }
 
-/// So it is with one that is made after the table of mounts was read.
+/// Covers a mount that is created after the mount table was read.
 fn mount_that_nobody_has_looked_for_is_left_alone() {
     for place in ["data", "a/data", "a/b/data"] {
         let directory = tempfile::tempdir().unwrap();
         let Some(_disk) = SmallDisk::mount(&directory.path().join(place), 1) else { return };
         fs::write(directory.path().join(place).join("file"), "precious").unwrap();
         let removed = stout::fs::remove_dir(directory.path());
-        // Directories above it may have been moved.
+        // Its parent directories may have been moved.
         let mount = mesos_linux::mounts::below(directory.path()).unwrap().remove(0);
         let kept = fs::read_to_string(mount.join("file")).ok();
         mesos_linux::mounts::unmount(&mount).unwrap();

@@ -1,4 +1,4 @@
-//! The process of which the parents of containers are copies.
+//! Tests for the zygote, from which container supervisors are forked.
 
 use std::fs;
 use std::path::Path;
@@ -18,7 +18,7 @@ fixture::tests![
     helper_that_is_none_fails_the_launch_by_its_name,
 ];
 
-/// The parent of a new container, and the parent of that.
+/// Launches a container and returns the pids of its supervisor and the supervisor's parent.
 async fn launch(f: &Fixture, id: &ContainerId) -> (u32, u32) {
     f.launch(id, "exec sleep 600").await;
     let parent = fs::read_to_string(f.runtime(id).join("pid")).unwrap().parse().unwrap();
@@ -41,7 +41,7 @@ fn parents_are_copies_of_one_process_and_name_their_containers() {
         assert_eq!(launch(&f, &other).await.1, zygote);
         assert_eq!(arguments(zygote), format!("{LAUNCH} zygote"));
         assert_eq!(arguments(parent), format!("{LAUNCH} supervise {}", f.runtime(&one).display()));
-        // Whoever has the socket has processes started with the agent's rights.
+        // The zygote's socket must not leak, since it can start processes with the agent's privileges.
         let files = fs::read_dir(format!("/proc/{parent}/fd")).unwrap().flatten();
         let mut files = files.flat_map(|file| fs::read_link(file.path()));
         assert_eq!(files.find(|file| file.to_string_lossy().starts_with("socket:")), None);
@@ -83,7 +83,7 @@ fn helper_that_is_none_fails_the_launch_by_its_name() {
 
 fn signals_that_the_agent_ignores_are_not_ignored_in_containers() {
     run(|f| async {
-        // As under `nohup`, or in the background of a script.
+        // Ignore signals as `nohup` or a script's background job would.
         let script = format!("trap '' HUP INT QUIT USR1; exec \"$0\" {LAUNCH} \"$@\"");
         let program = std::env::current_exe().unwrap().display().to_string();
         let helper = Helper { program: "/bin/sh".into(), arguments: vec!["-c".into(), script, program] };

@@ -1,4 +1,4 @@
-//! `cgroups/blkio`: what a container reads from disks and writes to them.
+//! `cgroups/blkio`: measures a container's block I/O.
 
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     Ok(Box::new(Blkio(Controller::new(options, "blkio", Some("io"))?)))
 }
 
-/// Values by device; those without one are sums over all.
+/// Values by device. The key `None` holds the totals over all devices.
 type ByDevice = BTreeMap<Option<(u64, u64)>, Vec<Value>>;
 
 fn operation(name: &str) -> Option<Operation> {
@@ -32,7 +32,7 @@ fn operation(name: &str) -> Option<Operation> {
     })
 }
 
-/// Reads lines such as `8:0 Read 4096`, `Total 4096` and `8:0 12`.
+/// Parses lines such as `8:0 Read 4096`, `Total 4096` and `8:0 12`.
 fn parse(text: &str) -> ByDevice {
     let mut found = ByDevice::new();
     for line in text.lines() {
@@ -40,7 +40,7 @@ fn parse(text: &str) -> ByDevice {
         let Some(value) = words.pop().and_then(|value| value.parse().ok()) else { continue };
         let device = words.first().and_then(|word| number(word));
         let op = words.last().and_then(|name| operation(name)).map(|operation| operation as i32);
-        // What the message has no name for, such as discarding, is in no sum of its own.
+        // Skip operations that the protobuf message cannot represent, such as discard.
         if op.is_some() || (device.is_some() && words.len() == 1) {
             found.entry(device).or_default().push(Value { op, value: Some(value) });
         }
@@ -57,7 +57,7 @@ fn device(number: Option<(u64, u64)>) -> Option<device::Number> {
     number.map(|(major_number, minor_number)| device::Number { major_number, minor_number })
 }
 
-/// What a kernel does not count is left out.
+/// Reads a statistics file. Returns no values if the kernel does not provide it.
 fn read(cgroup: &Cgroup, file: &str) -> ByDevice {
     cgroup.read(file).map(|text| parse(&text)).unwrap_or_default()
 }
@@ -84,7 +84,7 @@ fn throttled(cgroup: &Cgroup) -> Vec<throttling::Statistics> {
     devices.into_iter().map(statistics).collect()
 }
 
-/// Reads lines such as `8:0 rbytes=1 wbytes=2 rios=3 wios=4`.
+/// Parses lines such as `8:0 rbytes=1 wbytes=2 rios=3 wios=4`.
 fn unified(text: &str) -> [ByDevice; 2] {
     let mut found = [ByDevice::new(), ByDevice::new()];
     for line in text.lines() {
@@ -105,7 +105,7 @@ fn unified(text: &str) -> [ByDevice; 2] {
     found
 }
 
-/// What the scheduler CFQ counts, which kernels have had until 5.0.
+/// Reads the statistics of the CFQ scheduler, which was removed in Linux 5.0.
 fn scheduled(cgroup: &Cgroup, suffix: &str) -> Vec<cfq::Statistics> {
     let file = |name: &str| read(cgroup, &format!("blkio.{name}{suffix}"));
     let mut all: BTreeMap<Option<(u64, u64)>, cfq::Statistics> = BTreeMap::new();
@@ -158,7 +158,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_are_sorted_by_device_and_operation() {
+    fn values_are_grouped_by_device_and_operation() {
         let found = parse("8:0 Read 1\n8:0 Write 2\n8:0 Discard 3\n8:16 7\nTotal 10\nodd\n");
         let value = |op: Option<Operation>, value| Value { op: op.map(|op| op as i32), value: Some(value) };
         assert_eq!(found[&Some((8, 0))], [value(Some(Operation::Read), 1), value(Some(Operation::Write), 2)]);

@@ -1,4 +1,4 @@
-//! `cgroups/cpu`: how much of the processors a container gets, and what it has used.
+//! `cgroups/cpu`: limits and measures a container's CPU usage.
 
 use mesos_api::v1::ResourceStatistics;
 use mesos_linux::cgroups::{Cgroup, Version};
@@ -10,18 +10,18 @@ use crate::isolator::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
 
-/// Shares of a whole processor, and of one that can be taken back at any time.
+/// CPU shares per regular CPU and per revocable CPU.
 const SHARES: f64 = 1024.0;
 const SHARES_REVOCABLE: f64 = 10.0;
 const SHARES_MIN: u64 = 2;
 
-/// In microseconds: how often time is given out, and the least of it.
+/// The CFS period and minimum quota, in microseconds.
 const PERIOD: u64 = 100_000;
 const QUOTA_MIN: u64 = 1_000;
 
 struct Cpu {
     cpu: Controller,
-    /// In version 2 the controller measures by itself.
+    /// The `cpuacct` controller. In cgroups v2, the `cpu` controller does its own accounting.
     accounting: Option<Controller>,
     limits: bool,
     counts: bool,
@@ -43,7 +43,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     }))
 }
 
-/// What the kernel of version 2 calls weight, for shares of version 1: both have a usual value, and the same range.
+/// Converts cgroups v1 shares to a cgroups v2 weight by mapping one range linearly onto the other.
 fn weight(shares: u64) -> u64 {
     (1 + (shares.clamp(2, 262_144) - 2) * 9999 / 262_142).clamp(1, 10_000)
 }
@@ -133,8 +133,8 @@ impl Isolator for Cpu {
 
     fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
         if self.cpu.version() == Version::V1 && self.cpu.is_own(subject) && !subject.id.is_root() {
-            // The kernel lets go of a cgroup some time after its removal, and until then refuses a lower quota above it.
-            // One that was never made is as good.
+            // The kernel frees a cgroup some time after its removal, and until then rejects a lower quota on
+            // its parent. The write may fail if the cgroup was never created.
             let _ = self.cpu.cgroup(subject).write("cpu.cfs_quota_us", -1);
         }
         let accounted = self.accounting.as_ref().map_or(Ok(()), |accounting| accounting.cleanup(subject));
@@ -147,7 +147,7 @@ mod tests {
     use super::weight;
 
     #[test]
-    fn weights_have_the_range_of_shares() {
+    fn share_range_maps_onto_weight_range() {
         assert_eq!([2, 1024, 262_144, u64::MAX].map(weight), [1, 39, 10_000, 10_000]);
     }
 }

@@ -1,4 +1,4 @@
-//! `cgroups/devices`: which devices a container may use.
+//! `cgroups/devices`: controls which devices a container may access.
 
 use std::path::Path;
 
@@ -11,9 +11,9 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::LaunchInfo;
 
-/// What every container may use.
+/// The devices that every container may access.
 const USUAL: [DeviceRule; 14] = [
-    // Files for devices can be made, which is not to say used.
+    // Device nodes can be created, which does not grant access to them.
     DeviceRule { read: false, write: false, ..DeviceRule::new(Character, None, None) },
     DeviceRule { read: false, write: false, ..DeviceRule::new(Block, None, None) },
     DeviceRule::new(Character, Some(5), Some(1)),    // console
@@ -39,12 +39,13 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     let isolator = Devices::new(options)?;
     let Controller { hierarchy, root, .. } = &isolator.devices;
     if hierarchy.version == Version::V2 {
-        // No file tells whether the kernel takes programs. No container has a name with a point.
+        // No file indicates whether the kernel accepts BPF programs, so probe for it. The name cannot collide
+        // with a container, because IDs contain no periods.
         let probe = Cgroup::new(hierarchy, root.join(format!("probe.{}", std::process::id())));
         let tried = probe.create().and_then(|()| probe.allow_only(&isolator.allowed));
         probe.destroy(super::REMOVE_WAIT_MAX)?;
         tried.map_err(|error| {
-            format!("{error}: it takes CAP_SYS_ADMIN, and a kernel with CONFIG_CGROUP_BPF")
+            format!("{error}: CAP_SYS_ADMIN and a kernel with CONFIG_CGROUP_BPF are required")
         })?;
     }
     Ok(Box::new(isolator))
@@ -57,19 +58,20 @@ impl Devices {
         Ok(Self { devices: Controller::new(options, "devices", None)?, allowed })
     }
 
-    /// Lets a container use these beside what all may use, in the place of those that it was granted before.
+    /// Grants a container these devices in addition to those allowed for all containers, replacing any
+    /// previous grant.
     pub(crate) fn grant(&self, subject: &Subject, more: &[DeviceRule]) -> Result<(), Problem> {
         Ok(self.devices.cgroup(subject).allow_only(&[&self.allowed, more].concat())?)
     }
 }
 
-/// The rule for a device of the flag.
+/// Converts an `--allowed_devices` entry to a rule.
 fn entry(allowed: &DeviceAccess) -> Result<DeviceRule, Problem> {
-    let path = allowed.device.path.as_deref().ok_or("a device of --allowed_devices has no path")?;
+    let path = allowed.device.path.as_deref().ok_or("an entry of --allowed_devices has no path")?;
     let (read, write, mknod) = (allowed.access.read(), allowed.access.write(), allowed.access.mknod());
     if !(read || write || mknod) {
         return Err(
-            format!("--allowed_devices allows nothing with '{path}': say read, write or mknod").into()
+            format!("--allowed_devices grants no access to '{path}': set read, write or mknod").into()
         );
     }
     let device =
@@ -102,7 +104,7 @@ mod tests {
         let null = r#"{"device":{"path":"/dev/null"},"access":{"read":true,"mknod":true}}"#;
         assert_eq!(entry(null).unwrap().to_string(), "c 1:3 rm");
         for (text, problem) in [
-            (r#"{"device":{"path":"/dev/null"},"access":{}}"#, "allows nothing"),
+            (r#"{"device":{"path":"/dev/null"},"access":{}}"#, "grants no access"),
             (r#"{"device":{"path":"/etc"},"access":{"read":true}}"#, "is no device"),
             (r#"{"device":{"path":"/dev/absent"},"access":{"read":true}}"#, "'/dev/absent': No such file"),
             (r#"{"device":{},"access":{"read":true}}"#, "has no path"),

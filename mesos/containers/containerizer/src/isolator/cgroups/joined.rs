@@ -1,5 +1,6 @@
-//! `cgroups/cpuset`, `cgroups/hugetlb` and `cgroups/net_prio`: a container has a cgroup of its own there, which begins
-//! like the one above it. What is in it is for whoever manages processors, pages or priorities to say.
+//! `cgroups/cpuset`, `cgroups/hugetlb` and `cgroups/net_prio`: give each container its own cgroup, which
+//! starts with its parent's settings. Configuring it is left to external tools that manage CPU sets, huge
+//! pages or network priorities.
 
 use super::Controller;
 use crate::isolation::IsolationOptions;

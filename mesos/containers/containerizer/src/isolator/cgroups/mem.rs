@@ -1,4 +1,4 @@
-//! `cgroups/mem`: how much memory a container may use, what it does, and its end when it wants more.
+//! `cgroups/mem`: limits and measures a container's memory, and terminates it when it runs out.
 
 use std::sync::Mutex;
 use std::time::Duration;
@@ -19,19 +19,19 @@ use crate::launch_info::LaunchInfo;
 use crate::runtime::scalar;
 use crate::usage::Processes;
 
-/// No container gets less.
+/// The minimum memory limit of a container.
 const MEMORY_MIN: u64 = 32 << 20;
 
-/// Above this, the kernel means that there is no limit.
+/// Values from here up mean "unlimited" to the kernel.
 const UNLIMITED: u64 = i64::MAX as u64 / (1 << 20) * (1 << 20);
 
-/// How long the kernel may take from the notice that memory is out to the end of a process.
+/// How long to wait for the kernel to kill a process after an OOM notification.
 const KILL_WAIT_MAX: Duration = Duration::from_secs(1);
 
-/// How often is looked whether it has.
+/// The interval between checks for that kill.
 const KILL_INTERVAL: Duration = Duration::from_millis(2);
 
-/// How often a cgroup is looked at without a notice, as one may be lost when the cgroup is removed.
+/// The fallback polling interval, since a notification can be lost when the cgroup is removed.
 const LOOK_INTERVAL: Duration = Duration::from_secs(10);
 
 const LEVELS: [&str; 3] = ["low", "medium", "critical"];
@@ -42,7 +42,7 @@ struct Memory {
     pressure: Kept<Pressure>,
 }
 
-/// How often memory was short, by level, and what tells. Only version 1 does.
+/// Memory pressure listeners and event counts, by level. Only cgroups v1 supports them.
 struct Pressure(Vec<(Notices, Mutex<u64>)>);
 
 impl Pressure {
@@ -68,8 +68,8 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
         if memory.version() == Version::V1 { "memory.memsw.limit_in_bytes" } else { "memory.swap.max" };
     if options.cgroups_limit_swap && !root.has(file) {
         return Err(format!(
-            "swap cannot be limited, as there is no {}: start the kernel with swapaccount=1, or the agent without \
-             --cgroups_limit_swap",
+            "cannot limit swap because {} does not exist: boot the kernel with swapaccount=1, or start \
+             the agent without --cgroups_limit_swap",
             root.path().join(file).display()
         )
         .into());
@@ -77,11 +77,12 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     Ok(Box::new(Memory { memory, swap: options.cgroups_limit_swap, pressure: Kept::default() }))
 }
 
-/// Bounds memory. The hard limit is never lowered, which could kill who uses more just now.
+/// Sets the memory limits. The hard limit is never lowered, because that could kill a container that
+/// currently uses more.
 fn bound(cgroup: &Cgroup, limit: u64, swap: bool) -> Result<(), KernelError> {
     let [soft, hard] = match cgroup.version() {
         Version::V1 => ["memory.soft_limit_in_bytes", "memory.limit_in_bytes"],
-        // What is below it is taken last, when memory is short.
+        // Memory below `memory.low` is reclaimed last.
         Version::V2 => ["memory.low", "memory.max"],
     };
     cgroup.write(soft, limit)?;
@@ -91,7 +92,7 @@ fn bound(cgroup: &Cgroup, limit: u64, swap: bool) -> Result<(), KernelError> {
         Version::V1 => cgroup.write("memory.memsw.limit_in_bytes", limit),
         Version::V2 => cgroup.write("memory.swap.max", 0),
     };
-    // Memory alone can never be allowed more than together with swap.
+    // Order matters: the memory limit can never exceed the combined memory and swap limit.
     if now >= UNLIMITED {
         cgroup.write(hard, limit)?;
         with_swap()
@@ -103,14 +104,14 @@ fn bound(cgroup: &Cgroup, limit: u64, swap: bool) -> Result<(), KernelError> {
     }
 }
 
-/// Whether the kernel has killed a process because the limit was reached, or is about to. When the whole machine runs out
-/// of memory it kills as well, and that is not the container's fault.
+/// Returns whether the kernel has killed, or is about to kill, a process because the cgroup reached its
+/// limit. Kills caused by the whole host running out of memory are not attributed to the container.
 fn is_out_of_memory(cgroup: &Cgroup) -> bool {
     match cgroup.version() {
         Version::V1 => {
             counts(cgroup, "memory.oom_control", "under_oom") || (was_full(cgroup) && has_victim(cgroup))
         }
-        // The first leaves out what happened at the limits of cgroups below.
+        // `memory.events.local` excludes events at the limits of descendant cgroups.
         Version::V2 => {
             counts(cgroup, "memory.events.local", "oom") && counts(cgroup, "memory.events", "oom_kill")
         }
@@ -121,14 +122,15 @@ fn counts(cgroup: &Cgroup, file: &str, name: &str) -> bool {
     cgroup.read_values(file).is_ok_and(|values| values.get(name).is_some_and(|value| *value > 0))
 }
 
-/// Whether a cgroup of version 1 has ever reached its limit.
+/// Returns whether a v1 cgroup has ever reached its limit.
 fn was_full(cgroup: &Cgroup) -> bool {
     ["memory.failcnt", "memory.memsw.failcnt"]
         .iter()
         .any(|file| cgroup.read_number(file).is_ok_and(|count| count > 0))
 }
 
-/// Version 1 counts a kill where the process was, which may be below the cgroup that was full.
+/// Returns whether a process was OOM-killed. Cgroups v1 counts the kill in the process's own cgroup, which
+/// may be below the one that reached its limit.
 fn has_victim(cgroup: &Cgroup) -> bool {
     counts(cgroup, "memory.oom_control", "oom_kill")
         || cgroup.children().unwrap_or_default().iter().any(|child| !was_full(child) && has_victim(child))
@@ -155,12 +157,12 @@ fn limitation(cgroup: &Cgroup) -> Termination {
     }
 }
 
-/// Ready when the cgroup has run out of memory; `None` if it is gone instead.
+/// Waits until the cgroup runs out of memory. Returns `None` if it is removed first.
 async fn watch(cgroup: Cgroup, notices: Notices) -> Option<Termination> {
     let notices = notices.listen().ok()?;
     loop {
         let told = timeout(LOOK_INTERVAL, notices.news()).await;
-        // Version 1 tells before it kills.
+        // Cgroups v1 sends the notification before the kill.
         if told.is_ok() && cgroup.version() == Version::V1 {
             let killed = async {
                 while cgroup.exists() && !is_out_of_memory(&cgroup) {
@@ -188,7 +190,7 @@ impl Isolator for Memory {
 
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         let Some(cgroup) = self.memory.prepare(launch, info)? else { return Ok(()) };
-        // Before Linux 5.11, what is nested in it need not count against its limit.
+        // Before Linux 5.11, nested cgroups do not necessarily count against the parent's limit.
         if cgroup.read_number("memory.use_hierarchy").is_ok_and(|on| on == 0) {
             cgroup.write("memory.use_hierarchy", 1)?;
         }
@@ -205,7 +207,7 @@ impl Isolator for Memory {
         match cgroup.watch(file, "") {
             Ok(notices) => Some(Box::pin(watch(cgroup, notices))),
             Err(error) => {
-                tracing::warn!(container = %subject.id, %error, "the end of its memory will be noticed late");
+                tracing::warn!(container = %subject.id, %error, "failed to listen for OOM events; detection will be delayed");
                 None
             }
         }
@@ -279,7 +281,7 @@ mod tests {
 
     use super::*;
 
-    /// The files of version 2 alone: no kernel is needed to see what is written.
+    /// Uses plain files with the cgroups v2 names, so the writes can be checked without kernel support.
     #[test]
     fn hard_limit_is_raised_and_never_lowered() {
         let directory = tempfile::tempdir().unwrap();
@@ -289,7 +291,7 @@ mod tests {
         write("memory.low", "0");
         write("memory.max", "max");
         for (limit, hard) in [(64 << 20, 64 << 20), (32 << 20, 64 << 20), (96 << 20, 96 << 20)] {
-            // Unlike the kernel's, a plain file keeps what is behind the new text.
+            // Unlike a cgroup file, a plain file keeps old bytes beyond the end of a write.
             write("memory.low", "");
             if limit > 64 << 20 {
                 write("memory.max", "67108864");

@@ -1,4 +1,4 @@
-//! `cgroups/net_cls`: marks what a container sends with a class of its own, for traffic control and firewalls.
+//! `cgroups/net_cls`: tags a container's packets with a unique class ID for traffic control and firewalls.
 
 use std::collections::BTreeSet;
 
@@ -15,7 +15,7 @@ const FILE: &str = "net_cls.classid";
 
 struct Classes {
     controller: Controller,
-    /// The first half of each class, and what the second is taken from. Without it somebody else gives classes out.
+    /// The primary handle and the range of secondary handles. If unset, class IDs are managed externally.
     handles: Option<(u16, BTreeSet<u16>)>,
     used: Kept<u32>,
 }
@@ -32,7 +32,9 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
             Some((primary, range))
         }
         None if secondary.is_some() => {
-            return Err("--cgroups_net_cls_secondary_handles needs --cgroups_net_cls_primary_handle".into());
+            return Err(
+                "--cgroups_net_cls_secondary_handles requires --cgroups_net_cls_primary_handle".into()
+            );
         }
         None => None,
     };
@@ -45,14 +47,16 @@ fn number(text: &str) -> Result<u16, String> {
         Some(digits) => u16::from_str_radix(digits, 16),
         None => text.parse(),
     };
-    number.map_err(|_| format!("'{text}' is no number from 0 to 0xffff"))
+    number.map_err(|_| format!("invalid handle '{text}': expected a number from 0 to 0xffff"))
 }
 
 fn range(text: &str) -> Result<BTreeSet<u16>, String> {
-    let (first, last) = text.split_once(',').ok_or("it must be two numbers with a comma between them")?;
+    let (first, last) = text.split_once(',').ok_or("expected two comma-separated numbers")?;
     let (first, last) = (number(first)?, number(last)?);
     if first == 0 || first > last {
-        return Err(format!("{first} to {last} are not numbers from 1 on"));
+        return Err(format!(
+            "invalid range {first} to {last}: the start must be at least 1 and not exceed the end"
+        ));
     }
     Ok((first..=last).collect())
 }
@@ -81,7 +85,7 @@ impl Isolator for Classes {
             let used: BTreeSet<u32> = others.values().map(|class| **class).collect();
             let free =
                 range.iter().map(|secondary| class(*primary, *secondary)).find(|class| !used.contains(class));
-            free.ok_or("all network classes are in use: see --cgroups_net_cls_secondary_handles")
+            free.ok_or("all net_cls handles are in use: see --cgroups_net_cls_secondary_handles")
         })?;
         Ok(cgroup.write(FILE, chosen)?)
     }
@@ -106,7 +110,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn handles_are_numbers_in_either_notation() {
+    fn handles_parse_as_decimal_or_hexadecimal() {
         assert_eq!((number("0x0012"), number(" 12 ")), (Ok(0x12), Ok(12)));
         assert!(number("0x10000").is_err() && number("x").is_err());
         assert_eq!(range("2,4").unwrap(), [2, 3, 4].into());

@@ -1,4 +1,4 @@
-//! `cgroups/perf_event`: what the processor and the kernel count for a container, a part of the time.
+//! `cgroups/perf_event`: periodically samples a container's hardware and software performance counters.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
@@ -27,7 +27,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     let events = options
         .perf_events
         .as_deref()
-        .ok_or("it needs --perf_events, such as task-clock,context-switches")?;
+        .ok_or("--perf_events is required, for example task-clock,context-switches")?;
     if options.perf_duration > options.perf_interval {
         return Err("--perf_duration must not be longer than --perf_interval".into());
     }
@@ -35,7 +35,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     let events: Vec<String> = events.split(',').map(|event| event.trim().to_owned()).collect();
     let root = Cgroup::new(&controller.hierarchy, &controller.root);
     Counters::of_cgroup(root.path(), events.iter().map(String::as_str)).map_err(|error| {
-        format!("--perf_events: {}; 'perf list' shows what this machine counts", error.cause)
+        format!("--perf_events: {}; run 'perf list' to see the events that this host supports", error.cause)
     })?;
     Ok(Box::new(PerfEvent {
         controller,
@@ -46,14 +46,14 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     }))
 }
 
-/// One sample, as the message has it: `L1-dcache-loads` is `l1_dcache_loads` there.
+/// Takes one sample. Event names are mapped to protobuf fields: `L1-dcache-loads` becomes `l1_dcache_loads`.
 async fn sample(cgroup: &Cgroup, events: &[String], duration: Duration) -> Option<PerfStatistics> {
     let begin = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     let mut counters = Counters::of_cgroup(cgroup.path(), events.iter().map(String::as_str)).ok()?;
     tokio::time::sleep(duration).await;
     let mut values: Map<String, Value> = Map::new();
     for (name, count) in counters.read().ok()? {
-        // The kernel gives clocks in nanoseconds, the message has them in milliseconds.
+        // The kernel reports clocks in nanoseconds, but the protobuf message uses milliseconds.
         let value = if name.ends_with("-clock") { json!(count as f64 / 1e6) } else { json!(count) };
         values.insert(name.to_lowercase().replace('-', "_"), value);
     }

@@ -1,4 +1,4 @@
-//! `cgroups/pids`: how many processes and threads a container may have.
+//! `cgroups/pids`: limits the number of processes and threads in a container.
 
 use mesos_api::v1::ResourceStatistics;
 
@@ -35,7 +35,7 @@ impl Isolator for Pids {
         statistics: &mut ResourceStatistics,
     ) -> Result<(), Problem> {
         if subject.id.is_root() {
-            // To this controller a thread counts like a process.
+            // This controller counts threads and processes alike.
             let threads = self.pids.cgroup(subject).read_number("pids.current")?;
             statistics.threads = Some(u32::try_from(threads).unwrap_or(u32::MAX));
         }

@@ -1,4 +1,4 @@
-//! `disk/du`: what the files of a container take, and the end of one that takes more than it may.
+//! `disk/du`: measures a container's disk usage and can terminate it for exceeding its quota.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -23,7 +23,7 @@ use crate::isolator::{Isolator, Launch, Limited, Problem, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
 
-/// Half of what the kernel takes. A container can make directories that lie deeper than any path reaches.
+/// Half of the kernel's path length limit. A container can nest directories deeper than any path can express.
 const PATH_LENGTH_MAX: usize = 2048;
 
 struct Disk {
@@ -55,11 +55,11 @@ impl Quota {
     }
 }
 
-/// What the files below a directory take on the disk, each counted once. Links are not followed, so volumes that are
-/// linked into a sandbox count for themselves. Files that vanish meanwhile take nothing.
+/// Returns the disk usage below a directory, counting each file once. Symlinks are not followed, so volumes
+/// linked into a sandbox are counted separately. Files deleted during the scan are skipped.
 fn measure(directory: &Path) -> io::Result<u64> {
     let (mut sum, mut linked) = (0u64, BTreeSet::new());
-    // Each with the open directory at which its path begins, if it is that deep.
+    // A very deep path is relative to an open directory, which is stored with it.
     let mut waiting = vec![(directory.to_owned(), None::<Rc<OwnedFd>>)];
     let device = directory.metadata()?.dev();
     while let Some((mut path, mut held)) = waiting.pop() {
@@ -109,7 +109,7 @@ impl Isolator for Disk {
         let (quotas, used, id) = (Arc::clone(&self.quotas), Arc::clone(&self.used), subject.id.clone());
         let (interval, enforce) = (self.interval, self.enforce);
         Some(Box::pin(async move {
-            // They are forgotten when the container is gone.
+            // The quotas are removed when the container is cleaned up.
             while let Some(now) = quotas.get(&id) {
                 let measured = tokio::task::spawn_blocking(move || {
                     let look = |quota: &Quota| Some((quota.clone(), measure(&quota.directory).ok()?));
@@ -156,7 +156,7 @@ mod tests {
     use super::measure;
 
     #[test]
-    fn files_count_that_lie_deeper_than_a_path_reaches() {
+    fn files_beyond_the_path_length_limit_are_counted() {
         let directory = tempfile::tempdir().unwrap();
         let [top, above] = ["top", "above"].map(|name| directory.path().join(name));
         std::fs::create_dir(&top).unwrap();
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn files_count_once_and_links_lead_nowhere() {
+    fn hard_links_count_once_and_symlinks_are_not_followed() {
         let directory = tempfile::tempdir().unwrap();
         let path = |name: &str| directory.path().join(name);
         std::fs::create_dir(path("sub")).unwrap();

@@ -1,6 +1,7 @@
-//! `disk/xfs`: each sandbox and persistent volume is a project of XFS, which counts what it takes and refuses more.
+//! `disk/xfs`: assigns an XFS project to each sandbox and persistent volume, so that XFS tracks its usage and
+//! enforces its quota.
 //!
-//! Nothing is written down: a directory knows its project, and a project without files is free.
+//! Nothing is checkpointed: each directory records its project ID, and a project without files is free.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -21,7 +22,7 @@ use crate::usage::Processes;
 struct Xfs {
     projects: IntervalSet<u32>,
     enforce: bool,
-    /// The directories that each container uses. Held while projects are given out.
+    /// The directories that each container uses. The lock is held while project IDs are allocated.
     used: Mutex<BTreeMap<Id, BTreeSet<PathBuf>>>,
 }
 
@@ -29,21 +30,21 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     let projects: IntervalSet<u32> =
         options.xfs_project_range.parse().map_err(|error| format!("--xfs_project_range: {error}"))?;
     if projects.is_empty() || projects.contains(0) {
-        return Err("--xfs_project_range must name projects, and 0 is none".into());
+        return Err("--xfs_project_range must not be empty or include 0".into());
     }
     let xfs = Xfs { projects, enforce: options.enforce_container_disk_quota, used: Mutex::default() };
-    // An agent that starts for the first time has not made it yet.
+    // The directory does not exist yet on an agent's first start.
     let work_dir = options.work_dir.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."));
     xfs.open(work_dir).map_err(|error| {
-        format!("--work_dir {}: {error}; disk/du works everywhere", options.work_dir.display())
+        format!("--work_dir {}: {error}; disk/du works on any filesystem", options.work_dir.display())
     })?;
     if !nix::unistd::geteuid().is_root() {
-        return Err("quotas take root: start the agent as root".into());
+        return Err("XFS quotas require root privileges: start the agent as root".into());
     }
     Ok(Box::new(xfs))
 }
 
-/// A MOUNT disk is bounded by its size.
+/// Returns the quotas to enforce. A `MOUNT` disk is already limited by its size.
 fn bounded(subject: &Subject) -> Vec<Quota> {
     quotas(subject).into_iter().filter(|quota| !quota.is_mounted()).collect()
 }
@@ -54,13 +55,13 @@ impl Xfs {
         let needed = if self.enforce { Quotas::Enforced } else { Quotas::Counted };
         if directory.quotas() < needed {
             return Err(io::Error::other(
-                "it has no project quotas: mount it with prjquota, on Linux 5.14 or later",
+                "project quotas are not enabled: mount the filesystem with prjquota, on Linux 5.14 or later",
             ));
         }
         Ok(directory)
     }
 
-    /// The project of a directory, if it is one of ours.
+    /// Returns the directory's project ID if it is in the configured range.
     fn project(&self, directory: &Directory) -> io::Result<Option<u32>> {
         Ok(Some(directory.project()?).filter(|project| self.projects.contains(*project)))
     }
@@ -68,13 +69,15 @@ impl Xfs {
     fn assign(&self, directory: &Directory) -> io::Result<u32> {
         for project in self.projects.iter() {
             if directory.used(project)?.files == 0 {
-                // What is there already may be more than the last one of this number could have.
+                // Existing files may exceed the limit left by this project ID's previous user.
                 directory.limit(project, None)?;
                 directory.assign(project)?;
                 return Ok(project);
             }
         }
-        Err(io::Error::other("all of --xfs_project_range is taken: widen it, or shorten --gc_delay"))
+        Err(io::Error::other(
+            "no free project ID in --xfs_project_range: widen the range or shorten --gc_delay",
+        ))
     }
 
     fn bound(&self, quota: &Quota) -> io::Result<()> {
@@ -83,14 +86,14 @@ impl Xfs {
         directory.limit(project, self.enforce.then_some(quota.bytes))
     }
 
-    /// Even to remove a directory may take a little room in it.
+    /// Removes a directory's limit, because even deleting the directory may need a little space.
     fn lift(&self, path: &Path) -> io::Result<()> {
-        // One that is gone, or could never be bounded, has no limit.
+        // A directory that is missing or does not support quotas has no limit.
         let Ok(directory) = self.open(path) else { return Ok(()) };
         self.project(&directory)?.map_or(Ok(()), |project| directory.limit(project, None))
     }
 
-    /// Bounds these directories for a container, and no longer those that it was the last to use.
+    /// Applies a container's quotas and removes the limits of directories that no container uses anymore.
     fn set(&self, id: &Id, quotas: &[Quota]) -> Result<(), Problem> {
         let failed = |path: &Path, error| format!("failed to set the quota of {}: {error}", path.display());
         let mut used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
@@ -149,10 +152,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn other_file_systems_and_ranges_without_sense_are_refused() {
+    fn non_xfs_work_dir_and_invalid_ranges_are_rejected() {
         for (range, text) in [
-            ("[1-9]", "--work_dir /proc/new: it is not on XFS; disk/du works everywhere"),
-            ("[0-9]", "0 is none"),
+            ("[1-9]", "--work_dir /proc/new: it is not on XFS; disk/du works on any filesystem"),
+            ("[0-9]", "must not be empty or include 0"),
             ("[1-4294967296]", "--xfs_project_range: "),
         ] {
             let options = IsolationOptions {

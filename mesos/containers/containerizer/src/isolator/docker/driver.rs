@@ -1,4 +1,4 @@
-//! Calling a volume plugin of Docker: JSON over HTTP, at a socket that is found by its name.
+//! A client for Docker volume plugins, which speak JSON over HTTP on a socket discovered by plugin name.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -10,17 +10,17 @@ use serde_json::Value;
 use crate::isolator::Problem;
 use crate::isolator::module::wait;
 
-/// How long a plugin may take: it may have to attach a disk of a cloud.
+/// The timeout for plugin calls. It is long because a plugin may have to attach a cloud disk.
 const WAIT_MAX: Duration = Duration::from_secs(120);
 
 const ANSWER_SIZE_MAX: usize = 64 << 10;
 const SPEC_SIZE_MAX: u64 = 4096;
 const MEDIA_TYPE: &str = "application/vnd.docker.plugins.v1.2+json";
 
-/// What a plugin has done, or why it has not.
+/// A plugin's response, or the error that it reported.
 pub(super) type Answer = Result<Value, String>;
 
-/// A plugin that was found.
+/// A discovered volume plugin.
 pub(super) struct Driver {
     name: String,
     client: Client,
@@ -28,30 +28,30 @@ pub(super) struct Driver {
 }
 
 impl Driver {
-    /// Looks for it in directories with colons between them.
+    /// Finds a plugin in a colon-separated list of directories.
     pub(super) fn find(directories: &str, name: &str) -> Result<Self, Problem> {
         let address = std::env::split_paths(directories)
             .flat_map(|directory| [directory.clone(), directory.join(name)])
             .find_map(|directory| address_in(&directory, name))
-            .ok_or_else(|| format!("there is neither {name}.sock nor {name}.spec in {directories}"))?;
+            .ok_or_else(|| format!("neither {name}.sock nor {name}.spec was found in {directories}"))?;
         let client =
             Client::builder().no_proxy().redirect(reqwest::redirect::Policy::none()).timeout(WAIT_MAX);
         let (client, host) = match address.trim().split_once("://") {
             Some(("unix", path)) => (client.unix_socket(PathBuf::from(path)), "plugin"),
             Some(("tcp" | "http", host)) => (client, host),
-            _ => return Err(format!("{name}.spec must hold unix://PATH or tcp://HOST:PORT").into()),
+            _ => return Err(format!("{name}.spec must contain unix://PATH or tcp://HOST:PORT").into()),
         };
         Ok(Self { name: name.to_owned(), client: client.build()?, host: host.to_owned() })
     }
 
-    /// After an error nobody knows what the plugin has done.
+    /// Calls a plugin method. After an outer error, it is unknown whether the call took effect.
     pub(super) fn call(&self, method: &str, request: &Value) -> Result<Answer, Problem> {
         let name = &self.name;
         let answer = wait(self.post(method, request))?.map_err(|problem| {
             let cause = std::iter::successors(problem.source(), |cause| cause.source()).last();
-            format!("driver '{name}' does not answer {method}: {}", cause.unwrap_or(&*problem))
+            format!("driver '{name}' did not respond to {method}: {}", cause.unwrap_or(&*problem))
         })?;
-        Ok(answer.map_err(|reason| format!("driver '{name}' refuses {method}: {reason:.500}")))
+        Ok(answer.map_err(|reason| format!("driver '{name}' rejected {method}: {reason:.500}")))
     }
 
     async fn post(&self, method: &str, request: &Value) -> Result<Answer, Problem> {
@@ -61,7 +61,7 @@ impl Driver {
         while let Some(chunk) = response.chunk().await? {
             body.extend_from_slice(&chunk);
             if body.len() > ANSWER_SIZE_MAX {
-                return Err("what it sends is too long".into());
+                return Err("the response is too large".into());
             }
         }
         let answer: Value = serde_json::from_slice(&body).unwrap_or_default();

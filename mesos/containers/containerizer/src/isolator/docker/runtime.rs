@@ -1,4 +1,4 @@
-//! `docker/runtime`: what an image says about its containers counts.
+//! `docker/runtime`: applies an image's runtime configuration to its containers.
 
 use mesos_provisioner::RuntimeConfig;
 
@@ -11,20 +11,20 @@ struct Runtime;
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     match options.uses("filesystem/linux") {
         true => Ok(Box::new(Runtime)),
-        false => Err("it needs filesystem/linux: add that to --isolation".into()),
+        false => Err("filesystem/linux is required: add it to --isolation".into()),
     }
 }
 
 impl Isolator for Runtime {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         if let Some(image) = &launch.config.image {
-            // Whatever else sets one of its variables wins.
+            // Variables from any other source override the image's.
             let others = std::mem::take(&mut info.environment);
             info.environment = image.environment();
             info.environment.extend(others);
             info.image = Some(image.clone());
         }
-        // The check of a task names its program as the task would.
+        // A task's check must resolve its program the same way as the task.
         if let Some(image) = launch.looked_into()?.and_then(|spec| spec.into_work().image) {
             info.image = Some(RuntimeConfig { working_dir: image.working_dir, ..RuntimeConfig::default() });
         }

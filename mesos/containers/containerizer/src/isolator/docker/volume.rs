@@ -1,6 +1,7 @@
-//! `docker/volume`: volumes that a plugin of Docker mounts on the machine.
+//! `docker/volume`: volumes that a Docker volume plugin mounts on the host.
 //!
-//! Each container asks for itself; it is for the plugin to count who uses a volume. No volume is ever removed.
+//! Each container mounts a volume separately, and reference counting is left to the plugin. Volumes are never
+//! removed.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -20,7 +21,7 @@ use crate::runtime::{ContainerDir, RuntimeDir};
 
 struct Volumes(Debts<Plugins>);
 
-/// The directories in which plugins are looked for.
+/// The plugin search path.
 struct Plugins(String);
 
 /// A volume that a plugin may have mounted for a container.
@@ -28,7 +29,7 @@ struct Plugins(String);
 struct Mounted {
     driver: String,
     name: String,
-    /// Tells this use of the volume from all others.
+    /// A unique ID for this use of the volume.
     user: String,
 }
 
@@ -40,22 +41,22 @@ impl Mounted {
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     if !options.uses("filesystem/linux") {
-        return Err("it needs filesystem/linux: add that to --isolation".into());
+        return Err("filesystem/linux is required: add it to --isolation".into());
     }
     let plugins = Plugins(options.docker_volume_plugins_dir.clone());
     Ok(Box::new(Volumes(Debts::new(options, "docker_volume", plugins))))
 }
 
-/// Names end up in paths, here and in plugins.
+/// Validates a name, which is used in paths both here and in plugins.
 fn checked(field: &str, name: &str) -> Result<String, String> {
     let is_plain =
         name.starts_with(|first: char| first.is_ascii_alphanumeric()) && !name.contains(['/', '\0']);
     is_plain
         .then(|| name.to_owned())
-        .ok_or_else(|| format!("'{field}' must begin with a letter or digit, and have no slash"))
+        .ok_or_else(|| format!("'{field}' must start with a letter or digit and must not contain a slash"))
 }
 
-/// Options count only for a volume that is new.
+/// Creates the volume if it does not exist. Driver options only apply to a new volume.
 fn create_if_missing(driver: &Driver, volume: &DockerVolume) -> Result<(), Problem> {
     let is_there = || driver.call("VolumeDriver.Get", &json!({ "Name": volume.name })).map(|got| got.is_ok());
     if is_there()? {
@@ -64,14 +65,14 @@ fn create_if_missing(driver: &Driver, volume: &DockerVolume) -> Result<(), Probl
     let options = volume.driver_options.iter().flat_map(|options| &options.parameter);
     let options: BTreeMap<_, _> = options.map(|option| (&option.key, &option.value)).collect();
     match driver.call("VolumeDriver.Create", &json!({ "Name": volume.name, "Opts": options }))? {
-        // Another container may have been quicker.
+        // Another container may have created it concurrently.
         Err(refusal) if !is_there()? => Err(refusal.into()),
         _ => Ok(()),
     }
 }
 
 impl Volumes {
-    /// Returns where the volume is on the machine.
+    /// Mounts the volume and returns its host path.
     fn mount(
         &self,
         subject: &Subject,
@@ -93,14 +94,14 @@ impl Volumes {
         self.0.note(&subject.id, owed)?;
         let answer = driver.call("VolumeDriver.Mount", &request)?;
         if answer.is_err() {
-            // To unmount it all the same could take it from another container.
+            // Unmounting after a rejected mount could take the volume away from another container.
             owed.pop();
             self.0.note(&subject.id, owed)?;
         }
         let path = answer?["Mountpoint"].as_str().map(PathBuf::from);
         Ok(path
             .filter(|path| path.is_absolute() && path.exists())
-            .ok_or("its driver tells no path of this machine")?)
+            .ok_or("the driver did not return a mount point that exists on this host")?)
     }
 }
 
@@ -110,9 +111,10 @@ impl Payer for Plugins {
     fn pay(&self, id: &Id, _: &ContainerDir, mounted: &Mounted) -> Result<(), Problem> {
         let answer =
             Driver::find(&self.0, &mounted.driver)?.call("VolumeDriver.Unmount", &mounted.request())?;
-        // Plugins refuse what they have forgotten, for ever, and some count each call: it is not asked again.
+        // Do not retry: plugins permanently reject mounts that they have forgotten, and some count every
+        // call.
         if let Err(refusal) = answer {
-            tracing::warn!(container = %id, volume = mounted.name, refusal, "a volume may still be mounted");
+            tracing::warn!(container = %id, volume = mounted.name, refusal, "driver rejected the unmount; the volume may still be mounted");
         }
         Ok(())
     }

@@ -1,4 +1,5 @@
-//! `filesystem/linux`: mounts for a container alone, and a root of its own if it has an image.
+//! `filesystem/linux`: gives a container a private mount namespace, and its own root filesystem if it has an
+//! image.
 
 use std::path::{Path, PathBuf};
 
@@ -11,17 +12,19 @@ use crate::isolator::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::{LaunchInfo, Mount, Within};
 use crate::volumes::{has_own_root, set_modes};
 
-/// Files of the machine that an image gets unless it brings its own.
+/// Host devices that are mounted into a container with its own root filesystem.
 const DEVICES: [&str; 6] = ["null", "zero", "full", "random", "urandom", "tty"];
 
 struct Linux {
-    /// Where a container with a root of its own sees its sandbox.
+    /// The sandbox's mount point in a container with its own root filesystem.
     sandbox_directory: PathBuf,
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     if !nix::unistd::geteuid().is_root() {
-        return Err("mounts take root: start the agent as root, or use filesystem/posix".into());
+        return Err(
+            "mounting requires root privileges: start the agent as root, or use filesystem/posix".into()
+        );
     }
     if !options.sandbox_directory.is_absolute() {
         return Err("--sandbox_directory must be an absolute path".into());
@@ -30,7 +33,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 }
 
 impl Linux {
-    /// Mounts what every program expects, and the sandbox.
+    /// Adds the standard mounts that programs expect, and the sandbox.
     fn furnish(&self, launch: &Launch<'_>, info: &mut LaunchInfo, rootfs: &Path) {
         let inside = |path: &str| Within::new(rootfs, path);
         let mut add = |kind: &str, path: &str, options: &str| {
@@ -42,7 +45,7 @@ impl Linux {
         add("devpts", "dev/pts", "dev,newinstance,ptmxmode=0666,mode=0620");
         add("tmpfs", "dev/shm", "mode=1777");
         let bind = |from: Within, to: Within, read_only| Mount::Bind { from, to, read_only, make: true };
-        // They change the whole machine, for everybody who is root.
+        // Make these read-only, because any root user could change host-wide settings through them.
         for path in ["proc/sys", "proc/sysrq-trigger"] {
             if Path::new("/").join(path).exists() {
                 info.mounts.push(bind(inside(path), inside(path), true));
@@ -52,7 +55,7 @@ impl Linux {
             info.mounts.push(bind(Within::new("/dev", device), inside(&format!("dev/{device}")), false));
         }
         for file in ["hosts", "hostname", "resolv.conf"] {
-            // It may be a link that leads out of `/etc`, as with systemd-resolved.
+            // This may be a symlink out of `/etc`, as with systemd-resolved.
             let path = Path::new("/etc").join(file);
             if path.exists() {
                 info.mounts.push(bind(Within::at(path), inside(&format!("etc/{file}")), true));
@@ -60,7 +63,7 @@ impl Linux {
         }
         let sandbox = launch.subject.record.directory.clone();
         info.mounts.push(bind(Within::new(sandbox, ""), Within::new(rootfs, &self.sandbox_directory), false));
-        // Links to them would lead nowhere.
+        // Mount the volumes, because symlinks to them would dangle in the new root.
         for volume in &launch.config.volumes {
             let to = Within::new(rootfs, self.sandbox_directory.join(&volume.path));
             info.mounts.push(bind(
@@ -76,17 +79,18 @@ impl Isolator for Linux {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         if let (ContainerClass::Debug, Some(parent)) = (launch.config.class, launch.parent) {
             let mounts = of(Namespace::Mount, parent)?;
-            // The executor of a task with an image sees the machine's files, which that task must not get at through
-            // a process beside it. So this one gets the task's root as its checks do.
+            // The executor of a task with an image sees the host filesystem, which the task must not reach
+            // through a neighboring process. The debug container therefore gets the task's root, as the
+            // task's checks do.
             if let Some(task) = launch.looked_into()?.and_then(|spec| spec.task) {
                 info.create.push(Namespace::Mount);
                 (info.mounts, info.rootfs, info.sandbox) = (task.mounts, task.rootfs, task.sandbox);
                 return Ok(());
             }
             if parent.record.rootfs.is_some() {
-                // Until then its first process sees the machine's files.
+                // Until its command starts, the parent's first process sees the host filesystem.
                 if !has_own_root(parent)? {
-                    return Err("the parent's command does not run yet".into());
+                    return Err("the parent's command is not running yet".into());
                 }
                 info.sandbox = Some(self.sandbox_directory.clone());
             }
@@ -106,7 +110,8 @@ impl Isolator for Linux {
             self.furnish(launch, info, rootfs);
             return Ok(());
         }
-        // A link has no mode, so what it leads to gets one. The links of the parent are within reach, too.
+        // A symlink cannot be read-only, so remount its target instead. A nested container can also reach its
+        // parent's symlinks.
         for volume in launch.parent.unwrap_or(launch.subject).record.read_only_volumes() {
             let place = Within::at(&volume.directory);
             info.mounts.push(Mount::Bind { from: place.clone(), to: place, read_only: true, make: false });
@@ -116,7 +121,9 @@ impl Isolator for Linux {
 
     fn update(&self, subject: &Subject) -> Result<(), Problem> {
         if subject.record.rootfs.is_none() && !subject.record.volumes.is_empty() {
-            set_modes(subject).map_err(|error| format!("failed to set the modes of its volumes: {error}"))?;
+            set_modes(subject).map_err(|error| {
+                format!("failed to set the access modes of the container's volumes: {error}")
+            })?;
         }
         Ok(())
     }

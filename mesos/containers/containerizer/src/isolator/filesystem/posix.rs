@@ -1,4 +1,4 @@
-//! `filesystem/posix`: a container sees the files of the machine, and volumes as links in its sandbox.
+//! `filesystem/posix`: containers share the host filesystem, and volumes are symlinks in the sandbox.
 
 use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem};
@@ -13,7 +13,9 @@ pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem>
 impl Isolator for Posix {
     fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), Problem> {
         match launch.config.rootfs {
-            Some(_) => Err("a container with a root of its own needs --isolation=filesystem/linux".into()),
+            Some(_) => {
+                Err("a container with its own root filesystem requires --isolation=filesystem/linux".into())
+            }
             None => Ok(()),
         }
     }

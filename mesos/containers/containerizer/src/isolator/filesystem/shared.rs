@@ -1,5 +1,5 @@
-//! `filesystem/shared`: a container sees the files of the machine, and directories of its own in the place of some, such
-//! as `/tmp`.
+//! `filesystem/shared`: containers share the host filesystem, with private directories mounted over selected
+//! paths such as `/tmp`.
 
 use std::fs::{self, Metadata};
 use std::io;
@@ -14,21 +14,22 @@ use crate::isolator::{Isolator, Launch, Problem, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::sandbox;
 
-/// Has `filesystem/linux` make the namespace. The volumes are mounted by their own isolators.
+/// Delegates namespace creation to `filesystem/linux`. Volumes are mounted by their own isolators.
 struct Shared(Box<dyn Isolator>);
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     Ok(Box::new(Shared(super::linux::create(options)?)))
 }
 
-/// Makes a directory in a sandbox with the owner and the mode of the one that it will hide, unless it is there.
+/// Creates a sandbox directory, if missing, with the owner and mode of the directory that it will be mounted
+/// over.
 fn make_like(sandbox: &Path, path: &Path, hidden: &Metadata) -> io::Result<()> {
     let sandbox = sandbox::open_directory(sandbox)?;
     if Place::within(&sandbox, path, Missing::Refuse).is_ok() {
         return Ok(());
     }
     let made = Place::within(&sandbox, path, Missing::MakeDirectory)?;
-    // The user of the sandbox may have put a file there meanwhile.
+    // The sandbox's user may have created a file there in the meantime.
     if !made.is_directory()? {
         return Err(io::ErrorKind::NotADirectory.into());
     }
@@ -39,7 +40,9 @@ fn make_like(sandbox: &Path, path: &Path, hidden: &Metadata) -> io::Result<()> {
 impl Isolator for Shared {
     fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         if launch.config.rootfs.is_some() {
-            return Err("a container with a root of its own needs --isolation=filesystem/linux".into());
+            return Err(
+                "a container with its own root filesystem requires --isolation=filesystem/linux".into()
+            );
         }
         let record = &launch.subject.record;
         for (_, volume) in volumes(launch).filter(|(_, volume)| volume.container_path.starts_with('/')) {

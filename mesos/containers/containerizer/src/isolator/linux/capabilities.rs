@@ -1,4 +1,4 @@
-//! `linux/capabilities`: which parts of root's power a container has, and which it can be given.
+//! `linux/capabilities`: sets a container's effective and bounding capabilities.
 
 use mesos_api::v1::CapabilityInfo;
 use mesos_linux::capabilities::Capabilities;
@@ -7,7 +7,7 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem};
 use crate::launch_info::LaunchInfo;
 
-/// Numbers in messages are so much above the kernel's.
+/// The offset of protobuf capability values from the kernel's numbers.
 const OFFSET: i32 = 1000;
 
 struct LinuxCapabilities {
@@ -18,7 +18,7 @@ struct LinuxCapabilities {
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     let mine = Capabilities::effective()?;
     if !Capabilities::from_iter([8]).is_within(mine) {
-        return Err("it takes the capability SETPCAP: start the agent as root".into());
+        return Err("the SETPCAP capability is required: start the agent as root".into());
     }
     let effective = options.effective_capabilities.as_ref().map(set);
     let bounding = options.bounding_capabilities.as_ref().map(set);
@@ -26,9 +26,10 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
         && !effective.is_within(bounding)
     {
         let more = effective.without(bounding);
-        return Err(
-            format!("--effective_capabilities has {more}, which --bounding_capabilities has not").into()
-        );
+        return Err(format!(
+            "--effective_capabilities includes {more}, which --bounding_capabilities does not"
+        )
+        .into());
     }
     Ok(Box::new(LinuxCapabilities { effective, bounding }))
 }
@@ -42,11 +43,11 @@ fn within(what: &str, asked: Capabilities, allowed: Capabilities) -> Result<(), 
     if asked.is_within(allowed) {
         return Ok(());
     }
-    Err(format!("{what} capabilities '{asked}' were asked for, but only '{allowed}' are allowed").into())
+    Err(format!("{what} capabilities '{asked}' were requested, but only '{allowed}' are allowed").into())
 }
 
 impl LinuxCapabilities {
-    /// The effective and the bounding set for what a container asks for.
+    /// Returns the effective and bounding sets for a container's request.
     fn decide(
         &self,
         effective: Option<Capabilities>,
@@ -74,7 +75,8 @@ impl Isolator for LinuxCapabilities {
         }
         let bounding = linux.and_then(|linux| linux.bounding_capabilities.as_ref());
         let decided = match (new.or(old).map(set), bounding.map(set), launch.looked_into()?) {
-            // It runs programs that the container around it has chosen, which must not gain anything by that.
+            // A debug container runs programs that its parent controls, so it must not have more privileges
+            // than the parent.
             (None, None, Some(spec)) => {
                 let around = spec.into_work();
                 (around.effective_capabilities, around.bounding_capabilities)
@@ -91,7 +93,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn containers_get_what_they_ask_for_within_what_is_allowed() {
+    fn requested_capabilities_are_granted_within_the_bounding_set() {
         let set = |numbers: &[u8]| Some(numbers.iter().copied().collect::<Capabilities>());
         let agent = |effective, bounding| LinuxCapabilities { effective, bounding };
         let free = agent(None, None);

@@ -1,4 +1,5 @@
-//! `linux/nnp`: programs that a container executes give it no more rights than it has, whoever owns them.
+//! `linux/nnp`: sets `no_new_privs`, so that a container cannot gain privileges by executing a program,
+//! regardless of its owner.
 
 use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem};

@@ -1,4 +1,4 @@
-//! `linux/seccomp`: which system calls a container may make.
+//! `linux/seccomp`: restricts a container's system calls.
 
 use mesos_linux::capabilities::Capabilities;
 use mesos_linux::seccomp::Profile;
@@ -7,12 +7,12 @@ use crate::isolation::IsolationOptions;
 use crate::isolator::{Isolator, Launch, Problem};
 use crate::launch_info::LaunchInfo;
 
-/// No profile is anywhere near that long.
+/// Far larger than any real profile.
 const PROFILE_SIZE_MAX: u64 = 1 << 20;
 
 struct Seccomp {
     profile: Profile,
-    /// What containers can do that get no capabilities of their own.
+    /// The capabilities of containers that have no bounding set of their own.
     usual: Capabilities,
 }
 
@@ -20,7 +20,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     let path = options
         .seccomp_profile
         .as_ref()
-        .ok_or("it needs a profile: name it by --seccomp_config_dir and --seccomp_profile_name")?;
+        .ok_or("a profile is required: set --seccomp_config_dir and --seccomp_profile_name")?;
     let wrong = |problem: String| format!("profile {}: {problem}", path.display());
     let text = stout::fs::read_text(path, PROFILE_SIZE_MAX).map_err(|error| wrong(error.to_string()))?;
     let profile: Profile = serde_json::from_str(&text).map_err(|error| wrong(error.to_string()))?;
@@ -30,7 +30,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 }
 
 impl Isolator for Seccomp {
-    /// Comes after the capabilities, on which the rules of a profile can depend.
+    /// Runs after `linux/capabilities`, because a profile's rules can depend on capabilities.
     fn prepare(&self, _: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
         info.seccomp = self.profile.compile(info.bounding_capabilities.unwrap_or(self.usual))?;
         Ok(())

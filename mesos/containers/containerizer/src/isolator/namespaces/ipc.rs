@@ -1,4 +1,4 @@
-//! `namespaces/ipc`: shared memory, semaphores and message queues for a container alone.
+//! `namespaces/ipc`: gives a container private shared memory, semaphores and message queues.
 
 use mesos_linux::namespaces::Namespace;
 
@@ -23,7 +23,8 @@ impl Isolator for Ipc {
         }
         info.create.push(Namespace::Ipc);
         if info.rootfs.is_none() {
-            // POSIX shared memory lies there. One with a root of its own has its own in any case.
+            // POSIX shared memory is stored in `/dev/shm`. A container with its own root filesystem already
+            // has a private one.
             let (kind, options) = ("tmpfs".into(), "mode=1777".into());
             info.mounts.push(Mount::Virtual { kind, to: Within::new("/", "dev/shm"), options });
         }

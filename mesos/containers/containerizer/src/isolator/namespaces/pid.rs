@@ -1,4 +1,4 @@
-//! `namespaces/pid`: a container sees its own processes and no others.
+//! `namespaces/pid`: a container sees only its own processes.
 
 use mesos_linux::namespaces::{Children, Namespace};
 
@@ -26,8 +26,8 @@ impl Isolator for Pid {
                 info.children = Children::In(of(Namespace::Pid, parent)?);
             }
             None if shares && self.disallow_sharing => {
-                return Err("the agent does not share its processes: it has \
-                            --disallow_sharing_agent_pid_namespace"
+                return Err("sharing the agent's PID namespace is forbidden by \
+                     --disallow_sharing_agent_pid_namespace"
                     .into());
             }
             None if shares => return Ok(()),

@@ -1,4 +1,5 @@
-//! `network/cni`: a network of its own for a container that names one, by plugins of the Container Network Interface.
+//! `network/cni`: gives a container that names a network its own network namespace, configured by Container
+//! Network Interface (CNI) plugins.
 
 mod config;
 mod plugin;
@@ -22,11 +23,12 @@ use crate::runtime::{ContainerDir, RuntimeDir};
 use config::Network;
 use plugin::{Call, Plugins};
 
-/// In a container's directory: the mount that keeps its network, and what it has joined.
+/// Files in a container's runtime directory: the mount that pins its network namespace, and the list of
+/// joined networks.
 const NAMESPACE: &str = "netns";
 const JOINED: &str = "networks";
 
-/// There, and in `/etc`.
+/// Files in the runtime directory that are mounted into `/etc`.
 const HOSTS: &str = "hosts";
 const HOSTNAME: &str = "hostname";
 const RESOLVER: &str = "resolv.conf";
@@ -39,7 +41,7 @@ struct Cni {
 /// A network that a container has joined.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 struct Joined {
-    /// As it was when the container joined it: it leaves the same.
+    /// The configuration at the time of joining, which is also used to leave the network.
     network: Network,
     interface: String,
     mappings: Value,
@@ -48,12 +50,12 @@ struct Joined {
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     if !options.uses("filesystem/linux") {
-        return Err("it needs filesystem/linux: add that to --isolation".into());
+        return Err("filesystem/linux is required: add it to --isolation".into());
     }
     let (Some(config_dir), Some(plugins_dir)) =
         (&options.network_cni_config_dir, &options.network_cni_plugins_dir)
     else {
-        return Err("it needs --network_cni_config_dir and --network_cni_plugins_dir".into());
+        return Err("--network_cni_config_dir and --network_cni_plugins_dir are required".into());
     };
     let plugins = Plugins::new(plugins_dir)?;
     for network in config::read(config_dir)? {
@@ -62,7 +64,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     Ok(Box::new(Cni { debts: Debts::new(options, "cni", plugins), config_dir: config_dir.clone() }))
 }
 
-/// Whether a container has a network of its own.
+/// Returns whether a container has its own network namespace.
 pub(super) fn has_network(subject: &Subject) -> bool {
     subject.root.file(NAMESPACE).exists()
 }
@@ -80,7 +82,7 @@ impl Cni {
             let network = networks.iter().find(|network| network.name == name).ok_or_else(|| {
                 let known: Vec<&str> = networks.iter().map(|network| network.name.as_str()).collect();
                 format!(
-                    "there is no network '{name}' in {}, only {}",
+                    "unknown network '{name}' in {}: expected one of {}",
                     self.config_dir.display(),
                     known.join(", ")
                 )
@@ -92,7 +94,7 @@ impl Cni {
                 mappings,
                 result: Value::Null,
             };
-            // Written down before, so that whatever happens it is left again.
+            // Checkpoint first, so that the container is detached even after a failure or crash.
             joined.push(entry);
             self.debts.note(&launch.subject.id, &joined)?;
             let Some(entry) = joined.last_mut() else { continue };
@@ -104,12 +106,12 @@ impl Cni {
         Ok(joined)
     }
 
-    /// Writes the files by which programs find names and addresses.
+    /// Writes the container's `hosts`, `hostname` and `resolv.conf` files.
     fn name(&self, launch: &Launch<'_>, joined: &[Joined]) -> Result<(), Problem> {
         let directory = &launch.subject.directory;
         let hostname = launch.config.container.as_ref().and_then(|container| container.hostname.clone());
         let own = launch.subject.id.names().last().map(String::as_str).unwrap_or_default();
-        // As long as the kernel takes it.
+        // Truncate to a hostname length that the kernel accepts.
         let hostname = hostname.unwrap_or_else(|| own.chars().take(63).collect());
         let addresses = joined.iter().flat_map(|joined| addresses(&joined.result));
         let lines = addresses.map(|(_, address)| format!("{address} {hostname}\n")).collect::<String>();
@@ -128,13 +130,14 @@ impl Payer for Plugins {
     type Debt = Joined;
 
     fn pay(&self, id: &Id, directory: &ContainerDir, joined: &Joined) -> Result<(), Problem> {
-        // After a crash the file may be a plain one. Plugins refuse that, and do without any.
+        // After a crash this may be a regular file. Plugins reject that, but accept an empty path.
         let namespace = Some(directory.file(NAMESPACE)).filter(|path| is_namespace(path)).unwrap_or_default();
         self.remove(&call(&id.to_string(), &namespace, joined), &joined.network, &joined.result)
     }
 }
 
-/// Shows a container the names and addresses of the one that has joined the networks, which it may be itself.
+/// Gives a container the hostname and name resolution files of the container that joined the networks, which
+/// may be the same one.
 fn show(joined: &ContainerDir, info: &mut LaunchInfo) -> Result<(), Problem> {
     for name in [HOSTS, HOSTNAME, RESOLVER] {
         let (from, to) = (joined.file(name), Path::new("/etc").join(name));
@@ -150,7 +153,7 @@ fn show(joined: &ContainerDir, info: &mut LaunchInfo) -> Result<(), Problem> {
 
 fn call(container: &str, namespace: &Path, joined: &Joined) -> Call {
     Call {
-        // Plugins keep what belongs to a container by this.
+        // Plugins key their per-container state by this ID.
         container: container.to_owned(),
         namespace: namespace.to_owned(),
         interface: joined.interface.clone(),
@@ -163,7 +166,7 @@ fn mapping(mapping: &PortMapping) -> Value {
     json!({ "hostPort": mapping.host_port, "containerPort": mapping.container_port, "protocol": protocol })
 }
 
-/// The addresses of a result, in the form of any version.
+/// Extracts the addresses from a result of any CNI version.
 fn addresses(result: &Value) -> Vec<(Protocol, String)> {
     let new = result["ips"].as_array().into_iter().flatten().map(|ip| &ip["address"]);
     let old = ["ip4", "ip6"].into_iter().map(|version| &result[version]["ip"]);
@@ -174,7 +177,7 @@ fn addresses(result: &Value) -> Vec<(Protocol, String)> {
     new.chain(old).filter_map(address).collect()
 }
 
-/// The name servers that networks give, if any does.
+/// Returns the contents of `resolv.conf`, if any network provides name servers.
 fn resolver(joined: &[Joined]) -> Option<String> {
     let list = |key: &str| -> Vec<&str> {
         let values = joined.iter().filter_map(|joined| joined.result["dns"][key].as_array());
@@ -197,7 +200,7 @@ impl Isolator for Cni {
         let named: Vec<&NetworkInfo> = infos.filter(|info| info.name.is_some()).collect();
         if !named.is_empty() {
             if !launch.subject.id.is_root() {
-                return Err("a nested container has the network of its parent, and joins none itself".into());
+                return Err("a nested container shares its parent's network and cannot join another".into());
             }
             let joined = self.join(launch, &named)?;
             self.name(launch, &joined)?;

@@ -1,4 +1,4 @@
-//! `network/ports`: the end of a container that listens on ports of the machine which it does not have.
+//! `network/ports`: terminates a container that listens on host ports that it was not allocated.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -19,20 +19,20 @@ use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
 use crate::runtime::Resources;
 
-/// What the kernel writes for a socket that listens.
+/// The `TCP_LISTEN` state as shown in `/proc/net/tcp`.
 const LISTENS: &str = "0A";
 
 struct Ports {
     launcher: Arc<LinuxLauncher>,
     interval: Duration,
-    /// Ports that are looked at; all, if unset.
+    /// The ports to check. Defaults to all.
     watched: Option<Vec<PortRange>>,
     allowed: Arc<Kept<Vec<PortRange>>>,
 }
 
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     if options.launcher.as_deref() == Some("posix") {
-        return Err("it needs --launcher=linux, which knows the processes of a container".into());
+        return Err("--launcher=linux is required to track a container's processes".into());
     }
     Ok(Box::new(Ports {
         launcher: Arc::new(LinuxLauncher::new(options)?),
@@ -52,7 +52,7 @@ fn holds(ranges: &[PortRange], port: u64) -> bool {
     ranges.iter().any(|(begin, end)| (*begin..=*end).contains(&port))
 }
 
-/// The ports on which sockets listen, by inode, from the text of `/proc/net/tcp`.
+/// Parses `/proc/net/tcp` into a map from inode to port for listening sockets.
 fn parse(text: &str) -> BTreeMap<u64, u64> {
     let socket = |line: &str| {
         let fields: Vec<&str> = line.split_ascii_whitespace().collect();
@@ -63,11 +63,11 @@ fn parse(text: &str) -> BTreeMap<u64, u64> {
     text.lines().skip(1).filter_map(socket).collect()
 }
 
-/// The ports on which processes of a cgroup listen, and of those below it.
+/// Returns the ports on which the processes of a cgroup and its descendants listen.
 fn listened(cgroup: &Cgroup, sockets: &BTreeMap<u64, u64>) -> Result<BTreeSet<u64>, KernelError> {
     let mut ports = BTreeSet::new();
     for pid in cgroup.processes()? {
-        // One that has ended meanwhile listens to nobody.
+        // Skip processes that have exited in the meantime.
         for entry in fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten() {
             let Ok(target) = fs::read_link(entry.path()) else { continue };
             let target = target.to_string_lossy();
@@ -77,7 +77,7 @@ fn listened(cgroup: &Cgroup, sockets: &BTreeMap<u64, u64>) -> Result<BTreeSet<u6
         }
     }
     for child in cgroup.children()? {
-        // One that has ended meanwhile is none.
+        // Skip cgroups that have been removed in the meantime.
         ports.extend(listened(&child, sockets).unwrap_or_default());
     }
     Ok(ports)
@@ -110,7 +110,7 @@ impl Isolator for Ports {
     }
 
     fn update(&self, subject: &Subject) -> Result<(), Problem> {
-        // Ports of a network of its own are its own.
+        // A container with its own network namespace may use any port.
         if subject.id.is_root() && !super::cni::has_network(subject) {
             self.allowed.insert(&subject.id, ranges(&subject.record.resources));
         }
@@ -124,7 +124,7 @@ impl Isolator for Ports {
         Some(Box::pin(async move {
             loop {
                 tokio::time::sleep(interval).await;
-                // They are forgotten when the container is gone.
+                // The entry is removed when the container is cleaned up.
                 let now = allowed.get(&id)?;
                 let (cgroup, watched) = (cgroup.clone(), watched.clone());
                 let look = move || {
@@ -155,7 +155,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn sockets_that_listen_are_found_by_inode() {
+    fn listening_sockets_are_indexed_by_inode() {
         let text = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n\
                     0: 0100007F:1F90 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 123 1 0\n\
                     1: 0100007F:1F91 0100007F:1F90 01 00000000:00000000 00:00000000 00000000     0        0 124 1 0\n";

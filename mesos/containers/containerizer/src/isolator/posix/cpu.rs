@@ -1,4 +1,4 @@
-//! `posix/cpu`: measures what processes use of the processors. Nothing is bounded.
+//! `posix/cpu`: measures the CPU usage of a container's processes without limiting it.
 
 use super::Measuring;
 use crate::isolation::IsolationOptions;

@@ -1,4 +1,4 @@
-//! `posix/mem`: measures the memory of processes. Nothing is bounded.
+//! `posix/mem`: measures the memory usage of a container's processes without limiting it.
 
 use super::Measuring;
 use crate::isolation::IsolationOptions;

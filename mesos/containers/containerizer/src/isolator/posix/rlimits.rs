@@ -1,4 +1,4 @@
-//! `posix/rlimits`: the resource limits that a container asks for.
+//! `posix/rlimits`: applies the resource limits that a container requests.
 
 use mesos_api::v1::r_limit_info::RLimit;
 
@@ -12,7 +12,7 @@ pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem>
     Ok(Box::new(Rlimits))
 }
 
-/// Without values, what there was is lifted.
+/// Validates a limit. A limit without values means unlimited.
 fn limit(asked: &RLimit) -> Result<(String, Option<u64>, Option<u64>), String> {
     let name = asked.r#type().as_str_name();
     let name = name.strip_prefix("RLMT_").ok_or("a resource limit has no type")?;
@@ -20,9 +20,9 @@ fn limit(asked: &RLimit) -> Result<(String, Option<u64>, Option<u64>), String> {
         (None, None) => Ok((name.to_owned(), None, None)),
         (Some(soft), Some(hard)) if soft <= hard => Ok((name.to_owned(), Some(soft), Some(hard))),
         (Some(soft), Some(hard)) => {
-            Err(format!("the soft limit {soft} of RLMT_{name} is above the hard one, {hard}"))
+            Err(format!("the soft limit {soft} of RLMT_{name} exceeds the hard limit {hard}"))
         }
-        _ => Err(format!("RLMT_{name} needs a soft and a hard limit, or neither")),
+        _ => Err(format!("RLMT_{name} requires both a soft and a hard limit, or neither")),
     }
 }
 
@@ -43,11 +43,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn limits_come_in_pairs_and_in_order() {
+    fn soft_and_hard_limits_must_be_paired_and_ordered() {
         let limit = |soft, hard| limit(&RLimit { r#type: Some(Type::RlmtNofile as i32), soft, hard });
         assert_eq!(limit(Some(1), Some(2)), Ok(("NOFILE".into(), Some(1), Some(2))));
         assert_eq!(limit(None, None), Ok(("NOFILE".into(), None, None)));
-        assert!(limit(Some(3), Some(2)).unwrap_err().contains("above the hard one"));
+        assert!(limit(Some(3), Some(2)).unwrap_err().contains("exceeds the hard limit"));
         assert!(limit(Some(3), None).unwrap_err().contains("or neither"));
         assert!(super::limit(&RLimit::default()).is_err());
     }

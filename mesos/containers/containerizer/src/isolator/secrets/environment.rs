@@ -1,4 +1,4 @@
-//! `environment_secret`: variables whose values are secrets.
+//! `environment_secret`: environment variables whose values are secrets.
 
 use mesos_api::v1::environment::variable;
 
@@ -19,9 +19,9 @@ impl Isolator for EnvironmentSecret {
             launch.config.command.environment.iter().flat_map(|environment| &environment.variables);
         for variable in variables.filter(|variable| variable.r#type() == variable::Type::Secret) {
             let failed = |problem: &dyn std::fmt::Display| format!("variable '{}': {problem}", variable.name);
-            let secret = variable.secret.as_ref().ok_or_else(|| failed(&"it has no secret"))?;
+            let secret = variable.secret.as_ref().ok_or_else(|| failed(&"'secret' is required"))?;
             let value = resolve(secret).map_err(|problem| failed(&problem))?;
-            let value = String::from_utf8(value).map_err(|_| failed(&"its secret is no text"))?;
+            let value = String::from_utf8(value).map_err(|_| failed(&"the secret is not valid UTF-8"))?;
             info.environment.insert(variable.name.clone(), value);
         }
         Ok(())

@@ -1,5 +1,6 @@
-//! `volume/secret`: files whose content is a secret. They are in memory only, and only the container sees them. What its
-//! parent process is told of them lies in `--runtime_dir` until the container ends.
+//! `volume/secret`: files that contain a secret. They exist only in memory and are visible only to the
+//! container. The launch description for its parent process, which includes the secret, stays in
+//! `--runtime_dir` until the container terminates.
 
 use std::path::Path;
 
@@ -16,7 +17,7 @@ struct VolumeSecret;
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     match options.uses("filesystem/linux") {
         true => Ok(Box::new(VolumeSecret)),
-        false => Err("it needs filesystem/linux: add that to --isolation".into()),
+        false => Err("filesystem/linux is required: add it to --isolation".into()),
     }
 }
 
@@ -27,7 +28,7 @@ impl Isolator for VolumeSecret {
             let Some(source) = source else { continue };
             let path = &volume.container_path;
             let failed = |problem: &dyn std::fmt::Display| format!("volume '{path}': {problem}");
-            let secret = source.secret.as_ref().ok_or_else(|| failed(&"it has no secret"))?;
+            let secret = source.secret.as_ref().ok_or_else(|| failed(&"'secret' is required"))?;
             let data = resolve(secret).map_err(|problem| failed(&problem))?;
             let (to, make) = place(launch, info, Path::new(path))?;
             let user = launch.subject.record.user.clone();

@@ -1,4 +1,4 @@
-//! `volume/host_path`: a container sees files of the machine where it wants them.
+//! `volume/host_path`: mounts host files and directories into a container.
 
 use std::path::Path;
 
@@ -16,20 +16,20 @@ struct HostPath;
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     match options.uses("filesystem/linux") || options.uses("filesystem/shared") {
         true => Ok(Box::new(HostPath)),
-        false => Err("it needs filesystem/linux: add that to --isolation".into()),
+        false => Err("filesystem/linux is required: add it to --isolation".into()),
     }
 }
 
-/// The path on the machine, for a volume of this kind.
+/// Returns the host path if this is a host path volume.
 fn host_path(volume: &Volume) -> Result<Option<&str>, Problem> {
     let Some(source) = &volume.source else { return Ok(volume.host_path.as_deref()) };
     if source.r#type() != Type::HostPath {
         return Ok(None);
     }
-    let host = source.host_path.as_ref().ok_or("a volume of type HOST_PATH has no 'host_path'")?;
+    let host = source.host_path.as_ref().ok_or("'host_path' is required for a volume of type HOST_PATH")?;
     if host.mount_propagation.as_ref().is_some_and(|propagation| propagation.mode() == Mode::Bidirectional) {
         return Err(format!(
-            "volume '{}': what a container mounts is not shown outside",
+            "volume '{}': bidirectional mount propagation is not supported",
             volume.container_path
         )
         .into());
@@ -43,7 +43,7 @@ impl Isolator for HostPath {
             let Some(path) = host_path(volume)? else { continue };
             match Path::new(path).is_absolute() {
                 true if Path::new(path).exists() => bind(launch, info, volume, Within::at(path))?,
-                true => return Err(format!("there is no '{path}' on this machine to be a volume").into()),
+                true => return Err(format!("volume source '{path}' does not exist on this host").into()),
                 false => bind_from_sandbox(launch, info, volume, &launch.subject.record, Path::new(path))?,
             }
             info.volumes.insert(index);

@@ -1,4 +1,4 @@
-//! `volume/image`: a container sees the files of an image where it wants them.
+//! `volume/image`: mounts an image's filesystem into a container.
 
 use super::{bind, volumes};
 use crate::isolation::IsolationOptions;
@@ -10,7 +10,7 @@ struct Image;
 pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
     match options.uses("filesystem/linux") {
         true => Ok(Box::new(Image)),
-        false => Err("it needs filesystem/linux: add that to --isolation".into()),
+        false => Err("filesystem/linux is required: add it to --isolation".into()),
     }
 }
 
@@ -19,7 +19,7 @@ impl Isolator for Image {
         for (index, volume) in volumes(launch).filter(|(_, volume)| volume.image.is_some()) {
             let rootfs = launch.config.image_volumes.get(&index);
             let path = &volume.container_path;
-            let rootfs = rootfs.ok_or_else(|| format!("volume '{path}': its image was not prepared"))?;
+            let rootfs = rootfs.ok_or_else(|| format!("volume '{path}': its image was not provisioned"))?;
             bind(launch, info, volume, Within::at(rootfs))?;
             info.volumes.insert(index);
         }

@@ -1,4 +1,4 @@
-//! `volume/sandbox_path`: a container sees a part of its own sandbox, or of its parent's, where it wants it.
+//! `volume/sandbox_path`: exposes part of a container's own sandbox, or its parent's, at another path.
 
 use std::path::Path;
 
@@ -18,15 +18,21 @@ pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem>
     Ok(Box::new(Sandboxes))
 }
 
-/// The container in whose sandbox a volume is.
+/// Returns the record of the container whose sandbox holds the volume.
 fn origin<'a>(launch: &Launch<'a>, source: &SandboxPath) -> Result<&'a Record, Problem> {
     if !is_below(Path::new(&source.path)) {
-        return Err(format!("the source '{}' of a volume is not within a sandbox", source.path).into());
+        return Err(
+            format!("volume source '{}' must be a relative path within the sandbox", source.path).into()
+        );
     }
     match (source.r#type(), launch.parent) {
         (sandbox_path::Type::Self_, _) => Ok(&launch.subject.record),
         (sandbox_path::Type::Parent, Some(parent)) => Ok(&parent.record),
-        _ => Err(format!("the source '{}' of a volume is in no sandbox", source.path).into()),
+        _ => Err(format!(
+            "volume source '{}' must have type SELF, or PARENT in a nested container",
+            source.path
+        )
+        .into()),
     }
 }
 
@@ -40,9 +46,10 @@ impl Isolator for Sandboxes {
                 bind_from_sandbox(launch, info, volume, from, Path::new(&source.path))?;
             } else if volume.mode() == Mode::Ro {
                 let path = &volume.container_path;
-                return Err(
-                    format!("volume '{path}': read-only volumes need --isolation=filesystem/linux").into()
-                );
+                return Err(format!(
+                    "volume '{path}': read-only volumes require --isolation=filesystem/linux"
+                )
+                .into());
             } else {
                 let path = Path::new(&volume.container_path);
                 let user = launch.subject.record.user.as_deref();

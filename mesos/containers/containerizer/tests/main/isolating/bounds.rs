@@ -1,4 +1,4 @@
-//! What a container may use, and its end when it wants more.
+//! Tests for resource limits and for the termination of containers that exceed them.
 
 use std::time::Duration;
 
@@ -19,7 +19,7 @@ fixture::tests![
     controllers_that_nobody_has_mounted_are_mounted,
 ];
 
-/// Prints files of the cgroup that the container is in.
+/// Returns a script that prints files of the container's cgroup.
 fn show(controller: &str, files: &[&str]) -> String {
     let find =
         format!("c=/sys/fs/cgroup/{controller}$(sed -n 's/^[0-9]*:{controller}://p' /proc/self/cgroup)");
@@ -42,7 +42,7 @@ fn cpus_become_shares_and_a_quota_that_bites() {
         f.containerizer.launch(&id, config).await.unwrap();
         f.read_soon(&id, "stderr").await;
         assert_eq!(f.read_soon(&id, "stdout").await, "102\n10000\n100000\n");
-        // It is stopped again and again, and so gets no more than a tenth.
+        // The container is throttled repeatedly, which limits it to a tenth of a CPU.
         let usage = loop {
             let usage = f.containerizer.usage(&id).await.unwrap();
             if usage.cpus_nr_throttled.is_some_and(|count| count >= 3) {
@@ -65,7 +65,7 @@ fn container_that_wants_more_memory_ends_and_its_sibling_does_not() {
     isolated("cgroups/mem", |f| async {
         let (greedy, other) = (ContainerId::from("greedy"), ContainerId::from("other"));
         f.launch(&other, "exec sleep 600").await;
-        // The shell lives on after its child was killed, and the container ends all the same.
+        // The shell survives its child's OOM kill, but the container is still destroyed.
         let mut config = f.config(&greedy, shell("tail /dev/zero; exec sleep 600"));
         config.resources = vec![resource("mem", 32.0)];
         f.containerizer.launch(&greedy, config).await.unwrap();
@@ -81,7 +81,8 @@ fn container_that_wants_more_memory_ends_and_its_sibling_does_not() {
     });
 }
 
-/// What the kernel makes of a soft limit of so many MiB, in bytes: late ones take it and keep none.
+/// Returns the soft limit in bytes that the kernel reports after setting it to `mib` MiB. Recent kernels
+/// accept the value but ignore it.
 fn soft_limit(mib: u64) -> u64 {
     let cgroup = std::path::PathBuf::from(format!("/sys/fs/cgroup/memory/soft-{}", std::process::id()));
     let file = cgroup.join("memory.soft_limit_in_bytes");
@@ -127,7 +128,7 @@ fn fork_bomb_is_stopped_and_its_container_can_be_ended() {
     };
     isolated_with(options, |f| async {
         let id = ContainerId::from("bomb");
-        // A shell that cannot fork ends: what it has started stays.
+        // The subshell exits when it cannot fork, but its children keep running.
         f.launch(&id, "(for i in $(seq 60); do sleep 600 & done); exec sleep 600").await;
         let threads = async || f.containerizer.usage(&id).await.unwrap().threads.unwrap_or_default();
         while threads().await < 19 {
@@ -188,7 +189,7 @@ fn sandbox_that_takes_too_much_ends_its_container() {
     });
 }
 
-/// The one test that uses these controllers, so that it can unmount them.
+/// This is the only test that uses these controllers, so it can unmount them.
 fn controllers_that_nobody_has_mounted_are_mounted() {
     let mounted = || std::fs::read_to_string("/proc/mounts").unwrap();
     let controllers = ["net_cls", "net_prio", "perf_event", "hugetlb"];
@@ -215,7 +216,7 @@ fn controllers_that_nobody_has_mounted_are_mounted() {
             }
             tokio::time::sleep(Duration::from_millis(5)).await;
         };
-        // Of fifty milliseconds a loop gets at least some.
+        // A busy loop gets at least some CPU time in a 50 ms sample.
         assert!(perf.task_clock.is_some_and(|clock| clock > 1.0 && clock < 200.0), "{perf:?}");
         assert!(perf.context_switches.is_some() && perf.duration == 0.05, "{perf:?}");
         f

@@ -1,8 +1,10 @@
-//! `kill -9` before each step of start, pull, provision, launch, destroy and removal of images, and then recovery.
+//! Crash tests: `kill -9` before each step of startup, pull, provisioning, launch, destroy and image removal,
+//! followed by recovery.
 //!
-//! Nobody has to name the steps: they are the system calls by which the [`victim`] and its puller change anything. After each
-//! kill, what ran must still run, what is in the store must be whole, and once all is removed that the next agent knows of,
-//! the [`machine`] must be as it was. `.ci/crash-points` tries all points; this test by itself, a few.
+//! The steps are discovered automatically: they are the system calls through which the [`victim`] and its
+//! puller change state. After each kill, running containers must survive and the store must be intact. Once
+//! everything that the next agent knows about has been removed, the [`machine`] must be back in its original
+//! state. `.ci/crash-points` tries every crash point; on its own, this test tries a few.
 
 mod machine;
 pub(crate) mod victim;
@@ -27,23 +29,23 @@ fixture::tests![
     images_are_removed_while_fifty_containers_start_and_stop
 ];
 
-/// Of so many points one is tried, unless `MESOS_TEST_CRASH_STRIDE` says otherwise.
+/// One in this many crash points is tried, unless `MESOS_TEST_CRASH_STRIDE` overrides it.
 const STRIDE: usize = 61;
 
-/// Succeeds if both layers of the image are as they should be.
+/// A script that succeeds if both layers of the image are intact.
 const WHOLE: &str = "test \"$(cat /etc/os-release /second)\" = 'ID=mesos-test\ntwo' && test ! -e /gone";
 
-/// Runs a test on a machine where a container of another image runs all the while, which must come to no harm.
+/// Runs a test alongside a container of another image, which must be unaffected.
 fn beside_a_bystander(test: impl AsyncFnOnce(&Machine)) {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("it takes root to keep containers apart");
+        return mesos_testing::skip("container isolation requires root");
     }
     let (true, Some(image), Some(registry)) =
         (has_plugins(), TestImage::new(), Registry::start(Access::default()))
     else {
         return;
     };
-    // In two formats, so that they share no layers.
+    // Use two formats, so that the images share no layers.
     registry.push(&image, "bystander:1", "v2s1");
     registry.push(&image, "victim:1", "v2s2");
     let (directory, cgroups) = (tempfile::tempdir().unwrap(), Cgroups::new());
@@ -80,7 +82,7 @@ fn images_are_removed_while_fifty_containers_start_and_stop() {
             assert_eq!(agent.containerizer.wait(&id).await, Ok(Some(exited(0))));
             agent.containerizer.remove(&id).await.unwrap();
         };
-        // Between two waves nobody needs the image.
+        // The image is unused between waves.
         for _ in 0..5 {
             let ids = (0..10).map(|number| ContainerId::from(number.to_string().as_str()));
             let mut wave: JoinSet<()> = ids.map(|id| live(Arc::clone(&agent), id)).collect();
@@ -99,7 +101,7 @@ fn images_are_removed_while_fifty_containers_start_and_stop() {
     });
 }
 
-/// Prints what it finds; returns the number of leaks.
+/// Tries the crash points, prints the findings, and returns the number of leaks.
 async fn try_points(machine: &Machine) -> usize {
     let number = |name| std::env::var(name).map_or(STRIDE, |text| text.parse().unwrap());
     let (first, stride) = (number("MESOS_TEST_CRASH_FIRST"), number("MESOS_TEST_CRASH_STRIDE"));
@@ -126,7 +128,7 @@ async fn try_points(machine: &Machine) -> usize {
     leaks
 }
 
-/// Looks at what the victim has left, and removes it by the means that an operator has.
+/// Checks the state that the victim left and removes it using the operations available to an operator.
 async fn take_over(machine: &Machine, agent: &Agent, crash: &victim::Crash) {
     let (id, containerizer) = (ContainerId::from("victim"), &agent.containerizer);
     if crash.phase == victim::NESTING {
@@ -138,7 +140,7 @@ async fn take_over(machine: &Machine, agent: &Agent, crash: &victim::Crash) {
     if [victim::NESTING, victim::DESTROYING].contains(&crash.phase.as_str()) {
         assert_eq!(end, Some(signalled(9)), "{crash:?}");
     }
-    // The id can be used again, and so can whatever is left of the image.
+    // Both the ID and whatever remains of the image must be reusable.
     if machine.has_more_than_one_image() {
         agent.launch(&id, "victim", WHOLE).await;
         assert_eq!(containerizer.wait(&id).await, Ok(Some(exited(0))), "{crash:?}");

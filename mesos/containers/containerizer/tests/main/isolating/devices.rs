@@ -1,5 +1,5 @@
-//! Which devices a container may use, by cgroups of both versions. Nobody is behind these devices, and the kernel says so to
-//! whoever may ask.
+//! Device access tests for cgroups v1 and v2. The device nodes have no drivers, so a permitted open fails
+//! with a different error than a denied one.
 
 use std::fs;
 
@@ -14,10 +14,11 @@ use crate::fixture::{self, Fixture, nested, shell};
 
 fixture::tests![devices_that_are_not_allowed_cannot_be_used, graphics_processors_are_for_one_container_each];
 
-/// Runs a test with the machine's own choice of a version, and with version 2, while there are such `/dev/nvidiaN`.
+/// Creates the given `/dev/nvidiaN` nodes and runs a test with the host's default cgroups version and again
+/// with v2.
 fn in_both_versions(numbers: &[u64], options: IsolationOptions, test: impl AsyncFn(Fixture) -> Fixture) {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("it takes root to make devices");
+        return mesos_testing::skip("creating device nodes requires root");
     }
     let path = |number: &u64| format!("/dev/nvidia{number}");
     for number in numbers {
@@ -34,7 +35,7 @@ fn in_both_versions(numbers: &[u64], options: IsolationOptions, test: impl Async
                 test(f).await
             })
         }
-        None => mesos_testing::skip("cgroups v2 are not mounted"),
+        None => mesos_testing::skip("cgroups v2 is not mounted"),
     }
     numbers.iter().for_each(|number| fs::remove_file(path(number)).unwrap());
 }
@@ -95,7 +96,7 @@ fn graphics_processors_are_for_one_container_each() {
         launch(&f, &other).await.unwrap();
         assert_eq!((has(&f, &one).await, has(&f, &other).await), ([true, false], [false, true]));
         let error = launch(&f, &more).await.unwrap_err().to_string();
-        assert!(error.contains("1 gpus were asked for, but only 0 are free"), "{error}");
+        assert!(error.contains("1 gpus were requested, but only 0 are available"), "{error}");
         for (id, gpus) in [(&one, 0.0), (&other, 2.0)] {
             f.containerizer.update(id, vec![resource("gpus", gpus)], Default::default()).await.unwrap();
         }

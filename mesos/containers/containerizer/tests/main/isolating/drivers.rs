@@ -1,4 +1,4 @@
-//! Volumes of a real plugin of Docker: `rclone serve docker`, which shows a directory through FUSE.
+//! Tests with a real Docker volume plugin: `rclone serve docker`, which exposes a directory through FUSE.
 
 use std::fs;
 use std::os::unix::net::UnixStream;
@@ -47,7 +47,8 @@ impl Drop for Rclone {
     }
 }
 
-/// The volume is a driver, a name, and the option that tells rclone what to show.
+/// Launches a container with a volume, given as the driver, the volume name, and the remote for rclone to
+/// serve.
 async fn launch(f: &Fixture, id: &ContainerId, volume: [&str; 3], script: &str) -> Result<(), String> {
     let [driver, name, remote] = volume;
     let options = json!({ "parameter": [{ "key": "remote", "value": remote }] });
@@ -63,7 +64,7 @@ async fn launch(f: &Fixture, id: &ContainerId, volume: [&str; 3], script: &str) 
 
 fn volume_of_a_driver_is_mounted_while_a_container_has_it() {
     let Some(rclone) = Rclone::start() else {
-        return mesos_testing::skip("there is no volume plugin: it takes Debian's packages rclone and fuse3");
+        return mesos_testing::skip("no volume plugin found: install the Debian packages rclone and fuse3");
     };
     let options = IsolationOptions {
         isolation: "filesystem/linux,docker/volume".into(),
@@ -76,10 +77,10 @@ fn volume_of_a_driver_is_mounted_while_a_container_has_it() {
         let (id, remote) = (ContainerId::from("c"), rclone.path("remote"));
         let (child, volume) = (nested(&id, "child"), ["rclone", "data", remote.to_str().unwrap()]);
         for (wrong, text) in [
-            (["none", "data", ""], "there is neither none.sock nor none.spec"),
-            (["../rclone", "data", ""], "'driver' must begin"),
-            (["rclone", "a/../..", ""], "'name' must begin"),
-            (["rclone", "bad", ":nonsense:"], "driver 'rclone' refuses VolumeDriver.Create"),
+            (["none", "data", ""], "neither none.sock nor none.spec was found"),
+            (["../rclone", "data", ""], "'driver' must start"),
+            (["rclone", "a/../..", ""], "'name' must start"),
+            (["rclone", "bad", ":nonsense:"], "driver 'rclone' rejected VolumeDriver.Create"),
         ] {
             let error = launch(&f, &id, wrong, "true").await.unwrap_err();
             assert!(error.contains(text), "{error}");
@@ -91,7 +92,8 @@ fn volume_of_a_driver_is_mounted_while_a_container_has_it() {
         assert_eq!(f.wait(&child).await, exited(0), "{}", f.read(&child, "stderr"));
         assert_eq!(rclone.mounts().len(), 1);
 
-        // The plugin is away when the last container ends, and comes back at another place.
+        // The plugin is unreachable when the last container terminates, and returns at a different socket
+        // path.
         fs::rename(rclone.path("first.sock"), rclone.path("away")).unwrap();
         f.containerizer.destroy(&id).await.unwrap();
         assert_eq!(rclone.mounts().len(), 1);

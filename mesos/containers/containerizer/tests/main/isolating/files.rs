@@ -1,4 +1,4 @@
-//! What a container sees of the machine.
+//! Tests for a container's view of the host's files and processes.
 
 use std::fs;
 use std::io::{Read, Write};
@@ -40,7 +40,7 @@ pub(super) fn volume(path: &str, host: &Path, mode: Mode) -> Volume {
 fn container_sees_its_own_processes_and_no_others() {
     isolated(OWN, |f| async {
         let id = ContainerId::from("c");
-        // Process 1, the shell, and what the shell starts.
+        // Expect PID 1, the shell, and the shell's children.
         assert_eq!(
             f.run(&id, "echo $$; ls -d /proc/[0-9]* | wc -l; cat /proc/mounts | grep -c ' /proc '").await,
             exited(0)
@@ -78,7 +78,7 @@ fn command_that_is_not_process_1_ends_as_it_would_alone() {
     });
 }
 
-/// Makes a root whose programs are those of the machine, as volumes.
+/// Creates a root filesystem and returns the volumes that provide the host's programs in it.
 pub(super) fn root(path: &Path) -> Vec<Volume> {
     fs::create_dir_all(path.join("usr")).unwrap();
     fs::create_dir(path.join("etc")).unwrap();
@@ -110,7 +110,7 @@ fn container_with_a_root_of_its_own_sees_nothing_else() {
         }
         let expected =
             "/mnt/mesos/sandbox\n/mnt/mesos/sandbox\nbin\ndev\netc\nlib\nlib64\nmnt\nproc\nsbin\nsys\nusr\n";
-        // It comes through a process of its own.
+        // The output arrives asynchronously, through the supervisor.
         while f.read(&id, "stdout").len() < expected.len() {
             tokio::time::sleep(std::time::Duration::from_millis(5)).await;
         }
@@ -127,7 +127,7 @@ fn container_with_a_root_of_its_own_sees_nothing_else() {
         assert_eq!(f.wait(&child).await, exited(0));
         assert!(f.read(&child, "stdout").starts_with("/mnt/mesos/sandbox\ny\nbin\ndev\n"));
         f.containerizer.destroy(&id).await.unwrap();
-        // Nothing is left mounted, and nothing of the machine was touched.
+        // No mounts remain, and the host's files are untouched.
         let mounts = fs::read_to_string("/proc/mounts").unwrap();
         assert!(!mounts.contains(&f.directory.path().display().to_string()), "{mounts}");
         assert!(fs::read_dir(rootfs.join("usr")).unwrap().next().is_none());
@@ -155,8 +155,8 @@ fn volumes_of_the_machine_are_seen_and_those_that_are_read_only_are_not_written(
         assert!(path.join("new").exists() && !path.join("other").exists());
 
         for (wrong, text) in [
-            (volume("x", Path::new("/no/such"), Mode::Rw), "there is no '/no/such'"),
-            (volume("/no/such", &path, Mode::Rw), "no such path on this machine"),
+            (volume("x", Path::new("/no/such"), Mode::Rw), "'/no/such' does not exist on this host"),
+            (volume("/no/such", &path, Mode::Rw), "the mount point does not exist on this host"),
         ] {
             config.container = container(|container| container.volumes = vec![wrong]);
             let error = f.containerizer.launch(&id, config.clone()).await.unwrap_err().to_string();
@@ -202,7 +202,7 @@ fn links_of_an_image_lead_no_volume_out_of_it() {
         let [rootfs, outside, persistent] =
             ["rootfs", "outside", "persistent"].map(|name| f.directory.path().join(name));
         let volumes = root(&rootfs);
-        // The image has such a directory, and so has the machine.
+        // The symlink's target exists both in the image and on the host.
         symlink(&outside, rootfs.join("mnt")).unwrap();
         let sandbox = outside.join("mesos/sandbox");
         for path in [&sandbox, &rootfs.join(outside.strip_prefix("/").unwrap()), &persistent] {
@@ -213,7 +213,7 @@ fn links_of_an_image_lead_no_volume_out_of_it() {
         config.container = container(|container| container.volumes = volumes);
         config.volumes = [Outside { path: "data".into(), directory: persistent.clone() }].into();
         config.rootfs = Some(rootfs);
-        // The volume is given to the user, as where it is a link.
+        // The user becomes the volume's owner, as with a symlinked volume.
         config.user = Some("nobody".into());
         f.containerizer.launch(&id, config).await.unwrap();
         assert_eq!(f.wait(&id).await, exited(0), "{}", f.read(&id, "stderr"));
@@ -223,7 +223,7 @@ fn links_of_an_image_lead_no_volume_out_of_it() {
     });
 }
 
-/// A command that waits for a file which the test has.
+/// Returns a command whose launch blocks on fetching a file from `server`.
 fn fetching(server: &TcpListener) -> CommandInfo {
     let value = format!("http://{}/file", server.local_addr().unwrap());
     CommandInfo { uris: vec![Uri { value, ..Uri::default() }], ..shell("true") }
@@ -241,7 +241,7 @@ fn nested_sandbox_that_became_a_link_leads_no_volume_out_of_it() {
             container(|container| container.volumes = vec![volume("seen", Path::new("/usr"), Mode::Ro)]);
         let launched = f.containerizer.launch(&child, config);
         let (mut client, _) = server.accept().unwrap();
-        // The root container can do that at any time.
+        // The root container could do this at any time.
         fs::rename(f.sandbox(&child), f.sandbox(&root).join("away")).unwrap();
         symlink(&outside, f.sandbox(&child)).unwrap();
         assert!(client.read(&mut [0; 4096]).unwrap() > 0);
@@ -266,7 +266,7 @@ fn container_that_still_fetches_is_not_looked_into() {
         let mut config = f.config(&child, shell("true"));
         config.class = ContainerClass::Debug;
         let error = f.containerizer.launch(&child, config).await.unwrap_err().to_string();
-        assert!(error.contains("the parent's command does not run"), "{error}");
+        assert!(error.contains("the parent's command is not running"), "{error}");
         f.containerizer.destroy(&id).await.unwrap();
         assert!(launched.await.is_err());
         f

@@ -1,5 +1,5 @@
-//! What takes a machine with all controllers in cgroups v2, and its temporary files on XFS with project quotas. `.ci/guest`
-//! boots one.
+//! Tests that require a machine with all controllers in cgroups v2 and its temporary directory on XFS with
+//! project quotas. `.ci/guest` boots one.
 
 use std::fs;
 use std::time::Duration;
@@ -25,7 +25,7 @@ pub(super) fn tests_if_there() -> Vec<mesos_testing::Test> {
     if std::env::var_os("MESOS_TEST_GUEST").is_some() { tests() } else { Vec::new() }
 }
 
-/// The cgroup of a container, for a script in it.
+/// A shell expression for the path of the container's cgroup.
 const CGROUP: &str = "/sys/fs/cgroup/unified$(sed -n 's/^0:://p' /proc/self/cgroup)/..";
 
 fn memory_of_v2_bites() {
@@ -68,7 +68,7 @@ fn events_are_counted_in_v2() {
     isolated_with(options, |f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "wc -l </proc/self/cgroup; while :; do :; done").await;
-        assert_eq!(f.read_soon(&id, "stdout").await, "1\n", "a hierarchy of version 1 was mounted");
+        assert_eq!(f.read_soon(&id, "stdout").await, "1\n", "a cgroups v1 hierarchy was mounted");
         usage_when(&f, &id, |usage| usage.perf.as_ref().is_some_and(|perf| perf.task_clock > Some(0.0)))
             .await;
         f
@@ -98,12 +98,12 @@ fn xfs(range: &str, enforce: bool) -> IsolationOptions {
     }
 }
 
-/// Whether a container can write a file of so many megabytes, which then is removed.
+/// Returns whether the container can write a file of the given size, and then removes the file.
 async fn fits(f: &Fixture, id: &ContainerId, path: &str, megabytes: u32) -> bool {
     let (writer, path) = (nested(id, "writer"), f.sandbox(id).join(path));
     let script = format!("dd if=/dev/zero of={} bs=1M count={megabytes}", path.display());
     let end = f.run(&writer, &script).await;
-    // XFS takes its time to free what was only unlinked.
+    // Truncate first, because XFS frees unlinked files lazily.
     fs::write(&path, "").unwrap();
     fs::remove_file(path).unwrap();
     f.containerizer.remove(&writer).await.unwrap();
@@ -154,7 +154,7 @@ fn xfs_only_counts_unless_it_enforces_and_uses_projects_again() {
         let config =
             ContainerConfig { resources: vec![resource("disk", 1.0)], ..f.config(&second, shell("true")) };
         let error = f.containerizer.launch(&second, config.clone()).await.unwrap_err().to_string();
-        assert!(error.contains("all of --xfs_project_range is taken"), "{error}");
+        assert!(error.contains("no free project ID in --xfs_project_range"), "{error}");
         f.containerizer.remove(&first).await.unwrap();
         // XFS frees files in the background.
         while f.containerizer.launch(&second, config.clone()).await.is_err() {}

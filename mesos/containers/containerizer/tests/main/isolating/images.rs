@@ -1,4 +1,4 @@
-//! Containers that are made of images.
+//! Tests for containers with images.
 
 use std::fs;
 
@@ -31,7 +31,7 @@ pub(super) fn made_of(name: &str) -> Option<ContainerInfo> {
     container(|container| container.mesos = Some(container_info::MesosInfo { image: Some(docker(name)) }))
 }
 
-/// Runs a test where there is an image `test`.
+/// Runs a test with an image named `test` available.
 fn with_image<T: Future<Output = Fixture>>(test: impl FnOnce(Fixture) -> T) {
     let Some(image) = TestImage::new() else { return };
     isolated(OWN, |f| {
@@ -55,7 +55,7 @@ fn image_is_the_root_of_a_container() {
         assert_eq!(f.wait(&id).await, exited(0), "{}", f.read(&id, "stderr"));
         assert_eq!(f.read(&id, "stdout"), "ID=mesos-test\n/tmp\nhi /mnt/mesos/sandbox\n");
         assert_eq!(f.read(&id, "out"), "x\n");
-        // Nothing is left of it but the image.
+        // Only the image remains afterward.
         let left = f.directory.path().join("provisioner/containers");
         assert_eq!(fs::read_dir(left).unwrap().count(), 0);
         f
@@ -148,7 +148,7 @@ fn missing_image_is_told() {
         config.container = made_of("none");
         let error = f.containerizer.launch(&id, config).await.unwrap_err().to_string();
         assert!(error.contains("failed to pull image 'none:latest': there is neither"), "{error}");
-        // One that is killed meanwhile does not start.
+        // A container that is destroyed during provisioning does not start.
         let mut config = f.config(&id, shell("true"));
         config.container = made_of("test");
         let launched = f.containerizer.launch(&id, config);

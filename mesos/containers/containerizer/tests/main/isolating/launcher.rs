@@ -1,4 +1,4 @@
-//! Containers that are found and ended by their cgroups.
+//! Tests for tracking and killing containers through their cgroups.
 
 use std::fs;
 use std::process::Command;
@@ -22,7 +22,7 @@ fixture::tests![
 fn processes_that_hide_end_with_their_container() {
     isolated("posix/cpu", |f| async {
         let id = ContainerId::from("c");
-        // Neither a child of anybody in the container, nor in a session of one.
+        // The process is neither a child of a container process nor in the same session as one.
         let script = "(setsid sh -c '(setsid sh -c \"echo up; exec sleep 600\" &) &' &); exec sleep 600";
         f.launch(&id, script).await;
         f.read_soon(&id, "stdout").await;
@@ -65,7 +65,7 @@ fn containers_are_nested_to_any_depth() {
             all.push(id.clone());
         }
         assert_eq!(f.containerizer.containers().await.unwrap().len(), all.len());
-        // The third from the top takes those below it along, and leaves the others.
+        // Destroying the third level also destroys its descendants, but not its ancestors.
         f.containerizer.destroy(&all[2]).await.unwrap();
         assert_eq!(f.containerizer.containers().await.unwrap().len(), 2);
         f
@@ -74,7 +74,7 @@ fn containers_are_nested_to_any_depth() {
 
 fn containers_survive_a_restart_and_orphans_do_not() {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("it takes root to make cgroups");
+        return mesos_testing::skip("creating cgroups requires root");
     }
     let cgroups = Cgroups::new();
     let options = IsolationOptions {
@@ -91,7 +91,7 @@ fn containers_survive_a_restart_and_orphans_do_not() {
         f.containerizer.launch(&debug, config).await.unwrap();
         let pid = f.containerizer.status(&kept).await.unwrap().executor_pid.unwrap();
 
-        // Somebody whom no agent knows.
+        // A process that no agent knows about.
         let mut orphan = Command::new("sleep").arg("600").spawn().unwrap();
         let freezer = fs::canonicalize(format!("/sys/fs/cgroup/freezer/{}", cgroups.0)).unwrap();
         fs::create_dir(freezer.join("orphan")).unwrap();
@@ -129,7 +129,7 @@ fn nothing_stays_open_after_many_containers() {
         for number in 0..10 {
             f.run(&ContainerId::from(format!("c{number}").as_str()), "true").await;
         }
-        // A watch ends when its cgroup is gone, which it is told.
+        // A watch ends when it is notified that its cgroup was removed.
         while open() > 0 {
             tokio::time::sleep(std::time::Duration::from_millis(5)).await;
         }
@@ -151,9 +151,9 @@ fn what_the_machine_lacks_is_refused_with_the_reason() {
         "filesystem/posix,posix/cpu,volume/sandbox_path,environment_secret"
     );
     for (isolation, text) in [
-        ("namespaces/pid", "'namespaces/pid' cannot be used: it needs filesystem/linux"),
-        ("linux/seccomp", "needs a profile"),
-        ("nonsense", "there is no isolator 'nonsense'"),
+        ("namespaces/pid", "'namespaces/pid' cannot be used: filesystem/linux is required"),
+        ("linux/seccomp", "a profile is required"),
+        ("nonsense", "unknown isolator 'nonsense'"),
     ] {
         let error = make(isolation).unwrap_err().to_string();
         assert!(error.starts_with("invalid flag --isolation: ") && error.contains(text), "{error}");

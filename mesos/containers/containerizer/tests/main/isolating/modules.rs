@@ -1,4 +1,4 @@
-//! An isolator of the operator.
+//! Tests for isolator and container logger modules.
 
 use std::fs;
 use std::io::Read;
@@ -20,11 +20,11 @@ use crate::fixture::{self, exited, run_with, shell};
 
 fixture::tests![module_gives_containers_what_it_takes_back, module_gets_a_copy_of_what_containers_print];
 
-/// Shows containers a directory, and refuses those that are called `no`.
+/// An isolator that mounts a directory into containers and rejects those named `no`.
 #[derive(Default)]
 struct Shows {
     directory: String,
-    /// Those that have it.
+    /// The containers that currently have the mount.
     users: Mutex<Vec<String>>,
 }
 
@@ -54,7 +54,7 @@ impl Isolator for Shows {
 
 fn module_gives_containers_what_it_takes_back() {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("it takes root to keep containers apart");
+        return mesos_testing::skip("container isolation requires root");
     }
     let (cgroups, directory) = (Cgroups::new(), tempfile::tempdir().unwrap());
     fs::write(directory.path().join("file"), "text").unwrap();
@@ -71,7 +71,7 @@ fn module_gives_containers_what_it_takes_back() {
         let id = ContainerId::from("c");
         let script = r#"test "$SHOWN_TO $(cat shown/file)" = "c text" && ! touch shown/file"#;
         assert_eq!(f.run(&id, script).await, exited(0), "{}", f.read(&id, "stderr"));
-        assert!(shows.users.lock().is_empty(), "it has not heard of the end");
+        assert!(shows.users.lock().is_empty(), "the module's cleanup was not called");
         let refused = ContainerId::from("no");
         let error = f.containerizer.launch(&refused, f.config(&refused, shell("true"))).await.unwrap_err();
         assert!(error.to_string().contains("module 'shows' did not agree: there is no room"), "{error}");
@@ -79,7 +79,7 @@ fn module_gives_containers_what_it_takes_back() {
     });
 }
 
-/// Wants the standard output of containers at a socket.
+/// A logger that requests the standard output of containers on a socket.
 struct Listens(String);
 
 #[mesos_modules::async_trait]

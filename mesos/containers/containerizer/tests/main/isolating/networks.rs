@@ -1,4 +1,4 @@
-//! Networks of containers, and ports of the machine.
+//! Tests for container networks and host ports.
 
 use std::fs;
 use std::io::{Read, Write};
@@ -23,16 +23,14 @@ fixture::tests![
     mapped_port_leads_to_the_container_until_it_ends,
 ];
 
-/// Where Debian's package has them.
+/// The plugin directory of the Debian package.
 pub(super) const PLUGINS: &str = "/usr/lib/cni";
 
-/// Says that the test is skipped if there are none.
+/// Returns whether the CNI plugins are installed, and reports the test as skipped otherwise.
 pub(super) fn has_plugins() -> bool {
     let found = Path::new(PLUGINS).join("ptp").exists();
     if !found {
-        mesos_testing::skip(
-            "there are no CNI plugins: they are Debian's package 'containernetworking-plugins'",
-        );
+        mesos_testing::skip("no CNI plugins found: install the Debian package 'containernetworking-plugins'");
     }
     found
 }
@@ -119,7 +117,7 @@ fn container_that_names_a_network_is_reached_there_and_nowhere_else() {
         stream.read_to_string(&mut answer).unwrap();
         assert!(answer.contains("inside\nnameserver 192.0.2.53\n"), "{answer}");
 
-        // What is nested has the same network, and the same names.
+        // A nested container shares the network and the name resolution files.
         let child = nested(&id, "child");
         let script = format!(
             "grep -q eth0 /proc/net/dev && grep -c . /proc/net/dev && hostname && getent hosts {address}"
@@ -132,7 +130,10 @@ fn container_that_names_a_network_is_reached_there_and_nowhere_else() {
         config.directory = f.sandbox(&other);
         config.container = on(wire("nowhere"));
         let error = f.containerizer.launch(&other, config).await.unwrap_err().to_string();
-        assert!(error.contains("there is no network 'nowhere'") && error.ends_with("only wire"), "{error}");
+        assert!(
+            error.contains("unknown network 'nowhere'") && error.ends_with("expected one of wire"),
+            "{error}"
+        );
         assert_eq!(f.run(&other, "! grep -q 10.2 /proc/net/dev; hostname").await, exited(0));
 
         f.containerizer.destroy(&id).await.unwrap();
@@ -142,7 +143,7 @@ fn container_that_names_a_network_is_reached_there_and_nowhere_else() {
     });
 }
 
-/// A network `wire` whose plugin dies as long as there is a file `broken` in the directory.
+/// Configures a network `wire` whose plugin crashes while the file `broken` exists in the directory.
 fn flaky_network(directory: &Path) -> IsolationOptions {
     let subnet = format!("10.{}.{}.0/24", 150 + std::process::id() % 50, std::process::id() / 50 % 250);
     let ipam = json!({ "type": "host-local", "subnet": subnet, "dataDir": directory });
@@ -160,7 +161,8 @@ fn flaky_network(directory: &Path) -> IsolationOptions {
 
 fn plugin(directory: &Path, name: &str, script: &str) {
     fs::write(directory.join("script"), format!("#!/bin/sh\n{script}\n")).unwrap();
-    // A file that this process has written may still be open in a child of another test, and cannot be executed then.
+    // Install a copy: a file that this process wrote may still be open in another test's child, which
+    // prevents executing it.
     let installed = Command::new("install").args(["script", name]).current_dir(directory).status();
     assert!(installed.unwrap().success());
 }
@@ -194,8 +196,8 @@ fn address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone() {
         fs::write(&broken, "").unwrap();
         f.containerizer.destroy(&id).await.unwrap();
         let error = f.containerizer.launch(&id, config.clone()).await.unwrap_err().to_string();
-        assert!(error.contains("has not given back what it had"), "{error}");
-        // As a reboot does.
+        assert!(error.contains("failed to release the resources of a previous container"), "{error}");
+        // Simulate a reboot.
         fs::remove_dir_all(f.directory.path().join("run")).unwrap();
         let f = f.restarted().await;
         f.containerizer.recover(Vec::new()).await.unwrap();
@@ -203,7 +205,7 @@ fn address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone() {
         fs::remove_file(&broken).unwrap();
         until(|| taken() == 0).await;
 
-        // A reboot while it runs: nobody has seen it end.
+        // Simulate a reboot while the container is running, so that its termination is not observed.
         f.containerizer.launch(&id, config.clone()).await.unwrap();
         let f = f.restarted().await;
         assert_eq!(taken(), 1);
@@ -223,7 +225,7 @@ fn address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone() {
     });
 }
 
-/// The plugins take a namespace for the machine, so that they leave no rules in the real one.
+/// The plugins run in a network namespace that acts as the host, so that they leave no rules on the real one.
 fn mapped_port_leads_to_the_container_until_it_ends() {
     if !has_plugins() {
         return;

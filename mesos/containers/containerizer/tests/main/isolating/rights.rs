@@ -1,4 +1,4 @@
-//! What the processes of a container may do.
+//! Tests for the privileges of a container's processes.
 
 use mesos_api::v1::r_limit_info::{RLimit, r_limit};
 use mesos_api::v1::{CapabilityInfo, ContainerId, LinuxInfo, RLimitInfo, capability_info::Capability};
@@ -38,7 +38,7 @@ fn capabilities_are_those_that_were_asked_for_and_no_others() {
         config.container = with(LinuxInfo { effective_capabilities, ..Default::default() });
         f.containerizer.launch(&id, config.clone()).await.unwrap();
         assert_eq!(f.wait(&id).await, exited(0));
-        // Root gets whatever it may have when it executes a program.
+        // When root executes a program, it gains the whole bounding set.
         let bits = "0000000000002001";
         let expected =
             format!("CapPrm:\t{bits}\nCapEff:\t{bits}\nCapBnd:\t{bits}\nCapAmb:\t0000000000000001\n");
@@ -48,7 +48,7 @@ fn capabilities_are_those_that_were_asked_for_and_no_others() {
         config.container = with(LinuxInfo { effective_capabilities, ..Default::default() });
         let error = f.containerizer.launch(&id, config).await.unwrap_err().to_string();
         assert!(
-            error.contains("'SYS_ADMIN' were asked for, but only 'CHOWN, NET_RAW' are allowed"),
+            error.contains("'SYS_ADMIN' were requested, but only 'CHOWN, NET_RAW' are allowed"),
             "{error}"
         );
         f
@@ -127,12 +127,12 @@ fn resource_limits_are_set() {
 
         config.container = with(vec![limit(r_limit::Type::RlmtNofile, Some(2), Some(1))]);
         let error = f.containerizer.launch(&id, config).await.unwrap_err().to_string();
-        assert!(error.contains("the soft limit 2 of RLMT_NOFILE is above the hard one, 1"), "{error}");
+        assert!(error.contains("the soft limit 2 of RLMT_NOFILE exceeds the hard limit 1"), "{error}");
         f
     });
 }
 
-/// The two have the same memory meanwhile, and the command still needs some for its environment.
+/// Both processes share their memory until the exec, and the command still has to allocate its environment.
 fn process_1_keeps_its_rights_and_limits_when_the_command_gives_up_its_own() {
     isolated("filesystem/linux,namespaces/pid,posix/rlimits", |f| async {
         let id = ContainerId::from("c");

@@ -1,4 +1,4 @@
-//! What gets into a container with a root of its own, and what must not.
+//! Tests for what is and is not reachable from a container with its own root filesystem.
 
 use std::fs::{self, File};
 use std::os::fd::AsRawFd;
@@ -27,21 +27,23 @@ pub(super) fn with_root(f: &Fixture, id: &ContainerId, script: &str) -> Containe
     ContainerConfig { container, rootfs: Some(rootfs), ..f.config(id, shell(script)) }
 }
 
-/// Opens the program of the process whose pid is in a file, once that runs what the image has chosen.
+/// Opens the executable of the process whose pid is in the given file, once that process runs the container's
+/// command.
 async fn program_of(pid: std::path::PathBuf) -> File {
     let file = |name| format!("/proc/{}/{name}", fs::read_to_string(&pid).unwrap_or_default().trim());
     until(|| fs::read_to_string(file("cmdline")).is_ok_and(|line| line.ends_with("\0pull\0"))).await;
     File::open(file("exe")).unwrap()
 }
 
-/// CVE-2019-5736: an image has `/proc/self/exe` run, holds on to that file, and writes to it when it runs no more.
+/// CVE-2019-5736: an image executes `/proc/self/exe`, keeps that file open, and overwrites it after the
+/// process exits.
 fn image_cannot_write_to_the_program_of_the_agent() {
     isolated("filesystem/linux", |f| async {
         let program = f.directory.path().join("agent");
         let copied = Command::new("cp").arg(std::env::current_exe().unwrap()).arg(&program).status();
         assert!(copied.unwrap().success());
         let f = f.restarted_with(Helper { program, arguments: vec![LAUNCH.into()] }).await;
-        // It waits for its input.
+        // This command blocks on its input.
         let json = json!({ "shell": false, "value": "/proc/self/exe", "arguments": ["x", LAUNCH, PULL] });
         let command: v1::CommandInfo = mesos_api::json::from_value(&json).unwrap();
         let [own, task] = ["own", "task"].map(ContainerId::from);
@@ -108,7 +110,7 @@ fn volumes_come_and_go_while_a_container_with_a_root_runs() {
             standalone: true,
             ..with_root(&f, &id, "exec sleep 600")
         };
-        // Asked for before there is a root to mount it in.
+        // Request the update before there is a root filesystem to mount into.
         let launched = f.containerizer.launch(&id, config);
         f.containerizer.update(&id, Vec::new(), [a.clone(), b.clone()].into()).await.unwrap();
         launched.await.unwrap();
@@ -123,7 +125,7 @@ fn volumes_come_and_go_while_a_container_with_a_root_runs() {
         f.containerizer.update(&id, vec![disk], [c].into()).await.unwrap();
         assert_eq!(look(&f, nested(&id, "2"), "cat data/*/name && ! touch data/c/new").await, "c");
 
-        // A link to a directory of the machine leads nowhere.
+        // A symlink to a host directory does not resolve.
         symlink(&a.directory, f.sandbox(&id).join("out")).unwrap();
         let misled = Volume { path: "out/b".into(), ..b };
         assert!(f.containerizer.update(&id, Vec::new(), [misled].into()).await.is_err());
@@ -132,14 +134,14 @@ fn volumes_come_and_go_while_a_container_with_a_root_runs() {
     });
 }
 
-/// So it is with systemd-resolved, which runs on the machine and not in the image.
+/// This is the setup with systemd-resolved, which runs on the host but not in the image.
 fn name_servers_reach_a_root_although_machine_and_image_have_links_for_them() {
     const WITHIN: &str = "MESOS_TEST_OWN_ETC";
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("it takes root to keep containers apart");
+        return mesos_testing::skip("container isolation requires root");
     }
     if std::env::var_os(WITHIN).is_none() {
-        // Once more, in a process whose `/etc` may be changed.
+        // Rerun this test in a process with a private `/etc`.
         let mut again = Command::new("unshare");
         again.args(["--mount", "sh", "-c", "mount -t tmpfs tmpfs /etc && exec \"$0\" name_servers_reach"]);
         let output = again.arg(std::env::current_exe().unwrap()).env(WITHIN, "1").output().unwrap();

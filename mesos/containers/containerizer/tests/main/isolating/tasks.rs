@@ -1,4 +1,5 @@
-//! Nested containers with bounds of their own, as tasks of a group may have. For cgroups of either version.
+//! Tests for nested containers with their own limits, such as the tasks of a task group. They work with
+//! cgroups v1 and v2.
 
 use std::time::Duration;
 
@@ -15,7 +16,7 @@ fixture::tests![
     task_gets_no_more_than_its_cpus,
 ];
 
-/// Takes 200 MB.
+/// A command that allocates 200 MB.
 pub(super) const GREEDY: &str = "dd if=/dev/zero of=/dev/null bs=200M count=1";
 
 pub(super) async fn launch(f: &Fixture, id: &ContainerId, (name, amount): (&str, f64), script: &str) {
@@ -54,7 +55,7 @@ fn task_that_wants_more_than_its_memory_ends_alone() {
         launch(&f, &greedy, ("mem", 32.0), GREEDY).await;
         ends_at(&f, &greedy, "32MB").await;
 
-        // What runs in a task counts for it, also under the next agent.
+        // Containers nested in a task count against its limit, even after an agent restart.
         let f = f.restarted().await;
         f.containerizer.recover(Vec::new()).await.unwrap();
         let check = nested(&entered, "check");
@@ -92,7 +93,7 @@ fn task_gets_no_more_than_its_cpus() {
         usage_when(&f, &task, |usage| usage.cpus_nr_throttled >= Some(3)).await;
         let all = f.containerizer.usage(&root).await.unwrap();
         assert_eq!((all.cpus_nr_throttled, all.processes), (Some(0), Some(2)));
-        // The root gives back what the task had as soon as that has ended.
+        // The root's quota can be lowered below the task's as soon as the task has terminated.
         f.containerizer.destroy(&task).await.unwrap();
         f.containerizer.update(&root, vec![resource("cpus", 0.04)], Default::default()).await.unwrap();
         f

@@ -1,4 +1,4 @@
-//! Persistent volumes and directories of the sandbox, where a container wants them and as it may use them.
+//! Tests for the mount points and access modes of persistent volumes and sandbox directories.
 
 use std::fs;
 use std::os::unix::fs::{PermissionsExt, chown};

@@ -1,4 +1,4 @@
-//! Networks that an operator has described.
+//! CNI network configuration files.
 
 use std::path::Path;
 
@@ -7,10 +7,10 @@ use serde_json::{Value, json};
 
 use crate::isolator::Problem;
 
-/// No description is anywhere near that long.
+/// Far larger than any real configuration file.
 const SIZE_MAX: u64 = 1 << 20;
 
-/// A network, and the plugins that connect a container to it, one after another.
+/// A network and the plugins that attach a container to it, in invocation order.
 #[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub(super) struct Network {
     pub(super) name: String,
@@ -19,29 +19,29 @@ pub(super) struct Network {
 }
 
 impl Network {
-    /// A file describes one plugin, or a list of them.
+    /// Parses a configuration file, which describes one plugin or a list of plugins.
     fn parse(text: &str) -> Result<Self, String> {
         let description: Value = serde_json::from_str(text).map_err(|error| error.to_string())?;
         let text = |key: &str| description[key].as_str().map(str::to_owned);
-        let name = text("name").filter(|name| !name.is_empty()).ok_or("it has no 'name'")?;
+        let name = text("name").filter(|name| !name.is_empty()).ok_or("'name' is required")?;
         let mut version = text("cniVersion").unwrap_or_else(|| "0.2.0".to_owned());
         let plugins = match &description["plugins"] {
             Value::Array(plugins) => plugins.clone(),
             _ if description["type"] == "mesos-cni-port-mapper" => {
-                // Older ones know no lists of plugins.
+                // Earlier versions do not support plugin lists.
                 version = version.max("0.3.0".to_owned());
                 vec![description["delegate"].clone(), port_mapper(&description)?]
             }
             _ => vec![description],
         };
         if plugins.is_empty() || plugins.iter().any(|plugin| !plugin["type"].is_string()) {
-            return Err("a plugin has no 'type'".to_owned());
+            return Err("'type' is required for each plugin".to_owned());
         }
         Ok(Self { name, version, plugins })
     }
 }
 
-/// The standard plugin that does what a description asks of the port mapper of Mesos.
+/// Translates a Mesos port mapper configuration to the standard `portmap` plugin.
 fn port_mapper(description: &Value) -> Result<Value, String> {
     let mut plugin = json!({ "type": "portmap", "capabilities": { "portMappings": true } });
     match description["excludeDevices"].as_array().map(Vec::as_slice).unwrap_or_default() {
@@ -52,14 +52,16 @@ fn port_mapper(description: &Value) -> Result<Value, String> {
         }
         _ => {
             return Err(
-                "'excludeDevices' takes one name; with a + at its end it means all that begin so".into()
+                "'excludeDevices' supports only one name; use a trailing + to match all names with that \
+                 prefix"
+                    .into(),
             );
         }
     }
     Ok(plugin)
 }
 
-/// All networks that a directory describes.
+/// Reads all network configurations in a directory.
 pub(super) fn read(directory: &Path) -> Result<Vec<Network>, Problem> {
     let failed =
         |error: &dyn std::fmt::Display| format!("--network_cni_config_dir {}: {error}", directory.display());
@@ -69,11 +71,13 @@ pub(super) fn read(directory: &Path) -> Result<Vec<Network>, Problem> {
         entries.flatten().map(|entry| entry.path()).filter(|path| path.is_file()).collect();
     paths.sort();
     for path in paths {
-        let wrong = |problem: String| format!("network in {}: {problem}", path.display());
+        let wrong = |problem: String| format!("invalid network configuration {}: {problem}", path.display());
         let text = stout::fs::read_text(&path, SIZE_MAX).map_err(|error| wrong(error.to_string()))?;
         let network = Network::parse(&text).map_err(wrong)?;
         if networks.iter().any(|other| other.name == network.name) {
-            return Err(wrong(format!("another file describes '{}', too", network.name)).into());
+            return Err(
+                wrong(format!("network '{}' is already defined in another file", network.name)).into()
+            );
         }
         networks.push(network);
     }
@@ -85,7 +89,7 @@ mod tests {
     use super::Network;
 
     #[test]
-    fn one_plugin_or_a_list_make_a_network() {
+    fn single_plugin_and_plugin_list_both_parse() {
         let one = Network::parse(r#"{"name":"a","type":"bridge","x":1}"#).unwrap();
         assert_eq!((one.name.as_str(), one.version.as_str(), one.plugins.len()), ("a", "0.2.0", 1));
         let list = r#"{"name":"b","cniVersion":"1.0.0","plugins":[{"type":"bridge"},{"type":"portmap"}]}"#;

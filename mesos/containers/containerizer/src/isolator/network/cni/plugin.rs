@@ -1,4 +1,5 @@
-//! Calling a plugin: a program that is told what to do by its environment and its input, and answers in JSON.
+//! Invokes CNI plugins: programs that take parameters from their environment and standard input and respond
+//! in JSON.
 
 use std::io::{Read, Write};
 use std::path::PathBuf;
@@ -12,23 +13,23 @@ use serde_json::{Value, json};
 use super::config::Network;
 use crate::isolator::Problem;
 
-/// How long a plugin may take.
+/// The timeout for a plugin invocation.
 const WAIT_MAX: Duration = Duration::from_secs(60);
 
-/// How often is looked whether it has ended.
+/// The interval between checks for the plugin's exit.
 const INTERVAL: Duration = Duration::from_millis(2);
 
-/// A longer answer is cut.
+/// Longer responses are truncated.
 const ANSWER_SIZE_MAX: u64 = 1 << 20;
 
-/// Where plugins are.
+/// The plugin search path.
 #[derive(Debug)]
 pub(super) struct Plugins {
     directories: Vec<PathBuf>,
     path: String,
 }
 
-/// What all plugins of a network are told about a container.
+/// The container parameters passed to every plugin of a network.
 #[derive(Debug, Clone)]
 pub(super) struct Call {
     pub(super) container: String,
@@ -38,12 +39,12 @@ pub(super) struct Call {
 }
 
 impl Plugins {
-    /// Takes directories with colons between them.
+    /// Parses a colon-separated list of directories.
     pub(super) fn new(path: &str) -> Result<Self, Problem> {
         let directories: Vec<PathBuf> = std::env::split_paths(path).collect();
         match directories.iter().find(|directory| !directory.is_dir()) {
             Some(missing) => {
-                Err(format!("--network_cni_plugins_dir: there is no directory {}", missing.display()).into())
+                Err(format!("--network_cni_plugins_dir: {} is not a directory", missing.display()).into())
             }
             None => Ok(Self { directories, path: path.to_owned() }),
         }
@@ -51,15 +52,15 @@ impl Plugins {
 
     fn program(&self, name: &str) -> Result<PathBuf, String> {
         if name.contains('/') {
-            return Err(format!("'{name}' is no name of a plugin"));
+            return Err(format!("invalid plugin name '{name}': it must not contain a slash"));
         }
         let mut programs = self.directories.iter().map(|directory| directory.join(name));
         programs
             .find(|program| program.is_file())
-            .ok_or_else(|| format!("there is no plugin '{name}' in {}", self.path))
+            .ok_or_else(|| format!("plugin '{name}' was not found in {}", self.path))
     }
 
-    /// Whether all that a network needs is there.
+    /// Checks that all plugins of a network are installed.
     pub(super) fn check(&self, network: &Network) -> Result<(), Problem> {
         for plugin in &network.plugins {
             self.program(plugin["type"].as_str().unwrap_or_default())
@@ -68,7 +69,7 @@ impl Plugins {
         Ok(())
     }
 
-    /// Connects a container to a network, and returns what came of it.
+    /// Attaches a container to a network and returns the last plugin's result.
     pub(super) fn add(&self, call: &Call, network: &Network) -> Result<Value, Problem> {
         let mut result = Value::Null;
         for plugin in &network.plugins {
@@ -77,11 +78,11 @@ impl Plugins {
         Ok(result)
     }
 
-    /// Takes a container from a network; done already is as good.
+    /// Detaches a container from a network. Idempotent.
     pub(super) fn remove(&self, call: &Call, network: &Network, result: &Value) -> Result<(), Problem> {
         let mut removed = Ok(());
         for plugin in network.plugins.iter().rev() {
-            // One that fails does not spare the others.
+            // Call the remaining plugins even if one fails.
             let one = self.call("DEL", call, network, plugin, result);
             removed = removed.and(one.map(drop));
         }
@@ -123,27 +124,27 @@ impl Plugins {
             Value::Null
         } else {
             serde_json::from_slice(&answer)
-                .map_err(|error| failed(&format!("its answer is no JSON: {error}")))?
+                .map_err(|error| failed(&format!("its response is not valid JSON: {error}")))?
         };
         match succeeded {
             true => Ok(answer),
-            false => Err(failed(&answer["msg"].as_str().unwrap_or("it does not say why")).into()),
+            false => Err(failed(&answer["msg"].as_str().unwrap_or("it gave no error message")).into()),
         }
     }
 }
 
-/// Runs a plugin within its time; whether it succeeded, and what it wrote.
+/// Runs a plugin with a timeout. Returns whether it succeeded, and its output.
 fn run(mut process: Command, config: &Value) -> std::io::Result<(bool, Vec<u8>)> {
     let mut child = process.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::null()).spawn()?;
     let input = config.to_string();
     let (stdin, stdout) = (child.stdin.take(), child.stdout.take());
-    // One that does not read has other things to say.
+    // Ignore write errors: a plugin that does not read its input reports its own failure.
     thread::spawn(move || stdin.map(|mut stdin| stdin.write_all(input.as_bytes())));
     let (tell, told) = mpsc::channel();
     thread::spawn(move || {
         let mut answer = Vec::new();
         let read = stdout.map(|stdout| stdout.take(ANSWER_SIZE_MAX).read_to_end(&mut answer));
-        // Nobody waits for one that comes too late.
+        // The receiver is dropped after a timeout.
         let _ = tell.send(read.transpose().map(|_| answer));
     });
     let deadline = Instant::now() + WAIT_MAX;
@@ -153,13 +154,14 @@ fn run(mut process: Command, config: &Value) -> std::io::Result<(bool, Vec<u8>)>
             None if Instant::now() >= deadline => {
                 let _ = child.kill();
                 let _ = child.wait();
-                return Err(std::io::Error::other("it took more than a minute"));
+                return Err(std::io::Error::other("it timed out after one minute"));
             }
             None => thread::sleep(INTERVAL),
         }
     };
-    // What it left running may hold on to its output.
+    // A process that the plugin left running may hold its output open.
     let answer = told.recv_timeout(deadline.saturating_duration_since(Instant::now()));
-    let answer = answer.map_err(|_| std::io::Error::other("its answer does not end"))??;
+    let answer =
+        answer.map_err(|_| std::io::Error::other("timed out waiting for the end of its output"))??;
     Ok((status.success(), answer))
 }

@@ -1,4 +1,4 @@
-//! What outlives an agent.
+//! The host state that outlives an agent.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -19,7 +19,7 @@ use crate::isolating::images::made_of;
 use crate::isolating::networks::PLUGINS;
 use crate::isolating::resource;
 
-/// How often is looked whether what goes in the background has gone.
+/// The maximum number of polls while waiting for background cleanup.
 const LOOKS_MAX: usize = 1500;
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -34,7 +34,7 @@ impl Machine {
         for name in ["networks", "tmp"] {
             fs::create_dir(directory.join(name)).unwrap();
         }
-        // Addresses without devices.
+        // Allocates addresses without creating network devices.
         let ipam = json!({ "subnet": "10.9.0.0/16", "dataDir": directory.join("addresses") });
         let plugin = json!({ "type": "host-local", "ipam": ipam });
         let network = json!({ "name": "wire", "cniVersion": "0.4.0", "plugins": [plugin] });
@@ -42,7 +42,7 @@ impl Machine {
         Self { directory: directory.to_owned(), cgroups: cgroups.to_owned(), registry: registry.to_owned() }
     }
 
-    /// An agent that has recovered.
+    /// Starts an agent and waits for its recovery.
     pub(super) async fn agent(&self) -> Agent {
         let node = Node::builder().start().await.unwrap();
         let isolation = Isolation::new(IsolationOptions {
@@ -69,20 +69,20 @@ impl Machine {
         fs::read_dir(self.directory.join(directory)).unwrap().count()
     }
 
-    /// Whether the store has anything beside the image of the bystander, which has two layers.
+    /// Returns whether the store contains anything besides the bystander's two-layer image.
     pub(super) fn has_more_than_one_image(&self) -> bool {
         ["store/images", "store/layers", "store/downloads"].map(|name| self.count(name)) != [1, 2, 0]
     }
 
-    /// The lengths of all files of all layers.
+    /// Returns the total size of the files in all layers.
     pub(super) fn bytes_of_layers(&self) -> u64 {
         let layers = below(&self.directory.join("store/layers"), 1);
         let paths = layers.iter().flat_map(|layer| below(&layer.join("rootfs"), 3));
         paths.flat_map(fs::symlink_metadata).filter(fs::Metadata::is_file).map(|file| file.len()).sum()
     }
 
-    /// Its mounts, cgroups, processes and files; among those are layers, images and addresses. A process of a container
-    /// shows by its cgroup, which cannot go before it.
+    /// Lists the mounts, cgroups, processes and files, including layers, images and addresses. A container's
+    /// processes are represented by its cgroup, which cannot be removed before they exit.
     pub(super) fn inventory(&self) -> BTreeSet<String> {
         let named = |kind: &'static str| move |path: PathBuf| format!("{kind} {}", path.display());
         let mut all: BTreeSet<_> = below(&self.directory, 3).into_iter().map(named("file")).collect();
@@ -96,7 +96,7 @@ impl Machine {
         all
     }
 
-    /// The same as soon as it has nothing but this, or after a long time.
+    /// Returns the inventory once it is a subset of `expected`, or after a timeout.
     pub(super) async fn inventory_within(&self, expected: &BTreeSet<String>) -> BTreeSet<String> {
         for _ in 0..LOOKS_MAX {
             let found = self.inventory();
@@ -120,7 +120,7 @@ fn below(directory: &Path, depth: usize) -> Vec<PathBuf> {
     found
 }
 
-/// Unmounts what a failed test leaves below a directory.
+/// Unmounts anything that a failed test leaves below a directory.
 pub(super) struct Mounts<'a>(pub(super) &'a Path);
 
 impl Drop for Mounts<'_> {
@@ -131,7 +131,7 @@ impl Drop for Mounts<'_> {
     }
 }
 
-/// The parts of an agent that have to do with containers.
+/// The container-related components of an agent.
 pub(super) struct Agent {
     machine: Machine,
     node: Node,

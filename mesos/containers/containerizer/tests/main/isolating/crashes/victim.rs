@@ -1,4 +1,4 @@
-//! The process that is killed: it takes one container through all of its life, and says which phase it is in.
+//! The process that gets killed. It takes one container through its whole lifecycle and prints each phase.
 
 use std::fs;
 use std::io::{self, Read, Write};
@@ -19,7 +19,7 @@ pub(super) const NESTING: &str = "nested launch";
 pub(super) const DESTROYING: &str = "destroy";
 const DONE: &str = "done";
 
-/// How the names of those system calls begin that change something, whatever their arguments are.
+/// Name prefixes of the system calls that change state regardless of their arguments.
 const CHANGING: [&str; 14] = [
     "mkdir",
     "rmdir",
@@ -37,7 +37,7 @@ const CHANGING: [&str; 14] = [
     "kill",
 ];
 
-/// Where a victim was killed.
+/// The point at which a victim was killed.
 pub(super) struct Crash {
     point: usize,
     call: &'static str,
@@ -50,10 +50,10 @@ impl std::fmt::Debug for Crash {
     }
 }
 
-/// Runs this program as the victim, if it was called as that.
+/// Runs this program as the victim, if it was invoked as one.
 pub(crate) fn main() -> Option<ExitCode> {
     std::env::args_os().nth(1).filter(|first| first == ARGUMENT)?;
-    // It comes when this process is being followed.
+    // The input arrives only after the tracer has attached.
     let machine: Machine = serde_json::from_reader(io::stdin()).unwrap();
     tokio::runtime::Runtime::new().unwrap().block_on(async {
         let id = ContainerId::from("victim");
@@ -75,7 +75,7 @@ pub(crate) fn main() -> Option<ExitCode> {
     Some(ExitCode::SUCCESS)
 }
 
-/// Runs a victim and kills it before its step of this number, from 1 on; `None` if it has fewer.
+/// Runs a victim and kills it before step `point`, counting from 1. Returns `None` if it has fewer steps.
 pub(super) fn kill_at(machine: &Machine, point: usize) -> Option<Crash> {
     let mut command = Command::new("/proc/self/exe");
     command.arg(ARGUMENT).env("TMPDIR", machine.directory.join("tmp"));
@@ -87,14 +87,14 @@ pub(super) fn kill_at(machine: &Machine, point: usize) -> Option<Crash> {
         stdin.write_all(&input).unwrap();
         drop(stdin);
         let call = std::iter::from_fn(|| trace.next_call().unwrap()).filter(is_step).nth(point - 1)?;
-        // A puller would notice the end of its agent only some steps later.
+        // Kill the caller too: a puller would notice its agent's exit only a few steps later.
         for process in [pid, call.thread] {
             let _ = kill(Pid::from_raw(process as i32), SIGKILL);
         }
         Some(call.name)
     };
     let call = std::thread::spawn(follow).join().unwrap();
-    // One that has ended by itself was waited for by who followed it.
+    // A victim that exited on its own has already been reaped by the tracer.
     let _ = child.wait();
     let mut said = String::new();
     child.stderr.unwrap().read_to_string(&mut said).unwrap();
@@ -103,7 +103,7 @@ pub(super) fn kill_at(machine: &Machine, point: usize) -> Option<Crash> {
     Some(Crash { point, call: call?, phase })
 }
 
-/// Containers and plugins go on by themselves.
+/// Returns whether to trace a process. Containers and plugins run untraced.
 fn is_followed(pid: u32) -> bool {
     let line = fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap_or_default();
     line.split('\0').any(|argument| [ARGUMENT, mesos_containerizer::PULL].contains(&argument))
@@ -112,7 +112,7 @@ fn is_followed(pid: u32) -> bool {
 fn is_step(call: &Call) -> bool {
     match (call.name, call.arguments) {
         ("openat", [_, _, flags, ..]) => flags as i32 & O_ACCMODE != 0,
-        // A word to a helper, a puller or a plugin. The phases go to the standard error.
+        // A message to a helper, puller or plugin. Standard error is excluded because it carries the phases.
         ("write", [descriptor, ..]) if descriptor != 2 => {
             let file = fs::read_link(format!("/proc/{}/fd/{descriptor}", call.thread));
             file.is_ok_and(|file| file.to_string_lossy().starts_with("pipe:"))
