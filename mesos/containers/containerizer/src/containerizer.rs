@@ -90,15 +90,15 @@ pub trait Containerizer: Send + Sync + 'static {
 /// Starts a containerizer on `node`. Containers of a previous containerizer run unmonitored until
 /// [`Containerizer::recover`] is called, which must happen before the first launch.
 pub fn start(node: &Node, options: Options) -> Arc<dyn Containerizer> {
-    Arc::new(OfThisMachine { pid: node.spawn(ContainerizerProcess::new(options)) })
+    Arc::new(MesosContainerizer { pid: node.spawn(ContainerizerProcess::new(options)) })
 }
 
 /// Runs containers as processes on this host.
-struct OfThisMachine {
+struct MesosContainerizer {
     pid: Pid<ContainerizerProcess>,
 }
 
-impl Containerizer for OfThisMachine {
+impl Containerizer for MesosContainerizer {
     fn recover(&self, checkpointed: Vec<Recovered>) -> Future<()> {
         self.pid.ask(move |p, cx| p.recover(cx, checkpointed)).and_then(|done| done)
     }

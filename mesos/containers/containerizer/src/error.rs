@@ -33,7 +33,7 @@ pub enum ContainerError {
     },
     /// The parent of a nested container is being destroyed.
     #[error("cannot launch container {id}: its parent is being destroyed")]
-    ParentEnding {
+    ParentDestroying {
         /// The nested container.
         id: String,
     },
@@ -128,7 +128,7 @@ pub enum ContainerError {
     },
     /// Some of the container's processes could not be killed.
     #[error("failed to destroy container {id}: {problem}")]
-    Undead {
+    DestroyFailed {
         /// The container.
         id: String,
         /// A description of the remaining processes.

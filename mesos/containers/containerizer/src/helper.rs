@@ -20,8 +20,8 @@
 //! this output.
 
 mod confine;
-mod copy;
 mod fetch;
+mod forwarder;
 mod hub;
 mod init;
 mod log;
@@ -66,7 +66,7 @@ const STAGE_ARGUMENTS: usize = 2;
 
 /// Precedes the command's wait status in the init stage's final report, when that stage is not itself the
 /// command. A failure reason may come before it, but never contains a NUL byte.
-const ENDED: &str = "\0ended ";
+const EXITED: &str = "\0ended ";
 
 /// The argument that makes the helper pull images instead of supervising a container. See
 /// [`mesos_provisioner::Puller`].
@@ -84,7 +84,7 @@ pub(crate) const FAILED: &str = "failed ";
 /// Must be called before the program starts any threads.
 pub fn launch_main(arguments: Vec<OsString>) -> ExitCode {
     match arguments.as_slice() {
-        [stage, _room] if stage == zygote::STAGE => zygote::main(),
+        [stage, _padding] if stage == zygote::STAGE => zygote::main(),
         [stage, directory] if Path::new(directory).is_absolute() => {
             let directory = ContainerDir::at(directory);
             match stage.to_str() {

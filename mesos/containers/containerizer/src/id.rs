@@ -66,7 +66,7 @@ impl Id {
     }
 
     /// Returns the entries of this container and its descendants.
-    pub(crate) fn family<'a, T>(
+    pub(crate) fn subtree<'a, T>(
         &'a self,
         all: &'a BTreeMap<Self, T>,
     ) -> impl Iterator<Item = (&'a Self, &'a T)> {

@@ -11,11 +11,11 @@ use std::time::Duration;
 use mesos_api::v1;
 use mesos_modules::Extension;
 
-use crate::isolator::{Creation, ISOLATORS, Isolator, Launch, Limited, Problem, Subject, module};
+use crate::isolator::{BoxError, Creation, ISOLATORS, Isolator, Launch, LimitWatch, Subject, module};
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
+use crate::proxy_process::ProxyIsolator;
 use crate::runtime::RuntimeDir;
-use crate::stand_in::Counterpart;
 use crate::usage::Processes;
 use crate::{ContainerError, Termination};
 
@@ -42,7 +42,7 @@ struct Inner {
     names: Vec<&'static str>,
     launcher: Option<LinuxLauncher>,
     isolators: Vec<(&'static str, Box<dyn Isolator>)>,
-    of_stand_ins: [(&'static str, Box<dyn Isolator>); 1],
+    proxy_isolators: [(&'static str, Box<dyn Isolator>); 1],
 }
 
 impl fmt::Debug for Isolation {
@@ -70,21 +70,21 @@ impl Isolation {
         mut options: IsolationOptions,
         modules: Vec<Extension<dyn mesos_modules::Isolator>>,
     ) -> Result<Self, IsolationError> {
-        let refused = |flag| move |reason: String| IsolationError { flag, reason };
-        let names = names::resolve(&options).map_err(refused("isolation"))?;
+        let rejected = |flag| move |reason: String| IsolationError { flag, reason };
+        let names = names::resolve(&options).map_err(rejected("isolation"))?;
         options.isolation = names.join(",");
-        let launcher = launcher(&options).map_err(refused("launcher"))?;
+        let launcher = launcher(&options).map_err(rejected("launcher"))?;
         let mut isolators = Vec::new();
         for row in ISOLATORS.iter().filter(|row| names.contains(&row.name)) {
             let Creation::Isolator(create) = row.creation else { continue };
             let isolator = create(&options).map_err(|problem| {
-                refused("isolation")(format!("'{}' cannot be used: {problem}", row.name))
+                rejected("isolation")(format!("'{}' cannot be used: {problem}", row.name))
             })?;
             isolators.push((row.name, isolator));
         }
         isolators.extend(modules.into_iter().map(|module| (MODULE, module::create(module))));
-        let of_stand_ins = [("stand-in", Box::new(Counterpart) as _)];
-        Ok(Self(Arc::new(Inner { names, launcher, isolators, of_stand_ins })))
+        let proxy_isolators = [("stand-in", Box::new(ProxyIsolator) as _)];
+        Ok(Self(Arc::new(Inner { names, launcher, isolators, proxy_isolators })))
     }
 
     /// Creates an isolation that enforces nothing: it tracks processes by ancestry and measures their usage.
@@ -121,11 +121,11 @@ impl Isolation {
 
     /// Returns the isolators that apply to a container.
     fn of(&self, subject: &Subject) -> &[(&'static str, Box<dyn Isolator>)] {
-        if subject.record.stand_in { &self.0.of_stand_ins } else { &self.0.isolators }
+        if subject.record.stand_in { &self.0.proxy_isolators } else { &self.0.isolators }
     }
 
     /// Recovers containers after an agent restart and destroys the cgroups of unknown ones.
-    pub(crate) fn recover(&self, subjects: &[Subject], wait_max: Duration) -> Vec<String> {
+    pub(crate) fn recover(&self, subjects: &[Subject], timeout: Duration) -> Vec<String> {
         let mut problems = Vec::new();
         let isolated: Vec<_> = subjects.iter().filter(|subject| !subject.record.stand_in).cloned().collect();
         for (name, isolator) in &self.0.isolators {
@@ -133,14 +133,14 @@ impl Isolation {
         }
         if let Some(launcher) = &self.0.launcher {
             let known: BTreeSet<_> = subjects.iter().map(|subject| subject.id.clone()).collect();
-            problems.extend(launcher.end_orphans(&known, wait_max));
+            problems.extend(launcher.destroy_orphans(&known, timeout));
         }
         problems
     }
 
     pub(crate) fn prepare(&self, launch: &Launch<'_>) -> Result<LaunchInfo, ContainerError> {
         let id = launch.subject.id.to_string();
-        let failed = |isolator: &'static str, problem: Problem| ContainerError::Isolator {
+        let failed = |isolator: &'static str, problem: BoxError| ContainerError::Isolator {
             id: id.clone(),
             isolator,
             problem: problem.to_string(),
@@ -174,7 +174,7 @@ impl Isolation {
         Ok(info)
     }
 
-    pub(crate) fn watch(&self, subject: &Subject) -> Vec<Limited> {
+    pub(crate) fn watch(&self, subject: &Subject) -> Vec<LimitWatch> {
         self.of(subject).iter().filter_map(|(_, isolator)| isolator.watch(subject)).collect()
     }
 
@@ -209,7 +209,10 @@ impl Isolation {
         }
         for (name, isolator) in self.of(subject) {
             if let Err(problem) = isolator.usage(subject, processes, statistics) {
-                tracing::debug!(container = %subject.id, isolator = name, %problem, "failed to collect resource statistics");
+                tracing::debug!(
+                    container = %subject.id, isolator = name, %problem,
+                    "failed to collect resource statistics"
+                );
             }
         }
     }
@@ -217,25 +220,28 @@ impl Isolation {
     pub(crate) fn status(&self, subject: &Subject, status: &mut v1::ContainerStatus) {
         for (name, isolator) in self.of(subject) {
             if let Err(problem) = isolator.status(subject, status) {
-                tracing::debug!(container = %subject.id, isolator = name, %problem, "failed to collect container status");
+                tracing::debug!(
+                    container = %subject.id, isolator = name, %problem,
+                    "failed to collect container status"
+                );
             }
         }
     }
 
     /// Retries failed cleanups.
-    pub(crate) fn tidy(&self, runtime: &RuntimeDir) {
+    pub(crate) fn retry_cleanup(&self, runtime: &RuntimeDir) {
         for (name, isolator) in &self.0.isolators {
-            if let Err(problem) = isolator.tidy(runtime) {
+            if let Err(problem) = isolator.retry_cleanup(runtime) {
                 tracing::warn!(isolator = name, %problem, "failed to clean up after a terminated container");
             }
         }
     }
 
     /// Kills a container's remaining processes and cleans up all isolators. Returns the failures.
-    pub(crate) fn cleanup(&self, subject: &Subject, wait_max: Duration) -> Vec<String> {
+    pub(crate) fn cleanup(&self, subject: &Subject, timeout: Duration) -> Vec<String> {
         let mut problems = Vec::new();
         if let Some(launcher) = &self.0.launcher {
-            let cleaned = launcher.cgroup(&subject.id).destroy(wait_max);
+            let cleaned = launcher.cgroup(&subject.id).destroy(timeout);
             problems.extend(cleaned.err().map(|stuck| stuck.to_string()));
         }
         for (name, isolator) in self.of(subject).iter().rev() {

@@ -1,16 +1,16 @@
 //! The isolator trait and the table of built-in isolators, each of which isolates one aspect of a container.
 
 mod cgroups;
-mod debts;
+mod container_map;
 mod disk;
 mod docker;
 mod filesystem;
 mod gpu;
-mod kept;
 mod linux;
 pub(crate) mod module;
 mod namespaces;
 mod network;
+mod pending_cleanups;
 mod posix;
 mod secrets;
 mod table;
@@ -33,10 +33,10 @@ pub(crate) use cgroups::built_in;
 pub(crate) use table::{Creation, ISOLATORS};
 
 /// An isolator error.
-pub(crate) type Problem = Box<dyn Error + Send + Sync>;
+pub(crate) type BoxError = Box<dyn Error + Send + Sync>;
 
 /// A future that resolves when a container exceeds a limit, or to `None` when there is nothing left to watch.
-pub(crate) type Limited = Pin<Box<dyn Future<Output = Option<Termination>> + Send>>;
+pub(crate) type LimitWatch = Pin<Box<dyn Future<Output = Option<Termination>> + Send>>;
 
 /// The view of a container that isolators receive.
 #[derive(Debug, Clone)]
@@ -65,7 +65,7 @@ pub(crate) struct Launch<'a> {
 
 impl Launch<'_> {
     /// Returns the launch description of the container being debugged, if this is a debug container.
-    pub(crate) fn looked_into(&self) -> std::io::Result<Option<Spec>> {
+    pub(crate) fn debug_target(&self) -> std::io::Result<Option<Spec>> {
         match self.parent.filter(|_| self.subject.record.debug) {
             Some(parent) => parent.directory.read_json(ContainerDir::LAUNCH_INFO),
             None => Ok(None),
@@ -83,16 +83,16 @@ impl Launch<'_> {
 /// directory.
 pub(crate) trait Isolator: Send + Sync {
     /// Recovers containers after an agent restart. Parents come before their children.
-    fn recover(&self, _subjects: &[Subject]) -> Result<(), Problem> {
+    fn recover(&self, _subjects: &[Subject]) -> Result<(), BoxError> {
         Ok(())
     }
 
     /// Prepares the container's isolation and records in `info` the steps that its first process must take.
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem>;
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError>;
 
     /// Returns a future that resolves when the container exceeds a limit. Called once per launched or
     /// recovered container.
-    fn watch(&self, _subject: &Subject) -> Option<Limited> {
+    fn watch(&self, _subject: &Subject) -> Option<LimitWatch> {
         None
     }
 
@@ -103,7 +103,7 @@ pub(crate) trait Isolator: Send + Sync {
     }
 
     /// Applies the resource limits in the container's record.
-    fn update(&self, _subject: &Subject) -> Result<(), Problem> {
+    fn update(&self, _subject: &Subject) -> Result<(), BoxError> {
         Ok(())
     }
 
@@ -113,27 +113,27 @@ pub(crate) trait Isolator: Send + Sync {
         _subject: &Subject,
         _processes: &Processes,
         _statistics: &mut ResourceStatistics,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), BoxError> {
         Ok(())
     }
 
     /// Adds this isolator's information to the container status.
-    fn status(&self, _subject: &Subject, _status: &mut ContainerStatus) -> Result<(), Problem> {
+    fn status(&self, _subject: &Subject, _status: &mut ContainerStatus) -> Result<(), BoxError> {
         Ok(())
     }
 
     /// Releases the container's state after its processes have exited. Must succeed even if nothing was
     /// prepared.
-    fn cleanup(&self, _subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, _subject: &Subject) -> Result<(), BoxError> {
         Ok(())
     }
 
     /// Retries failed cleanups. Called after recovery and then periodically, concurrently with all other
     /// methods.
-    fn tidy(&self, _runtime: &RuntimeDir) -> Result<(), Problem> {
+    fn retry_cleanup(&self, _runtime: &RuntimeDir) -> Result<(), BoxError> {
         Ok(())
     }
 }
 
 /// An isolator constructor. Its errors name the missing prerequisite and the fix.
-pub(crate) type Create = fn(&IsolationOptions) -> Result<Box<dyn Isolator>, Problem>;
+pub(crate) type Create = fn(&IsolationOptions) -> Result<Box<dyn Isolator>, BoxError>;

@@ -66,7 +66,7 @@ impl LaunchInfo {
 
     /// Returns whether the root filesystem may differ from the host's: it is the container's own or that of
     /// the container being debugged.
-    pub(crate) fn leaves_machine(&self) -> bool {
+    pub(crate) fn leaves_host_root(&self) -> bool {
         self.rootfs.is_some() || self.enter.iter().any(|(kind, _)| *kind == Namespace::Mount)
     }
 

@@ -15,7 +15,7 @@ use tokio::net::unix::pipe;
 
 use crate::helper::{FETCHED, LAUNCHER, Spec, SwitchboardSpec, TASK};
 use crate::id::Id;
-use crate::isolator::{Launch, Limited, Subject};
+use crate::isolator::{Launch, LimitWatch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::logger::{self, Copies};
 use crate::runtime::ContainerDir;
@@ -26,7 +26,7 @@ use zygotes::Supervisor;
 pub(crate) use zygotes::Zygotes;
 
 /// Longer responses from a helper are truncated.
-const ANSWER_SIZE_MAX: u64 = 128 * 1024;
+const RESPONSE_SIZE_MAX: u64 = 128 * 1024;
 
 /// The executor's authentication token, which must not reach programs from its task's image.
 const EXECUTOR_TOKEN: &str = "MESOS_EXECUTOR_AUTHENTICATION_TOKEN";
@@ -53,29 +53,29 @@ pub(crate) struct Plan {
 /// A helper that is waiting for the byte that releases the command.
 pub(crate) struct Spawned {
     pub(crate) process: Identity,
-    pub(crate) dialogue: Dialogue,
+    pub(crate) handshake: Handshake,
     /// Futures that resolve when the container exceeds a limit.
-    pub(crate) bounds: Vec<Limited>,
+    pub(crate) limit_watches: Vec<LimitWatch>,
 }
 
 /// The pipes to and from a newly started helper.
-pub(crate) struct Dialogue {
+pub(crate) struct Handshake {
     go: pipe::Sender,
-    answer: pipe::Receiver,
+    response: pipe::Receiver,
 }
 
-impl Dialogue {
+impl Handshake {
     /// Releases the helper and waits until the command is about to run. Returns the reason if the launch
     /// fails.
     pub(crate) async fn go(mut self) -> Result<(), String> {
         // If the helper has exited, reading its response shows that.
         let _ = self.go.write_all(b"g").await;
         drop(self.go);
-        let mut answer = Vec::new();
-        let read = self.answer.take(ANSWER_SIZE_MAX).read_to_end(&mut answer).await;
-        let answer = String::from_utf8_lossy(&answer);
-        match (answer.strip_prefix(crate::helper::FAILED), read) {
-            _ if answer == FETCHED => Ok(()),
+        let mut response = Vec::new();
+        let read = self.response.take(RESPONSE_SIZE_MAX).read_to_end(&mut response).await;
+        let response = String::from_utf8_lossy(&response);
+        match (response.strip_prefix(crate::helper::FAILED), read) {
+            _ if response == FETCHED => Ok(()),
             (Some(problem), _) => Err(problem.to_owned()),
             (None, Err(error)) => Err(format!("failed to read the helper's response: {error}")),
             (None, Ok(_)) => Err("the helper sent no response".to_owned()),
@@ -90,7 +90,7 @@ pub(crate) fn spawn(plan: &Plan, options: &Options, zygotes: &Zygotes) -> Result
     let spawned = start(plan, options, zygotes, &spec)?;
     checkpoint(plan, spawned.process)?;
     // The command has not started yet.
-    Ok(Spawned { bounds: options.isolation.watch(&plan.subject), ..spawned })
+    Ok(Spawned { limit_watches: options.isolation.watch(&plan.subject), ..spawned })
 }
 
 fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
@@ -106,8 +106,8 @@ fn prepare(plan: &Plan, options: &Options) -> Result<Spec, ContainerError> {
     .map_err(failed("create the sandbox", &plan.log_directory))?;
     match plan.config.rootfs.is_some() || plan.subject.record.stand_in {
         // These containers get mounts instead of symlinks.
-        true => plan.volumes.give(&plan.sandbox)?,
-        false => plan.volumes.make(&plan.sandbox, user)?,
+        true => plan.volumes.change_owner(&plan.sandbox)?,
+        false => plan.volumes.apply(&plan.sandbox, user)?,
     }
     let directory = &plan.subject.directory;
     // Remove any files left by a previous container with the same ID.
@@ -130,11 +130,11 @@ fn spec(
     isolation: LaunchInfo,
     task: Option<LaunchInfo>,
 ) -> Result<Spec, ContainerError> {
-    let refused = |what: String| ContainerError::Unsupported { id: plan.id.to_string(), what };
+    let rejected = |what: String| ContainerError::Unsupported { id: plan.id.to_string(), what };
     let mut command = match &isolation.image {
-        Some(image) => image.command(&plan.config.command).map_err(|error| refused(error.to_string()))?,
+        Some(image) => image.command(&plan.config.command).map_err(|error| rejected(error.to_string()))?,
         None if plan.config.command.value.as_deref().unwrap_or_default().is_empty() => {
-            return Err(refused(
+            return Err(rejected(
                 "the command is empty, and using the image's command requires --isolation=docker/runtime"
                     .into(),
             ));
@@ -143,7 +143,7 @@ fn spec(
     };
     // Other processes in that namespace could reach the host's files through `/proc/<client>/root`.
     if matches!(isolation.children, Children::In(_)) && mesos_fetcher::needs_hadoop(&command.uris) {
-        return Err(refused(
+        return Err(rejected(
             "a container that shares its parent's PID namespace cannot fetch with Hadoop".into(),
         ));
     }
@@ -153,10 +153,10 @@ fn spec(
     }
     // Variables that are withheld from a privileged command still configure its logs.
     let logs =
-        options.logs.of(&environment).and_then(|logs| logs.of(&own_variables(plan))).map_err(refused)?;
+        options.logs.of(&environment).and_then(|logs| logs.of(&own_variables(plan))).map_err(rejected)?;
     let copies = match &options.logger {
         Some(logger) => logger::copies(logger, &plan.subject, &plan.config)
-            .map_err(|problem| refused(problem.to_string()))?,
+            .map_err(|problem| rejected(problem.to_string()))?,
         None => Copies::default(),
     };
     // The spec stores the environment only once, already merged.
@@ -198,7 +198,7 @@ pub(crate) fn switchboard(config: &ContainerConfig) -> Option<SwitchboardSpec> {
 }
 
 /// Returns the parent container's environment, or an empty one if it is no longer available.
-fn environment_around(directory: &ContainerDir) -> BTreeMap<String, String> {
+fn parent_environment(directory: &ContainerDir) -> BTreeMap<String, String> {
     // `<parent>/containers/<id>`
     let parent = directory.path().parent().and_then(Path::parent).map(ContainerDir::at);
     let spec = parent.and_then(|parent| parent.read_json::<Spec>(ContainerDir::LAUNCH_INFO).ok()?);
@@ -235,7 +235,7 @@ fn environment(
 ) -> Result<BTreeMap<String, String>, ContainerError> {
     let mut environment = match plan.config.class {
         // A debug container inherits its parent's environment.
-        ContainerClass::Debug => environment_around(&plan.subject.directory),
+        ContainerClass::Debug => parent_environment(&plan.subject.directory),
         ContainerClass::Default => BTreeMap::new(),
     };
     environment.extend(plan.config.environment.clone());
@@ -265,11 +265,11 @@ fn own_variables(plan: &Plan) -> BTreeMap<String, String> {
 fn start(plan: &Plan, options: &Options, zygotes: &Zygotes, spec: &Spec) -> Result<Spawned, ContainerError> {
     let helper = &options.helper;
     let start = || {
-        let Supervisor { process, go, answer } =
-            zygotes.supervisor(helper, spec.isolation.leaves_machine(), &plan.subject.directory)?;
-        let (go, answer) =
-            (pipe::Sender::from_owned_fd(go.into())?, pipe::Receiver::from_owned_fd(answer.into())?);
-        io::Result::Ok(Spawned { process, dialogue: Dialogue { go, answer }, bounds: Vec::new() })
+        let Supervisor { process, go, response } =
+            zygotes.supervisor(helper, spec.isolation.leaves_host_root(), &plan.subject.directory)?;
+        let (go, response) =
+            (pipe::Sender::from_owned_fd(go.into())?, pipe::Receiver::from_owned_fd(response.into())?);
+        io::Result::Ok(Spawned { process, handshake: Handshake { go, response }, limit_watches: Vec::new() })
     };
     start().map_err(|cause| ContainerError::Helper {
         id: plan.id.to_string(),
@@ -294,32 +294,32 @@ fn checkpoint(plan: &Plan, process: Identity) -> Result<(), ContainerError> {
 
 /// Rejects configurations that this containerizer does not support.
 pub(crate) fn check(id: &Id, config: &ContainerConfig, has_images: bool) -> Result<(), ContainerError> {
-    let refuse = |what: &str| Err(ContainerError::Unsupported { id: id.to_string(), what: what.into() });
+    let reject = |what: &str| Err(ContainerError::Unsupported { id: id.to_string(), what: what.into() });
     let mesos = config.container.as_ref().and_then(|container| container.mesos.as_ref());
     let has_image = mesos.is_some_and(|mesos| mesos.image.is_some());
     if !has_image && config.command.value.as_deref().unwrap_or_default().is_empty() {
-        return refuse("the command is empty");
+        return reject("the command is empty");
     }
     let text = |text: &String| text.contains('\0');
     if config.command.value.iter().any(text) || config.command.arguments.iter().any(text) {
-        return refuse("the command contains a NUL byte");
+        return reject("the command contains a NUL byte");
     }
     if let Some(container) = &config.container {
         if container.r#type() == v1::container_info::Type::Docker {
-            return refuse("Docker containers require an agent with --containerizers=docker,mesos");
+            return reject("Docker containers require an agent with --containerizers=docker,mesos");
         }
         if config.class == ContainerClass::Debug && !container.volumes.is_empty() {
-            return refuse("a debug container shares its parent's mounts and cannot have its own volumes");
+            return reject("a debug container shares its parent's mounts and cannot have its own volumes");
         }
         let wants_images = has_image || container.volumes.iter().any(|volume| volume.image.is_some());
         if wants_images && !has_images {
-            return refuse("container images require an agent with --image_providers=docker");
+            return reject("container images require an agent with --image_providers=docker");
         }
     }
-    let can_bound =
+    let can_limit =
         |resource: &v1::Resource| id.names().len() == 2 && ["cpus", "mem"].contains(&resource.name.as_str());
-    if !id.is_root() && !config.resources.iter().all(can_bound) {
-        return refuse(
+    if !id.is_root() && !config.resources.iter().all(can_limit) {
+        return reject(
             "a nested container cannot have its own resources, except cpus and mem in a direct child of \
              the root",
         );

@@ -7,8 +7,8 @@ use mesos_modules::{ContainerLogger, Extension, Request};
 use serde::{Deserialize, Serialize};
 
 use crate::ContainerConfig;
-use crate::isolator::module::{told, wait};
-use crate::isolator::{Problem, Subject};
+use crate::isolator::module::{describe_container, wait};
+use crate::isolator::{BoxError, Subject};
 
 /// The host sockets that receive a copy of a container's output.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,13 +22,13 @@ pub(crate) fn copies(
     logger: &Extension<dyn ContainerLogger>,
     subject: &Subject,
     config: &ContainerConfig,
-) -> Result<Copies, Problem> {
+) -> Result<Copies, BoxError> {
     let request = PrepareLoggerRequest {
-        container: told(subject),
+        container: describe_container(subject),
         command: Some(config.command.clone()),
         info: config.container.clone(),
     };
-    let answer = logger.settle(wait(logger.service.prepare_logger(Request::new(request)))?)?;
+    let response = logger.settle(wait(logger.service.prepare_logger(Request::new(request)))?)?;
     let socket = |path: String| {
         let path = Some(PathBuf::from(path)).filter(|path| !path.as_os_str().is_empty());
         match path {
@@ -40,5 +40,5 @@ pub(crate) fn copies(
             path => Ok(path),
         }
     };
-    Ok(Copies { stdout: socket(answer.stdout_socket)?, stderr: socket(answer.stderr_socket)? })
+    Ok(Copies { stdout: socket(response.stdout_socket)?, stderr: socket(response.stderr_socket)? })
 }

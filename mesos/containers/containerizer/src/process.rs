@@ -21,7 +21,7 @@ use tracing::{info, warn};
 use crate::containerizer::ContainerSummary;
 use crate::id::Id;
 use crate::images::{self, Images};
-use crate::isolator::{Limited, Subject};
+use crate::isolator::{LimitWatch, Subject};
 use crate::launcher::{self, Plan, Spawned, Zygotes};
 use crate::runtime::{ContainerDir, Record, RuntimeDir};
 use crate::timeline::Timeline;
@@ -42,9 +42,9 @@ pub(crate) struct ContainerizerProcess {
     /// All containers that are live or being destroyed.
     containers: BTreeMap<Id, Container>,
     /// Terminated containers that can still be waited for.
-    ended: BTreeMap<Id, Ended>,
+    terminated: BTreeMap<Id, Terminated>,
     /// The standalone containers among them, in order of termination.
-    standalone_ended: VecDeque<Id>,
+    standalone_terminated: VecDeque<Id>,
     /// Containers whose files are being removed, with the operations waiting for the removal.
     removing: BTreeMap<Id, Vec<remove::Deferred>>,
     inspections: inspect::Inspections,
@@ -95,7 +95,7 @@ enum Stage {
     Finishing,
 }
 
-struct Ended {
+struct Terminated {
     termination: Termination,
     /// The parent's sandbox, which contains this container's.
     parent: Option<PathBuf>,
@@ -133,8 +133,8 @@ impl ContainerizerProcess {
             options: Arc::new(options),
             zygotes: Arc::default(),
             containers: BTreeMap::new(),
-            ended: BTreeMap::new(),
-            standalone_ended: VecDeque::new(),
+            terminated: BTreeMap::new(),
+            standalone_terminated: VecDeque::new(),
             removing: BTreeMap::new(),
             inspections: inspect::Inspections::default(),
             metrics: None,
@@ -170,7 +170,11 @@ impl ContainerizerProcess {
         if self.containers.contains_key(&id) {
             return Ok(None);
         }
-        if self.ended.get(&id).is_some_and(|ended| !ended.once && ended.standalone.is_none()) {
+        if self
+            .terminated
+            .get(&id)
+            .is_some_and(|terminated| !terminated.once && terminated.standalone.is_none())
+        {
             let what = "a container with this ID has terminated and has not been removed".to_owned();
             return Err(ContainerError::Unsupported { id: id.to_string(), what });
         }
@@ -180,7 +184,7 @@ impl ContainerizerProcess {
             Some(parent) => match self.containers.get(&parent) {
                 None => return Err(ContainerError::UnknownParent { id: id.to_string() }),
                 Some(parent) if parent.is_destroying() => {
-                    return Err(ContainerError::ParentEnding { id: id.to_string() });
+                    return Err(ContainerError::ParentDestroying { id: id.to_string() });
                 }
                 Some(parent) if parent.record.stand_in => {
                     let what = "Docker containers do not support nested containers".to_owned();
@@ -216,7 +220,7 @@ impl ContainerizerProcess {
                 .is_some_and(|parent| parent.record.bounded_apart || !config.resources.is_empty()),
             stand_in: config.stand_in.is_some(),
         };
-        let volumes = VolumeChange::new(&BTreeSet::new(), &config.volumes, &self.used_besides(&id));
+        let volumes = VolumeChange::new(&BTreeSet::new(), &config.volumes, &self.volumes_used_by_others(&id));
         let subject = Subject::new(&self.runtime, &id, record);
         let within = id.parent().zip(parent);
         let within = within.map(|(id, parent)| Subject::new(&self.runtime, &id, parent.record.clone()));
@@ -225,10 +229,10 @@ impl ContainerizerProcess {
     }
 
     /// Destroys a container when it exceeds one of its limits.
-    fn watch_bounds(&self, cx: &mut Context<Self>, id: &Id, bounds: Vec<Limited>) {
-        for bound in bounds {
+    fn watch_limits(&self, cx: &mut Context<Self>, id: &Id, limit_watches: Vec<LimitWatch>) {
+        for limit_watch in limit_watches {
             let id = id.clone();
-            cx.run(bound, move |p, cx, limited| {
+            cx.run(limit_watch, move |p, cx, limited| {
                 if let Some(cause) = limited {
                     p.destroy_limited(cx, &id, cause);
                 }
@@ -254,7 +258,7 @@ impl ContainerizerProcess {
         };
         info!(container = %plan.id, sandbox = %plan.sandbox.display(), "launching container");
         let id = plan.id.clone();
-        self.ended.remove(&id);
+        self.terminated.remove(&id);
         self.containers.insert(id.clone(), container);
         let wanted = images::wanted(&plan.config);
         match self.options.provisioner.clone() {
@@ -312,23 +316,25 @@ impl ContainerizerProcess {
     fn spawned(&mut self, cx: &mut Context<Self>, id: Id, result: Result<Spawned, ContainerError>) {
         let Some(container) = self.containers.get_mut(&id) else { return };
         match result {
-            Ok(Spawned { process, dialogue, bounds }) => {
+            Ok(Spawned { process, handshake, limit_watches }) => {
                 container.helper = HelperState::Alive(process);
                 if container.fetches && !container.is_destroying() {
                     container.timeline.enter(ContainerState::Fetching, cx.now());
                 }
                 let exited = id.clone();
                 // The command's exit status is in a file, and the helper's own is irrelevant.
-                cx.run(watch::ended(process), move |p, cx, ()| p.exited(cx, &exited));
+                cx.run(watch::exited(process), move |p, cx, ()| p.exited(cx, &exited));
                 if container.is_destroying() {
                     // Closing the pipe without sending the byte makes the helper abort.
-                    drop(dialogue);
+                    drop(handshake);
                     self.advance(cx, &id);
                 } else {
-                    let answered = id.clone();
-                    cx.run(dialogue.go(), move |p, cx, answer| p.answered(cx, &answered, answer));
+                    let launched = id.clone();
+                    cx.run(handshake.go(), move |p, cx, response| {
+                        p.launch_responded(cx, &launched, response)
+                    });
                 }
-                self.watch_bounds(cx, &id, bounds);
+                self.watch_limits(cx, &id, limit_watches);
                 self.advance_update(cx, &id);
             }
             Err(error) => {
@@ -338,12 +344,12 @@ impl ContainerizerProcess {
         }
     }
 
-    fn answered(&mut self, cx: &mut Context<Self>, id: &Id, answer: Result<(), String>) {
+    fn launch_responded(&mut self, cx: &mut Context<Self>, id: &Id, response: Result<(), String>) {
         let Some(container) = self.containers.get_mut(id) else { return };
         if let (true, Some(metrics)) = (container.fetches, &self.metrics) {
-            metrics.fetched(answer.is_ok());
+            metrics.fetched(response.is_ok());
         }
-        match (answer, &container.state) {
+        match (response, &container.state) {
             (Ok(()), State::Launching(_)) => {
                 container.timeline.enter(ContainerState::Running, cx.now());
                 if let State::Launching(promise) = std::mem::replace(&mut container.state, State::Running) {
@@ -385,9 +391,11 @@ impl ContainerizerProcess {
             container.awaited = false;
             return future;
         }
-        match self.ended.get(&id) {
-            Some(ended) if ended.once => Future::ready(self.ended.remove(&id).map(|ended| ended.termination)),
-            Some(ended) => Future::ready(Some(ended.termination.clone())),
+        match self.terminated.get(&id) {
+            Some(terminated) if terminated.once => {
+                Future::ready(self.terminated.remove(&id).map(|terminated| terminated.termination))
+            }
+            Some(terminated) => Future::ready(Some(terminated.termination.clone())),
             None => Future::ready(None),
         }
     }
@@ -407,7 +415,7 @@ impl ContainerizerProcess {
         }
         let Some(helper) = container.process() else { return Future::ready(false) };
         let directory = self.runtime.container(&id);
-        let (promise, told) = Promise::pair();
+        let (promise, signaled) = Promise::pair();
         cx.run_blocking(
             move || kill_command(&directory, helper, signal),
             move |p, cx, sent| {
@@ -419,7 +427,7 @@ impl ContainerizerProcess {
                 promise.set(sent);
             },
         );
-        told
+        signaled
     }
 
     pub(crate) fn limitation(

@@ -178,8 +178,8 @@ mod tests {
     fn environment_overrides_settings_only_when_a_prefix_is_set() {
         let environment = |name: &str, value: &str| BTreeMap::from([(name.to_owned(), value.to_owned())]);
         let logs = Logs::logrotate([("environment_variable_prefix", "LOG_")]).unwrap();
-        let told = logs.of(&environment("LOG_MAX_STDERR_SIZE", "1MB")).unwrap();
-        assert_eq!((told.stderr.size_max, told.stdout), (Some(1 << 20), logs.stdout));
+        let overridden = logs.of(&environment("LOG_MAX_STDERR_SIZE", "1MB")).unwrap();
+        assert_eq!((overridden.stderr.size_max, overridden.stdout), (Some(1 << 20), logs.stdout));
         assert_eq!(logs.of(&environment("LOG_LEVEL", "debug")), Ok(logs.clone()));
         let problem = logs.of(&environment("LOG_MAX_STDOUT_SIZE", "0")).unwrap_err();
         assert!(problem.contains("variable LOG_MAX_STDOUT_SIZE"), "{problem}");

@@ -164,7 +164,7 @@ pub(crate) enum Progress {
     /// The command may have run.
     Begun,
     /// The command exited with this wait status.
-    Ended(i32),
+    Exited(i32),
 }
 
 impl Progress {
@@ -173,7 +173,7 @@ impl Progress {
 
     pub(crate) fn status(self) -> Option<i32> {
         match self {
-            Progress::Ended(status) => Some(status),
+            Progress::Exited(status) => Some(status),
             Progress::NotBegun | Progress::Begun => None,
         }
     }
@@ -202,7 +202,7 @@ impl ContainerDir {
             // Older helpers wrote no initial status, but did write the command's pid.
             None if self.file(Self::COMMAND_PID).exists() => Progress::Begun,
             None => Progress::NotBegun,
-            Some(Ok(status)) => Progress::Ended(status),
+            Some(Ok(status)) => Progress::Exited(status),
             Some(Err(_)) => Progress::Begun,
         })
     }
@@ -411,7 +411,7 @@ mod tests {
         assert_eq!(container.progress().unwrap(), Progress::Begun);
         for status in [0, 3 << 8, i32::MIN] {
             container.end(status).unwrap();
-            assert_eq!(container.progress().unwrap(), Progress::Ended(status));
+            assert_eq!(container.progress().unwrap(), Progress::Exited(status));
             assert_eq!(length(), begun);
         }
     }

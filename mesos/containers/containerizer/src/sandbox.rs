@@ -20,7 +20,7 @@ fn owner(user: Option<&str>) -> io::Result<Option<(Uid, Gid)>> {
     }
 }
 
-fn give(directory: &OwnedFd, owner: Option<(Uid, Gid)>) -> io::Result<()> {
+fn set_owner(directory: &OwnedFd, owner: Option<(Uid, Gid)>) -> io::Result<()> {
     match owner {
         Some((user, group)) => Ok(fchown(directory, Some(user), Some(group))?),
         None => Ok(()),
@@ -45,7 +45,7 @@ pub(crate) fn open_directory(path: &Path) -> io::Result<OwnedFd> {
 pub(crate) fn create(path: &Path, user: Option<&str>) -> io::Result<()> {
     let owner = owner(user)?;
     std::fs::create_dir_all(path)?;
-    give(&open(path, DIRECTORY, Mode::empty())?, owner)
+    set_owner(&open(path, DIRECTORY, Mode::empty())?, owner)
 }
 
 /// Creates `containers/<name>` in a parent's sandbox. Symlinks are not followed, since the parent's user may
@@ -53,7 +53,7 @@ pub(crate) fn create(path: &Path, user: Option<&str>) -> io::Result<()> {
 pub(crate) fn create_nested(parent: &Path, name: &str, user: Option<&str>) -> io::Result<()> {
     let owner = owner(user)?;
     let containers = enter(&open_directory(parent)?, "containers")?;
-    give(&enter(&containers, name)?, owner)
+    set_owner(&enter(&containers, name)?, owner)
 }
 
 fn enter(parent: &OwnedFd, name: impl AsRef<OsStr>) -> io::Result<OwnedFd> {
@@ -72,7 +72,7 @@ pub(crate) fn link(sandbox: &Path, path: &Path, target: &Path, user: Option<&str
     let mut directory = open_directory(sandbox)?;
     for parent in parents {
         directory = enter(&directory, parent)?;
-        give(&directory, owner)?;
+        set_owner(&directory, owner)?;
     }
     match symlinkat(target, &directory, name) {
         Err(Errno::EEXIST) if readlinkat(&directory, name).is_ok_and(|found| found == target.as_os_str()) => {
@@ -120,7 +120,7 @@ fn names(path: &Path) -> io::Result<(Vec<&OsStr>, &OsStr)> {
 }
 
 /// Updates a sandbox's modification time to mark it as in use. A failure only makes it look older than it is.
-pub(crate) fn note_use(path: &Path) {
+pub(crate) fn touch(path: &Path) {
     if let Ok(directory) = open(path, DIRECTORY, Mode::empty()) {
         let _ = File::from(directory).set_modified(std::time::SystemTime::now());
     }

@@ -98,8 +98,8 @@ mod tests {
         let mut line = [0; 6];
         slave.read_exact(&mut line).unwrap();
         assert_eq!(&line, b"typed\n");
-        let told = tcgetwinsize(&slave).unwrap();
-        assert_eq!((told.ws_row, told.ws_col), (30, 100));
+        let actual = tcgetwinsize(&slave).unwrap();
+        assert_eq!((actual.ws_row, actual.ws_col), (30, 100));
     }
 
     #[test]

@@ -26,7 +26,7 @@ impl ProcessTable {
 
     /// Returns the supervisors and their descendants. Orphans are reparented to their supervisor, so none are
     /// missed.
-    fn families(&self, supervisors: &[u32]) -> io::Result<Vec<&proc::Stat>> {
+    fn process_trees(&self, supervisors: &[u32]) -> io::Result<Vec<&proc::Stat>> {
         let read = self.0.get_or_init(|| {
             let mut ancestry = Ancestry::default();
             for process in proc::snapshot()? {
@@ -102,7 +102,7 @@ fn measure(supervisors: &[u32], table: &ProcessTable) -> io::Result<Measured> {
     let page_size = constant(SysconfVar::PAGE_SIZE, 4096) as u64;
 
     let (mut user, mut system, mut resident_bytes, mut threads, mut count) = (0u64, 0u64, 0u64, 0u32, 0u32);
-    for process in table.families(supervisors)? {
+    for process in table.process_trees(supervisors)? {
         let (children_user, children_system) = process.children_ticks;
         if supervisors.contains(&process.pid) {
             user = user.saturating_add(children_user);

@@ -30,7 +30,7 @@ pub(crate) struct VolumeChange {
     remove: Vec<Volume>,
     add: Vec<Volume>,
     /// The added directories that no other container uses, and whose owner can therefore be changed.
-    give: BTreeSet<PathBuf>,
+    to_chown: BTreeSet<PathBuf>,
 }
 
 impl VolumeChange {
@@ -41,8 +41,9 @@ impl VolumeChange {
     ) -> Self {
         let add: Vec<Volume> = wanted.difference(current).cloned().collect();
         let directories = add.iter().map(|volume| &volume.directory);
-        let give = directories.filter(|directory| !used_elsewhere.contains(*directory)).cloned().collect();
-        Self { remove: current.difference(wanted).cloned().collect(), add, give }
+        let to_chown =
+            directories.filter(|directory| !used_elsewhere.contains(*directory)).cloned().collect();
+        Self { remove: current.difference(wanted).cloned().collect(), add, to_chown }
     }
 
     /// Returns whether the change adds any volumes.
@@ -51,9 +52,9 @@ impl VolumeChange {
     }
 
     /// Assigns the added directories that no other container uses to the sandbox's owner.
-    pub(crate) fn give(&self, sandbox: &Path) -> Result<(), ContainerError> {
-        self.give.iter().try_for_each(|directory| {
-            give(directory, sandbox).map_err(|cause| ContainerError::File {
+    pub(crate) fn change_owner(&self, sandbox: &Path) -> Result<(), ContainerError> {
+        self.to_chown.iter().try_for_each(|directory| {
+            change_owner(directory, sandbox).map_err(|cause| ContainerError::File {
                 doing: "change the owner of",
                 path: directory.clone(),
                 cause,
@@ -62,12 +63,12 @@ impl VolumeChange {
     }
 
     /// Applies the change to a sandbox using symlinks. Idempotent and blocking.
-    pub(crate) fn make(&self, sandbox: &Path, user: Option<&str>) -> Result<(), ContainerError> {
+    pub(crate) fn apply(&self, sandbox: &Path, user: Option<&str>) -> Result<(), ContainerError> {
         let failed = |doing, path: PathBuf| move |cause| ContainerError::File { doing, path, cause };
         for Volume { path, directory } in &self.remove {
             sandbox::unlink(sandbox, path, directory).map_err(failed("unlink", sandbox.join(path)))?;
         }
-        self.give(sandbox)?;
+        self.change_owner(sandbox)?;
         for Volume { path, directory } in &self.add {
             sandbox::link(sandbox, path, directory, user).map_err(failed("link", sandbox.join(path)))?;
         }
@@ -76,7 +77,7 @@ impl VolumeChange {
 }
 
 /// Changes the owner of a directory, but not of its contents, to the sandbox's owner.
-fn give(directory: &Path, sandbox: &Path) -> io::Result<()> {
+fn change_owner(directory: &Path, sandbox: &Path) -> io::Result<()> {
     let (is, owner) = (directory.symlink_metadata()?, sandbox.metadata()?);
     if (is.uid(), is.gid()) == (owner.uid(), owner.gid()) {
         return Ok(());
@@ -113,7 +114,7 @@ mod tests {
             let change = VolumeChange::new(&change[0], &change[1], &BTreeSet::new());
             // Applying the change again, as after a crash, has the same result.
             for _ in 0..2 {
-                change.make(&path("sandbox"), None).unwrap();
+                change.apply(&path("sandbox"), None).unwrap();
             }
             let leads = |name: &str| fs::read_link(path("sandbox").join(name)).ok();
             let expected = |name: &str| {
@@ -134,12 +135,12 @@ mod tests {
         fs::write(sandbox.join("data"), "x").unwrap();
         let set = BTreeSet::from([volume("data", directory.path())]);
         let none = BTreeSet::new();
-        let error = VolumeChange::new(&none, &set, &none_used()).make(&sandbox, None).unwrap_err();
+        let error = VolumeChange::new(&none, &set, &none_used()).apply(&sandbox, None).unwrap_err();
         assert!(error.to_string().contains("failed to link"), "{error}");
-        VolumeChange::new(&set, &none, &none_used()).make(&sandbox, None).unwrap();
+        VolumeChange::new(&set, &none, &none_used()).apply(&sandbox, None).unwrap();
         assert_eq!(fs::read(sandbox.join("data")).unwrap(), b"x");
         fs::remove_dir_all(&sandbox).unwrap();
-        VolumeChange::new(&set, &none, &none_used()).make(&sandbox, None).unwrap();
+        VolumeChange::new(&set, &none, &none_used()).apply(&sandbox, None).unwrap();
     }
 
     fn none_used() -> BTreeSet<PathBuf> {
@@ -162,7 +163,7 @@ mod tests {
         lchown(path("sandbox"), Some(1234), Some(4321)).unwrap();
         let wanted = BTreeSet::from([volume("a", &path("volume")), volume("b", &path("used"))]);
         let change = VolumeChange::new(&BTreeSet::new(), &wanted, &BTreeSet::from([path("used")]));
-        change.make(&path("sandbox"), None).unwrap();
+        change.apply(&path("sandbox"), None).unwrap();
         let owner = |name: &str| {
             let metadata = path(name).metadata().unwrap();
             (metadata.uid(), metadata.gid())
@@ -173,7 +174,7 @@ mod tests {
         // Ownership returns to the agent's user when that user runs the next container.
         lchown(path("sandbox"), Some(0), Some(0)).unwrap();
         fs::remove_file(path("sandbox/a")).unwrap();
-        change.make(&path("sandbox"), None).unwrap();
+        change.apply(&path("sandbox"), None).unwrap();
         assert_eq!(owner("volume"), (0, 0));
     }
 }

@@ -25,11 +25,11 @@ impl Identity {
         (!stat.has_ended()).then_some(Self { pid, start_ticks: stat.start_ticks })
     }
 
-    pub(crate) fn lives(self) -> bool {
+    pub(crate) fn is_alive(self) -> bool {
         Self::of(self.pid) == Some(self)
     }
 
-    /// Returns whether the process is known to have exited. This is not the negation of `lives`: both return
+    /// Returns whether the process is known to have exited. This is not the negation of `is_alive`: both return
     /// `false` when no file descriptors are available.
     fn has_ended(self) -> bool {
         let is_over = |stat: proc::Stat| stat.has_ended() || stat.start_ticks != self.start_ticks;
@@ -38,8 +38,8 @@ impl Identity {
 }
 
 /// Waits until the process has exited.
-pub(crate) async fn ended(process: Identity) {
-    if told_of_end(process).await.is_some() {
+pub(crate) async fn exited(process: Identity) {
+    if wait_with_pidfd(process).await.is_some() {
         return;
     }
     let mut backoff = Backoff::new(POLL_INTERVAL_MIN, POLL_INTERVAL_MAX);
@@ -50,10 +50,10 @@ pub(crate) async fn ended(process: Identity) {
 
 /// Waits for the exit using a pidfd. Returns `None` if no pidfd is available or the process has already
 /// exited.
-async fn told_of_end(process: Identity) -> Option<()> {
+async fn wait_with_pidfd(process: Identity) -> Option<()> {
     let descriptor = pidfd_open(Pid::from_raw(process.pid as i32)?, PidfdFlags::empty()).ok()?;
     // Check after opening, to be sure that the pidfd refers to the right process.
-    if !process.lives() {
+    if !process.is_alive() {
         return None;
     }
     // This is not a pipe, but nothing is read from it. It is how tokio can wait for an arbitrary descriptor
@@ -71,15 +71,15 @@ mod tests {
     async fn exit_is_detected_before_the_process_is_reaped() {
         let mut child = Command::new("sleep").arg("0.1").spawn().unwrap();
         let process = Identity::of(child.id()).unwrap();
-        assert!(process.lives());
-        ended(process).await;
-        assert!(!process.lives());
+        assert!(process.is_alive());
+        exited(process).await;
+        assert!(!process.is_alive());
         child.wait().unwrap();
     }
 
     #[tokio::test]
     async fn reused_pid_counts_as_exited() {
         let me = Identity::of(std::process::id()).unwrap();
-        ended(Identity { start_ticks: me.start_ticks + 1, ..me }).await;
+        exited(Identity { start_ticks: me.start_ticks + 1, ..me }).await;
     }
 }

@@ -102,7 +102,7 @@ fn mount(mount: &Mount) -> Result<(), KernelError> {
         Mount::Secret { data, to, make, user, staging } => {
             mounts::virtual_file_system("tmpfs", staging, "mode=0700")?;
             let file = staging.join("secret");
-            keep_secret(&file, data, user.as_deref())
+            write_secret(&file, data, user.as_deref())
                 .map_err(|cause| KernelError::new("write", &file, cause))?;
             let target = find(to, if *make { Missing::MakeFile } else { Missing::Refuse })?;
             mounts::bind(&file, &target.path())?;
@@ -123,7 +123,7 @@ fn mount(mount: &Mount) -> Result<(), KernelError> {
     }
 }
 
-fn keep_secret(path: &Path, data: &[u8], user: Option<&str>) -> io::Result<()> {
+fn write_secret(path: &Path, data: &[u8], user: Option<&str>) -> io::Result<()> {
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o400).open(path)?;
     file.write_all(data)?;
     match user.map(Identity::of).transpose()?.flatten() {
@@ -151,7 +151,7 @@ pub(super) fn limit(info: &LaunchInfo) -> Result<(), String> {
 }
 
 /// Drops the remaining privileges. This must be the last step before executing the command.
-pub(super) fn give_up_rights(info: &LaunchInfo) -> Result<(), String> {
+pub(super) fn drop_privileges(info: &LaunchInfo) -> Result<(), String> {
     if let Some(effective) = info.effective_capabilities {
         effective.assume().map_err(|error| format!("failed to set the capabilities {effective}: {error}"))?;
     }

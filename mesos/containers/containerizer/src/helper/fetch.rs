@@ -12,28 +12,28 @@ use mesos_linux::process::Identity;
 use nix::sys::signal::SigSet;
 use nix::unistd::fchdir;
 
-use super::init::{become_user, tie_to_parent};
+use super::init::{become_user, exit_with_parent};
 use super::{FETCH, PROGRAM, Spec, stage};
 use crate::runtime::ContainerDir;
 use crate::sandbox::open_directory;
 
 /// Longer failure messages are truncated.
-const PROBLEM_SIZE_MAX: u64 = 64 * 1024;
+const ERROR_SIZE_MAX: u64 = 64 * 1024;
 
 /// Fetches in a child process that uses the host's filesystem and network, and waits for it. The current
 /// process still has the agent's privileges and serves the cache over the child's standard input.
-pub(super) fn fetch_apart(directory: &ContainerDir, spec: &Spec) -> Result<(), String> {
+pub(super) fn fetch_in_child(directory: &ContainerDir, spec: &Spec) -> Result<(), String> {
     let failed = |error: io::Error| format!("Failed to fetch: {error}");
-    let (near, far) = UnixStream::pair().map_err(failed)?;
+    let (server, client) = UnixStream::pair().map_err(failed)?;
     let mut child = stage(Path::new(PROGRAM), FETCH, directory)
-        .stdin(OwnedFd::from(far))
+        .stdin(OwnedFd::from(client))
         .stdout(Stdio::piped())
         .spawn()
         .map_err(failed)?;
-    serve_cache(spec, near);
+    serve_cache(spec, server);
     let mut problem = Vec::new();
     if let Some(stdout) = child.stdout.take() {
-        stdout.take(PROBLEM_SIZE_MAX).read_to_end(&mut problem).map_err(failed)?;
+        stdout.take(ERROR_SIZE_MAX).read_to_end(&mut problem).map_err(failed)?;
     }
     let status = child.wait().map_err(failed)?;
     match (problem.is_empty(), status.success()) {
@@ -73,7 +73,7 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
     if let Some(name) = &spec.user {
         become_user(name, &identity(name)?, None)?;
     }
-    tie_to_parent()?;
+    exit_with_parent()?;
     fetch_uris(&spec, &command)
 }
 
@@ -92,11 +92,11 @@ fn fetch_uris(spec: &Spec, command: &CommandInfo) -> Result<(), String> {
         .build()
         .map_err(|error| format!("Failed to fetch: {error}"))?;
     let cache = io::stdin().as_fd().try_clone_to_owned().ok().map(|input| CacheLink::new(input.into()));
-    runtime.block_on(fetch(&plan, cache, |line| eprintln!("{line}"))).map_err(|error| told(&error))
+    runtime.block_on(fetch(&plan, cache, |line| eprintln!("{line}"))).map_err(|error| describe_error(&error))
 }
 
 /// Formats the error with the cause before the path, which may be long.
-fn told(error: &FetchError) -> String {
+fn describe_error(error: &FetchError) -> String {
     match error {
         FetchError::Copy { uri, to, cause, .. } => {
             format!("failed to fetch '{uri}': {cause} (while copying it to {})", to.display())

@@ -14,14 +14,14 @@ use crate::switchboard::Frame;
 const PENDING_BYTES_MAX: usize = 4 << 20;
 
 /// The number of bytes queued for a session's reader at which the command's output blocks.
-const HELD_BYTES_MAX: usize = 256 << 10;
+const SESSION_PENDING_BYTES_MAX: usize = 256 << 10;
 
 /// The maximum number of concurrent readers.
 const READERS_MAX: usize = 64;
 
 /// How long a session waits for its first reader, while the command runs and after it exits.
-const FIRST_READER_WAIT_MAX: Duration = Duration::from_secs(60);
-const FIRST_READER_LAST_WAIT: Duration = Duration::from_secs(5);
+const FIRST_READER_TIMEOUT: Duration = Duration::from_secs(60);
+const FIRST_READER_TIMEOUT_AFTER_EXIT: Duration = Duration::from_secs(5);
 
 /// The readers of one container's output.
 ///
@@ -38,11 +38,11 @@ struct State {
     /// The total number of readers admitted so far.
     count: u64,
     /// The deadline for a session's first reader.
-    give_up: Instant,
+    first_reader_deadline: Instant,
     /// The last time a reader made progress.
-    moved: Instant,
+    last_progress: Instant,
     /// Whether the output has ended.
-    over: bool,
+    closed: bool,
 }
 
 struct Reader {
@@ -57,9 +57,9 @@ impl Hub {
         let state = State {
             readers: BTreeMap::new(),
             count: 0,
-            give_up: now + FIRST_READER_WAIT_MAX,
-            moved: now,
-            over: false,
+            first_reader_deadline: now + FIRST_READER_TIMEOUT,
+            last_progress: now,
+            closed: false,
         };
         Self { session, state: Mutex::new(state), changed: Condvar::new() }
     }
@@ -76,7 +76,7 @@ impl Hub {
     pub(super) fn wait_for_reader(&self) {
         let mut state = self.lock();
         while self.session && state.count == 0 {
-            let left = state.give_up.saturating_duration_since(Instant::now());
+            let left = state.first_reader_deadline.saturating_duration_since(Instant::now());
             if left.is_zero() {
                 return;
             }
@@ -87,7 +87,7 @@ impl Hub {
     /// Sends a chunk of output to all readers.
     pub(super) fn publish(&self, output: &Frame) {
         let mut state = self.lock();
-        while self.session && state.readers.values().any(|reader| reader.bytes >= HELD_BYTES_MAX) {
+        while self.session && state.readers.values().any(|reader| reader.bytes >= SESSION_PENDING_BYTES_MAX) {
             state = self.wait(state);
         }
         if state.readers.is_empty() {
@@ -109,12 +109,12 @@ impl Hub {
     /// Streams the output to a new reader until it disconnects or the output ends.
     pub(super) fn serve(self: &Arc<Self>, socket: UnixStream) {
         let Ok(watched) = socket.try_clone() else { return };
-        let Some(number) = self.admit(&socket) else { return };
+        let Some(number) = self.add_reader(&socket) else { return };
         let hub = Arc::clone(self);
         let watch = thread::Builder::new().spawn(move || {
             // The client sends nothing more, so this read returns when it disconnects.
             let _ = (&watched).read(&mut [0]);
-            hub.dismiss(number);
+            hub.remove_reader(number);
         });
         if watch.is_ok() {
             while let Some(frame) = self.next(number) {
@@ -124,24 +124,24 @@ impl Hub {
                 self.written(number, frame.len());
             }
         }
-        self.dismiss(number);
+        self.remove_reader(number);
     }
 
-    fn admit(&self, socket: &UnixStream) -> Option<u64> {
+    fn add_reader(&self, socket: &UnixStream) -> Option<u64> {
         let mut state = self.lock();
         if state.readers.len() >= READERS_MAX {
             let text = format!(
                 "too many clients are attached to this container's output: the limit is {READERS_MAX}"
             );
-            let _ = say(socket, &Frame::Failed(text));
+            let _ = send_frame(socket, &Frame::Failed(text));
             return None;
         }
         // This must be the first frame written.
-        say(socket, &Frame::Welcome).ok()?;
+        send_frame(socket, &Frame::Accepted).ok()?;
         let reader = Reader { socket: socket.try_clone().ok()?, frames: VecDeque::new(), bytes: 0 };
         let number = state.count;
         state.count += 1;
-        state.moved = Instant::now();
+        state.last_progress = Instant::now();
         state.readers.insert(number, reader);
         self.changed.notify_all();
         Some(number)
@@ -152,15 +152,15 @@ impl Hub {
     fn next(&self, number: u64) -> Option<Arc<[u8]>> {
         let mut state = self.lock();
         loop {
-            let over = state.over;
+            let closed = state.closed;
             let reader = state.readers.get_mut(&number)?;
             if let Some(frame) = reader.frames.pop_front() {
                 return Some(frame);
             }
-            if over {
+            if closed {
                 let socket = reader.socket.try_clone().ok()?;
                 drop(state);
-                let _ = say(&socket, &Frame::End);
+                let _ = send_frame(&socket, &Frame::End);
                 return None;
             }
             state = self.wait(state);
@@ -169,14 +169,14 @@ impl Hub {
 
     fn written(&self, number: u64, length: usize) {
         let mut state = self.lock();
-        state.moved = Instant::now();
+        state.last_progress = Instant::now();
         if let Some(reader) = state.readers.get_mut(&number) {
             reader.bytes = reader.bytes.saturating_sub(length);
         }
         self.changed.notify_all();
     }
 
-    fn dismiss(&self, number: u64) {
+    fn remove_reader(&self, number: u64) {
         let mut state = self.lock();
         if let Some(reader) = state.readers.remove(&number) {
             // The client can still read data that was already written.
@@ -186,26 +186,26 @@ impl Hub {
     }
 
     /// Records that the command exited, which leaves only a short wait for a first reader.
-    pub(super) fn command_ended(&self) {
+    pub(super) fn command_exited(&self) {
         let mut state = self.lock();
-        state.moved = Instant::now();
-        state.give_up = state.moved + FIRST_READER_LAST_WAIT;
+        state.last_progress = Instant::now();
+        state.first_reader_deadline = state.last_progress + FIRST_READER_TIMEOUT_AFTER_EXIT;
         self.changed.notify_all();
     }
 
     /// Returns the time since any reader last made progress.
     pub(super) fn idle(&self) -> Duration {
-        self.lock().moved.elapsed()
+        self.lock().last_progress.elapsed()
     }
 
     /// Marks the end of the output and waits until all readers have received it, or none has progressed for
-    /// `idle_max`.
-    pub(super) fn finish(&self, idle_max: Duration) {
+    /// `idle_timeout`.
+    pub(super) fn finish(&self, idle_timeout: Duration) {
         let mut state = self.lock();
-        state.over = true;
+        state.closed = true;
         self.changed.notify_all();
         while !state.readers.is_empty() {
-            let left = idle_max.saturating_sub(state.moved.elapsed());
+            let left = idle_timeout.saturating_sub(state.last_progress.elapsed());
             if left.is_zero() {
                 return;
             }
@@ -214,7 +214,7 @@ impl Hub {
     }
 }
 
-fn say(mut socket: &UnixStream, frame: &Frame) -> io::Result<()> {
+fn send_frame(mut socket: &UnixStream, frame: &Frame) -> io::Result<()> {
     socket.write_all(&frame.encode())
 }
 
@@ -227,11 +227,11 @@ mod tests {
     }
 
     fn attach(hub: &Arc<Hub>) -> UnixStream {
-        let (ours, mut theirs) = UnixStream::pair().unwrap();
+        let (server, mut client) = UnixStream::pair().unwrap();
         let hub = Arc::clone(hub);
-        thread::spawn(move || hub.serve(ours));
-        assert_eq!(read(&mut theirs), Some(Frame::Welcome));
-        theirs
+        thread::spawn(move || hub.serve(server));
+        assert_eq!(read(&mut client), Some(Frame::Accepted));
+        client
     }
 
     #[test]

@@ -20,7 +20,7 @@ use nix::sys::prctl;
 use nix::sys::signal::{SigSet, Signal};
 use nix::unistd::{dup2_stderr, dup2_stdin, dup2_stdout, geteuid, setsid};
 
-use super::fetch::{fetch_apart, identity};
+use super::fetch::{fetch_in_child, identity};
 use super::stdin::Stdin;
 use super::{FETCHED, Spec, confine, reaper};
 use crate::launch_info::LaunchInfo;
@@ -39,13 +39,13 @@ pub(super) struct Pipes {
 /// Runs the command of `directory`, unless the supervisor aborts the launch first.
 pub(super) fn init(directory: &ContainerDir, spec: &Spec, pipes: Pipes) -> ! {
     match connect(pipes) {
-        Ok(report) => give_up(&report, run(directory, spec, &report)),
+        Ok(report) => fail(&report, run(directory, spec, &report)),
         Err(_) => exit(1),
     }
 }
 
 /// Reports why the command could not be started, and exits.
-fn give_up(mut report: &File, Err(problem): Result<Infallible, String>) -> ! {
+fn fail(mut report: &File, Err(problem): Result<Infallible, String>) -> ! {
     let _ = writeln!(io::stderr(), "{problem}");
     let _ = report.write_all(problem.as_bytes());
     exit(1)
@@ -63,12 +63,12 @@ fn connect(Pipes { mut go, report, stdout, stderr }: Pipes) -> io::Result<File> 
 fn run(directory: &ContainerDir, spec: &Spec, report: &File) -> Result<Infallible, String> {
     let command = spec.command()?;
     let isolation = &spec.isolation;
-    tie_to_parent()?;
+    exit_with_parent()?;
     // Open it now, because its path is not visible inside the container.
     let stdin = Stdin::open(directory, spec)?;
     confine::join_cgroups(isolation)?;
     if !command.uris.is_empty() {
-        fetch_apart(directory, spec)?;
+        fetch_in_child(directory, spec)?;
     }
     // An image has its own user database.
     let user = spec.user.as_deref().filter(|_| spec.task.is_none() && !spec.stand_in);
@@ -97,15 +97,15 @@ fn become_command(
     }
     // Switching users resets the parent death signal. A container cannot be identified without its
     // supervisor.
-    tie_to_parent()?;
-    if !is_heard(report) {
+    exit_with_parent()?;
+    if !is_supervisor_alive(report) {
         return Err("the supervisor has exited".into());
     }
     // The command runs even if the agent has exited.
     let _ = report.write_all(FETCHED.as_bytes());
     change_directory(isolation, &spec.sandbox)?;
     stdin.connect()?;
-    confine::give_up_rights(isolation)?;
+    confine::drop_privileges(isolation)?;
     Err(exec(&spec.environment, command))
 }
 
@@ -116,25 +116,25 @@ pub(super) fn change_directory(isolation: &LaunchInfo, sandbox: &Path) -> Result
         Some(directory) => ("the image's working directory", directory),
         None => ("the sandbox", sandbox.to_owned()),
     };
-    let entered = match isolation.leaves_machine() {
+    let entered = match isolation.leaves_host_root() {
         true => confine::in_root(&path, Missing::Refuse).and_then(|place| place.enter()),
         false => std::env::set_current_dir(&path),
     };
     entered.map_err(|error| {
-        let (cause, path) = (described(&error), path.display());
+        let (cause, path) = (describe_errno(&error), path.display());
         format!("{cause} (while changing into {what} {path})")
     })
 }
 
 /// Arranges for this process to be killed when its parent exits.
-pub(super) fn tie_to_parent() -> Result<(), String> {
+pub(super) fn exit_with_parent() -> Result<(), String> {
     prctl::set_pdeathsig(Signal::SIGKILL)
         .map_err(|error| format!("failed to set the parent death signal: {}", error.desc()))
 }
 
 /// Returns whether the supervisor still holds the report pipe open. The parent pid is of no use here, because
 /// the parent is not visible from a new PID namespace.
-fn is_heard(report: &File) -> bool {
+fn is_supervisor_alive(report: &File) -> bool {
     let mut polled = [PollFd::new(report.as_fd(), PollFlags::empty())];
     match poll(&mut polled, PollTimeout::ZERO) {
         Ok(_) => !polled[0].revents().is_some_and(|events| events.contains(PollFlags::POLLERR)),
@@ -178,11 +178,11 @@ pub(super) fn exec(environment: &BTreeMap<String, String>, info: &CommandInfo) -
     }
     let error = command.env_clear().envs(environment).exec();
     let program = command.get_program().to_string_lossy();
-    format!("Failed to exec '{program}': {}", described(&error))
+    format!("Failed to exec '{program}': {}", describe_errno(&error))
 }
 
 /// Formats the error as `perror` would.
-fn described(error: &io::Error) -> String {
+fn describe_errno(error: &io::Error) -> String {
     match error.raw_os_error() {
         Some(code) => Errno::from_raw(code).desc().to_owned(),
         None => error.to_string(),

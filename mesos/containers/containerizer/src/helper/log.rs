@@ -20,7 +20,7 @@ use crate::{Rotation, sandbox};
 pub(super) type Owner = Option<(Uid, Gid)>;
 
 /// The file name suffix of a compressed log.
-const PACKED: &str = ".gz";
+const GZIP_SUFFIX: &str = ".gz";
 
 /// Writes to `<name>` and renames it to `<name>.1` when it would exceed its size limit.
 ///
@@ -34,7 +34,7 @@ pub(super) struct Log {
     file: File,
     size: u64,
     /// The thread that is compressing a rotated file.
-    packing: Option<JoinHandle<()>>,
+    compression: Option<JoinHandle<()>>,
 }
 
 impl Log {
@@ -47,30 +47,30 @@ impl Log {
         let directory = sandbox::open_directory(directory)?;
         let file = create(&directory, name, owner)?;
         let size = file.metadata()?.len();
-        Ok(Self { directory, name, rotation, owner, file, size, packing: None })
+        Ok(Self { directory, name, rotation, owner, file, size, compression: None })
     }
 
     /// Appends bytes to the file, rotating first if they would exceed the size limit.
     pub(super) fn append(&mut self, bytes: &[u8]) -> io::Result<()> {
         let size_max = self.rotation.size_max.unwrap_or(u64::MAX);
-        for piece in bytes.chunks(usize::try_from(size_max).unwrap_or(usize::MAX).max(1)) {
-            let length = piece.len() as u64;
+        for chunk in bytes.chunks(usize::try_from(size_max).unwrap_or(usize::MAX).max(1)) {
+            let length = chunk.len() as u64;
             if self.size > 0 && self.size.saturating_add(length) > size_max {
                 self.rotate()?;
             }
-            self.file.write_all(piece)?;
+            self.file.write_all(chunk)?;
             self.size = self.size.saturating_add(length);
         }
         Ok(())
     }
 
     /// Returns the name of the rotated file of the given age.
-    fn older(&self, age: u32) -> String {
+    fn rotated_name(&self, age: u32) -> String {
         format!("{}.{age}", self.name)
     }
 
     fn rotate(&mut self) -> io::Result<()> {
-        self.finish_packing();
+        self.finish_compression();
         if self.rotation.kept == 0 || !self.shift() {
             self.file.set_len(0)?;
             self.size = 0;
@@ -78,7 +78,7 @@ impl Log {
         }
         self.file = create(&self.directory, self.name, self.owner)?;
         self.size = self.file.metadata()?.len();
-        self.begin_packing();
+        self.start_compression();
         Ok(())
     }
 
@@ -86,17 +86,20 @@ impl Log {
     /// if something, such as a directory, blocks that rename.
     fn shift(&self) -> bool {
         // Remove the oldest file explicitly, because renaming a compressed file would not overwrite it.
-        let _ =
-            unlinkat(&self.directory, self.older(self.rotation.kept).as_str(), UnlinkatFlags::NoRemoveDir);
+        let _ = unlinkat(
+            &self.directory,
+            self.rotated_name(self.rotation.kept).as_str(),
+            UnlinkatFlags::NoRemoveDir,
+        );
         for age in (1..self.rotation.kept).rev() {
-            let (from, to) = (self.older(age), self.older(age + 1));
-            for suffix in ["", PACKED] {
+            let (from, to) = (self.rotated_name(age), self.rotated_name(age + 1));
+            for suffix in ["", GZIP_SUFFIX] {
                 let (from, to) = (format!("{from}{suffix}"), format!("{to}{suffix}"));
                 // The user may have removed the file.
                 let _ = renameat(&self.directory, from.as_str(), &self.directory, to.as_str());
             }
         }
-        let newest = self.older(1);
+        let newest = self.rotated_name(1);
         matches!(
             renameat(&self.directory, self.name, &self.directory, newest.as_str()),
             Ok(()) | Err(Errno::ENOENT)
@@ -104,45 +107,46 @@ impl Log {
     }
 
     /// Compresses the newest eligible rotated file in the background.
-    fn begin_packing(&mut self) {
+    fn start_compression(&mut self) {
         let age = 1 + u32::from(self.rotation.delays_compression);
         if !self.rotation.compresses || age > self.rotation.kept {
             return;
         }
-        let (name, owner) = (self.older(age), self.owner);
+        let (name, owner) = (self.rotated_name(age), self.owner);
         let size_max = self.rotation.size_max.unwrap_or(u64::MAX);
         let Ok(directory) = self.directory.try_clone() else { return };
         // A file that cannot be compressed is left as is.
-        let packing = thread::Builder::new().spawn(move || drop(pack(&directory, &name, owner, size_max)));
-        self.packing = packing.ok();
+        let compression =
+            thread::Builder::new().spawn(move || drop(compress(&directory, &name, owner, size_max)));
+        self.compression = compression.ok();
     }
 
     /// Waits for any compression in progress to finish.
-    pub(super) fn finish_packing(&mut self) {
-        if let Some(packing) = self.packing.take() {
-            let _ = packing.join();
+    pub(super) fn finish_compression(&mut self) {
+        if let Some(compression) = self.compression.take() {
+            let _ = compression.join();
         }
     }
 }
 
 /// Replaces a file with its compressed version. A file over the size limit was enlarged by the user and is
 /// rejected: it could keep this process, which is outside the container's resource limits, busy for days.
-fn pack(directory: &OwnedFd, name: &str, owner: Owner, size_max: u64) -> io::Result<()> {
+fn compress(directory: &OwnedFd, name: &str, owner: Owner, size_max: u64) -> io::Result<()> {
     let flags = OFlag::O_RDONLY | OFlag::O_NOFOLLOW | OFlag::O_NONBLOCK | OFlag::O_CLOEXEC;
     let file = File::from(openat(directory, name, flags, Mode::empty())?);
     check(&file, name, owner)?;
     if file.metadata()?.len() > size_max {
         return Err(io::ErrorKind::FileTooLarge.into());
     }
-    let packed = format!("{name}{PACKED}");
-    let removed = unlinkat(directory, packed.as_str(), UnlinkatFlags::NoRemoveDir);
+    let compressed = format!("{name}{GZIP_SUFFIX}");
+    let removed = unlinkat(directory, compressed.as_str(), UnlinkatFlags::NoRemoveDir);
     if !matches!(removed, Ok(()) | Err(Errno::ENOENT)) {
         removed?;
     }
-    let mut encoder = GzEncoder::new(create(directory, &packed, owner)?, Compression::default());
+    let mut encoder = GzEncoder::new(create(directory, &compressed, owner)?, Compression::default());
     if let Err(error) = io::copy(&mut file.take(size_max), &mut encoder).and_then(|_| encoder.finish()) {
         // Remove the partial output.
-        let _ = unlinkat(directory, packed.as_str(), UnlinkatFlags::NoRemoveDir);
+        let _ = unlinkat(directory, compressed.as_str(), UnlinkatFlags::NoRemoveDir);
         return Err(error);
     }
     Ok(unlinkat(directory, name, UnlinkatFlags::NoRemoveDir)?)
@@ -151,13 +155,13 @@ fn pack(directory: &OwnedFd, name: &str, owner: Owner, size_max: u64) -> io::Res
 /// Rejects anything that the user may have substituted for a log file.
 fn check(file: &File, name: &str, owner: Owner) -> io::Result<()> {
     let metadata = file.metadata()?;
-    let refuse = |what| Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is {what}")));
+    let reject = |what| Err(io::Error::new(io::ErrorKind::InvalidInput, format!("'{name}' is {what}")));
     if !metadata.is_file() {
-        return refuse("not a regular file");
+        return reject("not a regular file");
     }
     // Without `fs.protected_hardlinks`, the user can hard link any file on the host to this name.
     if metadata.nlink() > 1 && owner.is_some_and(|(user, _)| metadata.uid() != user.as_raw()) {
-        return refuse("a hard link to a file owned by another user");
+        return reject("a hard link to a file owned by another user");
     }
     Ok(())
 }
@@ -187,7 +191,7 @@ mod tests {
 
     use super::*;
 
-    fn bounded(size_max: u64) -> Rotation {
+    fn limited(size_max: u64) -> Rotation {
         Rotation { size_max: Some(size_max), ..Rotation::default() }
     }
 
@@ -199,12 +203,12 @@ mod tests {
             (true, true, ["stdout", "stdout.1", "stdout.2.gz", "stdout.3.gz"]),
         ] {
             let directory = tempfile::tempdir().unwrap();
-            let rotation = Rotation { kept: 3, compresses, delays_compression, ..bounded(4) };
+            let rotation = Rotation { kept: 3, compresses, delays_compression, ..limited(4) };
             let mut log = Log::open(directory.path(), "stdout", rotation, None).unwrap();
             for number in 0..9 {
                 log.append(format!("{number:04}").as_bytes()).unwrap();
             }
-            log.finish_packing();
+            log.finish_compression();
             let entries = fs::read_dir(directory.path()).unwrap();
             let mut found: Vec<_> = entries.map(|entry| entry.unwrap().file_name()).collect();
             found.sort();
@@ -212,7 +216,7 @@ mod tests {
             for (age, name) in names.into_iter().enumerate() {
                 let mut text = String::new();
                 let file = File::open(directory.path().join(name)).unwrap();
-                match name.ends_with(PACKED) {
+                match name.ends_with(GZIP_SUFFIX) {
                     true => flate2::read::GzDecoder::new(file).read_to_string(&mut text).unwrap(),
                     false => BufReader::new(file).read_to_string(&mut text).unwrap(),
                 };
@@ -224,11 +228,11 @@ mod tests {
     #[test]
     fn oversized_file_is_not_compressed() {
         let directory = tempfile::tempdir().unwrap();
-        let rotation = Rotation { compresses: true, ..bounded(4) };
+        let rotation = Rotation { compresses: true, ..limited(4) };
         let mut log = Log::open(directory.path(), "stdout", rotation, None).unwrap();
         log.file.set_len(1 << 20).unwrap();
         log.append(b"12345").unwrap();
-        log.finish_packing();
+        log.finish_compression();
         assert_eq!(
             ["stdout.1", "stdout.1.gz"].map(|name| directory.path().join(name).exists()),
             [true, false]
@@ -239,7 +243,7 @@ mod tests {
     fn full_file_is_truncated_when_no_rotated_files_are_kept() {
         let directory = tempfile::tempdir().unwrap();
         let mut log =
-            Log::open(directory.path(), "stdout", Rotation { kept: 0, ..bounded(4) }, None).unwrap();
+            Log::open(directory.path(), "stdout", Rotation { kept: 0, ..limited(4) }, None).unwrap();
         log.append(b"12345678").unwrap();
         assert_eq!(fs::read_to_string(directory.path().join("stdout")).unwrap(), "5678");
         assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 1);
@@ -248,7 +252,7 @@ mod tests {
     #[test]
     fn file_stays_within_size_limit_and_one_rotated_file_is_kept() {
         let directory = tempfile::tempdir().unwrap();
-        let mut log = Log::open(directory.path(), "stdout", bounded(10), None).unwrap();
+        let mut log = Log::open(directory.path(), "stdout", limited(10), None).unwrap();
         let read = |name: &str| fs::read_to_string(directory.path().join(name)).unwrap_or_default();
         log.append(b"12345").unwrap();
         log.append(b"67890").unwrap();
@@ -267,7 +271,7 @@ mod tests {
         fs::write(&foreign, "").unwrap();
         fs::hard_link(&foreign, directory.path().join("stdout")).unwrap();
         let user = (Uid::from_raw(Uid::effective().as_raw() + 1), Gid::effective());
-        let error = Log::open(directory.path(), "stdout", bounded(4), Some(user)).err().unwrap();
+        let error = Log::open(directory.path(), "stdout", limited(4), Some(user)).err().unwrap();
         assert!(error.to_string().contains("a file owned by another user"), "{error}");
     }
 
@@ -275,11 +279,11 @@ mod tests {
     fn planted_symlinks_and_fifos_are_not_written_to() {
         let (directory, outside) = (tempfile::tempdir().unwrap(), tempfile::NamedTempFile::new().unwrap());
         symlink(outside.path(), directory.path().join("stdout")).unwrap();
-        assert!(Log::open(directory.path(), "stdout", bounded(4), None).is_err());
+        assert!(Log::open(directory.path(), "stdout", limited(4), None).is_err());
         nix::unistd::mkfifo(&directory.path().join("stderr"), Mode::S_IRWXU).unwrap();
-        assert!(Log::open(directory.path(), "stderr", bounded(4), None).is_err());
+        assert!(Log::open(directory.path(), "stderr", limited(4), None).is_err());
 
-        let mut log = Log::open(directory.path(), "other", bounded(4), None).unwrap();
+        let mut log = Log::open(directory.path(), "other", limited(4), None).unwrap();
         log.append(b"1234").unwrap();
         fs::remove_file(directory.path().join("other")).unwrap();
         symlink(outside.path(), directory.path().join("other")).unwrap();

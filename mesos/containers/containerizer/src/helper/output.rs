@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 
 use super::Spec;
-use super::copy::Copy;
+use super::forwarder::Forwarder;
 use super::hub::Hub;
 use super::log::{Log, Owner};
 use super::switchboard::Switchboard;
@@ -20,21 +20,21 @@ use crate::runtime::ContainerDir;
 use crate::switchboard::{DATA_SIZE_MAX, Frame};
 
 /// How long to wait for the remaining output to make progress.
-const IDLE_MAX: Duration = Duration::from_secs(10);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The interval between progress checks.
-const LOOK_INTERVAL: Duration = Duration::from_millis(500);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The read size for a stream that has no pump thread.
-const GLIMPSE_BYTES: usize = 1024;
+const INLINE_READ_BYTES: usize = 1024;
 
 /// The output of one container.
 pub(super) struct Output {
-    stdout: Arc<Outlet>,
-    stderr: Arc<Outlet>,
+    stdout: Arc<Sink>,
+    stderr: Arc<Sink>,
     readers: Option<Arc<Hub>>,
     /// The master side of the terminal, from which its output is read.
-    shown: Option<File>,
+    terminal_output: Option<File>,
     /// The slave side of the terminal, held open so that the master does not reach end of file before the
     /// command starts.
     terminal: Option<OwnedFd>,
@@ -43,7 +43,7 @@ pub(super) struct Output {
     /// One receiver per pump thread, which disconnects when that thread finishes.
     pumps: Vec<mpsc::Receiver<()>>,
     /// Streams that have no pump thread because they have not produced output yet.
-    silent: Vec<Stream>,
+    idle_streams: Vec<Stream>,
 }
 
 impl Output {
@@ -59,64 +59,74 @@ impl Output {
         let switchboard = switchboard.map(|wanted| Switchboard::open(directory, wanted, owner)).transpose();
         let switchboard = switchboard
             .map_err(|error| format!("failed to set up the container's I/O switchboard: {error}"))?;
-        let (readers, shown, terminal, stdin) = match switchboard {
-            Some(Switchboard { hub, terminal: Some((shown, other_side)), stdin }) => {
-                (Some(hub), Some(shown), Some(other_side), stdin)
+        let (readers, terminal_output, terminal, stdin) = match switchboard {
+            Some(Switchboard { hub, terminal: Some((terminal_output, slave)), stdin }) => {
+                (Some(hub), Some(terminal_output), Some(slave), stdin)
             }
             Some(Switchboard { hub, terminal: None, stdin }) => (Some(hub), None, None, stdin),
             None => (None, None, None, None),
         };
-        let outlet = |log, copy: &Option<PathBuf>, frame| {
-            let copy = Mutex::new(copy.clone().map(Copy::to));
-            Arc::new(Outlet { log: Mutex::new(log), copy, readers: readers.clone(), frame })
+        let sink = |log, forwarder: &Option<PathBuf>, frame| {
+            let forwarder = Mutex::new(forwarder.clone().map(Forwarder::to));
+            Arc::new(Sink { log: Mutex::new(log), forwarder, readers: readers.clone(), frame })
         };
-        let stdout = outlet(stdout, &spec.copies.stdout, Frame::Stdout);
-        let stderr = outlet(stderr, &spec.copies.stderr, Frame::Stderr);
-        Ok(Self { stdout, stderr, readers, shown, terminal, stdin, pumps: Vec::new(), silent: Vec::new() })
+        let stdout = sink(stdout, &spec.copies.stdout, Frame::Stdout);
+        let stderr = sink(stderr, &spec.copies.stderr, Frame::Stderr);
+        Ok(Self {
+            stdout,
+            stderr,
+            readers,
+            terminal_output,
+            terminal,
+            stdin,
+            pumps: Vec::new(),
+            idle_streams: Vec::new(),
+        })
     }
 
     /// Starts consuming the command's output.
     pub(super) fn begin(&mut self, stdout: PipeReader, stderr: PipeReader) {
         let file = |pipe: PipeReader| File::from(OwnedFd::from(pipe));
-        let shown = self.shown.take().map(|shown| (&self.stdout, shown));
-        for (outlet, file) in
-            shown.into_iter().chain([(&self.stdout, file(stdout)), (&self.stderr, file(stderr))])
+        let terminal_output =
+            self.terminal_output.take().map(|terminal_output| (&self.stdout, terminal_output));
+        for (sink, file) in
+            terminal_output.into_iter().chain([(&self.stdout, file(stdout)), (&self.stderr, file(stderr))])
         {
-            let stream = Stream { outlet: Arc::clone(outlet), file: Arc::new(file) };
+            let stream = Stream { sink: Arc::clone(sink), file: Arc::new(file) };
             // A session waits for its reader even if it produces no output.
             match self.readers.as_ref().and_then(|_| stream.start_pump()) {
                 Some(pump) => self.pumps.push(pump),
-                None => self.silent.push(stream),
+                None => self.idle_streams.push(stream),
             }
         }
     }
 
-    /// Returns the streams to poll. Call [`listen`](Self::listen) when one becomes readable.
-    pub(super) fn silent(&self) -> impl Iterator<Item = BorrowedFd<'_>> {
-        self.silent.iter().map(|stream| stream.file.as_fd())
+    /// Returns the streams to poll. Call [`start_pumps`](Self::start_pumps) when one becomes readable.
+    pub(super) fn idle_streams(&self) -> impl Iterator<Item = BorrowedFd<'_>> {
+        self.idle_streams.iter().map(|stream| stream.file.as_fd())
     }
 
     /// Starts a pump thread for each stream that has output, and drops streams that closed without any.
     /// Returns whether it read data itself, in which case more may be available.
-    pub(super) fn listen(&mut self) -> bool {
-        let mut has_taken = false;
-        self.silent.retain(|stream| {
+    pub(super) fn start_pumps(&mut self) -> bool {
+        let mut has_read = false;
+        self.idle_streams.retain(|stream| {
             let mut polled = [PollFd::new(stream.file.as_fd(), PollFlags::POLLIN)];
             if !poll(&mut polled, PollTimeout::ZERO).is_ok_and(|ready| ready > 0) {
                 return true;
             }
-            let has_begun = polled[0].all() == Some(true);
-            let Some(pump) = has_begun.then(|| stream.start_pump()).flatten() else {
+            let has_output = polled[0].all() == Some(true);
+            let Some(pump) = has_output.then(|| stream.start_pump()).flatten() else {
                 // Either the stream closed, which only a read can confirm, or no thread can be spawned right
                 // now.
-                let goes_on = stream.outlet.take(&*stream.file, &mut [0; GLIMPSE_BYTES]);
-                has_taken |= goes_on;
-                return goes_on;
+                let is_open = stream.sink.take(&*stream.file, &mut [0; INLINE_READ_BYTES]);
+                has_read |= is_open;
+                return is_open;
             };
             self.pumps.push(pump);
             false
         });
-        has_taken
+        has_read
     }
 
     /// Returns the descriptor to drop once the command has opened its own end of standard input.
@@ -127,27 +137,27 @@ impl Output {
     /// Waits until all output has been delivered or progress stalls. The command and its descendants must
     /// have exited.
     pub(super) fn finish(mut self) {
-        while self.listen() {}
+        while self.start_pumps() {}
         drop(self.terminal);
-        let ended = Instant::now();
+        let exited = Instant::now();
         if let Some(readers) = &self.readers {
-            readers.command_ended();
+            readers.command_exited();
         }
-        let idle = || self.readers.as_ref().map_or_else(|| ended.elapsed(), |readers| readers.idle());
+        let idle = || self.readers.as_ref().map_or_else(|| exited.elapsed(), |readers| readers.idle());
         for pump in self.pumps {
-            while pump.recv_timeout(LOOK_INTERVAL) == Err(mpsc::RecvTimeoutError::Timeout) {
-                if idle() > IDLE_MAX {
+            while pump.recv_timeout(POLL_INTERVAL) == Err(mpsc::RecvTimeoutError::Timeout) {
+                if idle() > IDLE_TIMEOUT {
                     return;
                 }
             }
         }
         if let Some(readers) = &self.readers {
-            readers.finish(IDLE_MAX);
+            readers.finish(IDLE_TIMEOUT);
         }
-        for outlet in [self.stdout, self.stderr] {
-            outlet.log().finish_packing();
-            if let Some(copy) = outlet.copy().take() {
-                copy.finish(IDLE_MAX);
+        for sink in [self.stdout, self.stderr] {
+            sink.log().finish_compression();
+            if let Some(forwarder) = sink.forwarder().take() {
+                forwarder.finish(IDLE_TIMEOUT);
             }
         }
     }
@@ -156,39 +166,39 @@ impl Output {
 /// A source of output and its destination.
 #[derive(Clone)]
 struct Stream {
-    outlet: Arc<Outlet>,
+    sink: Arc<Sink>,
     file: Arc<File>,
 }
 
 impl Stream {
     fn start_pump(&self) -> Option<mpsc::Receiver<()>> {
-        let (running, over) = mpsc::sync_channel(0);
-        let Self { outlet, file } = self.clone();
+        let (running, finished) = mpsc::sync_channel(0);
+        let Self { sink, file } = self.clone();
         let pump = move || {
-            outlet.pump(&*file);
+            sink.pump(&*file);
             drop(running);
         };
-        thread::Builder::new().spawn(pump).ok().map(|_| over)
+        thread::Builder::new().spawn(pump).ok().map(|_| finished)
     }
 }
 
 /// The destinations of one output stream of a container.
-struct Outlet {
+struct Sink {
     log: Mutex<Log>,
     /// The copy for a container logger, if any.
-    copy: Mutex<Option<Copy>>,
+    forwarder: Mutex<Option<Forwarder>>,
     readers: Option<Arc<Hub>>,
     /// Builds the frame that identifies this stream.
     frame: fn(Vec<u8>) -> Frame,
 }
 
-impl Outlet {
+impl Sink {
     fn log(&self) -> std::sync::MutexGuard<'_, Log> {
         self.log.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn copy(&self) -> std::sync::MutexGuard<'_, Option<Copy>> {
-        self.copy.lock().unwrap_or_else(PoisonError::into_inner)
+    fn forwarder(&self) -> std::sync::MutexGuard<'_, Option<Forwarder>> {
+        self.forwarder.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Copies the stream until it ends. Data that cannot be written to the file is dropped, so that a full
@@ -210,8 +220,8 @@ impl Outlet {
             Err(error) => return error.kind() == io::ErrorKind::Interrupted,
         };
         let _ = self.log().append(bytes);
-        if let Some(copy) = &*self.copy() {
-            copy.send(bytes);
+        if let Some(forwarder) = &*self.forwarder() {
+            forwarder.send(bytes);
         }
         if let Some(readers) = &self.readers {
             readers.publish(&(self.frame)(bytes.to_vec()));
@@ -229,7 +239,8 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         for text in ["first\n", "second\n"] {
             let log = Mutex::new(Log::open(directory.path(), "stderr", Rotation::default(), None).unwrap());
-            Outlet { log, copy: Mutex::default(), readers: None, frame: Frame::Stderr }.pump(text.as_bytes());
+            Sink { log, forwarder: Mutex::default(), readers: None, frame: Frame::Stderr }
+                .pump(text.as_bytes());
         }
         assert_eq!(std::fs::read_to_string(directory.path().join("stderr")).unwrap(), "first\nsecond\n");
     }

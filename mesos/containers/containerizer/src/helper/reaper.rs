@@ -10,7 +10,7 @@ use mesos_linux::reaper::take_signal;
 use nix::sys::signal::SigSet;
 use nix::unistd::Pid;
 
-use super::ENDED;
+use super::EXITED;
 use super::stdin::Stdin;
 use super::supervisor::block_signals;
 
@@ -35,6 +35,6 @@ fn wait_for(command: Pid, signals: &SigSet, mut report: &File) -> ! {
         }
     };
     // If this fails, the supervisor has exited.
-    let _ = report.write_all(format!("{ENDED}{status}").as_bytes());
+    let _ = report.write_all(format!("{EXITED}{status}").as_bytes());
     exit(0)
 }

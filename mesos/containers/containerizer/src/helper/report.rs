@@ -5,7 +5,7 @@ use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
 use nix::unistd::dup2_stdout;
 
-use super::{ENDED, FAILED, FETCHED};
+use super::{EXITED, FAILED, FETCHED};
 
 /// Longer launch failure messages are truncated.
 const SIZE_MAX: usize = 64 * 1024;
@@ -51,19 +51,19 @@ impl Report {
         if !self.fetched && self.text.starts_with(FETCHED.as_bytes()) {
             (self.fetched, self.stdin) = (true, None);
             self.text.drain(..FETCHED.len());
-            tell_agent(FETCHED);
+            report_to_agent(FETCHED);
         }
         if length == 0 || self.text.len() >= SIZE_MAX {
             (self.pipe, self.stdin) = (None, None);
             if let (false, Some(problem)) = (self.fetched, self.outcome().problem) {
-                tell_agent(&format!("{FAILED}{problem}"));
+                report_to_agent(&format!("{FAILED}{problem}"));
             }
         }
     }
 
     pub(super) fn outcome(&self) -> Outcome {
         let text = String::from_utf8_lossy(&self.text);
-        let (problem, status) = match text.rsplit_once(ENDED) {
+        let (problem, status) = match text.rsplit_once(EXITED) {
             Some((problem, status)) => (problem, status.parse().ok()),
             None => (&*text, None),
         };
@@ -78,7 +78,7 @@ impl Report {
 
 /// Sends the launch result, the last message to the agent. Errors are ignored because the agent may have
 /// exited.
-pub(super) fn tell_agent(text: &str) {
+pub(super) fn report_to_agent(text: &str) {
     let mut stdout = io::stdout();
     let _ = stdout.write_all(text.as_bytes()).and_then(|()| stdout.flush());
     if let Ok(null) = std::fs::OpenOptions::new().write(true).open("/dev/null") {

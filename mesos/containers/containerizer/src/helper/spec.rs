@@ -57,7 +57,7 @@ pub(crate) struct Spec {
 impl Spec {
     /// Returns the isolation of the container's workload: that of the task if it has an image, otherwise that
     /// of the command.
-    pub(crate) fn into_work(self) -> LaunchInfo {
+    pub(crate) fn into_workload_isolation(self) -> LaunchInfo {
         self.task.unwrap_or(self.isolation)
     }
 

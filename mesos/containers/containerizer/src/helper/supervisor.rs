@@ -20,12 +20,12 @@ use stout::proc;
 use super::init::{Pipes, init};
 use super::log::Owner;
 use super::output::Output;
-use super::report::{Report, tell_agent};
+use super::report::{Report, report_to_agent};
 use super::{FAILED, Spec};
 use crate::runtime::ContainerDir;
 
 /// How long to wait for the command's leftover processes to exit.
-const CLEANUP_WAIT_MAX: Duration = Duration::from_secs(10);
+const CLEANUP_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The interval between checks for leftover processes.
 const CLEANUP_INTERVAL: Duration = Duration::from_millis(5);
@@ -47,7 +47,7 @@ pub(super) fn supervise(directory: &ContainerDir) -> ! {
     match run(directory) {
         Ok(()) => exit(0),
         Err(problem) => {
-            tell_agent(&format!("{FAILED}{problem}"));
+            report_to_agent(&format!("{FAILED}{problem}"));
             // For an agent that missed the report. Skipped if the agent aborted the launch and is removing
             // the files.
             if directory.file(ContainerDir::LAUNCH_INFO).exists() {
@@ -59,23 +59,25 @@ pub(super) fn supervise(directory: &ContainerDir) -> ! {
 }
 
 fn run(directory: &ContainerDir) -> Result<(), String> {
-    let said = |what: &'static str| move |error: &dyn std::fmt::Display| format!("failed to {what}: {error}");
-    setsid().map_err(|error| said("create a session")(&error))?;
+    let failed =
+        |what: &'static str| move |error: &dyn std::fmt::Display| format!("failed to {what}: {error}");
+    setsid().map_err(|error| failed("create a session")(&error))?;
     // Block signals before spawning threads, which inherit the mask.
-    let signals = block_signals().map_err(|error| said("block signals")(&error))?;
-    reset_signal_actions().map_err(|error| said("reset signal actions")(&error))?;
-    prctl::set_child_subreaper(true).map_err(|error| said("become a child subreaper")(&error))?;
+    let signals = block_signals().map_err(|error| failed("block signals")(&error))?;
+    reset_signal_actions().map_err(|error| failed("reset signal actions")(&error))?;
+    prctl::set_child_subreaper(true).map_err(|error| failed("become a child subreaper")(&error))?;
     let spec = Spec::read(directory)?;
     let owner = owner(&spec)?;
     // Fork before spawning threads or opening host directories, which the child would carry into the
     // container.
-    let mut started = start(directory, &spec, owner).map_err(|error| said("start the init stage")(&error))?;
-    let (mut output, signals) = match get_ready(directory, &spec, owner, &signals) {
+    let mut started =
+        start(directory, &spec, owner).map_err(|error| failed("start the init stage")(&error))?;
+    let (mut output, signals) = match wait_for_release(directory, &spec, owner, &signals) {
         Ok(Some(ready)) => ready,
-        given_up => {
+        aborted => {
             drop(started.go);
             let _ = waitpid(started.pid, None);
-            return given_up.map(drop);
+            return aborted.map(drop);
         }
     };
     // Best effort: the file is only needed to signal exactly this process.
@@ -85,27 +87,28 @@ fn run(directory: &ContainerDir) -> Result<(), String> {
 
     output.begin(started.stdout, started.stderr);
     let mut report = Report::new(started.report, output.take_stdin());
-    let status = attend(started.pid, &signals, &mut report, &mut output);
+    let status = event_loop(started.pid, &signals, &mut report, &mut output);
     let outcome = report.outcome();
     if let Some(problem) = outcome.problem {
         let _ = directory.write(ContainerDir::MESSAGE, &problem);
     }
     let status = outcome.status.unwrap_or(status);
-    let written = directory.end(status).map_err(|error| said("checkpoint the command's exit status")(&error));
+    let written =
+        directory.end(status).map_err(|error| failed("checkpoint the command's exit status")(&error));
     if let Some(cgroup) = &spec.isolation.launcher
         && cgroup.is_empty().is_ok_and(|empty| !empty)
     {
         // The cgroup may hold processes that the descendant scan misses. The agent checks it again.
         let _ = cgroup.kill();
     }
-    end_descendants(started.pid);
+    kill_descendants(started.pid);
     output.finish();
     written
 }
 
 /// Finishes the setup and waits for the agent to release the command. Returns `None` if the agent exited or
 /// canceled the launch.
-fn get_ready(
+fn wait_for_release(
     directory: &ContainerDir,
     spec: &Spec,
     owner: Owner,
@@ -153,7 +156,7 @@ struct Started {
 
 /// Forks the init stage. Executing the program again would take longer than all of that stage's work.
 fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Started> {
-    if spec.isolation.leaves_machine() && !Sealed::is_running()? {
+    if spec.isolation.leaves_host_root() && !Sealed::is_running()? {
         return Err(io::Error::other(
             "the helper executable is not sealed, so the container could overwrite it",
         ));
@@ -164,29 +167,30 @@ fn start(directory: &ContainerDir, spec: &Spec, owner: Owner) -> io::Result<Star
         // Otherwise the user could not open `/dev/stdout`, which many programs are configured to write to.
         [&stdout, &stderr].into_iter().try_for_each(|pipe| fchown(pipe, Some(user), Some(group)))?;
     }
-    let theirs = Pipes { go: go_reader, report: report_writer, stdout: stdout_writer, stderr: stderr_writer };
+    let child_pipes =
+        Pipes { go: go_reader, report: report_writer, stdout: stdout_writer, stderr: stderr_writer };
     start_in(&spec.isolation.children, move || match fork()? {
         Forked::Parent(pid) => Ok(Started { pid, go, stdout, stderr, report }),
         Forked::Child => {
             drop((go, stdout, stderr, report));
-            init(directory, spec, theirs)
+            init(directory, spec, child_pipes)
         }
     })
 }
 
 /// Runs the supervisor's event loop while the command runs, and returns the init stage's wait status.
-fn attend(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Output) -> i32 {
-    let mut ended: Option<(i32, Instant)> = None;
+fn event_loop(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Output) -> i32 {
+    let mut exited: Option<(i32, Instant)> = None;
     loop {
-        let timeout = match ended {
+        let timeout = match exited {
             None => PollTimeout::NONE,
             // The report ends when the init stage exits, unless another process holds the pipe open.
-            Some((status, at)) => match report.pipe().and(CLEANUP_WAIT_MAX.checked_sub(at.elapsed())) {
+            Some((status, at)) => match report.pipe().and(CLEANUP_TIMEOUT.checked_sub(at.elapsed())) {
                 Some(left) => left.try_into().unwrap_or(PollTimeout::ZERO),
                 None => return status,
             },
         };
-        let files = [signals.as_fd()].into_iter().chain(report.pipe()).chain(output.silent());
+        let files = [signals.as_fd()].into_iter().chain(report.pipe()).chain(output.idle_streams());
         let mut polled: Vec<_> = files.map(|file| PollFd::new(file, PollFlags::POLLIN)).collect();
         // If the poll is interrupted, no descriptor is ready.
         let _ = poll(&mut polled, timeout);
@@ -194,7 +198,7 @@ fn attend(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Ou
         let is_signalled = ready.next() == Some(true);
         let is_reported = report.pipe().is_some() && ready.next() == Some(true);
         if ready.any(|is_ready| is_ready) {
-            output.listen();
+            output.start_pumps();
         }
         if is_reported {
             report.read();
@@ -203,18 +207,18 @@ fn attend(command: Pid, signals: &SignalFd, report: &mut Report, output: &mut Ou
             && let Ok(Some(signal)) = signals.read_signal()
             && let Ok(signal) = Signal::try_from(signal.ssi_signo as i32)
             // After the command exits, its pid may be reused.
-            && ended.is_none()
+            && exited.is_none()
         {
-            ended = take_signal(command, signal).map(|status| (status, Instant::now()));
+            exited = take_signal(command, signal).map(|status| (status, Instant::now()));
         }
     }
 }
 
 /// Kills the command's leftover processes. Orphans are reparented to this subreaper, so all of them are its
 /// descendants, and the scan of the host's processes can be skipped if it has no children.
-fn end_descendants(command: Pid) {
+fn kill_descendants(command: Pid) {
     let me = std::process::id();
-    let deadline = Instant::now() + CLEANUP_WAIT_MAX;
+    let deadline = Instant::now() + CLEANUP_TIMEOUT;
     loop {
         if reap(None).none_left {
             return;

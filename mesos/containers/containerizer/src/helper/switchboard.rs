@@ -24,10 +24,10 @@ use crate::switchboard::{Frame, short_path};
 use crate::terminal::{self, Terminal};
 
 /// The timeout for a client's first frame.
-const FIRST_WORD_WAIT_MAX: Duration = Duration::from_secs(5);
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The number of bytes that a writable pipe accepts without blocking.
-const PIECE_SIZE: usize = 4096;
+const CHUNK_SIZE: usize = 4096;
 
 /// The delay after a failure to accept a connection.
 const ACCEPT_RETRY_WAIT: Duration = Duration::from_millis(100);
@@ -49,8 +49,8 @@ impl Switchboard {
         let (input, terminal, stdin) = if spec.terminal {
             let Terminal { master, slave, path } = Terminal::open(owner, spec.window)?;
             symlink(path, place)?;
-            let shown = File::from(master.try_clone()?);
-            (Input::new(master, true), Some((shown, slave)), None)
+            let terminal_output = File::from(master.try_clone()?);
+            (Input::new(master, true), Some((terminal_output, slave)), None)
         } else {
             mkfifo(&place, Mode::S_IRUSR | Mode::S_IWUSR)?;
             // Opening for both reading and writing avoids blocking until the other end is opened.
@@ -82,7 +82,7 @@ fn accept(listener: &UnixListener, hub: &Arc<Hub>, input: &Arc<Input>) {
 }
 
 fn serve(mut socket: UnixStream, hub: &Arc<Hub>, input: &Input) {
-    if socket.set_read_timeout(Some(FIRST_WORD_WAIT_MAX)).is_err() {
+    if socket.set_read_timeout(Some(HANDSHAKE_TIMEOUT)).is_err() {
         return;
     }
     let first = Frame::read(&mut socket);
@@ -90,8 +90,8 @@ fn serve(mut socket: UnixStream, hub: &Arc<Hub>, input: &Input) {
         return;
     }
     match first {
-        Ok(Some(Frame::WantOutput)) => hub.serve(socket),
-        Ok(Some(Frame::WantInput)) => input.serve(socket),
+        Ok(Some(Frame::AttachOutput)) => hub.serve(socket),
+        Ok(Some(Frame::AttachInput)) => input.serve(socket),
         Ok(_) | Err(_) => {}
     }
 }
@@ -115,15 +115,15 @@ impl Input {
             return;
         }
         // A disconnected client is detected by the next read.
-        let _ = socket.write_all(&Frame::Welcome.encode());
-        let answer = match self.relay(&mut socket) {
+        let _ = socket.write_all(&Frame::Accepted.encode());
+        let response = match self.relay(&mut socket) {
             Ok(()) => Frame::End,
             Err(refused) => refused,
         };
         // Release the input before responding, because the client may reconnect as soon as it has the
         // response.
         self.taken.store(false, Ordering::Release);
-        let _ = socket.write_all(&answer.encode());
+        let _ = socket.write_all(&response.encode());
     }
 
     /// Forwards a client's frames until it stops sending.
@@ -137,11 +137,11 @@ impl Input {
                     let Some(sink) = &mut *sink else {
                         return Err(Frame::Refused("the standard input has been closed".to_owned()));
                     };
-                    match type_in(sink, &data, socket) {
+                    match write_input(sink, &data, socket) {
                         // The command has stopped reading, so discard the remaining input.
-                        Err(error) if is_unread(&error) => return Ok(()),
-                        typed => {
-                            typed.map_err(|error| {
+                        Err(error) if is_closed(&error) => return Ok(()),
+                        written => {
+                            written.map_err(|error| {
                                 Frame::Failed(format!("Failed writing to stdin: {error}"))
                             })?;
                         }
@@ -168,13 +168,13 @@ impl Input {
 }
 
 /// Returns whether the error means that the other end of a pipe or terminal is closed.
-fn is_unread(error: &io::Error) -> bool {
+fn is_closed(error: &io::Error) -> bool {
     error.kind() == io::ErrorKind::BrokenPipe || error.raw_os_error() == Some(Errno::EIO as i32)
 }
 
 /// Writes at the rate the command reads, stopping if the client disconnects.
-fn type_in(sink: &mut File, data: &[u8], client: &UnixStream) -> io::Result<()> {
-    for piece in data.chunks(PIECE_SIZE) {
+fn write_input(sink: &mut File, data: &[u8], client: &UnixStream) -> io::Result<()> {
+    for chunk in data.chunks(CHUNK_SIZE) {
         loop {
             let mut waited = [PollFd::new(&*sink, PollFlags::OUT), PollFd::new(client, PollFlags::empty())];
             match poll(&mut waited, None) {
@@ -189,7 +189,7 @@ fn type_in(sink: &mut File, data: &[u8], client: &UnixStream) -> io::Result<()> 
                 return Ok(());
             }
         }
-        sink.write_all(piece)?;
+        sink.write_all(chunk)?;
     }
     Ok(())
 }

@@ -61,7 +61,7 @@ fn run(directory: &ContainerDir) -> Result<Infallible, String> {
         become_user(name, &identity, info.effective_capabilities)?;
     }
     change_directory(info, &spec.sandbox)?;
-    confine::give_up_rights(info)?;
+    confine::drop_privileges(info)?;
     Err(exec(&environment(info, &spec, &command), &command))
 }
 

@@ -8,7 +8,7 @@ use super::IsolationOptions;
 use crate::isolator::{Creation, ISOLATORS, built_in};
 
 /// Aliases and their expansions.
-const SHORT: [(&str, &str); 4] = [
+const ALIASES: [(&str, &str); 4] = [
     ("process", "posix/cpu,posix/mem"),
     ("posix", "posix/cpu,posix/mem"),
     ("cgroups", "cgroups/cpu,cgroups/mem"),
@@ -28,13 +28,13 @@ const VOLUMES: [(&str, &str); 6] = [
 /// Returns the isolators that the flag selects, in the order in which they prepare a container.
 pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, String> {
     let mut chosen = BTreeSet::new();
-    for name in options.isolation.split(',').flat_map(|name| in_full(name.trim()).split(',')) {
+    for name in options.isolation.split(',').flat_map(|name| expand_alias(name.trim()).split(',')) {
         if name == "cgroups/all" {
             chosen.extend(all_cgroups(options));
             continue;
         }
         let row = ISOLATORS.iter().find(|row| row.name == name).ok_or_else(|| unknown(name))?;
-        if let Creation::Refused(reason) = row.creation {
+        if let Creation::Unsupported(reason) = row.creation {
             return Err(format!("'{name}' is not supported: {reason}"));
         }
         if !chosen.insert(row.name) {
@@ -67,8 +67,8 @@ pub(super) fn resolve(options: &IsolationOptions) -> Result<Vec<&'static str>, S
 }
 
 /// Expands an alias. Other names are returned unchanged.
-fn in_full(name: &str) -> &str {
-    SHORT.iter().find(|(short, _)| *short == name).map_or(name, |(_, names)| *names)
+fn expand_alias(name: &str) -> &str {
+    ALIASES.iter().find(|(short, _)| *short == name).map_or(name, |(_, names)| *names)
 }
 
 fn unknown(name: &str) -> String {
@@ -87,11 +87,11 @@ fn all_cgroups(options: &IsolationOptions) -> Vec<&'static str> {
         name => name.to_owned(),
     };
     let all = ISOLATORS.iter().filter_map(|row| Some((row.name, row.name.strip_prefix("cgroups/")?)));
-    let is_there = |name| {
+    let is_available = |name| {
         hierarchies.find(&controller(name)).or_else(|| built_in(options, &hierarchies, name)).is_some()
     };
     let all = all.filter(|(_, name)| *name != "perf_event" || options.perf_events.is_some());
-    all.filter(|&(_, name)| is_there(name)).map(|(name, _)| name).collect()
+    all.filter(|&(_, name)| is_available(name)).map(|(name, _)| name).collect()
 }
 
 #[cfg(test)]

@@ -6,9 +6,9 @@
 pub(super) mod blkio;
 pub(super) mod cpu;
 pub(super) mod devices;
-pub(super) mod joined;
 pub(super) mod mem;
 pub(super) mod net_cls;
+pub(super) mod passthrough;
 pub(super) mod perf_event;
 pub(super) mod pids;
 
@@ -17,13 +17,13 @@ use std::time::Duration;
 
 use mesos_linux::cgroups::{Cgroup, Hierarchies, Hierarchy, Version};
 
-use super::{Launch, Problem, Subject};
+use super::{BoxError, Launch, Subject};
 use crate::isolation::IsolationOptions;
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::cgroup_of;
 
 /// The timeout for removing a cgroup whose processes have exited.
-const REMOVE_WAIT_MAX: Duration = Duration::from_secs(10);
+const REMOVE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The cgroups of all containers in one hierarchy.
 #[derive(Debug, Clone)]
@@ -54,7 +54,7 @@ impl Controller {
         options: &IsolationOptions,
         name: &str,
         name_v2: Option<&str>,
-    ) -> Result<Self, Problem> {
+    ) -> Result<Self, BoxError> {
         if !nix::unistd::geteuid().is_root() {
             return Err("cgroups require root privileges: start the agent as root".into());
         }
@@ -117,7 +117,7 @@ impl Controller {
 
     /// Creates and returns the container's cgroup if it has its own. Other containers join the enclosing
     /// cgroup.
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<Option<Cgroup>, Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<Option<Cgroup>, BoxError> {
         let subject = launch.subject;
         let (cgroup, is_own) = (self.cgroup(subject), self.is_own(subject));
         if is_own {
@@ -132,9 +132,9 @@ impl Controller {
         Ok(is_own.then_some(cgroup))
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         if self.is_own(subject) {
-            self.cgroup(subject).destroy(REMOVE_WAIT_MAX)?;
+            self.cgroup(subject).destroy(REMOVE_TIMEOUT)?;
         }
         Ok(())
     }

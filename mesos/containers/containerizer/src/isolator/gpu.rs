@@ -9,8 +9,8 @@ use std::path::{Path, PathBuf};
 use mesos_linux::cgroups::DeviceRule;
 
 use super::cgroups::devices::Devices;
-use super::kept::Kept;
-use super::{Isolator, Launch, Problem, Subject};
+use super::container_map::ContainerMap;
+use super::{BoxError, Isolator, Launch, Subject};
 use crate::isolation::IsolationOptions;
 use crate::launch_info::{LaunchInfo, Mount, Within};
 
@@ -24,7 +24,7 @@ struct Gpu {
     devices: Devices,
     /// The indexes of all available GPUs.
     all: BTreeSet<u32>,
-    used: Kept<BTreeSet<u32>>,
+    used: ContainerMap<BTreeSet<u32>>,
 }
 
 fn path(number: u32) -> PathBuf {
@@ -37,7 +37,7 @@ fn paths(numbers: &BTreeSet<u32>) -> impl Iterator<Item = PathBuf> {
     numbers.iter().copied().map(path).chain(shared).filter(|path| path.exists())
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     if !options.uses("cgroups/devices") {
         return Err("cgroups/devices is required: add it to --isolation".into());
     }
@@ -60,11 +60,11 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
             format!("--nvidia_gpu_devices: device {} does not exist", path(*missing).display()).into()
         );
     }
-    Ok(Box::new(Gpu { devices: Devices::new(options)?, all, used: Kept::default() }))
+    Ok(Box::new(Gpu { devices: Devices::new(options)?, all, used: ContainerMap::default() }))
 }
 
 /// Returns the number of GPUs in a container's resources.
-fn count(subject: &Subject) -> Result<usize, Problem> {
+fn count(subject: &Subject) -> Result<usize, BoxError> {
     let gpus = subject.record.resources.iter().filter(|resource| resource.name == "gpus");
     let sum: f64 = gpus.filter_map(|resource| resource.scalar.as_ref()).map(|scalar| scalar.value).sum();
     match sum.fract() == 0.0 && sum >= 0.0 {
@@ -75,7 +75,7 @@ fn count(subject: &Subject) -> Result<usize, Problem> {
 
 impl Gpu {
     /// Grows or shrinks a container's GPU assignment to match its resources.
-    fn assign(&self, subject: &Subject) -> Result<(), Problem> {
+    fn assign(&self, subject: &Subject) -> Result<(), BoxError> {
         let wanted = count(subject)?;
         let had = self.used.get(&subject.id).map(|used| BTreeSet::clone(&used)).unwrap_or_default();
         if wanted == 0 && had.is_empty() {
@@ -103,7 +103,7 @@ impl Gpu {
 }
 
 impl Isolator for Gpu {
-    fn recover(&self, subjects: &[Subject]) -> Result<(), Problem> {
+    fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
         for subject in subjects.iter().filter(|subject| subject.id.is_root()) {
             self.used.insert(&subject.id, subject.directory.read_json(ASSIGNED)?.unwrap_or_default());
         }
@@ -111,7 +111,7 @@ impl Isolator for Gpu {
     }
 
     /// Runs after `cgroups/devices`, which creates the cgroup. A nested container shares its root's GPUs.
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         if launch.subject.id.is_root() {
             self.assign(launch.subject)?;
         }
@@ -124,11 +124,11 @@ impl Isolator for Gpu {
         Ok(())
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         self.assign(subject)
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.used.remove(&subject.id);
         Ok(())
     }

@@ -7,7 +7,7 @@ use mesos_modules::{Extension, Request};
 use tokio::runtime::Handle;
 
 use super::volumes::place;
-use super::{Isolator, Launch, Problem, Subject};
+use super::{BoxError, Isolator, Launch, Subject};
 use crate::ContainerClass;
 use crate::launch_info::{LaunchInfo, Mount, Within};
 
@@ -18,7 +18,7 @@ pub(crate) fn create(extension: Extension<dyn mesos_modules::Isolator>) -> Box<d
 }
 
 /// Describes a container for a module request.
-pub(crate) fn told(subject: &Subject) -> Option<Container> {
+pub(crate) fn describe_container(subject: &Subject) -> Option<Container> {
     Some(Container {
         id: subject.id.to_string(),
         sandbox: subject.record.directory.display().to_string(),
@@ -28,32 +28,32 @@ pub(crate) fn told(subject: &Subject) -> Option<Container> {
 }
 
 /// Blocks on a future, which isolators are allowed to do.
-pub(crate) fn wait<T>(answer: impl Future<Output = T>) -> Result<T, Problem> {
-    Ok(Handle::try_current()?.block_on(answer))
+pub(crate) fn wait<T>(future: impl Future<Output = T>) -> Result<T, BoxError> {
+    Ok(Handle::try_current()?.block_on(future))
 }
 
 impl Isolator for Module {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let request = PrepareRequest {
-            container: told(launch.subject),
+            container: describe_container(launch.subject),
             command: Some(Box::new(launch.config.command.clone())),
             info: launch.config.container.clone().map(Box::new),
         };
-        let given = self.0.settle(wait(self.0.service.prepare(Request::new(request)))?)?;
-        for variable in given.environment.unwrap_or_default().variables {
+        let response = self.0.settle(wait(self.0.service.prepare(Request::new(request)))?)?;
+        for variable in response.environment.unwrap_or_default().variables {
             info.environment.insert(variable.name, variable.value.unwrap_or_default());
         }
         if launch.config.class == ContainerClass::Debug {
             // A debug container shares its parent's mounts.
             return Ok(());
         }
-        if !given.mounts.is_empty() && !info.has_mounts() {
+        if !response.mounts.is_empty() && !info.has_mounts() {
             let module = &self.0.module;
             return Err(
                 format!("the mounts of module '{module}' require --isolation=filesystem/linux").into()
             );
         }
-        for mount in given.mounts {
+        for mount in response.mounts {
             if !Path::new(&mount.source).is_absolute() || !Path::new(&mount.source).exists() {
                 let module = &self.0.module;
                 let text = format!(
@@ -70,13 +70,13 @@ impl Isolator for Module {
         Ok(())
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
-        let request = UpdateRequest { container: told(subject) };
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
+        let request = UpdateRequest { container: describe_container(subject) };
         Ok(self.0.settle(wait(self.0.service.update(Request::new(request)))?).map(drop)?)
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
-        let request = CleanupRequest { container: told(subject) };
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
+        let request = CleanupRequest { container: describe_container(subject) };
         Ok(self.0.settle(wait(self.0.service.cleanup(Request::new(request)))?).map(drop)?)
     }
 }

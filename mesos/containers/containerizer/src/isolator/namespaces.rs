@@ -7,12 +7,12 @@ use std::path::PathBuf;
 
 use mesos_linux::namespaces::Namespace;
 
-use super::{Problem, Subject};
+use super::{BoxError, Subject};
 use crate::isolation::IsolationOptions;
 use crate::runtime::ContainerDir;
 
 /// Requires `filesystem/linux`, because the mounts for a namespace must not be visible to other containers.
-fn needs_mounts(options: &IsolationOptions) -> Result<(), Problem> {
+fn needs_mounts(options: &IsolationOptions) -> Result<(), BoxError> {
     match options.uses("filesystem/linux") {
         true => Ok(()),
         false => Err("filesystem/linux is required: add it to --isolation".into()),
@@ -20,7 +20,7 @@ fn needs_mounts(options: &IsolationOptions) -> Result<(), Problem> {
 }
 
 /// Returns the path of a running container's namespace file.
-pub(super) fn of(namespace: Namespace, subject: &Subject) -> Result<PathBuf, Problem> {
+pub(super) fn of(namespace: Namespace, subject: &Subject) -> Result<PathBuf, BoxError> {
     let pid = subject.directory.read_number::<u32>(ContainerDir::COMMAND_PID)?;
     Ok(namespace.of(pid.ok_or("the parent's command is not running")?))
 }

@@ -6,7 +6,7 @@ pub(super) mod rlimits;
 
 use mesos_api::v1::ResourceStatistics;
 
-use super::{Isolator, Launch, Problem, Subject};
+use super::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::{Measured, Processes};
 
@@ -14,7 +14,7 @@ use crate::usage::{Measured, Processes};
 struct Measuring(fn(&Measured, &mut ResourceStatistics));
 
 impl Isolator for Measuring {
-    fn prepare(&self, _: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, _: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), BoxError> {
         Ok(())
     }
 
@@ -23,7 +23,7 @@ impl Isolator for Measuring {
         _: &Subject,
         processes: &Processes,
         statistics: &mut ResourceStatistics,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), BoxError> {
         self.0(processes.measured()?, statistics);
         Ok(())
     }

@@ -15,10 +15,10 @@ pub(crate) enum Creation {
     /// A supported isolator, with its constructor.
     Isolator(Create),
     /// An unsupported isolator, with the reason.
-    Refused(&'static str),
+    Unsupported(&'static str),
 }
 
-use Creation::{Isolator, Refused};
+use Creation::{Isolator, Unsupported};
 
 macro_rules! rows {
     ($($name:literal => $creation:expr),* $(,)?) => { &[$(Row { name: $name, creation: $creation }),*] };
@@ -39,9 +39,9 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "cgroups/mem" => Isolator(cgroups::mem::create),
     "cgroups/pids" => Isolator(cgroups::pids::create),
     "cgroups/devices" => Isolator(cgroups::devices::create),
-    "cgroups/cpuset" => Isolator(cgroups::joined::cpuset),
-    "cgroups/hugetlb" => Isolator(cgroups::joined::hugetlb),
-    "cgroups/net_prio" => Isolator(cgroups::joined::net_prio),
+    "cgroups/cpuset" => Isolator(cgroups::passthrough::cpuset),
+    "cgroups/hugetlb" => Isolator(cgroups::passthrough::hugetlb),
+    "cgroups/net_prio" => Isolator(cgroups::passthrough::net_prio),
     "cgroups/net_cls" => Isolator(cgroups::net_cls::create),
     "cgroups/blkio" => Isolator(cgroups::blkio::create),
     "cgroups/perf_event" => Isolator(cgroups::perf_event::create),
@@ -60,6 +60,6 @@ pub(crate) const ISOLATORS: &[Row] = rows![
     "linux/seccomp" => Isolator(linux::seccomp::create),
     "network/cni" => Isolator(network::cni::create),
     "network/ports" => Isolator(network::ports::create),
-    "network/port_mapping" => Refused("use network/cni, which gives containers their own network with port mappings"),
-    "appc/runtime" => Refused("Appc has been discontinued; use Docker or OCI images"),
+    "network/port_mapping" => Unsupported("use network/cni for per-container networks with port mappings"),
+    "appc/runtime" => Unsupported("Appc has been discontinued; use Docker or OCI images"),
 ];

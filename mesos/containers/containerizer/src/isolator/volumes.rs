@@ -9,7 +9,7 @@ use std::path::Path;
 use mesos_api::v1::Volume;
 use mesos_api::v1::volume::Mode;
 
-use super::{Launch, Problem};
+use super::{BoxError, Launch};
 use crate::launch_info::{LaunchInfo, Mount, Within};
 use crate::runtime::Record;
 
@@ -20,7 +20,7 @@ pub(super) fn volumes<'a>(launch: &Launch<'a>) -> impl Iterator<Item = (usize, &
 
 /// Returns a volume's mount point, given an absolute path or one relative to the sandbox, and whether to
 /// create it if it is missing.
-pub(super) fn place(launch: &Launch<'_>, info: &LaunchInfo, path: &Path) -> Result<(Within, bool), Problem> {
+pub(super) fn place(launch: &Launch<'_>, info: &LaunchInfo, path: &Path) -> Result<(Within, bool), BoxError> {
     let failed = |problem: &str| Err(format!("volume '{}': {problem}", path.display()).into());
     if path.file_name().is_none() {
         return failed("invalid mount point");
@@ -43,7 +43,7 @@ pub(super) fn bind(
     info: &mut LaunchInfo,
     volume: &Volume,
     from: Within,
-) -> Result<(), Problem> {
+) -> Result<(), BoxError> {
     let (to, make) = place(launch, info, Path::new(&volume.container_path))?;
     info.mounts.push(Mount::Bind { from, to, read_only: volume.mode() == Mode::Ro, make });
     Ok(())
@@ -66,7 +66,7 @@ fn bind_from_sandbox(
     volume: &Volume,
     owner: &Record,
     path: &Path,
-) -> Result<(), Problem> {
+) -> Result<(), BoxError> {
     let (from, read_only) =
         persistent(owner, path).unwrap_or_else(|| (Within::new(&owner.directory, path), false));
     let mode = if read_only { Mode::Ro } else { volume.mode() };

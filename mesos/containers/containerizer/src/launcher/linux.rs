@@ -11,7 +11,7 @@ use tracing::warn;
 use crate::helper::SUPERVISE;
 use crate::id::Id;
 use crate::isolation::IsolationOptions;
-use crate::isolator::Problem;
+use crate::isolator::BoxError;
 use crate::launch_info::LaunchInfo;
 
 /// A younger empty cgroup may belong to a container that another agent is creating.
@@ -32,7 +32,7 @@ pub(crate) struct LinuxLauncher {
 }
 
 impl LinuxLauncher {
-    pub(crate) fn new(options: &IsolationOptions) -> Result<Self, Problem> {
+    pub(crate) fn new(options: &IsolationOptions) -> Result<Self, BoxError> {
         if !nix::unistd::geteuid().is_root() {
             return Err("the linux launcher requires root privileges: start the agent as root, or use \
                  --launcher=posix"
@@ -60,12 +60,12 @@ impl LinuxLauncher {
         Ok(())
     }
 
-    /// Destroys orphaned containers that are known only by their cgroups, within `wait_max` in total. Returns
+    /// Destroys orphaned containers that are known only by their cgroups, within `timeout` in total. Returns
     /// the failures.
     ///
     /// Another agent may use the same root cgroup. Its containers are recognized by their supervisors, whose
     /// command lines name them.
-    pub(crate) fn end_orphans(&self, known: &BTreeSet<Id>, wait_max: Duration) -> Vec<String> {
+    pub(crate) fn destroy_orphans(&self, known: &BTreeSet<Id>, timeout: Duration) -> Vec<String> {
         let mut children = match Cgroup::new(&self.hierarchy, &self.root).children() {
             Ok(children) => children,
             Err(error) => return vec![error.to_string()],
@@ -83,7 +83,7 @@ impl LinuxLauncher {
                 continue;
             }
             warn!(cgroup = %cgroup.path().display(), "destroying unknown orphan container");
-            let left = wait_max.saturating_sub(begun.elapsed());
+            let left = timeout.saturating_sub(begun.elapsed());
             problems.extend(cgroup.destroy(left).err().map(|stuck| stuck.to_string()));
         }
         problems

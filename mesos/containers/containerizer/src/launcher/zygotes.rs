@@ -16,15 +16,15 @@ use rustix::net::{AddressFamily, SocketFlags, SocketType, socketpair};
 use stout::proc;
 use tracing::warn;
 
-use super::ANSWER_SIZE_MAX;
+use super::RESPONSE_SIZE_MAX;
 use crate::Helper;
-use crate::helper::zygote::{self, NO_PID, Order};
+use crate::helper::zygote::{self, ForkRequest, NO_PID};
 use crate::runtime::ContainerDir;
 use crate::watch::Identity;
 
 /// A zygote that takes longer to respond is considered hung. The first response includes the time to load the
 /// program.
-const ANSWER_WAIT_MAX: Duration = Duration::from_secs(30);
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The zygotes of one containerizer. Each starts on first use and is killed on drop.
 #[derive(Default)]
@@ -40,7 +40,7 @@ type Slot = Mutex<Option<Arc<Zygote>>>;
 pub(super) struct Supervisor {
     pub(super) process: Identity,
     pub(super) go: PipeWriter,
-    pub(super) answer: PipeReader,
+    pub(super) response: PipeReader,
 }
 
 impl Zygotes {
@@ -59,14 +59,15 @@ impl Zygotes {
                 none => Arc::clone(none.insert(Arc::new(Zygote::start(helper, sealed)?))),
             };
             // Running out of file descriptors is no reason to replace the zygote.
-            let ((go_reader, go), (mut answer, answer_writer)) = (io::pipe()?, io::pipe()?);
-            let order = Order { directory: directory.clone(), go: go_reader, answer: answer_writer };
-            let error = match order.send(zygote.socket.as_fd()).and_then(|()| read_pid(&mut answer)) {
-                Ok(NO_PID) => return Err(refusal(answer)),
+            let ((go_reader, go), (mut response, response_writer)) = (io::pipe()?, io::pipe()?);
+            let request =
+                ForkRequest { directory: directory.clone(), go: go_reader, response: response_writer };
+            let error = match request.send(zygote.socket.as_fd()).and_then(|()| read_pid(&mut response)) {
+                Ok(NO_PID) => return Err(read_error(response)),
                 Ok(pid) => {
                     // A supervisor that has already exited reports its failure in the usual way.
                     let start_ticks = proc::stat(pid)?.map_or(0, |stat| stat.start_ticks);
-                    return Ok(Supervisor { process: Identity { pid, start_ticks }, go, answer });
+                    return Ok(Supervisor { process: Identity { pid, start_ticks }, go, response });
                 }
                 Err(error) => error,
             };
@@ -86,11 +87,11 @@ fn lock(slot: &Slot) -> MutexGuard<'_, Option<Arc<Zygote>>> {
     slot.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-fn read_pid(answer: &mut PipeReader) -> io::Result<u32> {
-    let deadline = Instant::now() + ANSWER_WAIT_MAX;
+fn read_pid(response: &mut PipeReader) -> io::Result<u32> {
+    let deadline = Instant::now() + RESPONSE_TIMEOUT;
     loop {
         let left = deadline.saturating_duration_since(Instant::now());
-        let mut polled = [PollFd::new(answer.as_fd(), PollFlags::POLLIN)];
+        let mut polled = [PollFd::new(response.as_fd(), PollFlags::POLLIN)];
         match poll(&mut polled, left.try_into().unwrap_or(PollTimeout::ZERO)) {
             Ok(0) => return Err(io::Error::new(io::ErrorKind::TimedOut, "timed out waiting for a response")),
             Ok(_) => break,
@@ -99,13 +100,13 @@ fn read_pid(answer: &mut PipeReader) -> io::Result<u32> {
         }
     }
     let mut pid = [0; 4];
-    answer.read_exact(&mut pid).map_err(|_| io::Error::other("it exited without responding"))?;
+    response.read_exact(&mut pid).map_err(|_| io::Error::other("it exited without responding"))?;
     Ok(u32::from_ne_bytes(pid))
 }
 
 /// Reads the reason why the supervisor could not be started.
-fn refusal(answer: PipeReader) -> io::Error {
-    io::read_to_string(answer.take(ANSWER_SIZE_MAX)).map_or_else(|error| error, io::Error::other)
+fn read_error(response: PipeReader) -> io::Error {
+    io::read_to_string(response.take(RESPONSE_SIZE_MAX)).map_or_else(|error| error, io::Error::other)
 }
 
 struct Zygote {
@@ -115,7 +116,7 @@ struct Zygote {
 
 impl Zygote {
     fn start(helper: &Helper, sealed: bool) -> io::Result<Self> {
-        let (socket, theirs) =
+        let (socket, child_socket) =
             socketpair(AddressFamily::UNIX, SocketType::SEQPACKET, SocketFlags::CLOEXEC, None)?;
         let sealed = sealed.then(|| Sealed::of(&helper.program)).transpose()?;
         let mut command = Command::new(sealed.as_ref().map_or_else(|| helper.program.clone(), Sealed::path));
@@ -123,7 +124,7 @@ impl Zygote {
             command.arg0(name);
         }
         command.args(&helper.arguments).args(zygote::arguments());
-        let process = command.stdin(theirs).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
+        let process = command.stdin(child_socket).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
         Ok(Self { socket, process })
     }
 

@@ -13,7 +13,7 @@ use stout::proc;
 use tokio::time::{Instant, timeout};
 use tracing::{info, warn};
 
-use super::{Container, ContainerizerProcess, Ended, HelperState, Stage, State};
+use super::{Container, ContainerizerProcess, HelperState, Stage, State, Terminated};
 use crate::id::Id;
 use crate::isolation::Isolation;
 use crate::isolator::Subject;
@@ -25,10 +25,10 @@ use crate::{ContainerError, ContainerState, Termination, sandbox};
 const KILL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// The maximum number of retained standalone container terminations.
-const STANDALONE_ENDED_MAX: usize = 1000;
+const STANDALONE_TERMINATED_MAX: usize = 1000;
 
 /// How long to wait for the helper to exit after it has been killed.
-const LAST_WAIT: Duration = Duration::from_secs(5);
+const HELPER_EXIT_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl ContainerizerProcess {
     pub(crate) fn destroy(
@@ -83,8 +83,9 @@ impl ContainerizerProcess {
     /// Takes the next step in destroying a container: first its nested containers, then its processes, then
     /// its files.
     pub(super) fn advance(&mut self, cx: &mut Context<Self>, id: &Id) {
-        let family = id.family(&self.containers).map(|(other, _)| other);
-        let children: Vec<Id> = family.filter(|other| other.parent().as_ref() == Some(id)).cloned().collect();
+        let subtree = id.subtree(&self.containers).map(|(other, _)| other);
+        let children: Vec<Id> =
+            subtree.filter(|other| other.parent().as_ref() == Some(id)).cloned().collect();
         let Some(container) = self.containers.get_mut(id) else { return };
         let State::Destroying { stage, launch } = &mut container.state else { return };
         if !children.is_empty() {
@@ -100,17 +101,17 @@ impl ContainerizerProcess {
                 *stage = Stage::Killing;
                 let directory = self.runtime.container(id);
                 let cgroup = self.options.isolation.launcher().map(|launcher| launcher.cgroup(id));
-                let (id, wait_max) = (id.clone(), self.options.destroy_timeout);
-                let members = Arc::new(Members { directory, helper, cgroup });
-                cx.run(members.end(wait_max), move |p, cx, ended| p.killed(cx, &id, ended));
+                let (id, destroy_timeout) = (id.clone(), self.options.destroy_timeout);
+                let members = Arc::new(ContainerProcesses { directory, helper, cgroup });
+                cx.run(members.end(destroy_timeout), move |p, cx, terminated| p.killed(cx, &id, terminated));
             }
             (HelperState::Gone, Stage::Waiting | Stage::Killing) => {
                 *stage = Stage::Finishing;
                 let (cause, record) = (container.cause.take(), container.record.clone());
-                let finish = Finish {
+                let finish = Cleanup {
                     subject: Subject::new(&self.runtime, id, record),
                     isolation: self.options.isolation.clone(),
-                    wait_max: self.options.destroy_timeout,
+                    destroy_timeout: self.options.destroy_timeout,
                     cause,
                     keep: (!id.is_root() || container.record.standalone) && launch.is_none(),
                     problem: launch.as_ref().map(|(_, error)| error.to_string()),
@@ -127,8 +128,8 @@ impl ContainerizerProcess {
                     }
                     Some((id, finished))
                 };
-                cx.run(end, |p, cx, ended| {
-                    if let Some((id, finished)) = ended {
+                cx.run(end, |p, cx, terminated| {
+                    if let Some((id, finished)) = terminated {
                         p.finished(cx, &id, finished);
                     }
                 });
@@ -149,14 +150,14 @@ impl ContainerizerProcess {
         }
     }
 
-    fn killed(&mut self, cx: &mut Context<Self>, id: &Id, ended: bool) {
+    fn killed(&mut self, cx: &mut Context<Self>, id: &Id, terminated: bool) {
         let Some(container) = self.containers.get_mut(id) else { return };
         let Container { helper: HelperState::Alive(_), state: State::Destroying { stage, .. }, .. } =
             container
         else {
             return;
         };
-        if ended {
+        if terminated {
             // The watch that was started with the helper reports its exit.
             return;
         }
@@ -164,22 +165,25 @@ impl ContainerizerProcess {
         *stage = Stage::Waiting;
         let problem = "its processes did not exit after SIGKILL".to_owned();
         for waiter in std::mem::take(&mut container.waiters) {
-            waiter.fail(ContainerError::Undead { id: id.to_string(), problem: problem.clone() });
+            waiter.fail(ContainerError::DestroyFailed { id: id.to_string(), problem: problem.clone() });
         }
         self.count_destroy_error();
         let again = id.clone();
         cx.delay(self.options.destroy_timeout, move |p, cx| p.advance(cx, &again));
     }
 
-    fn finished(&mut self, cx: &mut Context<Self>, id: &Id, finished: Finished) {
+    fn finished(&mut self, cx: &mut Context<Self>, id: &Id, finished: CleanupResult) {
         let Some(container) = self.containers.remove(id) else { return };
-        let Finished { termination, problem } = finished;
+        let CleanupResult { termination, problem } = finished;
         if let Some(problem) = problem {
             warn!(container = %id, problem, "container cleanup was incomplete");
             self.count_destroy_error();
         }
-        info!(container = %id, status = termination.status, message = termination.message, "container terminated");
-        let ended = container.end(id, &termination);
+        info!(
+            container = %id, status = termination.status, message = termination.message,
+            "container terminated"
+        );
+        let terminated = container.end(id, &termination);
         let failed = match container.state {
             State::Destroying { launch: Some((promise, error)), .. } => {
                 promise.fail(error);
@@ -188,37 +192,37 @@ impl ContainerizerProcess {
             _ => false,
         };
         if id.is_root() {
-            self.ended.retain(|other, _| !other.is_within(id));
+            self.terminated.retain(|other, _| !other.is_within(id));
         }
-        if let (false, Some(ended)) = (failed, ended) {
-            self.keep_end(cx, id, ended);
+        if let (false, Some(terminated)) = (failed, terminated) {
+            self.retain_termination(cx, id, terminated);
         }
         for waiter in container.waiters {
             waiter.set(Some(termination.clone()));
         }
-        container.update.give_up(id);
+        container.update.fail_pending(id);
         if let Some(parent) = id.parent() {
             self.advance(cx, &parent);
         }
     }
 
     /// Retains a container's termination for later waits.
-    fn keep_end(&mut self, cx: &mut Context<Self>, id: &Id, ended: Ended) {
-        if ended.standalone.is_some() {
-            self.standalone_ended.retain(|other| other != id);
-            self.standalone_ended.push_back(id.clone());
+    fn retain_termination(&mut self, cx: &mut Context<Self>, id: &Id, terminated: Terminated) {
+        if terminated.standalone.is_some() {
+            self.standalone_terminated.retain(|other| other != id);
+            self.standalone_terminated.push_back(id.clone());
         }
-        self.ended.insert(id.clone(), ended);
-        self.forget_oldest(cx);
+        self.terminated.insert(id.clone(), terminated);
+        self.evict_oldest(cx);
     }
 
     /// Evicts the oldest standalone container terminations over the limit. Their sandboxes stay until they
     /// expire.
-    fn forget_oldest(&mut self, cx: &mut Context<Self>) {
-        while self.standalone_ended.len() > STANDALONE_ENDED_MAX {
-            let Some(id) = self.standalone_ended.pop_front() else { return };
+    fn evict_oldest(&mut self, cx: &mut Context<Self>) {
+        while self.standalone_terminated.len() > STANDALONE_TERMINATED_MAX {
+            let Some(id) = self.standalone_terminated.pop_front() else { return };
             // Skip containers that have been relaunched.
-            if self.containers.contains_key(&id) || self.ended.remove(&id).is_none() {
+            if self.containers.contains_key(&id) || self.terminated.remove(&id).is_none() {
                 continue;
             }
             let directory = self.runtime.container(&id);
@@ -242,9 +246,13 @@ impl ContainerizerProcess {
 
 impl Container {
     /// Returns the termination to retain, if a caller may still ask for it.
-    fn end(&self, id: &Id, termination: &Termination) -> Option<Ended> {
-        let end =
-            |parent, standalone, once| Ended { termination: termination.clone(), parent, standalone, once };
+    fn end(&self, id: &Id, termination: &Termination) -> Option<Terminated> {
+        let end = |parent, standalone, once| Terminated {
+            termination: termination.clone(),
+            parent,
+            standalone,
+            once,
+        };
         if !id.is_root() {
             let parent = self.log_directory.parent().and_then(|containers| containers.parent());
             return Some(end(parent.map(PathBuf::from), None, false));
@@ -257,36 +265,36 @@ impl Container {
 }
 
 /// The processes of a container that is being destroyed.
-struct Members {
+struct ContainerProcesses {
     directory: ContainerDir,
     helper: Identity,
     /// The cgroup, if any, that holds all of them except the helper.
     cgroup: Option<Cgroup>,
 }
 
-impl Members {
-    /// Kills the helper's descendants until the helper exits, and kills the helper too after `wait_max`.
+impl ContainerProcesses {
+    /// Kills the helper's descendants until the helper exits, and kills the helper too after `destroy_timeout`.
     /// Returns `false` if it still does not exit.
-    async fn end(self: Arc<Self>, wait_max: Duration) -> bool {
+    async fn end(self: Arc<Self>, destroy_timeout: Duration) -> bool {
         let helper = self.helper;
-        let deadline = Instant::now() + wait_max;
+        let deadline = Instant::now() + destroy_timeout;
         while Instant::now() < deadline {
             Arc::clone(&self).signal().await;
-            if timeout(KILL_INTERVAL, watch::ended(helper)).await.is_ok() {
+            if timeout(KILL_INTERVAL, watch::exited(helper)).await.is_ok() {
                 return true;
             }
         }
-        if helper.lives() {
+        if helper.is_alive() {
             // The helper may have exited in the meantime.
             let _ = kill(Pid::from_raw(helper.pid as i32), Signal::SIGKILL);
         }
         self.signal().await;
-        timeout(LAST_WAIT, watch::ended(helper)).await.is_ok()
+        timeout(HELPER_EXIT_TIMEOUT, watch::exited(helper)).await.is_ok()
     }
 
     async fn signal(self: Arc<Self>) {
         let signalled = tokio::task::spawn_blocking(move || {
-            if !self.helper.lives() {
+            if !self.helper.is_alive() {
                 return Ok(());
             }
             if let Some(cgroup) = &self.cgroup {
@@ -306,11 +314,11 @@ impl Members {
 }
 
 /// The remaining cleanup after a container's processes have exited.
-struct Finish {
+struct Cleanup {
     subject: Subject,
     isolation: Isolation,
     /// The timeout for destroying its cgroups.
-    wait_max: Duration,
+    destroy_timeout: Duration,
     cause: Option<Termination>,
     /// Whether the termination must outlive the container.
     keep: bool,
@@ -318,12 +326,12 @@ struct Finish {
     problem: Option<String>,
 }
 
-struct Finished {
+struct CleanupResult {
     termination: Termination,
     problem: Option<String>,
 }
 
-impl Finished {
+impl CleanupResult {
     fn add_problem(&mut self, problem: String) {
         self.problem = Some(match self.problem.take() {
             Some(others) => format!("{others}; {problem}"),
@@ -332,13 +340,13 @@ impl Finished {
     }
 }
 
-impl Finish {
-    fn run(self) -> Finished {
+impl Cleanup {
+    fn run(self) -> CleanupResult {
         let mut problems = Vec::new();
         let termination = self.termination(&mut problems);
-        problems.extend(self.isolation.cleanup(&self.subject, self.wait_max));
+        problems.extend(self.isolation.cleanup(&self.subject, self.destroy_timeout));
         if self.subject.record.standalone {
-            sandbox::note_use(&self.subject.record.directory);
+            sandbox::touch(&self.subject.record.directory);
         }
         let done = if self.keep {
             // The file may contain secrets. It may also never have been written.
@@ -350,7 +358,7 @@ impl Finish {
             self.subject.directory.remove()
         };
         problems.extend(done.err().map(|error| error.to_string()));
-        Finished { termination, problem: (!problems.is_empty()).then(|| problems.join("; ")) }
+        CleanupResult { termination, problem: (!problems.is_empty()).then(|| problems.join("; ")) }
     }
 
     fn termination(&self, problems: &mut Vec<String>) -> Termination {
@@ -367,7 +375,7 @@ impl Finish {
             })
         });
         if status.is_none() {
-            problems.extend(self.end_strays());
+            problems.extend(self.kill_strays());
         }
         // Nested containers share their root's limits, so attribute a limitation only to those that were
         // killed.
@@ -387,7 +395,7 @@ impl Finish {
                 let message = match progress {
                     Progress::NotBegun => Some("the agent exited before starting the container's command"),
                     Progress::Begun => Some("the exit status of the container's command is unknown"),
-                    Progress::Ended(_) => None,
+                    Progress::Exited(_) => None,
                 };
                 let never_ran = progress == Progress::NotBegun;
                 Termination {
@@ -401,7 +409,7 @@ impl Finish {
     }
 
     /// Kills the processes left by a helper that was itself killed, finding them by session ID.
-    fn end_strays(&self) -> Option<String> {
+    fn kill_strays(&self) -> Option<String> {
         let number = |name| self.subject.directory.read_number::<u32>(name).ok().flatten();
         let sessions: Vec<u32> =
             [number(ContainerDir::PID), number(ContainerDir::COMMAND_PID)].into_iter().flatten().collect();

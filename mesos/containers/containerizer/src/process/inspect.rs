@@ -66,8 +66,9 @@ impl ContainerizerProcess {
         let Some((record, id)) = found else {
             return Future::failed(ContainerError::Unknown { id: id.to_string() });
         };
-        let mine = id.family(&self.containers);
-        let helpers: Vec<u32> = mine.filter_map(|(_, container)| Some(container.process()?.pid)).collect();
+        let subtree_entries = id.subtree(&self.containers);
+        let helpers: Vec<u32> =
+            subtree_entries.filter_map(|(_, container)| Some(container.process()?.pid)).collect();
         let processes = Processes::below(helpers, self.inspections.table());
         let limits = record.resources.limits();
         let mut statistics = v1::ResourceStatistics {
@@ -87,29 +88,29 @@ impl ContainerizerProcess {
     fn inspect<T: Clone + Send + Sync + 'static>(
         &mut self,
         cx: &mut Context<Self>,
-        look: impl FnOnce() -> T + Send + 'static,
+        query: impl FnOnce() -> T + Send + 'static,
     ) -> Future<T> {
         if self.options.isolation.has_modules() {
             // Do not batch: a hung module would block a batch for the sum of all its timeouts.
-            return cx.node().run_blocking(look);
+            return cx.node().run_blocking(query);
         }
-        let (promise, seen) = Promise::pair();
-        self.inspections.waiting.push_back(Box::new(move || promise.set(look())));
-        self.hand_out_inspections(cx);
-        seen
+        let (promise, result) = Promise::pair();
+        self.inspections.waiting.push_back(Box::new(move || promise.set(query())));
+        self.dispatch_inspections(cx);
+        result
     }
 
-    fn hand_out_inspections(&mut self, cx: &mut Context<Self>) {
+    fn dispatch_inspections(&mut self, cx: &mut Context<Self>) {
         let Inspections { waiting, threads, .. } = &mut self.inspections;
         if waiting.is_empty() || *threads == THREADS_MAX {
             return;
         }
         *threads += 1;
         let batch: Vec<_> = waiting.drain(..waiting.len().min(BATCH_MAX)).collect();
-        let done = cx.node().run_blocking(move || batch.into_iter().for_each(|look| look()));
+        let done = cx.node().run_blocking(move || batch.into_iter().for_each(|query| query()));
         cx.run(done, |p, cx, _| {
             p.inspections.threads -= 1;
-            p.hand_out_inspections(cx);
+            p.dispatch_inspections(cx);
         });
     }
 }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use libprocess::{Context, Future, Promise};
 use tracing::{info, warn};
 
-use super::{Container, ContainerizerProcess, Ended, HelperState, State, Update};
+use super::{Container, ContainerizerProcess, HelperState, State, Terminated, Update};
 use crate::id::Id;
 use crate::isolator::Subject;
 use crate::runtime::{ContainerDir, Record, Resources, RuntimeDir, TerminationRecord};
@@ -32,8 +32,8 @@ impl ContainerizerProcess {
             move || scan(&runtime),
             move |p, cx, found| match found {
                 Ok(found) => {
-                    let ends = p.take_back(cx, found, &checkpointed);
-                    p.recover_isolation(cx, ends, promise);
+                    let to_destroy = p.register_recovered(cx, found, &checkpointed);
+                    p.recover_isolation(cx, to_destroy, promise);
                 }
                 Err(cause) => {
                     let path = p.options.runtime_dir.clone();
@@ -45,14 +45,14 @@ impl ContainerizerProcess {
     }
 
     /// Recovers the isolators for all containers found, resumes watching their limits, and then destroys the
-    /// containers in `ends`.
-    fn recover_isolation(&mut self, cx: &mut Context<Self>, ends: Vec<Id>, promise: Promise<()>) {
+    /// containers in `to_destroy`.
+    fn recover_isolation(&mut self, cx: &mut Context<Self>, to_destroy: Vec<Id>, promise: Promise<()>) {
         let subject =
             |(id, container): (&Id, &Container)| Subject::new(&self.runtime, id, container.record.clone());
         let subjects: Vec<Subject> = self.containers.iter().map(subject).collect();
-        let (isolation, wait_max) = (self.options.isolation.clone(), self.options.destroy_timeout);
+        let (isolation, destroy_timeout) = (self.options.isolation.clone(), self.options.destroy_timeout);
         let work = move || {
-            let problems = isolation.recover(&subjects, wait_max);
+            let problems = isolation.recover(&subjects, destroy_timeout);
             let watched = subjects.iter().map(|subject| (subject.id.clone(), isolation.watch(subject)));
             (problems, watched.collect::<Vec<_>>())
         };
@@ -61,30 +61,30 @@ impl ContainerizerProcess {
                 warn!(problem, "failed to recover part of the container isolation");
                 p.count_destroy_error();
             }
-            for (id, bounds) in watched {
-                p.watch_bounds(cx, &id, bounds);
+            for (id, limit_watches) in watched {
+                p.watch_limits(cx, &id, limit_watches);
             }
-            let living = p.containers.keys().map(Id::to_wire).collect();
-            for id in ends {
+            let live = p.containers.keys().map(Id::to_wire).collect();
+            for id in to_destroy {
                 p.begin_destroy(cx, &id);
             }
-            p.tidy_isolation(cx);
+            p.retry_cleanups(cx);
             p.collect_sandboxes(cx);
             match &p.options.provisioner {
-                Some(provisioner) => promise.associate(provisioner.recover(living)),
+                Some(provisioner) => promise.associate(provisioner.recover(live)),
                 None => promise.set(()),
             }
         });
     }
 
     /// Registers the containers found and returns those to destroy.
-    fn take_back(
+    fn register_recovered(
         &mut self,
         cx: &mut Context<Self>,
         found: Vec<Found>,
         checkpointed: &[Recovered],
     ) -> Vec<Id> {
-        let mut ends = Vec::new();
+        let mut to_destroy = Vec::new();
         let mut wanted: BTreeMap<Id, &Recovered> = checkpointed
             .iter()
             .filter_map(|recovered| Some((Id::new(&recovered.container_id).ok()?, recovered)))
@@ -95,8 +95,8 @@ impl ContainerizerProcess {
             let standalone = standalone.map(|record| record.directory.clone());
             if let (Some(termination), true) = (termination, standalone.is_some() || !id.is_root()) {
                 let parent = self.nested_parent(&id);
-                self.standalone_ended.extend(standalone.is_some().then(|| id.clone()));
-                self.ended.insert(id, Ended { termination, parent, standalone, once: false });
+                self.standalone_terminated.extend(standalone.is_some().then(|| id.clone()));
+                self.terminated.insert(id, Terminated { termination, parent, standalone, once: false });
                 continue;
             }
             let claimed = match (&record, claim) {
@@ -110,7 +110,7 @@ impl ContainerizerProcess {
                 record.resources = claim.resources.clone().into();
             }
             if !claimed || helper.is_none() {
-                ends.push(id.clone());
+                to_destroy.push(id.clone());
             }
             self.insert_recovered(cx, id, record, helper, claimed, claim.is_some());
         }
@@ -118,9 +118,10 @@ impl ContainerizerProcess {
             warn!(container = %id, pid = gone.pid, "found no runtime state for checkpointed container");
             let message = Some("the container no longer exists".to_owned());
             let termination = Termination { message, ..Termination::default() };
-            self.ended.insert(id, Ended { termination, parent: None, standalone: None, once: true });
+            self.terminated
+                .insert(id, Terminated { termination, parent: None, standalone: None, once: true });
         }
-        ends
+        to_destroy
     }
 
     fn insert_recovered(
@@ -156,7 +157,7 @@ impl ContainerizerProcess {
         self.containers.insert(id.clone(), container);
         if let Some(helper) = helper {
             let id = id.clone();
-            cx.run(watch::ended(helper), move |p, cx, ()| p.exited(cx, &id));
+            cx.run(watch::exited(helper), move |p, cx, ()| p.exited(cx, &id));
         }
     }
 
@@ -169,7 +170,7 @@ impl ContainerizerProcess {
             // The parent has terminated, and its sandbox is inside the grandparent's.
             None => {
                 let name = parent.names().last()?;
-                Some(self.ended.get(&parent)?.parent.as_ref()?.join("containers").join(name))
+                Some(self.terminated.get(&parent)?.parent.as_ref()?.join("containers").join(name))
             }
         }
     }
@@ -193,12 +194,12 @@ fn unrecorded(claim: Option<&Recovered>) -> Record {
 
 fn scan(runtime: &RuntimeDir) -> io::Result<Vec<Found>> {
     let ids = runtime.list()?;
-    Ok(ids.into_iter().map(|id| look_at(&runtime.container(&id), id)).collect())
+    Ok(ids.into_iter().map(|id| read_container(&runtime.container(&id), id)).collect())
 }
 
 /// Reads a container's checkpointed state. Unreadable files count as missing, and a container that then
 /// cannot be claimed is destroyed.
-fn look_at(directory: &ContainerDir, id: Id) -> Found {
+fn read_container(directory: &ContainerDir, id: Id) -> Found {
     let record = directory.read_json::<Record>(ContainerDir::CONFIG).unwrap_or_else(|error| {
         warn!(container = %id, %error, "failed to read the container's checkpointed config");
         None

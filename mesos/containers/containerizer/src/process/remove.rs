@@ -46,28 +46,28 @@ impl ContainerizerProcess {
         removed
     }
 
-    fn forget(&mut self, id: &Id) -> Remains {
+    fn forget(&mut self, id: &Id) -> ContainerFiles {
         let name = id.names().last().cloned().unwrap_or_default();
-        let (parent, standalone) = match self.ended.remove(id) {
-            Some(ended) => (ended.parent, ended.standalone),
+        let (parent, standalone) = match self.terminated.remove(id) {
+            Some(terminated) => (terminated.parent, terminated.standalone),
             // A sandbox can outlive its container's runtime state, for example after a reboot.
             None => {
                 let sandboxes = self.options.standalone_sandboxes.as_ref().filter(|_| id.is_root());
                 (None, sandboxes.map(|sandboxes| sandboxes.directory.join(&name)))
             }
         };
-        self.ended.retain(|other, _| !other.is_within(id));
-        self.standalone_ended.retain(|other| other != id);
-        Remains { name, parent, standalone, directory: self.runtime.container(id) }
+        self.terminated.retain(|other, _| !other.is_within(id));
+        self.standalone_terminated.retain(|other| other != id);
+        ContainerFiles { name, parent, standalone, directory: self.runtime.container(id) }
     }
 
     /// Retries failed isolator cleanups, now and periodically.
-    pub(super) fn tidy_isolation(&mut self, cx: &mut Context<Self>) {
+    pub(super) fn retry_cleanups(&mut self, cx: &mut Context<Self>) {
         let (isolation, runtime) = (self.options.isolation.clone(), self.runtime.clone());
         cx.run_blocking(
-            move || isolation.tidy(&runtime),
+            move || isolation.retry_cleanup(&runtime),
             |p, cx, ()| {
-                cx.delay(p.options.tidy_interval, Self::tidy_isolation);
+                cx.delay(p.options.tidy_interval, Self::retry_cleanups);
             },
         );
     }
@@ -75,10 +75,10 @@ impl ContainerizerProcess {
     /// Garbage collects expired standalone containers, now and periodically.
     pub(super) fn collect_sandboxes(&mut self, cx: &mut Context<Self>) {
         let Some(sandboxes) = self.options.standalone_sandboxes.clone() else { return };
-        let living = self.containers.iter().filter(|(_, container)| container.record.standalone);
-        let living: Vec<Id> = living.map(|(id, _)| id.clone()).collect();
+        let live = self.containers.iter().filter(|(_, container)| container.record.standalone);
+        let live: Vec<Id> = live.map(|(id, _)| id.clone()).collect();
         cx.run_blocking(
-            move || expired(&sandboxes, &living),
+            move || expired(&sandboxes, &live),
             |p, cx, expired| {
                 for id in expired {
                     if p.containers.contains_key(&id) {
@@ -98,13 +98,13 @@ impl ContainerizerProcess {
 
 /// Returns the containers whose sandboxes have expired. Sandboxes of live containers are touched, so that
 /// they do not look old after a reboot, which terminates containers without a record.
-fn expired(sandboxes: &StandaloneSandboxes, living: &[Id]) -> Vec<Id> {
+fn expired(sandboxes: &StandaloneSandboxes, live: &[Id]) -> Vec<Id> {
     let Ok(entries) = std::fs::read_dir(&sandboxes.directory) else { return Vec::new() };
     let age_max = (sandboxes.age_max)();
     let expired = entries.flatten().filter_map(|entry| {
         let id = Id::from_names(vec![entry.file_name().into_string().ok()?])?;
-        if living.contains(&id) {
-            sandbox::note_use(&entry.path());
+        if live.contains(&id) {
+            sandbox::touch(&entry.path());
             return None;
         }
         let used = entry.metadata().ok().filter(|found| found.is_dir())?.modified().ok()?;
@@ -114,7 +114,7 @@ fn expired(sandboxes: &StandaloneSandboxes, living: &[Id]) -> Vec<Id> {
 }
 
 /// The files of a terminated container.
-struct Remains {
+struct ContainerFiles {
     name: String,
     /// The parent's sandbox, for a nested container.
     parent: Option<PathBuf>,
@@ -123,17 +123,20 @@ struct Remains {
     directory: ContainerDir,
 }
 
-impl Remains {
+impl ContainerFiles {
     fn remove(self) -> Result<(), ContainerError> {
-        let told = |path: &Path, removed: io::Result<()>| {
+        let with_path = |path: &Path, removed: io::Result<()>| {
             removed.map_err(|cause| ContainerError::File { doing: "remove", path: path.to_owned(), cause })
         };
         if let Some(path) = &self.standalone {
-            told(path, sandbox::remove_sandbox(path))?;
+            with_path(path, sandbox::remove_sandbox(path))?;
         }
         if let Some(parent) = &self.parent {
-            told(&parent.join("containers").join(&self.name), sandbox::remove_nested(parent, &self.name))?;
+            with_path(
+                &parent.join("containers").join(&self.name),
+                sandbox::remove_nested(parent, &self.name),
+            )?;
         }
-        told(self.directory.path(), self.directory.remove())
+        with_path(self.directory.path(), self.directory.remove())
     }
 }

@@ -32,7 +32,7 @@ impl Update {
     }
 
     /// Fails the pending updates because the container no longer exists.
-    pub(super) fn give_up(self, id: &Id) {
+    pub(super) fn fail_pending(self, id: &Id) {
         for promise in self.waiting {
             promise.fail(ContainerError::Unknown { id: id.to_string() });
         }
@@ -63,7 +63,7 @@ impl ContainerizerProcess {
 
     /// Applies the latest requested state on behalf of all waiting callers, unless an update is in progress.
     pub(super) fn advance_update(&mut self, cx: &mut Context<Self>, id: &Id) {
-        let used = self.used_besides(id);
+        let used = self.volumes_used_by_others(id);
         let Some(container) = self.containers.get_mut(id) else { return };
         let Container { record, update, helper, state, .. } = container;
         // The sandbox is not ready until the helper has started, nor are the mounts until the command runs.
@@ -80,31 +80,34 @@ impl ContainerizerProcess {
         let subject = Subject::new(&self.runtime, &id, record.clone());
         let isolation = self.options.isolation.clone();
         let work = move || {
-            let made = match record.rootfs {
+            let applied = match record.rootfs {
                 // An external runtime's mounts are fixed until the container terminates.
                 _ if record.stand_in && change.adds() => Err(ContainerError::Update {
                     id: subject.id.to_string(),
                     problem: "volumes cannot be added to a running Docker container".to_owned(),
                 }),
                 _ if record.stand_in => Ok(()),
-                None => change.make(&record.directory, record.user.as_deref()),
+                None => change.apply(&record.directory, record.user.as_deref()),
                 Some(_) => change.mount(&subject),
             };
-            let made = made.and_then(|()| isolation.update(&subject));
+            let applied = applied.and_then(|()| isolation.update(&subject));
             // Checkpoint only after success, so that a missing symlink is not considered present after a
             // crash.
-            if made.is_ok()
+            if applied.is_ok()
                 && let Err(error) = directory.write_json(ContainerDir::CONFIG, &record)
             {
-                warn!(directory = %directory.path().display(), %error, "failed to checkpoint the container's resources");
+                warn!(
+                    directory = %directory.path().display(), %error,
+                    "failed to checkpoint the container's resources"
+                );
             }
-            made.map(|()| record.volumes)
+            applied.map(|()| record.volumes)
         };
-        cx.run_blocking(work, move |p, cx, made| {
-            let problem = made.as_ref().err().map(ToString::to_string);
+        cx.run_blocking(work, move |p, cx, applied| {
+            let problem = applied.as_ref().err().map(ToString::to_string);
             if let Some(container) = p.containers.get_mut(&id) {
                 container.update.busy = false;
-                if let Ok(linked) = made {
+                if let Ok(linked) = applied {
                     container.update.linked = linked;
                 }
             }
@@ -122,7 +125,7 @@ impl ContainerizerProcess {
     }
 
     /// Returns the volume directories used by all other containers.
-    pub(super) fn used_besides(&self, id: &Id) -> BTreeSet<PathBuf> {
+    pub(super) fn volumes_used_by_others(&self, id: &Id) -> BTreeSet<PathBuf> {
         let others = self.containers.iter().filter(|(other, _)| *other != id);
         let volumes = others.flat_map(|(_, container)| &container.record.volumes);
         volumes.map(|volume| volume.directory.clone()).collect()

@@ -47,8 +47,8 @@ impl Attachment {
         let mut read = Vec::new();
         loop {
             if let Some(frame) = Frame::take(&mut read)? {
-                return match refusal(frame) {
-                    Some(refused) => Err(refused),
+                return match frame_error(frame) {
+                    Some(error) => Err(error),
                     None => Ok((stream, read)),
                 };
             }
@@ -65,7 +65,7 @@ impl Attachment {
     ///
     /// Fails if the output is unavailable, for example because the container has just terminated.
     pub async fn output(&self) -> Result<ContainerOutput, AttachError> {
-        let (stream, read) = self.connect(Frame::WantOutput).await?;
+        let (stream, read) = self.connect(Frame::AttachOutput).await?;
         Ok(ContainerOutput { stream, read })
     }
 
@@ -76,14 +76,14 @@ impl Attachment {
     /// Fails with [`AttachError::Busy`] if another writer is attached, or with another error if the input is
     /// unreachable.
     pub async fn input(&self) -> Result<ContainerInput, AttachError> {
-        let (stream, read) = self.connect(Frame::WantInput).await?;
-        let (answers, stream) = stream.into_split();
-        Ok(ContainerInput { stream, answers, read })
+        let (stream, read) = self.connect(Frame::AttachInput).await?;
+        let (responses, stream) = stream.into_split();
+        Ok(ContainerInput { stream, responses, read })
     }
 }
 
 /// Converts an error frame to an error. Returns `None` for other frames.
-fn refusal(frame: Frame) -> Option<AttachError> {
+fn frame_error(frame: Frame) -> Option<AttachError> {
     match frame {
         Frame::Busy => Some(AttachError::Busy),
         Frame::Refused(text) => Some(AttachError::Refused(text)),
@@ -128,8 +128,8 @@ impl ContainerOutput {
                 Some(Frame::Stdout(data)) => return Ok(Some(Output::Stdout(data))),
                 Some(Frame::Stderr(data)) => return Ok(Some(Output::Stderr(data))),
                 Some(Frame::End) => return Ok(None),
-                Some(frame) => match refusal(frame) {
-                    Some(refused) => return Err(refused),
+                Some(frame) => match frame_error(frame) {
+                    Some(error) => return Err(error),
                     None => continue,
                 },
                 None => {}
@@ -149,7 +149,7 @@ impl ContainerOutput {
 #[derive(Debug)]
 pub struct ContainerInput {
     stream: OwnedWriteHalf,
-    answers: OwnedReadHalf,
+    responses: OwnedReadHalf,
     read: Vec<u8>,
 }
 
@@ -161,8 +161,8 @@ impl ContainerInput {
     /// Fails if the supervisor has closed the connection. [`ContainerInput::answer`] may return the reason.
     pub async fn write(&mut self, mut data: &[u8]) -> io::Result<()> {
         while !data.is_empty() {
-            let (piece, rest) = data.split_at(data.len().min(DATA_SIZE_MAX));
-            self.send(&Frame::Stdin(piece.to_vec())).await?;
+            let (chunk, rest) = data.split_at(data.len().min(DATA_SIZE_MAX));
+            self.send(&Frame::Stdin(chunk.to_vec())).await?;
             data = rest;
         }
         Ok(())
@@ -213,9 +213,9 @@ impl ContainerInput {
     pub async fn answer(&mut self) -> Result<(), AttachError> {
         loop {
             if let Some(frame) = Frame::take(&mut self.read)? {
-                return refusal(frame).map_or(Ok(()), Err);
+                return frame_error(frame).map_or(Ok(()), Err);
             }
-            match self.answers.read_buf(&mut self.read).await {
+            match self.responses.read_buf(&mut self.read).await {
                 // The supervisor exits when the container terminates.
                 Ok(0) => return Ok(()),
                 Ok(_) => {}

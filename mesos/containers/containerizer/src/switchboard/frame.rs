@@ -15,11 +15,11 @@ pub(crate) const DATA_SIZE_MAX: usize = 64 * 1024;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Frame {
     /// The first frame of a client that reads the output.
-    WantOutput,
+    AttachOutput,
     /// The first frame of a client that writes the input.
-    WantInput,
+    AttachInput,
     /// Accepts a client's first frame.
-    Welcome,
+    Accepted,
     /// Rejects a client because another one is writing the input.
     Busy,
     /// Reports a failure, in response to the first frame or later.
@@ -41,9 +41,9 @@ pub(crate) enum Frame {
 impl Frame {
     fn kind(&self) -> u8 {
         match self {
-            Self::WantOutput => 1,
-            Self::WantInput => 2,
-            Self::Welcome => 3,
+            Self::AttachOutput => 1,
+            Self::AttachInput => 2,
+            Self::Accepted => 3,
             Self::Busy => 4,
             Self::Failed(_) => 5,
             Self::Refused(_) => 6,
@@ -60,7 +60,9 @@ impl Frame {
             Self::Failed(text) | Self::Refused(text) => text.as_bytes().into(),
             Self::Stdin(data) | Self::Stdout(data) | Self::Stderr(data) => data.into(),
             Self::Resize(size) => [size.rows.to_be_bytes(), size.columns.to_be_bytes()].concat().into(),
-            Self::WantOutput | Self::WantInput | Self::Welcome | Self::Busy | Self::End => Cow::default(),
+            Self::AttachOutput | Self::AttachInput | Self::Accepted | Self::Busy | Self::End => {
+                Cow::default()
+            }
         };
         let content = content.get(..DATA_SIZE_MAX).unwrap_or(&content);
         let mut bytes = Vec::with_capacity(HEAD_SIZE + content.len());
@@ -73,9 +75,9 @@ impl Frame {
     fn decode(kind: u8, content: Vec<u8>) -> io::Result<Self> {
         let text = |content: Vec<u8>| String::from_utf8_lossy(&content).into_owned();
         Ok(match (kind, content.as_slice()) {
-            (1, _) => Self::WantOutput,
-            (2, _) => Self::WantInput,
-            (3, _) => Self::Welcome,
+            (1, _) => Self::AttachOutput,
+            (2, _) => Self::AttachInput,
+            (3, _) => Self::Accepted,
             (4, _) => Self::Busy,
             (5, _) => Self::Failed(text(content)),
             (6, _) => Self::Refused(text(content)),
@@ -132,9 +134,9 @@ mod tests {
     #[test]
     fn frames_round_trip_across_arbitrary_chunk_boundaries() {
         let frames = [
-            Frame::WantOutput,
-            Frame::WantInput,
-            Frame::Welcome,
+            Frame::AttachOutput,
+            Frame::AttachInput,
+            Frame::Accepted,
             Frame::Busy,
             Frame::Failed("why".into()),
             Frame::Refused("what".into()),
@@ -149,8 +151,8 @@ mod tests {
         let read: Vec<Frame> = std::iter::from_fn(|| Frame::read(&mut stream).unwrap()).collect();
         assert_eq!(read, frames);
         let (mut held, mut taken) = (Vec::new(), Vec::new());
-        for piece in bytes.chunks(7) {
-            held.extend_from_slice(piece);
+        for chunk in bytes.chunks(7) {
+            held.extend_from_slice(chunk);
             taken.extend(std::iter::from_fn(|| Frame::take(&mut held).unwrap()));
         }
         assert_eq!((taken.as_slice(), held.len()), (&frames[..], 0));

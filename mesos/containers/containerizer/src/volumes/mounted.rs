@@ -33,7 +33,7 @@ impl VolumeChange {
             detach(&mounts, &volume.directory, &sandbox.join(&volume.path))
                 .map_err(failed("unmount", &volume.directory))?;
         }
-        self.give(&subject.record.directory)?;
+        self.change_owner(&subject.record.directory)?;
         for volume in &self.add {
             let read_only = subject.record.is_read_only(volume);
             attach(&mounts, &volume.directory, &sandbox.join(&volume.path), read_only)

@@ -18,7 +18,7 @@ pub(crate) use mesos_testing::{LAUNCH, processes_with, tests};
 use tempfile::TempDir;
 
 /// The timeout for a whole test.
-const PATIENCE: Duration = Duration::from_secs(60);
+const TEST_TIMEOUT: Duration = Duration::from_secs(60);
 
 pub(crate) const SANDBOX_AGE_MAX: Duration = Duration::from_secs(24 * 3600);
 
@@ -43,8 +43,8 @@ pub(crate) fn run_with<T: Future<Output = Fixture>>(isolation: Isolation, test: 
         let fixture = Fixture::start(directory, helper(), isolation).await;
         fixture.containerizer.recover(Vec::new()).await.unwrap();
         // An emulated machine takes seconds per container.
-        let patience = PATIENCE * if std::env::var_os("MESOS_TEST_GUEST").is_some() { 4 } else { 1 };
-        let fixture = tokio::time::timeout(patience, test(fixture)).await.expect("the test timed out");
+        let timeout = TEST_TIMEOUT * if std::env::var_os("MESOS_TEST_GUEST").is_some() { 4 } else { 1 };
+        let fixture = tokio::time::timeout(timeout, test(fixture)).await.expect("the test timed out");
         for container in fixture.containerizer.containers().await.unwrap() {
             fixture.containerizer.destroy(&container.container_id).await.unwrap();
         }
@@ -116,7 +116,7 @@ impl Fixture {
     }
 
     /// Waits until the helper has checkpointed the command's wait status.
-    pub(crate) async fn read_status_soon(&self, id: &ContainerId) -> i32 {
+    pub(crate) async fn wait_for_status(&self, id: &ContainerId) -> i32 {
         loop {
             let text = fs::read_to_string(self.runtime(id).join("status")).unwrap_or_default();
             if let Ok(status) = text.trim().parse() {
@@ -127,7 +127,7 @@ impl Fixture {
     }
 
     /// Waits until the container has written a complete line to a sandbox file.
-    pub(crate) async fn read_soon(&self, id: &ContainerId, name: &str) -> String {
+    pub(crate) async fn wait_for_file(&self, id: &ContainerId, name: &str) -> String {
         loop {
             let text = self.read(id, name);
             if text.ends_with('\n') {
@@ -176,8 +176,8 @@ fn helper() -> Helper {
 }
 
 /// Waits until a condition holds.
-pub(crate) async fn until(is_so: impl Fn() -> bool) {
-    while !is_so() {
+pub(crate) async fn until(condition: impl Fn() -> bool) {
+    while !condition() {
         tokio::time::sleep(Duration::from_millis(5)).await;
     }
 }

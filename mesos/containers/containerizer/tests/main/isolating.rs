@@ -10,8 +10,8 @@ mod images;
 mod launcher;
 mod modules;
 mod networks;
-mod rights;
-mod roots;
+mod privileges;
+mod rootfs;
 mod tasks;
 mod volumes;
 
@@ -31,13 +31,13 @@ pub(crate) fn tests() -> Vec<mesos_testing::Test> {
         devices::tests(),
         drivers::tests(),
         files::tests(),
-        guest::tests_if_there(),
+        guest::tests_if_in_guest(),
         images::tests(),
         launcher::tests(),
         modules::tests(),
         networks::tests(),
-        rights::tests(),
-        roots::tests(),
+        privileges::tests(),
+        rootfs::tests(),
         tasks::tests(),
         volumes::tests(),
     ]

@@ -8,16 +8,16 @@ use mesos_containerizer::{Logs, Options, Rotation};
 use crate::fixture::{self, exited, options, run, shell};
 
 fixture::tests![
-    output_stays_within_its_bound,
-    usage_is_that_of_all_processes,
+    output_stays_within_its_size_limit,
+    usage_covers_all_processes,
     resources_are_reported_as_limits
 ];
 
-fn output_stays_within_its_bound() {
+fn output_stays_within_its_size_limit() {
     run(|f| async {
-        let bound = 256 * 1024;
+        let limit = 256 * 1024;
         let [stdout, stderr] =
-            [Some(bound), None].map(|size_max| Rotation { size_max, ..Rotation::default() });
+            [Some(limit), None].map(|size_max| Rotation { size_max, ..Rotation::default() });
         let logs = Logs { stdout, stderr, variable_prefix: None };
         let options =
             Options { logs, runtime_dir: f.directory.path().join("other"), ..options(f.directory.path()) };
@@ -29,7 +29,7 @@ fn output_stays_within_its_bound() {
         let (now, before) = (f.read(&id, "stdout"), f.read(&id, "stdout.1"));
         assert!(now.ends_with("200000\nlast\n"));
         for length in [now.len(), before.len()] {
-            assert!(length as u64 <= bound && length > 0, "{length}");
+            assert!(length as u64 <= limit && length > 0, "{length}");
         }
         // No line is lost across the rotation.
         let both = format!("{before}{now}");
@@ -40,11 +40,11 @@ fn output_stays_within_its_bound() {
     });
 }
 
-fn usage_is_that_of_all_processes() {
+fn usage_covers_all_processes() {
     run(|f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "(while :; do :; done) & (while :; do :; done) & echo up; wait").await;
-        f.read_soon(&id, "stdout").await;
+        f.wait_for_file(&id, "stdout").await;
         let used = loop {
             let usage = f.containerizer.usage(&id).await.unwrap();
             if usage.cpus_user_time_secs.unwrap() + usage.cpus_system_time_secs.unwrap() > 0.1 {

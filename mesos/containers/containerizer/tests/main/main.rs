@@ -3,15 +3,15 @@
 //! This program also acts as the helper for the containers that it starts. A helper must be single-threaded,
 //! which rules out the standard test harness, so it has its own `main`.
 
-mod attaching;
+mod attach;
 mod fixture;
-mod interrupted;
+mod interrupted_launch;
 mod isolating;
-mod launching;
+mod launch;
 mod limits;
-mod nesting;
-mod recovering;
-mod removing;
+mod nested_containers;
+mod recovery;
+mod removal;
 mod zygote;
 
 use std::process::ExitCode;
@@ -22,14 +22,14 @@ fn main() -> ExitCode {
     }
     mesos_testing::main(mesos_containerizer::launch_main, || {
         [
-            launching::tests(),
-            nesting::tests(),
-            recovering::tests(),
-            removing::tests(),
-            interrupted::tests(),
+            launch::tests(),
+            nested_containers::tests(),
+            recovery::tests(),
+            removal::tests(),
+            interrupted_launch::tests(),
             zygote::tests(),
             limits::tests(),
-            attaching::tests(),
+            attach::tests(),
             isolating::tests(),
         ]
         .concat()

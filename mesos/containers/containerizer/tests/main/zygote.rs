@@ -12,10 +12,10 @@ use stout::proc;
 use crate::fixture::{self, Fixture, LAUNCH, exited, run, shell, signalled, until};
 
 fixture::tests![
-    parents_are_copies_of_one_process_and_name_their_containers,
-    zygote_that_is_killed_takes_nothing_along_and_is_replaced,
+    supervisors_fork_from_one_zygote_and_name_their_containers,
+    killed_zygote_is_replaced_without_affecting_containers,
     signals_that_the_agent_ignores_are_not_ignored_in_containers,
-    helper_that_is_none_fails_the_launch_by_its_name,
+    invalid_helper_is_named_in_the_launch_error,
 ];
 
 /// Launches a container and returns the pids of its supervisor and the supervisor's parent.
@@ -34,7 +34,7 @@ fn is_gone(pid: u32) -> bool {
     !Path::new(&format!("/proc/{pid}")).exists()
 }
 
-fn parents_are_copies_of_one_process_and_name_their_containers() {
+fn supervisors_fork_from_one_zygote_and_name_their_containers() {
     run(|f| async {
         let [one, other] = ["one", "other"].map(ContainerId::from);
         let (parent, zygote) = launch(&f, &one).await;
@@ -55,7 +55,7 @@ fn parents_are_copies_of_one_process_and_name_their_containers() {
     });
 }
 
-fn zygote_that_is_killed_takes_nothing_along_and_is_replaced() {
+fn killed_zygote_is_replaced_without_affecting_containers() {
     run(|f| async {
         let [before, after] = ["before", "after"].map(ContainerId::from);
         let (_, zygote) = launch(&f, &before).await;
@@ -69,7 +69,7 @@ fn zygote_that_is_killed_takes_nothing_along_and_is_replaced() {
     });
 }
 
-fn helper_that_is_none_fails_the_launch_by_its_name() {
+fn invalid_helper_is_named_in_the_launch_error() {
     run(|f| async {
         let f = f.restarted_with(Helper { program: "/bin/false".into(), arguments: Vec::new() }).await;
         f.containerizer.recover(Vec::new()).await.unwrap();

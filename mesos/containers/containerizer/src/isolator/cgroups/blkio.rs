@@ -8,13 +8,13 @@ use mesos_linux::cgroups::{Cgroup, Version};
 
 use super::Controller;
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
 
 struct Blkio(Controller);
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     Ok(Box::new(Blkio(Controller::new(options, "blkio", Some("io"))?)))
 }
 
@@ -127,7 +127,7 @@ fn scheduled(cgroup: &Cgroup, suffix: &str) -> Vec<cfq::Statistics> {
 }
 
 impl Isolator for Blkio {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         self.0.prepare(launch, info).map(drop)
     }
 
@@ -136,7 +136,7 @@ impl Isolator for Blkio {
         subject: &Subject,
         _: &Processes,
         statistics: &mut ResourceStatistics,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), BoxError> {
         if subject.id.is_root() {
             let cgroup = self.0.cgroup(subject);
             statistics.blkio_statistics = Some(Statistics {
@@ -148,7 +148,7 @@ impl Isolator for Blkio {
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.0.cleanup(subject)
     }
 }

@@ -6,7 +6,7 @@ use nix::unistd::{SysconfVar, sysconf};
 
 use super::Controller;
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
 
@@ -25,10 +25,10 @@ struct Cpu {
     accounting: Option<Controller>,
     limits: bool,
     counts: bool,
-    revocable_last: bool,
+    revocable_low_priority: bool,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     let cpu = Controller::new(options, "cpu", Some("cpu"))?.nesting();
     let accounting = match cpu.version() {
         Version::V1 => Some(Controller::new(options, "cpuacct", None)?.nesting()),
@@ -39,7 +39,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
         accounting,
         limits: options.cgroups_enable_cfs,
         counts: options.cgroups_cpu_enable_pids_and_tids_count,
-        revocable_last: options.revocable_cpu_low_priority,
+        revocable_low_priority: options.revocable_cpu_low_priority,
     }))
 }
 
@@ -49,9 +49,9 @@ fn weight(shares: u64) -> u64 {
 }
 
 impl Cpu {
-    fn bound(&self, subject: &Subject, cgroup: &Cgroup) -> Result<(), Problem> {
+    fn set_limits(&self, subject: &Subject, cgroup: &Cgroup) -> Result<(), BoxError> {
         let Some(cpus) = subject.record.resources.limits().cpus else { return Ok(()) };
-        let revocable = self.revocable_last && subject.record.resources.has_revocable("cpus");
+        let revocable = self.revocable_low_priority && subject.record.resources.has_revocable("cpus");
         let shares = ((if revocable { SHARES_REVOCABLE } else { SHARES } * cpus) as u64).max(SHARES_MIN);
         let quota = ((PERIOD as f64 * cpus) as u64).max(QUOTA_MIN);
         match self.cpu.version() {
@@ -74,18 +74,18 @@ impl Cpu {
 }
 
 impl Isolator for Cpu {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         if let Some(accounting) = &self.accounting {
             accounting.prepare(launch, info)?;
         }
         match self.cpu.prepare(launch, info)? {
-            Some(cgroup) => self.bound(launch.subject, &cgroup),
+            Some(cgroup) => self.set_limits(launch.subject, &cgroup),
             None => Ok(()),
         }
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
-        self.bound(subject, &self.cpu.cgroup(subject))
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
+        self.set_limits(subject, &self.cpu.cgroup(subject))
     }
 
     fn usage(
@@ -93,7 +93,7 @@ impl Isolator for Cpu {
         subject: &Subject,
         _: &Processes,
         statistics: &mut ResourceStatistics,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), BoxError> {
         if !self.cpu.is_own(subject) {
             return Ok(());
         }
@@ -131,7 +131,7 @@ impl Isolator for Cpu {
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         if self.cpu.version() == Version::V1 && self.cpu.is_own(subject) && !subject.id.is_root() {
             // The kernel frees a cgroup some time after its removal, and until then rejects a lower quota on
             // its parent. The write may fail if the cgroup was never created.

@@ -8,11 +8,11 @@ use mesos_linux::cgroups::{Cgroup, DeviceRule, Version};
 
 use super::Controller;
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 
 /// The devices that every container may access.
-const USUAL: [DeviceRule; 14] = [
+const DEFAULT_RULES: [DeviceRule; 14] = [
     // Device nodes can be created, which does not grant access to them.
     DeviceRule { read: false, write: false, ..DeviceRule::new(Character, None, None) },
     DeviceRule { read: false, write: false, ..DeviceRule::new(Block, None, None) },
@@ -35,7 +35,7 @@ pub(crate) struct Devices {
     allowed: Vec<DeviceRule>,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     let isolator = Devices::new(options)?;
     let Controller { hierarchy, root, .. } = &isolator.devices;
     if hierarchy.version == Version::V2 {
@@ -43,7 +43,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
         // with a container, because IDs contain no periods.
         let probe = Cgroup::new(hierarchy, root.join(format!("probe.{}", std::process::id())));
         let tried = probe.create().and_then(|()| probe.allow_only(&isolator.allowed));
-        probe.destroy(super::REMOVE_WAIT_MAX)?;
+        probe.destroy(super::REMOVE_TIMEOUT)?;
         tried.map_err(|error| {
             format!("{error}: CAP_SYS_ADMIN and a kernel with CONFIG_CGROUP_BPF are required")
         })?;
@@ -52,21 +52,21 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 }
 
 impl Devices {
-    pub(crate) fn new(options: &IsolationOptions) -> Result<Self, Problem> {
+    pub(crate) fn new(options: &IsolationOptions) -> Result<Self, BoxError> {
         let more = options.allowed_devices.iter().flat_map(|list| &list.allowed_devices);
-        let allowed = USUAL.into_iter().map(Ok).chain(more.map(entry)).collect::<Result<_, _>>()?;
+        let allowed = DEFAULT_RULES.into_iter().map(Ok).chain(more.map(entry)).collect::<Result<_, _>>()?;
         Ok(Self { devices: Controller::new(options, "devices", None)?, allowed })
     }
 
     /// Grants a container these devices in addition to those allowed for all containers, replacing any
     /// previous grant.
-    pub(crate) fn grant(&self, subject: &Subject, more: &[DeviceRule]) -> Result<(), Problem> {
+    pub(crate) fn grant(&self, subject: &Subject, more: &[DeviceRule]) -> Result<(), BoxError> {
         Ok(self.devices.cgroup(subject).allow_only(&[&self.allowed, more].concat())?)
     }
 }
 
 /// Converts an `--allowed_devices` entry to a rule.
-fn entry(allowed: &DeviceAccess) -> Result<DeviceRule, Problem> {
+fn entry(allowed: &DeviceAccess) -> Result<DeviceRule, BoxError> {
     let path = allowed.device.path.as_deref().ok_or("an entry of --allowed_devices has no path")?;
     let (read, write, mknod) = (allowed.access.read(), allowed.access.write(), allowed.access.mknod());
     if !(read || write || mknod) {
@@ -80,14 +80,14 @@ fn entry(allowed: &DeviceAccess) -> Result<DeviceRule, Problem> {
 }
 
 impl Isolator for Devices {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         if let Some(cgroup) = self.devices.prepare(launch, info)? {
             cgroup.allow_only(&self.allowed)?;
         }
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.devices.cleanup(subject)
     }
 }

@@ -13,8 +13,8 @@ use tokio::time::timeout;
 use super::Controller;
 use crate::Termination;
 use crate::isolation::IsolationOptions;
-use crate::isolator::kept::Kept;
-use crate::isolator::{Isolator, Launch, Limited, Problem, Subject};
+use crate::isolator::container_map::ContainerMap;
+use crate::isolator::{BoxError, Isolator, Launch, LimitWatch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::scalar;
 use crate::usage::Processes;
@@ -26,20 +26,20 @@ const MEMORY_MIN: u64 = 32 << 20;
 const UNLIMITED: u64 = i64::MAX as u64 / (1 << 20) * (1 << 20);
 
 /// How long to wait for the kernel to kill a process after an OOM notification.
-const KILL_WAIT_MAX: Duration = Duration::from_secs(1);
+const KILL_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The interval between checks for that kill.
 const KILL_INTERVAL: Duration = Duration::from_millis(2);
 
 /// The fallback polling interval, since a notification can be lost when the cgroup is removed.
-const LOOK_INTERVAL: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_secs(10);
 
 const LEVELS: [&str; 3] = ["low", "medium", "critical"];
 
 struct Memory {
     memory: Controller,
     swap: bool,
-    pressure: Kept<Pressure>,
+    pressure: ContainerMap<Pressure>,
 }
 
 /// Memory pressure listeners and event counts, by level. Only cgroups v1 supports them.
@@ -61,7 +61,7 @@ impl Pressure {
     }
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     let memory = Controller::new(options, "memory", Some("memory"))?.nesting();
     let root = Cgroup::new(&memory.hierarchy, &memory.root);
     let file =
@@ -74,12 +74,12 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
         )
         .into());
     }
-    Ok(Box::new(Memory { memory, swap: options.cgroups_limit_swap, pressure: Kept::default() }))
+    Ok(Box::new(Memory { memory, swap: options.cgroups_limit_swap, pressure: ContainerMap::default() }))
 }
 
 /// Sets the memory limits. The hard limit is never lowered, because that could kill a container that
 /// currently uses more.
-fn bound(cgroup: &Cgroup, limit: u64, swap: bool) -> Result<(), KernelError> {
+fn set_limits(cgroup: &Cgroup, limit: u64, swap: bool) -> Result<(), KernelError> {
     let [soft, hard] = match cgroup.version() {
         Version::V1 => ["memory.soft_limit_in_bytes", "memory.limit_in_bytes"],
         // Memory below `memory.low` is reclaimed last.
@@ -137,12 +137,12 @@ fn has_victim(cgroup: &Cgroup) -> bool {
 }
 
 fn limitation(cgroup: &Cgroup) -> Termination {
-    let [limit, most] = match cgroup.version() {
+    let [limit, peak] = match cgroup.version() {
         Version::V1 => ["memory.limit_in_bytes", "memory.max_usage_in_bytes"],
         Version::V2 => ["memory.max", "memory.peak"],
     };
     let limit = cgroup.read_number(limit).unwrap_or_default();
-    let most = cgroup.read_number(most).unwrap_or(limit);
+    let peak = cgroup.read_number(peak).unwrap_or(limit);
     let details = cgroup.read("memory.stat").unwrap_or_default();
     Termination {
         state: Some(TaskState::TaskFailed),
@@ -150,9 +150,9 @@ fn limitation(cgroup: &Cgroup) -> Termination {
         message: Some(format!(
             "Memory limit exceeded: Requested: {} Maximum Used: {}\n\nMEMORY STATISTICS: \n{details}",
             Bytes(limit),
-            Bytes(most)
+            Bytes(peak)
         )),
-        limited_resources: vec![scalar("mem", Bytes(most).as_megabytes())],
+        limited_resources: vec![scalar("mem", Bytes(peak).as_megabytes())],
         ..Termination::default()
     }
 }
@@ -161,15 +161,15 @@ fn limitation(cgroup: &Cgroup) -> Termination {
 async fn watch(cgroup: Cgroup, notices: Notices) -> Option<Termination> {
     let notices = notices.listen().ok()?;
     loop {
-        let told = timeout(LOOK_INTERVAL, notices.news()).await;
+        let notified = timeout(POLL_INTERVAL, notices.news()).await;
         // Cgroups v1 sends the notification before the kill.
-        if told.is_ok() && cgroup.version() == Version::V1 {
+        if notified.is_ok() && cgroup.version() == Version::V1 {
             let killed = async {
                 while cgroup.exists() && !is_out_of_memory(&cgroup) {
                     tokio::time::sleep(KILL_INTERVAL).await;
                 }
             };
-            let _ = timeout(KILL_WAIT_MAX, killed).await;
+            let _ = timeout(KILL_TIMEOUT, killed).await;
         }
         if !cgroup.exists() {
             return None;
@@ -181,14 +181,14 @@ async fn watch(cgroup: Cgroup, notices: Notices) -> Option<Termination> {
 }
 
 impl Isolator for Memory {
-    fn recover(&self, subjects: &[Subject]) -> Result<(), Problem> {
+    fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
         for subject in subjects.iter().filter(|subject| self.memory.is_own(subject)) {
             self.pressure.insert(&subject.id, Pressure::watch(&self.memory.cgroup(subject)));
         }
         Ok(())
     }
 
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let Some(cgroup) = self.memory.prepare(launch, info)? else { return Ok(()) };
         // Before Linux 5.11, nested cgroups do not necessarily count against the parent's limit.
         if cgroup.read_number("memory.use_hierarchy").is_ok_and(|on| on == 0) {
@@ -198,7 +198,7 @@ impl Isolator for Memory {
         self.update(launch.subject)
     }
 
-    fn watch(&self, subject: &Subject) -> Option<Limited> {
+    fn watch(&self, subject: &Subject) -> Option<LimitWatch> {
         if !self.memory.is_own(subject) {
             return None;
         }
@@ -207,7 +207,10 @@ impl Isolator for Memory {
         match cgroup.watch(file, "") {
             Ok(notices) => Some(Box::pin(watch(cgroup, notices))),
             Err(error) => {
-                tracing::warn!(container = %subject.id, %error, "failed to listen for OOM events; detection will be delayed");
+                tracing::warn!(
+                    container = %subject.id, %error,
+                    "failed to listen for OOM events; detection will be delayed"
+                );
                 None
             }
         }
@@ -219,9 +222,9 @@ impl Isolator for Memory {
         cgroups.iter().find(|cgroup| is_out_of_memory(cgroup)).map(limitation)
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         let Some(limit) = subject.record.resources.limits().mem_bytes else { return Ok(()) };
-        Ok(bound(&self.memory.cgroup(subject), limit.max(MEMORY_MIN), self.swap)?)
+        Ok(set_limits(&self.memory.cgroup(subject), limit.max(MEMORY_MIN), self.swap)?)
     }
 
     fn usage(
@@ -229,7 +232,7 @@ impl Isolator for Memory {
         subject: &Subject,
         _: &Processes,
         statistics: &mut ResourceStatistics,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), BoxError> {
         if !self.memory.is_own(subject) {
             return Ok(());
         }
@@ -267,7 +270,7 @@ impl Isolator for Memory {
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.pressure.remove(&subject.id);
         self.memory.cleanup(subject)
     }
@@ -296,7 +299,7 @@ mod tests {
             if limit > 64 << 20 {
                 write("memory.max", "67108864");
             }
-            bound(&cgroup, limit, false).unwrap();
+            set_limits(&cgroup, limit, false).unwrap();
             assert_eq!(cgroup.read_number("memory.low").unwrap(), limit);
             assert_eq!(cgroup.read_number("memory.max").unwrap(), hard);
         }

@@ -7,8 +7,8 @@ use mesos_api::v1::{CgroupInfo, ContainerStatus};
 
 use super::Controller;
 use crate::isolation::IsolationOptions;
-use crate::isolator::kept::Kept;
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::container_map::ContainerMap;
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 
 const FILE: &str = "net_cls.classid";
@@ -17,10 +17,10 @@ struct Classes {
     controller: Controller,
     /// The primary handle and the range of secondary handles. If unset, class IDs are managed externally.
     handles: Option<(u16, BTreeSet<u16>)>,
-    used: Kept<u32>,
+    used: ContainerMap<u32>,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     let controller = Controller::new(options, "net_cls", None)?;
     let secondary = options.cgroups_net_cls_secondary_handles.as_deref();
     let handles = match &options.cgroups_net_cls_primary_handle {
@@ -38,7 +38,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
         }
         None => None,
     };
-    Ok(Box::new(Classes { controller, handles, used: Kept::default() }))
+    Ok(Box::new(Classes { controller, handles, used: ContainerMap::default() }))
 }
 
 fn number(text: &str) -> Result<u16, String> {
@@ -66,7 +66,7 @@ fn class(primary: u16, secondary: u16) -> u32 {
 }
 
 impl Isolator for Classes {
-    fn recover(&self, subjects: &[Subject]) -> Result<(), Problem> {
+    fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
         for subject in subjects.iter().filter(|subject| subject.id.is_root()) {
             let class = self.controller.cgroup(subject).read_number(FILE).unwrap_or(0);
             if class != 0 {
@@ -76,7 +76,7 @@ impl Isolator for Classes {
         Ok(())
     }
 
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let (Some(cgroup), Some((primary, range))) = (self.controller.prepare(launch, info)?, &self.handles)
         else {
             return Ok(());
@@ -90,7 +90,7 @@ impl Isolator for Classes {
         Ok(cgroup.write(FILE, chosen)?)
     }
 
-    fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), Problem> {
+    fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), BoxError> {
         if let Some(class) = self.used.get(&subject.id) {
             let info = status.cgroup_info.get_or_insert_with(CgroupInfo::default);
             info.net_cls = Some(NetCls { classid: Some(*class) });
@@ -98,7 +98,7 @@ impl Isolator for Classes {
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         let cleaned = self.controller.cleanup(subject);
         self.used.remove(&subject.id);
         cleaned

@@ -10,8 +10,8 @@ use serde_json::{Map, Value, json};
 
 use super::Controller;
 use crate::isolation::IsolationOptions;
-use crate::isolator::kept::Kept;
-use crate::isolator::{Isolator, Launch, Limited, Problem, Subject};
+use crate::isolator::container_map::ContainerMap;
+use crate::isolator::{BoxError, Isolator, Launch, LimitWatch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
 
@@ -20,10 +20,10 @@ struct PerfEvent {
     events: Arc<Vec<String>>,
     interval: Duration,
     duration: Duration,
-    samples: Arc<Kept<PerfStatistics>>,
+    samples: Arc<ContainerMap<PerfStatistics>>,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     let events = options
         .perf_events
         .as_deref()
@@ -63,11 +63,11 @@ async fn sample(cgroup: &Cgroup, events: &[String], duration: Duration) -> Optio
 }
 
 impl Isolator for PerfEvent {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         self.controller.prepare(launch, info).map(drop)
     }
 
-    fn watch(&self, subject: &Subject) -> Option<Limited> {
+    fn watch(&self, subject: &Subject) -> Option<LimitWatch> {
         if !subject.id.is_root() {
             return None;
         }
@@ -91,12 +91,12 @@ impl Isolator for PerfEvent {
         subject: &Subject,
         _: &Processes,
         statistics: &mut ResourceStatistics,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), BoxError> {
         statistics.perf = self.samples.get(&subject.id).map(|sample| PerfStatistics::clone(&sample));
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.samples.remove(&subject.id);
         self.controller.cleanup(subject)
     }

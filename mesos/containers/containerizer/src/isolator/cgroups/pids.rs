@@ -4,7 +4,7 @@ use mesos_api::v1::ResourceStatistics;
 
 use super::Controller;
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
 
@@ -13,7 +13,7 @@ struct Pids {
     max: Option<u64>,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     Ok(Box::new(Pids {
         pids: Controller::new(options, "pids", Some("pids"))?,
         max: options.cgroups_pids_max,
@@ -21,7 +21,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 }
 
 impl Isolator for Pids {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         if let (Some(cgroup), Some(max)) = (self.pids.prepare(launch, info)?, self.max) {
             cgroup.write("pids.max", max)?;
         }
@@ -33,7 +33,7 @@ impl Isolator for Pids {
         subject: &Subject,
         _: &Processes,
         statistics: &mut ResourceStatistics,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), BoxError> {
         if subject.id.is_root() {
             // This controller counts threads and processes alike.
             let threads = self.pids.cgroup(subject).read_number("pids.current")?;
@@ -42,7 +42,7 @@ impl Isolator for Pids {
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.pids.cleanup(subject)
     }
 }

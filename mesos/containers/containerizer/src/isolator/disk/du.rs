@@ -18,8 +18,8 @@ use stout::Bytes;
 use super::{Quota, quotas};
 use crate::Termination;
 use crate::isolation::IsolationOptions;
-use crate::isolator::kept::Kept;
-use crate::isolator::{Isolator, Launch, Limited, Problem, Subject};
+use crate::isolator::container_map::ContainerMap;
+use crate::isolator::{BoxError, Isolator, Launch, LimitWatch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
 
@@ -29,11 +29,11 @@ const PATH_LENGTH_MAX: usize = 2048;
 struct Disk {
     interval: Duration,
     enforce: bool,
-    quotas: Arc<Kept<Vec<Quota>>>,
-    used: Arc<Kept<BTreeMap<PathBuf, u64>>>,
+    quotas: Arc<ContainerMap<Vec<Quota>>>,
+    used: Arc<ContainerMap<BTreeMap<PathBuf, u64>>>,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     Ok(Box::new(Disk {
         interval: options.container_disk_watch_interval.max(Duration::from_millis(1)),
         enforce: options.enforce_container_disk_quota,
@@ -87,22 +87,22 @@ fn measure(directory: &Path) -> io::Result<u64> {
 }
 
 impl Isolator for Disk {
-    fn recover(&self, subjects: &[Subject]) -> Result<(), Problem> {
+    fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
         subjects.iter().try_for_each(|subject| self.update(subject))
     }
 
-    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), BoxError> {
         self.update(launch.subject)
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         if subject.id.is_root() {
             self.quotas.insert(&subject.id, quotas(subject));
         }
         Ok(())
     }
 
-    fn watch(&self, subject: &Subject) -> Option<Limited> {
+    fn watch(&self, subject: &Subject) -> Option<LimitWatch> {
         if !subject.id.is_root() {
             return None;
         }
@@ -112,8 +112,8 @@ impl Isolator for Disk {
             // The quotas are removed when the container is cleaned up.
             while let Some(now) = quotas.get(&id) {
                 let measured = tokio::task::spawn_blocking(move || {
-                    let look = |quota: &Quota| Some((quota.clone(), measure(&quota.directory).ok()?));
-                    now.iter().filter_map(look).collect::<Vec<_>>()
+                    let scan = |quota: &Quota| Some((quota.clone(), measure(&quota.directory).ok()?));
+                    now.iter().filter_map(scan).collect::<Vec<_>>()
                 });
                 let measured = measured.await.ok()?;
                 let by_directory = measured.iter().map(|(quota, used)| (quota.directory.clone(), *used));
@@ -134,7 +134,7 @@ impl Isolator for Disk {
         subject: &Subject,
         _: &Processes,
         statistics: &mut ResourceStatistics,
-    ) -> Result<(), Problem> {
+    ) -> Result<(), BoxError> {
         let Some(quotas) = self.quotas.get(&subject.id) else { return Ok(()) };
         let used = self.used.get(&subject.id);
         for quota in quotas.iter() {
@@ -144,7 +144,7 @@ impl Isolator for Disk {
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.quotas.remove(&subject.id);
         self.used.remove(&subject.id);
         Ok(())

@@ -15,7 +15,7 @@ use stout::interval::IntervalSet;
 use super::{Quota, quotas};
 use crate::id::Id;
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::usage::Processes;
 
@@ -26,7 +26,7 @@ struct Xfs {
     used: Mutex<BTreeMap<Id, BTreeSet<PathBuf>>>,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     let projects: IntervalSet<u32> =
         options.xfs_project_range.parse().map_err(|error| format!("--xfs_project_range: {error}"))?;
     if projects.is_empty() || projects.contains(0) {
@@ -45,7 +45,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 }
 
 /// Returns the quotas to enforce. A `MOUNT` disk is already limited by its size.
-fn bounded(subject: &Subject) -> Vec<Quota> {
+fn enforceable_quotas(subject: &Subject) -> Vec<Quota> {
     quotas(subject).into_iter().filter(|quota| !quota.is_mounted()).collect()
 }
 
@@ -80,21 +80,21 @@ impl Xfs {
         ))
     }
 
-    fn bound(&self, quota: &Quota) -> io::Result<()> {
+    fn set_quota(&self, quota: &Quota) -> io::Result<()> {
         let directory = self.open(&quota.directory)?;
         let project = self.project(&directory)?.map_or_else(|| self.assign(&directory), Ok)?;
         directory.limit(project, self.enforce.then_some(quota.bytes))
     }
 
     /// Removes a directory's limit, because even deleting the directory may need a little space.
-    fn lift(&self, path: &Path) -> io::Result<()> {
+    fn remove_limit(&self, path: &Path) -> io::Result<()> {
         // A directory that is missing or does not support quotas has no limit.
         let Ok(directory) = self.open(path) else { return Ok(()) };
         self.project(&directory)?.map_or(Ok(()), |project| directory.limit(project, None))
     }
 
     /// Applies a container's quotas and removes the limits of directories that no container uses anymore.
-    fn set(&self, id: &Id, quotas: &[Quota]) -> Result<(), Problem> {
+    fn set(&self, id: &Id, quotas: &[Quota]) -> Result<(), BoxError> {
         let failed = |path: &Path, error| format!("failed to set the quota of {}: {error}", path.display());
         let mut used = self.used.lock().unwrap_or_else(PoisonError::into_inner);
         let before = used.remove(id).unwrap_or_default();
@@ -102,17 +102,17 @@ impl Xfs {
             used.entry(id.clone()).or_default().insert(quota.directory.clone());
         }
         for path in before.iter().filter(|path| !used.values().any(|paths| paths.contains(*path))) {
-            self.lift(path).map_err(|error| failed(path, error))?;
+            self.remove_limit(path).map_err(|error| failed(path, error))?;
         }
         for quota in quotas {
-            self.bound(quota).map_err(|error| failed(&quota.directory, error))?;
+            self.set_quota(quota).map_err(|error| failed(&quota.directory, error))?;
         }
         Ok(())
     }
 }
 
 impl Isolator for Xfs {
-    fn recover(&self, subjects: &[Subject]) -> Result<(), Problem> {
+    fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
         let mut recovered = Ok(());
         for subject in subjects {
             recovered = recovered.and(self.update(subject));
@@ -120,12 +120,12 @@ impl Isolator for Xfs {
         recovered
     }
 
-    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), BoxError> {
         self.update(launch.subject)
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
-        self.set(&subject.id, &bounded(subject))
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
+        self.set(&subject.id, &enforceable_quotas(subject))
     }
 
     fn usage(
@@ -133,8 +133,8 @@ impl Isolator for Xfs {
         subject: &Subject,
         _: &Processes,
         statistics: &mut ResourceStatistics,
-    ) -> Result<(), Problem> {
-        for quota in bounded(subject) {
+    ) -> Result<(), BoxError> {
+        for quota in enforceable_quotas(subject) {
             let directory = Directory::open(&quota.directory)?;
             let used = self.project(&directory)?.map(|project| directory.used(project)).transpose()?;
             quota.report(used.map(|used| used.bytes), statistics);
@@ -142,7 +142,7 @@ impl Isolator for Xfs {
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.set(&subject.id, &[])
     }
 }

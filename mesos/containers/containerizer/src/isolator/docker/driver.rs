@@ -7,18 +7,18 @@ use reqwest::Client;
 use reqwest::header::{ACCEPT, CONTENT_TYPE};
 use serde_json::Value;
 
-use crate::isolator::Problem;
+use crate::isolator::BoxError;
 use crate::isolator::module::wait;
 
 /// The timeout for plugin calls. It is long because a plugin may have to attach a cloud disk.
-const WAIT_MAX: Duration = Duration::from_secs(120);
+const CALL_TIMEOUT: Duration = Duration::from_secs(120);
 
-const ANSWER_SIZE_MAX: usize = 64 << 10;
+const RESPONSE_SIZE_MAX: usize = 64 << 10;
 const SPEC_SIZE_MAX: u64 = 4096;
 const MEDIA_TYPE: &str = "application/vnd.docker.plugins.v1.2+json";
 
 /// A plugin's response, or the error that it reported.
-pub(super) type Answer = Result<Value, String>;
+pub(super) type PluginResult = Result<Value, String>;
 
 /// A discovered volume plugin.
 pub(super) struct Driver {
@@ -29,13 +29,13 @@ pub(super) struct Driver {
 
 impl Driver {
     /// Finds a plugin in a colon-separated list of directories.
-    pub(super) fn find(directories: &str, name: &str) -> Result<Self, Problem> {
+    pub(super) fn find(directories: &str, name: &str) -> Result<Self, BoxError> {
         let address = std::env::split_paths(directories)
             .flat_map(|directory| [directory.clone(), directory.join(name)])
             .find_map(|directory| address_in(&directory, name))
             .ok_or_else(|| format!("neither {name}.sock nor {name}.spec was found in {directories}"))?;
         let client =
-            Client::builder().no_proxy().redirect(reqwest::redirect::Policy::none()).timeout(WAIT_MAX);
+            Client::builder().no_proxy().redirect(reqwest::redirect::Policy::none()).timeout(CALL_TIMEOUT);
         let (client, host) = match address.trim().split_once("://") {
             Some(("unix", path)) => (client.unix_socket(PathBuf::from(path)), "plugin"),
             Some(("tcp" | "http", host)) => (client, host),
@@ -45,29 +45,29 @@ impl Driver {
     }
 
     /// Calls a plugin method. After an outer error, it is unknown whether the call took effect.
-    pub(super) fn call(&self, method: &str, request: &Value) -> Result<Answer, Problem> {
+    pub(super) fn call(&self, method: &str, request: &Value) -> Result<PluginResult, BoxError> {
         let name = &self.name;
-        let answer = wait(self.post(method, request))?.map_err(|problem| {
+        let reply = wait(self.post(method, request))?.map_err(|problem| {
             let cause = std::iter::successors(problem.source(), |cause| cause.source()).last();
             format!("driver '{name}' did not respond to {method}: {}", cause.unwrap_or(&*problem))
         })?;
-        Ok(answer.map_err(|reason| format!("driver '{name}' rejected {method}: {reason:.500}")))
+        Ok(reply.map_err(|reason| format!("driver '{name}' rejected {method}: {reason:.500}")))
     }
 
-    async fn post(&self, method: &str, request: &Value) -> Result<Answer, Problem> {
+    async fn post(&self, method: &str, request: &Value) -> Result<PluginResult, BoxError> {
         let post = self.client.post(format!("http://{}/{method}", self.host)).body(request.to_string());
         let mut response = post.header(ACCEPT, MEDIA_TYPE).header(CONTENT_TYPE, MEDIA_TYPE).send().await?;
         let mut body = Vec::new();
         while let Some(chunk) = response.chunk().await? {
             body.extend_from_slice(&chunk);
-            if body.len() > ANSWER_SIZE_MAX {
+            if body.len() > RESPONSE_SIZE_MAX {
                 return Err("the response is too large".into());
             }
         }
-        let answer: Value = serde_json::from_slice(&body).unwrap_or_default();
-        Ok(match answer["Err"].as_str().filter(|reason| !reason.is_empty()) {
+        let reply: Value = serde_json::from_slice(&body).unwrap_or_default();
+        Ok(match reply["Err"].as_str().filter(|reason| !reason.is_empty()) {
             Some(reason) => Err(reason.to_owned()),
-            None if response.status().is_success() => Ok(answer),
+            None if response.status().is_success() => Ok(reply),
             None => Err(format!("{} {}", response.status(), String::from_utf8_lossy(&body))),
         })
     }

@@ -3,12 +3,12 @@
 use mesos_provisioner::RuntimeConfig;
 
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
 
 struct Runtime;
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     match options.uses("filesystem/linux") {
         true => Ok(Box::new(Runtime)),
         false => Err("filesystem/linux is required: add it to --isolation".into()),
@@ -16,7 +16,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 }
 
 impl Isolator for Runtime {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         if let Some(image) = &launch.config.image {
             // Variables from any other source override the image's.
             let others = std::mem::take(&mut info.environment);
@@ -25,7 +25,7 @@ impl Isolator for Runtime {
             info.image = Some(image.clone());
         }
         // A task's check must resolve its program the same way as the task.
-        if let Some(image) = launch.looked_into()?.and_then(|spec| spec.into_work().image) {
+        if let Some(image) = launch.debug_target()?.and_then(|spec| spec.into_workload_isolation().image) {
             info.image = Some(RuntimeConfig { working_dir: image.working_dir, ..RuntimeConfig::default() });
         }
         Ok(())

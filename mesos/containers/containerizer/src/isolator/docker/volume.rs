@@ -13,13 +13,13 @@ use serde_json::{Value, json};
 use super::driver::Driver;
 use crate::id::Id;
 use crate::isolation::IsolationOptions;
-use crate::isolator::debts::{Debts, Payer};
+use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
 use crate::isolator::volumes::{bind, volumes};
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::{LaunchInfo, Within};
 use crate::runtime::{ContainerDir, RuntimeDir};
 
-struct Volumes(Debts<Plugins>);
+struct Volumes(PendingCleanups<Plugins>);
 
 /// The plugin search path.
 struct Plugins(String);
@@ -39,12 +39,12 @@ impl Mounted {
     }
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     if !options.uses("filesystem/linux") {
         return Err("filesystem/linux is required: add it to --isolation".into());
     }
     let plugins = Plugins(options.docker_volume_plugins_dir.clone());
-    Ok(Box::new(Volumes(Debts::new(options, "docker_volume", plugins))))
+    Ok(Box::new(Volumes(PendingCleanups::new(options, "docker_volume", plugins))))
 }
 
 /// Validates a name, which is used in paths both here and in plugins.
@@ -57,16 +57,16 @@ fn checked(field: &str, name: &str) -> Result<String, String> {
 }
 
 /// Creates the volume if it does not exist. Driver options only apply to a new volume.
-fn create_if_missing(driver: &Driver, volume: &DockerVolume) -> Result<(), Problem> {
-    let is_there = || driver.call("VolumeDriver.Get", &json!({ "Name": volume.name })).map(|got| got.is_ok());
-    if is_there()? {
+fn create_if_missing(driver: &Driver, volume: &DockerVolume) -> Result<(), BoxError> {
+    let exists = || driver.call("VolumeDriver.Get", &json!({ "Name": volume.name })).map(|got| got.is_ok());
+    if exists()? {
         return Ok(());
     }
     let options = volume.driver_options.iter().flat_map(|options| &options.parameter);
     let options: BTreeMap<_, _> = options.map(|option| (&option.key, &option.value)).collect();
     match driver.call("VolumeDriver.Create", &json!({ "Name": volume.name, "Opts": options }))? {
         // Another container may have created it concurrently.
-        Err(refusal) if !is_there()? => Err(refusal.into()),
+        Err(refusal) if !exists()? => Err(refusal.into()),
         _ => Ok(()),
     }
 }
@@ -77,56 +77,59 @@ impl Volumes {
         &self,
         subject: &Subject,
         volume: &DockerVolume,
-        owed: &mut Vec<Mounted>,
-    ) -> Result<PathBuf, Problem> {
+        acquired: &mut Vec<Mounted>,
+    ) -> Result<PathBuf, BoxError> {
         let mounted = Mounted {
             driver: checked("driver", volume.driver())?,
             name: checked("name", &volume.name)?,
-            user: format!("mesos-{}-{}", subject.id, owed.len()),
+            user: format!("mesos-{}-{}", subject.id, acquired.len()),
         };
-        let (driver, request) = (Driver::find(&self.0.payer.0, &mounted.driver)?, mounted.request());
+        let (driver, request) = (Driver::find(&self.0.releaser.0, &mounted.driver)?, mounted.request());
         driver.call("Plugin.Activate", &json!({}))??;
         create_if_missing(&driver, volume)?;
-        if owed.is_empty() {
+        if acquired.is_empty() {
             self.0.open(subject)?;
         }
-        owed.push(mounted);
-        self.0.note(&subject.id, owed)?;
-        let answer = driver.call("VolumeDriver.Mount", &request)?;
-        if answer.is_err() {
+        acquired.push(mounted);
+        self.0.checkpoint(&subject.id, acquired)?;
+        let response = driver.call("VolumeDriver.Mount", &request)?;
+        if response.is_err() {
             // Unmounting after a rejected mount could take the volume away from another container.
-            owed.pop();
-            self.0.note(&subject.id, owed)?;
+            acquired.pop();
+            self.0.checkpoint(&subject.id, acquired)?;
         }
-        let path = answer?["Mountpoint"].as_str().map(PathBuf::from);
+        let path = response?["Mountpoint"].as_str().map(PathBuf::from);
         Ok(path
             .filter(|path| path.is_absolute() && path.exists())
             .ok_or("the driver did not return a mount point that exists on this host")?)
     }
 }
 
-impl Payer for Plugins {
-    type Debt = Mounted;
+impl Releaser for Plugins {
+    type Resource = Mounted;
 
-    fn pay(&self, id: &Id, _: &ContainerDir, mounted: &Mounted) -> Result<(), Problem> {
-        let answer =
+    fn release(&self, id: &Id, _: &ContainerDir, mounted: &Mounted) -> Result<(), BoxError> {
+        let response =
             Driver::find(&self.0, &mounted.driver)?.call("VolumeDriver.Unmount", &mounted.request())?;
         // Do not retry: plugins permanently reject mounts that they have forgotten, and some count every
         // call.
-        if let Err(refusal) = answer {
-            tracing::warn!(container = %id, volume = mounted.name, refusal, "driver rejected the unmount; the volume may still be mounted");
+        if let Err(refusal) = response {
+            tracing::warn!(
+                container = %id, volume = mounted.name, refusal,
+                "driver rejected the unmount; the volume may still be mounted"
+            );
         }
         Ok(())
     }
 }
 
 impl Isolator for Volumes {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
-        let mut owed = Vec::new();
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
+        let mut acquired = Vec::new();
         for (index, volume) in volumes(launch) {
             let source = volume.source.as_ref().filter(|source| source.r#type() == Type::DockerVolume);
             let Some(source) = source.and_then(|source| source.docker_volume.as_ref()) else { continue };
-            let path = self.mount(launch.subject, source, &mut owed);
+            let path = self.mount(launch.subject, source, &mut acquired);
             let path = path.map_err(|problem| format!("volume '{}': {problem}", volume.container_path))?;
             bind(launch, info, volume, Within::at(path))?;
             info.volumes.insert(index);
@@ -134,11 +137,11 @@ impl Isolator for Volumes {
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.0.close(subject)
     }
 
-    fn tidy(&self, runtime: &RuntimeDir) -> Result<(), Problem> {
-        self.0.pay_due(runtime)
+    fn retry_cleanup(&self, runtime: &RuntimeDir) -> Result<(), BoxError> {
+        self.0.release_due(runtime)
     }
 }

@@ -8,7 +8,7 @@ use mesos_linux::namespaces::Namespace;
 use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
 use crate::isolator::namespaces::of;
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::{LaunchInfo, Mount, Within};
 use crate::volumes::{has_own_root, set_modes};
 
@@ -20,7 +20,7 @@ struct Linux {
     sandbox_directory: PathBuf,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     if !nix::unistd::geteuid().is_root() {
         return Err(
             "mounting requires root privileges: start the agent as root, or use filesystem/posix".into()
@@ -34,7 +34,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 
 impl Linux {
     /// Adds the standard mounts that programs expect, and the sandbox.
-    fn furnish(&self, launch: &Launch<'_>, info: &mut LaunchInfo, rootfs: &Path) {
+    fn add_standard_mounts(&self, launch: &Launch<'_>, info: &mut LaunchInfo, rootfs: &Path) {
         let inside = |path: &str| Within::new(rootfs, path);
         let mut add = |kind: &str, path: &str, options: &str| {
             info.mounts.push(Mount::Virtual { kind: kind.into(), to: inside(path), options: options.into() });
@@ -76,13 +76,13 @@ impl Linux {
 }
 
 impl Isolator for Linux {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         if let (ContainerClass::Debug, Some(parent)) = (launch.config.class, launch.parent) {
             let mounts = of(Namespace::Mount, parent)?;
             // The executor of a task with an image sees the host filesystem, which the task must not reach
             // through a neighboring process. The debug container therefore gets the task's root, as the
             // task's checks do.
-            if let Some(task) = launch.looked_into()?.and_then(|spec| spec.task) {
+            if let Some(task) = launch.debug_target()?.and_then(|spec| spec.task) {
                 info.create.push(Namespace::Mount);
                 (info.mounts, info.rootfs, info.sandbox) = (task.mounts, task.rootfs, task.sandbox);
                 return Ok(());
@@ -107,7 +107,7 @@ impl Isolator for Linux {
         if let Some(rootfs) = &launch.config.rootfs {
             info.sandbox = Some(self.sandbox_directory.clone());
             info.rootfs = Some(rootfs.clone());
-            self.furnish(launch, info, rootfs);
+            self.add_standard_mounts(launch, info, rootfs);
             return Ok(());
         }
         // A symlink cannot be read-only, so remount its target instead. A nested container can also reach its
@@ -119,7 +119,7 @@ impl Isolator for Linux {
         Ok(())
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         if subject.record.rootfs.is_none() && !subject.record.volumes.is_empty() {
             set_modes(subject).map_err(|error| {
                 format!("failed to set the access modes of the container's volumes: {error}")

@@ -10,14 +10,14 @@ use mesos_linux::mounts::{Missing, Place};
 
 use crate::isolation::IsolationOptions;
 use crate::isolator::volumes::{self, volumes};
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::sandbox;
 
 /// Delegates namespace creation to `filesystem/linux`. Volumes are mounted by their own isolators.
 struct Shared(Box<dyn Isolator>);
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     Ok(Box::new(Shared(super::linux::create(options)?)))
 }
 
@@ -38,7 +38,7 @@ fn make_like(sandbox: &Path, path: &Path, hidden: &Metadata) -> io::Result<()> {
 }
 
 impl Isolator for Shared {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         if launch.config.rootfs.is_some() {
             return Err(
                 "a container with its own root filesystem requires --isolation=filesystem/linux".into()
@@ -62,7 +62,7 @@ impl Isolator for Shared {
         self.0.prepare(launch, info)
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         self.0.update(subject)
     }
 }

@@ -4,7 +4,7 @@ use mesos_api::v1::CapabilityInfo;
 use mesos_linux::capabilities::Capabilities;
 
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
 
 /// The offset of protobuf capability values from the kernel's numbers.
@@ -15,9 +15,9 @@ struct LinuxCapabilities {
     bounding: Option<Capabilities>,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
-    let mine = Capabilities::effective()?;
-    if !Capabilities::from_iter([8]).is_within(mine) {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
+    let own = Capabilities::effective()?;
+    if !Capabilities::from_iter([8]).is_within(own) {
         return Err("the SETPCAP capability is required: start the agent as root".into());
     }
     let effective = options.effective_capabilities.as_ref().map(set);
@@ -39,11 +39,11 @@ fn set(info: &CapabilityInfo) -> Capabilities {
     info.capabilities.iter().filter_map(number).collect()
 }
 
-fn within(what: &str, asked: Capabilities, allowed: Capabilities) -> Result<(), Problem> {
-    if asked.is_within(allowed) {
+fn within(what: &str, requested: Capabilities, allowed: Capabilities) -> Result<(), BoxError> {
+    if requested.is_within(allowed) {
         return Ok(());
     }
-    Err(format!("{what} capabilities '{asked}' were requested, but only '{allowed}' are allowed").into())
+    Err(format!("{what} capabilities '{requested}' were requested, but only '{allowed}' are allowed").into())
 }
 
 impl LinuxCapabilities {
@@ -52,21 +52,21 @@ impl LinuxCapabilities {
         &self,
         effective: Option<Capabilities>,
         bounding: Option<Capabilities>,
-    ) -> Result<(Option<Capabilities>, Option<Capabilities>), Problem> {
-        if let (Some(asked), Some(allowed)) = (bounding, self.bounding) {
-            within("bounding", asked, allowed)?;
+    ) -> Result<(Option<Capabilities>, Option<Capabilities>), BoxError> {
+        if let (Some(requested), Some(allowed)) = (bounding, self.bounding) {
+            within("bounding", requested, allowed)?;
         }
         let effective = effective.or(self.effective);
         let bounding = bounding.or(self.bounding).or(effective);
-        if let (Some(asked), Some(allowed)) = (effective, bounding) {
-            within("effective", asked, allowed)?;
+        if let (Some(requested), Some(allowed)) = (effective, bounding) {
+            within("effective", requested, allowed)?;
         }
         Ok((effective, bounding))
     }
 }
 
 impl Isolator for LinuxCapabilities {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let linux = launch.config.container.as_ref().and_then(|container| container.linux_info.as_ref());
         let old = linux.and_then(|linux| linux.capability_info.as_ref());
         let new = linux.and_then(|linux| linux.effective_capabilities.as_ref());
@@ -74,12 +74,12 @@ impl Isolator for LinuxCapabilities {
             return Err("only one of 'capability_info' and 'effective_capabilities' can be set".into());
         }
         let bounding = linux.and_then(|linux| linux.bounding_capabilities.as_ref());
-        let decided = match (new.or(old).map(set), bounding.map(set), launch.looked_into()?) {
+        let decided = match (new.or(old).map(set), bounding.map(set), launch.debug_target()?) {
             // A debug container runs programs that its parent controls, so it must not have more privileges
             // than the parent.
             (None, None, Some(spec)) => {
-                let around = spec.into_work();
-                (around.effective_capabilities, around.bounding_capabilities)
+                let parent = spec.into_workload_isolation();
+                (parent.effective_capabilities, parent.bounding_capabilities)
             }
             (effective, bounding, _) => self.decide(effective, bounding)?,
         };

@@ -2,17 +2,17 @@
 //! regardless of its owner.
 
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
 
 struct NoNewPrivileges;
 
-pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     Ok(Box::new(NoNewPrivileges))
 }
 
 impl Isolator for NoNewPrivileges {
-    fn prepare(&self, _: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, _: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         info.no_new_privileges = true;
         Ok(())
     }

@@ -5,18 +5,18 @@ use mesos_linux::namespaces::Namespace;
 use super::{needs_mounts, of};
 use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::{LaunchInfo, Mount, Within};
 
 struct Ipc;
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     needs_mounts(options)?;
     Ok(Box::new(Ipc))
 }
 
 impl Isolator for Ipc {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         if let (ContainerClass::Debug, Some(parent)) = (launch.config.class, launch.parent) {
             info.enter.push((Namespace::Ipc, of(Namespace::Ipc, parent)?));
             return Ok(());

@@ -5,20 +5,20 @@ use mesos_linux::namespaces::{Children, Namespace};
 use super::{needs_mounts, of};
 use crate::ContainerClass;
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::{LaunchInfo, Mount, Within};
 
 struct Pid {
     disallow_sharing: bool,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     needs_mounts(options)?;
     Ok(Box::new(Pid { disallow_sharing: options.disallow_sharing_agent_pid_namespace }))
 }
 
 impl Isolator for Pid {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let linux = launch.config.container.as_ref().and_then(|container| container.linux_info.as_ref());
         let shares = linux.is_some_and(|linux| linux.share_pid_namespace());
         match launch.parent {

@@ -16,8 +16,8 @@ use serde_json::{Value, json};
 
 use crate::id::Id;
 use crate::isolation::IsolationOptions;
-use crate::isolator::debts::{Debts, Payer};
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::pending_cleanups::{PendingCleanups, Releaser};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::{LaunchInfo, Mount, Within};
 use crate::runtime::{ContainerDir, RuntimeDir};
 use config::Network;
@@ -34,7 +34,7 @@ const HOSTNAME: &str = "hostname";
 const RESOLVER: &str = "resolv.conf";
 
 struct Cni {
-    debts: Debts<Plugins>,
+    pending_cleanups: PendingCleanups<Plugins>,
     config_dir: PathBuf,
 }
 
@@ -48,7 +48,7 @@ struct Joined {
     result: Value,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     if !options.uses("filesystem/linux") {
         return Err("filesystem/linux is required: add it to --isolation".into());
     }
@@ -61,7 +61,10 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
     for network in config::read(config_dir)? {
         plugins.check(&network)?;
     }
-    Ok(Box::new(Cni { debts: Debts::new(options, "cni", plugins), config_dir: config_dir.clone() }))
+    Ok(Box::new(Cni {
+        pending_cleanups: PendingCleanups::new(options, "cni", plugins),
+        config_dir: config_dir.clone(),
+    }))
 }
 
 /// Returns whether a container has its own network namespace.
@@ -70,10 +73,10 @@ pub(super) fn has_network(subject: &Subject) -> bool {
 }
 
 impl Cni {
-    fn join(&self, launch: &Launch<'_>, named: &[&NetworkInfo]) -> Result<Vec<Joined>, Problem> {
+    fn join(&self, launch: &Launch<'_>, named: &[&NetworkInfo]) -> Result<Vec<Joined>, BoxError> {
         let directory = &launch.subject.directory;
         let namespace = directory.file(NAMESPACE);
-        self.debts.open(launch.subject)?;
+        self.pending_cleanups.open(launch.subject)?;
         keep_network(&namespace)?;
         let networks = config::read(&self.config_dir)?;
         let mut joined = Vec::new();
@@ -96,18 +99,20 @@ impl Cni {
             };
             // Checkpoint first, so that the container is detached even after a failure or crash.
             joined.push(entry);
-            self.debts.note(&launch.subject.id, &joined)?;
+            self.pending_cleanups.checkpoint(&launch.subject.id, &joined)?;
             let Some(entry) = joined.last_mut() else { continue };
-            entry.result =
-                self.debts.payer.add(&call(&launch.subject.id.to_string(), &namespace, entry), network)?;
-            self.debts.note(&launch.subject.id, &joined)?;
+            entry.result = self
+                .pending_cleanups
+                .releaser
+                .add(&call(&launch.subject.id.to_string(), &namespace, entry), network)?;
+            self.pending_cleanups.checkpoint(&launch.subject.id, &joined)?;
         }
         directory.write_json(JOINED, &joined)?;
         Ok(joined)
     }
 
     /// Writes the container's `hosts`, `hostname` and `resolv.conf` files.
-    fn name(&self, launch: &Launch<'_>, joined: &[Joined]) -> Result<(), Problem> {
+    fn name(&self, launch: &Launch<'_>, joined: &[Joined]) -> Result<(), BoxError> {
         let directory = &launch.subject.directory;
         let hostname = launch.config.container.as_ref().and_then(|container| container.hostname.clone());
         let own = launch.subject.id.names().last().map(String::as_str).unwrap_or_default();
@@ -126,10 +131,10 @@ impl Cni {
     }
 }
 
-impl Payer for Plugins {
-    type Debt = Joined;
+impl Releaser for Plugins {
+    type Resource = Joined;
 
-    fn pay(&self, id: &Id, directory: &ContainerDir, joined: &Joined) -> Result<(), Problem> {
+    fn release(&self, id: &Id, directory: &ContainerDir, joined: &Joined) -> Result<(), BoxError> {
         // After a crash this may be a regular file. Plugins reject that, but accept an empty path.
         let namespace = Some(directory.file(NAMESPACE)).filter(|path| is_namespace(path)).unwrap_or_default();
         self.remove(&call(&id.to_string(), &namespace, joined), &joined.network, &joined.result)
@@ -138,7 +143,7 @@ impl Payer for Plugins {
 
 /// Gives a container the hostname and name resolution files of the container that joined the networks, which
 /// may be the same one.
-fn show(joined: &ContainerDir, info: &mut LaunchInfo) -> Result<(), Problem> {
+fn mount_network_files(joined: &ContainerDir, info: &mut LaunchInfo) -> Result<(), BoxError> {
     for name in [HOSTS, HOSTNAME, RESOLVER] {
         let (from, to) = (joined.file(name), Path::new("/etc").join(name));
         if from.exists() && (info.rootfs.is_some() || to.exists()) {
@@ -195,7 +200,7 @@ fn resolver(joined: &[Joined]) -> Option<String> {
 }
 
 impl Isolator for Cni {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let infos = launch.config.container.iter().flat_map(|container| &container.network_infos);
         let named: Vec<&NetworkInfo> = infos.filter(|info| info.name.is_some()).collect();
         if !named.is_empty() {
@@ -207,12 +212,12 @@ impl Isolator for Cni {
         }
         if has_network(launch.subject) {
             info.enter.push((Namespace::Network, launch.subject.root.file(NAMESPACE)));
-            show(&launch.subject.root, info)?;
+            mount_network_files(&launch.subject.root, info)?;
         }
         Ok(())
     }
 
-    fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), Problem> {
+    fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), BoxError> {
         let joined: Vec<Joined> = subject.root.read_json(JOINED)?.unwrap_or_default();
         status.network_infos.extend(joined.iter().map(|joined| {
             let addresses = addresses(&joined.result).into_iter();
@@ -226,17 +231,17 @@ impl Isolator for Cni {
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         if !subject.id.is_root() {
             return Ok(());
         }
-        let left = self.debts.close(subject);
+        let left = self.pending_cleanups.close(subject);
         unmount(&subject.directory.file(NAMESPACE))?;
         left
     }
 
-    fn tidy(&self, runtime: &RuntimeDir) -> Result<(), Problem> {
-        self.debts.pay_due(runtime)
+    fn retry_cleanup(&self, runtime: &RuntimeDir) -> Result<(), BoxError> {
+        self.pending_cleanups.release_due(runtime)
     }
 }
 

@@ -13,24 +13,24 @@ use mesos_linux::cgroups::Cgroup;
 
 use crate::Termination;
 use crate::isolation::{IsolationOptions, PortRange};
-use crate::isolator::kept::Kept;
-use crate::isolator::{Isolator, Launch, Limited, Problem, Subject};
+use crate::isolator::container_map::ContainerMap;
+use crate::isolator::{BoxError, Isolator, Launch, LimitWatch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::launcher::linux::LinuxLauncher;
 use crate::runtime::Resources;
 
 /// The `TCP_LISTEN` state as shown in `/proc/net/tcp`.
-const LISTENS: &str = "0A";
+const TCP_LISTEN: &str = "0A";
 
 struct Ports {
     launcher: Arc<LinuxLauncher>,
     interval: Duration,
     /// The ports to check. Defaults to all.
     watched: Option<Vec<PortRange>>,
-    allowed: Arc<Kept<Vec<PortRange>>>,
+    allowed: Arc<ContainerMap<Vec<PortRange>>>,
 }
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     if options.launcher.as_deref() == Some("posix") {
         return Err("--launcher=linux is required to track a container's processes".into());
     }
@@ -48,7 +48,7 @@ fn ranges(resources: &Resources) -> Vec<PortRange> {
     ranges.map(|range| (range.begin, range.end)).collect()
 }
 
-fn holds(ranges: &[PortRange], port: u64) -> bool {
+fn contains_port(ranges: &[PortRange], port: u64) -> bool {
     ranges.iter().any(|(begin, end)| (*begin..=*end).contains(&port))
 }
 
@@ -57,14 +57,14 @@ fn parse(text: &str) -> BTreeMap<u64, u64> {
     let socket = |line: &str| {
         let fields: Vec<&str> = line.split_ascii_whitespace().collect();
         let (_, port) = fields.get(1)?.rsplit_once(':')?;
-        (*fields.get(3)? == LISTENS).then_some(())?;
+        (*fields.get(3)? == TCP_LISTEN).then_some(())?;
         Some((fields.get(9)?.parse().ok()?, u64::from_str_radix(port, 16).ok()?))
     };
     text.lines().skip(1).filter_map(socket).collect()
 }
 
 /// Returns the ports on which the processes of a cgroup and its descendants listen.
-fn listened(cgroup: &Cgroup, sockets: &BTreeMap<u64, u64>) -> Result<BTreeSet<u64>, KernelError> {
+fn listening_ports(cgroup: &Cgroup, sockets: &BTreeMap<u64, u64>) -> Result<BTreeSet<u64>, KernelError> {
     let mut ports = BTreeSet::new();
     for pid in cgroup.processes()? {
         // Skip processes that have exited in the meantime.
@@ -78,7 +78,7 @@ fn listened(cgroup: &Cgroup, sockets: &BTreeMap<u64, u64>) -> Result<BTreeSet<u6
     }
     for child in cgroup.children()? {
         // Skip cgroups that have been removed in the meantime.
-        ports.extend(listened(&child, sockets).unwrap_or_default());
+        ports.extend(listening_ports(&child, sockets).unwrap_or_default());
     }
     Ok(ports)
 }
@@ -101,15 +101,15 @@ fn limitation(id: &crate::id::Id, ports: &BTreeSet<u64>) -> Termination {
 }
 
 impl Isolator for Ports {
-    fn recover(&self, subjects: &[Subject]) -> Result<(), Problem> {
+    fn recover(&self, subjects: &[Subject]) -> Result<(), BoxError> {
         subjects.iter().try_for_each(|subject| self.update(subject))
     }
 
-    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, _: &mut LaunchInfo) -> Result<(), BoxError> {
         self.update(launch.subject)
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         // A container with its own network namespace may use any port.
         if subject.id.is_root() && !super::cni::has_network(subject) {
             self.allowed.insert(&subject.id, ranges(&subject.record.resources));
@@ -117,7 +117,7 @@ impl Isolator for Ports {
         Ok(())
     }
 
-    fn watch(&self, subject: &Subject) -> Option<Limited> {
+    fn watch(&self, subject: &Subject) -> Option<LimitWatch> {
         let (allowed, id, interval) = (Arc::clone(&self.allowed), subject.id.clone(), self.interval);
         let (cgroup, watched) = (self.launcher.cgroup(&subject.id), self.watched.clone());
         allowed.get(&id)?;
@@ -127,16 +127,16 @@ impl Isolator for Ports {
                 // The entry is removed when the container is cleaned up.
                 let now = allowed.get(&id)?;
                 let (cgroup, watched) = (cgroup.clone(), watched.clone());
-                let look = move || {
+                let scan = move || {
                     let read = |file| fs::read_to_string(file).unwrap_or_default();
                     let mut sockets = parse(&read("/proc/net/tcp"));
                     sockets.append(&mut parse(&read("/proc/net/tcp6")));
-                    let mut ports = listened(&cgroup, &sockets).unwrap_or_default();
-                    ports.retain(|port| watched.as_ref().is_none_or(|watched| holds(watched, *port)));
-                    ports.retain(|port| !holds(&now, *port));
+                    let mut ports = listening_ports(&cgroup, &sockets).unwrap_or_default();
+                    ports.retain(|port| watched.as_ref().is_none_or(|watched| contains_port(watched, *port)));
+                    ports.retain(|port| !contains_port(&now, *port));
                     ports
                 };
-                let taken = tokio::task::spawn_blocking(look).await.ok()?;
+                let taken = tokio::task::spawn_blocking(scan).await.ok()?;
                 if !taken.is_empty() {
                     return Some(limitation(&id, &taken));
                 }
@@ -144,7 +144,7 @@ impl Isolator for Ports {
         }))
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         self.allowed.remove(&subject.id);
         Ok(())
     }
@@ -160,6 +160,6 @@ mod tests {
                     0: 0100007F:1F90 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 123 1 0\n\
                     1: 0100007F:1F91 0100007F:1F90 01 00000000:00000000 00:00000000 00000000     0        0 124 1 0\n";
         assert_eq!(parse(text), [(123, 8080)].into());
-        assert!(holds(&[(1, 2), (5, 9)], 9) && !holds(&[(1, 2), (5, 9)], 3));
+        assert!(contains_port(&[(1, 2), (5, 9)], 9) && !contains_port(&[(1, 2), (5, 9)], 3));
     }
 }

@@ -2,9 +2,9 @@
 
 use super::Measuring;
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Problem};
+use crate::isolator::{BoxError, Isolator};
 use crate::usage::Measured;
 
-pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     Ok(Box::new(Measuring(Measured::add_cpu)))
 }

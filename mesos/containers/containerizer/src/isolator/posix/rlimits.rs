@@ -3,20 +3,20 @@
 use mesos_api::v1::r_limit_info::RLimit;
 
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
 
 struct Rlimits;
 
-pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     Ok(Box::new(Rlimits))
 }
 
 /// Validates a limit. A limit without values means unlimited.
-fn limit(asked: &RLimit) -> Result<(String, Option<u64>, Option<u64>), String> {
-    let name = asked.r#type().as_str_name();
+fn limit(requested: &RLimit) -> Result<(String, Option<u64>, Option<u64>), String> {
+    let name = requested.r#type().as_str_name();
     let name = name.strip_prefix("RLMT_").ok_or("a resource limit has no type")?;
-    match (asked.soft, asked.hard) {
+    match (requested.soft, requested.hard) {
         (None, None) => Ok((name.to_owned(), None, None)),
         (Some(soft), Some(hard)) if soft <= hard => Ok((name.to_owned(), Some(soft), Some(hard))),
         (Some(soft), Some(hard)) => {
@@ -27,10 +27,10 @@ fn limit(asked: &RLimit) -> Result<(String, Option<u64>, Option<u64>), String> {
 }
 
 impl Isolator for Rlimits {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
-        let asked = launch.config.container.iter().filter_map(|container| container.rlimit_info.as_ref());
-        for asked in asked.flat_map(|asked| &asked.rlimits) {
-            info.rlimits.push(limit(asked)?);
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
+        let requested = launch.config.container.iter().filter_map(|container| container.rlimit_info.as_ref());
+        for requested in requested.flat_map(|requested| &requested.rlimits) {
+            info.rlimits.push(limit(requested)?);
         }
         Ok(())
     }

@@ -4,17 +4,17 @@ use mesos_api::v1::environment::variable;
 
 use super::resolve;
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
 
 struct EnvironmentSecret;
 
-pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     Ok(Box::new(EnvironmentSecret))
 }
 
 impl Isolator for EnvironmentSecret {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let variables =
             launch.config.command.environment.iter().flat_map(|environment| &environment.variables);
         for variable in variables.filter(|variable| variable.r#type() == variable::Type::Secret) {

@@ -9,12 +9,12 @@ use mesos_api::v1::volume::source::Type;
 use super::resolve;
 use crate::isolation::IsolationOptions;
 use crate::isolator::volumes::{place, volumes};
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::{LaunchInfo, Mount};
 
 struct VolumeSecret;
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     match options.uses("filesystem/linux") {
         true => Ok(Box::new(VolumeSecret)),
         false => Err("filesystem/linux is required: add it to --isolation".into()),
@@ -22,7 +22,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 }
 
 impl Isolator for VolumeSecret {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         for (index, volume) in volumes(launch) {
             let source = volume.source.as_ref().filter(|source| source.r#type() == Type::Secret);
             let Some(source) = source else { continue };

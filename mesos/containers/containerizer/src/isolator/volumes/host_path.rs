@@ -8,12 +8,12 @@ use mesos_api::v1::volume::source::Type;
 
 use super::{bind, bind_from_sandbox, volumes};
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::{LaunchInfo, Within};
 
 struct HostPath;
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     match options.uses("filesystem/linux") || options.uses("filesystem/shared") {
         true => Ok(Box::new(HostPath)),
         false => Err("filesystem/linux is required: add it to --isolation".into()),
@@ -21,7 +21,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 }
 
 /// Returns the host path if this is a host path volume.
-fn host_path(volume: &Volume) -> Result<Option<&str>, Problem> {
+fn host_path(volume: &Volume) -> Result<Option<&str>, BoxError> {
     let Some(source) = &volume.source else { return Ok(volume.host_path.as_deref()) };
     if source.r#type() != Type::HostPath {
         return Ok(None);
@@ -38,7 +38,7 @@ fn host_path(volume: &Volume) -> Result<Option<&str>, Problem> {
 }
 
 impl Isolator for HostPath {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         for (index, volume) in volumes(launch).filter(|(_, volume)| volume.image.is_none()) {
             let Some(path) = host_path(volume)? else { continue };
             match Path::new(path).is_absolute() {

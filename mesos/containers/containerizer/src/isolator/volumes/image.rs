@@ -2,12 +2,12 @@
 
 use super::{bind, volumes};
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::{LaunchInfo, Within};
 
 struct Image;
 
-pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     match options.uses("filesystem/linux") {
         true => Ok(Box::new(Image)),
         false => Err("filesystem/linux is required: add it to --isolation".into()),
@@ -15,7 +15,7 @@ pub(crate) fn create(options: &IsolationOptions) -> Result<Box<dyn Isolator>, Pr
 }
 
 impl Isolator for Image {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         for (index, volume) in volumes(launch).filter(|(_, volume)| volume.image.is_some()) {
             let rootfs = launch.config.image_volumes.get(&index);
             let path = &volume.container_path;

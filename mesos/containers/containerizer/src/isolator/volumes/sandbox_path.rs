@@ -7,19 +7,19 @@ use mesos_api::v1::volume::source::{SandboxPath, Type, sandbox_path};
 
 use super::{bind_from_sandbox, is_below, volumes};
 use crate::isolation::IsolationOptions;
-use crate::isolator::{Isolator, Launch, Problem};
+use crate::isolator::{BoxError, Isolator, Launch};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::Record;
 use crate::sandbox;
 
 struct Sandboxes;
 
-pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, Problem> {
+pub(crate) fn create(_: &IsolationOptions) -> Result<Box<dyn Isolator>, BoxError> {
     Ok(Box::new(Sandboxes))
 }
 
 /// Returns the record of the container whose sandbox holds the volume.
-fn origin<'a>(launch: &Launch<'a>, source: &SandboxPath) -> Result<&'a Record, Problem> {
+fn origin<'a>(launch: &Launch<'a>, source: &SandboxPath) -> Result<&'a Record, BoxError> {
     if !is_below(Path::new(&source.path)) {
         return Err(
             format!("volume source '{}' must be a relative path within the sandbox", source.path).into()
@@ -37,7 +37,7 @@ fn origin<'a>(launch: &Launch<'a>, source: &SandboxPath) -> Result<&'a Record, P
 }
 
 impl Isolator for Sandboxes {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         for (index, volume) in volumes(launch) {
             let source = volume.source.as_ref().filter(|source| source.r#type() == Type::SandboxPath);
             let Some(source) = source.and_then(|source| source.sandbox_path.as_ref()) else { continue };

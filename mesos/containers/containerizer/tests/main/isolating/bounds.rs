@@ -10,23 +10,23 @@ use super::{isolated, isolated_with, resource};
 use crate::fixture::{self, exited, nested, shell, signalled};
 
 fixture::tests![
-    cpus_become_shares_and_a_quota_that_bites,
-    container_that_wants_more_memory_ends_and_its_sibling_does_not,
-    memory_is_measured_and_its_limit_only_raised,
-    fork_bomb_is_stopped_and_its_container_can_be_ended,
-    processors_and_disks_are_shown,
-    sandbox_that_takes_too_much_ends_its_container,
-    controllers_that_nobody_has_mounted_are_mounted,
+    cpus_set_shares_and_an_enforced_quota,
+    exceeding_the_memory_limit_terminates_only_that_container,
+    memory_is_measured_and_its_hard_limit_is_never_lowered,
+    fork_bomb_is_limited_and_its_container_can_be_destroyed,
+    cpuset_is_populated_and_block_io_is_reported,
+    exceeding_the_disk_quota_terminates_the_container,
+    unmounted_controllers_are_mounted_on_demand,
 ];
 
 /// Returns a script that prints files of the container's cgroup.
-fn show(controller: &str, files: &[&str]) -> String {
+fn cat_cgroup_files(controller: &str, files: &[&str]) -> String {
     let find =
         format!("c=/sys/fs/cgroup/{controller}$(sed -n 's/^[0-9]*:{controller}://p' /proc/self/cgroup)");
     files.iter().fold(find, |script, file| format!("{script}; cat $c/{file}"))
 }
 
-fn cpus_become_shares_and_a_quota_that_bites() {
+fn cpus_set_shares_and_an_enforced_quota() {
     let isolation = "cgroups/cpu".into();
     let options = IsolationOptions {
         isolation,
@@ -36,12 +36,12 @@ fn cpus_become_shares_and_a_quota_that_bites() {
     };
     isolated_with(options, |f| async {
         let id = ContainerId::from("c");
-        let script = show("cpu", &["cpu.shares", "cpu.cfs_quota_us", "cpu.cfs_period_us"]);
+        let script = cat_cgroup_files("cpu", &["cpu.shares", "cpu.cfs_quota_us", "cpu.cfs_period_us"]);
         let mut config = f.config(&id, shell(&format!("{script}; echo up >&2; while :; do :; done")));
         config.resources = vec![resource("cpus", 0.1)];
         f.containerizer.launch(&id, config).await.unwrap();
-        f.read_soon(&id, "stderr").await;
-        assert_eq!(f.read_soon(&id, "stdout").await, "102\n10000\n100000\n");
+        f.wait_for_file(&id, "stderr").await;
+        assert_eq!(f.wait_for_file(&id, "stdout").await, "102\n10000\n100000\n");
         // The container is throttled repeatedly, which limits it to a tenth of a CPU.
         let usage = loop {
             let usage = f.containerizer.usage(&id).await.unwrap();
@@ -55,13 +55,13 @@ fn cpus_become_shares_and_a_quota_that_bites() {
 
         f.containerizer.update(&id, vec![resource("cpus", 2.0)], Default::default()).await.unwrap();
         let child = nested(&id, "child");
-        assert_eq!(f.run(&child, &show("cpu", &["cpu.shares"])).await, exited(0));
+        assert_eq!(f.run(&child, &cat_cgroup_files("cpu", &["cpu.shares"])).await, exited(0));
         assert_eq!(f.read(&child, "stdout"), "2048\n");
         f
     });
 }
 
-fn container_that_wants_more_memory_ends_and_its_sibling_does_not() {
+fn exceeding_the_memory_limit_terminates_only_that_container() {
     isolated("cgroups/mem", |f| async {
         let (greedy, other) = (ContainerId::from("greedy"), ContainerId::from("other"));
         f.launch(&other, "exec sleep 600").await;
@@ -92,7 +92,7 @@ fn soft_limit(mib: u64) -> u64 {
     kept.unwrap().trim().parse().unwrap()
 }
 
-fn memory_is_measured_and_its_limit_only_raised() {
+fn memory_is_measured_and_its_hard_limit_is_never_lowered() {
     isolated("cgroups/mem", |f| async {
         let id = ContainerId::from("c");
         let mut config = f.config(&id, shell("exec sleep 600"));
@@ -102,7 +102,7 @@ fn memory_is_measured_and_its_limit_only_raised() {
             f.containerizer.update(&id, vec![resource("mem", mem)], Default::default()).await.unwrap();
             let child = nested(&id, &format!("for-{mem}"));
             let files = ["memory.soft_limit_in_bytes", "memory.limit_in_bytes"];
-            assert_eq!(f.run(&child, &show("memory", &files)).await, exited(0));
+            assert_eq!(f.run(&child, &cat_cgroup_files("memory", &files)).await, exited(0));
             let output = f.read(&child, "stdout");
             output.lines().map(|line| line.parse::<u64>().unwrap() >> 20).collect::<Vec<_>>()
         };
@@ -120,7 +120,7 @@ fn memory_is_measured_and_its_limit_only_raised() {
     });
 }
 
-fn fork_bomb_is_stopped_and_its_container_can_be_ended() {
+fn fork_bomb_is_limited_and_its_container_can_be_destroyed() {
     let options = IsolationOptions {
         isolation: "cgroups/pids".into(),
         cgroups_pids_max: Some(20),
@@ -140,16 +140,16 @@ fn fork_bomb_is_stopped_and_its_container_can_be_ended() {
     });
 }
 
-fn processors_and_disks_are_shown() {
+fn cpuset_is_populated_and_block_io_is_reported() {
     isolated("cgroups/cpuset,cgroups/blkio", |f| async {
         let id = ContainerId::from("c");
-        let script = show("cpuset", &["cpuset.cpus"]);
+        let script = cat_cgroup_files("cpuset", &["cpuset.cpus"]);
         f.launch(
             &id,
             &format!("{script}; dd if=/dev/zero of=file bs=1M count=4 oflag=direct; exec sleep 600"),
         )
         .await;
-        assert!(!f.read_soon(&id, "stdout").await.trim().is_empty());
+        assert!(!f.wait_for_file(&id, "stdout").await.trim().is_empty());
         let usage = loop {
             let usage = f.containerizer.usage(&id).await.unwrap();
             if f.read(&id, "stderr").contains("copied") {
@@ -163,7 +163,7 @@ fn processors_and_disks_are_shown() {
     });
 }
 
-fn sandbox_that_takes_too_much_ends_its_container() {
+fn exceeding_the_disk_quota_terminates_the_container() {
     let options = IsolationOptions {
         isolation: "disk/du".into(),
         enforce_container_disk_quota: true,
@@ -177,7 +177,7 @@ fn sandbox_that_takes_too_much_ends_its_container() {
         let mut config = f.config(&id, shell(script));
         config.resources = vec![resource("disk", 10.0)];
         f.containerizer.launch(&id, config).await.unwrap();
-        f.read_soon(&id, "stdout").await;
+        f.wait_for_file(&id, "stdout").await;
         while f.containerizer.usage(&id).await.unwrap().disk_used_bytes.is_none_or(|used| used < 5 << 20) {
             tokio::time::sleep(Duration::from_millis(5)).await;
         }
@@ -190,7 +190,7 @@ fn sandbox_that_takes_too_much_ends_its_container() {
 }
 
 /// This is the only test that uses these controllers, so it can unmount them.
-fn controllers_that_nobody_has_mounted_are_mounted() {
+fn unmounted_controllers_are_mounted_on_demand() {
     let mounted = || std::fs::read_to_string("/proc/mounts").unwrap();
     let controllers = ["net_cls", "net_prio", "perf_event", "hugetlb"];
     let before = mounted();
@@ -205,8 +205,12 @@ fn controllers_that_nobody_has_mounted_are_mounted() {
     isolated_with(options, |f| async {
         let ids = ["one", "other"].map(ContainerId::from);
         for (id, class) in ids.iter().zip([0x0012_0001, 0x0012_0002]) {
-            f.launch(id, &format!("{}; while :; do :; done", show("net_cls", &["net_cls.classid"]))).await;
-            assert_eq!(f.read_soon(id, "stdout").await, format!("{class}\n"));
+            f.launch(
+                id,
+                &format!("{}; while :; do :; done", cat_cgroup_files("net_cls", &["net_cls.classid"])),
+            )
+            .await;
+            assert_eq!(f.wait_for_file(id, "stdout").await, format!("{class}\n"));
             let status = f.containerizer.status(id).await.unwrap();
             assert_eq!(status.cgroup_info.unwrap().net_cls.unwrap().classid, Some(class));
         }

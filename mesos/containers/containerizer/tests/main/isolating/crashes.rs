@@ -33,10 +33,10 @@ fixture::tests![
 const STRIDE: usize = 61;
 
 /// A script that succeeds if both layers of the image are intact.
-const WHOLE: &str = "test \"$(cat /etc/os-release /second)\" = 'ID=mesos-test\ntwo' && test ! -e /gone";
+const CHECK_IMAGE: &str = "test \"$(cat /etc/os-release /second)\" = 'ID=mesos-test\ntwo' && test ! -e /gone";
 
 /// Runs a test alongside a container of another image, which must be unaffected.
-fn beside_a_bystander(test: impl AsyncFnOnce(&Machine)) {
+fn with_bystander(test: impl AsyncFnOnce(&Machine)) {
     if !nix::unistd::geteuid().is_root() {
         return mesos_testing::skip("container isolation requires root");
     }
@@ -54,7 +54,7 @@ fn beside_a_bystander(test: impl AsyncFnOnce(&Machine)) {
     tokio::runtime::Runtime::new().unwrap().block_on(async {
         let bystander = ContainerId::from("bystander");
         let agent = machine.agent().await;
-        let script = format!("trap : TERM; sleep 86400 & wait; {WHOLE}");
+        let script = format!("trap : TERM; sleep 86400 & wait; {CHECK_IMAGE}");
         agent.launch(&bystander, "bystander", &script).await;
         agent.stop().await;
 
@@ -69,16 +69,16 @@ fn beside_a_bystander(test: impl AsyncFnOnce(&Machine)) {
 
 fn killed_agent_leaks_nothing_and_loses_nothing() {
     let mut leaks = 0;
-    beside_a_bystander(async |machine| leaks = try_points(machine).await);
+    with_bystander(async |machine| leaks = try_points(machine).await);
     assert_eq!(leaks, 0);
 }
 
 fn images_are_removed_while_fifty_containers_start_and_stop() {
-    beside_a_bystander(async |machine| {
+    with_bystander(async |machine| {
         let (before, agent) = (machine.inventory(), Arc::new(machine.agent().await));
         let prune = async || agent.provisioner.prune(Prune::default()).await.unwrap();
         let live = |agent: Arc<Agent>, id: ContainerId| async move {
-            agent.launch(&id, "victim", WHOLE).await;
+            agent.launch(&id, "victim", CHECK_IMAGE).await;
             assert_eq!(agent.containerizer.wait(&id).await, Ok(Some(exited(0))));
             agent.containerizer.remove(&id).await.unwrap();
         };
@@ -111,7 +111,7 @@ async fn try_points(machine: &Machine) -> usize {
         let Some(crash) = victim::kill_at(machine, point) else { break };
         println!("{crash:?}");
         let agent = machine.agent().await;
-        take_over(machine, &agent, &crash).await;
+        check_and_clean_up(machine, &agent, &crash).await;
         let after = machine.inventory_within(&before).await;
         agent.stop().await;
         for leak in after.difference(&before) {
@@ -129,11 +129,11 @@ async fn try_points(machine: &Machine) -> usize {
 }
 
 /// Checks the state that the victim left and removes it using the operations available to an operator.
-async fn take_over(machine: &Machine, agent: &Agent, crash: &victim::Crash) {
+async fn check_and_clean_up(machine: &Machine, agent: &Agent, crash: &victim::Crash) {
     let (id, containerizer) = (ContainerId::from("victim"), &agent.containerizer);
     if crash.phase == victim::NESTING {
         let probe = nested(&id, "probe");
-        agent.launch(&probe, "victim", WHOLE).await;
+        agent.launch(&probe, "victim", CHECK_IMAGE).await;
         assert_eq!(containerizer.wait(&probe).await, Ok(Some(exited(0))), "{crash:?}");
     }
     let end = containerizer.destroy(&id).await.unwrap();
@@ -142,7 +142,7 @@ async fn take_over(machine: &Machine, agent: &Agent, crash: &victim::Crash) {
     }
     // Both the ID and whatever remains of the image must be reusable.
     if machine.has_more_than_one_image() {
-        agent.launch(&id, "victim", WHOLE).await;
+        agent.launch(&id, "victim", CHECK_IMAGE).await;
         assert_eq!(containerizer.wait(&id).await, Ok(Some(exited(0))), "{crash:?}");
     }
     containerizer.remove(&id).await.unwrap();

@@ -12,7 +12,7 @@ use serde_json::json;
 use super::{isolated_with, resource};
 use crate::fixture::{self, Fixture, nested, shell};
 
-fixture::tests![devices_that_are_not_allowed_cannot_be_used, graphics_processors_are_for_one_container_each];
+fixture::tests![only_allowed_devices_are_accessible, gpus_are_assigned_exclusively];
 
 /// Creates the given `/dev/nvidiaN` nodes and runs a test with the host's default cgroups version and again
 /// with v2.
@@ -43,12 +43,12 @@ fn in_both_versions(numbers: &[u64], options: IsolationOptions, test: impl Async
 async fn is_permitted(f: &Fixture, id: &ContainerId, script: &str) -> bool {
     let probe = nested(id, "probe");
     f.run(&probe, script).await;
-    let said = f.read(&probe, "stderr");
+    let stderr = f.read(&probe, "stderr");
     f.containerizer.remove(&probe).await.unwrap();
-    !said.contains("Operation not permitted")
+    !stderr.contains("Operation not permitted")
 }
 
-fn devices_that_are_not_allowed_cannot_be_used() {
+fn only_allowed_devices_are_accessible() {
     let allowed = json!({ "allowed_devices": [{ "device": { "path": "/dev/nvidia250" }, "access": { "read": true } }] });
     let options = IsolationOptions {
         isolation: "cgroups/devices".into(),
@@ -74,7 +74,7 @@ fn devices_that_are_not_allowed_cannot_be_used() {
     });
 }
 
-fn graphics_processors_are_for_one_container_each() {
+fn gpus_are_assigned_exclusively() {
     let options = IsolationOptions {
         isolation: "cgroups/devices,gpu/nvidia".into(),
         nvidia_gpu_devices: Some("251,252".into()),

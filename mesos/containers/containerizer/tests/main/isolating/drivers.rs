@@ -14,7 +14,7 @@ use tempfile::TempDir;
 use super::isolated_with;
 use crate::fixture::{self, Fixture, exited, nested, shell, until};
 
-fixture::tests![volume_of_a_driver_is_mounted_while_a_container_has_it];
+fixture::tests![driver_volume_stays_mounted_while_in_use];
 
 struct Rclone(Child, TempDir);
 
@@ -62,7 +62,7 @@ async fn launch(f: &Fixture, id: &ContainerId, volume: [&str; 3], script: &str) 
     f.containerizer.launch(id, config).await.map(drop).map_err(|error| error.to_string())
 }
 
-fn volume_of_a_driver_is_mounted_while_a_container_has_it() {
+fn driver_volume_stays_mounted_while_in_use() {
     let Some(rclone) = Rclone::start() else {
         return mesos_testing::skip("no volume plugin found: install the Debian packages rclone and fuse3");
     };

@@ -10,7 +10,7 @@ use mesos_api::v1::command_info::Uri;
 use mesos_api::v1::environment::{Variable, variable};
 use mesos_api::v1::volume::{Mode, Source, source};
 use mesos_api::v1::{CommandInfo, ContainerId, Environment, LinuxInfo, Secret, Volume, secret};
-use mesos_containerizer::{ContainerClass, Volume as Outside};
+use mesos_containerizer::{ContainerClass, Volume as PersistentVolume};
 use nix::sys::signal::Signal;
 
 use super::{container, isolated};
@@ -18,19 +18,19 @@ use crate::fixture::{self, exited, nested, shell, signalled};
 
 fixture::tests![
     container_sees_its_own_processes_and_no_others,
-    command_that_is_not_process_1_ends_as_it_would_alone,
-    container_with_a_root_of_its_own_sees_nothing_else,
-    volumes_of_the_machine_are_seen_and_those_that_are_read_only_are_not_written,
-    links_in_a_sandbox_lead_no_volume_out_of_it,
-    links_of_an_image_lead_no_volume_out_of_it,
-    nested_sandbox_that_became_a_link_leads_no_volume_out_of_it,
-    container_that_still_fetches_is_not_looked_into,
-    debug_container_sees_what_its_parent_sees,
-    shared_memory_is_for_one_container_alone,
-    secrets_are_files_in_memory_and_variables,
+    pid_namespace_preserves_the_commands_exit_status,
+    container_with_rootfs_cannot_see_host_files,
+    host_volumes_are_mounted_with_their_access_modes,
+    volume_cannot_escape_through_sandbox_symlinks,
+    volume_cannot_escape_through_image_symlinks,
+    volume_cannot_escape_through_a_nested_sandbox_replaced_by_a_symlink,
+    debug_container_is_rejected_while_its_parent_is_fetching,
+    debug_container_shares_its_parents_namespaces,
+    shared_memory_is_private_to_the_container,
+    secrets_are_exposed_as_tmpfs_files_and_variables,
 ];
 
-const OWN: &str = "filesystem/linux,namespaces/pid,namespaces/ipc";
+const ISOLATORS: &str = "filesystem/linux,namespaces/pid,namespaces/ipc";
 
 pub(super) fn volume(path: &str, host: &Path, mode: Mode) -> Volume {
     let host_path = Some(host.display().to_string());
@@ -38,7 +38,7 @@ pub(super) fn volume(path: &str, host: &Path, mode: Mode) -> Volume {
 }
 
 fn container_sees_its_own_processes_and_no_others() {
-    isolated(OWN, |f| async {
+    isolated(ISOLATORS, |f| async {
         let id = ContainerId::from("c");
         // Expect PID 1, the shell, and the shell's children.
         assert_eq!(
@@ -58,8 +58,8 @@ fn container_sees_its_own_processes_and_no_others() {
     });
 }
 
-fn command_that_is_not_process_1_ends_as_it_would_alone() {
-    isolated(OWN, |f| async {
+fn pid_namespace_preserves_the_commands_exit_status() {
+    isolated(ISOLATORS, |f| async {
         let id = ContainerId::from("c");
         assert_eq!(f.run(&id, "exit 7").await, exited(7));
         f.launch(&id, "setsid sleep 600 & exec sleep 600").await;
@@ -89,8 +89,8 @@ pub(super) fn root(path: &Path) -> Vec<Volume> {
     vec![volume("/usr", Path::new("/usr"), Mode::Ro)]
 }
 
-fn container_with_a_root_of_its_own_sees_nothing_else() {
-    isolated(OWN, |f| async {
+fn container_with_rootfs_cannot_see_host_files() {
+    isolated(ISOLATORS, |f| async {
         let rootfs = f.directory.path().join("rootfs");
         let volumes = root(&rootfs);
         let persistent = f.directory.path().join("persistent");
@@ -102,7 +102,7 @@ fn container_with_a_root_of_its_own_sees_nothing_else() {
                       exec sleep 600";
         let mut config = f.config(&id, shell(script));
         config.container = container(|container| container.volumes = volumes);
-        config.volumes = [Outside { path: "data".into(), directory: persistent.clone() }].into();
+        config.volumes = [PersistentVolume { path: "data".into(), directory: persistent.clone() }].into();
         config.rootfs = Some(rootfs.clone());
         f.containerizer.launch(&id, config).await.unwrap();
         while fs::read_to_string(rootfs.join("new")).unwrap_or_default() != "z\n" {
@@ -135,7 +135,7 @@ fn container_with_a_root_of_its_own_sees_nothing_else() {
     });
 }
 
-fn volumes_of_the_machine_are_seen_and_those_that_are_read_only_are_not_written() {
+fn host_volumes_are_mounted_with_their_access_modes() {
     isolated("filesystem/linux", |f| async {
         let path = f.directory.path().join("shared");
         fs::create_dir(&path).unwrap();
@@ -166,11 +166,11 @@ fn volumes_of_the_machine_are_seen_and_those_that_are_read_only_are_not_written(
     });
 }
 
-fn links_in_a_sandbox_lead_no_volume_out_of_it() {
+fn volume_cannot_escape_through_sandbox_symlinks() {
     isolated("filesystem/linux", |f| async {
         let root = ContainerId::from("root");
         f.launch(&root, "mkdir etc; ln -s /etc out; echo up; exec sleep 600").await;
-        f.read_soon(&root, "stdout").await;
+        f.wait_for_file(&root, "stdout").await;
         let child = nested(&root, "child");
         let sandbox_path = source::SandboxPath {
             r#type: Some(source::sandbox_path::Type::Parent as i32),
@@ -197,7 +197,7 @@ fn links_in_a_sandbox_lead_no_volume_out_of_it() {
     });
 }
 
-fn links_of_an_image_lead_no_volume_out_of_it() {
+fn volume_cannot_escape_through_image_symlinks() {
     isolated("filesystem/linux", |f| async {
         let [rootfs, outside, persistent] =
             ["rootfs", "outside", "persistent"].map(|name| f.directory.path().join(name));
@@ -211,7 +211,7 @@ fn links_of_an_image_lead_no_volume_out_of_it() {
         let id = ContainerId::from("c");
         let mut config = f.config(&id, shell("echo x > data/file"));
         config.container = container(|container| container.volumes = volumes);
-        config.volumes = [Outside { path: "data".into(), directory: persistent.clone() }].into();
+        config.volumes = [PersistentVolume { path: "data".into(), directory: persistent.clone() }].into();
         config.rootfs = Some(rootfs);
         // The user becomes the volume's owner, as with a symlinked volume.
         config.user = Some("nobody".into());
@@ -229,7 +229,7 @@ fn fetching(server: &TcpListener) -> CommandInfo {
     CommandInfo { uris: vec![Uri { value, ..Uri::default() }], ..shell("true") }
 }
 
-fn nested_sandbox_that_became_a_link_leads_no_volume_out_of_it() {
+fn volume_cannot_escape_through_a_nested_sandbox_replaced_by_a_symlink() {
     isolated("filesystem/linux", |f| async {
         let (root, server) = (ContainerId::from("root"), TcpListener::bind("127.0.0.1:0").unwrap());
         f.launch(&root, "exec sleep 600").await;
@@ -253,7 +253,7 @@ fn nested_sandbox_that_became_a_link_leads_no_volume_out_of_it() {
     });
 }
 
-fn container_that_still_fetches_is_not_looked_into() {
+fn debug_container_is_rejected_while_its_parent_is_fetching() {
     isolated("filesystem/linux", |f| async {
         let (id, server) = (ContainerId::from("c"), TcpListener::bind("127.0.0.1:0").unwrap());
         let rootfs = f.directory.path().join("rootfs");
@@ -273,12 +273,12 @@ fn container_that_still_fetches_is_not_looked_into() {
     });
 }
 
-fn debug_container_sees_what_its_parent_sees() {
-    isolated(OWN, |f| async {
+fn debug_container_shares_its_parents_namespaces() {
+    isolated(ISOLATORS, |f| async {
         let root = ContainerId::from("root");
         f.launch(&root, "mount -t tmpfs tmpfs . && cd $PWD && touch inside && echo up >&2; exec sleep 600")
             .await;
-        f.read_soon(&root, "stderr").await;
+        f.wait_for_file(&root, "stderr").await;
         let child = nested(&root, "look");
         let mut config = f.config(&child, shell("ls; ls -d /proc/[0-9]* | wc -l"));
         config.class = ContainerClass::Debug;
@@ -291,8 +291,8 @@ fn debug_container_sees_what_its_parent_sees() {
     });
 }
 
-fn shared_memory_is_for_one_container_alone() {
-    isolated(OWN, |f| async {
+fn shared_memory_is_private_to_the_container() {
+    isolated(ISOLATORS, |f| async {
         let id = ContainerId::from("c");
         let script = "touch /dev/shm/mesos-test && ipcmk -M 4096 >/dev/null && ipcs -m | grep -c 0x";
         assert_eq!(f.run(&id, script).await, exited(0), "{}", f.read(&id, "stderr"));
@@ -302,7 +302,7 @@ fn shared_memory_is_for_one_container_alone() {
     });
 }
 
-fn secrets_are_files_in_memory_and_variables() {
+fn secrets_are_exposed_as_tmpfs_files_and_variables() {
     isolated("filesystem/linux,volume/secret", |f| async {
         let id = ContainerId::from("c");
         let secret = |data: &'static str| Secret {

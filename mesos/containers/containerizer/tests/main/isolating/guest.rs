@@ -8,40 +8,40 @@ use mesos_api::v1::{ContainerId, Resource};
 use mesos_containerizer::{ContainerConfig, IsolationOptions, Volume};
 use serde_json::json;
 
-use super::tasks::{GREEDY, ends_at, launch, usage_when};
+use super::tasks::{MEMORY_HOG, assert_memory_limited, launch, usage_when};
 use super::{isolated, isolated_with, resource};
 use crate::fixture::{self, Fixture, exited, nested, shell};
 
 fixture::tests![
-    memory_of_v2_bites,
-    cpus_of_v2_bite,
-    events_are_counted_in_v2,
-    other_controllers_of_v2_are_there_and_disks_are_measured,
-    xfs_bounds_sandbox_and_volume_each_by_itself,
-    xfs_only_counts_unless_it_enforces_and_uses_projects_again,
+    memory_limit_is_enforced_in_v2,
+    cpu_quota_is_enforced_in_v2,
+    perf_events_are_counted_in_v2,
+    other_v2_controllers_are_enabled_and_block_io_is_measured,
+    xfs_limits_sandbox_and_volume_separately,
+    xfs_only_measures_without_enforcement_and_reuses_project_ids,
 ];
 
-pub(super) fn tests_if_there() -> Vec<mesos_testing::Test> {
+pub(super) fn tests_if_in_guest() -> Vec<mesos_testing::Test> {
     if std::env::var_os("MESOS_TEST_GUEST").is_some() { tests() } else { Vec::new() }
 }
 
 /// A shell expression for the path of the container's cgroup.
 const CGROUP: &str = "/sys/fs/cgroup/unified$(sed -n 's/^0:://p' /proc/self/cgroup)/..";
 
-fn memory_of_v2_bites() {
+fn memory_limit_is_enforced_in_v2() {
     isolated("cgroups/mem", |f| async {
         let [greedy, other] = ["greedy", "other"].map(ContainerId::from);
         launch(&f, &other, ("mem", 64.0), &format!("cat {CGROUP}/memory.max; exec sleep 600")).await;
-        launch(&f, &greedy, ("mem", 32.0), &format!("{GREEDY}; exec sleep 600")).await;
-        ends_at(&f, &greedy, "32MB").await;
-        assert_eq!(f.read_soon(&other, "stdout").await, "67108864\n");
+        launch(&f, &greedy, ("mem", 32.0), &format!("{MEMORY_HOG}; exec sleep 600")).await;
+        assert_memory_limited(&f, &greedy, "32MB").await;
+        assert_eq!(f.wait_for_file(&other, "stdout").await, "67108864\n");
         usage_when(&f, &other, |usage| usage.mem_total_bytes > Some(0) && usage.mem_rss_bytes > Some(0))
             .await;
         f
     });
 }
 
-fn cpus_of_v2_bite() {
+fn cpu_quota_is_enforced_in_v2() {
     let options = IsolationOptions {
         isolation: "cgroups/cpu".into(),
         cgroups_enable_cfs: true,
@@ -50,14 +50,14 @@ fn cpus_of_v2_bite() {
     isolated_with(options, |f| async {
         let id = ContainerId::from("c");
         launch(&f, &id, ("cpus", 0.2), &format!("cat {CGROUP}/cpu.max; while :; do :; done")).await;
-        assert_eq!(f.read_soon(&id, "stdout").await, "20000 100000\n");
+        assert_eq!(f.wait_for_file(&id, "stdout").await, "20000 100000\n");
         let usage = usage_when(&f, &id, |usage| usage.cpus_nr_throttled >= Some(3)).await;
         assert!(usage.cpus_throttled_time_secs > Some(0.0), "{usage:?}");
         f
     });
 }
 
-fn events_are_counted_in_v2() {
+fn perf_events_are_counted_in_v2() {
     let options = IsolationOptions {
         isolation: "cgroups/all".into(),
         perf_events: Some("task-clock".into()),
@@ -68,19 +68,19 @@ fn events_are_counted_in_v2() {
     isolated_with(options, |f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "wc -l </proc/self/cgroup; while :; do :; done").await;
-        assert_eq!(f.read_soon(&id, "stdout").await, "1\n", "a cgroups v1 hierarchy was mounted");
+        assert_eq!(f.wait_for_file(&id, "stdout").await, "1\n", "a cgroups v1 hierarchy was mounted");
         usage_when(&f, &id, |usage| usage.perf.as_ref().is_some_and(|perf| perf.task_clock > Some(0.0)))
             .await;
         f
     });
 }
 
-fn other_controllers_of_v2_are_there_and_disks_are_measured() {
+fn other_v2_controllers_are_enabled_and_block_io_is_measured() {
     isolated("cgroups/all", |f| async {
         let id = ContainerId::from("c");
         let write = "dd if=/dev/zero of=file bs=1M count=2 conv=fsync";
         f.launch(&id, &format!("{write}; cat {CGROUP}/cgroup.controllers; exec sleep 600")).await;
-        assert_eq!(f.read_soon(&id, "stdout").await, "cpuset cpu io memory hugetlb pids\n");
+        assert_eq!(f.wait_for_file(&id, "stdout").await, "cpuset cpu io memory hugetlb pids\n");
         let disks = f.containerizer.usage(&id).await.unwrap().blkio_statistics.unwrap().throttling;
         let mut bytes = disks.iter().flat_map(|disk| &disk.io_service_bytes);
         assert!(bytes.any(|bytes| bytes.value >= Some(2 << 20)), "{disks:?}");
@@ -110,7 +110,7 @@ async fn fits(f: &Fixture, id: &ContainerId, path: &str, megabytes: u32) -> bool
     end == exited(0)
 }
 
-fn xfs_bounds_sandbox_and_volume_each_by_itself() {
+fn xfs_limits_sandbox_and_volume_separately() {
     isolated_with(xfs("[100-199]", true), |f| async {
         let directory = f.directory.path().join("volume");
         fs::create_dir_all(directory.join("old")).unwrap();
@@ -144,7 +144,7 @@ fn xfs_bounds_sandbox_and_volume_each_by_itself() {
     });
 }
 
-fn xfs_only_counts_unless_it_enforces_and_uses_projects_again() {
+fn xfs_only_measures_without_enforcement_and_reuses_project_ids() {
     isolated_with(xfs("[200-200]", false), |f| async {
         let [first, second] = ["first", "second"].map(ContainerId::from);
         launch(&f, &first, ("disk", 1.0), "dd if=/dev/zero of=a bs=1M count=3; exec sleep 600").await;

@@ -6,35 +6,35 @@ use mesos_api::v1::volume::Mode;
 use mesos_api::v1::{CommandInfo, ContainerId, ContainerInfo, Image, Volume, container_info, image};
 use mesos_testing::TestImage;
 
-use super::roots::look;
+use super::rootfs::run_debug;
 use super::{container, isolated};
 use crate::fixture::{self, Fixture, exited, nested, shell};
 
 fixture::tests![
     image_is_the_root_of_a_container,
-    image_says_what_runs_without_a_command,
-    containers_in_containers_have_images_of_their_own,
-    images_are_volumes,
-    debug_container_starts_in_the_image_of_its_parent_or_of_the_task_there,
+    image_provides_the_default_command,
+    nested_containers_can_have_their_own_images,
+    image_can_be_mounted_as_a_volume,
+    debug_container_uses_the_image_of_its_parent_or_its_parents_task,
     container_with_an_image_outlives_the_agent,
-    missing_image_is_told,
+    missing_image_fails_the_launch,
 ];
 
-const OWN: &str = "filesystem/linux,namespaces/pid,docker/runtime";
+const ISOLATORS: &str = "filesystem/linux,namespaces/pid,docker/runtime";
 
 fn docker(name: &str) -> Image {
     let docker = image::Docker { name: name.to_owned(), ..Default::default() };
     Image { r#type: image::Type::Docker as i32, docker: Some(docker), ..Default::default() }
 }
 
-pub(super) fn made_of(name: &str) -> Option<ContainerInfo> {
+pub(super) fn with_docker_image(name: &str) -> Option<ContainerInfo> {
     container(|container| container.mesos = Some(container_info::MesosInfo { image: Some(docker(name)) }))
 }
 
 /// Runs a test with an image named `test` available.
 fn with_image<T: Future<Output = Fixture>>(test: impl FnOnce(Fixture) -> T) {
     let Some(image) = TestImage::new() else { return };
-    isolated(OWN, |f| {
+    isolated(ISOLATORS, |f| {
         let images = f.directory.path().join("images");
         fs::create_dir(&images).unwrap();
         image.save(&images.join("test:latest.tar"), "test:latest");
@@ -43,7 +43,10 @@ fn with_image<T: Future<Output = Fixture>>(test: impl FnOnce(Fixture) -> T) {
 }
 
 async fn launch(f: &Fixture, id: &ContainerId, command: CommandInfo) {
-    let config = mesos_containerizer::ContainerConfig { container: made_of("test"), ..f.config(id, command) };
+    let config = mesos_containerizer::ContainerConfig {
+        container: with_docker_image("test"),
+        ..f.config(id, command)
+    };
     f.containerizer.launch(id, config).await.unwrap();
 }
 
@@ -62,7 +65,7 @@ fn image_is_the_root_of_a_container() {
     });
 }
 
-fn image_says_what_runs_without_a_command() {
+fn image_provides_the_default_command() {
     with_image(|f| async {
         let without_shell = CommandInfo { shell: Some(false), ..Default::default() };
         let id = ContainerId::from("a");
@@ -75,7 +78,7 @@ fn image_says_what_runs_without_a_command() {
     });
 }
 
-fn containers_in_containers_have_images_of_their_own() {
+fn nested_containers_can_have_their_own_images() {
     with_image(|f| async {
         let root = ContainerId::from("root");
         f.launch(&root, "exec sleep 600").await;
@@ -86,25 +89,25 @@ fn containers_in_containers_have_images_of_their_own() {
     });
 }
 
-fn debug_container_starts_in_the_image_of_its_parent_or_of_the_task_there() {
+fn debug_container_uses_the_image_of_its_parent_or_its_parents_task() {
     with_image(|f| async {
         for (name, image_is_for_task) in [("own", false), ("task", true)] {
             let id = ContainerId::from(name);
             let mut config = f.config(&id, shell("exec sleep 600"));
-            (config.container, config.image_is_for_task) = (made_of("test"), image_is_for_task);
+            (config.container, config.image_is_for_task) = (with_docker_image("test"), image_is_for_task);
             if image_is_for_task {
                 config.environment.insert("MESOS_EXECUTOR_AUTHENTICATION_TOKEN".into(), "secret".into());
             }
             f.containerizer.launch(&id, config).await.unwrap();
             let script = "cat /second; pwd; echo $GREETING$MESOS_EXECUTOR_AUTHENTICATION_TOKEN; \
                           test -e $MESOS_SANDBOX/stdout && test ! -e /usr";
-            assert_eq!(look(&f, nested(&id, "look"), script).await, "two\n/tmp\nhi\n", "{name}");
+            assert_eq!(run_debug(&f, nested(&id, "look"), script).await, "two\n/tmp\nhi\n", "{name}");
         }
         f
     });
 }
 
-fn images_are_volumes() {
+fn image_can_be_mounted_as_a_volume() {
     with_image(|f| async {
         let id = ContainerId::from("c");
         let volume = Volume {
@@ -127,8 +130,11 @@ fn container_with_an_image_outlives_the_agent() {
         let standalone = true;
         let config =
             f.config(&id, shell("while ! test -e $MESOS_SANDBOX/go; do sleep 0.01; done; cat /second"));
-        let config =
-            mesos_containerizer::ContainerConfig { container: made_of("test"), standalone, ..config };
+        let config = mesos_containerizer::ContainerConfig {
+            container: with_docker_image("test"),
+            standalone,
+            ..config
+        };
         f.containerizer.launch(&id, config).await.unwrap();
         let f = f.restarted().await;
         f.containerizer.recover(Vec::new()).await.unwrap();
@@ -141,16 +147,16 @@ fn container_with_an_image_outlives_the_agent() {
     });
 }
 
-fn missing_image_is_told() {
+fn missing_image_fails_the_launch() {
     with_image(|f| async {
         let id = ContainerId::from("c");
         let mut config = f.config(&id, shell("true"));
-        config.container = made_of("none");
+        config.container = with_docker_image("none");
         let error = f.containerizer.launch(&id, config).await.unwrap_err().to_string();
         assert!(error.contains("failed to pull image 'none:latest': there is neither"), "{error}");
         // A container that is destroyed during provisioning does not start.
         let mut config = f.config(&id, shell("true"));
-        config.container = made_of("test");
+        config.container = with_docker_image("test");
         let launched = f.containerizer.launch(&id, config);
         f.containerizer.destroy(&id).await.unwrap();
         assert!(launched.await.is_err());

@@ -10,28 +10,28 @@ use super::{Cgroups, isolated};
 use crate::fixture::{self, nested, run_with, shell, signalled};
 
 fixture::tests![
-    processes_that_hide_end_with_their_container,
-    containers_are_nested_to_any_depth,
+    daemonized_processes_are_killed_with_their_container,
+    deeply_nested_containers_are_destroyed_with_their_ancestor,
     frozen_container_can_be_killed,
-    container_may_have_the_name_of_a_file_of_cgroups,
+    container_id_may_match_a_cgroup_control_file,
     containers_survive_a_restart_and_orphans_do_not,
-    nothing_stays_open_after_many_containers,
-    what_the_machine_lacks_is_refused_with_the_reason,
+    no_file_descriptors_leak_after_many_containers,
+    unusable_isolators_are_rejected_with_the_reason,
 ];
 
-fn processes_that_hide_end_with_their_container() {
+fn daemonized_processes_are_killed_with_their_container() {
     isolated("posix/cpu", |f| async {
         let id = ContainerId::from("c");
         // The process is neither a child of a container process nor in the same session as one.
         let script = "(setsid sh -c '(setsid sh -c \"echo up; exec sleep 600\" &) &' &); exec sleep 600";
         f.launch(&id, script).await;
-        f.read_soon(&id, "stdout").await;
+        f.wait_for_file(&id, "stdout").await;
         assert_eq!(f.containerizer.destroy(&id).await, Ok(Some(signalled(9))));
         f
     });
 }
 
-fn container_may_have_the_name_of_a_file_of_cgroups() {
+fn container_id_may_match_a_cgroup_control_file() {
     isolated("cgroups/cpu", |f| async {
         let id = ContainerId::from("tasks");
         f.launch(&id, "exec sleep 600").await;
@@ -44,7 +44,7 @@ fn frozen_container_can_be_killed() {
     isolated("posix/cpu", |f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "sed -n 's/^[0-9]*:freezer://p' /proc/self/cgroup; exec sleep 600").await;
-        let cgroup = f.read_soon(&id, "stdout").await;
+        let cgroup = f.wait_for_file(&id, "stdout").await;
         let state = format!("/sys/fs/cgroup/freezer{}/freezer.state", cgroup.trim());
         fs::write(&state, "FROZEN").unwrap();
         fixture::until(|| fs::read_to_string(&state).unwrap() == "FROZEN\n").await;
@@ -54,7 +54,7 @@ fn frozen_container_can_be_killed() {
     });
 }
 
-fn containers_are_nested_to_any_depth() {
+fn deeply_nested_containers_are_destroyed_with_their_ancestor() {
     isolated("cgroups/cpu,cgroups/mem", |f| async {
         let mut id = ContainerId::from("root");
         f.launch(&id, "exec sleep 600").await;
@@ -113,7 +113,7 @@ fn containers_survive_a_restart_and_orphans_do_not() {
     });
 }
 
-fn nothing_stays_open_after_many_containers() {
+fn no_file_descriptors_leak_after_many_containers() {
     isolated("cgroups/cpu,cgroups/mem,filesystem/linux,namespaces/pid", |f| async {
         let open = || {
             let links = fs::read_dir("/proc/self/fd")
@@ -137,7 +137,7 @@ fn nothing_stays_open_after_many_containers() {
     });
 }
 
-fn what_the_machine_lacks_is_refused_with_the_reason() {
+fn unusable_isolators_are_rejected_with_the_reason() {
     let make = |isolation: &str| {
         let options = IsolationOptions {
             isolation: isolation.into(),

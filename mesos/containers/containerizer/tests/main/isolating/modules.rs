@@ -18,18 +18,21 @@ use parking_lot::Mutex;
 use super::Cgroups;
 use crate::fixture::{self, exited, run_with, shell};
 
-fixture::tests![module_gives_containers_what_it_takes_back, module_gets_a_copy_of_what_containers_print];
+fixture::tests![
+    isolator_module_prepares_and_cleans_up_containers,
+    logger_module_receives_a_copy_of_container_output
+];
 
 /// An isolator that mounts a directory into containers and rejects those named `no`.
 #[derive(Default)]
-struct Shows {
+struct MountIsolator {
     directory: String,
     /// The containers that currently have the mount.
     users: Mutex<Vec<String>>,
 }
 
 #[mesos_modules::async_trait]
-impl Isolator for Shows {
+impl Isolator for MountIsolator {
     async fn prepare(&self, request: Request<PrepareRequest>) -> Result<Response<PrepareResponse>, Status> {
         let container = request.into_inner().container.unwrap_or_default();
         if container.id == "no" {
@@ -52,14 +55,17 @@ impl Isolator for Shows {
     }
 }
 
-fn module_gives_containers_what_it_takes_back() {
+fn isolator_module_prepares_and_cleans_up_containers() {
     if !nix::unistd::geteuid().is_root() {
         return mesos_testing::skip("container isolation requires root");
     }
     let (cgroups, directory) = (Cgroups::new(), tempfile::tempdir().unwrap());
     fs::write(directory.path().join("file"), "text").unwrap();
-    let shows = Arc::new(Shows { directory: directory.path().display().to_string(), ..Shows::default() });
-    let service: Arc<dyn Isolator> = Arc::clone(&shows) as _;
+    let isolator = Arc::new(MountIsolator {
+        directory: directory.path().display().to_string(),
+        ..MountIsolator::default()
+    });
+    let service: Arc<dyn Isolator> = Arc::clone(&isolator) as _;
     let module = Extension { module: "shows".into(), on_failure: OnFailure::Closed, service };
     let options = IsolationOptions {
         isolation: "filesystem/linux".into(),
@@ -71,7 +77,7 @@ fn module_gives_containers_what_it_takes_back() {
         let id = ContainerId::from("c");
         let script = r#"test "$SHOWN_TO $(cat shown/file)" = "c text" && ! touch shown/file"#;
         assert_eq!(f.run(&id, script).await, exited(0), "{}", f.read(&id, "stderr"));
-        assert!(shows.users.lock().is_empty(), "the module's cleanup was not called");
+        assert!(isolator.users.lock().is_empty(), "the module's cleanup was not called");
         let refused = ContainerId::from("no");
         let error = f.containerizer.launch(&refused, f.config(&refused, shell("true"))).await.unwrap_err();
         assert!(error.to_string().contains("module 'shows' did not agree: there is no room"), "{error}");
@@ -80,10 +86,10 @@ fn module_gives_containers_what_it_takes_back() {
 }
 
 /// A logger that requests the standard output of containers on a socket.
-struct Listens(String);
+struct SocketLogger(String);
 
 #[mesos_modules::async_trait]
-impl ContainerLogger for Listens {
+impl ContainerLogger for SocketLogger {
     async fn prepare_logger(
         &self,
         request: Request<PrepareLoggerRequest>,
@@ -93,7 +99,7 @@ impl ContainerLogger for Listens {
     }
 }
 
-fn module_gets_a_copy_of_what_containers_print() {
+fn logger_module_receives_a_copy_of_container_output() {
     fixture::run(|f| async {
         let path = f.directory.path().join("logger");
         let listener = UnixListener::bind(&path).unwrap();
@@ -102,7 +108,7 @@ fn module_gets_a_copy_of_what_containers_print() {
             listener.accept().unwrap().0.read_to_string(&mut text).unwrap();
             text
         });
-        let service = Arc::new(Listens(path.display().to_string()));
+        let service = Arc::new(SocketLogger(path.display().to_string()));
         let logger =
             Extension { module: "listens".into(), on_failure: OnFailure::Closed, service: service as _ };
         let options =

@@ -17,10 +17,10 @@ use super::{container, isolated_with};
 use crate::fixture::{self, exited, nested, shell, until};
 
 fixture::tests![
-    container_that_listens_on_a_port_that_it_does_not_have_ends,
-    container_that_names_a_network_is_reached_there_and_nowhere_else,
-    address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone,
-    mapped_port_leads_to_the_container_until_it_ends,
+    listening_on_an_unallocated_port_terminates_the_container,
+    container_is_reachable_only_on_its_named_network,
+    address_is_released_despite_plugin_failure_or_missing_namespace,
+    port_mapping_forwards_until_the_container_terminates,
 ];
 
 /// The plugin directory of the Debian package.
@@ -35,7 +35,7 @@ pub(super) fn has_plugins() -> bool {
     found
 }
 
-fn container_that_listens_on_a_port_that_it_does_not_have_ends() {
+fn listening_on_an_unallocated_port_terminates_the_container() {
     let options = IsolationOptions {
         isolation: "network/ports".into(),
         container_ports_watch_interval: Duration::from_millis(20),
@@ -67,7 +67,7 @@ fn container_that_listens_on_a_port_that_it_does_not_have_ends() {
     });
 }
 
-fn container_that_names_a_network_is_reached_there_and_nowhere_else() {
+fn container_is_reachable_only_on_its_named_network() {
     if !has_plugins() {
         return;
     }
@@ -106,7 +106,7 @@ fn container_that_names_a_network_is_reached_there_and_nowhere_else() {
         let info = &status.network_infos[0];
         let address = info.ip_addresses[0].ip_address.clone().unwrap();
         assert_eq!(info.name.as_deref(), Some("wire"));
-        let mut answer = String::new();
+        let mut response = String::new();
         let mut stream = loop {
             match TcpStream::connect((address.as_str(), 80)) {
                 Ok(stream) => break stream,
@@ -114,8 +114,8 @@ fn container_that_names_a_network_is_reached_there_and_nowhere_else() {
             }
         };
         stream.write_all(b"GET /stdout HTTP/1.0\r\n\r\n").unwrap();
-        stream.read_to_string(&mut answer).unwrap();
-        assert!(answer.contains("inside\nnameserver 192.0.2.53\n"), "{answer}");
+        stream.read_to_string(&mut response).unwrap();
+        assert!(response.contains("inside\nnameserver 192.0.2.53\n"), "{response}");
 
         // A nested container shares the network and the name resolution files.
         let child = nested(&id, "child");
@@ -177,7 +177,7 @@ fn with_networks_of(directory: &Path) -> IsolationOptions {
     }
 }
 
-fn address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone() {
+fn address_is_released_despite_plugin_failure_or_missing_namespace() {
     if !has_plugins() {
         return;
     }
@@ -226,7 +226,7 @@ fn address_is_given_back_although_a_plugin_fails_or_the_namespace_is_gone() {
 }
 
 /// The plugins run in a network namespace that acts as the host, so that they leave no rules on the real one.
-fn mapped_port_leads_to_the_container_until_it_ends() {
+fn port_mapping_forwards_until_the_container_terminates() {
     if !has_plugins() {
         return;
     }

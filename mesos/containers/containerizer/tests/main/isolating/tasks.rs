@@ -11,13 +11,13 @@ use super::{isolated, isolated_with, resource};
 use crate::fixture::{self, Fixture, nested, shell, signalled};
 
 fixture::tests![
-    task_that_wants_more_than_its_memory_ends_alone,
-    task_is_within_the_memory_of_its_root,
-    task_gets_no_more_than_its_cpus,
+    task_exceeding_its_memory_limit_terminates_alone,
+    task_memory_counts_against_the_roots_limit,
+    task_is_throttled_to_its_own_cpus,
 ];
 
 /// A command that allocates 200 MB.
-pub(super) const GREEDY: &str = "dd if=/dev/zero of=/dev/null bs=200M count=1";
+pub(super) const MEMORY_HOG: &str = "dd if=/dev/zero of=/dev/null bs=200M count=1";
 
 pub(super) async fn launch(f: &Fixture, id: &ContainerId, (name, amount): (&str, f64), script: &str) {
     let (resources, standalone) = (vec![resource(name, amount)], id.parent.is_none());
@@ -28,39 +28,39 @@ pub(super) async fn launch(f: &Fixture, id: &ContainerId, (name, amount): (&str,
 pub(super) async fn usage_when(
     f: &Fixture,
     id: &ContainerId,
-    is_so: impl Fn(&ResourceStatistics) -> bool,
+    condition: impl Fn(&ResourceStatistics) -> bool,
 ) -> ResourceStatistics {
     loop {
         let usage = f.containerizer.usage(id).await.unwrap();
-        if is_so(&usage) {
+        if condition(&usage) {
             return usage;
         }
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 }
 
-pub(super) async fn ends_at(f: &Fixture, id: &ContainerId, limit: &str) {
+pub(super) async fn assert_memory_limited(f: &Fixture, id: &ContainerId, limit: &str) {
     let end = f.wait(id).await;
     assert_eq!(end.reason, Some(Reason::ContainerLimitationMemory), "{end:?}");
     assert!(end.message.as_ref().unwrap().contains(&format!("Requested: {limit} ")), "{end:?}");
 }
 
-fn task_that_wants_more_than_its_memory_ends_alone() {
+fn task_exceeding_its_memory_limit_terminates_alone() {
     isolated("cgroups/mem,cgroups/pids", |f| async {
         let root = ContainerId::from("root");
         launch(&f, &root, ("mem", 512.0), "exec sleep 600").await;
         let [greedy, entered, other] = ["greedy", "entered", "other"].map(|name| nested(&root, name));
         launch(&f, &other, ("mem", 32.0), "exec sleep 600").await;
         launch(&f, &entered, ("mem", 48.0), "exec sleep 600").await;
-        launch(&f, &greedy, ("mem", 32.0), GREEDY).await;
-        ends_at(&f, &greedy, "32MB").await;
+        launch(&f, &greedy, ("mem", 32.0), MEMORY_HOG).await;
+        assert_memory_limited(&f, &greedy, "32MB").await;
 
         // Containers nested in a task count against its limit, even after an agent restart.
         let f = f.restarted().await;
         f.containerizer.recover(Vec::new()).await.unwrap();
         let check = nested(&entered, "check");
-        drop(f.containerizer.launch(&check, f.config(&check, shell(GREEDY))).await);
-        ends_at(&f, &entered, "48MB").await;
+        drop(f.containerizer.launch(&check, f.config(&check, shell(MEMORY_HOG))).await);
+        assert_memory_limited(&f, &entered, "48MB").await;
         for id in [&other, &root] {
             assert_eq!(f.containerizer.destroy(id).await, Ok(Some(signalled(9))));
         }
@@ -68,17 +68,17 @@ fn task_that_wants_more_than_its_memory_ends_alone() {
     });
 }
 
-fn task_is_within_the_memory_of_its_root() {
+fn task_memory_counts_against_the_roots_limit() {
     isolated("cgroups/mem", |f| async {
         let root = ContainerId::from("root");
         launch(&f, &root, ("mem", 40.0), "exec sleep 600").await;
-        launch(&f, &nested(&root, "task"), ("mem", 512.0), &format!("{GREEDY}; exec sleep 600")).await;
-        ends_at(&f, &root, "40MB").await;
+        launch(&f, &nested(&root, "task"), ("mem", 512.0), &format!("{MEMORY_HOG}; exec sleep 600")).await;
+        assert_memory_limited(&f, &root, "40MB").await;
         f
     });
 }
 
-fn task_gets_no_more_than_its_cpus() {
+fn task_is_throttled_to_its_own_cpus() {
     let options = IsolationOptions {
         isolation: "cgroups/cpu".into(),
         cgroups_enable_cfs: true,

@@ -10,14 +10,14 @@ use mesos_containerizer::{ContainerConfig, Volume};
 use serde_json::json;
 
 use super::files::volume;
-use super::roots::{look, with_root};
+use super::rootfs::{run_debug, with_root};
 use super::{container, isolated, resource};
 use crate::fixture::{self, Fixture, exited, nested, shell};
 
 fixture::tests![
     shared_file_system_has_private_directories,
-    linked_volume_is_read_only_while_its_resource_says_so,
-    relative_host_path_leads_into_a_persistent_volume,
+    linked_volume_follows_the_access_mode_of_its_resource,
+    relative_host_path_resolves_into_a_persistent_volume,
 ];
 
 fn shared_file_system_has_private_directories() {
@@ -57,25 +57,25 @@ fn read_only(name: &str) -> Vec<Resource> {
     vec![Resource { disk: Some(mesos_api::json::from_value(&disk).unwrap()), ..resource("disk", 1.0) }]
 }
 
-fn linked_volume_is_read_only_while_its_resource_says_so() {
+fn linked_volume_follows_the_access_mode_of_its_resource() {
     isolated("filesystem/linux", |f| async {
         let (id, [a, b]) = (ContainerId::from("c"), ["a", "b"].map(|name| persistent(&f, name)));
         let config = f.config(&id, shell("exec sleep 600"));
         let config = ContainerConfig { resources: read_only("a"), volumes: [a.clone()].into(), ..config };
         f.containerizer.launch(&id, config).await.unwrap();
-        look(&f, nested(&id, "1"), "ls a/ && ! touch a/new").await;
+        run_debug(&f, nested(&id, "1"), "ls a/ && ! touch a/new").await;
         assert_eq!(f.run(&nested(&id, "2"), "cd ../../a && ! touch new").await, exited(0));
         f.containerizer.update(&id, read_only("b"), [a, b.clone()].into()).await.unwrap();
         fs::write(b.directory.join("file"), "of another").unwrap();
         assert_eq!(
-            look(&f, nested(&id, "3"), "cat b/file && touch a/new && ! touch b/new").await,
+            run_debug(&f, nested(&id, "3"), "cat b/file && touch a/new && ! touch b/new").await,
             "of another"
         );
         f
     });
 }
 
-fn relative_host_path_leads_into_a_persistent_volume() {
+fn relative_host_path_resolves_into_a_persistent_volume() {
     isolated("filesystem/linux", |f| async {
         let (id, [a, b]) = (ContainerId::from("c"), ["a", "b"].map(|name| persistent(&f, name)));
         let mut config = with_root(&f, &id, "touch /db/kept && ls /other && ! touch /other/new");

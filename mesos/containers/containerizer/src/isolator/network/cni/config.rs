@@ -5,7 +5,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use crate::isolator::Problem;
+use crate::isolator::BoxError;
 
 /// Far larger than any real configuration file.
 const SIZE_MAX: u64 = 1 << 20;
@@ -62,7 +62,7 @@ fn port_mapper(description: &Value) -> Result<Value, String> {
 }
 
 /// Reads all network configurations in a directory.
-pub(super) fn read(directory: &Path) -> Result<Vec<Network>, Problem> {
+pub(super) fn read(directory: &Path) -> Result<Vec<Network>, BoxError> {
     let failed =
         |error: &dyn std::fmt::Display| format!("--network_cni_config_dir {}: {error}", directory.display());
     let mut networks: Vec<Network> = Vec::new();

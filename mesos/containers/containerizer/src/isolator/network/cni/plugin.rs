@@ -11,16 +11,16 @@ use std::time::{Duration, Instant};
 use serde_json::{Value, json};
 
 use super::config::Network;
-use crate::isolator::Problem;
+use crate::isolator::BoxError;
 
 /// The timeout for a plugin invocation.
-const WAIT_MAX: Duration = Duration::from_secs(60);
+const CALL_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The interval between checks for the plugin's exit.
 const INTERVAL: Duration = Duration::from_millis(2);
 
 /// Longer responses are truncated.
-const ANSWER_SIZE_MAX: u64 = 1 << 20;
+const RESPONSE_SIZE_MAX: u64 = 1 << 20;
 
 /// The plugin search path.
 #[derive(Debug)]
@@ -40,7 +40,7 @@ pub(super) struct Call {
 
 impl Plugins {
     /// Parses a colon-separated list of directories.
-    pub(super) fn new(path: &str) -> Result<Self, Problem> {
+    pub(super) fn new(path: &str) -> Result<Self, BoxError> {
         let directories: Vec<PathBuf> = std::env::split_paths(path).collect();
         match directories.iter().find(|directory| !directory.is_dir()) {
             Some(missing) => {
@@ -61,7 +61,7 @@ impl Plugins {
     }
 
     /// Checks that all plugins of a network are installed.
-    pub(super) fn check(&self, network: &Network) -> Result<(), Problem> {
+    pub(super) fn check(&self, network: &Network) -> Result<(), BoxError> {
         for plugin in &network.plugins {
             self.program(plugin["type"].as_str().unwrap_or_default())
                 .map_err(|problem| format!("network '{}': {problem}", network.name))?;
@@ -70,7 +70,7 @@ impl Plugins {
     }
 
     /// Attaches a container to a network and returns the last plugin's result.
-    pub(super) fn add(&self, call: &Call, network: &Network) -> Result<Value, Problem> {
+    pub(super) fn add(&self, call: &Call, network: &Network) -> Result<Value, BoxError> {
         let mut result = Value::Null;
         for plugin in &network.plugins {
             result = self.call("ADD", call, network, plugin, &result)?;
@@ -79,7 +79,7 @@ impl Plugins {
     }
 
     /// Detaches a container from a network. Idempotent.
-    pub(super) fn remove(&self, call: &Call, network: &Network, result: &Value) -> Result<(), Problem> {
+    pub(super) fn remove(&self, call: &Call, network: &Network, result: &Value) -> Result<(), BoxError> {
         let mut removed = Ok(());
         for plugin in network.plugins.iter().rev() {
             // Call the remaining plugins even if one fails.
@@ -96,7 +96,7 @@ impl Plugins {
         network: &Network,
         plugin: &Value,
         previous: &Value,
-    ) -> Result<Value, Problem> {
+    ) -> Result<Value, BoxError> {
         let name = plugin["type"].as_str().unwrap_or_default();
         let program = self.program(name)?;
         let mut config = plugin.clone();
@@ -119,16 +119,16 @@ impl Plugins {
         let failed = |problem: &dyn std::fmt::Display| {
             format!("plugin '{name}' of network '{}' failed to {command}: {problem}", network.name)
         };
-        let (succeeded, answer) = run(process, &config).map_err(|error| failed(&error))?;
-        let answer: Value = if answer.is_empty() {
+        let (succeeded, response) = run(process, &config).map_err(|error| failed(&error))?;
+        let response: Value = if response.is_empty() {
             Value::Null
         } else {
-            serde_json::from_slice(&answer)
+            serde_json::from_slice(&response)
                 .map_err(|error| failed(&format!("its response is not valid JSON: {error}")))?
         };
         match succeeded {
-            true => Ok(answer),
-            false => Err(failed(&answer["msg"].as_str().unwrap_or("it gave no error message")).into()),
+            true => Ok(response),
+            false => Err(failed(&response["msg"].as_str().unwrap_or("it gave no error message")).into()),
         }
     }
 }
@@ -140,14 +140,14 @@ fn run(mut process: Command, config: &Value) -> std::io::Result<(bool, Vec<u8>)>
     let (stdin, stdout) = (child.stdin.take(), child.stdout.take());
     // Ignore write errors: a plugin that does not read its input reports its own failure.
     thread::spawn(move || stdin.map(|mut stdin| stdin.write_all(input.as_bytes())));
-    let (tell, told) = mpsc::channel();
+    let (sender, receiver) = mpsc::channel();
     thread::spawn(move || {
-        let mut answer = Vec::new();
-        let read = stdout.map(|stdout| stdout.take(ANSWER_SIZE_MAX).read_to_end(&mut answer));
+        let mut response = Vec::new();
+        let read = stdout.map(|stdout| stdout.take(RESPONSE_SIZE_MAX).read_to_end(&mut response));
         // The receiver is dropped after a timeout.
-        let _ = tell.send(read.transpose().map(|_| answer));
+        let _ = sender.send(read.transpose().map(|_| response));
     });
-    let deadline = Instant::now() + WAIT_MAX;
+    let deadline = Instant::now() + CALL_TIMEOUT;
     let status = loop {
         match child.try_wait()? {
             Some(status) => break status,
@@ -160,8 +160,8 @@ fn run(mut process: Command, config: &Value) -> std::io::Result<(bool, Vec<u8>)>
         }
     };
     // A process that the plugin left running may hold its output open.
-    let answer = told.recv_timeout(deadline.saturating_duration_since(Instant::now()));
-    let answer =
-        answer.map_err(|_| std::io::Error::other("timed out waiting for the end of its output"))??;
-    Ok((status.success(), answer))
+    let response = receiver.recv_timeout(deadline.saturating_duration_since(Instant::now()));
+    let response =
+        response.map_err(|_| std::io::Error::other("timed out waiting for the end of its output"))??;
+    Ok((status.success(), response))
 }

@@ -15,12 +15,12 @@ use serde::{Deserialize, Serialize};
 use serde_json::json;
 
 use crate::fixture::{options, processes_with, provisioner_of, shell};
-use crate::isolating::images::made_of;
+use crate::isolating::images::with_docker_image;
 use crate::isolating::networks::PLUGINS;
 use crate::isolating::resource;
 
 /// The maximum number of polls while waiting for background cleanup.
-const LOOKS_MAX: usize = 1500;
+const POLLS_MAX: usize = 1500;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct Machine {
@@ -98,7 +98,7 @@ impl Machine {
 
     /// Returns the inventory once it is a subset of `expected`, or after a timeout.
     pub(super) async fn inventory_within(&self, expected: &BTreeSet<String>) -> BTreeSet<String> {
-        for _ in 0..LOOKS_MAX {
+        for _ in 0..POLLS_MAX {
             let found = self.inventory();
             if found.is_subset(expected) {
                 return found;
@@ -141,7 +141,7 @@ pub(super) struct Agent {
 
 impl Agent {
     pub(super) async fn launch(&self, id: &ContainerId, image: &str, script: &str) {
-        let mut container = made_of(&format!("{}/{image}:1", self.machine.registry)).unwrap();
+        let mut container = with_docker_image(&format!("{}/{image}:1", self.machine.registry)).unwrap();
         let standalone = id.parent.is_none();
         if standalone {
             container.network_infos = vec![NetworkInfo { name: Some("wire".into()), ..Default::default() }];

@@ -20,7 +20,7 @@ pub(super) const DESTROYING: &str = "destroy";
 const DONE: &str = "done";
 
 /// Name prefixes of the system calls that change state regardless of their arguments.
-const CHANGING: [&str; 14] = [
+const MUTATING_CALLS: [&str; 14] = [
     "mkdir",
     "rmdir",
     "rename",
@@ -83,7 +83,7 @@ pub(super) fn kill_at(machine: &Machine, point: usize) -> Option<Crash> {
     let (pid, mut stdin, input) =
         (child.id(), child.stdin.take().unwrap(), serde_json::to_vec(machine).unwrap());
     let follow = move || {
-        let mut trace = Trace::of(pid, is_followed).unwrap();
+        let mut trace = Trace::of(pid, is_traced).unwrap();
         stdin.write_all(&input).unwrap();
         drop(stdin);
         let call = std::iter::from_fn(|| trace.next_call().unwrap()).filter(is_step).nth(point - 1)?;
@@ -96,15 +96,15 @@ pub(super) fn kill_at(machine: &Machine, point: usize) -> Option<Crash> {
     let call = std::thread::spawn(follow).join().unwrap();
     // A victim that exited on its own has already been reaped by the tracer.
     let _ = child.wait();
-    let mut said = String::new();
-    child.stderr.unwrap().read_to_string(&mut said).unwrap();
-    let phase = said.lines().last().unwrap_or_default().to_owned();
-    assert!(!said.contains("panicked") && (call.is_some() || phase == DONE), "point {point}: {said}");
+    let mut stderr = String::new();
+    child.stderr.unwrap().read_to_string(&mut stderr).unwrap();
+    let phase = stderr.lines().last().unwrap_or_default().to_owned();
+    assert!(!stderr.contains("panicked") && (call.is_some() || phase == DONE), "point {point}: {stderr}");
     Some(Crash { point, call: call?, phase })
 }
 
 /// Returns whether to trace a process. Containers and plugins run untraced.
-fn is_followed(pid: u32) -> bool {
+fn is_traced(pid: u32) -> bool {
     let line = fs::read_to_string(format!("/proc/{pid}/cmdline")).unwrap_or_default();
     line.split('\0').any(|argument| [ARGUMENT, mesos_containerizer::PULL].contains(&argument))
 }
@@ -117,6 +117,6 @@ fn is_step(call: &Call) -> bool {
             let file = fs::read_link(format!("/proc/{}/fd/{descriptor}", call.thread));
             file.is_ok_and(|file| file.to_string_lossy().starts_with("pipe:"))
         }
-        (name, _) => CHANGING.iter().any(|changing| name.starts_with(changing)),
+        (name, _) => MUTATING_CALLS.iter().any(|changing| name.starts_with(changing)),
     }
 }

@@ -9,8 +9,8 @@ use mesos_testing::{HeldLaunch, SmallDisk};
 use crate::fixture::{self, Fixture, exited, processes_with, run, shell};
 
 fixture::tests![
-    launch_that_its_agent_did_not_live_to_finish_has_run_nothing,
-    command_that_was_let_go_needs_no_agent,
+    command_never_runs_if_the_agent_dies_before_releasing_it,
+    released_command_runs_without_the_agent,
     status_is_kept_on_a_full_disk_as_root,
 ];
 
@@ -19,7 +19,7 @@ const WRITTEN: [&str; 4] = ["config", "launch_info", "start_time", "pid"];
 
 /// Simulates an agent that is killed just after releasing the helper, or just before if `release` is false.
 /// Also returns the state that the agent would have checkpointed.
-async fn interrupted(f: Fixture, let_go: bool, script: &str) -> (Fixture, Recovered, HeldLaunch) {
+async fn interrupted(f: Fixture, release: bool, script: &str) -> (Fixture, Recovered, HeldLaunch) {
     let (id, runtime_dir) = (ContainerId::from("c"), f.directory.path().join("run"));
     let helper = Helper { program: "/bin/sh".into(), arguments: HeldLaunch::helper_arguments(&runtime_dir) };
     let f = f.restarted_with(helper).await;
@@ -28,7 +28,7 @@ async fn interrupted(f: Fixture, let_go: bool, script: &str) -> (Fixture, Recove
     let forked = f.directory.path().join("forked.pid");
     config.pid_checkpoint = Some(forked.clone());
     let launch = f.containerizer.launch(&id, config);
-    let held = HeldLaunch::wait(&runtime_dir, let_go);
+    let held = HeldLaunch::wait(&runtime_dir, release);
     let pid = std::fs::read_to_string(forked).unwrap().parse().unwrap();
     let was = Recovered { directory: f.sandbox(&id), container_id: id, pid, resources: Vec::new() };
     let f = f.restarted().await;
@@ -36,7 +36,7 @@ async fn interrupted(f: Fixture, let_go: bool, script: &str) -> (Fixture, Recove
     (f, was, held)
 }
 
-fn launch_that_its_agent_did_not_live_to_finish_has_run_nothing() {
+fn command_never_runs_if_the_agent_dies_before_releasing_it() {
     // Each step is the number of files written, and whether the pid reached the agent's checkpoint.
     let steps = (0..=WRITTEN.len()).map(|written| (written, false)).chain([(WRITTEN.len(), true)]);
     for (written, forked) in steps {
@@ -62,7 +62,7 @@ fn launch_that_its_agent_did_not_live_to_finish_has_run_nothing() {
     }
 }
 
-fn command_that_was_let_go_needs_no_agent() {
+fn released_command_runs_without_the_agent() {
     for before_recovery in [true, false] {
         run(|f| async move {
             let (f, was, held) = interrupted(f, true, "echo out; exit 7").await;

@@ -15,10 +15,10 @@ use super::{container, isolated, resource};
 use crate::fixture::{self, Fixture, LAUNCH, exited, nested, shell, until};
 
 fixture::tests![
-    image_cannot_write_to_the_program_of_the_agent,
-    working_directory_of_an_image_does_not_lead_to_the_machine,
-    volumes_come_and_go_while_a_container_with_a_root_runs,
-    name_servers_reach_a_root_although_machine_and_image_have_links_for_them,
+    image_cannot_overwrite_the_agent_executable,
+    image_working_directory_cannot_escape_to_the_host,
+    volumes_can_be_added_and_removed_in_a_running_container_with_rootfs,
+    name_servers_reach_the_rootfs_when_resolv_conf_is_a_symlink_in_host_and_image,
 ];
 
 pub(super) fn with_root(f: &Fixture, id: &ContainerId, script: &str) -> ContainerConfig {
@@ -37,7 +37,7 @@ async fn program_of(pid: std::path::PathBuf) -> File {
 
 /// CVE-2019-5736: an image executes `/proc/self/exe`, keeps that file open, and overwrites it after the
 /// process exits.
-fn image_cannot_write_to_the_program_of_the_agent() {
+fn image_cannot_overwrite_the_agent_executable() {
     isolated("filesystem/linux", |f| async {
         let program = f.directory.path().join("agent");
         let copied = Command::new("cp").arg(std::env::current_exe().unwrap()).arg(&program).status();
@@ -49,8 +49,8 @@ fn image_cannot_write_to_the_program_of_the_agent() {
         let [own, task] = ["own", "task"].map(ContainerId::from);
         let debug = nested(&own, "debug");
         let mut held = Vec::new();
-        let looking = ContainerConfig { class: ContainerClass::Debug, ..ContainerConfig::default() };
-        for (id, mut config) in [(&own, with_root(&f, &own, "")), (&debug, looking)] {
+        let debug_config = ContainerConfig { class: ContainerClass::Debug, ..ContainerConfig::default() };
+        for (id, mut config) in [(&own, with_root(&f, &own, "")), (&debug, debug_config)] {
             config.command = command.clone();
             config.container.get_or_insert(container(|_| ()).unwrap()).tty_info = Some(Default::default());
             f.containerizer.launch(id, config).await.unwrap();
@@ -71,7 +71,7 @@ fn image_cannot_write_to_the_program_of_the_agent() {
     });
 }
 
-fn working_directory_of_an_image_does_not_lead_to_the_machine() {
+fn image_working_directory_cannot_escape_to_the_host() {
     isolated("filesystem/linux,docker/runtime", |f| async {
         let outside = f.directory.path().join("outside");
         fs::create_dir(&outside).unwrap();
@@ -89,14 +89,14 @@ fn working_directory_of_an_image_does_not_lead_to_the_machine() {
     });
 }
 
-pub(super) async fn look(f: &Fixture, id: ContainerId, script: &str) -> String {
+pub(super) async fn run_debug(f: &Fixture, id: ContainerId, script: &str) -> String {
     let config = ContainerConfig { class: ContainerClass::Debug, ..f.config(&id, shell(script)) };
     f.containerizer.launch(&id, config).await.unwrap();
     assert_eq!(f.wait(&id).await, exited(0), "{}", f.read(&id, "stderr"));
     f.read(&id, "stdout")
 }
 
-fn volumes_come_and_go_while_a_container_with_a_root_runs() {
+fn volumes_can_be_added_and_removed_in_a_running_container_with_rootfs() {
     isolated("filesystem/linux,namespaces/pid", |f| async {
         let [a, b, c] = ["a", "b", "c"].map(|name| {
             let directory = f.directory.path().join(name);
@@ -114,7 +114,7 @@ fn volumes_come_and_go_while_a_container_with_a_root_runs() {
         let launched = f.containerizer.launch(&id, config);
         f.containerizer.update(&id, Vec::new(), [a.clone(), b.clone()].into()).await.unwrap();
         launched.await.unwrap();
-        assert_eq!(look(&f, nested(&id, "1"), "cat data/*/name && touch data/b/new").await, "ab");
+        assert_eq!(run_debug(&f, nested(&id, "1"), "cat data/*/name && touch data/b/new").await, "ab");
         assert!(b.directory.join("new").exists() && !f.sandbox(&id).join("data/b/name").exists());
 
         let f = f.restarted().await;
@@ -123,7 +123,7 @@ fn volumes_come_and_go_while_a_container_with_a_root_runs() {
         let disk =
             v1::Resource { disk: Some(mesos_api::json::from_value(&disk).unwrap()), ..resource("disk", 1.0) };
         f.containerizer.update(&id, vec![disk], [c].into()).await.unwrap();
-        assert_eq!(look(&f, nested(&id, "2"), "cat data/*/name && ! touch data/c/new").await, "c");
+        assert_eq!(run_debug(&f, nested(&id, "2"), "cat data/*/name && ! touch data/c/new").await, "c");
 
         // A symlink to a host directory does not resolve.
         symlink(&a.directory, f.sandbox(&id).join("out")).unwrap();
@@ -135,7 +135,7 @@ fn volumes_come_and_go_while_a_container_with_a_root_runs() {
 }
 
 /// This is the setup with systemd-resolved, which runs on the host but not in the image.
-fn name_servers_reach_a_root_although_machine_and_image_have_links_for_them() {
+fn name_servers_reach_the_rootfs_when_resolv_conf_is_a_symlink_in_host_and_image() {
     const WITHIN: &str = "MESOS_TEST_OWN_ETC";
     if !nix::unistd::geteuid().is_root() {
         return mesos_testing::skip("container isolation requires root");

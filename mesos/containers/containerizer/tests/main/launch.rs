@@ -17,27 +17,27 @@ use crate::fixture::{self, container_error, exited, processes_with, run, shell, 
 fixture::tests![
     exit_code_and_output_are_kept,
     signal_reaches_the_command,
-    end_by_a_real_time_signal_is_seen,
-    kill_ends_a_launch_that_is_under_way,
-    named_network_is_refused_where_nothing_joins_it,
+    termination_by_a_real_time_signal_is_reported,
+    kill_cancels_a_launch_in_progress,
+    named_network_is_rejected_without_a_network_isolator,
     argv_is_run_without_a_shell,
-    environment_is_what_was_given,
-    what_the_agent_holds_open_is_not_for_the_command,
-    command_that_cannot_be_executed_says_why,
+    environment_contains_only_the_configured_variables,
+    command_does_not_inherit_the_agents_file_descriptors,
+    exec_failure_is_reported_in_the_termination,
     uris_are_fetched_before_the_command_runs,
     failed_fetch_fails_the_launch,
-    destroy_takes_what_hides_in_other_sessions,
+    destroy_kills_processes_in_other_sessions,
     nothing_outlives_the_command,
-    destroyed_launch_is_told,
-    cause_of_a_destruction_becomes_the_termination,
+    destroy_fails_a_launch_in_progress,
+    destroy_cause_becomes_the_termination,
     second_launch_changes_nothing,
-    what_cannot_be_done_is_refused,
+    unsupported_configurations_are_rejected,
     killed_helper_leaves_nothing_behind,
-    group_of_the_command_does_not_hold_its_helper,
+    helper_is_not_in_the_commands_process_group,
     user_is_switched_as_root,
-    pid_is_written_down_before_the_command_runs,
-    signal_to_the_pid_that_is_told_reaches_the_command,
-    volume_that_is_taken_away_during_the_launch_is_not_shown,
+    pid_is_checkpointed_before_the_command_runs,
+    signal_to_the_reported_pid_reaches_the_command,
+    volume_removed_during_the_launch_is_not_linked,
 ];
 
 fn exit_code_and_output_are_kept() {
@@ -53,7 +53,7 @@ fn exit_code_and_output_are_kept() {
     });
 }
 
-fn what_the_agent_holds_open_is_not_for_the_command() {
+fn command_does_not_inherit_the_agents_file_descriptors() {
     run(|f| async {
         // Simulate a descriptor leaked by a shell or init system: a duplicate is not closed on exec.
         let inherited = nix::unistd::dup(fs::File::open("/etc/hostname").unwrap()).unwrap();
@@ -76,14 +76,14 @@ fn signal_reaches_the_command() {
     });
 }
 
-fn end_by_a_real_time_signal_is_seen() {
+fn termination_by_a_real_time_signal_is_reported() {
     run(|f| async {
         assert_eq!(f.run(&ContainerId::from("c"), "kill -40 $$").await, signalled(40));
         f
     });
 }
 
-fn kill_ends_a_launch_that_is_under_way() {
+fn kill_cancels_a_launch_in_progress() {
     run(|f| async {
         let (id, server) = (ContainerId::from("c"), TcpListener::bind("127.0.0.1:0").unwrap());
         let uri = Uri { value: format!("http://{}/never", server.local_addr().unwrap()), ..Uri::default() };
@@ -100,7 +100,7 @@ fn kill_ends_a_launch_that_is_under_way() {
     });
 }
 
-fn named_network_is_refused_where_nothing_joins_it() {
+fn named_network_is_rejected_without_a_network_isolator() {
     run(|f| async {
         let id = ContainerId::from("c");
         let container = serde_json::json!({ "type": "MESOS", "network_infos": [{ "name": "private" }] });
@@ -128,7 +128,7 @@ fn argv_is_run_without_a_shell() {
     });
 }
 
-fn environment_is_what_was_given() {
+fn environment_contains_only_the_configured_variables() {
     run(|f| async {
         let id = ContainerId::from("c");
         let variable = |name: &str, value: &str| Variable {
@@ -157,7 +157,7 @@ fn environment_is_what_was_given() {
     });
 }
 
-fn command_that_cannot_be_executed_says_why() {
+fn exec_failure_is_reported_in_the_termination() {
     run(|f| async {
         let id = ContainerId::from("c");
         let command = CommandInfo { shell: Some(false), value: Some("./nope".into()), ..Default::default() };
@@ -215,11 +215,11 @@ fn failed_fetch_fails_the_launch() {
 /// Starts a typical daemon: orphaned and in its own session. Its environment contains the sandbox path.
 const DAEMON: &str = "(setsid sh -c 'sleep 600 & exec sleep 600' >/dev/null 2>&1 &) ; ";
 
-fn destroy_takes_what_hides_in_other_sessions() {
+fn destroy_kills_processes_in_other_sessions() {
     run(|f| async {
         let id = ContainerId::from("c");
         f.launch(&id, &format!("{DAEMON} echo up; exec sleep 600")).await;
-        f.read_soon(&id, "stdout").await;
+        f.wait_for_file(&id, "stdout").await;
         assert_eq!(f.containerizer.destroy(&id).await, Ok(Some(signalled(9))));
         assert_eq!(processes_with(&f.sandbox(&id).display().to_string()), Vec::<u32>::new());
         assert_eq!(f.containerizer.destroy(&id).await, Ok(None));
@@ -236,7 +236,7 @@ fn nothing_outlives_the_command() {
     });
 }
 
-fn destroyed_launch_is_told() {
+fn destroy_fails_a_launch_in_progress() {
     run(|f| async {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let uri = format!("http://{}/never", listener.local_addr().unwrap());
@@ -261,7 +261,7 @@ fn destroyed_launch_is_told() {
     });
 }
 
-fn cause_of_a_destruction_becomes_the_termination() {
+fn destroy_cause_becomes_the_termination() {
     run(|f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "exec sleep 600").await;
@@ -286,13 +286,13 @@ fn second_launch_changes_nothing() {
         f.launch(&id, "echo once; exec sleep 600").await;
         let again = f.containerizer.launch(&id, f.config(&id, shell("echo twice"))).await;
         assert_eq!(again, Ok(Launched::Already));
-        assert_eq!(f.read_soon(&id, "stdout").await, "once\n");
+        assert_eq!(f.wait_for_file(&id, "stdout").await, "once\n");
         assert_eq!(f.containerizer.containers().await.unwrap().len(), 1);
         f
     });
 }
 
-fn what_cannot_be_done_is_refused() {
+fn unsupported_configurations_are_rejected() {
     run(|f| async {
         let refusal = async |id: &str, change: fn(&mut ContainerConfig)| {
             let id = ContainerId::from(id);
@@ -332,7 +332,7 @@ fn killed_helper_leaves_nothing_behind() {
     run(|f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "sleep 600 & echo up; exec sleep 600").await;
-        f.read_soon(&id, "stdout").await;
+        f.wait_for_file(&id, "stdout").await;
         let helper = f.containerizer.status(&id).await.unwrap().executor_pid.unwrap();
         nix::sys::signal::kill(nix::unistd::Pid::from_raw(helper as i32), Signal::SIGKILL).unwrap();
         let termination = f.wait(&id).await;
@@ -345,7 +345,7 @@ fn killed_helper_leaves_nothing_behind() {
     });
 }
 
-fn group_of_the_command_does_not_hold_its_helper() {
+fn helper_is_not_in_the_commands_process_group() {
     run(|f| async {
         let id = ContainerId::from("c");
         assert_eq!(f.run(&id, "echo out; kill -9 0").await, signalled(9));
@@ -385,7 +385,7 @@ fn user_is_switched_as_root() {
     });
 }
 
-fn pid_is_written_down_before_the_command_runs() {
+fn pid_is_checkpointed_before_the_command_runs() {
     run(|f| async {
         let id = ContainerId::from("c");
         let path = f.directory.path().join("meta/pids/forked.pid");
@@ -404,11 +404,11 @@ fn pid_is_written_down_before_the_command_runs() {
 
 /// Mesos' launcher forks `mesos-containerizer launch` and reports its pid. That process remains the command's
 /// parent.
-fn signal_to_the_pid_that_is_told_reaches_the_command() {
+fn signal_to_the_reported_pid_reaches_the_command() {
     run(|f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "trap 'exit 5' TERM; echo up; while :; do sleep 0.01; done").await;
-        f.read_soon(&id, "stdout").await;
+        f.wait_for_file(&id, "stdout").await;
         let pid = f.containerizer.status(&id).await.unwrap().executor_pid.unwrap();
         nix::sys::signal::kill(nix::unistd::Pid::from_raw(pid as i32), Signal::SIGTERM).unwrap();
         assert_eq!(f.wait(&id).await, exited(5));
@@ -416,7 +416,7 @@ fn signal_to_the_pid_that_is_told_reaches_the_command() {
     });
 }
 
-fn volume_that_is_taken_away_during_the_launch_is_not_shown() {
+fn volume_removed_during_the_launch_is_not_linked() {
     run(|f| async {
         let id = ContainerId::from("c");
         let mut config = f.config(&id, shell("exec sleep 600"));

@@ -2,27 +2,27 @@
 
 use mesos_api::v1::volume::{Mode, Source, source};
 use mesos_api::v1::{ContainerId, ContainerInfo, Resource, Volume, container_info};
-use mesos_containerizer::{ContainerClass, ContainerError, Volume as Outside};
+use mesos_containerizer::{ContainerClass, ContainerError, Volume as PersistentVolume};
 use nix::sys::signal::Signal;
 
 use crate::fixture::{self, container_error, exited, nested, run, shell, signalled};
 
 fixture::tests![
-    nested_container_lies_in_its_parent_and_answers_until_removed,
-    end_of_a_parent_is_the_end_of_all_in_it,
-    parent_must_be_there,
+    nested_sandbox_and_termination_remain_until_removal,
+    parent_termination_destroys_all_descendants,
+    nested_launch_requires_a_parent_and_supported_resources,
     debug_container_works_in_its_parents_sandbox,
-    volumes_lead_to_the_parents_sandbox,
-    siblings_do_not_touch_each_other,
+    volumes_can_refer_to_the_parents_sandbox,
+    destroying_a_container_does_not_affect_its_siblings,
 ];
 
-fn nested_container_lies_in_its_parent_and_answers_until_removed() {
+fn nested_sandbox_and_termination_remain_until_removal() {
     run(|f| async {
         let root = ContainerId::from("root");
         f.launch(&root, "exec sleep 600").await;
         let child = nested(&root, "child");
         f.launch(&child, "pwd; exec sleep 600").await;
-        assert_eq!(f.read_soon(&child, "stdout").await, format!("{}\n", f.sandbox(&child).display()));
+        assert_eq!(f.wait_for_file(&child, "stdout").await, format!("{}\n", f.sandbox(&child).display()));
         let error = f.containerizer.remove(&child).await.unwrap_err();
         assert!(matches!(container_error(&error), ContainerError::Running { .. }), "{error}");
         assert_eq!(f.containerizer.kill(&child, Signal::SIGTERM).await, Ok(true));
@@ -41,7 +41,7 @@ fn nested_container_lies_in_its_parent_and_answers_until_removed() {
     });
 }
 
-fn end_of_a_parent_is_the_end_of_all_in_it() {
+fn parent_termination_destroys_all_descendants() {
     run(|f| async {
         let root = ContainerId::from("root");
         f.launch(&root, "while ! [ -e go ]; do sleep 0.01; done; exit 7").await;
@@ -61,7 +61,7 @@ fn end_of_a_parent_is_the_end_of_all_in_it() {
     });
 }
 
-fn parent_must_be_there() {
+fn nested_launch_requires_a_parent_and_supported_resources() {
     run(|f| async {
         let child = nested(&ContainerId::from("absent"), "child");
         let error = f.containerizer.launch(&child, f.config(&child, shell("true"))).await.unwrap_err();
@@ -104,13 +104,13 @@ fn debug_container_works_in_its_parents_sandbox() {
     });
 }
 
-fn volumes_lead_to_the_parents_sandbox() {
+fn volumes_can_refer_to_the_parents_sandbox() {
     run(|f| async {
         let root = ContainerId::from("root");
         let volume = f.directory.path().join("volume");
         std::fs::create_dir(&volume).unwrap();
         let mut config = f.config(&root, shell("exec sleep 600"));
-        config.volumes = [Outside { path: "data".into(), directory: volume.clone() }].into();
+        config.volumes = [PersistentVolume { path: "data".into(), directory: volume.clone() }].into();
         f.containerizer.launch(&root, config).await.unwrap();
 
         let child = nested(&root, "child");
@@ -150,14 +150,14 @@ fn volumes_lead_to_the_parents_sandbox() {
             let error = f.containerizer.launch(&other, config.clone()).await.unwrap_err().to_string();
             assert!(error.contains(text), "{error}");
         }
-        let more = Outside { path: "more".into(), directory: volume.clone() };
+        let more = PersistentVolume { path: "more".into(), directory: volume.clone() };
         f.containerizer.update(&root, Vec::new(), [more].into()).await.unwrap();
         assert!(f.sandbox(&root).join("more/file").exists() && !f.sandbox(&root).join("data").exists());
         f
     });
 }
 
-fn siblings_do_not_touch_each_other() {
+fn destroying_a_container_does_not_affect_its_siblings() {
     run(|f| async {
         let root = ContainerId::from("root");
         f.launch(&root, "exec sleep 600").await;

@@ -10,10 +10,10 @@ use mesos_testing::SmallDisk;
 use crate::fixture::{self, Fixture, SANDBOX_AGE_MAX, exited, run, shell, until};
 
 fixture::tests![
-    old_sandboxes_go_unless_their_containers_run,
-    launch_waits_for_the_removal_of_the_sandbox_before,
-    removal_crosses_no_mount,
-    mount_that_nobody_has_looked_for_is_left_alone,
+    expired_sandboxes_are_removed_unless_their_containers_are_running,
+    launch_waits_for_removal_of_the_previous_sandbox,
+    removal_does_not_cross_mount_points,
+    undetected_mount_is_not_deleted,
 ];
 
 async fn launch(f: &Fixture, id: &ContainerId, script: &str) {
@@ -21,7 +21,7 @@ async fn launch(f: &Fixture, id: &ContainerId, script: &str) {
     f.containerizer.launch(id, config).await.unwrap();
 }
 
-fn old_sandboxes_go_unless_their_containers_run() {
+fn expired_sandboxes_are_removed_unless_their_containers_are_running() {
     run(|f| async {
         let [running, young, old, unknown] = ["running", "young", "old", "unknown"].map(ContainerId::from);
         launch(&f, &running, "exec sleep 600").await;
@@ -46,7 +46,7 @@ fn old_sandboxes_go_unless_their_containers_run() {
     });
 }
 
-fn launch_waits_for_the_removal_of_the_sandbox_before() {
+fn launch_waits_for_removal_of_the_previous_sandbox() {
     run(|f| async {
         let id = ContainerId::from("c");
         // As after a reboot, the sandbox has no runtime state.
@@ -61,7 +61,7 @@ fn launch_waits_for_the_removal_of_the_sandbox_before() {
     });
 }
 
-fn removal_crosses_no_mount() {
+fn removal_does_not_cross_mount_points() {
     run(|f| async {
         let id = ContainerId::from("c");
         let Some(disk) = SmallDisk::mount(&f.sandbox(&id).join("data"), 1) else { return f };
@@ -77,7 +77,7 @@ fn removal_crosses_no_mount() {
 }
 
 /// Covers a mount that is created after the mount table was read.
-fn mount_that_nobody_has_looked_for_is_left_alone() {
+fn undetected_mount_is_not_deleted() {
     for place in ["data", "a/data", "a/b/data"] {
         let directory = tempfile::tempdir().unwrap();
         let Some(_disk) = SmallDisk::mount(&directory.path().join(place), 1) else { return };

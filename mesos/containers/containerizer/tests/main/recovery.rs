@@ -9,13 +9,13 @@ use nix::sys::signal::Signal;
 use crate::fixture::{self, Fixture, exited, nested, processes_with, run, shell, signalled};
 
 fixture::tests![
-    container_is_taken_back_and_its_end_is_seen,
-    end_while_the_agent_was_away_is_known,
+    recovered_container_reports_its_termination,
+    termination_during_agent_downtime_is_recovered,
     orphans_are_destroyed_and_standalone_containers_kept,
-    nested_containers_come_back_and_debug_ones_do_not,
-    other_process_with_the_pid_is_not_taken_for_the_container,
-    lost_container_ends_at_once,
-    volumes_of_a_container_are_known_after_a_restart,
+    nested_containers_are_recovered_and_debug_containers_destroyed,
+    reused_pid_is_not_mistaken_for_the_container,
+    lost_container_terminates_immediately,
+    volumes_are_recovered_after_a_restart,
 ];
 
 async fn recovered(f: &Fixture, id: &ContainerId) -> Recovered {
@@ -28,11 +28,11 @@ async fn ids(f: &Fixture) -> Vec<String> {
     f.containerizer.containers().await.unwrap().iter().map(|c| c.container_id.to_string()).collect()
 }
 
-fn container_is_taken_back_and_its_end_is_seen() {
+fn recovered_container_reports_its_termination() {
     run(|f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "echo up; while ! [ -e go ]; do sleep 0.01; done; echo down; exit 5").await;
-        f.read_soon(&id, "stdout").await;
+        f.wait_for_file(&id, "stdout").await;
         let was = recovered(&f, &id).await;
         let f = f.restarted().await;
         f.containerizer.recover(vec![was.clone()]).await.unwrap();
@@ -55,14 +55,14 @@ fn container_is_taken_back_and_its_end_is_seen() {
     });
 }
 
-fn end_while_the_agent_was_away_is_known() {
+fn termination_during_agent_downtime_is_recovered() {
     run(|f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "while ! [ -e go ]; do sleep 0.01; done; exit 6").await;
         let was = recovered(&f, &id).await;
         f.node.shutdown().await;
         std::fs::write(f.sandbox(&id).join("go"), "").unwrap();
-        f.read_status_soon(&id).await;
+        f.wait_for_status(&id).await;
         let f = f.restarted().await;
         f.containerizer.recover(vec![was]).await.unwrap();
         assert_eq!(f.wait(&id).await, exited(6));
@@ -89,7 +89,7 @@ fn orphans_are_destroyed_and_standalone_containers_kept() {
     });
 }
 
-fn nested_containers_come_back_and_debug_ones_do_not() {
+fn nested_containers_are_recovered_and_debug_containers_destroyed() {
     run(|f| async {
         let root = ContainerId::from("root");
         f.launch(&root, "exec sleep 600").await;
@@ -113,7 +113,7 @@ fn nested_containers_come_back_and_debug_ones_do_not() {
     });
 }
 
-fn other_process_with_the_pid_is_not_taken_for_the_container() {
+fn reused_pid_is_not_mistaken_for_the_container() {
     run(|f| async {
         let id = ContainerId::from("c");
         f.launch(&id, "exec sleep 600").await;
@@ -134,7 +134,7 @@ fn other_process_with_the_pid_is_not_taken_for_the_container() {
     });
 }
 
-fn lost_container_ends_at_once() {
+fn lost_container_terminates_immediately() {
     run(|f| async {
         let id = ContainerId::from("c");
         let gone =
@@ -147,7 +147,7 @@ fn lost_container_ends_at_once() {
     });
 }
 
-fn volumes_of_a_container_are_known_after_a_restart() {
+fn volumes_are_recovered_after_a_restart() {
     run(|f| async {
         let id = ContainerId::from("c");
         let volume = |name: &str| Volume { path: name.into(), directory: f.directory.path().join(name) };

@@ -8,14 +8,14 @@ use super::{container, isolated, isolated_with};
 use crate::fixture::{self, exited, shell};
 
 fixture::tests![
-    capabilities_are_those_that_were_asked_for_and_no_others,
-    user_keeps_the_capabilities_that_it_gets,
+    requested_capabilities_are_limited_by_the_bounding_set,
+    capabilities_survive_the_user_switch,
     debug_container_has_the_capabilities_of_its_parent,
-    user_may_open_its_output_by_name,
-    programs_give_no_new_rights,
+    user_can_open_dev_stdout_and_dev_stderr,
+    no_new_privs_is_set,
     resource_limits_are_set,
-    process_1_keeps_its_rights_and_limits_when_the_command_gives_up_its_own,
-    system_calls_are_refused_by_the_profile,
+    pid_1_keeps_its_privileges_and_limits_when_the_command_drops_its_own,
+    seccomp_profile_denies_system_calls,
 ];
 
 fn set(capabilities: &[Capability]) -> Option<CapabilityInfo> {
@@ -24,7 +24,7 @@ fn set(capabilities: &[Capability]) -> Option<CapabilityInfo> {
 
 const STATUS: &str = "grep -E 'Cap(Prm|Eff|Bnd|Amb)' /proc/self/status";
 
-fn capabilities_are_those_that_were_asked_for_and_no_others() {
+fn requested_capabilities_are_limited_by_the_bounding_set() {
     let options = IsolationOptions {
         isolation: "linux/capabilities".into(),
         bounding_capabilities: set(&[Capability::Chown, Capability::NetRaw]),
@@ -55,7 +55,7 @@ fn capabilities_are_those_that_were_asked_for_and_no_others() {
     });
 }
 
-fn user_keeps_the_capabilities_that_it_gets() {
+fn capabilities_survive_the_user_switch() {
     let options = IsolationOptions {
         isolation: "linux/capabilities".into(),
         effective_capabilities: set(&[Capability::Chown]),
@@ -86,13 +86,13 @@ fn debug_container_has_the_capabilities_of_its_parent() {
         config.container = container(|container| container.linux_info = Some(linux_info));
         f.containerizer.launch(&id, config).await.unwrap();
         let script = "grep -E 'Cap(Eff|Bnd)' /proc/self/status | cut -f 2";
-        let seen = super::roots::look(&f, fixture::nested(&id, "look"), script).await;
+        let seen = super::rootfs::run_debug(&f, fixture::nested(&id, "look"), script).await;
         assert_eq!(seen, "0000000000000001\n".repeat(2));
         f
     });
 }
 
-fn user_may_open_its_output_by_name() {
+fn user_can_open_dev_stdout_and_dev_stderr() {
     isolated("posix/cpu", |f| async {
         let id = ContainerId::from("c");
         let mut config = f.config(&id, shell("echo out >/dev/stdout && echo err >/dev/stderr"));
@@ -104,7 +104,7 @@ fn user_may_open_its_output_by_name() {
     });
 }
 
-fn programs_give_no_new_rights() {
+fn no_new_privs_is_set() {
     isolated("linux/nnp", |f| async {
         let id = ContainerId::from("c");
         assert_eq!(f.run(&id, "grep NoNewPrivs /proc/self/status").await, exited(0));
@@ -133,7 +133,7 @@ fn resource_limits_are_set() {
 }
 
 /// Both processes share their memory until the exec, and the command still has to allocate its environment.
-fn process_1_keeps_its_rights_and_limits_when_the_command_gives_up_its_own() {
+fn pid_1_keeps_its_privileges_and_limits_when_the_command_drops_its_own() {
     isolated("filesystem/linux,namespaces/pid,posix/rlimits", |f| async {
         let id = ContainerId::from("c");
         std::fs::set_permissions(f.directory.path(), std::os::unix::fs::PermissionsExt::from_mode(0o755))
@@ -152,7 +152,7 @@ fn process_1_keeps_its_rights_and_limits_when_the_command_gives_up_its_own() {
     });
 }
 
-fn system_calls_are_refused_by_the_profile() {
+fn seccomp_profile_denies_system_calls() {
     let profile = tempfile::NamedTempFile::new().unwrap();
     let text = r#"{"defaultAction": "SCMP_ACT_ALLOW", "syscalls": [
         {"names": ["mkdir", "mkdirat", "not_a_call"], "action": "SCMP_ACT_ERRNO", "errnoRet": 28},

@@ -11,14 +11,14 @@ use crate::fixture::{self, Fixture, container_error, exited, nested, run, shell,
 use crate::isolating::isolated;
 
 fixture::tests![
-    session_has_an_input_and_two_outputs,
+    session_streams_stdin_stdout_and_stderr,
     session_waits_for_its_reader_and_loses_nothing,
-    input_that_nobody_reads_is_no_failure,
-    terminal_has_a_size_and_signals,
-    terminal_is_found_again_after_a_restart,
+    unread_input_is_not_an_error,
+    terminal_supports_resizing_and_signals,
+    terminal_can_be_attached_after_a_restart,
     container_without_terminal_cannot_be_attached_to,
-    standalone_container_answers_until_it_is_removed,
-    end_of_a_standalone_container_is_known_after_a_restart,
+    standalone_termination_is_available_until_removal,
+    standalone_termination_survives_a_restart,
 ];
 
 fn session(f: &Fixture, id: &ContainerId, script: &str) -> ContainerConfig {
@@ -50,7 +50,7 @@ async fn read_until(output: &mut ContainerOutput, text: &str) -> String {
     all
 }
 
-fn session_has_an_input_and_two_outputs() {
+fn session_streams_stdin_stdout_and_stderr() {
     run(|f| async {
         let root = ContainerId::from("root");
         let mut config = f.config(&root, shell("exec sleep 600"));
@@ -99,7 +99,7 @@ fn session_waits_for_its_reader_and_loses_nothing() {
     });
 }
 
-fn input_that_nobody_reads_is_no_failure() {
+fn unread_input_is_not_an_error() {
     let test = |f: Fixture| async move {
         let id = ContainerId::from("session");
         f.containerizer.launch(&id, session(&f, &id, "exec <&-; echo deaf; exec sleep 600")).await.unwrap();
@@ -117,7 +117,7 @@ fn input_that_nobody_reads_is_no_failure() {
     isolated("filesystem/linux,namespaces/pid", test);
 }
 
-fn terminal_has_a_size_and_signals() {
+fn terminal_supports_resizing_and_signals() {
     run(|f| async {
         let id = ContainerId::from("terminal");
         let script = "trap 'stty size' WINCH; trap 'echo interrupted; exit 3' INT; stty size; \
@@ -141,13 +141,13 @@ fn terminal_has_a_size_and_signals() {
     });
 }
 
-fn terminal_is_found_again_after_a_restart() {
+fn terminal_can_be_attached_after_a_restart() {
     run(|f| async {
         let id = ContainerId::from("terminal");
         let mut config = with_terminal(f.config(&id, shell("echo up; cat")), 24, 80);
         config.standalone = true;
         f.containerizer.launch(&id, config).await.unwrap();
-        f.read_soon(&id, "stdout").await;
+        f.wait_for_file(&id, "stdout").await;
         let f = f.restarted().await;
         f.containerizer.recover(Vec::new()).await.unwrap();
         let mut output = output(&f, &id).await;
@@ -178,7 +178,7 @@ fn container_without_terminal_cannot_be_attached_to() {
     });
 }
 
-fn standalone_container_answers_until_it_is_removed() {
+fn standalone_termination_is_available_until_removal() {
     run(|f| async {
         let id = ContainerId::from("standalone");
         let config = |script: &str| ContainerConfig { standalone: true, ..f.config(&id, shell(script)) };
@@ -200,7 +200,7 @@ fn standalone_container_answers_until_it_is_removed() {
     });
 }
 
-fn end_of_a_standalone_container_is_known_after_a_restart() {
+fn standalone_termination_survives_a_restart() {
     run(|f| async {
         let [before, meanwhile] = ["before", "meanwhile"].map(ContainerId::from);
         for (id, script) in
@@ -212,7 +212,7 @@ fn end_of_a_standalone_container_is_known_after_a_restart() {
         assert_eq!(f.wait(&before).await, exited(5));
         f.node.shutdown().await;
         std::fs::write(f.sandbox(&meanwhile).join("go"), "").unwrap();
-        f.read_status_soon(&meanwhile).await;
+        f.wait_for_status(&meanwhile).await;
         let f = f.restarted().await;
         f.containerizer.recover(Vec::new()).await.unwrap();
         assert_eq!(f.wait(&before).await, exited(5));

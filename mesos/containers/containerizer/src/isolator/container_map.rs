@@ -8,15 +8,15 @@ use crate::id::Id;
 /// A thread-safe map from container ID to state. Isolators may block, so they are called from many threads,
 /// which synchronize here.
 #[derive(Debug)]
-pub(super) struct Kept<T>(Mutex<BTreeMap<Id, Arc<T>>>);
+pub(super) struct ContainerMap<T>(Mutex<BTreeMap<Id, Arc<T>>>);
 
-impl<T> Default for Kept<T> {
+impl<T> Default for ContainerMap<T> {
     fn default() -> Self {
         Self(Mutex::new(BTreeMap::new()))
     }
 }
 
-impl<T> Kept<T> {
+impl<T> ContainerMap<T> {
     fn all(&self) -> MutexGuard<'_, BTreeMap<Id, Arc<T>>> {
         // Each update is a single step, so the map is consistent even after a panic.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
@@ -29,15 +29,15 @@ impl<T> Kept<T> {
         make: impl FnOnce(&BTreeMap<Id, Arc<T>>) -> Result<T, E>,
     ) -> Result<Arc<T>, E> {
         let mut all = self.all();
-        let kept = Arc::new(make(&all)?);
-        all.insert(id.clone(), Arc::clone(&kept));
-        Ok(kept)
+        let value = Arc::new(make(&all)?);
+        all.insert(id.clone(), Arc::clone(&value));
+        Ok(value)
     }
 
-    pub(super) fn insert(&self, id: &Id, kept: T) -> Arc<T> {
-        let kept = Arc::new(kept);
-        self.all().insert(id.clone(), Arc::clone(&kept));
-        kept
+    pub(super) fn insert(&self, id: &Id, value: T) -> Arc<T> {
+        let value = Arc::new(value);
+        self.all().insert(id.clone(), Arc::clone(&value));
+        value
     }
 
     pub(super) fn get(&self, id: &Id) -> Option<Arc<T>> {

@@ -8,47 +8,47 @@ use std::thread;
 use std::time::{Duration, Instant};
 
 /// The maximum number of queued chunks. Further chunks are dropped.
-const WAITING_MAX: usize = 64;
+const QUEUED_CHUNKS_MAX: usize = 64;
 
 /// The interval between connection attempts.
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Sends a stream to a Unix socket. A receiver that is slow, disconnects or restarts never blocks the
 /// container.
-pub(super) struct Copy {
-    pieces: mpsc::SyncSender<Vec<u8>>,
+pub(super) struct Forwarder {
+    chunks: mpsc::SyncSender<Vec<u8>>,
     /// Disconnects when everything has been sent.
     sending: mpsc::Receiver<()>,
 }
 
-impl Copy {
+impl Forwarder {
     pub(super) fn to(socket: PathBuf) -> Self {
-        let (pieces, waiting) = mpsc::sync_channel::<Vec<u8>>(WAITING_MAX);
+        let (chunks, queued) = mpsc::sync_channel::<Vec<u8>>(QUEUED_CHUNKS_MAX);
         let (running, sending) = mpsc::sync_channel(0);
         thread::spawn(move || {
             let (mut stream, mut tried) = (None::<UnixStream>, None::<Instant>);
-            for piece in waiting {
+            for chunk in queued {
                 if stream.is_none() && tried.is_none_or(|tried| tried.elapsed() >= RETRY_INTERVAL) {
                     tried = Some(Instant::now());
                     stream = UnixStream::connect(&socket).ok();
                 }
-                if stream.as_mut().is_some_and(|stream| stream.write_all(&piece).is_err()) {
+                if stream.as_mut().is_some_and(|stream| stream.write_all(&chunk).is_err()) {
                     stream = None;
                 }
             }
             drop(running);
         });
-        Self { pieces, sending }
+        Self { chunks, sending }
     }
 
     pub(super) fn send(&self, bytes: &[u8]) {
-        let _ = self.pieces.try_send(bytes.to_vec());
+        let _ = self.chunks.try_send(bytes.to_vec());
     }
 
-    /// Waits up to `wait_max` for the queued output to be sent.
-    pub(super) fn finish(self, wait_max: Duration) {
-        drop(self.pieces);
-        let _ = self.sending.recv_timeout(wait_max);
+    /// Waits up to `timeout` for the queued output to be sent.
+    pub(super) fn finish(self, timeout: Duration) {
+        drop(self.chunks);
+        let _ = self.sending.recv_timeout(timeout);
     }
 }
 
@@ -63,12 +63,12 @@ mod tests {
     fn restarted_receiver_gets_later_output_and_slow_receiver_does_not_block() {
         let directory = tempfile::tempdir().unwrap();
         let path = directory.path().join("socket");
-        let copy = Copy::to(path.clone());
-        copy.send(b"nobody is there\n");
+        let forwarder = Forwarder::to(path.clone());
+        forwarder.send(b"nobody is there\n");
         let listener = UnixListener::bind(&path).unwrap();
         listener.set_nonblocking(true).unwrap();
         let accept = |text: &[u8]| loop {
-            copy.send(text);
+            forwarder.send(text);
             match listener.accept() {
                 Ok((stream, _)) => {
                     stream.set_nonblocking(false).unwrap();
@@ -80,8 +80,8 @@ mod tests {
         let mut first = accept(b"first\n");
         first.read_exact(&mut [0; 6]).unwrap();
         // The receiver stops reading.
-        let piece = vec![b'x'; 64 << 10];
-        (0..10 * WAITING_MAX).for_each(|_| copy.send(&piece));
+        let chunk = vec![b'x'; 64 << 10];
+        (0..10 * QUEUED_CHUNKS_MAX).for_each(|_| forwarder.send(&chunk));
         drop(first);
         let mut second = accept(b"second\n");
         let reader = thread::spawn(move || {
@@ -90,8 +90,8 @@ mod tests {
             text
         });
         // A blocking send, so that this chunk is not dropped even if the queue is full.
-        copy.pieces.send(b"again\n".to_vec()).unwrap();
-        copy.finish(Duration::from_secs(20));
+        forwarder.chunks.send(b"again\n".to_vec()).unwrap();
+        forwarder.finish(Duration::from_secs(20));
         assert!(reader.join().unwrap().ends_with(b"again\n"));
     }
 }

@@ -8,7 +8,7 @@ use mesos_api::v1::ContainerStatus;
 use mesos_linux::mounts::{Missing, Place, Tree, unmount};
 
 use crate::Termination;
-use crate::isolator::{Isolator, Launch, Problem, Subject};
+use crate::isolator::{BoxError, Isolator, Launch, Subject};
 use crate::launch_info::LaunchInfo;
 use crate::runtime::{ContainerDir, TerminationRecord};
 
@@ -103,10 +103,10 @@ impl StandIn {
 }
 
 /// The containerizer's end of the channel, which replaces all isolators for a proxy process.
-pub(crate) struct Counterpart;
+pub(crate) struct ProxyIsolator;
 
-impl Isolator for Counterpart {
-    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), Problem> {
+impl Isolator for ProxyIsolator {
+    fn prepare(&self, launch: &Launch<'_>, info: &mut LaunchInfo) -> Result<(), BoxError> {
         let directory = &launch.subject.directory;
         info.environment.insert(DIRECTORY.to_owned(), directory.path().display().to_string());
         Ok(directory.write(INSTRUCTIONS, launch.config.stand_in.as_deref().unwrap_or_default())?)
@@ -116,17 +116,17 @@ impl Isolator for Counterpart {
         subject.directory.read_json::<TerminationRecord>(LIMITATION).ok()?.map(Termination::from)
     }
 
-    fn update(&self, subject: &Subject) -> Result<(), Problem> {
+    fn update(&self, subject: &Subject) -> Result<(), BoxError> {
         // If the file is missing, the container has just terminated and there is nothing to wait for.
         drop(StandIn(subject.directory.clone()).hold_updates());
         Ok(())
     }
 
-    fn cleanup(&self, subject: &Subject) -> Result<(), Problem> {
+    fn cleanup(&self, subject: &Subject) -> Result<(), BoxError> {
         Ok(StandIn(subject.directory.clone()).pinned().try_for_each(|path| unmount(&path))?)
     }
 
-    fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), Problem> {
+    fn status(&self, subject: &Subject, status: &mut ContainerStatus) -> Result<(), BoxError> {
         if let Some(text) = subject.directory.read(STATUS)? {
             status.network_infos = mesos_api::json::from_str::<ContainerStatus>(&text)?.network_infos;
         }
