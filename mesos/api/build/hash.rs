@@ -1,6 +1,8 @@
-//! `Eq` and `Hash` for the messages where they are possible and `prost-build` derives none.
+//! Generates `Eq` and `Hash` for messages that can implement them but for which `prost-build` does not derive
+//! them.
 //!
-//! Its rule stops at repeated and at recursive messages; ours stops only at floats.
+//! `prost-build` skips messages with repeated or recursive message fields. This module skips only those with
+//! floats.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,7 +32,7 @@ pub(crate) fn generate(model: &Model) -> String {
     code
 }
 
-/// The messages with a float somewhere inside.
+/// Returns the messages that contain a float at any depth.
 fn floating(model: &Model) -> BTreeSet<&str> {
     let mut floating = BTreeSet::new();
     loop {
@@ -54,9 +56,9 @@ fn is_float(kind: &Kind) -> bool {
     matches!(kind, Kind::Scalar(Type::Double | Type::Float))
 }
 
-/// Whether `prost-build` derives the two itself.
+/// Returns whether `prost-build` derives `Eq` and `Hash` for the message.
 fn is_derived(message: &Message, by_name: &BTreeMap<&str, &Message>, depth: usize) -> bool {
-    /// No chain of messages is longer, unless it is a circle.
+    /// Only a cycle produces a longer chain of nested messages.
     const LONGEST_CHAIN: usize = 32;
     message.fields.iter().all(|field| match &field.kind {
         Kind::Message(name) => {

@@ -1,4 +1,4 @@
-//! Writes the JSON code of every message: one call of the run-time's `Writer` or `Reader` a field.
+//! Generates each message's JSON code: one call to the runtime's `Writer` or `Reader` per field.
 
 use prost_types::field_descriptor_proto::Type;
 
@@ -22,7 +22,7 @@ fn enum_names(kind: &Enum) -> String {
         let number = value.number;
         for (name, guard) in dialects(&value.name, value.v0_name.as_deref(), "dialect == Dialect::V0") {
             numbers += &format!("            \"{name}\"{guard} => {number},\n");
-            // Of names for one number the first is written.
+            // If several names share a number, the first one is written.
             let is_alias = kind
                 .values
                 .iter()
@@ -52,7 +52,7 @@ fn enum_names(kind: &Enum) -> String {
     )
 }
 
-/// The names of something in the dialects it has, each with the guard of its match arm.
+/// Returns an item's name in each dialect, with the guard for its match arm.
 fn dialects<'a>(v1: &'a str, v0: Option<&'a str>, is_v0: &str) -> Vec<(&'a str, String)> {
     match v0 {
         None => vec![(v1, String::new())],
@@ -118,7 +118,7 @@ fn write_field(field: &Field) -> String {
     }
 }
 
-/// The value of a field that is written also if it is not set.
+/// Returns an expression for a field's value that falls back to its declared default.
 fn or_default(value: &str, kind: Type, default: &str) -> String {
     match kind {
         Type::String => format!("{value}.as_deref().unwrap_or({default:?})"),

@@ -1,13 +1,12 @@
-//! Generates the Rust side of the `.proto` files: types, JSON code, presence tables.
+//! Generates Rust types, JSON code and presence tables from the `.proto` files.
 //!
 //! The steps, in order:
 //!
-//! 1. [`protos`] compiles our `.proto` files. Those of the v0 packages that have a v1 twin do
-//!    not exist as files: [`v0`] derives them from the v1 descriptors.
-//! 2. [`patch`] adds to two v1 messages the field that only their v0 twin has, for the Rust types.
-//! 3. `prost-build` writes the Rust types. Every v0 type is mapped to its v1 twin.
-//! 4. [`model`] brings the descriptors into the form that [`hash`], [`json`] and [`tables`] generate
-//!    from.
+//! 1. [`protos`] compiles the `.proto` files. The v0 packages that have a v1 counterpart have no files:
+//!    [`v0`] derives them from the v1 descriptors.
+//! 2. [`patch`] adds a v0-only field to each of two v1 messages, so that the Rust types include it.
+//! 3. `prost-build` generates the Rust types. Every v0 type is mapped to its v1 counterpart.
+//! 4. [`model`] converts the descriptors to the input of the [`hash`], [`json`] and [`tables`] generators.
 
 mod hash;
 mod json;

@@ -1,4 +1,4 @@
-//! The messages and enums that have Rust types, in the form the generators read.
+//! The generators' model of the messages and enums that have Rust types.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -13,7 +13,7 @@ use crate::v0::Diff;
 pub(crate) struct Model {
     pub(crate) messages: Vec<Message>,
     pub(crate) enums: Vec<Enum>,
-    /// v0 type -> Rust path of its v1 twin.
+    /// v0 type -> Rust path of its v1 counterpart.
     twins: BTreeMap<String, String>,
 }
 
@@ -22,15 +22,15 @@ pub(crate) struct Message {
     pub(crate) package: String,
     pub(crate) path: String,
     pub(crate) fields: Vec<Field>,
-    /// Whether no other message contains its declaration.
+    /// Whether the message is declared at file level, not nested in another.
     pub(crate) top_level: bool,
 }
 
 pub(crate) struct Field {
     pub(crate) name: String,
-    /// Its name in the v0 dialect, if another.
+    /// The field's v0 name, if it differs.
     pub(crate) v0_name: Option<String>,
-    /// Whether only the v0 dialect has it.
+    /// Whether the field exists only in the v0 dialect.
     pub(crate) v0_only: bool,
     pub(crate) number: i32,
     pub(crate) rust: String,
@@ -57,10 +57,10 @@ pub(crate) enum Kind {
     Scalar(Type),
     /// Rust path of the enum.
     Enum(String),
-    /// Full name of the message; in the v0 packages, that of its v1 twin.
+    /// Full name of the message; in the v0 packages, that of its v1 counterpart.
     Message(String),
     Map,
-    /// A message of `google.protobuf`: its short name.
+    /// Short name of a `google.protobuf` message.
     WellKnown(String),
 }
 
@@ -96,13 +96,13 @@ impl Model {
         Ok(Self { messages, enums, twins: twins.collect() })
     }
 
-    /// v0 types and the Rust paths that stand for them.
+    /// Returns the v0 types and the Rust paths that they map to.
     pub(crate) fn v0_twins(&self) -> impl Iterator<Item = (&String, &String)> {
         self.twins.iter()
     }
 }
 
-/// Where a declaration stands.
+/// The scope that encloses a declaration.
 struct Scope<'a> {
     package: &'a str,
     names: Vec<String>,
@@ -123,9 +123,9 @@ impl Scope<'_> {
 
 struct Builder<'a> {
     diff: &'a Diff,
-    /// v0 name -> v1 name of every message and enum that has a twin.
+    /// v0 name -> v1 name of every message and enum that exists in both.
     v1_names: BTreeMap<String, String>,
-    /// Full name -> Rust path, of what has a Rust type.
+    /// Full name -> Rust path, for each item that has a Rust type.
     rust_paths: BTreeMap<String, String>,
     messages: Vec<Message>,
     enums: Vec<Enum>,
@@ -162,7 +162,7 @@ impl<'a> Builder<'a> {
         let fields = message.field.iter().map(|field| self.field(field, message, &scope));
         let mut fields = fields.collect::<Result<Vec<_>, _>>()?;
         for added in V0_FIELDS.iter().filter(|added| added.scope() == name) {
-            // It was added behind the others.
+            // The field was appended last; move it to its v0 position.
             if let Some(field) = fields.pop() {
                 fields.insert(added.position, field);
             }

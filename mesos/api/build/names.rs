@@ -1,8 +1,8 @@
-//! What a protobuf name is called in Rust; the same rules as `prost-build`'s.
+//! Maps protobuf names to Rust names, using the same rules as `prost-build`.
 
 use heck::{ToSnakeCase, ToUpperCamelCase};
 
-/// Messages that also derive an order, to be keys of ordered maps.
+/// Messages that also derive `Ord`, so that they can be keys of ordered maps.
 pub(crate) const ORDERED: [&str; 10] = [
     "mesos.v1.AgentID",
     "mesos.v1.ContainerID",
@@ -16,7 +16,7 @@ pub(crate) const ORDERED: [&str; 10] = [
     "mesos.v1.UUID",
 ];
 
-/// The module of this crate that holds a package's types.
+/// Returns the module of this crate that holds a package's types.
 pub(crate) fn module(package: &str) -> String {
     let path = match package {
         "mesos" => "v0",
@@ -28,7 +28,7 @@ pub(crate) fn module(package: &str) -> String {
     format!("crate::{}", path.replace('.', "::"))
 }
 
-/// The path of a type: `names` are the names from the outermost message to the type itself.
+/// Returns the Rust path of a type. `names` lists the enclosing messages, outermost first, and then the type.
 pub(crate) fn type_path(package: &str, names: &[String]) -> String {
     let mut path = module(package);
     if let Some((name, outer)) = names.split_last() {
@@ -42,7 +42,7 @@ pub(crate) fn type_path(package: &str, names: &[String]) -> String {
     path
 }
 
-/// The module that holds what is nested in a message.
+/// Returns the name of the module that holds a message's nested types.
 pub(crate) fn module_name(message: &str) -> String {
     field(message)
 }

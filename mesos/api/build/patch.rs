@@ -1,7 +1,7 @@
-//! What the Rust types have otherwise than the v1 descriptors.
+//! Patches the v1 descriptors before the Rust types are generated.
 //!
-//! Two messages get a field that only their v0 twin has. And no field is marked as deprecated:
-//! what a framework should not use any more, we still have to read.
+//! Two messages gain a field that only their v0 counterpart has. Deprecation markers are removed, because
+//! this implementation must still read fields that frameworks should no longer use.
 
 use std::error::Error;
 
@@ -18,12 +18,12 @@ pub(crate) struct V0Field {
     number: i32,
     default: Option<&'static str>,
     doc: &'static str,
-    /// How many fields v0 declares before it, which is where v0 JSON writes it.
+    /// The number of fields declared before it in v0, which determines its position in v0 JSON.
     pub(crate) position: usize,
 }
 
 impl V0Field {
-    /// Full name of the message that the field is added to.
+    /// Returns the full name of the message that the field is added to.
     pub(crate) fn scope(&self) -> String {
         format!("{}.{}", self.package, self.message.join("."))
     }
@@ -43,8 +43,8 @@ pub(crate) const V0_FIELDS: [V0Field; 2] = [
         package: "mesos.v1.scheduler",
         message: &["Call", "Subscribe"],
         name: "force",
-        // No Mesos uses this number. v0 has force as 2, which in v1 is suppressed_roles; a call is
-        // rewritten on its way to and from the v0 wire, so that this number stays in the process.
+        // No Mesos version uses this number. In v0, force is field 2, which in v1 is suppressed_roles. Calls
+        // are renumbered to and from the v0 wire format, so this number never leaves the process.
         number: 536_870_911,
         default: None,
         doc: " Only in the v0 dialect: whether to take over from a driver that is still connected.",
@@ -52,13 +52,13 @@ pub(crate) const V0_FIELDS: [V0Field; 2] = [
     },
 ];
 
-/// Adds [`V0_FIELDS`] to the descriptors that the Rust types come from.
+/// Adds [`V0_FIELDS`] to the descriptors from which the Rust types are generated.
 pub(crate) fn add_v0_fields(files: &mut FileDescriptorSet) -> Result<(), Box<dyn Error>> {
     V0_FIELDS.iter().try_for_each(|field| add(files, field))
 }
 
 fn add(files: &mut FileDescriptorSet, new: &V0Field) -> Result<(), Box<dyn Error>> {
-    let missing = || format!("{} is not among the .proto files", new.scope());
+    let missing = || format!("{} not found in the .proto files", new.scope());
     let file = files.file.iter_mut().find(|file| file.package() == new.package).ok_or_else(missing)?;
     let mut siblings = &mut file.message_type;
     let (mut tag, mut path) = (4, Vec::new());
@@ -80,14 +80,14 @@ fn add(files: &mut FileDescriptorSet, new: &V0Field) -> Result<(), Box<dyn Error
         default_value: new.default.map(str::to_owned),
         ..Default::default()
     });
-    // prost-build looks up every field's comment and insists on finding a location.
+    // prost-build looks up every field's comment and requires a source location.
     let leading_comments = Some(new.doc.to_owned());
     let location = Location { path, span: vec![0, 0, 0], leading_comments, ..Default::default() };
     file.source_code_info.get_or_insert_default().location.push(location);
     Ok(())
 }
 
-/// Clears the mark of deprecation from every field.
+/// Removes the deprecation marker from every field.
 pub(crate) fn forget_deprecations(files: &mut FileDescriptorSet) {
     files.file.iter_mut().flat_map(|file| &mut file.message_type).for_each(forget_in);
 }

@@ -10,10 +10,10 @@ use protox::file::{ChainFileResolver, File, FileResolver, GoogleFileResolver, In
 
 use crate::v0::{self, Diff};
 
-/// The folder, below the root of the `.proto` files, of the packages that have v0 twins.
+/// The directory of the packages that have v0 counterparts, relative to the `.proto` root.
 const V1: &str = "mesos/v1";
 
-/// Everything: v1, the derived v0 packages, and what stands on them, each file after its imports.
+/// Compiles the v1 packages, the derived v0 packages and their dependents. Each file follows its imports.
 pub(crate) fn compile(root: &Path, diff: &Diff) -> Result<FileDescriptorSet, Box<dyn Error>> {
     let names = proto_files(root)?;
     let (v1, others): (Vec<_>, Vec<_>) = names.into_iter().partition(|name| name.starts_with(V1));
@@ -28,7 +28,7 @@ pub(crate) fn compile(root: &Path, diff: &Diff) -> Result<FileDescriptorSet, Box
     Ok(compiler.file_descriptor_set())
 }
 
-/// The same set without comments and positions, for the descriptors that a program carries.
+/// Returns a copy without comments and source positions, for embedding in binaries.
 pub(crate) fn without_source_info(files: &FileDescriptorSet) -> FileDescriptorSet {
     let mut files = files.clone();
     for file in &mut files.file {
@@ -37,7 +37,7 @@ pub(crate) fn without_source_info(files: &FileDescriptorSet) -> FileDescriptorSe
     files
 }
 
-/// Paths of all `.proto` files relative to `root`, sorted.
+/// Returns the sorted paths of all `.proto` files, relative to `root`.
 fn proto_files(root: &Path) -> io::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     let mut folders = vec![root.to_path_buf()];

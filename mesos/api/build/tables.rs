@@ -1,11 +1,12 @@
-//! Writes the presence tables that decoding checks a message against, and what goes with a name.
+//! Generates the presence tables used to validate messages during decoding, and the `Message` and
+//! `WireMessage` implementations.
 
 use crate::model::{Kind, Message, Model, Presence};
 
-/// Packages whose messages travel between processes under their own full names.
+/// Packages whose messages are sent between processes under their full names.
 const WIRE_PACKAGES: [&str; 2] = ["mesos.internal", "mesos.internal.log"];
 
-/// The most fields a message can have: one bit each in the check of what was seen.
+/// The maximum number of fields per message. Validation tracks each with one bit of a `u64`.
 const FIELDS_MAX: usize = 64;
 
 pub(crate) fn generate(model: &Model) -> String {
@@ -40,7 +41,7 @@ fn table(index: usize, message: &Message, model: &Model) -> String {
     let (mut rows, mut required, mut only_plain) = (String::new(), 0_u64, true);
     for (bit, field) in fields.iter().enumerate() {
         let kind = match &field.kind {
-            // proto3 keeps numbers that it does not know.
+            // proto3 preserves unknown enum numbers.
             Kind::Enum(_) if matches!(field.presence, Presence::Implicit) => "Kind::Plain".to_owned(),
             Kind::Enum(path) => format!("Kind::Enum({})", numbers(path, model)),
             Kind::Message(name) => match model.messages.iter().position(|other| other.name == *name) {
@@ -71,17 +72,17 @@ fn table(index: usize, message: &Message, model: &Model) -> String {
     )
 }
 
-/// What numbers the enum at `path` has.
+/// Generates the set of numbers that the enum at `path` defines.
 fn numbers(path: &str, model: &Model) -> String {
     let Some(kind) = model.enums.iter().find(|kind| kind.path == path) else {
-        panic!("{path} is no enum");
+        panic!("{path} is not an enum");
     };
     let small = kind.values.iter().filter(|value| (0..64).contains(&value.number));
     let small = small.fold(0_u64, |bits, value| bits | 1 << value.number);
     format!("Numbers {{ small: {small}, any: |number| {path}::try_from(number).is_ok() }}")
 }
 
-/// A macro that names every message, for tests that go through all of them.
+/// Generates a macro that lists every message type, for tests that cover all of them.
 fn list(model: &Model) -> String {
     let paths: String =
         model.messages.iter().map(|message| message.path.replacen("crate::", "$crate::", 1) + ", ").collect();

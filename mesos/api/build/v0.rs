@@ -1,6 +1,6 @@
 //! Derives the unversioned (v0) packages from the v1 packages.
 //!
-//! The two differ by a table of renamed messages, fields and values, `mesos.v0-diff.tsv`.
+//! `mesos.v0-diff.tsv` lists the differences: renamed messages, fields and enum values.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
@@ -15,13 +15,13 @@ const V0: &str = "mesos";
 /// The table of differences.
 #[derive(Default)]
 pub(crate) struct Diff {
-    /// v1 message -> its v0 name, where that is not just another package.
+    /// v1 message -> v0 name, if it differs in more than the package.
     messages: BTreeMap<String, String>,
     /// (v1 scope, v1 name) -> v0 name, of fields and enum values.
     members: BTreeMap<(String, String), String>,
-    /// (v1 scope, v1 name) of fields that v0 has not.
+    /// (v1 scope, v1 name) of the fields that exist only in v1.
     only_v1: BTreeSet<(String, String)>,
-    /// v0 scope -> fields that v1 has not.
+    /// v0 scope -> fields that exist only in v0.
     only_v0: BTreeMap<String, Vec<FieldDescriptorProto>>,
 }
 
@@ -48,7 +48,7 @@ impl Diff {
         Ok(diff)
     }
 
-    /// The v0 name of a message or enum of a v1 package; any other name as it is.
+    /// Returns the v0 name of a v1 message or enum. Other names are returned unchanged.
     pub(crate) fn scope(&self, v1: &str) -> String {
         for (from, to) in &self.messages {
             if let Some(rest) = v1.strip_prefix(from.as_str())
@@ -63,13 +63,13 @@ impl Diff {
         }
     }
 
-    /// The v0 name of a field or an enum value, if it has another one there.
+    /// Returns the v0 name of a field or enum value, if it differs from the v1 name.
     pub(crate) fn member(&self, v1_scope: &str, v1_name: &str) -> Option<&str> {
         self.members.get(&(v1_scope.to_owned(), v1_name.to_owned())).map(String::as_str)
     }
 }
 
-/// The v0 twins of all files of v1 packages in `files`.
+/// Returns the v0 counterparts of all v1 files in `files`.
 pub(crate) fn derive(files: &FileDescriptorSet, diff: &Diff) -> Result<FileDescriptorSet, Box<dyn Error>> {
     let mut derived = FileDescriptorSet::default();
     for file in files.file.iter().filter(|file| file.package().starts_with(V1)) {
@@ -78,7 +78,7 @@ pub(crate) fn derive(files: &FileDescriptorSet, diff: &Diff) -> Result<FileDescr
         file.name = Some(v0_path(file.name()));
         file.dependency.iter_mut().for_each(|name| *name = v0_path(name));
         file.package = Some(diff.scope(&v1_package));
-        // Comments were written for v1; a reader finds them there.
+        // The comments describe v1, so they are kept only there.
         file.source_code_info = None;
         for message in &mut file.message_type {
             rename_message(message, &v1_package, diff);
@@ -87,7 +87,7 @@ pub(crate) fn derive(files: &FileDescriptorSet, diff: &Diff) -> Result<FileDescr
             rename_values(kind, &v1_package, diff);
         }
         if !file.service.is_empty() || !file.extension.is_empty() {
-            return Err(format!("{}: services and extensions have no v0 twin", file.name()).into());
+            return Err(format!("{}: cannot derive v0 services or extensions", file.name()).into());
         }
         derived.file.push(file);
     }
@@ -130,7 +130,7 @@ fn rename_values(kind: &mut EnumDescriptorProto, v1_parent: &str, diff: &Diff) {
     }
 }
 
-/// A scalar field as a table row describes it.
+/// Builds a scalar field from a table row.
 fn new_field(
     name: &str,
     number: i32,

@@ -1,11 +1,10 @@
-//! How much memory a message may take that is short on the wire.
+//! Limits the memory that decoding a small message can allocate.
 
-/// The bytes that elements of lists may take in memory when a message of that length is read.
+/// Returns the maximum memory, in bytes, for the list elements of a message of `length` encoded bytes.
 ///
-/// An element that is nearly empty takes two bytes on the wire and, if it is an `Offer.Operation`, five
-/// thousand in memory. Without a bound one request could take all memory there is. What is meant to be
-/// read stays far below this one: even the resources of a large cluster take about forty times their
-/// length.
+/// A nearly empty element takes two bytes on the wire, but about 5,000 in memory if it is an
+/// `Offer.Operation`. Without a limit, one request could exhaust memory. Legitimate messages stay far below
+/// the limit: even the resources of a large cluster take only about 40 times their encoded length.
 pub(crate) const fn elements_bytes_max(length: usize) -> usize {
     (16 << 20) + length.saturating_mul(64)
 }

@@ -1,4 +1,4 @@
-//! What `prost-build` writes, in the module tree its relative paths expect.
+//! The output of `prost-build`, in the module tree that its relative paths expect.
 //!
 //! The public modules of the crate re-export these under shorter names.
 
@@ -11,17 +11,17 @@ macro_rules! package {
 }
 
 pub mod mesos {
-    /// What only the unversioned package `mesos` has: ACLs, module lists, URIs.
+    /// Types that exist only in the unversioned package `mesos`: ACLs, module lists and URIs.
     ///
-    /// Everything else of it has its twin in [`v1`](crate::v1), and only there a Rust type.
+    /// All other messages of that package use the Rust type of their [`v1`](crate::v1) counterpart.
     pub mod v0 {
         package!("mesos");
 
-        /// What [`AcLs`] should be called.
+        /// A more readable name for [`AcLs`].
         pub type Acls = AcLs;
     }
 
-    /// Package `mesos.v1`, the vocabulary of Mesos; stands for the unversioned package `mesos` too.
+    /// Package `mesos.v1`, the core Mesos types. Also used for the unversioned package `mesos`.
     pub mod v1 {
         package!("mesos.v1");
 
@@ -29,15 +29,15 @@ pub mod mesos {
         pub mod agent {
             package!("mesos.v1.agent");
         }
-        /// What the allocator tells about inverse offers.
+        /// The inverse offer status that the allocator reports.
         pub mod allocator {
             package!("mesos.v1.allocator");
         }
-        /// What an executor and its agent say to each other.
+        /// The executor API.
         pub mod executor {
             package!("mesos.v1.executor");
         }
-        /// When which machines will be down for maintenance.
+        /// Maintenance schedules and status.
         pub mod maintenance {
             package!("mesos.v1.maintenance");
         }
@@ -49,17 +49,17 @@ pub mod mesos {
         pub mod quota {
             package!("mesos.v1.quota");
         }
-        /// What a resource provider and the manager in its agent say to each other.
+        /// The resource provider API.
         pub mod resource_provider {
             package!("mesos.v1.resource_provider");
         }
-        /// What a scheduler and the master say to each other.
+        /// The scheduler API.
         pub mod scheduler {
             package!("mesos.v1.scheduler");
         }
     }
 
-    /// What this implementation answers beyond Mesos.
+    /// API extensions that Apache Mesos does not have.
     pub mod ext {
         /// Calls to the master.
         pub mod v1 {
@@ -71,44 +71,44 @@ pub mod mesos {
     pub mod internal {
         package!("mesos.internal");
 
-        /// What replicas of the log send to each other and keep on disk.
+        /// Messages and on-disk records of the replicated log.
         pub mod log {
             package!("mesos.internal.log");
         }
-        /// What parts of the agent keep on disk.
+        /// State that agent components checkpoint.
         pub mod slave {
             package!("mesos.internal.slave");
 
             /// CNI plugins.
             pub mod cni {
-                /// JSON that goes into and comes out of CNI plugins.
+                /// The JSON input and output of CNI plugins.
                 pub mod spec {
                     package!("mesos.internal.slave.cni.spec");
                 }
             }
-            /// Which Docker images an agent has pulled.
+            /// The Docker images that an agent has pulled.
             pub mod docker {
                 package!("mesos.internal.slave.docker");
             }
         }
-        /// Versioned variables, and the entries that hold them in the replicated log.
+        /// Versioned variables, and the replicated log entries that store them.
         pub mod state {
             package!("mesos.internal.state");
         }
     }
 
     pub mod csi {
-        /// What a storage resource provider keeps on disk about a volume.
+        /// The volume state that a storage resource provider checkpoints.
         pub mod state {
             package!("mesos.csi.state");
         }
     }
 
-    /// What a storage resource provider keeps on disk.
+    /// The state that a storage resource provider checkpoints.
     pub mod resource_provider {
         package!("mesos.resource_provider");
 
-        /// Which resource providers an agent knows.
+        /// The resource providers known to an agent.
         pub mod registry {
             package!("mesos.resource_provider.registry");
         }
@@ -116,15 +116,15 @@ pub mod mesos {
 }
 
 pub mod csi {
-    /// The container storage interface 0.1.
+    /// Container Storage Interface 0.1.
     pub mod v0_1 {
         package!("csi");
     }
-    /// The container storage interface 0.2.
+    /// Container Storage Interface 0.2.
     pub mod v0 {
         package!("csi.v0");
     }
-    /// The container storage interface 1.1, with what later versions added.
+    /// Container Storage Interface 1.1, with additions from later versions.
     pub mod v1 {
         package!("csi.v1");
     }

@@ -1,6 +1,6 @@
-//! Conveniences for the messages that only wrap an identifier.
+//! Conversions for the messages that wrap an identifier.
 //!
-//! The identifiers convert from text, print as text, and order by it:
+//! Identifiers convert from strings, display as strings, and are ordered by their string value:
 //!
 //! ```
 //! use mesos_api::v1::{ContainerId, FrameworkId};
@@ -60,7 +60,7 @@ impl From<&str> for ContainerId {
     }
 }
 
-/// The path from the outermost container to this one, joined by points.
+/// Formats the path from the root container to this one, separated by dots.
 impl fmt::Display for ContainerId {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut path = vec![self.value.as_str()];
@@ -83,7 +83,7 @@ impl From<[u8; 16]> for Uuid {
     }
 }
 
-/// The hexadecimal form with dashes, or plain hexadecimal if these are not the 16 bytes of a UUID.
+/// Formats as hyphenated hexadecimal, or as plain hexadecimal if the value is not 16 bytes long.
 impl fmt::Display for Uuid {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let dashed = self.value.len() == 16;

@@ -1,26 +1,26 @@
-//! Messages as JSON, the way Mesos writes and reads them.
+//! JSON encoding and decoding of messages, compatible with Mesos.
 //!
-//! This is not protobuf's own JSON mapping. Keys are the field names as declared and stand in
-//! that order, without white space between tokens; a field is written if it is set, or has a
-//! declared default and is not deprecated. Enums are their names, bytes are base64, 64-bit
-//! integers are numbers, `/` is escaped.
+//! This is not protobuf's standard JSON mapping. Keys are the declared field names, in declaration order,
+//! with no whitespace between tokens. A field is written if it is set, or if it has a declared default and is
+//! not deprecated. Enums are written as names, bytes as base64 and 64-bit integers as numbers, and `/` is
+//! escaped.
 //!
-//! Reading ignores unknown keys, takes `null` for "not set", the last of equal keys, a single
-//! value for a list (and flattens lists in lists), and drops enum names it does not know. A
-//! missing required field is an error that names it.
+//! The reader ignores unknown keys and unknown enum names, treats `null` as unset, and uses the last of
+//! duplicate keys. It accepts a single value in place of a list, and flattens nested lists. If a required
+//! field is missing, the error names it.
 //!
-//! The functions of this module speak the v1 dialect (`agent_id`, `SOURCE_AGENT`), those of
-//! [`v0`] the older one (`slave_id`, `SOURCE_SLAVE`) of the endpoints that came before the v1 API.
+//! The functions in this module use the v1 dialect (`agent_id`, `SOURCE_AGENT`). Those in [`v0`] use the
+//! dialect of the endpoints that predate the v1 API (`slave_id`, `SOURCE_SLAVE`).
 //!
-//! Four things differ from Mesos 1.5 on purpose:
+//! There are four intentional differences from Mesos 1.5:
 //!
-//! * Floats are written in their shortest form that reads back as the same number, always with a
-//!   point or an exponent, where Mesos writes fifteen digits and cuts some exponents short.
-//! * Infinities and NaN, for which JSON has no number, are written as `null`; Mesos writes bare
-//!   `inf` and `nan`, so that nobody can read the rest of the document either.
+//! * Floats are written in the shortest form that round-trips, always with a decimal point or an exponent.
+//!   Mesos writes 15 digits and truncates some exponents.
+//! * Infinities and NaN, which JSON cannot represent, are written as `null`. Mesos writes bare `inf` and
+//!   `nan`, which makes the whole document unparsable.
 //! * Numbers are also read from strings (MESOS-5995).
-//! * What does not fit an integer field, a fraction or a number out of range, is refused where
-//!   Mesos cuts off or wraps around; and numbers above 2^63 are read exactly.
+//! * A fraction or out-of-range number in an integer field is rejected, where Mesos truncates or wraps it.
+//!   Numbers above 2^63 are read exactly.
 //!
 //! # Examples
 //!
@@ -51,7 +51,7 @@ pub(crate) use write::{WriteJson, Writer};
 
 use crate::Message;
 
-/// Which names a document uses where the v1 API has other ones than what came before it.
+/// Selects between the v1 API's names and the older v0 names.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum Dialect {
     /// `agent_id`, `SOURCE_AGENT`
@@ -63,10 +63,10 @@ pub enum Dialect {
 
 /// The names of an enum's values in both dialects.
 pub trait EnumNames {
-    /// The name of a value, or `None` for a number that the enum does not have.
+    /// Returns the name of a value, or `None` if the enum does not define the number.
     fn name_of(number: i32, dialect: Dialect) -> Option<&'static str>;
 
-    /// The number that goes by exactly this name.
+    /// Returns the number of the value with exactly this name.
     fn number_of(name: &str, dialect: Dialect) -> Option<i32>;
 }
 
@@ -77,18 +77,18 @@ pub fn write<M: Message>(message: &M, dialect: Dialect, out: &mut Vec<u8>) {
     *out = writer.into_bytes();
 }
 
-/// Reads a message from a document that holds one JSON object and nothing else.
+/// Reads a message from a document that consists of exactly one JSON object.
 ///
 /// # Errors
 ///
-/// When the bytes are no JSON object, a value does not fit its field, or a required field is missing.
+/// Fails if the input is not a JSON object, a value is invalid for its field, or a required field is missing.
 pub fn read<M: Message>(bytes: &[u8], dialect: Dialect) -> Result<M, JsonError> {
     read::document(bytes, dialect)
 }
 
 macro_rules! in_dialect {
     ($dialect:expr) => {
-        /// A message as bytes of JSON.
+        /// Encodes a message as JSON bytes.
         #[must_use]
         pub fn to_vec<M: Message>(message: &M) -> Vec<u8> {
             let mut out = Vec::with_capacity(128);
@@ -96,24 +96,24 @@ macro_rules! in_dialect {
             out
         }
 
-        /// A message as JSON.
+        /// Encodes a message as a JSON string.
         #[must_use]
         pub fn to_string<M: Message>(message: &M) -> String {
             String::from_utf8(to_vec(message)).expect("JSON is written in UTF-8")
         }
 
-        /// A message as a JSON value, for documents that are put together from parts.
+        /// Converts a message to a JSON value, for embedding in a larger document.
         #[must_use]
         pub fn to_value<M: Message>(message: &M) -> serde_json::Value {
-            serde_json::from_slice(&to_vec(message)).expect("what is written is JSON")
+            serde_json::from_slice(&to_vec(message)).expect("the writer produces valid JSON")
         }
 
         /// Reads a message; see [`read`].
         ///
         /// # Errors
         ///
-        /// When the bytes are no JSON object, a value does not fit its field, or a required field
-        /// is missing.
+        /// Fails if the input is not a JSON object, a value is invalid for its field, or a required field is
+        /// missing.
         pub fn from_slice<M: Message>(bytes: &[u8]) -> Result<M, JsonError> {
             read(bytes, $dialect)
         }
@@ -122,7 +122,7 @@ macro_rules! in_dialect {
         ///
         /// # Errors
         ///
-        /// As [`from_slice`].
+        /// See [`from_slice`].
         pub fn from_str<M: Message>(text: &str) -> Result<M, JsonError> {
             read(text.as_bytes(), $dialect)
         }
@@ -131,7 +131,7 @@ macro_rules! in_dialect {
         ///
         /// # Errors
         ///
-        /// As [`from_slice`].
+        /// See [`from_slice`].
         pub fn from_value<M: Message>(value: &serde_json::Value) -> Result<M, JsonError> {
             read(value.to_string().as_bytes(), $dialect)
         }
@@ -140,7 +140,7 @@ macro_rules! in_dialect {
 
 in_dialect!(Dialect::V1);
 
-/// The dialect of the endpoints that came before the v1 API.
+/// The dialect of the endpoints that predate the v1 API.
 pub mod v0 {
     use super::{Dialect, JsonError, Message, read, write};
 

@@ -1,20 +1,19 @@
-//! Wire types of Mesos, their JSON form and record framing.
+//! Mesos wire types, their JSON encoding, and RecordIO framing.
 //!
-//! # One universe of types
+//! # One set of types for v0 and v1
 //!
-//! Mesos has every message twice: unversioned ("v0") as `mesos.SlaveInfo`, versioned as
-//! `mesos.v1.AgentInfo`. The two are the same bytes, so there is one Rust type for both, named
-//! after v1. What differs is spoken by the codecs: [`json`] writes `agent_id`, [`json::v0`] writes
-//! `slave_id`.
+//! Mesos defines every message twice: unversioned ("v0"), such as `mesos.SlaveInfo`, and versioned, such as
+//! `mesos.v1.AgentInfo`. Both have the same wire format, so they share one Rust type with the v1 name. The
+//! codecs handle the differences: [`json`] writes `agent_id` and [`json::v0`] writes `slave_id`.
 //!
 //! | module | packages |
 //! | --- | --- |
-//! | [`v1`] | `mesos.v1` and those below it; stands for their v0 twins too |
-//! | [`v0`] | what only the package `mesos` has: ACLs, module lists, URIs |
+//! | [`v1`] | `mesos.v1` and its subpackages; also used for their v0 counterparts |
+//! | [`v0`] | types that exist only in the package `mesos`: ACLs, module lists, URIs |
 //! | [`internal`] | `mesos.internal`: messages between master, agents and drivers, the registry |
-//! | [`internal::log`], [`internal::state`], [`internal::slave`] | replicated log and other things on disk |
-//! | [`resource_provider`], [`csi::state`] | what storage resource providers keep on disk |
-//! | [`csi::v1`], [`csi::v0_2`], [`csi::v0_1`] | the container storage interface |
+//! | [`internal::log`], [`internal::state`], [`internal::slave`] | the replicated log and other on-disk state |
+//! | [`resource_provider`], [`csi::state`] | state that storage resource providers checkpoint |
+//! | [`csi::v1`], [`csi::v0_2`], [`csi::v0_1`] | the Container Storage Interface |
 //!
 //! # Reading and writing
 //!
@@ -30,8 +29,8 @@
 //! assert_eq!(protobuf::decode(&protobuf::encode(&call)), Ok(call));
 //! ```
 //!
-//! Messages that travel between processes under their names implement [`stout::WireMessage`].
-//! Streams of messages are framed by [`recordio`].
+//! Messages that processes exchange by name implement [`stout::WireMessage`]. Message streams are framed with
+//! [`recordio`].
 
 #![forbid(unsafe_code)]
 
@@ -52,13 +51,13 @@ pub use message::Message;
 pub use protobuf::DecodeError;
 pub use stout::recordio;
 
-/// The container storage interface: the plugins' own messages, and what Mesos stores about volumes.
+/// The Container Storage Interface: plugin messages, and the volume state that Mesos stores.
 pub mod csi {
     pub use crate::generated::csi::{v0 as v0_2, v0_1, v1};
     pub use crate::generated::mesos::csi::state;
 }
 
-/// The serialized `FileDescriptorSet` of every package of this crate, v0 ones included.
+/// Returns the serialized `FileDescriptorSet` of all packages in this crate, including the v0 ones.
 #[must_use]
 pub fn descriptors() -> &'static [u8] {
     include_bytes!(concat!(env!("OUT_DIR"), "/descriptors.bin"))

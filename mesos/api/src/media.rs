@@ -11,7 +11,7 @@ pub const PROTOBUF: &str = "application/x-protobuf";
 /// `application/recordio`
 pub const RECORDIO: &str = "application/recordio";
 
-/// How one message is written in a body or in a record.
+/// The encoding of a message in an HTTP body or a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum ContentType {
     /// [`JSON`]
@@ -20,22 +20,22 @@ pub enum ContentType {
     Protobuf,
 }
 
-/// Why a message cannot be read.
+/// An error from decoding a message.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 #[non_exhaustive]
 pub enum BodyError {
-    /// What was to be JSON.
+    /// The body is not a valid JSON message.
     #[error(transparent)]
     Json(#[from] JsonError),
-    /// What was to be protobuf.
+    /// The body is not a valid protobuf message.
     #[error(transparent)]
     Protobuf(#[from] DecodeError),
 }
 
 impl ContentType {
-    /// The type that a Content-Type header names, if it is one of the two.
+    /// Parses a Content-Type header value. Returns `None` for any other media type.
     ///
-    /// Mesos compares the whole text: other cases and parameters such as a charset do not match.
+    /// As in Mesos, the match is exact: it is case-sensitive and allows no parameters such as a charset.
     #[must_use]
     pub fn from_name(name: &str) -> Option<Self> {
         match name {
@@ -45,7 +45,7 @@ impl ContentType {
         }
     }
 
-    /// The name for a Content-Type header.
+    /// Returns the value for a Content-Type header.
     #[must_use]
     pub const fn name(self) -> &'static str {
         match self {
@@ -54,7 +54,7 @@ impl ContentType {
         }
     }
 
-    /// Writes a message of the v1 API.
+    /// Encodes a v1 API message.
     #[must_use]
     pub fn encode<M: Message>(self, message: &M) -> Vec<u8> {
         match self {
@@ -63,11 +63,11 @@ impl ContentType {
         }
     }
 
-    /// Reads a message of the v1 API.
+    /// Decodes a v1 API message.
     ///
     /// # Errors
     ///
-    /// When the bytes are not of this type, or lack a required field.
+    /// Fails if the bytes are not valid for this content type, or a required field is missing.
     pub fn decode<M: Message>(self, bytes: &[u8]) -> Result<M, BodyError> {
         match self {
             Self::Json => Ok(json::from_slice(bytes)?),
@@ -88,7 +88,7 @@ mod tests {
     use crate::v1::TaskId;
 
     #[test]
-    fn content_type_is_compared_as_a_whole() {
+    fn content_type_must_match_exactly() {
         for content_type in [ContentType::Json, ContentType::Protobuf] {
             assert_eq!(ContentType::from_name(content_type.name()), Some(content_type));
         }
@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn body_is_read_in_the_form_it_was_written() {
+    fn body_round_trips_in_each_content_type() {
         let id = TaskId::from("t");
         for content_type in [ContentType::Json, ContentType::Protobuf] {
             assert_eq!(content_type.decode(&content_type.encode(&id)), Ok(id.clone()));

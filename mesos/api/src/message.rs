@@ -1,11 +1,11 @@
-//! What every message of this crate can do.
+//! The trait that all messages of this crate implement.
 
 use std::fmt::Debug;
 
 use crate::json::{ReadJson, WriteJson};
 use crate::protobuf::Table;
 
-/// A message of one of our `.proto` files.
+/// A message defined in one of this crate's `.proto` files.
 ///
 /// [`json`](crate::json) and [`protobuf`](crate::protobuf) read and write any of them.
 pub trait Message:
@@ -17,11 +17,12 @@ pub trait Message:
     #[doc(hidden)]
     fn table() -> &'static Table;
 
-    /// prost's `merge`. It is generated for each message, so that this crate compiles each decoder once.
+    /// Calls prost's `merge`. Generated for each message so that each decoder is compiled only once, in this
+    /// crate.
     #[doc(hidden)]
     fn merge_slice(&mut self, bytes: &[u8]) -> Result<(), prost::DecodeError>;
 
-    /// prost's `encode_raw`, generated for the same reason.
+    /// Calls prost's `encode_raw`. Generated for the same reason as `merge_slice`.
     #[doc(hidden)]
     fn encode_into(&self, bytes: &mut Vec<u8>);
 }

@@ -1,6 +1,6 @@
-//! Paths of fields, for error messages.
+//! Field paths for error messages.
 
-/// Puts the name of the enclosing field, or an index such as `[3]`, in front of a path.
+/// Prepends the name of the enclosing field, or an index such as `[3]`, to a path.
 pub(crate) fn prepend(path: &mut String, outer: &str) {
     let separator = if path.is_empty() || path.starts_with('[') { "" } else { "." };
     path.insert_str(0, separator);
@@ -10,7 +10,7 @@ pub(crate) fn prepend(path: &mut String, outer: &str) {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn path_grows_from_the_inside() {
+    fn path_is_built_from_innermost_field_outward() {
         let mut path = String::from("name");
         for outer in ["[2]", "tasks", "launch"] {
             super::prepend(&mut path, outer);

@@ -1,8 +1,8 @@
-//! Messages in protobuf's binary form, checked for what proto2 demands.
+//! Binary protobuf encoding and decoding, with proto2 validation.
 //!
-//! prost fills in a default for a required field that is not there, and keeps enum numbers that it
-//! does not know. Mesos refuses the first, and takes the second for a field that is not set. So
-//! the bytes are checked against a table of the message before prost decodes them.
+//! prost substitutes a default for a missing required field, and keeps unknown enum numbers. Mesos rejects
+//! the former and treats the latter as unset. To match Mesos, the bytes are checked against the message's
+//! field table before prost decodes them.
 //!
 //! # Examples
 //!
@@ -31,31 +31,32 @@ use check::Finding;
 
 use crate::Message;
 
-/// Runs prost's decoder for its error.
+/// Runs prost's decoder only to obtain its error.
 type Decode = fn(&[u8]) -> Result<(), prost::DecodeError>;
 
-/// Why bytes could not be read as a message.
+/// An error from decoding a protobuf message.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 #[non_exhaustive]
 pub enum DecodeError {
-    /// The bytes are no protobuf, or of other types than the message's fields.
+    /// The bytes are not valid protobuf, or do not match the types of the message's fields.
     #[error("malformed protobuf")]
     Malformed(#[from] prost::DecodeError),
-    /// A required field that is not set.
+    /// A required field is not set.
     #[error("missing required field '{path}'")]
     Missing {
-        /// The names of the fields from the outermost message on, such as `framework_info.user`.
+        /// The field's path from the root message, such as `framework_info.user`.
         path: String,
     },
-    /// Messages or groups are nested deeper than is looked into.
-    #[error("malformed protobuf: nested too deep")]
+    /// Messages or groups exceed the nesting limit.
+    #[error("malformed protobuf: nested too deeply")]
     TooDeep,
-    /// Lists have so many nearly empty elements that they take far more memory than the bytes are.
-    #[error("malformed protobuf: lists of too many nearly empty elements")]
+    /// The lists have so many nearly empty elements that decoding would use far more memory than the input
+    /// size.
+    #[error("malformed protobuf: too many nearly empty list elements")]
     TooLarge,
 }
 
-/// A message as bytes.
+/// Encodes a message.
 #[must_use]
 pub fn encode<M: Message>(message: &M) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(message.encoded_len());
@@ -63,27 +64,28 @@ pub fn encode<M: Message>(message: &M) -> Vec<u8> {
     bytes
 }
 
-/// Reads a message.
+/// Decodes a message.
 ///
-/// An enum number that this version of the protocol does not have counts as not set.
+/// An enum number that this protocol version does not define is treated as unset.
 ///
 /// # Errors
 ///
-/// When the bytes are no such message, or a required field is missing anywhere in it.
+/// Fails if the bytes are not a valid message of this type, or a required field is missing at any depth.
 pub fn decode<M: Message>(bytes: &[u8]) -> Result<M, DecodeError> {
     let mut message = M::default();
     message.merge_slice(&check::<M>(bytes)?)?;
     Ok(message)
 }
 
-/// Checks the bytes of a message as [`decode`] does, for those who read only a part of it, and gives them in the
-/// form that writers usually give it: without enum numbers that nobody knows, and each message in it in one piece.
+/// Validates a message as [`decode`] does, for callers that decode only part of it. Returns the bytes in
+/// normalized form: unknown enum numbers are removed and split submessages are merged.
 ///
-/// What prost finds by itself, such as text that is no UTF-8, is found by who reads it.
+/// Errors that prost detects itself, such as invalid UTF-8, are only reported when the caller decodes the
+/// field.
 ///
 /// # Errors
 ///
-/// When a required field is missing anywhere, or the bytes are no protobuf at all.
+/// Fails if a required field is missing at any depth, or the bytes are not valid protobuf.
 ///
 /// ```
 /// use mesos_api::protobuf;
@@ -99,7 +101,7 @@ pub fn check<M: Message>(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
     check_unusual(M::table(), bytes, |bytes| M::default().merge_slice(bytes))
 }
 
-/// The outermost fields of a message in the order in which they stand, up to where the bytes are no protobuf.
+/// Iterates over the top-level fields of a message in wire order, stopping at the first malformed one.
 ///
 /// ```
 /// use mesos_api::protobuf::{Value, fields};
@@ -111,8 +113,8 @@ pub fn fields(bytes: &[u8]) -> impl Iterator<Item = Entry<'_>> {
     wire::Entries::new(bytes).map_while(Result::ok)
 }
 
-/// The outermost fields of a message whose numbers are not `known`, as they stand in its bytes: who reads a
-/// message and writes it again keeps them so.
+/// Returns the raw bytes of the top-level fields whose numbers are not `known`. Use it to preserve unknown
+/// fields when decoding and re-encoding a message.
 ///
 /// ```
 /// let bytes = [0x08, 1, 0x10, 2, 0x18, 3]; // the fields 1, 2 and 3
@@ -139,7 +141,7 @@ pub fn put<M: Message>(bytes: &mut Vec<u8>, number: u32, message: &M) {
     message.encode_into(bytes);
 }
 
-/// Appends a field that holds a message, whose encoding is given in parts that follow one another.
+/// Appends a message field whose encoding is the concatenation of `parts`.
 ///
 /// ```
 /// let mut bytes = Vec::new();
@@ -153,7 +155,7 @@ pub fn put_message<'a>(bytes: &mut Vec<u8>, number: u32, parts: impl Iterator<It
     parts.for_each(|part| bytes.extend_from_slice(part));
 }
 
-/// Appends what stands before `length` bytes of a field that holds bytes, text or a message.
+/// Appends the tag and length prefix of a bytes, string or message field of `length` bytes.
 ///
 /// ```
 /// let mut bytes = Vec::new();
@@ -166,7 +168,7 @@ pub fn put_head(bytes: &mut Vec<u8>, number: u32, length: usize) {
     prost::encoding::encode_varint(length as u64, bytes);
 }
 
-/// Checks a message in which there may be something to find.
+/// Fully checks a message that did not pass the fast path.
 #[cold]
 fn check_unusual<'a>(
     table: &'static Table,
@@ -174,7 +176,7 @@ fn check_unusual<'a>(
     decode: Decode,
 ) -> Result<Cow<'a, [u8]>, DecodeError> {
     match check::message(table, bytes) {
-        Ok(()) => Ok(Cow::Borrowed(bytes)), // of a form that is rare
+        Ok(()) => Ok(Cow::Borrowed(bytes)), // valid, but in a form that the fast path does not handle
         Err(Finding::Unusual) => {
             let usual = normalize::message(table, bytes);
             match check::message(table, &usual) {
@@ -190,15 +192,15 @@ fn refuse(finding: Finding, bytes: &[u8], decode: Decode) -> DecodeError {
     match finding {
         Finding::Missing(path) => DecodeError::Missing { path },
         Finding::TooLarge => DecodeError::TooLarge,
-        // prost says best what is wrong. It stops where the bytes do, so that this takes no more memory
-        // than reading what is well-formed before.
+        // prost gives the most precise error. It stops at the malformed bytes, so this uses no more memory
+        // than decoding the well-formed prefix.
         Finding::Malformed | Finding::Unusual => {
             decode(bytes).map_or_else(DecodeError::Malformed, |()| DecodeError::TooDeep)
         }
     }
 }
 
-/// An error and what caused it, where errors are text.
+/// Formats an error together with its cause, for APIs whose errors are strings.
 #[must_use]
 pub fn describe(error: &DecodeError) -> String {
     match error {

@@ -1,6 +1,7 @@
-//! The descriptor set against the tables, item by item.
+//! Compares the descriptor set with the wire tables, item by item.
 //!
-//! `check.py` beside the tables does the same and says more about what differs; this needs no Python.
+//! `tests/wire/check.py` makes the same comparison and reports differences in more detail. This test does not
+//! need Python.
 
 use std::collections::BTreeMap;
 
@@ -10,13 +11,13 @@ use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, Fi
 
 use crate::support::{read, rows, table};
 
-/// (scope, number and name) -> what is said about it. Of an rpc the number is `-`, as in the tables.
+/// Maps (scope, number and name) to a description of the item. As in the tables, an RPC's number is `-`.
 type Items = BTreeMap<(String, String), String>;
 
 const TIERS: [&str; 4] = ["v1-api", "v0-wire", "csi", "storage"];
 
 #[test]
-fn descriptor_set_is_what_the_tables_say() {
+fn descriptor_set_matches_the_tables() {
     let index = table("packages.tsv");
     let packages = index.iter().filter(|row| TIERS.contains(&row[1].as_str()));
     let (mut expected, mut total) = (Items::new(), 0);
@@ -35,17 +36,17 @@ fn descriptor_set_is_what_the_tables_say() {
             .collect()
     };
     assert_eq!(different(&expected, &actual), Vec::<String>::new(), "missing or different");
-    assert_eq!(different(&actual, &expected), Vec::<String>::new(), "more than the tables have");
+    assert_eq!(different(&actual, &expected), Vec::<String>::new(), "not in the tables");
     assert_eq!((expected.len(), total), (3167, 3167));
 }
 
 #[test]
-fn v0_packages_are_derived_by_the_table_of_differences_that_is_tested() {
+fn build_and_tests_use_the_same_v0_diff_table() {
     let used = include_str!("../proto/mesos.v0-diff.tsv");
     assert_eq!(used, read("mesos.v0-diff.tsv"));
 }
 
-/// Whether later versions of Mesos or CSI have this, and the lists of what we took of them say so.
+/// Returns whether the item is listed as adopted from a later version of Mesos or CSI.
 fn is_newer((scope, member): &(String, String)) -> bool {
     let ours = include_str!("../proto/csi/beyond-1.1.tsv");
     [read("beyond-1.5.tsv").as_str(), ours].iter().flat_map(|list| rows(list)).any(|row| {
@@ -80,7 +81,7 @@ fn items_of_table(package: &[String]) -> Items {
 
 fn item(row: &[String]) -> Option<((String, String), String)> {
     let [kind, scope, number, label, value, name, default, notes] = row else { panic!("{row:?}") };
-    // Where two packages will do, we have the newer.
+    // If the table allows either of two packages, this crate uses the newer one.
     let value = value.split('|').next_back().unwrap_or_default();
     let packed = if notes.split(',').any(|note| note == "packed") { " packed" } else { "" };
     let text = match kind.as_str() {

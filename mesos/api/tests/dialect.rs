@@ -1,10 +1,10 @@
-//! The older names.
+//! Tests of the v0 JSON dialect.
 
 use mesos_api::json::{self, v0};
 use mesos_api::v1::{AgentInfo, TaskStatus, master, scheduler, task_status};
 
 #[test]
-fn v0_names_agents_slaves() {
+fn v0_uses_slave_in_place_of_agent() {
     let text = r#"{"task_id":{"value":"t"},"state":"TASK_LOST","source":"SOURCE_SLAVE","reason":"REASON_SLAVE_REMOVED_BY_OPERATOR","slave_id":{"value":"a"}}"#;
     let status: TaskStatus = v0::from_str(text).unwrap();
     assert_eq!(status.source(), task_status::Source::Agent);
@@ -14,7 +14,7 @@ fn v0_names_agents_slaves() {
         v1.contains(r#""agent_id":{"value":"a"}"#) && v1.contains("REASON_AGENT_REMOVED_BY_OPERATOR"),
         "{v1}"
     );
-    // The order of the keys is that of the declaration.
+    // Keys are written in declaration order.
     let again: serde_json::Value = serde_json::from_str(&v0::to_string(&status)).unwrap();
     assert_eq!(again, serde_json::from_str::<serde_json::Value>(text).unwrap());
 }
@@ -31,7 +31,7 @@ fn each_dialect_knows_only_its_own_names() {
 }
 
 #[test]
-fn only_v0_has_the_checkpoint_of_agents() {
+fn only_v0_has_agent_checkpoint_field() {
     let agent = AgentInfo { hostname: "h".into(), checkpoint: Some(true), ..AgentInfo::default() };
     assert_eq!(json::to_string(&agent), r#"{"hostname":"h","port":5051}"#);
     assert_eq!(v0::to_string(&agent), r#"{"hostname":"h","port":5051,"checkpoint":true}"#);
@@ -51,7 +51,7 @@ fn only_v0_has_force() {
 }
 
 #[test]
-fn values_are_those_of_the_text() {
+fn json_values_round_trip_in_each_dialect() {
     let mut call = master::Call::default();
     call.set_type(master::call::Type::MarkAgentGone);
     call.mark_agent_gone = Some(master::call::MarkAgentGone { agent_id: "a".into() });

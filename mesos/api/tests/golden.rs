@@ -1,4 +1,4 @@
-//! What Mesos 1.5 itself writes and reads.
+//! Golden tests against samples that Mesos 1.5 writes and reads.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -8,9 +8,8 @@ use stout::WireMessage;
 
 use crate::support::{Sample, kinds, samples};
 
-/// Floats that we write better than Mesos does, which has fifteen digits for them: the shortest
-/// text that reads back the same. The last five are faults of Mesos, which cuts zeros off an
-/// exponent and writes what is no number in JSON.
+/// Floats that are written in the shortest form that round-trips, where Mesos writes 15 digits. The last five
+/// are Mesos bugs: it strips zeros from exponents and writes tokens that are not JSON numbers.
 const BETTER_FLOATS: [(&str, &str); 12] = [
     ("double-sum", "0.30000000000000004"),
     ("double-third", "0.3333333333333333"),
@@ -26,12 +25,12 @@ const BETTER_FLOATS: [(&str, &str); 12] = [
     ("double-nan", "null"),
 ];
 
-/// Where we read what Mesos 1.5 refuses, and the other way round.
+/// Inputs that this implementation accepts and Mesos 1.5 rejects, or vice versa.
 const READ_DIFFERENTLY: [(&str, Result<&str, &str>); 5] = [
-    // MESOS-5995: later versions read numbers from strings, since other tools write them so.
+    // MESOS-5995: later versions accept numbers in strings, because other tools write them that way.
     ("string-for-int-refused", Ok("CAEQAg==")),
     ("string-for-double-refused", Ok("CQAAAAAAABRA")),
-    // Mesos cuts off and wraps around. Nobody means what comes out.
+    // Mesos truncates and wraps, which never yields the intended value.
     ("fraction-for-int-truncates", Err("field 'end': expected an integer, found 2.9")),
     ("negative-for-uint64-wraps", Err("field 'begin': -1 is out of range")),
     ("int-wraps-to-int32", Err("field 'status': 4294967297 is out of range")),
@@ -57,7 +56,7 @@ fn json_is_written_as_mesos_writes_it() {
 }
 
 #[test]
-fn what_mesos_writes_is_read_and_written_again() {
+fn json_written_by_mesos_round_trips() {
     let kinds = kinds();
     for sample in samples("encode.jsonl") {
         let is_call = sample.message == "mesos.scheduler.Call";

@@ -1,4 +1,4 @@
-//! The public face of the crate, held against the tables and samples in `tests/wire`.
+//! Tests the crate's public API against the tables and samples in `tests/wire`.
 
 mod descriptors;
 mod dialect;

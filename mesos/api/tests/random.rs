@@ -1,4 +1,4 @@
-//! Random messages, and random bytes for messages.
+//! Property tests with random messages and random bytes.
 
 use std::collections::BTreeMap;
 
@@ -14,9 +14,9 @@ use crate::support::{Kind, kinds};
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(60))]
 
-    /// Each case goes through every message of the crate.
+    /// Each case covers every message type in the crate.
     #[test]
-    fn random_messages_survive_json_and_protobuf(seed in any::<u64>()) {
+    fn random_messages_round_trip_through_json_and_protobuf(seed in any::<u64>()) {
         for_each(seed, |name, kind, bytes| {
             for dialect in [Dialect::V1, Dialect::V0] {
                 (kind.survives)(bytes, dialect).map_err(|error| format!("{name}: {error}"))?;
@@ -25,10 +25,10 @@ proptest! {
         })?;
     }
 
-    /// A message with some of its bytes changed, cut or repeated decodes or fails, and what
-    /// decodes can be written.
+    /// A message with changed, truncated or repeated bytes either decodes or fails cleanly, and any message
+    /// that decodes can be encoded again.
     #[test]
-    fn damaged_messages_never_panic(seed in any::<u64>(), cuts in prop::collection::vec((any::<usize>(), any::<u8>()), 1..4)) {
+    fn corrupt_messages_never_panic(seed in any::<u64>(), cuts in prop::collection::vec((any::<usize>(), any::<u8>()), 1..4)) {
         for_each(seed, |_, kind, bytes| {
             let text = (kind.to_json)(bytes, Dialect::V1)?;
             let (damaged, damaged_text) = (damage(bytes, &cuts), damage(text.as_bytes(), &cuts));
@@ -46,7 +46,7 @@ proptest! {
         }
     }
 
-    /// Text that is nearly JSON gets further than arbitrary bytes.
+    /// JSON-like text reaches deeper into the parser than arbitrary bytes do.
     #[test]
     fn arbitrary_text_never_panics(text in r#"\{("(value|type|key|\\u00e9|uuid)" ?: ?([\[\]{}",:0-9eE.+-]|null|true|"[a-z/+=\\]*"){0,8},?){0,4}\}?"#) {
         for kind in kinds().values() {
@@ -83,7 +83,7 @@ fn damage(bytes: &[u8], cuts: &[(usize, u8)]) -> Vec<u8> {
     damaged
 }
 
-/// A stream of numbers from a seed (splitmix64).
+/// A seeded pseudorandom number generator (splitmix64).
 struct Random(u64);
 
 impl Random {
@@ -98,14 +98,14 @@ impl Random {
         self.next() % bound
     }
 
-    /// Small and large numbers alike.
+    /// Returns a number of random magnitude, so that small and large values are both common.
     fn number(&mut self) -> u64 {
         let shift = self.below(64);
         self.next() >> shift
     }
 }
 
-/// Writes random messages by their descriptors.
+/// Generates random messages from their descriptors.
 struct Schema {
     messages: BTreeMap<String, DescriptorProto>,
     enums: BTreeMap<String, EnumDescriptorProto>,

@@ -1,4 +1,4 @@
-//! What proto2 demands: required fields, and enum numbers that have a name.
+//! Tests of proto2 validation: required fields and unknown enum numbers.
 
 use mesos_api::json;
 use mesos_api::protobuf::{self, DecodeError};
@@ -16,7 +16,7 @@ fn missing<M: Message>(bytes: &[u8]) -> String {
     }
 }
 
-/// A field that holds bytes, text or a message.
+/// Encodes a bytes, string or message field.
 fn field(number: u8, value: &[u8]) -> Vec<u8> {
     [&[number << 3 | 2, value.len() as u8], value].concat()
 }
@@ -29,7 +29,7 @@ fn missing_field_is_named_with_its_path() {
     assert_eq!(missing::<Call>(&subscribe), "subscribe.framework_info.user");
     let offers = field(3, &[field(1, &[]), field(1, &[])].concat());
     assert_eq!(missing::<Event>(&offers), "offers.offers[0].id");
-    // The first declared number counts, as in Mesos' own message.
+    // The lowest-numbered missing field is reported, as in Mesos' own error message.
     let uris = [field(1, &field(1, b"u")), field(1, &[])].concat();
     let task =
         [field(1, b"n"), field(2, &field(1, b"t")), field(3, &field(1, b"a")), field(7, &uris)].concat();
@@ -56,7 +56,7 @@ fn missing_field_is_named_with_its_path_in_json() {
 }
 
 #[test]
-fn misfits_are_named_with_their_path_in_json() {
+fn invalid_values_are_reported_with_their_path_in_json() {
     for (text, problem) in [
         (r#"{"kill":{"task_id":5}}"#, "field 'kill.task_id': expected an object, found a number"),
         (
@@ -68,7 +68,7 @@ fn misfits_are_named_with_their_path_in_json() {
             r#"{"accept":{"filters":{"refuse_seconds":"soon"}}}"#,
             "field 'accept.filters.refuse_seconds': expected a number, found a string",
         ),
-        (r#"{"kill":{"task_id":{"value":"t"}}"#, "malformed JSON at byte 33: the text ends too early"),
+        (r#"{"kill":{"task_id":{"value":"t"}}"#, "malformed JSON at byte 33: unexpected end of input"),
         ("\u{feff}{}", "malformed JSON at byte 0: expected an object"),
         (r#"{"type":nil}"#, "malformed JSON at byte 8: expected a value"),
         ("null", "expected a JSON object, found null"),
@@ -89,7 +89,7 @@ fn unknown_enum_number_counts_as_unset() {
     let call: Call = protobuf::decode(&[0x10, 99]).unwrap();
     assert_eq!(call.r#type, None);
     let call: Call = protobuf::decode(&[0x10, 5, 0x10, 99]).unwrap();
-    assert_eq!(call.r#type(), call::Type::Revive, "the last number that has a name counts");
+    assert_eq!(call.r#type(), call::Type::Revive, "the last known number applies");
     // -1 takes ten bytes.
     let negative = [[0x10].as_slice(), &[0xff; 9], &[1]].concat();
     assert_eq!(protobuf::decode::<Call>(&negative).unwrap().r#type, None);
@@ -116,9 +116,9 @@ fn unknown_enum_numbers_are_left_out_of_lists() {
     assert_eq!(json::to_string(&capabilities), r#"{"capabilities":["CHOWN","KILL"]}"#);
 }
 
-/// protobuf allows a message to come in parts, which are to be merged.
+/// protobuf allows a message to be split into parts, which must be merged.
 #[test]
-fn message_in_several_parts_is_merged_before_its_fields_are_required() {
+fn split_message_is_merged_before_required_fields_are_checked() {
     let status = [field(1, &[]), vec![0x10, 1], field(1, &field(1, b"t"))].concat();
     let status: TaskStatus = protobuf::decode(&status).unwrap();
     assert_eq!((status.task_id.value.as_str(), status.state()), ("t", TaskState::TaskRunning));
@@ -126,7 +126,7 @@ fn message_in_several_parts_is_merged_before_its_fields_are_required() {
     assert_eq!(missing::<TaskStatus>(&still_missing), "task_id.value");
 }
 
-/// Each of the parts of a message may itself hold parts of a message.
+/// Each part of a split message may itself contain parts of a split submessage.
 #[test]
 fn parts_are_merged_at_every_level() {
     let id = |value: &[u8]| field(1, value);
@@ -143,7 +143,7 @@ fn parts_are_merged_at_every_level() {
 
 /// An empty operation takes two bytes on the wire and five thousand in memory.
 #[test]
-fn nearly_empty_elements_do_not_take_all_memory() {
+fn nearly_empty_elements_cannot_exhaust_memory() {
     let accept = |operation: &[u8], count: usize| {
         let operations = [&[0x12, operation.len() as u8], operation].concat().repeat(count);
         let mut call = vec![0x22];
@@ -157,7 +157,7 @@ fn nearly_empty_elements_do_not_take_all_memory() {
     let error = json::from_str::<Call>(&json).unwrap_err().to_string();
     assert!(error.ends_with("too many nearly empty elements"), "{error}");
 
-    // RESERVE of one processor.
+    // A RESERVE operation for one CPU.
     let cpus = [field(1, b"cpus"), vec![0x10, 0], field(3, &[0x09, 0, 0, 0, 0, 0, 0, 0xf0, 0x3f])].concat();
     let reserve = [vec![0x08, 2], field(3, &field(1, &cpus))].concat();
     let call: Call = protobuf::decode(&accept(&reserve, 2_000)).unwrap();
@@ -166,7 +166,7 @@ fn nearly_empty_elements_do_not_take_all_memory() {
 }
 
 #[test]
-fn error_messages_repeat_only_the_beginning_of_what_was_sent() {
+fn error_messages_truncate_long_input() {
     let long = "9".repeat(1_000_000);
     for text in [
         format!(r#"{{"status":{{"task_id":{{"value":"t"}},"state":"{long}"}}}}"#),
@@ -178,7 +178,7 @@ fn error_messages_repeat_only_the_beginning_of_what_was_sent() {
 }
 
 #[test]
-fn depth_is_bounded() {
+fn nesting_depth_is_limited() {
     let mut container = field(1, b"c");
     for _ in 0..3 {
         container = [field(1, b"c"), field(2, &container)].concat();

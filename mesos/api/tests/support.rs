@@ -1,4 +1,4 @@
-//! Messages by name, and the tables and samples of `tests/wire`.
+//! Looks up message types by name, and loads the tables and samples in `tests/wire`.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -8,7 +8,7 @@ use mesos_api::json::{self, Dialect};
 use mesos_api::{Message, protobuf};
 use serde::Deserialize;
 
-/// What can be done with a message of which only the name is known.
+/// The type-erased codec functions of one message type.
 #[derive(Clone, Copy)]
 pub(crate) struct Kind {
     /// Reads protobuf, and writes it again.
@@ -17,7 +17,7 @@ pub(crate) struct Kind {
     pub(crate) to_json: fn(&[u8], Dialect) -> Result<String, String>,
     /// Reads JSON, and writes protobuf.
     pub(crate) from_json: fn(&[u8], Dialect) -> Result<Vec<u8>, json::JsonError>,
-    /// Whether what protobuf says survives its way through JSON, and through protobuf.
+    /// Checks that a protobuf-encoded message round-trips through both JSON and protobuf.
     pub(crate) survives: fn(&[u8], Dialect) -> Result<(), String>,
 }
 
@@ -31,7 +31,7 @@ impl Kind {
                 let message = decode::<M>(bytes)?;
                 let written = protobuf::encode(&message);
                 if written != message.encode_to_vec() {
-                    return Err(format!("protobuf is not written as prost does: {message:?}"));
+                    return Err(format!("protobuf encoding differs from prost's: {message:?}"));
                 }
                 if decode::<M>(&written)? != message {
                     return Err(format!("protobuf changed {message:?}"));
@@ -61,12 +61,12 @@ macro_rules! by_name {
     ($($message:path,)*) => { BTreeMap::from([$((<$message>::FULL_NAME, Kind::of::<$message>())),*]) };
 }
 
-/// All messages by their full names.
+/// Returns the codecs of all message types, by full name.
 pub(crate) fn kinds() -> BTreeMap<&'static str, Kind> {
     mesos_api::for_each_message!(by_name)
 }
 
-/// One line of a file of samples.
+/// One line of a sample file.
 #[derive(Debug, Deserialize)]
 pub(crate) struct Sample {
     pub(crate) id: String,
@@ -76,7 +76,7 @@ pub(crate) struct Sample {
     pub(crate) error: Option<String>,
 }
 
-/// The samples of a file.
+/// Loads the samples in a file.
 pub(crate) fn samples(name: &str) -> Vec<Sample> {
     let text = read(&format!("samples/{name}"));
     text.lines()
@@ -84,18 +84,18 @@ pub(crate) fn samples(name: &str) -> Vec<Sample> {
         .collect()
 }
 
-/// The rows of a table, without comments and the head.
+/// Loads the rows of a table, without comments or the header.
 pub(crate) fn table(name: &str) -> Vec<Vec<String>> {
     rows(&read(name))
 }
 
-/// The rows of a table, without its head.
+/// Parses the rows of a table, without the header.
 pub(crate) fn rows(text: &str) -> Vec<Vec<String>> {
     let lines = text.lines().filter(|line| !line.is_empty() && !line.starts_with('#'));
     lines.skip(1).map(|line| line.split('\t').map(str::to_owned).collect()).collect()
 }
 
-/// A file of `tests/wire`.
+/// Reads a file in `tests/wire`.
 pub(crate) fn read(name: &str) -> String {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/wire").join(name);
     fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))

@@ -1,4 +1,4 @@
-//! Messages that travel between processes under their names.
+//! Tests of the messages that processes exchange by name.
 
 use mesos_api::internal::log::PromiseRequest;
 use mesos_api::internal::{PingSlaveMessage, RegisterSlaveMessage, Registry};
@@ -8,7 +8,7 @@ use mesos_api::{Message, json, protobuf};
 use stout::WireMessage;
 
 #[test]
-fn internal_messages_go_by_their_full_names() {
+fn internal_messages_use_their_full_names_on_the_wire() {
     assert_eq!(PingSlaveMessage::wire_name(), "mesos.internal.PingSlaveMessage");
     assert_eq!(Registry::FULL_NAME, "mesos.internal.Registry");
     assert_eq!(PromiseRequest::wire_name(), "mesos.internal.log.PromiseRequest");
@@ -17,7 +17,7 @@ fn internal_messages_go_by_their_full_names() {
     assert_eq!(error, "missing required field 'connected'");
 }
 
-/// The field 7 that only `SlaveInfo` has.
+/// `checkpoint` is field 7, which only `SlaveInfo` has.
 #[test]
 fn checkpoint_of_an_agent_is_on_the_v0_wire() {
     let slave = AgentInfo { hostname: "h".into(), checkpoint: Some(true), ..AgentInfo::default() };
@@ -37,7 +37,7 @@ fn subscription() -> Call {
 }
 
 #[test]
-fn subscription_has_other_numbers_on_the_v0_wire() {
+fn subscribe_fields_are_renumbered_on_the_v0_wire() {
     let call = subscription();
     let bytes = call.encode_wire();
     let info = [0x0a, 6, 0x0a, 1, b'u', 0x12, 1, b'n'];
@@ -49,7 +49,7 @@ fn subscription_has_other_numbers_on_the_v0_wire() {
 }
 
 #[test]
-fn subscription_of_v1_is_not_rewritten() {
+fn v1_subscribe_is_not_renumbered() {
     let mut call = subscription();
     call.subscribe.as_mut().unwrap().force = None;
     let bytes = protobuf::encode(&call);
@@ -63,7 +63,7 @@ fn subscription_of_v1_is_not_rewritten() {
 }
 
 #[test]
-fn what_is_no_subscription_is_refused_on_the_v0_wire() {
+fn invalid_subscribe_is_rejected_on_the_v0_wire() {
     assert_eq!(
         Call::decode_wire(&[0x1a, 0]).unwrap_err(),
         "missing required field 'subscribe.framework_info'"

@@ -3,7 +3,7 @@
 use base64::alphabet::STANDARD;
 use base64::engine::{DecodePaddingMode, Engine, GeneralPurpose, GeneralPurposeConfig};
 
-/// Writes padding; reads with or without it, and does not mind bits set behind the last byte.
+/// Writes padding. When reading, padding is optional and nonzero trailing bits are ignored.
 const ENGINE: GeneralPurpose = GeneralPurpose::new(
     &STANDARD,
     GeneralPurposeConfig::new()
@@ -16,13 +16,14 @@ pub(super) fn write(bytes: &[u8], out: &mut Vec<u8>) {
     out.push(b'"');
     let start = out.len();
     out.resize(start + bytes.len().div_ceil(3) * 4, 0);
-    let written = ENGINE.encode_slice(bytes, &mut out[start..]).expect("base64 takes four bytes for three");
+    let written =
+        ENGINE.encode_slice(bytes, &mut out[start..]).expect("base64 needs four bytes for every three");
     out.truncate(start + written);
     escape_slashes(out, start);
     out.push(b'"');
 }
 
-/// Puts a backslash before each slash from `start` on, moving what is there from the end.
+/// Inserts a backslash before each slash from `start` on. Works backward to shift the bytes in place.
 fn escape_slashes(out: &mut Vec<u8>, start: usize) {
     let slashes = out[start..].iter().filter(|byte| **byte == b'/').count();
     let mut from = out.len();
@@ -38,7 +39,7 @@ fn escape_slashes(out: &mut Vec<u8>, start: usize) {
     }
 }
 
-/// The bytes that a text stands for, or `None` if it is not base64.
+/// Decodes `text`, or returns `None` if it is not base64.
 pub(super) fn read(text: &str) -> Option<Vec<u8>> {
     ENGINE.decode(text).ok()
 }
@@ -48,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn slashes_are_escaped_wherever_they_are() {
+    fn slashes_are_escaped_at_any_position() {
         for (bytes, text) in [
             (&[0xff, 0xff, 0xff, 0][..], r#"x"\/\/\/\/AA==""#),
             (&[0, 0xff, 0xc0], r#"x"AP\/A""#),
@@ -62,7 +63,7 @@ mod tests {
     }
 
     #[test]
-    fn padding_may_be_missing_and_nothing_else() {
+    fn padding_is_optional_but_other_deviations_are_rejected() {
         for text in ["aGk=", "aGk", "aGl="] {
             assert_eq!(read(text).as_deref(), Some(b"hi".as_slice()), "{text}");
         }

@@ -1,42 +1,42 @@
-//! Why JSON could not be read as a message.
+//! JSON decoding errors.
 
 use std::borrow::Cow;
 
-/// Why JSON could not be read as a message.
+/// An error from decoding a message from JSON.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum JsonError {
     /// The text is not JSON.
     #[error("malformed JSON at byte {offset}: {problem}")]
     Syntax {
-        /// Where, in bytes from the beginning.
+        /// The byte offset of the error.
         offset: usize,
-        /// What was expected or found.
+        /// A description of the syntax error.
         problem: &'static str,
     },
-    /// The text is JSON but no object.
+    /// The text is valid JSON but not an object.
     #[error("expected a JSON object, found {found}")]
     NotAnObject {
-        /// What it is.
+        /// The type of the JSON value.
         found: &'static str,
     },
-    /// A value that does not fit its field.
+    /// A value is invalid for its field.
     #[error("field '{path}': {problem}")]
     Field {
-        /// The names of the fields from the outermost message on, such as `tasks[2].name`.
+        /// The field's path from the root message, such as `tasks[2].name`.
         path: String,
-        /// Why it does not fit.
+        /// The reason why the value is invalid.
         problem: Cow<'static, str>,
     },
-    /// A required field that is not set.
+    /// A required field is not set.
     #[error("missing required field '{path}'")]
     Missing {
-        /// The names of the fields from the outermost message on, such as `framework_info.user`.
+        /// The field's path from the root message, such as `framework_info.user`.
         path: String,
     },
 }
 
-/// A [`JsonError`] on its way up, kept small for the sake of all that goes well.
+/// A boxed [`JsonError`], which keeps results small on the success path.
 pub(crate) type Failure = Box<JsonError>;
 
 impl JsonError {
@@ -48,7 +48,7 @@ impl JsonError {
         Box::new(Self::Missing { path: field.to_owned() })
     }
 
-    /// Puts the name of the enclosing field, or an index such as `[3]`, in front of the path.
+    /// Prepends the name of the enclosing field, or an index such as `[3]`, to the path.
     pub(crate) fn within(mut self: Box<Self>, outer: &str) -> Failure {
         if let Self::Field { path, .. } | Self::Missing { path } = &mut *self {
             crate::path::prepend(path, outer);

@@ -1,13 +1,13 @@
-//! Numbers: the grammar of JSON, and what fits into which field.
+//! Parses JSON numbers and converts them to field types.
 
 use std::borrow::Cow;
 
 use super::text::shortened;
 
-/// Why a number does not fit.
+/// The reason why a number cannot be converted.
 pub(super) type Problem = Cow<'static, str>;
 
-/// A number as it stands in the text.
+/// A number token from the input.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Number<'a> {
     text: &'a str,
@@ -19,12 +19,12 @@ pub(super) struct Number<'a> {
 enum Magnitude {
     /// Digits only.
     Integer(u64),
-    /// With a point or an exponent, or more digits than 64 bits hold.
+    /// Has a decimal point or an exponent, or does not fit in 64 bits.
     Other,
 }
 
 impl<'a> Number<'a> {
-    /// The number that `text` begins with, and its length.
+    /// Returns the number at the start of `text`, and its length.
     pub(super) fn scan(text: &'a str) -> Option<(Self, usize)> {
         let bytes = text.as_bytes();
         let negative = bytes.first() == Some(&b'-');
@@ -53,13 +53,13 @@ impl<'a> Number<'a> {
         Some((Self { text, negative, value }, end))
     }
 
-    /// The number that `text` is as a whole.
+    /// Parses all of `text` as a number.
     pub(super) fn parse(text: &'a str) -> Option<Self> {
         Self::scan(text).filter(|(_, length)| *length == text.len()).map(|(number, _)| number)
     }
 
     pub(super) fn float(self) -> Result<f64, Problem> {
-        /// Up to here all integers are exact.
+        /// All integers up to this one are exactly representable as `f64`.
         const EXACT_MAX: u64 = 1 << 53;
         match self.value {
             Magnitude::Integer(value @ 0..=EXACT_MAX) => {
@@ -72,7 +72,7 @@ impl<'a> Number<'a> {
         }
     }
 
-    /// The integer, also if it is written with a point or an exponent.
+    /// Converts to an integer. Accepts integral values written with a decimal point or an exponent.
     pub(super) fn integer<T: TryFrom<i128>>(self) -> Result<T, Problem> {
         let value = match self.value {
             Magnitude::Integer(value) if self.negative => -i128::from(value),
@@ -82,7 +82,7 @@ impl<'a> Number<'a> {
                 if value.fract() != 0.0 {
                     return Err(format!("expected an integer, found {}", shortened(self.text)).into());
                 }
-                value as i128 // what is beyond saturates, and is out of every range
+                value as i128 // saturates to a value that is out of range for every field type
             }
         };
         T::try_from(value).map_err(|_| self.out_of_range())
@@ -97,7 +97,7 @@ fn digit_at(bytes: &[u8], index: usize) -> Option<u64> {
     bytes.get(index).filter(|byte| byte.is_ascii_digit()).map(|byte| u64::from(byte - b'0'))
 }
 
-/// The end of the digits that begin at `start`, if there are any.
+/// Returns the end of the run of digits at `start`, or `None` if there are no digits.
 fn digits_from(bytes: &[u8], start: usize) -> Option<usize> {
     let mut end = start;
     while digit_at(bytes, end).is_some() {
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn only_numbers_of_json_are_numbers() {
+    fn only_json_number_syntax_is_accepted() {
         for bad in ["", "-", "01", "-01", "+1", ".5", "1.", "1.e3", "1e", "1e+", "0x10", "NaN", "1 ", "1_000"]
         {
             assert_eq!(Number::parse(bad), None, "{bad}");
@@ -126,7 +126,7 @@ mod tests {
     }
 
     #[test]
-    fn integers_are_exact_and_within_their_type() {
+    fn integers_are_exact_and_range_checked() {
         assert_eq!(number("18446744073709551615").integer(), Ok(u64::MAX));
         assert_eq!(number("-9223372036854775808").integer(), Ok(i64::MIN));
         assert_eq!(number("9007199254740993").integer(), Ok(9_007_199_254_740_993_i64));
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn floats_are_the_nearest() {
+    fn floats_round_to_nearest() {
         assert_eq!(number("0.1").float(), Ok(0.1));
         assert_eq!(number("-0").float().map(f64::to_bits), Ok((-0.0_f64).to_bits()));
         assert_eq!(number("9007199254740993").float(), Ok(9_007_199_254_740_992.0));

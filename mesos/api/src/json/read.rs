@@ -11,30 +11,28 @@ use crate::budget::elements_bytes_max;
 
 /// A value that a field can hold.
 pub trait ReadJson: Default {
-    /// Reads the value into a fresh default of it.
+    /// Reads into `self`, which must hold the default value.
     fn read(&mut self, reader: &mut Reader<'_>) -> Result<(), Failure>;
 }
 
-/// How deep objects and lists may be nested, as many as prost allows messages.
+/// The maximum nesting depth of objects and lists. Matches prost's limit for messages.
 const DEPTH_MAX: usize = 100;
 
-/// A document that is being read.
+/// A JSON parser over one document.
 #[derive(Debug)]
 pub struct Reader<'a> {
     text: &'a str,
     position: usize,
     depth: usize,
-    /// What elements of lists may still take.
+    /// The remaining memory budget for list elements, in bytes.
     memory_left: usize,
     dialect: Dialect,
 }
 
 /// Reads a whole document.
 pub(super) fn document<M: Message>(bytes: &[u8], dialect: Dialect) -> Result<M, JsonError> {
-    let text = std::str::from_utf8(bytes).map_err(|error| JsonError::Syntax {
-        offset: error.valid_up_to(),
-        problem: "the text is not UTF-8",
-    })?;
+    let text = std::str::from_utf8(bytes)
+        .map_err(|error| JsonError::Syntax { offset: error.valid_up_to(), problem: "invalid UTF-8" })?;
     let memory_left = elements_bytes_max(text.len());
     let mut reader = Reader { text, position: 0, depth: 0, memory_left, dialect };
     let mut message = M::default();
@@ -51,18 +49,18 @@ impl<'a> Reader<'a> {
         message.read(self)?;
         self.skip_white_space();
         if self.position < self.text.len() {
-            return Err(self.syntax("there is something behind the object"));
+            return Err(self.syntax("trailing characters after the object"));
         }
         Ok(())
     }
 
-    /// Whether this is the older dialect.
+    /// Returns whether the dialect is v0.
     #[inline]
     pub(crate) fn is_v0(&self) -> bool {
         self.dialect == Dialect::V0
     }
 
-    /// Reads an object and calls `member` in front of each value, with its key.
+    /// Reads an object, calling `member` with each key while positioned at its value.
     #[inline]
     pub(crate) fn object(
         &mut self,
@@ -79,7 +77,8 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// The first required field that was not seen; `names` are (v1, v0) by their bits.
+    /// Returns the error for the first required field that is not in `seen`. `names` holds the (v1, v0)
+    /// names, indexed by bit.
     #[cold]
     pub(crate) fn missing(&self, seen: u64, names: &[(&'static str, &'static str)]) -> Failure {
         let unseen = names.iter().enumerate().find(|(bit, _)| seen & (1 << bit) == 0);
@@ -128,7 +127,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// A map: a list of objects with a key and a value.
+    /// Reads a map, which is encoded as a list of objects with a key and a value.
     pub(crate) fn map<K: ReadJson + Ord, V: ReadJson>(
         &mut self,
         slot: &mut BTreeMap<K, V>,
@@ -188,7 +187,7 @@ impl<'a> Reader<'a> {
         })
     }
 
-    /// Reads past one value of any kind.
+    /// Skips one value of any type.
     pub(crate) fn skip(&mut self) -> Result<(), Failure> {
         match self.peek()? {
             b'"' => self.string().map(drop),
@@ -216,7 +215,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Calls `element` in front of each value of a list, of the lists in it, or of a single value.
+    /// Calls `element` at each value of a list, flattening nested lists, or once for a single value.
     fn each(&mut self, element: &mut dyn FnMut(&mut Self) -> Result<(), Failure>) -> Result<(), Failure> {
         match self.peek()? {
             b'n' => self.literal("null"),
@@ -232,7 +231,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Enters an object or a list, and tells whether it has a first member.
+    /// Enters an object or a list, and returns whether it is non-empty.
     fn begin(&mut self, open: u8, close: u8, expected: &'static str) -> Result<bool, Failure> {
         if self.peek()? != open {
             return Err(self.mismatch(expected));
@@ -240,7 +239,7 @@ impl<'a> Reader<'a> {
         self.position += 1;
         self.depth += 1;
         if self.depth > DEPTH_MAX {
-            return Err(self.syntax("objects and lists are nested too deep"));
+            return Err(self.syntax("objects and lists are nested too deeply"));
         }
         if self.peek()? == close {
             self.position += 1;
@@ -250,7 +249,7 @@ impl<'a> Reader<'a> {
         Ok(true)
     }
 
-    /// Behind a member: leaves the object or the list, or goes past the comma.
+    /// Consumes the comma or closing bracket after a member. Returns whether another member follows.
     #[inline]
     fn more(&mut self, close: u8) -> Result<bool, Failure> {
         let next = self.peek()?;
@@ -266,7 +265,7 @@ impl<'a> Reader<'a> {
         Ok(false)
     }
 
-    /// A key and the colon behind it.
+    /// Reads a key and the colon after it.
     fn key(&mut self) -> Result<Cow<'a, str>, Failure> {
         if self.peek()? != b'"' {
             return Err(self.syntax("expected a key"));
@@ -279,7 +278,7 @@ impl<'a> Reader<'a> {
         Ok(key)
     }
 
-    /// Reads past a null, if there is one.
+    /// Consumes a `null` if one is next, and returns whether it did.
     #[inline]
     pub(super) fn null(&mut self) -> Result<bool, Failure> {
         if self.peek()? != b'n' {
@@ -295,12 +294,12 @@ impl<'a> Reader<'a> {
         let rest = self.text.get(self.position + 1..).unwrap_or_default();
         let (end, escaped) = text::end(rest.as_bytes()).map_err(|offset| {
             self.position += 1 + offset;
-            self.syntax("a string is not ended, or has a control character in it")
+            self.syntax("unterminated string or control character in string")
         })?;
         let quoted = rest.get(..end).unwrap_or_default();
         let value = if escaped {
             let unescaped = text::unescape(quoted);
-            Cow::Owned(unescaped.ok_or_else(|| self.syntax("a string has an escape that is not valid"))?)
+            Cow::Owned(unescaped.ok_or_else(|| self.syntax("invalid escape sequence in string"))?)
         } else {
             Cow::Borrowed(quoted)
         };
@@ -308,7 +307,7 @@ impl<'a> Reader<'a> {
         Ok(value)
     }
 
-    /// A number, or a string with a number in it.
+    /// Reads a number, or a string that contains a number.
     fn number<T>(&mut self, convert: impl FnOnce(Number<'_>) -> Result<T, Problem>) -> Result<T, Failure> {
         let result = match self.peek()? {
             b'-' | b'0'..=b'9' => convert(self.number_token()?),
@@ -338,7 +337,7 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    /// The next byte that is no white space.
+    /// Returns the next non-whitespace byte without consuming it.
     #[inline]
     fn peek(&mut self) -> Result<u8, Failure> {
         match self.text.as_bytes().get(self.position) {
@@ -346,7 +345,7 @@ impl<'a> Reader<'a> {
             _ => {
                 self.skip_white_space();
                 let byte = self.text.as_bytes().get(self.position).copied();
-                byte.ok_or_else(|| self.syntax("the text ends too early"))
+                byte.ok_or_else(|| self.syntax("unexpected end of input"))
             }
         }
     }
@@ -357,7 +356,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// What kind of value begins here.
+    /// Describes the type of the value at the current position.
     fn kind(&self) -> Option<&'static str> {
         Some(match self.text.as_bytes().get(self.position)? {
             b'{' => "an object",

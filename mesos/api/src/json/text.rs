@@ -1,8 +1,8 @@
-//! Strings: escapes in both directions.
+//! JSON string escaping and unescaping.
 
 use std::borrow::Cow;
 
-/// What a byte becomes inside a string: itself (0), `\u00xx` (`u`), or a backslash and this letter.
+/// The escape for each byte: 0 for none, `u` for `\u00xx`, or the letter that follows the backslash.
 const ESCAPES: [u8; 256] = {
     let mut escapes = [0; 256];
     let mut control = 0;
@@ -38,7 +38,7 @@ pub(super) fn write(text: &str, out: &mut Vec<u8>) {
     out.push(b'"');
 }
 
-/// How many bytes need no escape.
+/// Returns the length of the prefix that needs no escaping.
 #[inline]
 fn plain_prefix(bytes: &[u8]) -> usize {
     let plain_words = words(bytes).take_while(|word| {
@@ -63,7 +63,7 @@ fn write_escape(byte: u8, out: &mut Vec<u8>) {
     }
 }
 
-/// Finds the end of a string. `rest` begins behind the opening quote.
+/// Finds the end of a string. `rest` starts after the opening quote.
 ///
 /// Returns the offset of the closing quote, and whether there is an escape before it; `Err` holds
 /// the offset of a control character, or the length if the quote is missing.
@@ -89,23 +89,23 @@ pub(super) fn end(rest: &[u8]) -> Result<(usize, bool), usize> {
 const ONES: u64 = 0x0101_0101_0101_0101;
 const HIGH_BITS: u64 = 0x8080_8080_8080_8080;
 
-/// Eight bytes at a time, without those that are left over.
+/// Iterates over eight-byte words, ignoring any remainder.
 fn words(bytes: &[u8]) -> impl Iterator<Item = u64> {
     bytes.as_chunks().0.iter().map(|chunk: &[u8; 8]| u64::from_le_bytes(*chunk))
 }
 
-/// Not zero if one of the bytes is this one.
+/// Returns nonzero if `word` contains `byte`.
 fn has_byte(word: u64, byte: u8) -> u64 {
     let zero_if_equal = word ^ (ONES * u64::from(byte));
     zero_if_equal.wrapping_sub(ONES) & !zero_if_equal & HIGH_BITS
 }
 
-/// Not zero if one of the bytes is below a space.
+/// Returns nonzero if `word` contains a byte below 0x20.
 fn has_control(word: u64) -> u64 {
     word.wrapping_sub(ONES * 0x20) & !word & HIGH_BITS
 }
 
-/// The text as an error message repeats it: not without end.
+/// Truncates text for quoting in an error message.
 pub(super) fn shortened(text: &str) -> Cow<'_, str> {
     const CHARACTERS_MAX: usize = 64;
     match text.char_indices().nth(CHARACTERS_MAX) {
@@ -114,7 +114,7 @@ pub(super) fn shortened(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// Resolves the escapes of what stands between two quotes. `None` if one is not valid.
+/// Unescapes the contents of a quoted string. Returns `None` if an escape is invalid.
 pub(super) fn unescape(quoted: &str) -> Option<String> {
     let mut text = String::with_capacity(quoted.len());
     let mut rest = quoted;
@@ -137,7 +137,7 @@ pub(super) fn unescape(quoted: &str) -> Option<String> {
     Some(text)
 }
 
-/// The character of a `\u` escape, or of two that are a surrogate pair.
+/// Decodes a `\u` escape, or two that form a surrogate pair.
 fn character(rest: &mut &str) -> Option<char> {
     let first = hex(rest)?;
     if !(0xd800..0xe000).contains(&first) {
@@ -176,9 +176,9 @@ mod tests {
         assert_eq!(written(""), "\"\"");
     }
 
-    /// At each place in a word of eight bytes, and behind the last.
+    /// Covers each position in an eight-byte word, and the remainder after the last word.
     #[test]
-    fn special_characters_are_found_wherever_they_are() {
+    fn special_characters_are_found_at_any_position() {
         for special in (0..0x20).chain(*b"\"\\/\x7f") {
             for before in 0..20 {
                 let text = format!("{}{}é0123456789", "a".repeat(before), char::from(special));
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn bad_escapes_are_refused() {
+    fn invalid_escapes_are_rejected() {
         for bad in [
             r"\x",
             r"\u12",

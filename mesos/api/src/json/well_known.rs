@@ -1,4 +1,4 @@
-//! The two messages of `google.protobuf` that CSI uses, for which prost has types of its own.
+//! The two `google.protobuf` messages that CSI uses, which prost maps to its own types.
 
 use prost_types::Timestamp;
 

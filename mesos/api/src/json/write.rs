@@ -10,10 +10,9 @@ pub trait WriteJson {
     fn write(&self, writer: &mut Writer);
 }
 
-/// A document that is being written.
+/// A JSON serializer for one document.
 ///
-/// Each member and each element leaves a comma behind itself; what ends the object or the list
-/// then takes the place of the last one.
+/// Each member and element is followed by a comma. The closing bracket overwrites the last one.
 #[derive(Debug)]
 pub struct Writer {
     out: Vec<u8>,
@@ -29,13 +28,13 @@ impl Writer {
         self.out
     }
 
-    /// Whether this is the older dialect.
+    /// Returns whether the dialect is v0.
     #[inline]
     pub(crate) fn is_v0(&self) -> bool {
         self.dialect == Dialect::V0
     }
 
-    /// The key that a field has in this dialect.
+    /// Returns a field's key in the current dialect.
     #[inline]
     pub(crate) fn pick(&self, v1: &'static str, v0: &'static str) -> &'static str {
         if self.is_v0() { v0 } else { v1 }
@@ -58,7 +57,7 @@ impl Writer {
         }
     }
 
-    /// One member. The key comes with its quotes and the colon.
+    /// Writes one member. `key` includes its quotes and the colon.
     #[inline]
     pub(crate) fn member<T: WriteJson + ?Sized>(&mut self, key: &'static str, value: &T) {
         self.out.extend_from_slice(key.as_bytes());
@@ -73,7 +72,7 @@ impl Writer {
         }
     }
 
-    /// A proto3 scalar: set if it is not zero.
+    /// Writes a proto3 scalar, unless it has the default value.
     #[inline]
     pub(crate) fn implicit<T: WriteJson + Default + PartialEq>(&mut self, key: &'static str, value: &T) {
         if *value != T::default() {
@@ -95,7 +94,7 @@ impl Writer {
         self.out.push(b',');
     }
 
-    /// A map: a list of objects with a key and a value.
+    /// Writes a map as a list of objects with a key and a value.
     pub(crate) fn map<K: WriteJson, V: WriteJson>(&mut self, key: &'static str, entries: &BTreeMap<K, V>) {
         if entries.is_empty() {
             return;
@@ -113,7 +112,7 @@ impl Writer {
         self.out.push(b',');
     }
 
-    /// An enum that is set. A number without a name counts as not set.
+    /// Writes an enum value by name. An unknown number is treated as unset.
     #[inline]
     pub(crate) fn name<E: EnumNames>(&mut self, key: &'static str, number: i32) {
         if let Some(name) = E::name_of(number, self.dialect) {
@@ -199,7 +198,7 @@ integers!(i32, i64, u32, u64);
 
 macro_rules! floats {
     ($($float:ty),*) => {$(
-        /// Shortest form that reads back the same, with a point or an exponent.
+        /// Writes the shortest form that round-trips, with a decimal point or an exponent.
         impl WriteJson for $float {
             fn write(&self, writer: &mut Writer) {
                 if self.is_finite() {

@@ -1,18 +1,18 @@
-//! Checks the bytes of a message for required fields and for enum numbers that nobody knows.
+//! Checks an encoded message for missing required fields and unknown enum numbers.
 
 use super::wire::{Entries, Malformed, Value, varint};
 use crate::budget::elements_bytes_max;
 
-/// What is known of a message's fields.
+/// The field metadata of a message type.
 #[derive(Debug)]
 pub struct Table {
-    /// How many bytes of memory its Rust type takes, without what that points to.
+    /// The size of the Rust type in bytes, excluding heap allocations.
     pub(crate) size: usize,
-    /// The bits of the required ones, by their place in `fields`.
+    /// A bitmask of the required fields, by index in `fields`.
     pub(crate) required: u64,
-    /// Whether the kind of all of them is [`Kind::Plain`].
+    /// Whether all fields are of [`Kind::Plain`].
     pub(crate) only_plain: bool,
-    /// By ascending number.
+    /// Sorted by field number.
     pub(crate) fields: &'static [Field],
 }
 
@@ -25,27 +25,27 @@ pub(crate) struct Field {
     pub(crate) kind: Kind,
 }
 
-/// What is to be checked about a field's value.
+/// The check to apply to a field's value.
 #[derive(Debug)]
 pub(crate) enum Kind {
-    /// Nothing.
+    /// No check.
     Plain,
-    /// Whether the number has a name.
+    /// The enum must define the number.
     Enum(Numbers),
-    /// What is to be checked about that message.
+    /// The nested message is checked against this table.
     Message(&'static Table),
 }
 
-/// The numbers of an enum that have names.
+/// The numbers that an enum defines.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Numbers {
-    /// The bits of those below 64, which are nearly all.
+    /// A bitmask of the numbers below 64, which covers nearly all of them.
     pub(crate) small: u64,
     pub(crate) any: fn(i32) -> bool,
 }
 
 impl Numbers {
-    /// Whether this number, of which protobuf takes the lower half, has a name.
+    /// Returns whether the enum defines `number`, truncated to 32 bits as protobuf specifies.
     #[inline]
     pub(super) fn has(self, number: u64) -> bool {
         let number = number as i32;
@@ -57,10 +57,10 @@ impl Numbers {
 }
 
 impl Table {
-    /// A field and its place.
+    /// Returns the index and metadata of the field with this number.
     #[inline]
     pub(super) fn field(&self, number: u32) -> Option<(usize, &Field)> {
-        // Most messages number their fields from one on without a gap.
+        // Most messages number their fields consecutively from 1.
         let guess = number.wrapping_sub(1) as usize;
         match self.fields.get(guess) {
             Some(field) if field.number == number => Some((guess, field)),
@@ -75,16 +75,16 @@ impl Table {
     }
 }
 
-/// Why bytes are not ready to be decoded.
+/// The reason why bytes cannot be passed to the decoder.
 #[derive(Debug, PartialEq)]
 pub(super) enum Finding {
-    /// They are no protobuf, or nested too deep.
+    /// The bytes are not valid protobuf, or are nested too deeply.
     Malformed,
-    /// Lists in it take more memory than what it is worth.
+    /// The lists exceed the memory budget.
     TooLarge,
-    /// This required field is not there.
+    /// The required field at this path is missing.
     Missing(String),
-    /// There are unknown enum numbers, or a message in several parts: they have to be normalized.
+    /// The bytes contain unknown enum numbers or a split submessage, and must be normalized.
     Unusual,
 }
 
@@ -94,10 +94,10 @@ impl From<Malformed> for Finding {
     }
 }
 
-/// How deep messages may be nested, as deep as prost reads.
+/// The maximum nesting depth of messages. Matches prost's limit.
 pub(super) const DEPTH_MAX: usize = 100;
 
-/// Checks a message and all that it contains.
+/// Checks a message and all its submessages.
 pub(super) fn message(table: &Table, bytes: &[u8]) -> Result<(), Finding> {
     let memory_left = elements_bytes_max(bytes.len());
     let mut check = Check { memory_left, unusual: false, missing: None };
@@ -110,11 +110,11 @@ pub(super) fn message(table: &Table, bytes: &[u8]) -> Result<(), Finding> {
 }
 
 struct Check {
-    /// What elements of lists may still take.
+    /// The remaining memory budget for list elements, in bytes.
     memory_left: usize,
     unusual: bool,
-    /// Path of the first required field that was not found. In a message that comes in several
-    /// parts it may still follow, so this counts only if nothing is unusual.
+    /// The path of the first missing required field. A later part of a split message may still supply it, so
+    /// this counts only if no normalization is needed.
     missing: Option<String>,
 }
 
@@ -158,8 +158,8 @@ impl Check {
     }
 }
 
-/// Puts the name of a field of the message `bytes` in front of a path inside of it, and its index
-/// if it is the element of a list that stands at `position`.
+/// Prepends `field`'s name to `path`. For a repeated field, also adds the list index of the entry at
+/// `position` in the message `bytes`.
 #[cold]
 fn locate(path: &mut String, field: &Field, bytes: &[u8], position: usize) {
     if field.repeated {
@@ -170,7 +170,7 @@ fn locate(path: &mut String, field: &Field, bytes: &[u8], position: usize) {
     crate::path::prepend(path, field.name);
 }
 
-/// Whether the numbers of an enum field, one or a packed list of them, all have names.
+/// Returns whether the enum defines every number in a field's value, which may be a packed list.
 fn all_known(numbers: Numbers, value: Value<'_>) -> bool {
     match value {
         Value::Varint(number) => numbers.has(number),
@@ -179,7 +179,7 @@ fn all_known(numbers: Numbers, value: Value<'_>) -> bool {
                 match varint(&mut packed) {
                     Some(number) if numbers.has(number) => {}
                     Some(_) => return false,
-                    None => return true, // prost will refuse it
+                    None => return true, // prost will reject it
                 }
             }
             true

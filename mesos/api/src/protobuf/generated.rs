@@ -1,4 +1,4 @@
-//! The table of each message, and the names that messages travel under.
+//! The field table and wire name of each message.
 
 use stout::WireMessage;
 
@@ -27,7 +27,7 @@ macro_rules! wire_message {
 
 include!(concat!(env!("OUT_DIR"), "/tables.rs"));
 
-/// What the drivers of the v0 API send.
+/// The calls that v0 drivers send.
 impl WireMessage for Call {
     fn wire_name() -> &'static str {
         "mesos.scheduler.Call"
@@ -42,7 +42,7 @@ impl WireMessage for Call {
     }
 }
 
-/// What the drivers of the v0 API can receive.
+/// The events that v0 drivers can receive.
 impl WireMessage for Event {
     fn wire_name() -> &'static str {
         "mesos.scheduler.Event"

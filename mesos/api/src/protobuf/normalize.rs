@@ -1,19 +1,19 @@
-//! Brings a message into the form that writers usually give it.
+//! Normalizes an encoded message.
 //!
-//! Two things that proto2 allows have to be resolved before required fields can be looked for and
-//! prost can decode: enum numbers without a name, which count as not set, and messages that come
-//! in several parts, which are to be merged. Both are rare, so this may copy.
+//! Two proto2 features must be resolved before checking required fields and decoding with prost: unknown enum
+//! numbers, which count as unset, and messages split into several parts, which must be merged. Both are rare,
+//! so copying is acceptable.
 
 use super::check::{Kind, Numbers, Table};
 use super::wire::{Entries, Entry, Value, put_bytes, put_number, varint};
 
-/// The same message without unknown enum numbers, each part of it in one piece. It was checked
-/// before: all of it is protobuf, and not nested too deep.
+/// Returns the message with unknown enum numbers removed and split submessages merged. The input must already
+/// have been checked to be valid protobuf within the nesting limit.
 pub(super) fn message(table: &Table, bytes: &[u8]) -> Vec<u8> {
     nested(table, &[bytes])
 }
 
-/// One message after the other is how protobuf merges the parts of a message.
+/// Normalizes the concatenation of `parts`, which is how protobuf defines merging.
 fn nested(table: &Table, parts: &[&[u8]]) -> Vec<u8> {
     let entries = || parts.iter().flat_map(|part| Entries::new(part)).filter_map(Result::ok);
     let mut out = Vec::new();
@@ -42,7 +42,7 @@ fn nested(table: &Table, parts: &[&[u8]]) -> Vec<u8> {
     out
 }
 
-/// What the entry has of the message that is the field of this number.
+/// Returns the entry's bytes if it is a part of the submessage in field `number`.
 fn part<'a>(entry: &Entry<'a>, number: u32) -> Option<&'a [u8]> {
     match entry.value {
         Value::Bytes(part) if entry.number == number => Some(part),

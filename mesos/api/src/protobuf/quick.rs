@@ -1,19 +1,19 @@
-//! Sees of nearly every message, in one short pass, that there is nothing to find in it.
+//! The fast path of validation, which accepts nearly all valid messages in one short pass.
 //!
-//! This decides only; what is wrong with the others is for [`check`](super::check) to say. What
-//! prost refuses by itself need not be seen here.
+//! It only accepts or declines a message; [`check`](super::check) diagnoses the declined ones. It need not
+//! detect errors that prost rejects itself.
 
 use super::check::{DEPTH_MAX, Kind, Table};
 use super::wire::varint;
 use crate::budget::elements_bytes_max;
 
-/// Whether there is nothing to find in a message that prost does not find too. `false` says little:
-/// rare forms are not looked into.
+/// Returns `true` if the message has no problems other than those that prost detects. `false` is
+/// inconclusive, because rare encodings are not examined.
 pub(super) fn is_sound(table: &Table, bytes: &[u8]) -> bool {
     message(table, bytes, 0, elements_bytes_max(bytes.len())).is_some()
 }
 
-/// Gives what is left of the memory for elements of lists, unless there may be something to find.
+/// Returns the remaining memory budget for list elements, or `None` if the message needs the full check.
 fn message(table: &Table, mut rest: &[u8], depth: usize, mut memory_left: usize) -> Option<usize> {
     if depth > DEPTH_MAX {
         return None;
@@ -48,7 +48,7 @@ fn message(table: &Table, mut rest: &[u8], depth: usize, mut memory_left: usize)
     (table.required & !seen == 0).then_some(memory_left)
 }
 
-/// Looks for the required fields of a message in which nothing else can be wrong.
+/// Checks the required fields of a message whose fields need no other checks.
 #[inline]
 fn only_plain(table: &Table, mut rest: &[u8]) -> Option<()> {
     let mut unseen = table.required;
@@ -65,13 +65,13 @@ fn only_plain(table: &Table, mut rest: &[u8]) -> Option<()> {
     Some(())
 }
 
-/// The number of a field; that of none if there is no such number.
+/// Returns the field number in `key`, or 0 (which no field has) if it is out of range.
 #[inline]
 fn number(key: u64) -> u32 {
     u32::try_from(key >> 3).unwrap_or(0)
 }
 
-/// Goes past a value.
+/// Skips a value.
 #[inline]
 fn skip(key: u64, rest: &mut &[u8]) -> Option<()> {
     match key & 7 {
@@ -84,7 +84,7 @@ fn skip(key: u64, rest: &mut &[u8]) -> Option<()> {
     Some(())
 }
 
-/// Takes a length and so many bytes from the front.
+/// Consumes a length-delimited value.
 #[inline]
 fn bytes<'a>(rest: &mut &'a [u8]) -> Option<&'a [u8]> {
     let length = usize::try_from(varint(rest)?).ok()?;
@@ -103,7 +103,7 @@ mod tests {
     use crate::v1::scheduler::{Call, Event};
     use crate::v1::{ContainerId, CsiPluginContainerInfo, Labels, TaskStatus};
 
-    /// Whether a message passes; what the thorough pass says must agree.
+    /// Returns whether a message passes the fast path, and asserts that the full check agrees.
     fn passes<M: Message>(bytes: &[u8]) -> bool {
         let sound = is_sound(M::table(), bytes);
         match check::message(M::table(), bytes) {
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn usual_messages_pass() {
+    fn typical_messages_pass() {
         let label = [0x0a, 1, b'k', 0x12, 1, b'v'];
         let labels = [[0x0a, 6].as_slice(), &label, &[0x0a, 3], &label[..3]].concat();
         assert!(passes::<Labels>(&labels));
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn messages_in_which_there_is_something_to_find_do_not_pass() {
+    fn invalid_or_unnormalized_messages_do_not_pass() {
         assert!(!passes::<TaskStatus>(&[0x0a, 0, 0x10, 1]), "missing in an inner message");
         assert!(!passes::<TaskStatus>(&[0x0a, 3, 0x0a, 1, b't']), "missing");
         assert!(!passes::<Call>(&[0x10, 99]), "unknown enum number");
@@ -140,7 +140,7 @@ mod tests {
         assert!(!passes::<Call>(&accept), "too large");
     }
 
-    /// Bytes that often are tags, lengths and enum numbers.
+    /// Generates bytes that are likely to be tags, lengths and enum numbers.
     fn nearly_messages() -> impl Strategy<Value = Vec<u8>> {
         let tag =
             prop::sample::select(vec![0x08, 0x0a, 0x10, 0x12, 0x18, 0x1a, 0x22, 0x2a, 0x3a, 0x0b, 0x0c]);
@@ -151,7 +151,7 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(4_000))]
 
         #[test]
-        fn what_passes_has_nothing_that_the_thorough_pass_or_prost_does_not_find(bytes in nearly_messages()) {
+        fn fast_path_accepts_nothing_that_only_the_full_check_rejects(bytes in nearly_messages()) {
             passes::<Call>(&bytes);
             passes::<Event>(&bytes);
             passes::<ContainerId>(&bytes);

@@ -1,8 +1,8 @@
-//! `mesos.scheduler.Call` on the v0 wire.
+//! The v0 wire format of `mesos.scheduler.Call`.
 //!
-//! All messages are the same bytes in v0 and v1, but for `Call.Subscribe`: what v1 calls
-//! `suppressed_roles = 2` is 3 in v0, where 2 is `force`. In the Rust type `force` has a number
-//! that nobody else uses; here the numbers are exchanged in the bytes.
+//! All messages have the same wire format in v0 and v1, except for `Call.Subscribe`: `suppressed_roles` is
+//! field 2 in v1 but field 3 in v0, where field 2 is `force`. The Rust type gives `force` an otherwise unused
+//! number, and this module renumbers the fields in the encoded bytes.
 
 use super::wire::{Entries, Entry, Malformed, Value, put_bytes, put_number};
 use super::{DecodeError, decode, encode};
@@ -11,11 +11,11 @@ use crate::v1::scheduler::Call;
 /// The field `subscribe` of a call.
 const SUBSCRIBE: u32 = 3;
 
-/// Numbers of fields of `Subscribe`: in v0, and in the Rust type.
+/// Field numbers in `Subscribe`, as (v0, Rust type).
 const FORCE: (u32, u32) = (2, 536_870_911);
 const SUPPRESSED_ROLES: (u32, u32) = (3, 2);
 
-/// The bytes for the v0 wire.
+/// Encodes a call in the v0 wire format.
 pub(super) fn to_v0(call: &Call) -> Vec<u8> {
     let bytes = encode(call);
     let renumber = |number| match number {
@@ -26,7 +26,7 @@ pub(super) fn to_v0(call: &Call) -> Vec<u8> {
     rewrite(&bytes, &renumber).unwrap_or(bytes)
 }
 
-/// Reads bytes from the v0 wire.
+/// Decodes a call from the v0 wire format.
 pub(super) fn from_v0(bytes: &[u8]) -> Result<Call, DecodeError> {
     let renumber = |number| match number {
         number if number == FORCE.0 => Some(FORCE.1),
@@ -40,7 +40,7 @@ pub(super) fn from_v0(bytes: &[u8]) -> Result<Call, DecodeError> {
     }
 }
 
-/// The call with the fields of `subscribe` renumbered, those without a number left out.
+/// Renumbers the fields of the call's `subscribe`, dropping those for which `renumber` returns `None`.
 fn rewrite(call: &[u8], renumber: &impl Fn(u32) -> Option<u32>) -> Result<Vec<u8>, Malformed> {
     let mut out = Vec::with_capacity(call.len() + 8);
     for entry in Entries::new(call) {
@@ -57,7 +57,8 @@ fn rewrite(call: &[u8], renumber: &impl Fn(u32) -> Option<u32>) -> Result<Vec<u8
 
 fn renumbered(subscribe: &[u8], renumber: &impl Fn(u32) -> Option<u32>) -> Result<Vec<u8>, Malformed> {
     let mut out = Vec::with_capacity(subscribe.len() + 8);
-    // Everybody writes fields in the order of their numbers. What becomes the second comes from behind.
+    // Encoders write fields in ascending order. Two passes keep that order, because the field that becomes
+    // number 2 comes later in the input.
     for range in [0..=2, 3..=u32::MAX] {
         for entry in Entries::new(subscribe) {
             let entry = entry?;
@@ -69,12 +70,12 @@ fn renumbered(subscribe: &[u8], renumber: &impl Fn(u32) -> Option<u32>) -> Resul
     Ok(out)
 }
 
-/// Appends an entry under another number.
+/// Appends an entry with a different field number.
 fn put_entry(number: u32, entry: &Entry<'_>, out: &mut Vec<u8>) {
     match entry.value {
         Value::Varint(value) => put_number(number, value, out),
         Value::Bytes(value) => put_bytes(number, value, out),
-        // The type is wrong for the fields in question; as it is, prost skips or refuses it.
+        // The renumbered fields never have this wire type. Copy it unchanged for prost to skip or reject.
         Value::Other => out.extend_from_slice(entry.raw),
     }
 }

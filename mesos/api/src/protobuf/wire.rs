@@ -1,39 +1,38 @@
-//! The outermost level of protobuf's binary form: fields one after the other.
+//! Low-level access to the sequence of fields in an encoded message.
 
-/// One field as it stands in the bytes of a message.
+/// One field of an encoded message.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Entry<'a> {
     /// The number of the field.
     pub number: u32,
-    /// Its value.
+    /// The field's value.
     pub value: Value<'a>,
-    /// Tag and value together.
+    /// The encoded tag and value.
     pub raw: &'a [u8],
 }
 
-/// The value of a field, as far as the bytes alone tell it.
+/// A field's value, as determined by its wire type alone.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Value<'a> {
-    /// A whole number, a truth value or a constant of an enum.
+    /// An integer, a boolean or an enum value.
     Varint(u64),
     /// Bytes, text, a message or a packed list.
     Bytes(&'a [u8]),
-    /// Of a fixed size, or a group.
+    /// A fixed-size value or a group.
     Other,
 }
 
-/// The fields of a message in the order in which they stand. `Err` ends it where the bytes are no
-/// protobuf.
+/// An iterator over a message's fields in wire order. Ends after yielding `Err` for malformed input.
 #[derive(Clone, Debug)]
 pub(super) struct Entries<'a> {
     rest: &'a [u8],
 }
 
-/// The bytes are no protobuf.
+/// The bytes are not valid protobuf.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Malformed;
 
-/// How deep groups may be nested in each other.
+/// The maximum nesting depth of groups.
 const GROUP_DEPTH_MAX: usize = 100;
 
 impl<'a> Entries<'a> {
@@ -68,7 +67,7 @@ impl<'a> Entries<'a> {
         Some(Value::Other)
     }
 
-    /// Goes past the end of a group that began with the entry before.
+    /// Skips to the end of the group whose start tag was just read.
     fn group(&mut self, number: u32, depth: usize) -> Option<Value<'a>> {
         if depth >= GROUP_DEPTH_MAX {
             return None;
@@ -99,7 +98,7 @@ impl<'a> Iterator for Entries<'a> {
     }
 }
 
-/// Takes a number of at most ten bytes from the front.
+/// Consumes a varint of at most ten bytes.
 #[inline]
 pub(super) fn varint(bytes: &mut &[u8]) -> Option<u64> {
     if let [byte @ 0..0x80, rest @ ..] = *bytes {
@@ -131,7 +130,7 @@ fn long_varint(bytes: &[u8]) -> Option<(u64, &[u8])> {
     None
 }
 
-/// Appends a number.
+/// Appends a varint.
 pub(super) fn put_varint(mut value: u64, out: &mut Vec<u8>) {
     while value >= 0x80 {
         out.push(value as u8 | 0x80);
@@ -140,7 +139,7 @@ pub(super) fn put_varint(mut value: u64, out: &mut Vec<u8>) {
     out.push(value as u8);
 }
 
-/// Appends a field that holds a number.
+/// Appends a varint field.
 pub(super) fn put_number(number: u32, value: u64, out: &mut Vec<u8>) {
     put_varint(u64::from(number) << 3, out);
     put_varint(value, out);
@@ -157,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn varints_read_back() {
+    fn varints_round_trip() {
         for value in [0, 1, 127, 128, 300, u64::from(u32::MAX), u64::MAX] {
             let mut bytes = Vec::new();
             put_varint(value, &mut bytes);
@@ -172,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn groups_are_gone_past_as_a_whole() {
+    fn groups_are_skipped_as_a_whole() {
         let bytes = [0x0b, 0x13, 0x14, 0x08, 5, 0x0c, 0x10, 7];
         let entries: Vec<_> = Entries::new(&bytes).collect();
         assert_eq!(

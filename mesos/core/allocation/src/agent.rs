@@ -1,4 +1,4 @@
-//! What the allocation knows of an agent.
+//! The allocator's per-agent state.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -14,43 +14,44 @@ use crate::turns::Turns;
 #[derive(Debug)]
 pub(crate) struct Agent {
     pub(crate) id: AgentId,
-    /// Apart, for runs seldom look at it and go over many agents.
+    /// Boxed because allocation runs iterate over many agents and rarely read it.
     pub(crate) info: Box<AgentInfo>,
     pub(crate) capabilities: Capabilities,
     pub(crate) active: bool,
     pub(crate) attention: Attention,
     pub(crate) turns: Turns,
     pub(crate) maintenance: Option<Maintenance>,
-    /// Who holds something here, in which role; sorted.
+    /// The (role, framework) pairs that hold resources on this agent, sorted.
     pub(crate) holders: Vec<(RoleKey, FrameworkKey)>,
     total: Resources,
-    /// With the roles it is allocated to.
+    /// The allocated resources, with their allocation roles.
     allocated: Resources,
-    /// What is not shared and not allocated.
+    /// The unallocated, non-shared resources.
     free: Resources,
-    /// One copy of each shared resource: they can be offered while in use.
+    /// One copy of each shared resource. These can be offered while in use.
     shared: Resources,
     free_revocable: Quantities,
-    /// Whether more is allocated than there is, after the agent shrank.
+    /// Whether the allocation exceeds the total because the agent shrank.
     overdrawn: bool,
     has_gpus: bool,
     reservations: BTreeMap<Arc<str>, Quantities>,
 }
 
-/// Whether runs look at an agent.
+/// The state that determines whether allocation runs visit an agent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Attention {
-    /// Whether the next run looks at it, whatever else it looks at.
+    /// Whether the next run visits the agent, even if it is not a full run.
     pub(crate) candidate: bool,
-    /// Whether it is on the list of those that the next run over all agents looks at.
+    /// Whether the agent is on the list that the next full run visits.
     pub(crate) listed: bool,
-    /// Whether it is on the list of those that settled because quotas held something back.
+    /// Whether the agent is on the list of those that settled because quotas withheld resources.
     pub(crate) held: bool,
-    /// In which age a run found nothing to offer of it; see [`Attentions`](crate::attention::Attentions).
+    /// The epoch in which a run found nothing to offer on the agent; see
+    /// [`DirtyAgents`](crate::dirty::DirtyAgents).
     pub(crate) settled: Option<u64>,
 }
 
-/// What an agent understands.
+/// The agent capabilities that affect allocation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Capabilities {
     pub(crate) multi_role: bool,
@@ -64,13 +65,13 @@ impl Capabilities {
     }
 }
 
-/// That an agent is planned to go away.
+/// An agent's scheduled maintenance.
 #[derive(Debug)]
 pub(crate) struct Maintenance {
     pub(crate) unavailability: Unavailability,
-    /// Who was asked to leave and has not answered.
+    /// The frameworks that have not responded to an inverse offer yet.
     pub(crate) outstanding: BTreeSet<FrameworkId>,
-    /// The latest answers.
+    /// The latest inverse offer response of each framework.
     pub(crate) statuses: BTreeMap<FrameworkId, InverseOfferStatus>,
 }
 
@@ -122,12 +123,12 @@ impl Agent {
         self.has_gpus
     }
 
-    /// Whether there is anything that could be offered.
+    /// Returns whether the agent has any free or shared resources to offer.
     pub(crate) fn has_something(&self) -> bool {
         !(self.free.is_empty() && self.shared.is_empty())
     }
 
-    /// What is not allocated, shared resources only if no copy is.
+    /// Returns the unallocated resources. A shared resource is included only if no copy of it is allocated.
     pub(crate) fn available(&self) -> Resources {
         let mut allocated = self.allocated.clone();
         allocated.unallocate();
@@ -151,7 +152,7 @@ impl Agent {
         self.recompute();
     }
 
-    /// Allocates resources that carry their role.
+    /// Allocates resources, which must have their allocation role set.
     pub(crate) fn allocate(&mut self, resources: &Resources) {
         self.allocated += resources;
         if resources.is_like(&self.free) {
@@ -165,11 +166,11 @@ impl Agent {
         self.recompute_revocable();
     }
 
-    /// Takes allocated resources back, as far as they are.
+    /// Recovers resources, ignoring any part that is not allocated.
     pub(crate) fn recover(&mut self, resources: &Resources) {
         let simple = !self.overdrawn && self.allocated.contains(resources);
         self.allocated -= resources;
-        // Adding would make more of it than there is, or a copy of the total.
+        // Adding them back would exceed the total, or create an unshared copy of it.
         if !simple || self.allocated.is_empty() {
             return self.recompute();
         }
@@ -179,7 +180,7 @@ impl Agent {
         self.recompute_revocable();
     }
 
-    /// Takes back what a framework does not want, or no longer.
+    /// Recovers resources that a framework declined or no longer uses.
     pub(crate) fn take_back(&mut self, resources: &Resources, refused: bool) {
         self.recover(resources);
         self.turns.recovered(resources, &self.allocated, refused);
@@ -206,12 +207,12 @@ impl Agent {
         }
     }
 
-    /// What of the agent is reserved, by role.
+    /// Returns the reserved quantities by role.
     pub(crate) fn reservations(&self) -> &BTreeMap<Arc<str>, Quantities> {
         &self.reservations
     }
 
-    /// Notes whether somebody holds something here.
+    /// Records whether a framework holds resources on this agent in a role.
     pub(crate) fn set_holder(&mut self, role: RoleKey, framework: FrameworkKey, holds: bool) {
         match (self.holders.binary_search(&(role, framework)), holds) {
             (Err(at), true) => self.holders.insert(at, (role, framework)),
@@ -222,7 +223,7 @@ impl Agent {
         }
     }
 
-    /// The amounts of what cannot be taken back.
+    /// Returns the quantities of the non-revocable resources.
     pub(crate) fn firm(&self) -> Quantities {
         match self.total.iter().any(Resource::is_revocable) {
             true => self.total.non_revocable().quantities(),
@@ -230,7 +231,7 @@ impl Agent {
         }
     }
 
-    /// Whether the agent is in another region than the master.
+    /// Returns whether the agent is in a different region from the master.
     pub(crate) fn is_remote(&self, master: Option<&DomainInfo>) -> bool {
         match (region(self.info.domain.as_ref()), region(master)) {
             (Some(agent), Some(master)) => agent != master,

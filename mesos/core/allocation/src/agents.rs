@@ -1,4 +1,4 @@
-//! Inputs about agents.
+//! Handles agent-related inputs.
 
 use std::collections::BTreeMap;
 
@@ -25,7 +25,7 @@ impl Allocation {
         let mut agent = Agent::new(id.clone(), info, Capabilities::of(capabilities));
         agent.maintenance = unavailability.map(Maintenance::new);
         let maintained = agent.maintenance.is_some();
-        // An agent may say that its resources have a role. Nothing could be taken away from such ones.
+        // An agent may report resources with an allocation role. Subtraction would never match those.
         total.unallocate();
         if !total.is_like(&self.latest_total) {
             self.latest_total = total;
@@ -47,8 +47,8 @@ impl Allocation {
         self.mark(key);
     }
 
-    /// What frameworks hold on the agent no longer counts, so that it does not matter whether the caller
-    /// recovers it before, after, or never.
+    /// Removes an agent and releases everything that frameworks hold on it, so the caller may recover those
+    /// resources before, after or not at all.
     pub(crate) fn remove_agent(&mut self, id: &AgentId) {
         let Some(key) = self.agents.key(id) else { return };
         let holders = self.agents.get(key).map(|agent| agent.holders.clone()).unwrap_or_default();
@@ -73,7 +73,7 @@ impl Allocation {
         }
     }
 
-    /// Notes that quotas of the roles that something of an agent is reserved for may stand differently.
+    /// Marks the quotas of the roles with reservations on the agent for recomputation.
     fn reservations_changed(&mut self, key: AgentKey) {
         let Some(agent) = self.agents.get(key) else { return };
         agent.reservations().keys().for_each(|role| self.roles.quotas.touch(role));
@@ -123,8 +123,8 @@ impl Allocation {
         }
     }
 
-    /// Frameworks may have refused the agent for what it was: they hear of it again, even in roles that they
-    /// suppressed after refusing it.
+    /// Removes all offer filters for an agent. Frameworks may have declined it because of its old attributes,
+    /// so it is offered again, even in roles that they suppressed after declining it.
     fn forget_refusals_of(&mut self, agent: AgentKey) {
         let mut revived = Vec::new();
         for (key, framework) in self.frameworks.iter_mut() {
@@ -175,14 +175,14 @@ impl Allocation {
 
     fn charge_all(&mut self, agent: AgentKey, used: &BTreeMap<FrameworkId, Resources>) {
         for (framework, resources) in used {
-            // One that is not known yet brings what it uses when it is added.
+            // A framework that is not known yet reports its used resources when it is added.
             if let Some(framework) = self.frameworks.key(framework) {
                 self.charge(agent, framework, resources);
             }
         }
     }
 
-    /// Sets what an agent has and returns whether that is different.
+    /// Sets an agent's total resources and returns whether they changed.
     pub(crate) fn set_agent_total(&mut self, key: AgentKey, mut total: Resources) -> bool {
         total.unallocate();
         let Some(agent) = self.agents.get_mut(key) else { return false };
@@ -200,7 +200,7 @@ impl Allocation {
         true
     }
 
-    /// Changes what is allocated of an agent.
+    /// Applies `change` to an agent's allocation and keeps the ledger's free totals in sync.
     pub(crate) fn with_free(&mut self, key: AgentKey, change: impl FnOnce(&mut Agent)) {
         let Some(agent) = self.agents.get_mut(key) else { return };
         self.ledger.remove_free(agent);

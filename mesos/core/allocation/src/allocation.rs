@@ -1,4 +1,4 @@
-//! The allocation: its state and its door.
+//! The allocator's state and entry points.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,62 +19,63 @@ use crate::roles::Roles;
 use crate::table::{AgentKey, FrameworkKey, Table};
 use crate::{Input, Options, Output};
 
-/// Decides who is offered what.
+/// The allocator's state machine, which decides which resources to offer to which frameworks.
 ///
-/// [`Allocation::apply`] takes one input and runs an allocation if the input calls for one. Who has many
-/// inputs waiting uses [`Allocation::accept`] for each and [`Allocation::run`] once: the agents to look at
-/// are collected, and one run does for all.
+/// [`Allocation::apply`] handles one input and runs an allocation if the input requires one. To batch queued
+/// inputs, call [`Allocation::accept`] for each and then [`Allocation::run`] once. That single run covers all
+/// affected agents.
 #[derive(Debug)]
 pub struct Allocation {
     pub(crate) options: Options,
-    /// Names that do not count for shares.
+    /// Resource names that are excluded from fair sharing.
     pub(crate) excluded: Quantities,
     pub(crate) random: Random,
     pub(crate) agents: Table<AgentId, AgentKey, Agent>,
     pub(crate) frameworks: Table<FrameworkId, FrameworkKey, Framework>,
-    /// Of two that stand alike, the one whose id comes first does.
+    /// The frameworks sorted by ID, which breaks ties between equal shares.
     pub(crate) frameworks_in_order: BTreeMap<FrameworkId, FrameworkKey>,
-    /// The frameworks that are to be offered something in some role.
+    /// The frameworks that want offers in at least one role.
     pub(crate) wanting: BTreeSet<FrameworkKey>,
     pub(crate) roles: Roles,
-    /// What the agent has that was added last. Those that have the same share it.
+    /// The total resources of the most recently added agent. Agents with the same total share this value's
+    /// memory.
     pub(crate) latest_total: Resources,
     pub(crate) ledger: Ledger,
     pub(crate) attentions: Attentions,
-    /// The agents that are planned to go away.
+    /// The agents with scheduled maintenance.
     pub(crate) maintained: BTreeSet<AgentKey>,
-    /// The hosts whose agents are offered; all if there is none.
+    /// The hostnames whose agents may be offered. `None` allows all agents.
     pub(crate) whitelist: Option<BTreeSet<String>>,
     pub(crate) expiries: Expiries,
     pub(crate) hold: Option<Hold>,
-    /// Whether a run is called for.
+    /// Whether an allocation run is due.
     pub(crate) due: bool,
-    /// Whether the run that is due is a periodic one.
+    /// Whether the due run is a periodic one.
     pub(crate) periodic: bool,
     pub(crate) runs: u64,
     pub(crate) mutations: Mutations,
 }
 
-/// That nothing is offered while agents come back after a failover.
+/// Pauses offers while agents reregister after a master failover.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Hold {
     pub(crate) expected_agents: usize,
     pub(crate) until: Time,
 }
 
-/// How a role that has a framework stands.
+/// The status of a role that has at least one framework.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct RoleStatus<'a> {
-    /// Its name.
+    /// The role's name.
     pub name: &'a str,
-    /// The largest part of the cluster that it has, its weight left out.
+    /// The role's unweighted dominant share of the cluster.
     pub dominant_share: f64,
-    /// How many refusals of its frameworks count now.
+    /// The number of active offer filters in the role.
     pub active_filters: usize,
 }
 
 impl Allocation {
-    /// An allocation that knows no framework and no agent.
+    /// Creates an allocator with no frameworks or agents.
     pub fn new(options: Options) -> Self {
         let names = options.fair_sharing_excluded_resource_names.iter();
         Self {
@@ -100,13 +101,13 @@ impl Allocation {
         }
     }
 
-    /// Takes one input in, runs an allocation if one is due, and appends what the caller must now do.
+    /// Handles one input, runs an allocation if one is due, and appends the resulting outputs to `out`.
     pub fn apply(&mut self, input: Input, now: Time, out: &mut Vec<Output>) {
         self.accept(input, now, out);
         self.run(now, out);
     }
 
-    /// Takes one input in without running an allocation.
+    /// Handles one input without running an allocation.
     pub fn accept(&mut self, input: Input, now: Time, out: &mut Vec<Output>) {
         match input {
             Input::AddFramework { id, info, used, active, suppressed_roles } => {
@@ -172,37 +173,37 @@ impl Allocation {
         }
     }
 
-    /// Whether some input since the last run calls for one.
+    /// Returns whether an input since the last run requires a new run.
     pub fn is_run_due(&self) -> bool {
         self.due
     }
 
-    /// How many runs there have been.
+    /// Returns the number of allocation runs so far.
     pub fn runs(&self) -> u64 {
         self.runs
     }
 
-    /// The scalars of all agents.
+    /// Returns the total scalar resources of all agents.
     pub fn total(&self) -> &Quantities {
         self.ledger.total()
     }
 
-    /// The scalars that are offered or in use.
+    /// Returns the scalar resources that are offered or in use.
     pub fn allocated(&self) -> &Quantities {
         self.roles.allocated()
     }
 
-    /// The roles that have a framework.
+    /// Returns the roles that have at least one framework.
     pub fn roles(&self) -> impl Iterator<Item = RoleStatus<'_>> {
         self.roles.iter().map(|(_, role)| self.status(role))
     }
 
-    /// A role, if it has a framework.
+    /// Returns a role's status, or `None` if it has no frameworks.
     pub fn role(&self, name: &str) -> Option<RoleStatus<'_>> {
         Some(self.status(self.roles.get(self.roles.key(name)?)?))
     }
 
-    /// The roles that have frameworks and had none at the last call, or the other way round.
+    /// Returns the roles that gained their first framework or lost their last one since the previous call.
     pub fn take_changed_roles(&mut self) -> BTreeSet<std::sync::Arc<str>> {
         self.roles.take_changed()
     }
@@ -215,7 +216,7 @@ impl Allocation {
         }
     }
 
-    /// Each role with quota: the quota, and what it has that counts for it.
+    /// Returns each role that has a quota, with the quota and the amounts counted against it.
     pub fn quotas(&self) -> impl Iterator<Item = (&str, &Quota, Quantities)> {
         self.roles
             .quotas
@@ -223,7 +224,7 @@ impl Allocation {
             .filter_map(|(role, _)| self.quota(role).map(|(quota, has)| (role, quota, has)))
     }
 
-    /// The quota of a role, and what the role has that counts for it.
+    /// Returns a role's quota and the amounts counted against it.
     pub fn quota(&self, role: &str) -> Option<(&Quota, Quantities)> {
         let quota = self.roles.quotas.get(role)?;
         if quota.limits.is_some() {
@@ -233,14 +234,14 @@ impl Allocation {
         Some((quota, has.map(|role| role.firm().clone()).unwrap_or_default()))
     }
 
-    /// Turns a fix off.
+    /// Disables a fix, for mutation tests.
     #[doc(hidden)]
     #[cfg(feature = "mutations")]
     pub fn turn_off(&mut self, fix: crate::Fix) {
         self.mutations.turn_off(fix);
     }
 
-    /// Has runs take agents in the order in which they were added, a later one in the place of a removed one.
+    /// Makes runs visit agents in insertion order. A new agent takes the slot of a removed one.
     #[doc(hidden)]
     #[cfg(feature = "mutations")]
     pub fn be_orderly(&mut self) {
@@ -255,7 +256,7 @@ impl Allocation {
         self.periodic = true;
     }
 
-    /// Calls for a run over all agents.
+    /// Schedules a full run over all agents.
     pub(crate) fn mark_all(&mut self) {
         if self.hold.is_some() {
             return;
@@ -264,7 +265,7 @@ impl Allocation {
         self.attentions.mark_all();
     }
 
-    /// Calls for a run over one agent.
+    /// Schedules a run over one agent.
     pub(crate) fn mark(&mut self, key: AgentKey) {
         if self.hold.is_some() {
             return;
@@ -275,7 +276,7 @@ impl Allocation {
         }
     }
 
-    /// Has the runs look at an agent again.
+    /// Marks an agent as dirty, so that runs visit it again.
     pub(crate) fn wake(&mut self, key: AgentKey) {
         if let Some(agent) = self.agents.get_mut(key) {
             self.attentions.wake(key, agent);

@@ -1,53 +1,53 @@
-//! Which agents a run has to look at.
+//! Tracks the dirty agents, which an allocation run must visit.
 //!
-//! Once a run has found nothing of an agent to offer to anybody, the next one would find the same, until
-//! something happens: to the agent, to filters on it, to any framework, to quotas, or to what they hold
-//! back. Such agents are settled and cost later runs nothing.
+//! If a run finds nothing to offer on an agent, later runs find the same until something changes: the agent,
+//! its filters, any framework, a quota, or the quota headroom. Such an agent is *settled*, and later runs
+//! skip it.
 
 use crate::agent::Agent;
 use crate::table::{AgentKey, Table};
 use mesos_api::v1::AgentId;
 use mesos_resources::Quantities;
 
-/// Keeps the agents that runs must look at.
+/// The set of agents that allocation runs must visit.
 #[derive(Debug, Default)]
 pub(crate) struct Attentions {
-    /// Whether the next run is over all agents.
+    /// Whether the next run is a full run over all agents.
     all: bool,
-    /// Those that the next run looks at in any case.
+    /// The agents that the next run visits, even if it is not a full run.
     candidates: Vec<AgentKey>,
-    /// Those that are not settled, unless the age has changed.
+    /// The agents that are not settled. Incomplete if the epoch has changed since the last full run.
     listed: Vec<AgentKey>,
-    /// Those that settled because quotas held something back, with what was held back then.
+    /// The agents that settled because quotas withheld some of their resources.
     held: Vec<AgentKey>,
-    /// Grows when something happens that may unsettle every agent.
+    /// Incremented by each change that may affect every agent.
     age: u64,
-    /// The age of the last run over all agents.
+    /// The epoch of the last full run.
     swept: Option<u64>,
-    /// What had to stay free, and what was free, at the end of the last run over all agents.
+    /// The required and available headroom at the end of the last full run.
     headroom: (Quantities, Quantities),
 }
 
-/// The agents of a run.
+/// The agents selected for a run.
 #[derive(Debug, Default)]
 pub(crate) struct Visit {
-    /// All that something may be offered of.
+    /// The agents that may have resources to offer.
     pub(crate) agents: Vec<AgentKey>,
-    /// Those settled, of which only roles that lack more than before may be offered something.
+    /// Settled agents, which can only be offered to roles whose unsatisfied guarantee has grown.
     pub(crate) settled: Vec<AgentKey>,
-    /// The ones that something happened to; all if there is none.
+    /// The agents that triggered the run, or `None` for a full run.
     pub(crate) candidates: Option<Vec<AgentKey>>,
 }
 
 type Agents = Table<AgentId, AgentKey, Agent>;
 
 impl Attentions {
-    /// The next run is over all agents.
+    /// Makes the next run a full run.
     pub(crate) fn mark_all(&mut self) {
         self.all = true;
     }
 
-    /// The next run looks at this agent.
+    /// Adds an agent to the next run.
     pub(crate) fn mark(&mut self, key: AgentKey, agent: &mut Agent) {
         if !agent.attention.candidate {
             agent.attention.candidate = true;
@@ -55,7 +55,7 @@ impl Attentions {
         }
     }
 
-    /// Something happened to this agent.
+    /// Marks an agent as dirty.
     pub(crate) fn wake(&mut self, key: AgentKey, agent: &mut Agent) {
         agent.attention.settled = None;
         if !agent.attention.listed {
@@ -64,29 +64,29 @@ impl Attentions {
         }
     }
 
-    /// Something happened that may matter for every agent.
+    /// Marks all agents as dirty.
     pub(crate) fn wake_all(&mut self) {
         self.age += 1;
     }
 
-    /// Whether a run has nothing to look for on an agent.
+    /// Returns whether runs can skip an agent.
     fn is_settled(&self, agent: &Agent) -> bool {
         agent.attention.settled == Some(self.age)
     }
 
-    /// Whether the next run is over all agents.
+    /// Returns whether the next run is a full run.
     pub(crate) fn is_for_all(&self) -> bool {
         self.all
     }
 
-    /// Lets a run over all agents look only at those that something happened to; the others stay as they are.
-    /// Not if removed agents crowd the list, which only such a run clears.
+    /// Reduces a pending full run to its candidates, leaving the other agents' state unchanged. Has no effect
+    /// if the list has accumulated too many removed agents, which only a full run clears.
     pub(crate) fn put_off_all(&mut self, agents: usize) {
         self.all &= self.listed.len() > 2 * agents;
     }
 
-    /// Takes the agents for a run. `risen` tells that some role lacks more than before, `loosened` that a limit
-    /// may leave more room, `headroom` what must stay free and what is free.
+    /// Takes the agents for a run. `demand_grew` means that some role's unsatisfied guarantee has grown, and
+    /// `limits_relaxed` that more may now fit under a limit. `headroom` is (required, available).
     pub(crate) fn take(
         &mut self,
         agents: &mut Agents,
@@ -95,7 +95,7 @@ impl Attentions {
         headroom: (&Quantities, &Quantities),
     ) -> Visit {
         let mut candidates = std::mem::take(&mut self.candidates);
-        // The key of a removed agent may be there twice.
+        // A removed agent's key may be listed twice.
         candidates.retain(|key| {
             agents.get_mut(*key).is_some_and(|agent| std::mem::take(&mut agent.attention.candidate))
         });
@@ -133,7 +133,7 @@ impl Attentions {
         Visit { agents: listed, settled, candidates: None }
     }
 
-    /// Notes what a run found on an agent.
+    /// Records the outcome of visiting an agent.
     pub(crate) fn note(&mut self, key: AgentKey, agent: &mut Agent, found: Found) {
         match found {
             Found::Nothing { held } => {
@@ -146,20 +146,20 @@ impl Attentions {
         }
     }
 
-    /// Notes what must stay free and what is free at the end of a run.
+    /// Records the required and available headroom at the end of a run.
     pub(crate) fn note_headroom(&mut self, required: Quantities, available: Quantities) {
         self.headroom = (required, available);
     }
 }
 
-/// What a run found on an agent.
+/// The outcome of visiting an agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Found {
-    /// Nothing that anybody gets.
+    /// There is nothing more to offer to any framework.
     Nothing {
-        /// Whether quotas held something back.
+        /// Whether quotas withheld any resources.
         held: bool,
     },
-    /// Something was given, or may be next time.
+    /// Resources were offered, or may be in the next run.
     Something,
 }

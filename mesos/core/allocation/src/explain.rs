@@ -1,4 +1,4 @@
-//! Why a role gets nothing now.
+//! Explains why a role is not receiving offers.
 
 mod family;
 mod verdict;
@@ -17,93 +17,97 @@ use crate::role::{Member, Role};
 use crate::table::FrameworkKey;
 use crate::{Allocation, Quota};
 
-/// So many frameworks of a role are told of.
+/// The maximum number of frameworks in an explanation.
 const FRAMEWORKS_MAX: usize = 100;
-/// For how many of them every agent is looked at.
+/// The maximum number of frameworks for which all agents are scanned.
 const SCANNED_FRAMEWORKS_MAX: usize = 20;
-/// For fewer of them where there are many agents, so that nobody waits long for an offer meanwhile.
+/// Limits the total agent checks, so that on a large cluster fewer frameworks are scanned and offers are not
+/// delayed for long.
 const SCANNED_AGENTS_MAX: usize = 50_000;
 
-/// How a role stands and why it gets nothing, by [`Allocation::explain`].
+/// The state of a role and the reasons why it is not receiving offers. Returned by [`Allocation::explain`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct Explanation {
     /// The role.
     pub role: String,
-    /// What it is guaranteed and limited to.
+    /// The role's guarantee and limits.
     pub quota: Option<Quota>,
-    /// By what its share is divided.
+    /// The weight by which the role's share is divided.
     pub weight: f64,
-    /// The largest part of the cluster that it has by itself, its weight left out.
+    /// The role's own unweighted dominant share of the cluster, excluding descendants.
     pub dominant_share: f64,
-    /// The roles above and below it, and what they have.
+    /// The role's ancestors and children, with their allocations.
     pub family: Family,
-    /// What is offered to its frameworks or used by them.
+    /// The resources offered to or used by the role's frameworks.
     pub allocated: Quantities,
-    /// What is reserved for it, used or not.
+    /// The resources reserved for the role, whether used or not.
     pub reserved: Quantities,
-    /// What counts against its guarantee: its reservations and what else it has that cannot be taken back.
+    /// The resources counted against the guarantee: the role's reservations and the rest of its non-revocable
+    /// allocation.
     pub charged: Quantities,
-    /// What its limits and those of the roles above leave, by name; other names have no limit.
+    /// The amounts remaining under the limits of the role and its ancestors. Unlisted resources have no
+    /// limit.
     pub room: BTreeMap<Name, Scalar>,
-    /// How many agents there are.
+    /// The number of agents.
     pub agents: usize,
     /// Unreserved amounts that must stay free for all quotas.
     pub headroom_required: Quantities,
-    /// The part of that for this role.
+    /// This role's part of `headroom_required`.
     pub headroom_required_for_role: Quantities,
-    /// Unreserved amounts that are free and cannot be taken back.
+    /// The free unreserved, non-revocable amounts.
     pub headroom_available: Quantities,
-    /// Its frameworks, the one that waits longest first, a hundred at most.
+    /// Up to 100 of the role's frameworks, longest-waiting first.
     pub frameworks: Vec<FrameworkExplanation>,
-    /// How many there are.
+    /// The number of frameworks before truncation.
     pub framework_count: usize,
-    /// What keeps the role as a whole from getting anything, in words.
+    /// Human-readable reasons why the role as a whole is not receiving offers.
     pub reasons: Vec<String>,
 }
 
-/// How a framework stands in a role.
+/// The state of a framework in a role.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FrameworkExplanation {
-    /// Its identity.
+    /// The framework's ID.
     pub id: FrameworkId,
-    /// Whether it can be offered anything.
+    /// Whether the framework can receive offers.
     pub state: FrameworkState,
-    /// What it is offered or uses in the role.
+    /// The resources offered to or used by the framework in the role.
     pub allocated: Quantities,
-    /// The largest part of what the role has that it has.
+    /// The framework's dominant share of the role's allocation.
     pub dominant_share: f64,
-    /// How many of its refusals count in the role.
+    /// The number of the framework's active offer filters in the role.
     pub filters: usize,
-    /// When the first of them ends.
+    /// The time at which the first of those filters expires.
     pub next_expiry: Option<Time>,
-    /// Whether it was ever offered anything, in any role.
+    /// Whether the framework has ever received an offer, in any role.
     pub was_offered: bool,
-    /// For how long it was offered nothing, in any role.
+    /// The time since the framework's last offer in any role, or since it was added.
     pub waiting: Duration,
-    /// How many agents could be offered to it in the next run; `None` if they were not looked at.
+    /// The number of agents that could be offered to the framework in the next run, or `None` if they were
+    /// not scanned.
     pub offerable_agents: Option<usize>,
-    /// Why it gets nothing of the other agents, in words.
+    /// Human-readable reasons why the remaining agents are not offered to the framework.
     pub reasons: Vec<String>,
 }
 
-/// Whether a framework can be offered anything in a role.
+/// Whether a framework can receive offers in a role.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FrameworkState {
-    /// It can.
+    /// The framework can receive offers.
     Active,
-    /// It wants no offers in this role for now.
+    /// The framework has suppressed offers for this role.
     Suppressed,
-    /// It is not connected.
+    /// The framework is not connected.
     Inactive,
-    /// It left the role, and still has something there.
+    /// The framework has left the role but still holds resources in it.
     Left,
 }
 
 impl Allocation {
-    /// Tells how a role stands and why it gets nothing now.
+    /// Returns the state of a role and the reasons why it is not receiving offers.
     ///
-    /// This looks at the state as it is and runs nothing. It tells only of frameworks that are `shown`, and
-    /// looks at every agent for those of them that wait longest, twenty at most.
+    /// This only inspects the current state and does not run an allocation. It includes only the frameworks
+    /// for which `shown` returns `true`, and scans all agents for up to 20 of them, longest-waiting first.
     pub fn explain(&self, role: &str, shown: impl Fn(&FrameworkId) -> bool, now: Time) -> Explanation {
         let row = self.roles.key(role).and_then(|key| self.roles.get(key));
         let room = self.roles.room(role, &self.ledger);
@@ -136,12 +140,12 @@ impl Allocation {
         explanation
     }
 
-    /// How long a framework was offered nothing.
+    /// Returns the time since a framework's last offer, or since it was added.
     pub(crate) fn waiting(framework: &Framework, now: Time) -> Duration {
         until(now, framework.offered.unwrap_or(framework.added))
     }
 
-    /// For how long each active framework that wants offers was offered nothing.
+    /// Returns the time since the last offer for each active framework that wants offers.
     pub fn starvation(&self, now: Time) -> impl Iterator<Item = (&FrameworkId, Duration)> {
         self.frameworks
             .iter()
@@ -149,7 +153,7 @@ impl Allocation {
             .map(move |(_, framework)| (&framework.id, Self::waiting(framework, now)))
     }
 
-    /// For how long a framework was offered nothing, whether it wants anything or not.
+    /// Returns the time since a framework's last offer, whether or not it wants offers.
     pub fn waiting_of(&self, id: &FrameworkId, now: Time) -> Option<Duration> {
         Some(Self::waiting(self.frameworks.get(self.frameworks.key(id)?)?, now))
     }
@@ -202,7 +206,8 @@ impl Allocation {
         let mut reasons = Vec::new();
         if let Some(hold) = &self.hold {
             reasons.push(format!(
-                "nothing is offered to anybody until {} agents are back, of which {} are, or {} have passed",
+                "offers are paused after a master failover until {} agents have reregistered ({} so far), \
+                 for at most another {}",
                 hold.expected_agents,
                 self.agents.len(),
                 duration::rough(until(hold.until, now))
@@ -213,10 +218,11 @@ impl Allocation {
         }
         let count = |state| explanation.frameworks.iter().filter(|one| one.state == state).count();
         if is_empty {
-            reasons.push("no framework is in the role".to_owned());
+            reasons.push("the role has no frameworks".to_owned());
         } else if count(FrameworkState::Active) == 0 && !explanation.frameworks.is_empty() {
             reasons.push(format!(
-                "no framework of the role takes offers: {} suppressed them, {} are not connected, {} left the role",
+                "no framework in the role is accepting offers: {} suppressed, {} disconnected, {} left \
+                 the role",
                 count(FrameworkState::Suppressed),
                 count(FrameworkState::Inactive),
                 count(FrameworkState::Left)
@@ -226,8 +232,8 @@ impl Allocation {
             && explanation.charged.contains(guarantee)
         {
             reasons.push(format!(
-                "the role has what it is guaranteed, {}, which without limits is also the most it gets: {} is \
-                 charged to it, of which {} for its reservations",
+                "the role has reached its guarantee of {}, which is also its limit because no limits are \
+                 set: {} is charged to it (reservations: {})",
                 told(guarantee),
                 told(&explanation.charged),
                 told(&explanation.reserved)
@@ -239,26 +245,26 @@ impl Allocation {
         reasons
     }
 
-    /// Says which limit leaves nothing of a resource.
+    /// Describes the limit that is exhausted for a resource, if any.
     fn limit_reached(&self, role: &str, name: &Name) -> Option<String> {
         std::iter::once(role).chain(roles::ancestors(role)).find_map(|path| {
             let limit = *self.roles.quotas.get(path)?.limits.as_ref()?.get(name)?;
             let charged = self.roles.charged_below(path, &self.ledger).get(name);
             (charged >= limit).then(|| {
                 let whose = if path == role { "its".to_owned() } else { format!("role {path}'s") };
-                format!("{whose} limit of {name}:{limit} is reached: {name}:{charged} is charged to it")
+                format!("{whose} limit of {name}:{limit} has been reached: {name}:{charged} is charged to it")
             })
         })
     }
 }
 
-/// Amounts as operators write them.
+/// Formats amounts in the syntax that operators use for resources.
 fn told(amounts: &Quantities) -> String {
     let amounts: Vec<_> = amounts.iter().map(|(name, amount)| format!("{name}:{amount}")).collect();
     if amounts.is_empty() { "nothing".to_owned() } else { amounts.join(";") }
 }
 
-/// The time from one moment to a later one.
+/// Returns the duration from `earlier` to `later`, or zero if it is negative.
 fn until(later: Time, earlier: Time) -> Duration {
     later.checked_duration_since(earlier).unwrap_or_default()
 }

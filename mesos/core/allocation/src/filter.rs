@@ -1,4 +1,4 @@
-//! Refusals and how long they count.
+//! Offer filters and their expiration.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -11,36 +11,37 @@ use stout::Time;
 
 use crate::table::{AgentKey, FrameworkKey, RoleKey};
 
-/// How long a refusal counts that says nothing or nonsense.
+/// The filter duration to use if `refuse_seconds` is unset or invalid.
 const REFUSE_DEFAULT: Duration = Duration::from_secs(5);
-/// The longest that a refusal counts.
+/// The maximum filter duration.
 const REFUSE_MAX: Duration = Duration::from_secs(365 * 24 * 60 * 60);
 
-/// Fewer planned ends than this are left alone.
+/// The expiry queue is not compacted while it has fewer entries than this.
 const CROWD_MIN: usize = 1024;
 
-/// How long to refuse; `None` is not at all.
+/// Returns the duration of the filter to install, or `None` for no filter.
 pub(crate) fn refuse_time(filters: &Filters) -> Option<Duration> {
     let Some(seconds) = filters.refuse_seconds else { return Some(REFUSE_DEFAULT) };
     if seconds > REFUSE_MAX.as_secs_f64() {
         return Some(REFUSE_MAX);
     }
-    // What is negative or not a number does not convert.
+    // Negative values and NaN fail to convert.
     let time = Duration::try_from_secs_f64(seconds).unwrap_or(REFUSE_DEFAULT);
     (!time.is_zero()).then_some(time)
 }
 
-/// A refused offer: hides what it contains.
+/// A filter for a declined offer. Blocks offers of any subset of `resources`.
 #[derive(Clone, Debug)]
 pub(crate) struct Refusal {
     pub(crate) resources: Resources,
     pub(crate) until: Time,
     pub(crate) number: u64,
-    /// One of as many as the role has refusals: see [`RefusalCount`].
+    /// Counts this filter toward its role's total; see [`FilterCount`].
     pub(crate) _counted: RefusalCount,
 }
 
-/// Counts refusals wherever they are kept and whoever drops them: there are as many clones as refusals.
+/// Counts a role's filters by reference count. Each filter holds one clone, so the count stays correct
+/// wherever a filter is stored or dropped.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RefusalCount(Arc<()>);
 
@@ -50,31 +51,31 @@ impl RefusalCount {
     }
 }
 
-/// When a refusal ends.
+/// The scheduled expiration of a filter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Expiry {
     at: Time,
     pub(crate) number: u64,
-    /// How many periodic runs there had been.
+    /// The number of periodic runs before the filter was installed.
     ticks: u64,
     pub(crate) framework: FrameworkKey,
-    /// Of the role, or all roles for a refused inverse offer.
+    /// The filter's role, or `None` for an inverse offer filter, which applies to all roles.
     pub(crate) role: Option<RoleKey>,
     pub(crate) agent: AgentKey,
 }
 
-/// The ends of refusals, soonest first.
+/// A queue of filter expirations, earliest first.
 #[derive(Debug, Default)]
 pub(crate) struct Expiries {
     heap: BinaryHeap<Reverse<Expiry>>,
     numbers: u64,
     ticks: u64,
-    /// How many there were when those of dropped refusals were last cleared out.
+    /// The queue's length after the last compaction.
     cleared_to: usize,
 }
 
 impl Expiries {
-    /// Plans the end of a refusal and returns its number.
+    /// Schedules a filter's expiration and returns the filter's unique number.
     pub(crate) fn plan(
         &mut self,
         at: Time,
@@ -88,7 +89,7 @@ impl Expiries {
         number
     }
 
-    /// A refusal that ended before `now` and that a periodic run has seen.
+    /// Pops the earliest entry if it expired before `now` and at least one periodic run has seen its filter.
     pub(crate) fn pop(&mut self, now: Time) -> Option<Expiry> {
         let Reverse(first) = self.heap.peek()?;
         if first.at >= now || first.ticks == self.ticks {
@@ -97,12 +98,12 @@ impl Expiries {
         self.heap.pop().map(|Reverse(expiry)| expiry)
     }
 
-    /// Whether so many were added since the last time that it pays to clear out.
+    /// Returns whether the queue has grown enough since the last compaction to make another worthwhile.
     pub(crate) fn is_crowded(&self) -> bool {
         self.heap.len() > 2 * self.cleared_to + CROWD_MIN
     }
 
-    /// Clears out those of refusals that were dropped before their end.
+    /// Removes the entries of filters that were dropped before they expired.
     pub(crate) fn clear_out(&mut self, is_live: impl Fn(&Expiry) -> bool) {
         self.heap.retain(|Reverse(expiry)| is_live(expiry));
         self.cleared_to = self.heap.len();
@@ -120,7 +121,7 @@ mod tests {
     use crate::table::Key;
 
     #[test]
-    fn ends_of_dropped_refusals_do_not_pile_up() {
+    fn expiries_of_dropped_filters_do_not_accumulate() {
         let mut expiries = Expiries::default();
         let (framework, agent) = (FrameworkKey::new(0), AgentKey::new(0));
         for _ in 0..10_000 {
@@ -133,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn refusals_count_as_long_as_they_say_within_bounds() {
+    fn filter_duration_is_refuse_seconds_within_limits() {
         let year = 365.0 * 86400.0;
         for (seconds, expected) in [
             (None, Some(5.0)),

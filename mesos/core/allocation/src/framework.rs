@@ -1,4 +1,4 @@
-//! What the allocation knows of a framework.
+//! The allocator's per-framework state.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 
@@ -13,25 +13,26 @@ use crate::table::{AgentKey, RoleKey};
 #[derive(Debug)]
 pub(crate) struct Framework {
     pub(crate) id: FrameworkId,
-    /// Tells its place by identity among all frameworks.
+    /// The framework's position in ID order, used to break ties.
     pub(crate) place: u64,
     pub(crate) added: Time,
     pub(crate) offered: Option<Time>,
     pub(crate) active: bool,
-    /// The roles it subscribed in.
+    /// The roles that the framework is subscribed to.
     pub(crate) roles: BTreeSet<String>,
     pub(crate) suppressed: BTreeSet<String>,
-    /// The roles it counts in: those it subscribed in and those in which it still has something.
+    /// The roles that track the framework: those it is subscribed to, and those in which it still holds
+    /// resources.
     pub(crate) member_of: BTreeSet<RoleKey>,
-    /// The roles in which it is to be offered something, by name.
+    /// The roles in which the framework wants offers, sorted by name.
     pub(crate) wanted: Vec<RoleKey>,
     pub(crate) capabilities: Capabilities,
     pub(crate) refusals: HashMap<(AgentKey, RoleKey), Vec<Refusal>>,
-    /// The refused inverse offers, by number.
+    /// The numbers of the framework's inverse offer filters, by agent.
     pub(crate) inverse_refusals: BTreeMap<AgentKey, BTreeSet<u64>>,
 }
 
-/// What decides which resources a framework can be offered.
+/// The capabilities that determine which resources a framework can be offered.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Capabilities {
     pub(crate) revocable_resources: bool,
@@ -80,20 +81,20 @@ impl Framework {
         framework
     }
 
-    /// Takes over capabilities and roles.
+    /// Updates the capabilities and roles from `info`.
     pub(crate) fn update(&mut self, info: &FrameworkInfo) {
         self.capabilities = Capabilities::of(info);
         self.roles = mesos_resources::roles::of_framework(info).map(str::to_owned).collect();
     }
 
-    /// Whether it is to be offered anything in this role.
+    /// Returns whether the framework wants offers in this role.
     pub(crate) fn wants(&self, role: &str) -> bool {
         self.active && self.roles.contains(role) && !self.suppressed.contains(role)
     }
 
-    /// Whether it refused all of this.
+    /// Returns whether one of the framework's filters covers all of `resources`.
     pub(crate) fn refuses(&self, role: RoleKey, agent: AgentKey, resources: &Resources) -> bool {
-        // Few frameworks refuse anything: that is the first question.
+        // Most frameworks have no filters, so check that first.
         !self.refusals.is_empty()
             && self
                 .refusals
@@ -106,7 +107,7 @@ impl Framework {
         self.inverse_refusals.clear();
     }
 
-    /// Forgets what it refused of an agent, and returns in which roles it did.
+    /// Removes the framework's filters for an agent, and returns the roles that had any.
     pub(crate) fn forget_agent(&mut self, agent: AgentKey) -> Vec<RoleKey> {
         self.inverse_refusals.remove(&agent);
         let refused = |role: &RoleKey| self.refusals.remove(&(agent, *role)).is_some();

@@ -1,4 +1,4 @@
-//! Inputs about frameworks.
+//! Handles framework-related inputs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,7 +29,7 @@ impl Allocation {
         self.frameworks_in_order.insert(id, key);
         self.refresh_roles(key);
         for (agent, resources) in used {
-            // The agent knows already what is allocated of it.
+            // The agent already counts these resources as allocated.
             if let Some(agent) = self.agents.key(agent) {
                 self.charge(agent, key, resources);
             }
@@ -54,7 +54,7 @@ impl Allocation {
         }
     }
 
-    /// A place for a new framework by its identity.
+    /// Returns the ordinal for a new framework, renumbering all frameworks if there is no gap for it.
     fn place(&mut self, id: &FrameworkId) -> u64 {
         let before = self.frameworks_in_order.range(..id).next_back().map(|(_, key)| *key);
         let after = self.frameworks_in_order.range(id..).next().map(|(_, key)| *key);
@@ -122,7 +122,7 @@ impl Allocation {
     pub(crate) fn revive(&mut self, id: &FrameworkId, roles: BTreeSet<String>) {
         let Some(key) = self.frameworks.key(id) else { return };
         if let Some(framework) = self.frameworks.get_mut(key) {
-            // Reviving one role drops the refusals in all.
+            // Reviving one role removes the filters in all roles.
             framework.forget_refusals();
             if roles.is_empty() {
                 framework.suppressed.clear();
@@ -135,7 +135,7 @@ impl Allocation {
         self.mark_all();
     }
 
-    /// Brings the roles in step with what a framework subscribed in, wants, and holds.
+    /// Updates a framework's role memberships to match its subscriptions, suppressed roles and allocations.
     pub(crate) fn refresh_roles(&mut self, key: FrameworkKey) {
         let Some(framework) = self.frameworks.get_mut(key) else { return };
         let roles = &framework.roles;
@@ -170,18 +170,18 @@ impl Allocation {
         }
     }
 
-    /// Counts allocated resources for the roles they are allocated to.
+    /// Charges resources to their allocation roles.
     pub(crate) fn charge(&mut self, agent: AgentKey, key: FrameworkKey, resources: &Resources) {
         for (name, resources) in resources.allocations() {
             let Some(framework) = self.frameworks.get_mut(key) else { return };
-            // It may hold what it got in a role that it has left since.
+            // The framework may hold resources in a role that it has since left.
             let role = self.roles.join(name, key, framework.place);
             framework.member_of.insert(role);
             self.charge_in(role, agent, key, &resources);
         }
     }
 
-    /// Counts resources that are allocated to one role.
+    /// Charges resources to one role.
     pub(crate) fn charge_in(
         &mut self,
         role: RoleKey,
@@ -195,7 +195,7 @@ impl Allocation {
         }
     }
 
-    /// No longer counts allocated resources.
+    /// Releases resources from their allocation roles.
     pub(crate) fn release(&mut self, agent: AgentKey, key: FrameworkKey, resources: &Resources) {
         for (name, resources) in resources.allocations() {
             let Some(role) = self.roles.key(name) else { continue };
@@ -208,7 +208,7 @@ impl Allocation {
         }
     }
 
-    /// No longer counts resources that were allocated to one role.
+    /// Releases resources from one role.
     fn release_in(&mut self, role: RoleKey, agent: AgentKey, framework: FrameworkKey, resources: &Resources) {
         if self.roles.release(role, framework, agent, resources)
             && let Some(agent) = self.agents.get_mut(agent)

@@ -1,4 +1,4 @@
-//! What the allocation is told.
+//! The allocator's inputs.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -11,186 +11,190 @@ use mesos_resources::{Conversion, Resources};
 
 use crate::Quota;
 
-/// Something that happened which matters for who is offered what.
+/// An event that affects allocation.
 ///
-/// Resources in `used`, `offered`, `resources` and conversions of allocated resources carry the role they
-/// are allocated to; an agent's `total` carries none. What names an unknown framework or agent is
-/// ignored: the two sides learn about removals at different times.
+/// Resources in `used`, `offered`, `resources` and conversions of allocated resources have their allocation
+/// role set; an agent's `total` does not. Inputs that refer to an unknown framework or agent are ignored,
+/// because the master and the allocator learn of removals at different times.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Input {
-    /// A framework subscribed, or the master learned of it from an agent. Allocates if it is active.
+    /// A framework subscribed, or the master learned of it from an agent. Triggers a run if it is active.
     AddFramework {
-        /// Its identity.
+        /// The framework's ID.
         id: FrameworkId,
-        /// Its roles and capabilities.
+        /// The framework's roles and capabilities.
         info: FrameworkInfo,
-        /// What its tasks and executors use, by agent; agents not added yet are skipped.
+        /// The resources that its tasks and executors use, by agent. Unknown agents are skipped.
         used: BTreeMap<AgentId, Resources>,
-        /// Whether it can be sent offers.
+        /// Whether the framework can receive offers.
         active: bool,
-        /// Roles in which it wants no offers for now.
+        /// The roles in which offers are suppressed.
         suppressed_roles: BTreeSet<String>,
     },
-    /// A framework is gone; whatever it held is free to the shares, not to the agents.
+    /// A framework was removed. Its resources stop counting toward shares, but stay allocated on their agents
+    /// until they are recovered.
     RemoveFramework(FrameworkId),
-    /// A framework is connected again. Allocates.
+    /// A framework reconnected. Triggers a run.
     ActivateFramework(FrameworkId),
-    /// A framework cannot be sent offers; its filters are dropped.
+    /// A framework can no longer receive offers. Its filters are removed.
     DeactivateFramework(FrameworkId),
-    /// A framework subscribed again with other roles or capabilities.
+    /// A framework resubscribed with different roles or capabilities.
     UpdateFramework {
-        /// Its identity.
+        /// The framework's ID.
         id: FrameworkId,
-        /// Its new roles and capabilities.
+        /// The new roles and capabilities.
         info: FrameworkInfo,
-        /// Roles in which it wants no offers for now; all others are revived without an allocation.
+        /// The roles in which offers are suppressed. All others are revived, without triggering a run.
         suppressed_roles: BTreeSet<String>,
     },
 
-    /// An agent registered. Allocates it.
+    /// An agent registered. Triggers a run for that agent.
     AddAgent {
-        /// Its identity.
+        /// The agent's ID.
         id: AgentId,
-        /// Its host name, attributes and domain.
+        /// The agent's hostname, attributes and domain.
         info: AgentInfo,
-        /// What it can do.
+        /// The agent's capabilities.
         capabilities: Vec<agent_info::Capability>,
-        /// When it is planned to go away.
+        /// The agent's scheduled maintenance window.
         unavailability: Option<Unavailability>,
-        /// All it has.
+        /// The agent's total resources.
         total: Resources,
-        /// What is used of that, by framework.
+        /// The resources in use, by framework.
         used: BTreeMap<FrameworkId, Resources>,
     },
-    /// An agent is gone. What frameworks held there must be recovered by the caller.
+    /// An agent was removed. The caller must recover the resources that frameworks held on it.
     RemoveAgent(AgentId),
     /// An agent may be offered again.
     ActivateAgent(AgentId),
-    /// An agent must not be offered for now.
+    /// An agent must not be offered until it is reactivated.
     DeactivateAgent(AgentId),
-    /// An agent changed. Allocates it if anything is different.
+    /// An agent was updated. Triggers a run for that agent if anything changed.
     UpdateAgent {
-        /// Its identity.
+        /// The agent's ID.
         id: AgentId,
-        /// Its host name, attributes and domain; other attributes drop all filters on the agent.
+        /// The agent's hostname, attributes and domain. A change of attributes removes all filters for the
+        /// agent.
         info: AgentInfo,
-        /// What it can do, if that is known to have changed.
+        /// The new capabilities, if they are known to have changed.
         capabilities: Option<Vec<agent_info::Capability>>,
-        /// All it has, if that is known to have changed.
+        /// The new total resources, if they are known to have changed.
         total: Option<Resources>,
     },
-    /// A resource provider on an agent brings more resources.
+    /// A resource provider added resources to an agent.
     AddResourceProvider {
         /// The agent.
         agent: AgentId,
-        /// What it brings.
+        /// The provider's resources.
         total: Resources,
-        /// What is used of that, by framework.
+        /// The provider's resources in use, by framework.
         used: BTreeMap<FrameworkId, Resources>,
     },
     /// Only agents on these hosts are offered; `None` offers all.
     UpdateWhitelist(Option<BTreeSet<String>>),
 
-    /// A framework asks for resources, which changes nothing.
+    /// A framework requested resources. Has no effect.
     RequestResources {
-        /// Who asks.
+        /// The requesting framework.
         framework: FrameworkId,
-        /// For what.
+        /// The requested resources.
         requests: Vec<Request>,
     },
-    /// An accepted offer turned some of its resources into others.
+    /// Operations in an accepted offer converted some of its resources.
     UpdateAllocation {
-        /// Who accepted.
+        /// The framework that accepted the offer.
         framework: FrameworkId,
-        /// Where.
+        /// The offer's agent.
         agent: AgentId,
-        /// What was offered, allocated to one role.
+        /// The offered resources, allocated to one role.
         offered: Resources,
-        /// What became of it. One that consumes nothing adds a copy of a shared resource.
+        /// The conversions to apply. One that consumes nothing adds a copy of a shared resource.
         conversions: Vec<Conversion>,
     },
-    /// Tasks were launched on all that was offered of an agent: when that is recovered, it was not declined.
+    /// Tasks were launched on all offered resources of an agent, so their later recovery does not count as a
+    /// declined offer.
     UsedUp(AgentId),
-    /// An operator's operations on what is free on an agent; answered by [`Output::Available`].
+    /// Applies an operator's operations to an agent's free resources. The response is [`Output::Available`].
     ///
     /// [`Output::Available`]: crate::Output::Available
     UpdateAvailable {
-        /// Where.
+        /// The agent.
         agent: AgentId,
-        /// Comes back in the answer.
+        /// Echoed in the response.
         token: u64,
-        /// What to do.
+        /// The operations to apply.
         operations: Vec<Operation>,
     },
-    /// An agent's maintenance was planned or cancelled. Allocates it.
+    /// An agent's maintenance was scheduled or canceled. Triggers a run for that agent.
     UpdateUnavailability {
         /// The agent.
         agent: AgentId,
-        /// When it is planned to go away.
+        /// The agent's scheduled maintenance window.
         unavailability: Option<Unavailability>,
     },
-    /// An inverse offer ended.
+    /// An inverse offer was accepted, declined or rescinded, or timed out.
     UpdateInverseOffer {
-        /// The agent it was about.
+        /// The inverse offer's agent.
         agent: AgentId,
-        /// The framework it went to.
+        /// The framework that received the inverse offer.
         framework: FrameworkId,
-        /// The answer; `None` if it timed out or was rescinded.
+        /// The framework's response, or `None` if the inverse offer timed out or was rescinded.
         status: Option<InverseOfferStatus>,
-        /// How long not to ask again.
+        /// How long to wait before sending another inverse offer.
         filters: Option<Filters>,
     },
-    /// Asks what frameworks answered; answered by [`Output::InverseOfferStatuses`].
+    /// Requests the frameworks' responses to inverse offers. The response is
+    /// [`Output::InverseOfferStatuses`].
     ///
     /// [`Output::InverseOfferStatuses`]: crate::Output::InverseOfferStatuses
     GetInverseOfferStatuses {
-        /// Comes back in the answer.
+        /// Echoed in the response.
         token: u64,
     },
     /// Resources were declined, left over, rescinded, or are no longer used.
     RecoverResources {
-        /// Who had them.
+        /// The framework that held the resources.
         framework: FrameworkId,
-        /// Where and what; allocated to one or more roles.
+        /// The resources by agent, allocated to one or more roles.
         resources: Vec<(AgentId, Resources)>,
-        /// How long not to offer them again.
+        /// How long to withhold the resources from the framework.
         filters: Option<Filters>,
     },
 
-    /// No offers in these roles until revived; none named means all.
+    /// Stops offers in these roles until they are revived.
     Suppress {
-        /// Who.
+        /// The framework.
         framework: FrameworkId,
-        /// Where.
+        /// The roles to suppress. Empty means all of the framework's roles.
         roles: BTreeSet<String>,
     },
-    /// Offers in these roles again, all filters dropped; none named means all. Allocates.
+    /// Resumes offers in these roles and removes all of the framework's filters. Triggers a run.
     Revive {
-        /// Who.
+        /// The framework.
         framework: FrameworkId,
-        /// Where.
+        /// The roles to revive. Empty means all of the framework's roles.
         roles: BTreeSet<String>,
     },
 
-    /// Sets the quota of a role in place of the one that it had.
+    /// Sets a role's quota, replacing any existing one.
     SetQuota {
         /// The role.
         role: String,
-        /// What it is guaranteed and limited to.
+        /// The role's guarantee and limits.
         quota: Quota,
     },
-    /// Neither guarantees a role anything nor limits it any more.
+    /// Removes a role's guarantee and limits.
     RemoveQuota(String),
-    /// Sets the weights of roles; what has none weighs 1.
+    /// Sets the weights of roles. The default weight is 1.
     UpdateWeights(Vec<WeightInfo>),
-    /// A new master starts with these quotas and so many agents in its registry. With quotas, nothing is
-    /// offered until most agents are back or ten minutes have passed.
+    /// A new master recovered its registry. If there are quotas, offers are paused until most agents have
+    /// reregistered or ten minutes have passed.
     Recover {
-        /// How many agents the registry has.
+        /// The number of agents in the registry.
         expected_agents: usize,
         /// The quotas by role.
         quotas: BTreeMap<String, Quota>,
     },
-    /// The allocation interval has passed: allocates all agents.
+    /// The allocation interval has elapsed. Triggers a run over all agents.
     Tick,
 }

@@ -1,4 +1,4 @@
-//! Sums over all agents, kept up to date so that no run has to make them.
+//! Cluster-wide resource totals, maintained incrementally so that runs need not compute them.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -17,30 +17,30 @@ pub(crate) struct Ledger {
 }
 
 impl Ledger {
-    /// All there is.
+    /// Returns the total resources of all agents.
     pub(crate) fn total(&self) -> &Quantities {
         &self.total
     }
 
-    /// All that cannot be taken back.
+    /// Returns the total non-revocable resources.
     pub(crate) fn firm(&self) -> &Quantities {
         &self.firm
     }
 
-    /// All that is reserved, allocated or not.
+    /// Returns the total reserved resources, whether allocated or not.
     pub(crate) fn reserved(&self) -> &Quantities {
         &self.reserved
     }
 
-    /// What is reserved for exactly this role, allocated or not.
+    /// Returns the resources reserved for exactly this role, whether allocated or not.
     pub(crate) fn reserved_to(&self, role: &str) -> Option<&Quantities> {
         self.reservations.get(role)
     }
 
-    /// What is reserved for this role and the roles below it, allocated or not.
+    /// Returns the resources reserved for this role and its descendants, whether allocated or not.
     pub(crate) fn reserved_below(&self, path: &str) -> Quantities {
         let mut all = self.reserved_to(path).cloned().unwrap_or_default();
-        // What starts with `path/` stands together.
+        // Keys that start with `path/` are contiguous.
         let below = (Bound::Excluded(format!("{path}/")), Bound::Unbounded);
         for (_, amounts) in
             self.reservations.range(below).take_while(|(role, _)| roles::is_strict_subrole(role, path))
@@ -50,14 +50,14 @@ impl Ledger {
         all
     }
 
-    /// Whether a sum reached the largest amount, so that taking away from it would be wrong.
+    /// Returns whether a total has saturated, in which case subtracting from it would give a wrong result.
     pub(crate) fn is_saturated(&self) -> bool {
         [&self.total, &self.firm, &self.reserved, &self.free_revocable]
             .iter()
             .any(|sum| sum.iter().any(|(_, amount)| amount == Scalar::MAX))
     }
 
-    /// What can be taken back and is not allocated.
+    /// Returns the unallocated revocable resources.
     pub(crate) fn free_revocable(&self) -> &Quantities {
         &self.free_revocable
     }
@@ -92,9 +92,9 @@ impl Ledger {
         self.remove_free(agent);
     }
 
-    /// Counts what changes with every allocation.
+    /// Adds the agent's free revocable resources, which can change with every allocation.
     pub(crate) fn add_free(&mut self, agent: &Agent) {
-        // Mostly there is none.
+        // Most agents have none.
         if !agent.free_revocable().is_empty() {
             self.free_revocable += agent.free_revocable();
         }

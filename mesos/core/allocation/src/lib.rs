@@ -1,19 +1,21 @@
-//! The allocation cycle: who is offered what.
+//! The allocation algorithm, which decides which resources to offer to which frameworks.
 //!
-//! [`Allocation`] is a pure core. It is told what happens ([`Input`]) together with the time, and answers
-//! with what to do ([`Output`]); it reads no clock, and what is arbitrary comes from the seed in its
-//! [`Options`]. The actor around it is the crate `mesos-allocator`.
+//! [`Allocation`] is a pure state machine. It takes events ([`Input`]) together with the current time, and
+//! returns actions ([`Output`]). It never reads a clock, and all randomness comes from the seed in its
+//! [`Options`]. The crate `mesos-allocator` wraps it in an actor.
 //!
-//! A run looks at the agents to which something happened, or at all of them once per allocation interval:
+//! An allocation run visits the agents that changed, or all agents once per allocation interval. It has three
+//! stages:
 //!
-//! 1. Roles with quota get unreserved resources up to their guarantee, and what is reserved for them.
-//! 2. The other roles get the rest: the role with the smallest dominant share first, and in it the
-//!    framework with the smallest. Unreserved resources stay free where quotas will need them.
-//!    An agent whose offers keep coming back untouched goes round the frameworks now and then.
-//! 3. Frameworks on agents that are planned to go away get inverse offers.
+//! 1. Roles with quota receive their reservations, and unreserved resources up to their guarantee.
+//! 2. The remaining resources go to the other roles: first to the role with the smallest dominant share, and
+//!    within it to the framework with the smallest. Unreserved resources are held back as headroom for
+//!    quotas. An agent whose offers are repeatedly returned unused is occasionally offered to frameworks in
+//!    round-robin order.
+//! 3. Frameworks on agents with scheduled maintenance receive inverse offers.
 //!
-//! [`Allocation::explain`] tells, in numbers and in words, why a role gets nothing now; a [`Quota`] guarantees
-//! a role amounts and may limit it.
+//! [`Allocation::explain`] reports why a role is not receiving offers, both as figures and as text. A
+//! [`Quota`] guarantees resources to a role and can also limit it.
 //!
 //! ```
 //! use std::collections::{BTreeMap, BTreeSet};

@@ -1,22 +1,24 @@
-//! What tests can switch: fixes off, to show that they notice, and chance, to foretell a run.
+//! Test switches that disable individual fixes, to show that the tests detect it, or disable shuffling, to
+//! make runs predictable.
 
-/// A fix to how Mesos before 1.5 served quotas.
+/// A fix to the quota handling of Mesos versions before 1.5.
 #[cfg_attr(not(feature = "mutations"), allow(unreachable_pub))]
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fix {
-    /// MESOS-4527: reservations count for a quota, used or not.
+    /// MESOS-4527: reservations count against a quota, whether used or not.
     ReservationsAreCharged,
-    /// MESOS-7099: a role with quota gets no more of an agent than it lacks.
+    /// MESOS-7099: a role with quota receives no more of an agent than its unsatisfied guarantee.
     AgentsAreDivided,
-    /// MESOS-8293: what is reserved for a role without quota is not held back for quotas.
+    /// MESOS-8293: reservations of a role without quota are not held back as quota headroom.
     ReservationsAreNotHeld,
-    /// MESOS-8339: reservations beyond one role's quota do not serve another's.
+    /// MESOS-8339: reservations in excess of one role's quota do not count toward another role's.
     SurplusServesNobodyElse,
-    /// MESOS-8352: a role with quota gets what it has no quota for only as far as others do not need it.
+    /// MESOS-8352: a role with quota receives resources that it has no quota for only if the headroom does
+    /// not need them.
     HeadroomIsForAll,
 }
 
-/// Which fix is off, and whether chance is: none and no, but in tests.
+/// The disabled fix, if any, and whether shuffling is disabled. Only tests change the defaults.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Mutations {
     #[cfg(feature = "mutations")]
@@ -36,7 +38,7 @@ impl Mutations {
         self.orderly = true;
     }
 
-    /// Whether agents come in the order of their keys.
+    /// Returns whether runs visit agents in key order.
     pub(crate) fn keep_order(self) -> bool {
         #[cfg(feature = "mutations")]
         return self.orderly;
@@ -44,7 +46,7 @@ impl Mutations {
         false
     }
 
-    /// Whether a fix is off.
+    /// Returns whether a fix is disabled.
     pub(crate) fn lacks(self, fix: Fix) -> bool {
         #[cfg(feature = "mutations")]
         let off = self.off == Some(fix);

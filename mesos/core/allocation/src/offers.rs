@@ -1,4 +1,4 @@
-//! Inputs about what was offered.
+//! Handles inputs about offered resources and inverse offers.
 
 use std::collections::BTreeMap;
 
@@ -25,14 +25,15 @@ impl Allocation {
         };
         let converted =
             conversions.iter().try_fold(offered.clone(), |all, conversion| all.convert(conversion));
-        // The caller checked the operations against the offer: a mismatch is its error, and changes nothing.
+        // The caller validated the operations against the offer, so a mismatch is a caller bug and is
+        // ignored.
         let Ok(converted) = converted else { return };
         self.release(key, framework, offered);
         self.charge(key, framework, &converted);
         let Some(agent) = self.agents.get(key) else { return };
         let mut total = agent.total().clone();
         for conversion in conversions {
-            // A further copy of a shared resource is no more than there was.
+            // Another copy of a shared resource does not change the agent's total.
             if conversion.consumed.is_empty() {
                 continue;
             }
@@ -76,7 +77,7 @@ impl Allocation {
         filters: Option<&Filters>,
         now: Time,
     ) {
-        // Whatever was held on an agent that is gone does not count already.
+        // Resources on a removed agent have already been released.
         let Some(agent) = self.agents.key(agent) else { return };
         let refused = filters.and_then(refuse_time);
         self.with_free(agent, |agent| agent.take_back(resources, refused.is_some()));
@@ -84,7 +85,7 @@ impl Allocation {
         let Some(framework) = framework else { return };
         self.release(agent, framework, resources);
         if let Some(time) = refused {
-            // At least one periodic run must see the refusal.
+            // At least one periodic run must see the filter.
             let until = now + time.max(self.options.allocation_interval);
             for (role, resources) in resources.allocations() {
                 self.refuse(framework, role, agent, resources, until);
@@ -106,7 +107,7 @@ impl Allocation {
         resources.unallocate();
         let number = self.expiries.plan(until, key, Some(role), agent);
         let refusals = framework.refusals.entry((agent, role)).or_default();
-        // One that hides less and ends sooner is of no use beside the new one.
+        // The new filter supersedes any filter that covers no more and expires no later.
         refusals.retain(|old| old.until > until || !resources.contains(&old.resources));
         refusals.push(Refusal { resources, until, number, _counted: counted });
         self.clear_out_expiries();
@@ -124,7 +125,7 @@ impl Allocation {
         let Some(maintenance) = self.agents.get_mut(key).and_then(|agent| agent.maintenance.as_mut()) else {
             return;
         };
-        // An answer to what is not asked any more does not count.
+        // Ignore a response to an inverse offer that is no longer outstanding.
         if maintenance.outstanding.remove(framework)
             && let Some(status) = status
         {
@@ -167,11 +168,11 @@ impl Allocation {
         });
     }
 
-    /// Drops the refusals that have ended.
+    /// Removes expired filters.
     pub(crate) fn expire(&mut self, now: Time) {
         while let Some(expiry) = self.expiries.pop(now) {
             let Some(framework) = self.frameworks.get_mut(expiry.framework) else { continue };
-            // The refusal may be gone and its keys in use for something else: its number tells.
+            // The filter may have been removed and its keys reused, so match it by its unique number.
             match expiry.role {
                 Some(role) => {
                     let place = (expiry.agent, role);

@@ -1,4 +1,4 @@
-//! What the allocation is configured with.
+//! The allocator's configuration.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -6,20 +6,21 @@ use std::time::Duration;
 use mesos_api::v1::DomainInfo;
 use mesos_resources::{Quantities, Scalar};
 
-/// How to allocate.
+/// Options for an [`Allocation`](crate::Allocation).
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// How often [`Input::Tick`](crate::Input::Tick) comes: the least time for which a refusal counts.
+    /// The interval between [`Input::Tick`](crate::Input::Tick)s, which is also the minimum duration of an
+    /// offer filter.
     pub allocation_interval: Duration,
-    /// Resource names that do not count for fair shares.
+    /// Resource names that are excluded from fair sharing.
     pub fair_sharing_excluded_resource_names: BTreeSet<String>,
-    /// Whether agents with GPUs are kept for frameworks that can use them.
+    /// Whether agents with GPUs are offered only to frameworks with the `GPU_RESOURCES` capability.
     pub filter_gpu_resources: bool,
-    /// The least that is worth offering: any one of these. With none, everything is.
+    /// An offer must contain at least one of these sets of quantities. If empty, there is no minimum.
     pub min_allocatable_resources: Vec<Quantities>,
-    /// Where the master is; agents of another region go to frameworks that know regions only.
+    /// The master's fault domain. Agents in other regions are offered only to region-aware frameworks.
     pub domain: Option<DomainInfo>,
-    /// Decides the order in which agents are allocated; equal seeds and inputs give equal outputs.
+    /// The seed for shuffling agents. The same seed and inputs produce the same outputs.
     pub seed: u64,
 }
 

@@ -1,4 +1,4 @@
-//! What the allocation decides.
+//! The allocator's outputs.
 
 use std::collections::BTreeMap;
 
@@ -6,35 +6,36 @@ use mesos_api::v1::allocator::InverseOfferStatus;
 use mesos_api::v1::{AgentId, FrameworkId, Unavailability};
 use mesos_resources::{ResourceError, Resources};
 
-/// Something the caller must now do.
+/// An action that the caller must perform.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Output {
-    /// Offer these to a framework. They count as allocated from now on.
+    /// Send offers to a framework. The resources now count as allocated.
     Offers {
-        /// To whom.
+        /// The recipient.
         framework: FrameworkId,
-        /// What, by role and agent, each agent once; the resources carry the role.
+        /// The resources by role and agent, with each agent at most once per role. They have their allocation
+        /// role set.
         offers: BTreeMap<String, Vec<(AgentId, Resources)>>,
     },
-    /// Ask a framework to leave agents that are planned to go away.
+    /// Ask a framework to vacate agents with scheduled maintenance.
     InverseOffers {
-        /// Whom.
+        /// The recipient.
         framework: FrameworkId,
-        /// From where, and when it goes away.
+        /// The agents and their maintenance windows.
         agents: BTreeMap<AgentId, Unavailability>,
     },
-    /// Whether an operator's operations were applied to what was free.
+    /// The result of applying an operator's operations to an agent's free resources.
     Available {
-        /// From the question.
+        /// The token from the request.
         token: u64,
-        /// Why not.
+        /// The error, if the operations were not applied.
         result: Result<(), ResourceError>,
     },
-    /// What frameworks answered to inverse offers, for agents that are planned to go away.
+    /// The frameworks' responses to inverse offers, for each agent with scheduled maintenance.
     InverseOfferStatuses {
-        /// From the question.
+        /// The token from the request.
         token: u64,
-        /// The latest answers.
+        /// The latest response of each framework.
         statuses: BTreeMap<AgentId, BTreeMap<FrameworkId, InverseOfferStatus>>,
     },
 }

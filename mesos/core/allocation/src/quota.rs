@@ -1,4 +1,4 @@
-//! Inputs about quotas and weights, and recovery after a failover.
+//! Handles quota and weight inputs, and recovery after a master failover.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -10,9 +10,9 @@ use stout::Time;
 use crate::allocation::Hold;
 use crate::{Allocation, Quota};
 
-/// How many in ten of the known agents must be back before quotas are served.
+/// The fraction of known agents, in tenths, that must reregister before offers resume.
 const AGENTS_AWAITED_IN_TEN: usize = 8;
-/// How long to wait for them at most.
+/// The maximum time to wait for agents to reregister.
 const HOLD_MAX: Duration = Duration::from_secs(10 * 60);
 
 impl Allocation {
@@ -26,8 +26,8 @@ impl Allocation {
         }
     }
 
-    /// Serving quotas from the few agents that are back first would give their roles too much, and take it
-    /// from others for long.
+    /// Restores quotas and pauses offers until enough agents have reregistered. Satisfying quotas from the
+    /// first few agents would over-allocate to quota roles and starve the others for a long time.
     pub(crate) fn recover(&mut self, known: usize, quotas: BTreeMap<String, Quota>, now: Time) {
         if quotas.is_empty() {
             return;
@@ -41,8 +41,8 @@ impl Allocation {
         }
     }
 
-    /// Sets or removes a quota. One with limits that neither guarantees nor limits anything is none; one without
-    /// says that its role gets what it is guaranteed, even if that is nothing.
+    /// Sets or removes a quota. An empty guarantee with empty `limits` is equivalent to no quota. With
+    /// `limits` of `None`, the role receives only its guarantee, even if that is empty.
     pub(crate) fn set_quota(&mut self, role: &str, quota: Option<Quota>) {
         let is_none = |quota: &Quota| {
             quota.guarantee.is_empty() && quota.limits.as_ref().is_some_and(BTreeMap::is_empty)

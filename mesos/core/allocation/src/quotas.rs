@@ -1,4 +1,4 @@
-//! Quotas, and how far they are met.
+//! Quotas and their unsatisfied guarantees.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
@@ -13,20 +13,19 @@ use crate::role::Role;
 use crate::roles::{Roles, without};
 use crate::table::{QuotaKey, Slab};
 
-/// What a role is guaranteed and what it is limited to.
+/// A role's guarantee and limits.
 ///
-/// Both are about unreserved resources that cannot be taken back: offers of them never lift what is
-/// charged to the role above either. All reservations of the role are charged to it, used or not.
+/// Both apply to unreserved, non-revocable resources: offers of those never raise the role's charge above the
+/// applicable guarantee or limit. All of the role's reservations are charged to it, whether used or not.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Quota {
-    /// How much it is guaranteed; if there are `limits`, together with the roles below it.
+    /// The guaranteed amounts. If `limits` is set, the role shares them with its descendants.
     pub guarantee: Quantities,
-    /// The most that may be charged to it and the roles below it, by name; other names have no limit. Up to
-    /// its limits the role has its fair share beside what it is guaranteed.
+    /// The maximum amounts that may be charged to the role and its descendants. Unlisted resources have no
+    /// limit. Above its guarantee, the role receives its fair share up to these limits.
     ///
-    /// `None`, which is not the same as an empty map, makes the quota one of Mesos 1.5: the role is offered
-    /// what it is guaranteed and nothing beyond, and no revocable resources; the roles below it are on
-    /// their own.
+    /// `None`, unlike an empty map, selects Mesos 1.5 semantics: the role is offered only its guarantee and
+    /// no revocable resources, and the quota does not apply to its descendants.
     pub limits: Option<BTreeMap<Name, Scalar>>,
 }
 
@@ -41,21 +40,21 @@ impl From<Quantities> for Quota {
 pub(crate) struct Quotas {
     rows: BTreeMap<Arc<str>, Row>,
     names: Slab<QuotaKey, Arc<str>>,
-    /// How many have a limit.
+    /// The number of quotas that have `limits` set.
     limits: usize,
-    /// Those of which something changed since they were settled.
+    /// The quotas whose derived state must be recomputed.
     touched: BTreeSet<Arc<str>>,
-    /// Unreserved amounts that must stay free so that all can be met later.
+    /// The required headroom: unreserved amounts that must stay free so that all guarantees can be met later.
     required: Quantities,
-    /// The roles with an active framework that lack something.
+    /// The roles that have an active framework and an unsatisfied guarantee, in fair order.
     lacking: Ranking<QuotaKey>,
-    /// Whether some role with an active framework lacks more than before.
+    /// Whether the unsatisfied guarantee of a role with an active framework has grown.
     risen: bool,
-    /// Whether some limit may leave more room than before.
+    /// Whether the remaining capacity under some limit may have grown.
     loosened: bool,
-    /// How many of those that lack something lack each name.
+    /// For each resource name, the number of roles in `lacking` that need it.
     lacked: BTreeMap<Name, usize>,
-    /// How often the tree had given new places when those here were taken.
+    /// The tree's renumbering count when the sort keys here were computed.
     relabelled: u64,
 }
 
@@ -65,7 +64,7 @@ struct Row {
     quota: Arc<Quota>,
     required: Quantities,
     unsatisfied: Quantities,
-    /// Where it stands among those that lack something, if it does.
+    /// The role's sort key in `Quotas::lacking`, if it is ranked there.
     lacking: Option<Standing>,
 }
 
@@ -101,27 +100,28 @@ impl Quotas {
         self.rows.iter().map(|(role, row)| (&**role, &*row.quota))
     }
 
-    /// Unreserved amounts that must stay free so that all can be met later.
+    /// Returns the required headroom: unreserved amounts that must stay free so that all guarantees can be
+    /// met later.
     pub(crate) fn required(&self) -> &Quantities {
         &self.required
     }
 
-    /// Whether some role lacks more than when this was asked last.
+    /// Returns whether any role's unsatisfied guarantee has grown since the last call.
     pub(crate) fn take_risen(&mut self) -> bool {
         std::mem::take(&mut self.risen)
     }
 
-    /// Notes that limits may leave more room.
+    /// Records that the remaining capacity under some limit may have grown.
     pub(crate) fn loosen(&mut self) {
         self.loosened |= self.has_limits();
     }
 
-    /// Whether limits may leave more room than when this was asked last.
+    /// Returns whether the remaining capacity under some limit may have grown since the last call.
     pub(crate) fn take_loosened(&mut self) -> bool {
         std::mem::take(&mut self.loosened)
     }
 
-    /// Whether a role with an active framework lacks this name.
+    /// Returns whether a role with an active framework has an unsatisfied guarantee for this resource.
     pub(crate) fn is_lacked(&self, name: &Name) -> bool {
         self.lacked.contains_key(name)
     }
@@ -136,7 +136,7 @@ impl Quotas {
         }
     }
 
-    /// Notes that something about a role changed; nothing to do if it has no quota.
+    /// Marks the quotas affected by a change to `role`, if any, for recomputation.
     pub(crate) fn touch(&mut self, role: &str) {
         if self.has_limits() {
             return self.touch_tree(role);
@@ -148,7 +148,8 @@ impl Quotas {
         }
     }
 
-    /// A limit is about a role and all below it: what one of them gets, the others have less room for.
+    /// Marks all quotas under the role's top-level ancestor. A limit covers a whole subtree, so an allocation
+    /// to one role reduces the capacity left for the others.
     fn touch_tree(&mut self, role: &str) {
         let top = role.split('/').next().unwrap_or(role);
         let below = (Bound::Excluded(format!("{top}/")), Bound::Unbounded);
@@ -158,13 +159,13 @@ impl Quotas {
             .extend(self.rows.get_key_value(top).map(|(top, _)| top).into_iter().chain(below).cloned());
     }
 
-    /// The role of a quota, the quota, and what was lacking of it when it was settled.
+    /// Returns a quota's role, the quota, and its unsatisfied guarantee as of the last refresh.
     pub(crate) fn by_key(&self, key: QuotaKey) -> Option<(&Arc<str>, &Arc<Quota>, &Quantities)> {
         let (name, row) = self.rows.get_key_value(self.names.get(key)?)?;
         Some((name, &row.quota, &row.unsatisfied))
     }
 
-    /// Whether the quota of a role is for the roles below it, too.
+    /// Returns whether a role's quota also applies to its descendants.
     fn is_for_tree(&self, role: &str) -> bool {
         self.has_limits() && self.get(role).is_some_and(|quota| quota.limits.is_some())
     }
@@ -179,7 +180,7 @@ impl Quotas {
     }
 
     fn remove(&mut self, role: &str) {
-        // Without its limits others may get more.
+        // Removing the limits may allow other roles to receive more.
         self.touch(role);
         self.touched.remove(role);
         if let Some(row) = self.rows.remove(role) {
@@ -194,7 +195,7 @@ impl Quotas {
     }
 
     fn require(&mut self, old: &Quantities, new: &Quantities) {
-        // What does not fit into the largest amount would be lost when it is taken away.
+        // Subtracting from a saturated sum would lose the overflow, so recompute it.
         if self.required.iter().any(|(_, amount)| amount == Scalar::MAX) {
             self.required = self.rows.values().fold(Quantities::new(), |sum, row| sum + &row.required);
         } else {
@@ -219,8 +220,8 @@ impl Roles {
         self.refresh_open(key);
     }
 
-    /// What is charged to a role: its reservations, used or not, and what else it has that cannot be taken
-    /// back. Under a quota with limits, that of the roles below it too.
+    /// Returns the amounts charged to a role: its reservations, whether used or not, and the rest of its
+    /// non-revocable allocation. If its quota has limits, this includes its descendants.
     pub(crate) fn charged(&self, name: &str, ledger: &Ledger, mutations: Mutations) -> Quantities {
         if self.quotas.is_for_tree(name) {
             return self.charged_below(name, ledger);
@@ -233,7 +234,7 @@ impl Roles {
         unreserved + ledger.reserved_to(name).unwrap_or(&Quantities::new())
     }
 
-    /// Brings everything about quotas in step with what changed.
+    /// Recomputes the derived state of all changed quotas.
     pub(crate) fn settle_quotas(&mut self, ledger: &Ledger, mutations: Mutations) {
         if self.quotas.relabelled != self.tree.relabelled() {
             self.quotas.relabelled = self.tree.relabelled();
@@ -264,7 +265,7 @@ impl Roles {
         }
     }
 
-    /// What must stay free for a role.
+    /// Returns the headroom that a role requires.
     pub(crate) fn required_for(&self, name: &str, ledger: &Ledger, mutations: Mutations) -> Quantities {
         let Some(row) = self.quotas.rows.get(name) else { return Quantities::new() };
         let role = self.table.key(name).and_then(|role| self.table.get(role));
@@ -272,14 +273,14 @@ impl Roles {
             Some(_) => row.quota.guarantee.clone() - &self.charged_below(name, ledger),
             None => required(&row.quota.guarantee, role, ledger.reserved_to(name), mutations),
         };
-        // What limits keep from it need not be kept for it.
+        // No headroom is needed for amounts that limits prevent the role from receiving.
         for (name, left) in self.room(name, ledger).iter() {
             required.set(name, required.get(name).min(left));
         }
         required
     }
 
-    /// None if no framework is there to be offered something under the quota.
+    /// Returns `None` if no framework wants offers under the quota.
     fn standing_for_quota(&self, name: &str, ledger: &Ledger) -> Option<Standing> {
         let standing = |node, amounts: &Quantities| {
             Standing::new(
@@ -296,7 +297,7 @@ impl Roles {
         Some(standing(role.leaf, role.firm()))
     }
 
-    /// Where the quota of a role stands among the others, if it has one and somebody wants offers under it.
+    /// Returns the rank of a role's quota, if it has one and a framework wants offers under it.
     pub(crate) fn rank_for_quota(
         &self,
         name: &str,
@@ -307,7 +308,8 @@ impl Roles {
         Some((self.standing_for_quota(name, ledger)?.rank(total), key))
     }
 
-    /// Starts a walk over the roles with an active framework that lack something, which is to be closed.
+    /// Starts a walk over the roles that have an active framework and an unsatisfied guarantee. End it with
+    /// `close_lacking`.
     pub(crate) fn open_lacking(&mut self, total: &Quantities) -> Cursor<QuotaKey> {
         self.quotas.lacking.open(total)
     }
@@ -321,8 +323,8 @@ impl Roles {
         self.quotas.lacking.close(cursor);
     }
 
-    /// How much more of each limited name a role may get: the least that its own limit and those of the
-    /// roles above leave.
+    /// Returns how much more of each limited resource a role may receive: the minimum remaining under its own
+    /// limits and those of its ancestors.
     pub(crate) fn room(&self, name: &str, ledger: &Ledger) -> Room {
         let mut room = Room::default();
         if !self.quotas.has_limits() {
@@ -337,7 +339,7 @@ impl Roles {
         room
     }
 
-    /// What is charged to a role and the roles below it.
+    /// Returns the amounts charged to a role and its descendants.
     pub(crate) fn charged_below(&self, path: &str, ledger: &Ledger) -> Quantities {
         let mut charged = ledger.reserved_below(path);
         if let Some(plain) = self.tree.plain_below(path) {
@@ -346,14 +348,14 @@ impl Roles {
         charged
     }
 
-    /// What shares of roles with quota are parts of.
+    /// Returns the total against which the shares of quota roles are computed.
     pub(crate) fn total_for_quota(&self, ledger: &Ledger, excluded: &Quantities) -> Quantities {
         without(ledger.firm(), excluded)
     }
 }
 
-/// What must stay free for a role: what it lacks and has no unused reservations for. Each role by itself:
-/// what one has too much of does not help another.
+/// Returns the headroom that a role requires: its unsatisfied guarantee minus its unused reservations. This
+/// is computed per role, so that one role's surplus does not offset another's deficit.
 fn required(
     guarantee: &Quantities,
     role: Option<&Role>,
@@ -366,11 +368,11 @@ fn required(
         lacking -= role.firm();
         unused -= role.reserved();
     }
-    // How it was before the fix is worked out over all roles, see the run.
+    // Without the fix, `required_headroom` subtracts the unused reservations across all roles.
     if mutations.lacks(Fix::SurplusServesNobodyElse) { lacking } else { lacking - &unused }
 }
 
-/// How much more a role may get, by name; what is not named has no limit.
+/// The amounts that a role may still receive under its limits. Unlisted resources have no limit.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Room(Vec<(Name, Scalar)>);
 
@@ -385,7 +387,7 @@ impl Room {
         }
     }
 
-    /// How much more of a name; `None` is as much as there is.
+    /// Returns the remaining amount of a resource, or `None` if it is unlimited.
     pub(crate) fn of(&self, name: &str) -> Option<Scalar> {
         self.0.iter().find(|(known, _)| known.as_str() == name).map(|(_, room)| *room)
     }
@@ -394,7 +396,7 @@ impl Room {
         self.0.is_empty()
     }
 
-    /// Takes away from the room for a name.
+    /// Reduces the remaining amount of a resource.
     pub(crate) fn use_up(&mut self, name: &str, amount: Scalar) {
         if let Some((_, room)) = self.0.iter_mut().find(|(known, _)| known.as_str() == name) {
             *room -= amount;

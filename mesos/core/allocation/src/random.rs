@@ -17,10 +17,10 @@ impl Random {
         z ^ (z >> 31)
     }
 
-    /// Brings items into an arbitrary order.
+    /// Shuffles `items` in place.
     pub(crate) fn shuffle<T>(&mut self, items: &mut [T]) {
         for last in (1..items.len()).rev() {
-            // The remainder's bias is far below anything that matters for fairness.
+            // The modulo bias is far too small to affect fairness.
             let at = (self.next() % (last as u64 + 1)) as usize;
             items.swap(at, last);
         }
@@ -32,7 +32,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_seed_decides_the_order() {
+    fn seed_determines_the_order() {
         let shuffled = |seed| {
             let mut items: Vec<u8> = (0..20).collect();
             Random::new(seed).shuffle(&mut items);

@@ -1,14 +1,14 @@
-//! Siblings in fair order, kept up to date as they change.
+//! An incrementally maintained fair ordering of siblings (roles or frameworks).
 //!
-//! The share of a sibling is a part of a total, and with every allocation the total of frameworks changes,
-//! hence the shares of all of them. Computing all shares anew for every agent would make a run cost agents
-//! times frameworks. Instead, siblings are kept sorted by a floor: their share of a total of the past. How
-//! much the total has changed since then bounds how far below that a share can be now, so only those at
-//! the front have to be computed to know who comes next.
+//! A sibling's share is a fraction of a total. For frameworks, that total changes with every allocation, and
+//! so do all of their shares. Recomputing every share for every agent would make a run cost O(agents ×
+//! frameworks). Instead, siblings are sorted by a *floor*: their share of an earlier total. The change in the
+//! total since then limits how far a current share can be below its floor, so finding the next sibling only
+//! requires computing the shares at the front.
 //!
-//! Who has the same amounts and weight has the same share of every total: of such a group only the first has to
-//! be looked at. Where many have the same share and otherwise different amounts, amounts are grouped without
-//! what is too little to decide their share.
+//! Siblings with the same amounts and weight have the same share of any total, so only the first of such a
+//! group needs to be examined. If many siblings have the same share but different amounts, they are grouped
+//! after dropping the amounts that are too small to determine their share.
 
 use std::cmp::{Ordering, Reverse};
 use std::collections::{BTreeSet, BinaryHeap};
@@ -17,8 +17,7 @@ use std::sync::Arc;
 
 use mesos_resources::{Quantities, Scalar};
 
-/// What decides a sibling's place: the lower share first, then who was allocated to less often, then who
-/// comes first by name.
+/// The values that order siblings: lowest share first, then fewest allocations, then name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Standing {
     portion: Shared,
@@ -26,7 +25,8 @@ pub(crate) struct Standing {
     place: u64,
 }
 
-/// Small entries make for quick sorting, and so do portions that are seen to be equal by their address.
+/// A shared portion. It speeds up sorting, because entries stay small and equal portions can be recognized by
+/// address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Shared(Arc<Portion>);
 
@@ -43,16 +43,16 @@ impl Ord for Shared {
     }
 }
 
-/// What a share is computed from.
+/// The inputs from which a share is computed.
 #[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Portion {
-    /// The bits of the weight. It is positive, so they compare as it does.
+    /// The bit pattern of the weight. Weights are positive, so their bits sort in the same order.
     weight: u64,
     amounts: Quantities,
     whole: Whole,
 }
 
-/// The portion of which another one has only what decides its share. It has no part in comparing them.
+/// The original of a condensed portion. Ignored in comparisons.
 #[derive(Clone, Debug, Default)]
 struct Whole(Option<Arc<Portion>>);
 
@@ -77,8 +77,8 @@ impl Ord for Whole {
 }
 
 impl Portion {
-    /// Without the amounts that are so much less of a total than the largest one that they cannot decide the
-    /// share, as long as the total's proportions stay about the same.
+    /// Drops the amounts whose share of `total` is so far below the dominant one that they cannot become
+    /// dominant while the total's proportions stay about the same.
     fn essence(self: Arc<Self>, total: &Quantities) -> Arc<Self> {
         let share = self.amounts.dominant_share(total);
         let mut amounts = self.amounts.clone();
@@ -96,10 +96,10 @@ impl Portion {
     }
 }
 
-/// How far the proportions of a total may drift before what can decide a share is worked out anew.
+/// How far the total's proportions may drift before condensed portions are recomputed.
 const PROPORTION_MAX: f64 = 1.25;
 
-/// A share's bits, the number of allocations, and the place by name.
+/// A sort key: the share's bit pattern, the number of allocations, and the ordinal by name.
 pub(crate) type Rank = (u64, u64, u64);
 
 impl Standing {
@@ -109,7 +109,7 @@ impl Standing {
         Self { portion: Shared(Arc::new(portion)), allocations, place }
     }
 
-    /// The weighted dominant share of a total, as bits that compare as it does.
+    /// Returns the weighted dominant share of `total`, as bits that sort in the same order.
     fn share(&self, total: &Quantities) -> u64 {
         let Portion { weight, amounts, .. } = &*self.portion.0;
         (amounts.dominant_share(total) / f64::from_bits(*weight)).max(0.0).to_bits()
@@ -128,40 +128,41 @@ struct Entry<K> {
 }
 
 impl<K> Entry<K> {
-    /// Whether both have the same share, whatever the total.
+    /// Returns whether both entries have the same share of any total.
     fn is_level_with(&self, other: &Self) -> bool {
         self.floor == other.floor && self.standing.portion == other.standing.portion
     }
 }
 
-/// Siblings sorted by floor, those with the same amounts and weight beside each other in their final order.
+/// Siblings sorted by floor. Those with the same amounts and weight are adjacent, and already in their final
+/// order.
 #[derive(Debug)]
 pub(crate) struct Ranking<K> {
-    /// The total that floors are shares of.
+    /// The total against which floors are computed.
     base: Quantities,
     entries: BTreeSet<Entry<K>>,
-    /// How many shares were computed in vain since the base was chosen.
+    /// The number of shares computed unnecessarily since the last rebase.
     wasted: usize,
-    /// How many walks there have been since.
+    /// The number of walks since the last rebase.
     walks: usize,
-    /// Whether entries have only what decides their share.
+    /// Whether entries keep only the amounts that can determine their share.
     condensed: bool,
-    /// That of the standing that was made last.
+    /// The portion of the most recently created sort key.
     latest: Option<Shared>,
 }
 
-/// How far somebody has come in a ranking, which must not change meanwhile.
+/// A position in a walk over a ranking. The ranking must not change during the walk.
 #[derive(Debug)]
 pub(crate) struct Cursor<K> {
     total: Quantities,
     factor: f64,
-    /// The first of each group with equal amounts that has been looked at.
+    /// The first remaining entry of each group of equal amounts examined so far.
     heads: Heads<K>,
-    /// The one that was given last. Who follows it in its group is looked for only if the walk goes on.
+    /// The entry returned last. Its successor in the group is looked up only if the walk continues.
     last: Option<Head<K>>,
-    /// The one that is not ranked.
+    /// The only sibling, in a walk that needs no ranking.
     only: Option<K>,
-    /// The first that has not been looked at.
+    /// The first entry that has not been examined.
     frontier: Option<Entry<K>>,
     looked_at: usize,
     given: usize,
@@ -169,7 +170,7 @@ pub(crate) struct Cursor<K> {
 
 type Head<K> = (Rank, Entry<K>);
 
-/// A heap that keeps the least apart: mostly there is one, for which nothing has to be allocated.
+/// A min-heap that stores its minimum inline, so that the common case of one element does not allocate.
 #[derive(Debug)]
 struct Heads<K> {
     least: Option<Head<K>>,
@@ -192,12 +193,12 @@ impl<K: Ord> Heads<K> {
 }
 
 impl<K> Cursor<K> {
-    /// The rank of the one that was given last.
+    /// Returns the rank of the entry returned last.
     pub(crate) fn rank(&self) -> Option<Rank> {
         self.last.as_ref().map(|(rank, _)| *rank)
     }
 
-    /// A walk over one or none, for which nothing has to be sorted.
+    /// Creates a walk over at most one sibling, which needs no sorting.
     pub(crate) fn over(only: Option<K>) -> Self {
         Self {
             total: Quantities::new(),
@@ -212,10 +213,10 @@ impl<K> Cursor<K> {
     }
 }
 
-/// A number of walks, or of siblings, that is small.
+/// The threshold between few and many walks or siblings.
 const FEW: usize = 64;
 
-/// What rounding may add to a floor.
+/// A tolerance for rounding error in floors.
 const SLACK: f64 = 1.0 - 1e-12;
 
 impl<K: Copy + Ord> Ranking<K> {
@@ -230,7 +231,8 @@ impl<K: Copy + Ord> Ranking<K> {
         }
     }
 
-    /// The standing of a sibling. Those who have their turns one after the other often have the same.
+    /// Creates a sibling's sort key. Reuses the previous portion if it is equal, which is common for
+    /// consecutive siblings.
     pub(crate) fn standing(
         &mut self,
         amounts: &Quantities,
@@ -247,7 +249,7 @@ impl<K: Copy + Ord> Ranking<K> {
         standing
     }
 
-    /// Replaces what was known of a sibling.
+    /// Replaces a sibling's entry.
     pub(crate) fn replace(&mut self, key: K, old: Option<Standing>, new: Option<Standing>) {
         if let Some(old) = old {
             self.entries.remove(&self.entry(old, key));
@@ -264,12 +266,12 @@ impl<K: Copy + Ord> Ranking<K> {
         Entry { floor: standing.share(&self.base), standing, key }
     }
 
-    /// Starts at the front, with shares being parts of this total.
+    /// Starts a walk from the front, with shares computed against `total`.
     pub(crate) fn open(&mut self, total: &Quantities) -> Cursor<K> {
         let (mut factor, drift) = self.factor(total);
         let in_vain = self.wasted > 4 * self.entries.len();
         let outdated = factor <= 0.0 || in_vain || (self.condensed && drift > PROPORTION_MAX);
-        // So much in vain in few walks is no drift: many have the same share.
+        // This much wasted work in a few walks is not caused by drift: many siblings have the same share.
         let many_alike = in_vain && self.entries.len() > FEW && self.walks < FEW;
         if outdated && (self.base != *total || (many_alike && !self.condensed)) {
             self.condensed = many_alike || (self.condensed && !in_vain);
@@ -285,7 +287,7 @@ impl<K: Copy + Ord> Ranking<K> {
         }
     }
 
-    /// Works all floors out anew.
+    /// Recomputes all floors against `total`.
     fn rebase(&mut self, total: &Quantities) {
         self.base = total.clone();
         (self.wasted, self.walks) = (0, 0);
@@ -300,8 +302,8 @@ impl<K: Copy + Ord> Ranking<K> {
             entries.into_iter().map(|entry| self.entry(whole(entry.standing), entry.key)).collect();
     }
 
-    /// How much smaller than its floor a share of this total can be, and how much more the total of one name has
-    /// changed than that of another.
+    /// Returns the smallest possible ratio of a share of `total` to its floor, and the drift: how much more
+    /// one resource's total has changed than another's.
     fn factor(&self, total: &Quantities) -> (f64, f64) {
         let part = |(name, base): (&mesos_resources::Name, Scalar)| match total.get(name) {
             Scalar::ZERO => 0.0,
@@ -315,7 +317,7 @@ impl<K: Copy + Ord> Ranking<K> {
         (least.min(1.0), if most > 0.0 { most / least / SLACK } else { 1.0 })
     }
 
-    /// The sibling that comes next.
+    /// Returns the next sibling in fair order.
     pub(crate) fn next(&self, cursor: &mut Cursor<K>) -> Option<K> {
         if let Some(only) = cursor.only.take() {
             return Some(only);
@@ -353,9 +355,9 @@ impl<K: Copy + Ord> Ranking<K> {
     }
 }
 
-/// A place between two neighbours, if there is room.
+/// Returns an ordinal between two neighbors, or `None` if there is no gap.
 pub(crate) fn between(before: Option<u64>, after: Option<u64>) -> Option<u64> {
-    // Most names come in ascending order: what is added last leaves room for many more.
+    // Most names are added in ascending order, so appending leaves space for many more.
     const STEP: u64 = 1 << 40;
     match (before, after) {
         (before, None) => before.unwrap_or(0).checked_add(STEP),
@@ -367,7 +369,7 @@ pub(crate) fn between(before: Option<u64>, after: Option<u64>) -> Option<u64> {
     }
 }
 
-/// Places for so many, with as much room between them as there is.
+/// Returns evenly spaced ordinals for `count` items, with the largest possible gaps.
 pub(crate) fn spread(count: usize) -> impl Iterator<Item = u64> {
     let step = u64::MAX / (count as u64).saturating_add(2);
     (1..).map(move |at: u64| at.saturating_mul(step))
@@ -391,7 +393,7 @@ mod tests {
     }
 
     #[test]
-    fn there_is_room_between_places_until_there_is_none() {
+    fn between_finds_an_ordinal_until_the_gap_is_exhausted() {
         assert!(between(None, None) < between(between(None, None), None));
         assert_eq!(between(Some(4), Some(6)), Some(5));
         assert_eq!(between(Some(4), Some(5)), None);
@@ -401,7 +403,7 @@ mod tests {
     }
 
     #[test]
-    fn of_many_with_the_same_share_few_are_looked_at() {
+    fn few_siblings_are_examined_when_many_have_the_same_share() {
         for grows in [0, 1] {
             let mut ranking = Ranking::new();
             for key in 0..1000 {
@@ -416,14 +418,14 @@ mod tests {
                 looked_at = cursor.looked_at;
                 ranking.close(&cursor);
             }
-            assert!(looked_at < 10, "{looked_at} were looked at");
+            assert!(looked_at < 10, "{looked_at} were examined");
         }
     }
 
     proptest! {
-        /// However amounts and totals change, the order is what sorting gives.
+        /// The order matches a full sort, however amounts and totals change.
         #[test]
-        fn a_ranking_is_what_sorting_gives(
+        fn ranking_matches_a_full_sort(
             condensed in any::<bool>(),
             steps in proptest::collection::vec(
                 (0usize..6, proptest::collection::vec(0i64..5, 3), 1u8..3, 0u64..3,

@@ -1,4 +1,4 @@
-//! A role, and each framework's part of it.
+//! The allocator's per-role state, including each framework's allocation in the role.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -11,53 +11,54 @@ use crate::ranking::{Cursor, Ranking, Standing};
 use crate::table::{AgentKey, FrameworkKey, NodeKey};
 use crate::tally::{Charge, Tally};
 
-/// Who has so many copies of a shared resource is offered more only together with something else.
+/// A framework that holds this many copies of a shared resource is offered more only together with other
+/// resources.
 const COPIES_MAX: usize = 4;
 
-/// A role that has a framework, subscribed or with something allocated.
+/// A role that has at least one framework that is subscribed to it or holds resources in it.
 #[derive(Debug)]
 pub(crate) struct Role {
     pub(crate) name: Arc<str>,
     pub(crate) leaf: NodeKey,
     pub(crate) quota: Option<Arc<Quota>>,
     members: BTreeMap<FrameworkKey, Box<Member>>,
-    /// How many members are active.
+    /// The number of active members.
     active: usize,
-    /// The active members.
+    /// The active members in fair order.
     ranking: Ranking<FrameworkKey>,
-    /// The members that changed since they were given their place.
+    /// The members that changed since they were last ranked.
     touched: Vec<FrameworkKey>,
-    /// What is allocated and not revocable: what counts for quota.
+    /// The non-revocable allocation, which counts against quota.
     firm: Tally,
-    /// What is allocated and reserved.
+    /// The allocated reservations.
     reserved: Tally,
     pub(crate) refusals: RefusalCount,
-    /// What it was given last.
+    /// The resources most recently allocated to the role.
     latest: Resources,
 }
 
 /// A framework in a role.
 #[derive(Debug)]
 pub(crate) struct Member {
-    /// Whether it is to be offered anything in this role.
+    /// Whether the framework wants offers in this role.
     pub(crate) active: bool,
-    /// Tells its place by identity among all frameworks.
+    /// The framework's position in ID order, used to break ties.
     place: u64,
     tally: Tally,
     allocations: u64,
-    /// What it has where.
+    /// The framework's resources in this role, by agent.
     held: BTreeMap<AgentKey, Resources>,
     standing: Option<Standing>,
     touched: bool,
 }
 
 impl Member {
-    /// What it has where.
+    /// Returns the framework's resources in this role, by agent.
     pub(crate) fn held(&self) -> &BTreeMap<AgentKey, Resources> {
         &self.held
     }
 
-    /// What it has in all, shared resources once.
+    /// Returns the framework's total allocation in this role, counting shared resources once.
     pub(crate) fn amounts(&self) -> &Quantities {
         self.tally.amounts()
     }
@@ -80,8 +81,8 @@ impl Role {
         }
     }
 
-    /// The resources, allocated to it. Machines are bought by the rack: what is given of them is often the same, and is
-    /// in memory once then.
+    /// Returns `resources` with this role as their allocation role. Agents are often identical, so
+    /// consecutive equal allocations share their memory.
     pub(crate) fn allocate(&mut self, mut resources: Resources) -> Resources {
         if !self.latest.is_like(&resources) {
             resources.allocate(self.name.clone());
@@ -90,12 +91,12 @@ impl Role {
         self.latest.clone()
     }
 
-    /// What is allocated and counts for quota.
+    /// Returns the non-revocable allocation, which counts against quota.
     pub(crate) fn firm(&self) -> &Quantities {
         self.firm.amounts()
     }
 
-    /// What is allocated and reserved.
+    /// Returns the allocated reservations.
     pub(crate) fn reserved(&self) -> &Quantities {
         self.reserved.amounts()
     }
@@ -112,18 +113,20 @@ impl Role {
         self.members.is_empty()
     }
 
-    /// Whether any framework is to be offered something.
+    /// Returns whether any framework wants offers in this role.
     pub(crate) fn is_active(&self) -> bool {
         self.active > 0
     }
 
-    /// Whether it gets what it is guaranteed and nothing else: a quota without limits is both.
+    /// Returns whether the role receives only its guarantee. In a quota without limits, the guarantee is also
+    /// the limit.
     pub(crate) fn is_guaranteed_only(&self) -> bool {
         self.quota.as_ref().is_some_and(|quota| quota.limits.is_none())
     }
 
-    /// Whether these are shared resources alone, of which a framework has many copies already. They never run out:
-    /// who does not answer would get one more offer in every run.
+    /// Returns whether `resources` are all shared and the framework already holds many copies of them. Shared
+    /// resources never run out, so without this check an unresponsive framework would receive another offer
+    /// in every run.
     pub(crate) fn has_plenty(&self, framework: FrameworkKey, agent: AgentKey, resources: &Resources) -> bool {
         resources.iter().all(Resource::is_shared)
             && self.member(framework).and_then(|member| member.held.get(&agent)).is_some_and(|held| {
@@ -133,7 +136,7 @@ impl Role {
             })
     }
 
-    /// Adds a framework, inactive, unless it is there already.
+    /// Adds a framework as an inactive member, unless it is already a member.
     pub(super) fn join(&mut self, framework: FrameworkKey, place: u64) {
         let member = || Member {
             active: false,
@@ -152,7 +155,7 @@ impl Role {
         if let Some(member) = self.members.remove(&framework) {
             self.ranking.replace(framework, member.standing, None);
         }
-        // Those that come and go between two walks must not pile up.
+        // Keep frameworks that join and leave between walks from accumulating in the list.
         if self.touched.len() > 2 * self.members.len() {
             self.settle();
         }
@@ -181,7 +184,7 @@ impl Role {
         }
     }
 
-    /// Starts a walk over the active frameworks, with shares being parts of this total.
+    /// Starts a walk over the active frameworks, with shares computed against `total`.
     pub(super) fn open(&mut self, total: &Quantities) -> Cursor<FrameworkKey> {
         if let (1, Some((only, member))) = (self.members.len(), self.members.first_key_value()) {
             return Cursor::over(member.active.then_some(*only));
@@ -190,7 +193,7 @@ impl Role {
         self.ranking.open(total)
     }
 
-    /// Gives the members that changed their new places.
+    /// Updates the ranking for the members that changed.
     fn settle(&mut self) {
         for key in self.touched.drain(..) {
             let Some(member) = self.members.get_mut(&key) else { continue };
@@ -203,7 +206,7 @@ impl Role {
         }
     }
 
-    /// The framework that comes next in a walk.
+    /// Returns the next framework in a walk.
     pub(crate) fn next(&self, cursor: &mut Cursor<FrameworkKey>) -> Option<FrameworkKey> {
         self.ranking.next(cursor)
     }
@@ -213,7 +216,7 @@ impl Role {
         self.ranking.close(cursor);
     }
 
-    /// Counts resources for a framework.
+    /// Charges resources to a framework.
     pub(super) fn charge(
         &mut self,
         framework: FrameworkKey,
@@ -232,7 +235,7 @@ impl Role {
         self.touch(framework);
     }
 
-    /// Takes away from what a framework holds, as far as it is there, and returns what it was.
+    /// Removes `resources` from a framework's holdings, and returns the part that it actually held.
     pub(super) fn take(
         &mut self,
         framework: FrameworkKey,
@@ -250,7 +253,7 @@ impl Role {
         Some(taken)
     }
 
-    /// No longer counts what was taken.
+    /// Subtracts resources removed by `take` from the totals.
     pub(super) fn release(&mut self, framework: FrameworkKey, agent: AgentKey, charge: &Charge) {
         let Some(member) = self.members.get_mut(&framework) else { return };
         member.tally.remove(agent, &charge.all);

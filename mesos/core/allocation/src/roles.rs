@@ -1,4 +1,4 @@
-//! The roles that frameworks are in, with what is allocated to them.
+//! The roles that have frameworks, and their allocations.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,17 +12,17 @@ use crate::table::{AgentKey, FrameworkKey, RoleKey, Table};
 use crate::tally::{Charge, Tally};
 use crate::tree::Tree;
 
-/// All roles that have a framework, subscribed or with something allocated.
+/// All roles that have a framework that is subscribed to them or holds resources in them.
 #[derive(Debug)]
 pub(crate) struct Roles {
     pub(crate) tree: Tree,
     pub(crate) quotas: Quotas,
     pub(super) table: Table<Arc<str>, RoleKey, Role>,
-    /// All that is allocated.
+    /// The total allocation of all roles.
     allocated: Quantities,
-    /// The part of it that is reserved.
+    /// The reserved part of `allocated`.
     allocated_reserved: Tally,
-    /// Those that came or went since this was taken.
+    /// The roles added or removed since the last call to `take_changed`.
     changed: BTreeSet<Arc<str>>,
 }
 
@@ -38,12 +38,12 @@ impl Roles {
         }
     }
 
-    /// All that is allocated.
+    /// Returns the total allocation of all roles.
     pub(crate) fn allocated(&self) -> &Quantities {
         &self.allocated
     }
 
-    /// All that is allocated and reserved.
+    /// Returns the reserved part of the total allocation.
     pub(crate) fn allocated_reserved(&self) -> &Quantities {
         self.allocated_reserved.amounts()
     }
@@ -52,7 +52,7 @@ impl Roles {
         std::mem::take(&mut self.changed)
     }
 
-    /// To come and to go cancel out, so that nothing piles up where nobody asks.
+    /// An addition and a removal cancel out, so the set stays bounded even if it is never taken.
     fn note_change(&mut self, name: &Arc<str>) {
         if !self.changed.remove(name) {
             self.changed.insert(Arc::clone(name));
@@ -71,7 +71,7 @@ impl Roles {
         self.table.iter()
     }
 
-    /// Puts a framework into a role, inactive, unless it is there already.
+    /// Adds a framework to a role as an inactive member, unless it is already a member.
     pub(crate) fn join(&mut self, name: &str, framework: FrameworkKey, place: u64) -> RoleKey {
         let key = self.table.key(name).unwrap_or_else(|| self.create(name));
         if let Some(role) = self.table.get_mut(key) {
@@ -94,7 +94,8 @@ impl Roles {
         key
     }
 
-    /// Takes a framework that has nothing allocated out of a role; the role goes with its last one.
+    /// Removes a framework with no allocation from a role. Removes the role too if that was its last
+    /// framework.
     pub(crate) fn leave(&mut self, key: RoleKey, framework: FrameworkKey) {
         let Some(role) = self.table.get_mut(key) else { return };
         role.leave(framework);
@@ -108,7 +109,7 @@ impl Roles {
         self.table.remove(&*name);
     }
 
-    /// Says whether a framework is to be offered anything in a role.
+    /// Sets whether a framework wants offers in a role.
     pub(crate) fn set_active(&mut self, key: RoleKey, framework: FrameworkKey, active: bool) {
         if let Some(role) = self.table.get_mut(key) {
             role.set_active(framework, active);
@@ -116,7 +117,7 @@ impl Roles {
         }
     }
 
-    /// Brings in step whether a role takes part in the second stage.
+    /// Updates whether a role takes part in the second stage.
     pub(super) fn refresh_open(&mut self, key: RoleKey) {
         let Some(role) = self.table.get(key) else { return };
         self.tree.set_open(role.leaf, role.is_active() && !role.is_guaranteed_only());
@@ -125,7 +126,7 @@ impl Roles {
         }
     }
 
-    /// Tells a framework's new place by identity.
+    /// Updates a framework's position in ID order.
     pub(crate) fn set_place(&mut self, key: RoleKey, framework: FrameworkKey, place: u64) {
         if let Some(role) = self.table.get_mut(key) {
             role.set_place(framework, place);
@@ -138,7 +139,7 @@ impl Roles {
         member.is_none_or(|member| member.held().is_empty())
     }
 
-    /// Counts resources as allocated to a framework in a role.
+    /// Charges resources to a framework in a role.
     pub(crate) fn charge(
         &mut self,
         key: RoleKey,
@@ -160,8 +161,8 @@ impl Roles {
         self.allocated += &self.tree.add(role.leaf, agent, &charge);
     }
 
-    /// No longer counts resources as allocated to a framework in a role, as far as they were. Returns
-    /// whether the framework has nothing left on the agent in the role.
+    /// Releases the part of `resources` that is allocated to a framework in a role. Returns whether the
+    /// framework has nothing left on the agent in that role.
     pub(crate) fn release(
         &mut self,
         key: RoleKey,
@@ -184,10 +185,10 @@ impl Roles {
         role.member(framework).is_none_or(|member| !member.held().contains_key(&agent))
     }
 
-    /// Starts a walk over the active frameworks of a role in fair order, which is to be closed.
+    /// Starts a walk over a role's active frameworks in fair order. End it with `close`.
     pub(crate) fn open(&mut self, key: RoleKey, excluded: &Quantities) -> Option<Cursor<FrameworkKey>> {
         let role = self.table.get_mut(key)?;
-        // Shares of frameworks are parts of what their role has.
+        // Framework shares are relative to the role's allocation.
         let total = without(self.tree.amounts(role.leaf)?, excluded);
         Some(role.open(&total))
     }
@@ -199,7 +200,7 @@ impl Roles {
     }
 }
 
-/// Amounts without those of names in `excluded`.
+/// Returns `amounts` without the resource names in `excluded`.
 pub(crate) fn without(amounts: &Quantities, excluded: &Quantities) -> Quantities {
     let mut rest = amounts.clone();
     for (name, _) in excluded.iter() {

@@ -29,7 +29,7 @@ impl Allocation {
         self.expire(now);
         self.roles.settle_quotas(&self.ledger, self.mutations);
         let (required, available) = match self.roles.quotas.is_empty() {
-            // Without quota nobody asks.
+            // Headroom is unused if there are no quotas.
             true => Default::default(),
             false => (self.required_headroom(), self.available_headroom()),
         };
@@ -66,7 +66,7 @@ impl Allocation {
         }
     }
 
-    /// Brings the agents into an arbitrary order.
+    /// Shuffles the agents.
     fn arrange(&mut self, looks: &mut [Look]) {
         if self.mutations.keep_order() {
             return looks.sort_unstable_by_key(|look| look.key);
@@ -88,7 +88,7 @@ impl Allocation {
         })
     }
 
-    /// What roles with quota lack and have no unused reservations for.
+    /// Returns the required headroom: the unsatisfied guarantees that unused reservations do not cover.
     pub(crate) fn required_headroom(&self) -> Quantities {
         let mut required = self.roles.quotas.required().clone();
         if self.mutations.lacks(Fix::SurplusServesNobodyElse) {
@@ -101,7 +101,7 @@ impl Allocation {
         required
     }
 
-    /// The same, when quotas may not be settled.
+    /// Computes the required headroom from scratch, for use when quotas may not have been refreshed.
     pub(crate) fn required_headroom_now(&self) -> Quantities {
         let quotas = self.roles.quotas.iter();
         quotas.fold(Quantities::new(), |sum, (role, _)| {
@@ -109,7 +109,7 @@ impl Allocation {
         })
     }
 
-    /// What is free, unreserved, and cannot be taken back.
+    /// Returns the free unreserved, non-revocable amounts.
     pub(crate) fn available_headroom(&self) -> Quantities {
         let unused_reservations = self.ledger.reserved().clone() - self.roles.allocated_reserved();
         self.ledger.total().clone()
@@ -119,21 +119,21 @@ impl Allocation {
     }
 }
 
-/// What a run has found of an agent so far.
+/// The state of one agent during a run.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Look {
     key: AgentKey,
-    /// Whether only roles that lack more than before may be given something.
+    /// Whether the agent can only be offered to roles whose unsatisfied guarantee has grown.
     settled: bool,
-    /// Whether something was given.
+    /// Whether any resources were offered.
     given: bool,
-    /// Whether quotas or limits held something back.
+    /// Whether quotas or limits withheld any resources.
     held: bool,
-    /// Whether chance decided what was tried.
+    /// Whether the outcome depended on the random order of resources.
     chance: bool,
 }
 
-/// What a framework is offered of an agent in a role.
+/// An offer of one agent's resources to a framework in a role.
 struct Given {
     framework: FrameworkKey,
     role: RoleKey,
@@ -149,17 +149,17 @@ struct Run<'a> {
     required: Quantities,
     /// Unreserved amounts that are free.
     available: Quantities,
-    /// Shared resources are offered while in use, but once in a run.
+    /// The shared resources offered in this run. They can be offered while in use, but only once per run.
     offered_shared: BTreeMap<AgentKey, Resources>,
     offers: Vec<Given>,
 }
 
-/// How many agents are read in a row.
+/// The number of agents to prefetch at a time.
 const AT_ONCE: usize = 16;
 
 impl Run<'_> {
-    /// Reads a few agents in a row. They lie anywhere in memory: read one by one between other work, each would
-    /// have to be waited for.
+    /// Prefetches a batch of agents. They are scattered in memory, so reading them one at a time between
+    /// other work would stall on each cache miss.
     fn fetch(&self, looks: &[Look]) {
         let agents = looks.iter().filter_map(|look| self.core.agents.get(look.key));
         let revocable = agents.map(|agent| {
@@ -168,7 +168,7 @@ impl Run<'_> {
         std::hint::black_box(revocable.sum::<usize>());
     }
 
-    /// Whether resources of the agent may go to the framework at all.
+    /// Returns whether the framework has the capabilities to use the agent at all.
     fn fits(&self, agent: &Agent, framework: &Framework) -> bool {
         let options = &self.core.options;
         let capabilities = &framework.capabilities;
@@ -176,7 +176,8 @@ impl Run<'_> {
             && (capabilities.region_aware || !agent.is_remote(options.domain.as_ref()))
     }
 
-    /// What of an agent can be given to a framework with or without the capability for shared resources.
+    /// Returns the agent's resources that can be offered to a framework. `shared` is whether it supports
+    /// shared resources.
     fn available_on<'r>(&self, key: AgentKey, agent: &'r Agent, shared: bool) -> Cow<'r, Resources> {
         if !shared || agent.shared().is_empty() {
             return Cow::Borrowed(agent.free());
@@ -188,8 +189,8 @@ impl Run<'_> {
         Cow::Owned(all)
     }
 
-    /// Whether the framework must not get an offer of these resources: it refused them, or the agent is too
-    /// old to understand what it would do with them.
+    /// Returns whether these resources must not be offered to the framework, because it declined them or the
+    /// agent lacks a capability that the framework or role requires.
     fn is_filtered(
         &self,
         key: AgentKey,
@@ -203,7 +204,7 @@ impl Run<'_> {
             || framework.refuses(role.0, key, resources)
     }
 
-    /// Gives resources to a framework.
+    /// Allocates resources to a framework and adds them to this run's offers.
     fn give(&mut self, key: AgentKey, framework: FrameworkKey, role: RoleKey, resources: Resources) {
         let Some(row) = self.core.frameworks.get_mut(framework) else { return };
         row.offered = Some(self.now);
@@ -221,10 +222,10 @@ impl Run<'_> {
         self.offers.push(Given { framework, role, agent: key, resources });
     }
 
-    /// Notes for later runs what was found of an agent.
+    /// Records the outcome of visiting an agent, for later runs.
     fn conclude(&mut self, look: &Look) {
         let Some(agent) = self.core.agents.get(look.key) else { return };
-        // A shared resource that was given is there again in the next run.
+        // An offered shared resource is available again in the next run.
         let over = !look.given || !agent.has_something();
         let found = match over && !look.chance {
             true => Found::Nothing { held: look.held },
@@ -233,12 +234,12 @@ impl Run<'_> {
         self.core.note(look.key, found);
     }
 
-    /// Appends the offers to the outputs, frameworks in the order in which they came.
+    /// Appends the offers to `out`, grouped by framework in key order.
     fn finish(self, out: &mut Vec<Output>) {
         let Run { core, mut offers, .. } = self;
         let place = |given: &Given| (given.framework, given.role, given.agent);
         offers.sort_unstable_by_key(place);
-        // A role with limits may get something of an agent in both stages.
+        // A role with limits may receive resources from the same agent in both stages.
         offers.dedup_by(|more, first| {
             let same = place(more) == place(first);
             if same {
@@ -264,7 +265,7 @@ impl Run<'_> {
     }
 }
 
-/// Whether resources are worth an offer.
+/// Returns whether `resources` meet the minimum for an offer.
 pub(crate) fn is_allocatable<'r>(
     options: &Options,
     resources: impl IntoIterator<Item = &'r Resource> + Clone,
@@ -277,7 +278,7 @@ pub(crate) fn is_allocatable<'r>(
                 .any(|set| set.iter().all(|(name, amount)| has_at_least(resources.clone(), name, amount))))
 }
 
-/// Numbers and items count one each.
+/// Each number in a range and each item in a set counts as 1.
 fn has_at_least<'r>(resources: impl IntoIterator<Item = &'r Resource>, name: &Name, amount: Scalar) -> bool {
     let count =
         |count: u64| Scalar::from_thousandths(i64::try_from(count).unwrap_or(i64::MAX).saturating_mul(1000));
@@ -290,7 +291,7 @@ fn has_at_least<'r>(resources: impl IntoIterator<Item = &'r Resource>, name: &Na
     all.sum::<Scalar>() >= amount
 }
 
-/// Whether it is what quotas are met from.
+/// Returns whether a resource can serve as quota headroom.
 pub(crate) fn is_headroom(resource: &Resource) -> bool {
     is_plain(resource) && resource.scalar().is_some()
 }
@@ -300,7 +301,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn little_is_not_worth_an_offer() {
+    fn resources_below_the_minimum_are_not_allocatable() {
         let mut options = Options::default();
         let check = |options: &Options, resources: &str| {
             is_allocatable(options, &Resources::parse(resources, "*").unwrap())

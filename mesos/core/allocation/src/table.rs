@@ -1,14 +1,14 @@
-//! Rows by small keys.
+//! Tables indexed by small integer keys.
 //!
-//! Agents, frameworks and roles refer to each other by these keys: comparing and looking them up costs
-//! nothing, and iterating is in a fixed order, so that a run depends on its inputs alone.
+//! Agents, frameworks and roles refer to each other by these keys. They are cheap to compare and look up, and
+//! iteration order is fixed, so a run depends only on its inputs.
 
 use std::borrow::Borrow;
 use std::collections::HashMap;
 use std::hash::Hash;
 use std::marker::PhantomData;
 
-/// A type of keys.
+/// A typed index into a [`Slab`].
 pub(crate) trait Key: Copy + Ord {
     fn new(at: usize) -> Self;
     fn at(self) -> usize;
@@ -36,7 +36,7 @@ keys! {
     AgentKey;
     /// A framework.
     FrameworkKey;
-    /// A role that some framework is in.
+    /// A role that has a framework.
     RoleKey;
     /// A node of the role tree.
     NodeKey;
@@ -44,8 +44,7 @@ keys! {
     QuotaKey;
 }
 
-/// Rows by key. The key of a removed row is given to a later one, so whoever removes a row sees to it
-/// that nothing refers to it any more.
+/// Rows indexed by key. Keys are reused, so the caller must drop all references to a row that it removes.
 #[derive(Debug)]
 pub(crate) struct Slab<K, V> {
     rows: Vec<Option<V>>,
@@ -94,10 +93,10 @@ impl<K: Key, V> Slab<K, V> {
     }
 }
 
-/// A [`Slab`] whose rows have names of their own.
+/// A [`Slab`] whose rows can also be looked up by name.
 #[derive(Debug)]
 pub(crate) struct Table<N, K, V> {
-    /// Nobody walks through it: its order is by chance.
+    /// Never iterated, because its order is nondeterministic.
     names: HashMap<N, K>,
     rows: Slab<K, V>,
 }
@@ -107,7 +106,7 @@ impl<N: Hash + Eq, K: Key, V> Table<N, K, V> {
         Self { names: HashMap::new(), rows: Slab::new() }
     }
 
-    /// Adds a row under a name that has none.
+    /// Adds a row. `name` must not be in the table already.
     pub(crate) fn insert(&mut self, name: N, row: V) -> K {
         let key = self.rows.insert(row);
         self.names.insert(name, key);
@@ -155,7 +154,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn removed_keys_are_used_again() {
+    fn keys_of_removed_rows_are_reused() {
         let mut table: Table<String, AgentKey, u8> = Table::new();
         let a = table.insert("a".to_owned(), 1);
         let b = table.insert("b".to_owned(), 2);

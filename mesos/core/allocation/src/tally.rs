@@ -1,4 +1,4 @@
-//! Counting allocated resources.
+//! Accounting of allocated resources.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,8 @@ use mesos_resources::{Quantities, Resource, Resources};
 
 use crate::table::AgentKey;
 
-/// Resources split for counting: plain amounts, and shared resources of which only the first copy counts.
+/// Resources split for accounting into non-shared amounts, and shared resources, of which only the first copy
+/// counts.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Portion {
     amounts: Quantities,
@@ -18,7 +19,7 @@ impl Portion {
         let mut portion = Self::default();
         for resource in resources {
             if resource.is_shared() {
-                // Copies of one resource count once, to whichever roles they are allocated.
+                // Copies of a resource count once, regardless of their allocation roles.
                 portion.shared.insert(resource.unallocated());
             } else if let Some(scalar) = resource.scalar() {
                 portion.amounts.increase(resource.name(), scalar);
@@ -28,15 +29,15 @@ impl Portion {
     }
 }
 
-/// Allocated resources, counted in all ways that matter.
+/// Allocated resources, broken down into the categories that the allocator tracks.
 #[derive(Clone, Debug)]
 pub(crate) struct Charge {
     pub(crate) all: Portion,
-    /// What cannot be taken back, if that is not all.
+    /// The non-revocable part, or `None` if it equals `all`.
     firm: Option<Portion>,
-    /// What is reserved, if anything is.
+    /// The reserved part, if any.
     pub(crate) reserved: Option<Portion>,
-    /// What is unreserved and cannot be taken back.
+    /// The unreserved, non-revocable part.
     pub(crate) plain: Quantities,
 }
 
@@ -57,13 +58,13 @@ impl Charge {
         Self { all, firm, reserved, plain }
     }
 
-    /// What cannot be taken back.
+    /// Returns the non-revocable part.
     pub(crate) fn firm(&self) -> &Portion {
         self.firm.as_ref().unwrap_or(&self.all)
     }
 }
 
-/// Whether it is unreserved and cannot be taken back: what quotas and limits are about.
+/// Returns whether a resource is unreserved and non-revocable, the kind that guarantees and limits apply to.
 pub(crate) fn is_plain(resource: &Resource) -> bool {
     resource.is_unreserved() && !resource.is_revocable()
 }
@@ -80,7 +81,7 @@ impl Tally {
         &self.amounts
     }
 
-    /// Adds a portion and returns by how much the amounts grew.
+    /// Adds a portion and returns the increase in the amounts.
     #[inline]
     pub(crate) fn add(&mut self, agent: AgentKey, portion: &Portion) -> Quantities {
         let mut growth = portion.amounts.clone();
@@ -92,14 +93,15 @@ impl Tally {
                     growth.increase(resource.name(), scalar);
                 }
             }
-            // As a whole, so that the tallies of framework, role and all above it share one.
+            // Add the whole set, so that the tallies of the framework, the role and its ancestors share its
+            // memory.
             *here += &portion.shared;
         }
         self.amounts += &growth;
         growth
     }
 
-    /// Takes a portion away and returns by how much the amounts shrank.
+    /// Subtracts a portion and returns the decrease in the amounts.
     #[inline]
     pub(crate) fn remove(&mut self, agent: AgentKey, portion: &Portion) -> Quantities {
         let mut loss = portion.amounts.clone();

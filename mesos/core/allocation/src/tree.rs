@@ -1,8 +1,8 @@
 //! The tree of roles, sorted by dominant share.
 //!
-//! Every role is a leaf `a/b/.` below the inner node of its path, so that what is allocated to `a` stands
-//! beside what is allocated to `a/b`. Weights belong to paths, hence to inner nodes. Only open leaves, those
-//! that may get something in the second stage, have a place in the order.
+//! Every role is a leaf `a/b/.` under the inner node for its path, so that the allocation of `a` itself
+//! competes with that of `a/b` as a sibling. Weights belong to paths, and therefore to inner nodes. Only
+//! *open* leaves, which can receive offers in the second stage, are ranked.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -20,13 +20,13 @@ pub(crate) struct Tree {
     root: NodeKey,
     paths: BTreeMap<Arc<str>, NodeKey>,
     weights: BTreeMap<String, f64>,
-    /// What shares are parts of.
+    /// The total against which shares are computed.
     total: Quantities,
-    /// The nodes that changed since they were given their place among their siblings.
+    /// The nodes that changed since they were last ranked among their siblings.
     touched: Vec<NodeKey>,
-    /// How often all nodes were given new places.
+    /// The number of times that all ordinals have been reassigned.
     relabelled: u64,
-    /// An empty walk with room, so that none has to be made for each agent.
+    /// An empty walk whose buffer is reused, to avoid an allocation for each agent.
     spare: Walk,
 }
 
@@ -34,26 +34,26 @@ pub(crate) struct Tree {
 struct Node {
     path: Arc<str>,
     parent: Option<NodeKey>,
-    /// By path.
+    /// Sorted by path.
     children: Vec<NodeKey>,
     role: Option<RoleKey>,
     tally: Tally,
-    /// The part of the tally that is unreserved and cannot be taken back.
+    /// The unreserved, non-revocable part of the tally.
     plain: Quantities,
     allocations: u64,
-    /// Tells its place by path among all nodes.
+    /// The node's position in path order, used to break ties.
     place: u64,
-    /// How many leaves at or below it are open.
+    /// The number of open leaves in this subtree.
     open: usize,
-    /// The open children.
+    /// The open children in fair order.
     ranking: Ranking<NodeKey>,
-    /// What the ranking above was told last.
+    /// The node's current sort key in its parent's ranking.
     standing: Option<Standing>,
     touched: bool,
 }
 
-/// A walk over the open roles in fair order. The order is the one of the moment in which the walk began,
-/// whatever is allocated on the way.
+/// A walk over the open roles in fair order. The order is fixed when the walk starts, regardless of
+/// allocations made during it.
 #[derive(Debug, Default)]
 pub(crate) struct Walk(Vec<(NodeKey, Cursor<NodeKey>)>);
 
@@ -96,20 +96,20 @@ impl Tree {
         let Some(parent) = self.nodes.get_mut(parent) else { return key };
         parent.children.insert(at.min(parent.children.len()), key);
         if let [one, other] = parent.children[..] {
-            // An only child was not ranked.
+            // A sole child is not ranked, so both need ranking now.
             self.touch(one);
             self.touch(other);
         }
         key
     }
 
-    /// Where a path is or belongs among the children of a node.
+    /// Returns the index at which a path is, or would be inserted, among a node's children.
     fn position(&self, parent: NodeKey, path: &str) -> usize {
         let siblings = self.nodes.get(parent).map_or(&[][..], |parent| &parent.children);
         siblings.partition_point(|sibling| self.nodes.get(*sibling).is_some_and(|node| *node.path < *path))
     }
 
-    /// A place for a new node.
+    /// Returns the ordinal for a new node, renumbering all nodes if there is no gap for it.
     fn place(&mut self, path: &str) -> u64 {
         let place_of = |neighbour: Option<(&Arc<str>, &NodeKey)>| {
             neighbour.and_then(|(_, key)| self.nodes.get(*key)).map(|node| node.place)
@@ -138,7 +138,7 @@ impl Tree {
         ours.or_else(|| places.next()).unwrap_or_default()
     }
 
-    /// Removes the leaf of a role and the inner nodes that then hold nothing.
+    /// Removes a role's leaf, and any inner nodes that become empty.
     pub(crate) fn remove(&mut self, leaf: NodeKey) {
         self.set_open(leaf, false);
         let mut key = leaf;
@@ -154,13 +154,13 @@ impl Tree {
             }
             key = parent;
         }
-        // Keys of removed nodes do no harm there, unless they pile up.
+        // Keys of removed nodes are harmless in this list, as long as they do not accumulate.
         if self.touched.len() > 2 * self.nodes.len() {
             self.settle();
         }
     }
 
-    /// Says whether a role may get something in the second stage.
+    /// Sets whether a role can receive offers in the second stage.
     pub(crate) fn set_open(&mut self, leaf: NodeKey, open: bool) {
         if self.nodes.get(leaf).is_none_or(|node| (node.open > 0) == open) {
             return;
@@ -171,8 +171,8 @@ impl Tree {
         });
     }
 
-    /// Adds to what is allocated to a role and to the roles above, and returns by how much the sum of all roles
-    /// grew: it has a shared resource once, whoever has copies.
+    /// Adds to the allocation of a role and its ancestors. Returns the increase in the total of all roles,
+    /// which counts a shared resource once however many roles hold copies.
     pub(crate) fn add(&mut self, leaf: NodeKey, agent: AgentKey, charge: &Charge) -> Quantities {
         self.change(leaf, |node| {
             node.allocations += 1;
@@ -181,7 +181,8 @@ impl Tree {
         })
     }
 
-    /// Takes away from what is allocated to a role, and returns by how much the sum of all roles shrank.
+    /// Subtracts from the allocation of a role and its ancestors. Returns the decrease in the total of all
+    /// roles.
     pub(crate) fn subtract(&mut self, leaf: NodeKey, agent: AgentKey, charge: &Charge) -> Quantities {
         self.change(leaf, |node| {
             node.plain -= &charge.plain;
@@ -189,7 +190,7 @@ impl Tree {
         })
     }
 
-    /// Changes a leaf and all nodes above it, and returns what was returned for the root.
+    /// Applies `change` to a leaf and all its ancestors, and returns its result for the root.
     fn change(&mut self, leaf: NodeKey, mut change: impl FnMut(&mut Node) -> Quantities) -> Quantities {
         let mut difference = Quantities::new();
         let mut next = Some(leaf);
@@ -209,50 +210,50 @@ impl Tree {
         }
     }
 
-    /// What is allocated to a role.
+    /// Returns a role's allocation.
     pub(crate) fn amounts(&self, leaf: NodeKey) -> Option<&Quantities> {
         Some(self.nodes.get(leaf)?.tally.amounts())
     }
 
-    /// What of that at or below a path is unreserved and cannot be taken back.
+    /// Returns the unreserved, non-revocable allocation of the subtree at `path`.
     pub(crate) fn plain_below(&self, path: &str) -> Option<&Quantities> {
         Some(&self.nodes.get(*self.paths.get(path)?)?.plain)
     }
 
-    /// What is allocated at or below a path, and the largest part of the cluster that this is.
+    /// Returns the allocation of the subtree at `path`, and its dominant share of the cluster.
     pub(crate) fn at_or_below(&self, path: &str) -> Option<(&Quantities, f64)> {
         let amounts = self.nodes.get(*self.paths.get(path)?)?.tally.amounts();
         Some((amounts, amounts.dominant_share(&self.total)))
     }
 
-    /// The paths right below one, by name.
+    /// Returns the paths of the direct children of `path`, sorted by name.
     pub(crate) fn right_below(&self, path: &str) -> impl Iterator<Item = &str> {
         let children = self.paths.get(path).and_then(|node| self.nodes.get(*node)).map(|node| &node.children);
         let children = children.into_iter().flatten().filter_map(|child| self.nodes.get(*child));
         children.filter(|child| child.role.is_none()).map(|child| &*child.path)
     }
 
-    /// How often something was allocated to a role.
+    /// Returns the number of allocations made to a role.
     pub(crate) fn allocations(&self, leaf: NodeKey) -> u64 {
         self.nodes.get(leaf).map_or(0, |node| node.allocations)
     }
 
-    /// Where the leaf of a role stands by name.
+    /// Returns the position of a role's leaf in path order.
     pub(crate) fn place_of(&self, leaf: NodeKey) -> u64 {
         self.nodes.get(leaf).map_or(0, |node| node.place)
     }
 
-    /// How often all roles were given new places by name.
+    /// Returns the number of times that all ordinals have been reassigned.
     pub(crate) fn relabelled(&self) -> u64 {
         self.relabelled
     }
 
-    /// The largest part of the cluster that a role has, its weight left out.
+    /// Returns a role's unweighted dominant share of the cluster.
     pub(crate) fn dominant_share(&self, leaf: NodeKey) -> f64 {
         self.amounts(leaf).map_or(0.0, |amounts| amounts.dominant_share(&self.total))
     }
 
-    /// Sets what shares are parts of.
+    /// Sets the total against which shares are computed.
     pub(crate) fn set_total(&mut self, total: Quantities) {
         self.total = total;
     }
@@ -272,7 +273,7 @@ impl Tree {
         Standing::new(node.tally.amounts(), self.weight(&node.path), node.allocations, node.place)
     }
 
-    /// Gives the nodes that changed their new places.
+    /// Updates the rankings for the nodes that changed.
     fn settle(&mut self) {
         while let Some(key) = self.touched.pop() {
             let Some(node) = self.nodes.get_mut(key) else { continue };
@@ -298,7 +299,7 @@ impl Tree {
         self.walk_below(self.root)
     }
 
-    /// The node of a path, if a role at or below it is open.
+    /// Returns the node for `path` if its subtree has an open role.
     pub(crate) fn open_node(&self, path: &str) -> Option<NodeKey> {
         self.paths.get(path).copied().filter(|key| self.nodes.get(*key).is_some_and(|node| node.open > 0))
     }
@@ -320,7 +321,7 @@ impl Tree {
         walk.0.push((key, cursor));
     }
 
-    /// The next role of a walk.
+    /// Returns the next role in a walk.
     pub(crate) fn next(&mut self, walk: &mut Walk) -> Option<RoleKey> {
         loop {
             let (key, cursor) = walk.0.last_mut()?;
@@ -349,7 +350,7 @@ impl Tree {
         }
     }
 
-    /// Ends a walk, wherever it is.
+    /// Ends a walk, whether or not it is complete.
     pub(crate) fn finish(&mut self, mut walk: Walk) {
         while !walk.0.is_empty() {
             self.leave(&mut walk);
@@ -357,7 +358,7 @@ impl Tree {
         self.spare = walk;
     }
 
-    /// The open ones at or below some paths, in the order in which a walk would come to them.
+    /// Returns the open roles at or below `paths`, in the order in which a walk would visit them.
     pub(crate) fn roles_below<'p>(&self, paths: impl Iterator<Item = &'p str>) -> Vec<RoleKey> {
         let mut leaves = Vec::new();
         let mut inner: Vec<NodeKey> = paths.filter_map(|path| self.paths.get(path).copied()).collect();
@@ -368,13 +369,13 @@ impl Tree {
                 None => inner.extend(&node.children),
             }
         }
-        // Most reservations have one, for which no rank is worked out.
+        // Most reservations match a single role, in which case no rank is computed.
         leaves.sort_by_cached_key(|(leaf, role)| (self.ranks(*leaf), *role));
         leaves.dedup();
         leaves.into_iter().map(|(_, role)| role).collect()
     }
 
-    /// The ranks of a node and the ones above it, the topmost first.
+    /// Returns the ranks of a node and its ancestors, root first.
     fn ranks(&self, leaf: NodeKey) -> Vec<Rank> {
         let chain = std::iter::successors(self.nodes.get(leaf), |node| self.nodes.get(node.parent?));
         let mut ranks: Vec<_> = chain.map(|node| self.standing(node).rank(&self.total)).collect();

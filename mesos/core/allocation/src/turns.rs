@@ -1,8 +1,9 @@
-//! Turns at agents that fair order leaves idle.
+//! Round-robin offers for agents that fair ordering would leave idle.
 //!
-//! Who gives every offer back without a refusal keeps the lowest share, and would be offered the same for ever
-//! (MESOS-3202). So now and then such an agent goes round, whatever the shares. It goes round frameworks, so that
-//! many roles are no advantage, and each agent by itself, so that everybody comes to see every agent.
+//! A framework that declines every offer without a filter keeps the lowest share, and would be offered the
+//! same resources forever (MESOS-3202). Such an agent is therefore occasionally offered in round-robin order,
+//! regardless of shares. The rotation is over frameworks, so having many roles is no advantage. It is tracked
+//! per agent, so every framework eventually sees every agent.
 
 use std::collections::BTreeSet;
 
@@ -11,19 +12,19 @@ use mesos_resources::Resources;
 use crate::run::is_headroom;
 use crate::table::{AgentKey, FrameworkKey, Key};
 
-/// How often an offer comes back untouched before somebody has a turn.
+/// The number of offers that must be returned unused before a round-robin turn.
 const SPURNED_MAX: u8 = 4;
 
-/// What became of the offers of an agent.
+/// Tracks how an agent's offers are used, to decide when a round-robin turn is due.
 #[derive(Debug, Default)]
 pub(crate) struct Turns {
-    /// The offer that is watched, with its role.
+    /// The tracked offer, with its allocation role.
     watched: Option<Resources>,
     spurned: u8,
     round: Round,
 }
 
-/// How far an agent has gone round.
+/// An agent's position in its rotation over frameworks.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Round {
     last: Option<FrameworkKey>,
@@ -31,14 +32,15 @@ pub(crate) struct Round {
 }
 
 impl Turns {
-    /// Notes an offer. One is watched at a time, by preference one that anybody could have had.
+    /// Records an offer. Only one is tracked at a time, preferably one with resources that any framework
+    /// could use.
     pub(crate) fn offered(&mut self, resources: &Resources) {
         if self.watched.is_none() || resources.iter().any(is_headroom) {
             self.watched = Some(resources.clone());
         }
     }
 
-    /// Notes that resources came back, after which so much is still `allocated`.
+    /// Records that resources were recovered. `allocated` is the agent's remaining allocation.
     pub(crate) fn recovered(&mut self, resources: &Resources, allocated: &Resources, refused: bool) {
         let Some(watched) = &self.watched else { return };
         if resources.contains(watched) {
@@ -49,12 +51,12 @@ impl Turns {
         }
     }
 
-    /// Notes that some of an offer was used.
+    /// Records that at least part of an offer was used.
     pub(crate) fn used(&mut self) {
         (self.spurned, self.watched) = (0, None);
     }
 
-    /// Where to go on, if it is time for a turn.
+    /// Returns the position to continue from, if a turn is due.
     pub(crate) fn due(&self) -> Option<Round> {
         (self.spurned >= SPURNED_MAX).then_some(self.round)
     }
@@ -66,7 +68,8 @@ impl Turns {
 }
 
 impl Round {
-    /// Whose turn it is, and a number that picks one of its roles. Agents start at different places.
+    /// Returns the next framework, and a number that selects one of its roles. Different agents start at
+    /// different positions.
     pub(crate) fn advance(
         &mut self,
         agent: AgentKey,

@@ -1,23 +1,23 @@
-//! What offer operations turn resources into.
+//! Applies offer operations to resources.
 
 use mesos_api::v1::offer::{Operation, operation::Type as OperationType};
 use mesos_api::v1::{self, OperationState};
 
 use crate::{Resource, ResourceError, Resources};
 
-/// Resources that become others of the same amount.
+/// A conversion of resources into others of the same quantity.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Conversion {
-    /// What must be there and goes.
+    /// The resources that must be present and are removed.
     pub consumed: Resources,
-    /// What takes its place.
+    /// The resources that replace them.
     pub converted: Resources,
-    /// Whether the consumed volume is destroyed, so that no other copy of it may be left.
+    /// Whether the consumed volume is destroyed, in which case no other copy of it may remain.
     pub destroys: bool,
 }
 
 impl Conversion {
-    /// A conversion without a further condition.
+    /// Creates a conversion that does not destroy a volume.
     pub fn new(consumed: Resources, converted: Resources) -> Self {
         Self { consumed, converted, destroys: false }
     }
@@ -29,11 +29,11 @@ impl From<(Resources, Resources)> for Conversion {
     }
 }
 
-/// What a RESERVE, UNRESERVE, CREATE or DESTROY converts.
+/// Returns the conversions of a RESERVE, UNRESERVE, CREATE or DESTROY operation.
 ///
 /// # Errors
 ///
-/// Other operations do not convert by themselves; resources may be invalid or not fit the operation.
+/// Fails for any other operation, or if the resources are invalid or unsuitable for the operation.
 pub fn conversions(operation: &Operation) -> Result<Vec<Conversion>, ResourceError> {
     let unsupported = |text: &str| Err(ResourceError::Operation(text.to_owned()));
     match operation.r#type() {
@@ -84,7 +84,7 @@ fn without_last_reservation(resource: &Resource) -> Result<Resource, ResourceErr
     }))
 }
 
-/// The disk that an operation of storage turns into another one; `None` for all other operations.
+/// Returns the disk that a storage operation converts, or `None` for any other operation.
 pub fn consumed(operation: &Operation) -> Option<&v1::Resource> {
     match operation.r#type() {
         OperationType::CreateVolume => operation.create_volume.as_ref().map(|it| &it.source),
@@ -97,7 +97,7 @@ pub fn consumed(operation: &Operation) -> Option<&v1::Resource> {
     }
 }
 
-/// Whether an operation in this state is over for good. One on an agent that does not answer may go on.
+/// Returns whether an operation state is terminal. An operation on an unreachable agent may still proceed.
 #[must_use]
 pub fn is_over(state: OperationState) -> bool {
     match state {
@@ -114,11 +114,12 @@ pub fn is_over(state: OperationState) -> bool {
     }
 }
 
-/// The resource provider whose resources an operation is about; `None` for those of the agent.
+/// Returns the ID of the resource provider that an operation applies to, or `None` for the agent's own
+/// resources.
 ///
 /// # Errors
 ///
-/// The operation has no resources of its own, as LAUNCH does, or is not known.
+/// Fails if the operation is unknown or, like LAUNCH, has no resources of its own.
 pub fn operation_provider_id(operation: &Operation) -> Result<Option<String>, ResourceError> {
     let first = match operation.r#type() {
         OperationType::Reserve => operation.reserve.as_ref().and_then(|it| it.resources.first()),
@@ -141,11 +142,11 @@ pub fn operation_provider_id(operation: &Operation) -> Result<Option<String>, Re
 }
 
 impl Resources {
-    /// The resources after one conversion.
+    /// Returns the resources that result from a conversion.
     ///
     /// # Errors
     ///
-    /// What it consumes is not there, or copies of a destroyed volume would be left.
+    /// Fails if the consumed resources are not present, or copies of a destroyed volume would remain.
     pub fn convert(&self, conversion: &Conversion) -> Result<Resources, ResourceError> {
         if !self.contains(&conversion.consumed) {
             return Err(ResourceError::NotContained {
@@ -161,11 +162,12 @@ impl Resources {
         Ok(result)
     }
 
-    /// The resources after a RESERVE, UNRESERVE, CREATE or DESTROY.
+    /// Returns the resources that result from a RESERVE, UNRESERVE, CREATE or DESTROY operation.
     ///
     /// # Errors
     ///
-    /// The operation is of another type, has invalid resources, or needs what is not there.
+    /// Fails if the operation has another type, contains invalid resources, or needs resources that are not
+    /// present.
     pub fn apply(&self, operation: &Operation) -> Result<Resources, ResourceError> {
         conversions(operation)?
             .iter()
@@ -173,12 +175,12 @@ impl Resources {
     }
 }
 
-/// What an agent has, given what its operator configured and the reservations and volumes that were
-/// made at run time and remembered.
+/// Returns an agent's total resources, by applying its checkpointed dynamic reservations and persistent
+/// volumes to its configured resources.
 ///
 /// # Errors
 ///
-/// Something remembered is not made at run time, or no longer fits what is configured.
+/// Fails if a checkpointed resource does not need checkpointing, or no longer fits the configured resources.
 pub fn apply_checkpointed(
     configured: &Resources,
     remembered: &Resources,
@@ -244,7 +246,7 @@ mod tests {
         operation
     }
 
-    /// An operation and the one that takes it back.
+    /// Checks an operation and its inverse.
     #[track_caller]
     fn check(before: &str, there: OperationType, back: OperationType, what: &str, after: &str) {
         let (before, what, after) = (resources(before), resources(what), resources(after));
@@ -273,7 +275,7 @@ mod tests {
     }
 
     #[test]
-    fn creating_makes_a_volume_of_reserved_space_and_destroying_gives_it_back() {
+    fn create_turns_reserved_space_into_a_volume_and_destroy_reverses_it() {
         let (there, back) = (OperationType::Create, OperationType::Destroy);
         let space = "disk(reservations: [(DYNAMIC,r)])";
         let after = |volume| resources(&format!("{space}:5")) + resources(volume);
@@ -284,7 +286,7 @@ mod tests {
         }
         let mount = resources(MOUNTED).map(Resource::without_volume);
         assert_eq!(mount.apply(&operation(there, &resources(MOUNTED))), Ok(resources(MOUNTED)));
-        // A disk of its own is used whole.
+        // A MOUNT disk can only be used whole.
         let bigger = mount.map(|disk| Resource {
             value: crate::Value::Scalar(crate::Scalar::from_f64(20.0)),
             ..disk.clone()
@@ -302,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_there_cannot_be_converted() {
+    fn missing_resources_and_unsupported_operations_fail_to_convert() {
         let reserve = operation(OperationType::Reserve, &resources("cpus(reservations: [(DYNAMIC,r)]):2"));
         let error = resources("cpus:1").apply(&reserve).unwrap_err();
         assert_eq!(error.to_string(), "cpus:1 does not contain cpus:2");
@@ -328,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn remembered_reservations_and_volumes_are_found_again_in_what_is_configured() {
+    fn checkpointed_reservations_and_volumes_apply_to_configured_resources() {
         let remembered = resources("cpus(reservations: [(DYNAMIC,r)]):1") + resources(SHARED);
         let found = apply_checkpointed(&resources("cpus:2;disk:30"), &remembered).unwrap();
         assert_eq!(found, resources("cpus:1;disk:20") + &remembered);

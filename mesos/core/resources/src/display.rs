@@ -1,4 +1,4 @@
-//! Resources as text for people.
+//! Human-readable formatting of resources.
 
 use std::fmt;
 
@@ -59,14 +59,14 @@ impl fmt::Debug for Resource {
     }
 }
 
-/// A resource from outside that may be invalid, for the message that says so.
+/// Formats a possibly invalid protobuf resource for an error message.
 pub(crate) struct ProtoText<'a>(pub(crate) &'a v1::Resource);
 
 impl fmt::Display for ProtoText<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let proto = self.0;
         write!(f, "{}", proto.name)?;
-        #[allow(deprecated)] // It may be in the older form.
+        #[allow(deprecated)] // It may use the pre-refinement format.
         if let Some(role) = proto.role.as_deref().filter(|role| *role != "*") {
             write!(f, "({role})")?;
         }

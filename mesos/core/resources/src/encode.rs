@@ -1,32 +1,33 @@
-//! Resources as the bytes of protobuf, without a message in between.
+//! Encodes resources directly to protobuf bytes, without building a message.
 //!
-//! A master writes each resource of each agent into offers all day long. What a resource is seldom changes, how
-//! much there is of it often does: the bytes of the first are kept with its kind.
+//! The master constantly encodes every agent's resources into offers. A resource's amount changes often but
+//! its metadata rarely does, so the encoded metadata is cached in its kind.
 
 use mesos_api::{protobuf, v1};
 
 use crate::value::{ranges_to_proto, set_to_proto};
 use crate::{Resource, Scalar, Value, format};
 
-/// The numbers of the fields of `mesos.v1.Resource`.
+/// Field numbers of `mesos.v1.Resource`.
 const SCALAR: u32 = 3;
 const RANGES: u32 = 4;
 const SET: u32 = 5;
 const ALLOCATION_INFO: u32 = 11;
 
-/// How reservations are written: see [`format`](mod@format).
+/// The wire format of reservations; see [`format`](mod@format).
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Form {
-    /// As a list.
+    /// The post-refinement format, with a list of reservations.
     Refined,
-    /// For peers that know one reservation.
+    /// The pre-refinement format, for peers that support only one reservation.
     Older,
 }
 
 impl Resource {
-    /// Appends the bytes of its wire form, allocated to nobody.
+    /// Appends the resource's protobuf encoding, without its allocation role.
     ///
-    /// A resource with several reservations has no [older form](Form::Older): the list stays.
+    /// Multiple reservations cannot be expressed in the [pre-refinement format](Form::Older), so they are
+    /// always encoded as a list.
     pub fn encode(&self, form: Form, bytes: &mut Vec<u8>) {
         let known = match form {
             Form::Refined => &self.kind.encoded.refined,
@@ -40,19 +41,19 @@ impl Resource {
         }
     }
 
-    /// All but the amount and the allocation.
+    /// Encodes everything except the amount and the allocation role.
     fn encode_kind(&self, form: Form) -> Box<[u8]> {
         let nothing = Resource { allocation: None, value: Value::Scalar(Scalar::ZERO), ..self.clone() };
         let mut proto = v1::Resource { scalar: None, ..nothing.to_proto() };
         if form == Form::Older {
-            // One that is refined stays as it is.
+            // A refined reservation is left unchanged.
             let _ = format::downgrade(&mut proto);
         }
         protobuf::encode(&proto).into()
     }
 }
 
-/// Appends what [`Resource::encode`] leaves out: to which role the resource is allocated.
+/// Appends the allocation role, which [`Resource::encode`] omits.
 pub fn encode_allocation(role: &str, bytes: &mut Vec<u8>) {
     protobuf::put(bytes, ALLOCATION_INFO, &v1::resource::AllocationInfo { role: Some(role.to_owned()) });
 }
@@ -66,7 +67,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn bytes_are_those_of_the_message(resources in any_resources()) {
+        fn direct_encoding_matches_the_protobuf_message(resources in any_resources()) {
             for resource in resources.iter() {
                 let mut bytes = Vec::new();
                 resource.encode(Form::Refined, &mut bytes);

@@ -1,23 +1,23 @@
-//! What can be wrong with resources.
+//! Resource errors.
 
-/// Why resources were refused or an operation could not be applied to them.
+/// An error from validating resources or applying an operation to them.
 ///
-/// The texts reach schedulers and operators, so they name the rule that was broken.
+/// Schedulers and operators see these messages, so each names the rule that was violated.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ResourceError {
-    /// Text that is neither `name(role):value;...` nor a JSON array of resources.
+    /// The text is neither `name(role):value;...` nor a JSON array of resources.
     #[error("{0}")]
     Syntax(String),
-    /// A resource that breaks a rule of its own.
+    /// A resource violates a validation rule.
     #[error("{0}")]
     Invalid(String),
-    /// An operation or a subtraction needs what is not there.
+    /// An operation or a subtraction needs resources that are not present.
     #[error("{have} does not contain {want}")]
     NotContained {
-        /// What there is.
+        /// The available resources.
         have: String,
-        /// What was asked for.
+        /// The required resources.
         want: String,
     },
     /// A shared volume cannot be destroyed while another copy of it is in use.
@@ -26,10 +26,10 @@ pub enum ResourceError {
         /// The volume.
         volume: String,
     },
-    /// The operation does not convert resources, or its type is unknown or at odds with its content.
+    /// The operation does not convert resources, or its type is unknown or does not match its content.
     #[error("{0}")]
     Operation(String),
-    /// A resource with more than one reservation has no form for peers that predate refinement.
+    /// A resource with multiple reservations cannot be converted to the pre-refinement format.
     #[error("Cannot downgrade resources containing refined reservations")]
     Refined,
 }

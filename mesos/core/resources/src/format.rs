@@ -1,9 +1,10 @@
-//! The wire forms of reservations.
+//! Converts between the wire formats of reservations.
 //!
-//! Peers that know reservation refinement send the list `Resource.reservations`. Older ones send
-//! `Resource.role` and `Resource.reservation`, which can say only one reservation. Everything inside
-//! the system uses the list; these functions convert at the borders.
-#![allow(deprecated)] // `Resource.role` and `.reservation` are what this is about.
+//! Peers that support reservation refinement send the list `Resource.reservations` (the post-refinement
+//! format). Older peers send `Resource.role` and `Resource.reservation` (the pre-refinement format), which
+//! can express only one reservation. The list is used everywhere internally, and these functions convert at
+//! API boundaries.
+#![allow(deprecated)] // This module converts `Resource.role` and `.reservation`.
 
 use mesos_api::v1;
 use mesos_api::v1::offer::Operation;
@@ -12,13 +13,13 @@ use mesos_api::v1::resource::{AllocationInfo, ReservationInfo};
 
 use crate::{ResourceError, roles};
 
-/// Messages that hold resources somewhere.
+/// A message that contains resources at any depth.
 pub trait HasResources {
     /// Calls `visit` with every resource in the message.
     fn visit_resources(&mut self, visit: &mut dyn FnMut(&mut v1::Resource));
 }
 
-/// Converts a valid resource of either form to the one with a list.
+/// Converts a valid resource in either format to the post-refinement format.
 pub fn upgrade(resource: &mut v1::Resource) {
     let role = resource.role.take();
     let reservation = resource.reservation.take();
@@ -40,11 +41,11 @@ pub fn upgrade(resource: &mut v1::Resource) {
     });
 }
 
-/// Converts a resource with a list of reservations to the form for peers without refinement.
+/// Converts a resource from the post-refinement to the pre-refinement format.
 ///
 /// # Errors
 ///
-/// [`ResourceError::Refined`], and nothing changed, if it has more than one reservation.
+/// Returns [`ResourceError::Refined`] and leaves the resource unchanged if it has multiple reservations.
 pub fn downgrade(resource: &mut v1::Resource) -> Result<(), ResourceError> {
     if resource.reservations.len() > 1 {
         return Err(ResourceError::Refined);
@@ -54,10 +55,11 @@ pub fn downgrade(resource: &mut v1::Resource) -> Result<(), ResourceError> {
     Ok(())
 }
 
-/// Adds the older form beside the list where it can say the same, as endpoints for people do.
+/// Converts to the format of operator endpoints: the list, plus the pre-refinement fields if they can express
+/// it.
 pub fn endpoint(resource: &mut v1::Resource) {
     match resource.reservations.as_slice() {
-        // Already the older form, or unreserved.
+        // Unreserved. A resource already in the pre-refinement format is left unchanged.
         [] if resource.role.is_none() => resource.role = Some(roles::DEFAULT.to_owned()),
         [only] => {
             resource.role = only.role.clone();
@@ -80,7 +82,8 @@ pub fn upgrade_all<M: HasResources + ?Sized>(message: &mut M) {
 ///
 /// # Errors
 ///
-/// [`ResourceError::Refined`] if any has more than one reservation; others may be converted by then.
+/// Returns [`ResourceError::Refined`] if any resource has multiple reservations. Others may already have been
+/// converted.
 pub fn downgrade_all<M: HasResources + ?Sized>(message: &mut M) -> Result<(), ResourceError> {
     let mut result = Ok(());
     message.visit_resources(&mut |resource| {
@@ -91,21 +94,21 @@ pub fn downgrade_all<M: HasResources + ?Sized>(message: &mut M) -> Result<(), Re
     result
 }
 
-/// Gives every resource in a message the form for endpoints.
+/// Converts every resource in a message to the endpoint format.
 pub fn endpoint_all<M: HasResources + ?Sized>(message: &mut M) {
     message.visit_resources(&mut endpoint);
 }
 
-/// Marks every resource in a message that is not allocated yet as allocated to a role.
+/// Sets the allocation role of every resource in a message that does not have one.
 ///
-/// Schedulers that know one role only leave this out.
+/// Single-role schedulers omit the allocation role.
 pub fn allocate_all<M: HasResources + ?Sized>(message: &mut M, role: &str) {
     message.visit_resources(&mut |resource| {
         resource.allocation_info.get_or_insert_with(|| AllocationInfo { role: Some(role.to_owned()) });
     });
 }
 
-/// Removes every allocation in a message, for schedulers that know one role only.
+/// Removes the allocation role from every resource in a message, for single-role schedulers.
 pub fn unallocate_all<M: HasResources + ?Sized>(message: &mut M) {
     message.visit_resources(&mut |resource| resource.allocation_info = None);
 }
@@ -185,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn every_single_reservation_survives_a_round_trip() {
+    fn single_reservations_round_trip_through_each_format() {
         for reservations in [
             vec![],
             vec![reservation(ReservationType::Static, "a")],
@@ -205,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn refined_reservations_have_no_older_form() {
+    fn refined_reservations_cannot_be_downgraded() {
         let reservations =
             vec![reservation(ReservationType::Static, "a"), reservation(ReservationType::Dynamic, "a/b")];
         let mut resource = v1::Resource { reservations, ..Default::default() };

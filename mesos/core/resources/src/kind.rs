@@ -1,4 +1,4 @@
-//! What a resource is, apart from how much of it there is and to whom it is allocated.
+//! A resource's metadata: everything except its amount and allocation role.
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::{Arc, LazyLock, OnceLock};
@@ -12,26 +12,26 @@ use crate::Name;
 
 /// The shared, immutable part of a resource.
 ///
-/// Two resources of equal kind and allocation can be merged unless the kind is `exclusive`. The hash
-/// makes comparing different kinds one comparison of integers.
+/// Two resources with the same kind and allocation role can be merged unless the kind is `exclusive`. The
+/// cached hash distinguishes different kinds with one integer comparison.
 #[derive(Clone, Debug)]
 pub(crate) struct Kind {
     hash: u64,
-    /// A MOUNT or BLOCK disk, a RAW disk with an identity, or a persistent volume: never merged with
-    /// another one and never divided.
+    /// Whether this is a MOUNT or BLOCK disk, a RAW disk with an ID, or a persistent volume. These are never
+    /// merged or divided.
     pub(crate) exclusive: bool,
     parts: Parts,
     pub(crate) encoded: Encoded,
 }
 
-/// The bytes of a kind, once they were needed.
+/// The lazily computed protobuf encodings of a kind.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Encoded {
     pub(crate) refined: OnceLock<Box<[u8]>>,
     pub(crate) older: OnceLock<Box<[u8]>>,
 }
 
-/// What a kind is made of.
+/// The fields of a kind.
 #[derive(Clone, Debug)]
 pub(crate) struct Parts {
     pub(crate) name: Name,
@@ -44,13 +44,13 @@ pub(crate) struct Parts {
 }
 
 impl Kind {
-    /// Equal for equal kinds.
+    /// Returns a hash that is equal for equal kinds.
     pub(crate) fn hash(&self) -> u64 {
         self.hash
     }
 
-    /// The kind with these parts. What has nothing but a name that the system knows shares its kind: most
-    /// resources are such, and looking at them is then not looking at ever other memory.
+    /// Returns the kind with these parts. Kinds with a well-known name and no other metadata are interned.
+    /// They cover most resources, so this improves cache locality.
     pub(crate) fn of(parts: Parts) -> Arc<Self> {
         static PLAIN: LazyLock<Vec<Arc<Kind>>> = LazyLock::new(|| {
             let scalars = [Name::CPUS, Name::MEM, Name::DISK, Name::GPUS].map(|name| (name, Type::Scalar));
@@ -90,7 +90,7 @@ impl PartialEq for Kind {
 }
 
 impl Parts {
-    /// Unreserved, of the agent itself, and neither revocable nor shared.
+    /// Creates the parts of an unreserved, non-revocable, non-shared resource with no provider.
     pub(crate) fn plain(name: Name, value_type: Type) -> Self {
         Self {
             name,
@@ -111,7 +111,7 @@ impl Parts {
             && !self.shared
     }
 
-    /// A hash over what [`Parts::same`] compares.
+    /// Hashes the fields that [`Parts::same`] compares.
     fn digest(&self) -> u64 {
         let mut hasher = DefaultHasher::new();
         self.name.hash(&mut hasher);
@@ -151,7 +151,7 @@ fn is_exclusive(disk: &DiskInfo) -> bool {
         })
 }
 
-/// Where a volume is mounted and who made it say how it is used, not what it is: they do not count.
+/// Ignores a volume's mount point and creator, which describe its use and not its identity.
 fn same_disk(a: &DiskInfo, b: &DiskInfo) -> bool {
     same_option(&a.persistence, &b.persistence, |a, b| a.id == b.id)
         && same_option(&a.source, &b.source, |a, b| {
@@ -171,7 +171,7 @@ pub(crate) fn same_reservation(a: &ReservationInfo, b: &ReservationInfo) -> bool
         && same_option(&a.labels, &b.labels, same_labels)
 }
 
-/// The same for the same labels in any order.
+/// Hashes labels regardless of their order.
 fn labels_digest(labels: &v1::Labels) -> u64 {
     let one = |label: &v1::Label| {
         let mut hasher = DefaultHasher::new();
@@ -181,7 +181,7 @@ fn labels_digest(labels: &v1::Labels) -> u64 {
     labels.labels.iter().map(one).fold(0, u64::wrapping_add)
 }
 
-/// Labels are a bag: their order does not count.
+/// Compares labels as multisets, ignoring their order.
 pub(crate) fn same_labels(a: &v1::Labels, b: &v1::Labels) -> bool {
     if a == b {
         return true;

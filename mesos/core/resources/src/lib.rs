@@ -1,15 +1,15 @@
-//! Resource values and their algebra.
+//! Resource types and arithmetic.
 //!
-//! [`Resources`] is the collection everything else works with: what an agent has, what a task uses,
-//! what an offer holds. It is always canonical: resources that mean the same thing are merged, empty
-//! ones are gone, reservations are in the form that allows refinement, and scalars are fixed point
-//! numbers of three decimals, so that adding and subtracting never drifts.
+//! [`Resources`] is the central collection, used for an agent's total, a task's requirements and an offer's
+//! contents. It is always canonical: equivalent resources are merged, empty ones are removed, and
+//! reservations are in the post-refinement format. Scalars are fixed-point numbers with three decimal places,
+//! so addition and subtraction accumulate no rounding error.
 //!
-//! - [`Resource`] is one entry of it; [`Value`], [`Scalar`], [`Ranges`] are amounts.
-//! - [`Quantities`] are bare amounts by name, for arithmetic that ignores who owns what.
-//! - [`Conversion`] says what an offer operation turns into what; [`Resources::apply`] performs it.
-//! - [`validate`] checks what comes from outside, [`format`](mod@format) converts between the two wire forms of
-//!   reservations, [`roles`] knows role names.
+//! - [`Resource`] is one entry of the collection. [`Value`], [`Scalar`] and [`Ranges`] are amounts.
+//! - [`Quantities`] holds scalar amounts by name, for arithmetic that ignores reservations and allocations.
+//! - [`Conversion`] describes the effect of an offer operation, and [`Resources::apply`] performs it.
+//! - [`validate`] checks external input, [`format`](mod@format) converts between the two wire formats of
+//!   reservations, and [`roles`] handles role names.
 //!
 //! ```
 //! use mesos_resources::Resources;

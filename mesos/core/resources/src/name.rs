@@ -1,4 +1,4 @@
-//! Resource names that cost nothing to copy.
+//! Resource names that are cheap to clone.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 /// The name of a resource, such as `cpus`.
 ///
-/// Names the system itself knows are static; any other is shared. Cloning never copies text.
+/// Well-known names are static and all others are reference-counted, so cloning never copies the string.
 #[derive(Clone)]
 pub struct Name(Repr);
 
@@ -18,18 +18,18 @@ enum Repr {
 }
 
 impl Name {
-    /// Processors, in cores.
+    /// CPUs, in cores.
     pub const CPUS: Name = Name(Repr::Known("cpus"));
     /// Memory, in MB.
     pub const MEM: Name = Name(Repr::Known("mem"));
     /// Disk space, in MB.
     pub const DISK: Name = Name(Repr::Known("disk"));
-    /// Graphics processors, whole ones.
+    /// GPUs, in whole units.
     pub const GPUS: Name = Name(Repr::Known("gpus"));
     /// Network ports.
     pub const PORTS: Name = Name(Repr::Known("ports"));
 
-    /// The name as text.
+    /// Returns the name as a string slice.
     #[inline]
     pub fn as_str(&self) -> &str {
         match &self.0 {

@@ -1,4 +1,4 @@
-//! Reading resources from text.
+//! Parses resources from text.
 
 use std::collections::BTreeMap;
 use std::str::FromStr;
@@ -11,13 +11,13 @@ use mesos_api::v1::resource::reservation_info::Type as ReservationType;
 use crate::{Name, Resource, ResourceError, Resources, Value, roles, validate};
 
 impl Resources {
-    /// Reads resources as an operator writes them: `cpus:2;mem:1024;ports:[31000-32000];disk(role):10`,
-    /// or a JSON array of resources. What names no role is reserved for `default_role`, unless that is `*`.
+    /// Parses resources in operator syntax, such as `cpus:2;mem:1024;ports:[31000-32000];disk(role):10`, or
+    /// as a JSON array. Resources without a role are reserved for `default_role`, unless that is `*`.
     ///
     /// # Errors
     ///
-    /// Names what cannot be read or the rule that is broken. Persistent volumes, revocable resources and
-    /// dynamic reservations are made at run time and refused here.
+    /// Fails if the text is malformed or a resource is invalid. Persistent volumes, revocable resources and
+    /// dynamic reservations are rejected, because they can only be created at run time.
     pub fn parse(text: &str, default_role: &str) -> Result<Self, ResourceError> {
         let all = if text.trim_start().starts_with('[') {
             from_json(text, default_role)?
@@ -29,8 +29,8 @@ impl Resources {
     }
 }
 
-/// Reads what `Display` writes, dynamic and refined reservations, allocations and revocable resources
-/// included; disks have no readable text.
+/// Parses `Display` output, including dynamic and refined reservations, allocation roles and revocable
+/// resources. Disk information cannot be parsed.
 impl FromStr for Resources {
     type Err = ResourceError;
 
@@ -54,7 +54,7 @@ fn from_json(text: &str, default_role: &str) -> Result<Resources, ResourceError>
     Ok(all)
 }
 
-#[allow(deprecated)] // The older form of reservations is read too.
+#[allow(deprecated)] // The pre-refinement format is also accepted.
 fn default_to(proto: &mut v1::Resource, role: &str) {
     if proto.role.is_none() && proto.reservations.is_empty() {
         proto.role = Some(role.to_owned());
@@ -111,7 +111,7 @@ fn reservation_for(role: &str) -> Vec<ReservationInfo> {
     }]
 }
 
-/// Splits at the colon before the value; those inside brackets belong to the part before.
+/// Splits at the colon before the value, ignoring colons inside brackets.
 fn split_at_colon(token: &str) -> Option<(&str, &str)> {
     let mut depth = 0i64;
     for (at, c) in token.char_indices() {
@@ -125,7 +125,7 @@ fn split_at_colon(token: &str) -> Option<(&str, &str)> {
     None
 }
 
-/// What stands before the value, such as `cpus(allocated: a)(reservations: [(STATIC,a)]){REV}`.
+/// The part before the value, such as `cpus(allocated: a)(reservations: [(STATIC,a)]){REV}`.
 #[derive(Default)]
 struct Head<'a> {
     name: &'a str,
@@ -169,7 +169,7 @@ impl<'a> Head<'a> {
     }
 }
 
-/// Where the parenthesis that was opened before the text closes.
+/// Returns the index of the `)` that matches a `(` just before `text`.
 fn closing(text: &str) -> Option<usize> {
     let mut depth = 1usize;
     for (at, c) in text.char_indices() {
@@ -185,7 +185,7 @@ fn closing(text: &str) -> Option<usize> {
     None
 }
 
-/// Reads `[(STATIC,a),(DYNAMIC,a/b,principal)]`.
+/// Parses a list such as `[(STATIC,a),(DYNAMIC,a/b,principal)]`.
 fn reservations(list: &str) -> Option<Vec<ReservationInfo>> {
     let mut rest = list.strip_prefix('[')?.strip_suffix(']')?;
     let mut all = Vec::new();
@@ -240,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn operators_text_is_read() {
+    fn operator_text_is_parsed() {
         check("", "*", Ok("{}"));
         check("cpus:2;mem:1024", "*", Ok("cpus:2; mem:1024"));
         check(" cpus : 2 ; ports : [31000-32000] ;", "*", Ok("cpus:2; ports:[31000-32000]"));
@@ -251,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn operators_json_is_read() {
+    fn operator_json_is_parsed() {
         check(
             r#"[{"name":"cpus","type":"SCALAR","scalar":{"value":2}},
                 {"name":"disk","type":"SCALAR","scalar":{"value":5},"role":"a",
@@ -270,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_named() {
+    fn errors_describe_the_problem() {
         check("cpus", "*", Err("Bad value for resources, missing or extra ':' in cpus"));
         check("cpus:1:2", "*", Err("Bad value for resources, missing or extra ':' in cpus:1:2"));
         check("cpus(a:1", "*", Err("Bad value for resources, missing or extra ':' in cpus(a:1"));
@@ -295,7 +295,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_made_at_run_time_is_refused_from_the_operator() {
+    fn run_time_resources_are_rejected_on_the_command_line() {
         for text in [
             "cpus(reservations: [(DYNAMIC,a,p)]):1",
             "cpus{REV}:1",
@@ -308,7 +308,7 @@ mod tests {
     }
 
     #[test]
-    fn display_is_read_back() {
+    fn display_output_round_trips() {
         for text in [
             "cpus(allocated: a)(reservations: [(STATIC,a),(DYNAMIC,a/b,me)]){REV}:1.5",
             "{}",

@@ -1,4 +1,4 @@
-//! Laws of the algebra, over generated resources.
+//! Property tests of resource arithmetic.
 
 use std::sync::Arc;
 
@@ -74,7 +74,7 @@ fn disk() -> impl Strategy<Value = Option<DiskInfo>> {
     })
 }
 
-/// Resources without disks: what text can say.
+/// Generates resources without disk information, which the text format can express.
 fn plain() -> impl Strategy<Value = Resource> {
     (value(), reservations(), any::<bool>(), prop_oneof![Just(None), Just(Some("a/b"))]).prop_map(
         |((name, value), reservations, revocable, role)| {
@@ -116,8 +116,8 @@ proptest! {
     }
 
     #[test]
-    fn subtracting_what_was_added_gives_the_rest(a in any_resources(), b in any_resources()) {
-        // Numbers and items are sets: only where they are disjoint does adding keep both apart.
+    fn subtraction_undoes_addition(a in any_resources(), b in any_resources()) {
+        // Ranges and sets add by union, so the round trip is exact only if they are disjoint.
         let scalars = b.scalars();
         prop_assert_eq!((&a + &scalars) - &scalars, a.clone());
         let rest = (&a + &b) - &b;
@@ -125,7 +125,7 @@ proptest! {
     }
 
     #[test]
-    fn subtraction_never_leaves_less_than_nothing(a in any_resources(), b in any_resources()) {
+    fn subtraction_never_goes_negative(a in any_resources(), b in any_resources()) {
         let rest = &a - &b;
         prop_assert!(rest.iter().all(|resource| !resource.is_empty()));
         prop_assert!(a.contains(&rest), "{a} / {rest}");
@@ -133,19 +133,19 @@ proptest! {
     }
 
     #[test]
-    fn containing_each_other_is_being_equal(a in any_resources(), b in any_resources()) {
+    fn mutual_containment_is_equality(a in any_resources(), b in any_resources()) {
         prop_assert!(a.contains(&a));
         prop_assert_eq!(a.contains(&b) && b.contains(&a), a == b);
     }
 
     #[test]
-    fn text_is_read_back(all in proptest::collection::vec(plain(), 0..6)) {
+    fn text_round_trips(all in proptest::collection::vec(plain(), 0..6)) {
         let all: Resources = all.into_iter().collect();
         prop_assert_eq!(all.to_string().parse::<Resources>(), Ok(all));
     }
 
     #[test]
-    fn the_wire_form_is_read_back(all in any_resources()) {
+    fn protobuf_round_trips(all in any_resources()) {
         let protos = all.to_protos();
         let back = Resources::from_protos(protos.clone()).unwrap();
         // Copies of shared resources are counted in memory only.
@@ -153,7 +153,7 @@ proptest! {
     }
 
     #[test]
-    fn the_older_form_is_read_back(resource in any_resource()) {
+    fn pre_refinement_format_round_trips(resource in any_resource()) {
         let mut proto = resource.to_proto();
         let list = proto.clone();
         if resource.has_refined_reservations() {
@@ -167,7 +167,7 @@ proptest! {
     }
 
     #[test]
-    fn quantities_follow_the_resources(a in any_resources(), b in any_resources()) {
+    fn quantities_are_additive_and_ignore_reservations(a in any_resources(), b in any_resources()) {
         let (a, b) = (a.non_shared(), b.non_shared());
         prop_assert_eq!((&a + &b).quantities(), a.quantities() + &b.quantities());
         prop_assert_eq!(a.to_unreserved().quantities(), a.quantities());

@@ -1,20 +1,19 @@
-//! Bare amounts by resource name.
+//! Scalar amounts by resource name.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub, SubAssign};
 
 use crate::{Name, Scalar};
 
-/// Scalar amounts by name, without regard to who owns them: the currency of quota and fair shares.
+/// Scalar amounts by name, without reservations or allocation roles. Used to compute quotas and fair shares.
 ///
-/// An amount of zero is the same as no amount. The four well-known names have a fixed place, so
-/// arithmetic on usual clusters allocates nothing. The order between collections means nothing; it is there
-/// for sorting.
+/// A zero amount is the same as an absent one. The four well-known names are stored inline, so arithmetic on
+/// typical clusters does not allocate. The `Ord` implementation is arbitrary and exists only for sorting.
 #[derive(Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Quantities {
     /// In the order of `KNOWN`.
     known: [Scalar; 4],
-    /// Sorted by name, no zero among them.
+    /// Sorted by name, with no zero amounts.
     others: Vec<(Name, Scalar)>,
 }
 
@@ -32,13 +31,13 @@ fn place(name: &str) -> Option<usize> {
 }
 
 impl Quantities {
-    /// Nothing of anything.
+    /// Creates an empty collection.
     #[inline]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// How much of `name` there is.
+    /// Returns the amount of `name`.
     #[inline]
     pub fn get(&self, name: &str) -> Scalar {
         match place(name) {
@@ -50,7 +49,7 @@ impl Quantities {
         }
     }
 
-    /// Makes the amount of `name` this one.
+    /// Sets the amount of `name`.
     pub fn set(&mut self, name: &Name, amount: Scalar) {
         if let Some(at) = place(name) {
             self.known[at] = amount;
@@ -75,7 +74,7 @@ impl Quantities {
         }
     }
 
-    /// Takes away from the amount of `name`, down to nothing.
+    /// Subtracts from the amount of `name`, saturating at zero.
     pub fn decrease(&mut self, name: &Name, amount: Scalar) {
         match place(name) {
             Some(at) => self.known[at] -= amount,
@@ -83,19 +82,19 @@ impl Quantities {
         }
     }
 
-    /// Whether every amount is zero.
+    /// Returns whether every amount is zero.
     #[inline]
     pub fn is_empty(&self) -> bool {
         self.others.is_empty() && self.known.iter().all(|amount| amount.is_zero())
     }
 
-    /// Whether there is at least as much of everything as in `other`.
+    /// Returns whether every amount is at least that in `other`.
     pub fn contains(&self, other: &Quantities) -> bool {
         self.known.iter().zip(&other.known).all(|(ours, theirs)| ours >= theirs)
             && other.others.iter().all(|(name, amount)| self.get(name) >= *amount)
     }
 
-    /// The largest part of a total that these amounts are, over all names of the total.
+    /// Returns the largest ratio of an amount to its total, over all names in `total`.
     #[inline]
     pub fn dominant_share(&self, total: &Quantities) -> f64 {
         let part = |ours: Scalar, all: Scalar| match all.is_zero() {
@@ -107,7 +106,7 @@ impl Quantities {
         known.chain(others).fold(0.0, f64::max)
     }
 
-    /// The amounts that are not zero, the well-known names first.
+    /// Iterates over the nonzero amounts, well-known names first.
     pub fn iter(&self) -> impl Iterator<Item = (&Name, Scalar)> + '_ {
         KNOWN_NAMES
             .iter()
@@ -124,7 +123,7 @@ impl Quantities {
 static KNOWN_NAMES: [Name; 4] = KNOWN;
 
 impl Clone for Quantities {
-    /// Each allocation makes a dozen, and few clusters have other names.
+    /// Skips the empty vector: each allocation makes about a dozen clones, and few clusters use other names.
     #[inline]
     fn clone(&self) -> Self {
         let others = if self.others.is_empty() { Vec::new() } else { self.others.clone() };
@@ -209,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn zero_is_the_same_as_nothing() {
+    fn zero_is_the_same_as_absent() {
         assert_eq!(q(&[("cpus", 0.0), ("licence", 0.0)]), Quantities::new());
         assert!((q(&[("licence", 2.0)]) - &q(&[("licence", 2.0)])).is_empty());
     }
@@ -222,7 +221,7 @@ mod tests {
     }
 
     #[test]
-    fn the_dominant_share_is_of_what_the_total_has() {
+    fn dominant_share_ignores_names_absent_from_the_total() {
         let total = q(&[("cpus", 10.0), ("mem", 100.0), ("a", 2.0)]);
         assert_eq!(q(&[("cpus", 1.0), ("mem", 20.0), ("gpus", 5.0)]).dominant_share(&total), 0.2);
         assert_eq!(q(&[("a", 1.0)]).dominant_share(&total), 0.5);
@@ -230,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn containment_is_for_every_name() {
+    fn containment_requires_every_name() {
         assert!(q(&[("cpus", 2.0), ("a", 1.0)]).contains(&q(&[("cpus", 1.0)])));
         assert!(!q(&[("cpus", 2.0)]).contains(&q(&[("cpus", 1.0), ("a", 0.5)])));
         assert!(q(&[]).contains(&q(&[])));

@@ -1,4 +1,4 @@
-//! One resource.
+//! A single resource.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,24 +12,24 @@ use crate::kind::{Kind, Parts};
 use crate::value::{ranges_to_proto, set_to_proto};
 use crate::{Name, Ranges, ResourceError, Scalar, Value, format, roles, validate};
 
-/// A hash of the kind, the allocation, and the amount of what is shared.
+/// The kind's hash, the allocation role and, for a shared resource, the amount.
 pub(crate) type MergeKey = (u64, Option<Arc<str>>, Option<Scalar>);
 
-/// An amount of something with all that tells it apart from other resources of the same name: its
-/// reservations, disk, provider, and whether it is revocable, shared, or allocated.
+/// An amount of a named resource, with the metadata that distinguishes it from others of the same name: its
+/// reservations, disk and provider, and whether it is revocable, shared or allocated.
 ///
-/// Cloning shares everything but the amount of a scalar.
+/// Cloning is cheap: everything except a scalar amount is reference-counted.
 #[derive(Clone)]
 pub struct Resource {
     pub(crate) kind: Arc<Kind>,
     pub(crate) allocation: Option<Arc<str>>,
     pub(crate) value: Value,
-    /// How many copies of a shared resource there are; 1 for any other.
+    /// The number of copies of a shared resource; 1 for a non-shared one.
     pub(crate) copies: u32,
 }
 
 impl Resource {
-    /// An unreserved, unallocated resource.
+    /// Creates an unreserved, unallocated resource.
     pub fn new(name: impl Into<Name>, value: Value) -> Self {
         let value_type = match &value {
             Value::Scalar(_) => v1::value::Type::Scalar,
@@ -40,17 +40,17 @@ impl Resource {
         Self { kind: Kind::of(parts), allocation: None, value, copies: 1 }
     }
 
-    /// Its name.
+    /// Returns the resource's name.
     pub fn name(&self) -> &Name {
         &self.kind.name
     }
 
-    /// How much of it there is.
+    /// Returns the resource's amount.
     pub fn value(&self) -> &Value {
         &self.value
     }
 
-    /// The amount if it is a scalar.
+    /// Returns the amount if this is a scalar resource.
     pub fn scalar(&self) -> Option<Scalar> {
         match self.value {
             Value::Scalar(scalar) => Some(scalar),
@@ -58,7 +58,7 @@ impl Resource {
         }
     }
 
-    /// The numbers if it has ranges.
+    /// Returns the ranges if this is a ranges resource.
     pub fn ranges(&self) -> Option<&Ranges> {
         match &self.value {
             Value::Ranges(ranges) => Some(ranges),
@@ -66,7 +66,7 @@ impl Resource {
         }
     }
 
-    /// The items if it is a set.
+    /// Returns the items if this is a set resource.
     pub fn set(&self) -> Option<&BTreeSet<String>> {
         match &self.value {
             Value::Set(items) => Some(items),
@@ -74,80 +74,81 @@ impl Resource {
         }
     }
 
-    /// Its reservations, each a refinement of the one before.
+    /// Returns the reservations. Each refines the previous one.
     pub fn reservations(&self) -> &[ReservationInfo] {
         &self.kind.reservations
     }
 
-    /// The role of the last reservation.
+    /// Returns the role of the last reservation.
     #[inline]
     pub fn reservation_role(&self) -> Option<&str> {
         self.kind.reservations.last().map(ReservationInfo::role)
     }
 
-    /// The disk it comes from or the volume it is.
+    /// Returns the disk source and persistent volume information.
     pub fn disk(&self) -> Option<&DiskInfo> {
         self.kind.disk.as_ref()
     }
 
-    /// The kind of disk it comes from, if it is not the agent's work directory.
+    /// Returns the type of the disk source, or `None` for the agent's work directory.
     pub fn disk_source(&self) -> Option<SourceType> {
         Some(self.disk()?.source.as_ref()?.r#type())
     }
 
-    /// The identity of the persistent volume it is.
+    /// Returns the persistence ID if this is a persistent volume.
     pub fn persistence_id(&self) -> Option<&str> {
         Some(&self.disk()?.persistence.as_ref()?.id)
     }
 
-    /// The resource provider that has it, if it is not the agent itself.
+    /// Returns the ID of the resource provider, or `None` for the agent's own resources.
     pub fn provider_id(&self) -> Option<&str> {
         self.kind.provider_id.as_deref()
     }
 
-    /// The role it is allocated to.
+    /// Returns the role that the resource is allocated to.
     #[inline]
     pub fn allocation_role(&self) -> Option<&str> {
         self.allocation.as_deref()
     }
 
-    /// How many copies of a shared resource this stands for; 1 for any other.
+    /// Returns the number of copies of a shared resource, or 1 for a non-shared one.
     pub fn copies(&self) -> u32 {
         self.copies
     }
 
-    /// The resource itself, or a single copy of it if it is shared.
+    /// Returns a clone with a copy count of 1.
     pub fn single(&self) -> Self {
         Self { copies: 1, ..self.clone() }
     }
 
-    /// The resource, allocated to nobody.
+    /// Returns a clone without an allocation role.
     pub fn unallocated(&self) -> Self {
         Self { allocation: None, ..self.clone() }
     }
 
-    /// Whether there is nothing of it.
+    /// Returns whether the amount or the copy count is zero.
     #[inline]
     pub fn is_empty(&self) -> bool {
         self.value.is_empty() || self.copies == 0
     }
 
-    /// Whether it is reserved for any role.
+    /// Returns whether the resource is reserved for any role.
     pub fn is_reserved(&self) -> bool {
         !self.kind.reservations.is_empty()
     }
 
-    /// Whether it is reserved for no role.
+    /// Returns whether the resource has no reservations.
     pub fn is_unreserved(&self) -> bool {
         self.kind.reservations.is_empty()
     }
 
-    /// Whether it is reserved for exactly this role.
+    /// Returns whether the resource is reserved for exactly this role.
     pub fn is_reserved_to(&self, role: &str) -> bool {
         self.reservation_role() == Some(role)
     }
 
-    /// Whether it may be given to the role: unreserved, or reserved for it or for a role above it.
+    /// Returns whether the resource can be allocated to `role`: it is unreserved, or reserved for that role
+    /// or an ancestor.
     #[inline]
     pub fn is_reservable_to(&self, role: &str) -> bool {
         match self.reservation_role() {
@@ -156,43 +157,44 @@ impl Resource {
         }
     }
 
-    /// Whether the last reservation was made at run time.
+    /// Returns whether the last reservation is dynamic.
     pub fn is_dynamically_reserved(&self) -> bool {
         self.kind.reservations.last().is_some_and(|last| last.r#type() == ReservationType::Dynamic)
     }
 
-    /// Whether it has more than one reservation.
+    /// Returns whether the resource has multiple reservations.
     pub fn has_refined_reservations(&self) -> bool {
         self.kind.reservations.len() > 1
     }
 
-    /// Whether it is a persistent volume.
+    /// Returns whether the resource is a persistent volume.
     pub fn is_persistent_volume(&self) -> bool {
         self.persistence_id().is_some()
     }
 
-    /// Whether it may be taken back at any time.
+    /// Returns whether the resource can be revoked at any time.
     pub fn is_revocable(&self) -> bool {
         self.kind.revocable
     }
 
-    /// Whether several tasks may use it at once.
+    /// Returns whether multiple tasks can use the resource concurrently.
     pub fn is_shared(&self) -> bool {
         self.kind.shared
     }
 
-    /// Whether it can only be used whole: a volume, or a disk that is a thing of its own.
+    /// Returns whether the resource can only be used whole: a persistent volume, a MOUNT or BLOCK disk, or a
+    /// RAW disk with an ID.
     pub fn is_indivisible(&self) -> bool {
         self.kind.exclusive
     }
 
-    /// Whether the agent must remember it on disk: what was reserved or created at run time and is
-    /// not remembered by a resource provider.
+    /// Returns whether the agent must checkpoint the resource: it is dynamically reserved or a persistent
+    /// volume, and does not belong to a resource provider.
     pub fn needs_checkpointing(&self) -> bool {
         self.provider_id().is_none() && (self.is_dynamically_reserved() || self.is_persistent_volume())
     }
 
-    /// Whether `other` is the same thing and not more of it.
+    /// Returns whether `other` has the same metadata and its amount is contained in this one.
     pub fn contains(&self, other: &Resource) -> bool {
         if !self.same_kind(other) {
             return false;
@@ -206,7 +208,8 @@ impl Resource {
         }
     }
 
-    /// Cuts a scalar down to a limit; false, and nothing changed, if it is over it and indivisible.
+    /// Reduces a scalar to at most `limit`. Returns `false` and changes nothing if it exceeds `limit` but is
+    /// indivisible.
     pub fn shrink(&mut self, limit: Scalar) -> bool {
         match &mut self.value {
             Value::Scalar(scalar) if *scalar > limit => {
@@ -220,20 +223,20 @@ impl Resource {
         }
     }
 
-    /// The same thing and allocation, whatever the amount.
+    /// Returns whether both have the same kind and allocation role, regardless of amount.
     #[inline]
     pub(crate) fn same_kind(&self, other: &Resource) -> bool {
         (Arc::ptr_eq(&self.kind, &other.kind) || self.kind == other.kind)
             && same_allocation(&self.allocation, &other.allocation)
     }
 
-    /// Whether both can become one entry.
+    /// Returns whether both can be merged into one entry.
     pub(crate) fn can_add(&self, other: &Resource) -> bool {
         self.same_kind(other)
             && if self.is_shared() { self.value == other.value } else { !self.kind.exclusive }
     }
 
-    /// Resources that can become one entry have the same key; one without can be added to no other.
+    /// Returns a key that is equal for mergeable resources, or `None` if this one can never be merged.
     pub(crate) fn merge_key(&self) -> Option<MergeKey> {
         if self.kind.exclusive && !self.is_shared() {
             return None;
@@ -242,7 +245,7 @@ impl Resource {
         Some((self.kind.hash(), self.allocation.clone(), amount))
     }
 
-    /// Whether the other can be taken away from this entry.
+    /// Returns whether `other` can be subtracted from this entry.
     pub(crate) fn can_subtract(&self, other: &Resource) -> bool {
         self.same_kind(other) && (!(self.is_shared() || self.kind.exclusive) || self.value == other.value)
     }
@@ -263,14 +266,14 @@ impl Resource {
         }
     }
 
-    /// The resource with its kind changed.
+    /// Returns a clone with `change` applied to its kind.
     pub(crate) fn with(&self, change: impl FnOnce(&mut Parts)) -> Self {
         let mut parts = self.kind.parts().clone();
         change(&mut parts);
         Self { kind: Kind::of(parts), ..self.clone() }
     }
 
-    /// The disk space a volume is made from.
+    /// Returns the disk resource from which a volume was created.
     pub(crate) fn without_volume(&self) -> Self {
         let mut stripped = self.with(|parts| {
             parts.shared = false;
@@ -284,11 +287,11 @@ impl Resource {
         stripped
     }
 
-    /// Checks a resource from outside and converts it, whichever form its reservations have.
+    /// Validates and converts a protobuf resource in either reservation format.
     ///
     /// # Errors
     ///
-    /// Names the rule that the resource breaks.
+    /// Fails if the resource is invalid. The error names the violated rule.
     pub fn from_proto(mut proto: v1::Resource) -> Result<Self, ResourceError> {
         validate::resource(&proto)?;
         format::upgrade(&mut proto);
@@ -318,7 +321,7 @@ impl Resource {
         Ok(Self { kind: Kind::of(parts), allocation, value, copies: 1 })
     }
 
-    /// The wire form, with reservations as a list.
+    /// Converts to protobuf, in the post-refinement format.
     pub fn to_proto(&self) -> v1::Resource {
         let parts = self.kind.parts();
         let mut proto = v1::Resource {
@@ -344,7 +347,7 @@ impl Resource {
     }
 }
 
-/// Comparing text is seldom needed: most that is allocated together shares the name of the role.
+/// Compares pointers first, because resources that are allocated together usually share the role string.
 #[inline]
 pub(crate) fn same_allocation(a: &Option<Arc<str>>, b: &Option<Arc<str>>) -> bool {
     match (a, b) {

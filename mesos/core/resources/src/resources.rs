@@ -1,4 +1,4 @@
-//! The canonical collection.
+//! The canonical collection of resources.
 
 mod arithmetic;
 mod many;
@@ -16,37 +16,38 @@ use mesos_api::v1;
 use crate::resource::MergeKey;
 use crate::{Quantities, Resource, ResourceError};
 
-/// How many different resources are taken from outside: ten thousand volumes, and what an agent has beside them.
+/// The maximum number of distinct resources in external input: 10,000 volumes plus an agent's other
+/// resources.
 const ITEMS_FROM_OUTSIDE_MAX: usize = 12_000;
 
-/// From how many on it pays to know where to look for one.
+/// The collection size from which an index is faster than a linear search.
 const INDEXED_ITEMS_MIN: usize = 64;
 
-/// Resources, merged as far as they can be, with no empty one among them.
+/// A collection of resources in which mergeable entries are merged and none is empty.
 ///
-/// Taking away what is not there is harmless: amounts stop at zero. Two collections are equal when
-/// they hold the same, in whatever order. A clone shares all with the original until one of them changes.
+/// Subtraction saturates at zero, so subtracting absent resources is harmless. Equality ignores order. Clones
+/// are copy-on-write.
 #[derive(Clone, Default)]
 pub struct Resources {
     items: EcoVec<Resource>,
 }
 
 impl Resources {
-    /// Nothing.
+    /// Creates an empty collection.
     pub const fn new() -> Self {
         Self { items: EcoVec::new() }
     }
 
-    /// Checks and collects resources from outside, whichever form their reservations have.
+    /// Validates and collects protobuf resources in either reservation format.
     ///
     /// # Errors
     ///
-    /// The first resource that breaks a rule, and the rule; or that there are more than twelve thousand
-    /// different ones, since much that is done with resources takes the square of their number.
+    /// Fails on the first invalid resource, naming the violated rule. Also fails if there are more than
+    /// 12,000 distinct resources, because many operations take quadratic time.
     pub fn from_protos(protos: impl IntoIterator<Item = v1::Resource>) -> Result<Self, ResourceError> {
         let protos = protos.into_iter();
         let mut all = Self { items: EcoVec::with_capacity(protos.size_hint().0.min(1024)) };
-        // Where to look for what can be merged, once that is faster than to look everywhere.
+        // An index of merge candidates, built once it is faster than a linear search.
         let mut places: HashMap<_, Vec<usize>> = HashMap::new();
         for proto in protos {
             let resource = Resource::from_proto(proto)?;
@@ -60,14 +61,14 @@ impl Resources {
             }
             all.insert_among(resource, &mut places);
             if all.items.len() > ITEMS_FROM_OUTSIDE_MAX {
-                let text = format!("More than {ITEMS_FROM_OUTSIDE_MAX} different resources");
+                let text = format!("More than {ITEMS_FROM_OUTSIDE_MAX} distinct resources");
                 return Err(ResourceError::invalid(text));
             }
         }
         Ok(all)
     }
 
-    /// Adds a resource; `places` tells where those are that have its key.
+    /// Adds a resource, using and updating `index`, which maps merge keys to positions.
     fn insert_among(&mut self, resource: Resource, places: &mut HashMap<Option<MergeKey>, Vec<usize>>) {
         if resource.is_empty() {
             return;
@@ -87,24 +88,24 @@ impl Resources {
         }
     }
 
-    /// The wire form, with reservations as lists; a shared resource appears once.
+    /// Converts to protobuf, in the post-refinement format. A shared resource appears once.
     pub fn to_protos(&self) -> Vec<v1::Resource> {
         self.items.iter().map(Resource::to_proto).collect()
     }
 
-    /// The resources, in no particular order.
+    /// Iterates over the resources in no particular order.
     #[inline]
     pub fn iter(&self) -> std::slice::Iter<'_, Resource> {
         self.items.iter()
     }
 
-    /// How many distinct resources there are.
+    /// Returns the number of distinct resources.
     #[inline]
     pub fn len(&self) -> usize {
         self.items.len()
     }
 
-    /// Whether there are none.
+    /// Returns whether the collection is empty.
     #[inline]
     pub fn is_empty(&self) -> bool {
         self.items.is_empty()
@@ -124,7 +125,7 @@ impl Resources {
         }
     }
 
-    /// Takes away one resource, as far as it is there.
+    /// Subtracts one resource, ignoring any part that is not present.
     pub fn remove(&mut self, resource: &Resource) {
         let Some(at) = self.items.iter().position(|item| item.can_subtract(resource)) else { return };
         let items = self.items.make_mut();
@@ -139,14 +140,14 @@ impl Resources {
         self.items.pop();
     }
 
-    /// Whether one is a clone of the other, and neither has changed since.
+    /// Returns whether both share the same storage, as unmodified clones do.
     #[inline]
     fn is(&self, other: &Resources) -> bool {
         std::ptr::eq(self.items.as_slice(), other.items.as_slice())
     }
 
-    /// Whether both are seen at a glance to be the same, but for the roles that they are allocated to. Where the order
-    /// differs, or reservations and disks do not stem from the same ones, they are not.
+    /// A fast, conservative equality check that ignores allocation roles. Returns `false` if the order
+    /// differs, or if reservations and disks are equal but not clones of each other.
     pub fn is_like(&self, other: &Resources) -> bool {
         let same = |(ours, theirs): (&Resource, &Resource)| {
             Arc::ptr_eq(&ours.kind, &theirs.kind)
@@ -156,7 +157,7 @@ impl Resources {
         self.len() == other.len() && self.iter().zip(other).all(same)
     }
 
-    /// Whether all of `other` is here; copies of shared resources are counted.
+    /// Returns whether this contains all of `other`, counting copies of shared resources.
     pub fn contains(&self, other: &Resources) -> bool {
         if self.is(other) {
             return true;
@@ -164,8 +165,8 @@ impl Resources {
         if self.both_are_many(other) {
             return self.contains_many(other);
         }
-        // Distinct resources are contained in distinct ones of ours, except things that are never
-        // merged: several equal ones need as many here.
+        // Distinct resources match distinct entries, except for those that are never merged: each of several
+        // equal ones needs its own entry.
         let mut taken: Vec<bool> = Vec::new();
         other.items.iter().all(|wanted| {
             let indivisible = wanted.is_indivisible() && !wanted.is_shared();
@@ -181,17 +182,18 @@ impl Resources {
         })
     }
 
-    /// Whether a resource is here, by itself.
+    /// Returns whether a single entry contains `resource`.
     pub fn has(&self, resource: &Resource) -> bool {
         self.items.iter().any(|item| item.contains(resource))
     }
 
-    /// Whether a resource from outside is valid and here.
+    /// Returns whether a protobuf resource is valid and contained in this collection.
     pub fn contains_resource(&self, proto: &v1::Resource) -> bool {
         Resource::from_proto(proto.clone()).is_ok_and(|wanted| self.has(&wanted))
     }
 
-    /// Whether the scalars by name, whoever owns them, reach these amounts.
+    /// Returns whether the scalar totals by name are at least `quantities`, ignoring reservations and
+    /// allocation roles.
     pub fn contains_quantities(&self, quantities: &Quantities) -> bool {
         self.quantities().contains(quantities)
     }

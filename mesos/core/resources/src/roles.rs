@@ -5,17 +5,17 @@ use mesos_api::v1::framework_info::capability::Type;
 
 use crate::ResourceError;
 
-/// The role of what is reserved for nobody.
+/// The default role, which denotes unreserved resources.
 pub const DEFAULT: &str = "*";
 
-/// So many bytes may the name of a role have. It is repeated in offers, metrics and the registry.
+/// The maximum length of a role name in bytes. Names are repeated in offers, metrics and the registry.
 const LENGTH_MAX: usize = 1024;
 
-/// Checks a role name.
+/// Validates a role name.
 ///
 /// # Errors
 ///
-/// Names the rule that the name breaks.
+/// Fails if the name is invalid. The error names the violated rule.
 pub fn validate(role: &str) -> Result<(), ResourceError> {
     if role == DEFAULT {
         return Ok(());
@@ -25,10 +25,7 @@ pub fn validate(role: &str) -> Result<(), ResourceError> {
         return wrong("Role names cannot be the empty string".to_owned());
     }
     if role.len() > LENGTH_MAX {
-        return wrong(format!(
-            "Role names cannot be longer than {LENGTH_MAX} bytes, and this has {}",
-            role.len()
-        ));
+        return wrong(format!("Role names cannot be longer than {LENGTH_MAX} bytes (got {})", role.len()));
     }
     if role.starts_with('/') {
         return wrong(format!("Role '{role}' cannot start with a slash"));
@@ -55,20 +52,20 @@ pub fn validate(role: &str) -> Result<(), ResourceError> {
     Ok(())
 }
 
-/// The roles that a framework is in: one for those without the capability `MULTI_ROLE`.
+/// Returns a framework's roles. A framework without the `MULTI_ROLE` capability has exactly one.
 pub fn of_framework(info: &FrameworkInfo) -> impl Iterator<Item = &str> {
     let several = info.capabilities.iter().any(|capability| capability.r#type() == Type::MultiRole);
-    #[allow(deprecated)] // What frameworks with one role have.
+    #[allow(deprecated)] // Single-role frameworks use the `role` field.
     let one = (!several).then(|| info.role.as_deref().unwrap_or(DEFAULT));
     let roles = if several { &info.roles[..] } else { &[] };
     one.into_iter().chain(roles.iter().map(String::as_str))
 }
 
-/// Reads a list of role names separated by commas.
+/// Parses a comma-separated list of role names.
 ///
 /// # Errors
 ///
-/// Names the rule that one of them breaks.
+/// Fails if any name is invalid. The error names the violated rule.
 pub fn parse(text: &str) -> Result<Vec<String>, ResourceError> {
     text.split(',')
         .filter(|role| !role.is_empty())
@@ -76,22 +73,22 @@ pub fn parse(text: &str) -> Result<Vec<String>, ResourceError> {
         .collect()
 }
 
-/// Whether `role` lies below `ancestor`, as `a/b` does below `a`.
+/// Returns whether `role` is a descendant of `ancestor`, as `a/b` is of `a`.
 pub fn is_strict_subrole(role: &str, ancestor: &str) -> bool {
     role.strip_prefix(ancestor).is_some_and(|rest| rest.starts_with('/'))
 }
 
-/// Whether the role is a path of more than one component.
+/// Returns whether the role has more than one path component.
 pub fn is_hierarchical(role: &str) -> bool {
     role.contains('/')
 }
 
-/// The role directly above, `a/b` for `a/b/c`.
+/// Returns the parent role: `a/b` for `a/b/c`.
 pub fn parent(role: &str) -> Option<&str> {
     role.rfind('/').and_then(|at| role.get(..at))
 }
 
-/// The roles above, nearest first: `a/b` and `a` for `a/b/c`.
+/// Returns the role's ancestors, nearest first: `a/b` and `a` for `a/b/c`.
 pub fn ancestors(role: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(parent(role), |role| parent(role))
 }
@@ -101,7 +98,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_that_frameworks_use_are_fine() {
+    fn valid_names_are_accepted() {
         for role in
             ["*", "a", "a/b", "web.prod", "a-b", "a*", "…/b", ".a/b..", "a/-b".trim_end_matches("/-b")]
         {
@@ -110,7 +107,7 @@ mod tests {
     }
 
     #[test]
-    fn a_broken_rule_is_named() {
+    fn error_names_the_violated_rule() {
         for (role, text) in [
             ("", "Role names cannot be the empty string"),
             ("/", "Role '/' cannot start with a slash"),
@@ -129,10 +126,10 @@ mod tests {
     }
 
     #[test]
-    fn a_name_is_not_too_long() {
+    fn name_length_is_limited() {
         assert!(validate(&"a".repeat(LENGTH_MAX)).is_ok());
         let text = validate(&"a".repeat(LENGTH_MAX + 1)).unwrap_err().to_string();
-        assert_eq!(text, "Role names cannot be longer than 1024 bytes, and this has 1025");
+        assert_eq!(text, "Role names cannot be longer than 1024 bytes (got 1025)");
     }
 
     #[test]

@@ -1,45 +1,45 @@
-//! Amounts in fixed point.
+//! Fixed-point scalar amounts.
 
 use std::fmt;
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Sub, SubAssign};
 
-/// An amount with three decimals, counted in thousandths and never negative.
+/// A non-negative amount with three decimal places, stored as thousandths.
 ///
-/// Adding stops at the largest amount and subtracting at zero, so no input can make it wrap.
+/// Addition saturates at [`Scalar::MAX`] and subtraction at zero, so no input can cause overflow.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Scalar(i64);
 
 impl Scalar {
-    /// Nothing.
+    /// Zero.
     pub const ZERO: Scalar = Scalar(0);
-    /// The largest amount that every reader of a double understands to three decimals.
+    /// The largest amount: 2^53 - 1 thousandths, the limit for exact integers in a double.
     pub const MAX: Scalar = Scalar(9_007_199_254_740_991);
 
-    /// The amount of so many thousandths; a negative one is zero.
+    /// Creates an amount from thousandths, clamped to the valid range.
     #[inline]
     pub fn from_thousandths(thousandths: i64) -> Self {
         Self(thousandths.clamp(0, Self::MAX.0))
     }
 
-    /// How many thousandths this is.
+    /// Returns the amount in thousandths.
     pub fn thousandths(self) -> i64 {
         self.0
     }
 
-    /// The nearest amount to a double, halves away from zero; negative and not-a-number are zero.
+    /// Rounds to the nearest amount, with halves away from zero. Negative values and NaN become zero.
     pub fn from_f64(value: f64) -> Self {
         // The cast saturates and turns NaN into zero.
         Self::from_thousandths((value * 1000.0).round() as i64)
     }
 
-    /// The amount as a double.
+    /// Converts the amount to a double.
     pub fn as_f64(self) -> f64 {
-        // Whole part and rest are converted apart so that the division sees small numbers only.
+        // Convert the integer and fractional parts separately, so that the division only sees small numbers.
         (self.0 / 1000) as f64 + (self.0 % 1000) as f64 / 1000.0
     }
 
-    /// Whether it is nothing.
+    /// Returns whether the amount is zero.
     pub fn is_zero(self) -> bool {
         self.0 == 0
     }
@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn thousandths_are_kept_and_more_is_rounded_half_away_from_zero() {
+    fn values_round_to_thousandths_with_halves_away_from_zero() {
         for (value, thousandths) in
             [(0.0, 0), (0.1, 100), (0.0005, 1), (0.0004, 0), (1.9999, 2000), (2.5314, 2531), (-1.0, 0)]
         {
@@ -120,7 +120,7 @@ mod tests {
     }
 
     #[test]
-    fn subtraction_stops_at_zero_and_addition_at_the_maximum() {
+    fn arithmetic_saturates_at_zero_and_the_maximum() {
         assert_eq!(Scalar::from_f64(1.0) - Scalar::from_f64(2.0), Scalar::ZERO);
         assert_eq!(Scalar::MAX + Scalar::MAX, Scalar::MAX);
     }

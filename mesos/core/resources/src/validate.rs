@@ -1,5 +1,5 @@
-//! Checks of resources from outside. The texts name the rule that is broken.
-#![allow(deprecated)] // The older form of reservations is checked too.
+//! Validates resources from external input. Each error names the violated rule.
+#![allow(deprecated)] // The pre-refinement format is also validated.
 
 use std::collections::HashSet;
 
@@ -15,20 +15,20 @@ use crate::format::HasResources;
 use crate::kind::same_labels;
 use crate::{ResourceError, Scalar, format, roles};
 
-/// Checks a role name; see [`roles::validate`].
+/// Validates a role name; see [`roles::validate`].
 ///
 /// # Errors
 ///
-/// Names the rule that the name breaks.
+/// Fails if the name is invalid.
 pub fn role(role: &str) -> Result<(), ResourceError> {
     roles::validate(role)
 }
 
-/// Checks one resource in either form.
+/// Validates a resource in either reservation format.
 ///
 /// # Errors
 ///
-/// Names the rule that the resource breaks.
+/// Fails if the resource is invalid.
 pub fn resource(resource: &v1::Resource) -> Result<(), ResourceError> {
     if resource.name.is_empty() {
         return wrong("Empty resource name");
@@ -51,11 +51,11 @@ pub fn resource(resource: &v1::Resource) -> Result<(), ResourceError> {
     Ok(())
 }
 
-/// Checks resources one by one.
+/// Validates each resource independently.
 ///
 /// # Errors
 ///
-/// Names the first resource that breaks a rule, and the rule.
+/// Fails on the first invalid resource. The error includes that resource.
 pub fn resources<'a>(all: impl IntoIterator<Item = &'a v1::Resource>) -> Result<(), ResourceError> {
     for one in all {
         resource(one).map_err(|error| {
@@ -65,12 +65,12 @@ pub fn resources<'a>(all: impl IntoIterator<Item = &'a v1::Resource>) -> Result<
     Ok(())
 }
 
-/// Checks that an operation has the content its type asks for and that all resources in it are
-/// valid, and converts them to the form with a list of reservations.
+/// Validates that an operation has the field that its type requires and that all its resources are valid.
+/// Then converts them to the post-refinement format.
 ///
 /// # Errors
 ///
-/// Names what is missing or the resource that is invalid.
+/// Fails if the field is missing or a resource is invalid.
 pub fn operation(operation: &mut Operation) -> Result<(), ResourceError> {
     let (name, field, present) = match operation.r#type() {
         OperationType::Unknown => return Err(ResourceError::Operation("Unknown offer operation".to_owned())),
@@ -169,7 +169,7 @@ fn disk(resource: &v1::Resource) -> Result<(), ResourceError> {
     }
 }
 
-/// The form with `role` and `reservation`.
+/// Validates the pre-refinement format, which uses `role` and `reservation`.
 fn single_reservation(resource: &v1::Resource) -> Result<(), ResourceError> {
     let role = resource.role.as_deref().unwrap_or(roles::DEFAULT);
     roles::validate(role)?;
@@ -186,7 +186,7 @@ fn single_reservation(resource: &v1::Resource) -> Result<(), ResourceError> {
     Ok(())
 }
 
-/// The form with a list, beside which the older one may stand if it says the same.
+/// Validates the post-refinement format. The pre-refinement fields may also be set if they agree with it.
 fn reservations(resource: &v1::Resource) -> Result<(), ResourceError> {
     let mut above: Option<&ReservationInfo> = None;
     for reservation in &resource.reservations {
@@ -276,7 +276,7 @@ fn agrees(resource: &v1::Resource, only: &ReservationInfo) -> Result<(), Resourc
 mod tests {
     use super::*;
 
-    /// Checks a scalar resource with other fields as JSON.
+    /// Validates a scalar resource that has the additional JSON `fields`.
     #[track_caller]
     fn check(fields: &str, expected: &str) {
         let comma = if fields.is_empty() { "" } else { "," };
@@ -287,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn both_forms_of_reservations_are_fine() {
+    fn both_reservation_formats_are_accepted() {
         for fields in [
             "",
             r#""role":"*""#,
@@ -304,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn reservations_that_make_no_sense_are_refused() {
+    fn invalid_reservations_are_rejected() {
         let dynamic = r#"{"type":"DYNAMIC","role":"a"}"#;
         for (fields, rule) in [
             (r#""role":"a//b""#, "cannot contain two adjacent slashes"),
@@ -362,7 +362,7 @@ mod tests {
     }
 
     #[test]
-    fn the_value_must_fit_the_type() {
+    fn value_must_match_the_type() {
         let scalar = |value| v1::Resource { scalar: Some(v1::value::Scalar { value }), ..valued(0) };
         let ranges = |ranges: &[(u64, u64)]| {
             let range = ranges.iter().map(|&(begin, end)| v1::value::Range { begin, end }).collect();
@@ -396,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn an_operation_needs_the_content_of_its_type_and_valid_resources() {
+    fn operation_requires_the_field_for_its_type_and_valid_resources() {
         let mut reserve = Operation { r#type: Some(OperationType::Reserve as i32), ..Default::default() };
         let error = operation(&mut reserve).unwrap_err();
         assert_eq!(

@@ -1,4 +1,4 @@
-//! How much of a resource there is.
+//! Resource amounts.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -9,22 +9,22 @@ use stout::interval::IntervalSet;
 
 use crate::{ResourceError, Scalar};
 
-/// A set of whole numbers, such as ports.
+/// A set of integers, such as ports.
 pub type Ranges = IntervalSet<u64>;
 
-/// An amount of one of the three kinds a resource can have.
+/// The amount of a resource: a scalar, ranges or a set.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Value {
-    /// A number, such as of processors.
+    /// A number, such as a CPU count.
     Scalar(Scalar),
-    /// Whole numbers, such as ports.
+    /// Integer ranges, such as ports.
     Ranges(Arc<Ranges>),
     /// Named items.
     Set(Arc<BTreeSet<String>>),
 }
 
 impl Value {
-    /// Whether nothing is there.
+    /// Returns whether the amount is zero or empty.
     pub fn is_empty(&self) -> bool {
         match self {
             Value::Scalar(scalar) => scalar.is_zero(),
@@ -33,7 +33,7 @@ impl Value {
         }
     }
 
-    /// Whether `other` is of the same kind and not more than this.
+    /// Returns whether `other` has the same type and is contained in this value.
     pub fn contains(&self, other: &Value) -> bool {
         match (self, other) {
             (Value::Scalar(a), Value::Scalar(b)) => b <= a,
@@ -43,7 +43,7 @@ impl Value {
         }
     }
 
-    /// Adds a value of the same kind; another kind changes nothing.
+    /// Adds a value of the same type. Other types are ignored.
     pub(crate) fn add(&mut self, other: &Value) {
         match (self, other) {
             (Value::Scalar(a), Value::Scalar(b)) => *a += *b,
@@ -53,7 +53,7 @@ impl Value {
         }
     }
 
-    /// Takes away a value of the same kind, as far as it is there.
+    /// Subtracts a value of the same type, ignoring any part that is not present.
     pub(crate) fn subtract(&mut self, other: &Value) {
         match (self, other) {
             (Value::Scalar(a), Value::Scalar(b)) => *a -= *b,
@@ -63,11 +63,11 @@ impl Value {
         }
     }
 
-    /// Reads `0.5`, `[1-3,5-9]` or `{a,b}`; blanks do not matter.
+    /// Parses `0.5`, `[1-3,5-9]` or `{a,b}`, ignoring spaces.
     ///
     /// # Errors
     ///
-    /// Names what was expected where the text is none of these.
+    /// Fails if the text matches none of these forms. The error states what was expected.
     pub(crate) fn parse(text: &str) -> Result<Value, ResourceError> {
         let text: String = text.chars().filter(|c| *c != ' ').collect();
         if text.is_empty() {
@@ -130,7 +130,7 @@ fn parse_ranges(text: &str) -> Result<Value, ResourceError> {
 }
 
 fn parse_scalar(text: &str) -> Result<Value, ResourceError> {
-    // Only what looks like a number: Rust would also read "inf" and "nan".
+    // Require a numeric prefix, because Rust would also parse "inf" and "nan".
     let value = text
         .starts_with(|c: char| c.is_ascii_digit() || "+-.".contains(c))
         .then(|| text.parse::<f64>().ok())
@@ -189,7 +189,7 @@ mod tests {
     }
 
     #[test]
-    fn values_are_read_as_written() {
+    fn valid_values_are_parsed() {
         check("2", Ok("2"));
         check(" 0.50 ", Ok("0.5"));
         check("[31000-32000]", Ok("[31000-32000]"));
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wrong_is_named() {
+    fn errors_describe_the_problem() {
         check("", Err("Expecting non-empty string"));
         check("[1-2", Err("Mismatched brackets"));
         check("1[2]", Err("Unexpected '[' found"));

@@ -1,33 +1,33 @@
-//! How a role stands among those above and below it.
+//! The shares of a role's ancestors and children.
 
 use mesos_resources::{Quantities, roles};
 
 use crate::Allocation;
 
-/// So many roles below one are told of.
+/// The maximum number of child roles in an explanation.
 const BELOW_MAX: usize = 20;
 
-/// What a role has together with all roles below it.
+/// The combined allocation of a role and all its descendants.
 #[derive(Clone, Debug, PartialEq)]
 pub struct TreeShare {
     /// The role.
     pub role: String,
-    /// By what the share is divided.
+    /// The weight by which the share is divided.
     pub weight: f64,
-    /// The largest part of the cluster that they have, the weight left out.
+    /// The subtree's unweighted dominant share of the cluster.
     pub dominant_share: f64,
-    /// What is offered to their frameworks or used by them.
+    /// The resources offered to or used by the subtree's frameworks.
     pub allocated: Quantities,
 }
 
-/// Those that a role shares with.
+/// A role's ancestors and children.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Family {
-    /// The roles above it, the topmost first, and the role itself.
+    /// The role's ancestors from the top down, followed by the role itself.
     pub above: Vec<TreeShare>,
-    /// The roles right below it, the one with the largest share first, twenty at most.
+    /// Up to 20 direct children, largest share first.
     pub below: Vec<TreeShare>,
-    /// How many there are right below it.
+    /// The total number of direct children.
     pub below_count: usize,
 }
 

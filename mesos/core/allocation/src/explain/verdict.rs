@@ -1,4 +1,4 @@
-//! Why a framework gets nothing of an agent.
+//! Determines why an agent is not offered to a framework.
 
 use std::borrow::Cow;
 use std::collections::BTreeMap;
@@ -17,7 +17,7 @@ use crate::run::{Look, is_allocatable, is_headroom};
 use crate::table::{AgentKey, FrameworkKey, RoleKey};
 use crate::{Allocation, Quota};
 
-/// What becomes of an agent for a framework in a role.
+/// Whether an agent can be offered to a framework in a role, or the reason why not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Verdict {
     Offerable,
@@ -26,10 +26,10 @@ pub(super) enum Verdict {
     HasGpus,
     InOtherRegion,
     TooOld,
-    /// The framework has all that is worth an offer.
+    /// The framework already holds all of the agent's offerable resources.
     HeldByIt,
     HeldByOthers,
-    /// What is free is reserved for others, or of a kind that the framework does not take.
+    /// The free resources are reserved for other roles, or require a capability that the framework lacks.
     NotForIt,
     TooLittle,
     QuotaMet,
@@ -39,14 +39,14 @@ pub(super) enum Verdict {
     Refused,
 }
 
-/// How many agents have which verdict.
+/// The number of agents with each verdict.
 pub(super) struct Verdicts {
     counts: BTreeMap<Verdict, usize>,
     required: Quantities,
     available: Quantities,
 }
 
-/// What the verdicts on all agents need.
+/// The context for computing the verdict of each agent.
 struct Judge<'a> {
     core: &'a Allocation,
     role: &'a Role,
@@ -54,7 +54,7 @@ struct Judge<'a> {
     framework: &'a Framework,
     room: Room,
     member: FrameworkKey,
-    /// The quotas that are for the role: whose each is, and what is lacking of it.
+    /// The quotas that apply to the role, as (owning role, quota, unsatisfied guarantee).
     quotas: Vec<(&'a str, &'a Quota, Quantities)>,
     required: &'a Quantities,
     available: &'a Quantities,
@@ -99,32 +99,43 @@ impl Verdicts {
                 Verdict::Offerable => return None,
                 Verdict::Deactivated => "are deactivated".to_owned(),
                 Verdict::OffWhitelist => "are not on the whitelist".to_owned(),
-                Verdict::HasGpus => "have GPUs, which the framework does not use".to_owned(),
+                Verdict::HasGpus => {
+                    "have GPUs, but the framework lacks the GPU_RESOURCES capability".to_owned()
+                }
                 Verdict::InOtherRegion => {
-                    "are in another region, which the framework does not know".to_owned()
+                    "are in another region, but the framework lacks the REGION_AWARE capability".to_owned()
                 }
-                Verdict::TooOld => "are too old for its roles".to_owned(),
-                Verdict::HeldByIt => "are offered to the framework or used by it".to_owned(),
-                Verdict::HeldByOthers => "are offered to other frameworks or used by them".to_owned(),
+                Verdict::TooOld => {
+                    "lack the MULTI_ROLE or HIERARCHICAL_ROLE capability that the framework's roles require"
+                        .to_owned()
+                }
+                Verdict::HeldByIt => "are already offered to or used by the framework".to_owned(),
+                Verdict::HeldByOthers => "are offered to or used by other frameworks".to_owned(),
                 Verdict::NotForIt => {
-                    "have only free what is reserved for others or can be taken back".to_owned()
+                    "have only free resources that are revocable or reserved for other roles".to_owned()
                 }
-                Verdict::TooLittle => "have too little to be offered".to_owned(),
-                Verdict::QuotaMet => "have only what the role already has its guarantee of".to_owned(),
+                Verdict::TooLittle => "have less than the minimum allocatable resources".to_owned(),
+                Verdict::QuotaMet => {
+                    "have only resources for which the role's guarantee is already met".to_owned()
+                }
                 Verdict::TooLittleLacked => {
-                    "have too little for an offer once cut to what the role may still get".to_owned()
+                    "have less than the minimum allocatable resources once capped at the role's remaining \
+                     quota"
+                        .to_owned()
                 }
-                Verdict::LimitReached => "have only what the role has reached its limit of".to_owned(),
+                Verdict::LimitReached => {
+                    "have only resources for which the role has reached its limit".to_owned()
+                }
                 Verdict::HeldForQuotas => format!(
-                    "are held back for quotas: {} must stay free, {} is free in all",
+                    "are held back as quota headroom: {} must stay free, and {} is free in total",
                     told(&self.required),
                     told(&self.available)
                 ),
                 Verdict::Refused => {
-                    let next = framework
-                        .next_expiry
-                        .map(|end| format!("; the next filter ends in {}", duration::rough(until(end, now))));
-                    format!("were refused{}", next.unwrap_or_default())
+                    let next = framework.next_expiry.map(|end| {
+                        format!("; the next filter expires in {}", duration::rough(until(end, now)))
+                    });
+                    format!("were declined by the framework{}", next.unwrap_or_default())
                 }
             };
             Some(format!("{count} of {agents} agents {why}"))
@@ -156,7 +167,7 @@ impl Judge<'_> {
         guaranteed.filter(|_| fair != Verdict::Offerable).unwrap_or(fair)
     }
 
-    /// What the first stage would offer under each quota.
+    /// Returns the offer that the first stage would make under each quota.
     fn guaranteed(&self, agent: &Agent, free: &Resources) -> impl Iterator<Item = Resources> {
         let Self { core, required, available, .. } = *self;
         let (role, room, mutations) = (&*self.role.name, &self.room, core.mutations);
@@ -170,7 +181,7 @@ impl Judge<'_> {
             .filter(move |offer| is_allocatable(&core.options, offer))
     }
 
-    /// What the second stage would offer, or why nothing.
+    /// Returns the offer that the second stage would make, or the reason why it would make none.
     fn fair(&self, agent: &Agent, free: &Resources) -> Result<Resources, Verdict> {
         let worth_it = |resources: &Resources| is_allocatable(&self.core.options, resources);
         if !worth_it(free) {
@@ -221,7 +232,7 @@ impl Judge<'_> {
         }
     }
 
-    /// What is free of the agent that the framework understands and the role may have.
+    /// Returns the agent's free resources that the framework supports and the role may use.
     fn free(&self, agent: &Agent) -> Resources {
         let capabilities = &self.framework.capabilities;
         let guaranteed_only = self.role.is_guaranteed_only();

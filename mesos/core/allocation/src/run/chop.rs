@@ -1,4 +1,4 @@
-//! Cutting what is free down to what quotas allow, for runs and for explanations alike.
+//! Shrinks free resources to the amounts that quotas allow. Used by both runs and explanations.
 
 use std::borrow::Cow;
 
@@ -11,7 +11,7 @@ use crate::quotas::Room;
 use crate::random::Random;
 use crate::tally::is_plain;
 
-/// What a role may ask for under its quota or that of a role above.
+/// A role's claim to resources under its own quota or an ancestor's.
 pub(crate) struct Claim<'a> {
     pub(crate) role: &'a str,
     pub(crate) quota: &'a Quota,
@@ -24,22 +24,23 @@ pub(crate) struct Claim<'a> {
     pub(crate) mutations: Mutations,
 }
 
-/// What a role is to get of an agent.
+/// The resources chosen for a role on one agent.
 pub(crate) struct Chosen {
     pub(crate) resources: Resources,
-    /// How much of it is unreserved and counts for its quota.
+    /// The unreserved amounts that count toward the guarantee.
     pub(super) towards_quota: Quantities,
 }
 
 impl Claim<'_> {
-    /// What the role may have of the agent: its reservations, unreserved resources up to what it lacks, and,
-    /// if that is anything, what it has no quota for as far as nobody needs it for theirs.
+    /// Chooses the role's reservations, and unreserved resources up to its unsatisfied guarantee. If that
+    /// yields anything, also adds resources that the role has no quota for, as long as the headroom does not
+    /// need them.
     pub(crate) fn choose(&self, free: &Resources, random: &mut Random, look: &mut Look) -> Chosen {
         let Self { role, quota, unsatisfied, room, mutations, .. } = *self;
         let mut unreserved: Vec<_> = free.iter().filter(|one| is_plain(one)).cloned().collect();
         let mut resources: Resources =
             free.iter().filter(|one| !one.is_revocable() && one.is_reserved_to(role)).cloned().collect();
-        // Of two disks only one may fit: not always the same.
+        // If only one of two disks fits, do not always pick the same one.
         random.shuffle(&mut unreserved);
         let mut towards_quota = Quantities::new();
         let (mut beside, mut amounts_beside) = (Resources::new(), Quantities::new());
@@ -59,7 +60,7 @@ impl Claim<'_> {
             if let Some(room) = room.of(&name) {
                 limit = limit.min(room - towards_quota.get(&name) - tentative);
             }
-            // What is lacked is looked at again when it becomes more.
+            // A cap by the guarantee needs no flag: agents are revisited when an unsatisfied guarantee grows.
             look.held |= limit < amount && (!has_quota || room.of(&name).is_some());
             let mut alike = unreserved.iter().filter(|other| *other.name() == name);
             look.chance |= limit < amount && alike.nth(1).is_some();
@@ -84,13 +85,13 @@ impl Claim<'_> {
     }
 }
 
-/// Whether some of what is lacking can be had from these resources.
+/// Returns whether `free` can satisfy any part of `unsatisfied`.
 pub(crate) fn serves(free: &Resources, unsatisfied: &Quantities) -> bool {
     free.iter().any(|one| is_headroom(one) && !unsatisfied.get(one.name()).is_zero())
 }
 
-/// What of the resources fits into the room that limits leave: the rest is cut off, and left out whole if it
-/// cannot be.
+/// Shrinks resources to fit the remaining capacity under limits. An indivisible resource that does not fit is
+/// dropped.
 pub(crate) fn limited<'r>(
     resources: Cow<'r, Resources>,
     mut room: Room,

@@ -1,4 +1,4 @@
-//! The second stage: fair shares for the roles without quota, and for those with limits of their own.
+//! The second stage: fair sharing among roles that have no quota or have explicit limits.
 
 use std::borrow::Cow;
 
@@ -12,17 +12,17 @@ use crate::mutation::Fix;
 use crate::table::{FrameworkKey, RoleKey};
 use crate::turns::Round;
 
-/// How many frameworks are tried for one turn.
+/// The maximum number of frameworks to try in one round-robin turn.
 const TRIES_MAX: usize = 4;
 
-/// Which roles may be given something of an agent.
+/// The roles that can receive resources from an agent.
 enum Scope {
     All,
     Some(Vec<RoleKey>),
 }
 
 impl Run<'_> {
-    /// Offers each agent to the open roles, the one with the least first.
+    /// Offers each agent to the open roles, lowest share first.
     pub(super) fn share(&mut self, looks: &mut [Look]) {
         for some in looks.chunks_mut(AT_ONCE) {
             self.fetch(some);
@@ -43,7 +43,7 @@ impl Run<'_> {
                         self.share_with(look, role);
                     }
                 }
-                // While nobody gets anything, the turn is still to come.
+                // The turn stays pending until some framework receives an offer.
                 if let Some(round) = round
                     && self.offers.len() > offers
                     && let Some(agent) = self.core.agents.get_mut(look.key)
@@ -55,7 +55,7 @@ impl Run<'_> {
         }
     }
 
-    /// Offers an agent to the next framework of its round that may have something, whatever its share.
+    /// Offers an agent to the next eligible framework in round-robin order, regardless of its share.
     fn give_turn(&mut self, look: &mut Look, mut round: Round) -> Round {
         for _ in 0..TRIES_MAX {
             let core = &*self.core;
@@ -77,7 +77,8 @@ impl Run<'_> {
         round
     }
 
-    /// Walks over all roles as long as what any of them may have is worth it, and returns the scope left.
+    /// Walks over all roles while the agent has allocatable resources that any role can use. Returns the
+    /// remaining scope.
     fn share_with_all(&mut self, look: &mut Look) -> Scope {
         let mut walk = self.core.roles.tree.walk();
         let mut scope = Scope::All;
@@ -91,13 +92,13 @@ impl Run<'_> {
         }
         self.core.roles.tree.finish(walk);
         match scope {
-            // All of them had their turn.
+            // All roles have been visited.
             Scope::All => Scope::Some(Vec::new()),
             some => some,
         }
     }
 
-    /// Finds out without asking each role who could be given something.
+    /// Determines which roles can receive resources from the agent, without checking each role.
     fn scope(&self, look: &mut Look) -> Scope {
         let core = &*self.core;
         let none = Scope::Some(Vec::new());
@@ -106,13 +107,13 @@ impl Run<'_> {
             return none;
         }
         let headroom = self.headroom_of(agent.free());
-        // A limit may leave so little that it does not matter.
+        // A limit may shrink an offer enough that it does not affect the headroom.
         let holds_back = !core.roles.quotas.has_limits() && self.is_short_of(&headroom);
         look.held |= holds_back;
         let unreserved =
             |resource: &&Resource| resource.is_unreserved() && !(holds_back && is_headroom(resource));
         let worth_it = match agent.reservations().is_empty() && agent.shared().is_empty() && !holds_back {
-            // Most agents have nothing to sort out.
+            // Most agents need no filtering.
             true => is_allocatable(&core.options, agent.free()),
             false => {
                 is_allocatable(&core.options, agent.free().iter().chain(agent.shared()).filter(unreserved))
@@ -128,7 +129,7 @@ impl Run<'_> {
         Scope::Some(core.roles.tree.roles_below(reserved.map(|role| &**role)))
     }
 
-    /// Offers an agent to the frameworks of a role, and returns whether one got something.
+    /// Offers an agent to a role's frameworks, and returns whether any received an offer.
     fn share_with(&mut self, look: &mut Look, role: RoleKey) -> bool {
         let Some(mut cursor) = self.core.roles.open(role, &self.core.excluded) else { return false };
         let mut given = false;
@@ -151,7 +152,7 @@ impl Run<'_> {
         given
     }
 
-    /// What a framework gets of an agent in a role.
+    /// Returns the agent's resources to offer to a framework in a role.
     fn fair_part(&self, look: &mut Look, role: RoleKey, member: FrameworkKey) -> Part {
         let (core, key) = (&*self.core, look.key);
         let (Some(agent), Some(framework), Some(row)) =
@@ -167,7 +168,7 @@ impl Run<'_> {
         let available = self.available_on(key, agent, shares);
         let mut resources = narrow(available, |resource| resource.is_reservable_to(&row.name));
         if !is_allocatable(&core.options, &*resources) {
-            // The other frameworks of the role would see the same, but for those that see shared resources.
+            // The result is the same for the role's other frameworks, unless they can use shared resources.
             return if agent.shared().is_empty() { Part::NoneForAll } else { Part::None };
         }
         resources = understood(resources, framework);
@@ -191,7 +192,7 @@ impl Run<'_> {
         Part::Some(resources.into_owned(), if held_back { Quantities::new() } else { headroom })
     }
 
-    /// What giving these resources would take from what can serve quotas later.
+    /// Returns the headroom that offering these resources would consume.
     fn headroom_of(&self, resources: &Resources) -> Quantities {
         let mut headroom = Quantities::new();
         if !self.core.roles.quotas.is_empty() {
@@ -202,23 +203,23 @@ impl Run<'_> {
         headroom
     }
 
-    /// Whether quotas could not be met any more without these amounts.
+    /// Returns whether consuming `headroom` would leave too little to meet all guarantees.
     fn is_short_of(&self, headroom: &Quantities) -> bool {
         !self.required.is_empty() && !(self.available.clone() - headroom).contains(&self.required)
     }
 }
 
-/// What a framework gets.
+/// The resources to offer to a framework.
 enum Part {
-    /// These resources, with so much taken from the headroom.
+    /// The resources, and the headroom that they consume.
     Some(Resources, Quantities),
-    /// Nothing; another framework may get something.
+    /// Nothing, but another framework may receive an offer.
     None,
-    /// Nothing, and the same for the others of the role.
+    /// Nothing, for any framework in the role.
     NoneForAll,
 }
 
-/// What of the resources a framework can deal with.
+/// Keeps only the resources that the framework's capabilities support.
 pub(super) fn understood<'r>(resources: Cow<'r, Resources>, framework: &Framework) -> Cow<'r, Resources> {
     let capabilities = framework.capabilities;
     narrow(resources, |resource| {
@@ -227,7 +228,7 @@ pub(super) fn understood<'r>(resources: Cow<'r, Resources>, framework: &Framewor
     })
 }
 
-/// Filters, copying only if something falls away.
+/// Filters resources, copying only if any are removed.
 fn narrow(resources: Cow<'_, Resources>, keep: impl Fn(&Resource) -> bool) -> Cow<'_, Resources> {
     match resources.iter().all(&keep) {
         true => resources,

@@ -1,4 +1,4 @@
-//! The first stage: roles with quota get what they are guaranteed.
+//! The first stage: satisfying the guarantees of roles with quota.
 
 use std::borrow::Cow;
 
@@ -12,7 +12,7 @@ use crate::run::fair::understood;
 use crate::table::{AgentKey, FrameworkKey, QuotaKey, RoleKey};
 
 impl Run<'_> {
-    /// Offers each agent to the roles with quota, as far as they lack something.
+    /// Offers each agent to the roles with quota, up to their unsatisfied guarantees.
     pub(super) fn guarantee(&mut self, looks: &mut [Look]) {
         if self.core.roles.quotas.is_empty() {
             return;
@@ -28,7 +28,7 @@ impl Run<'_> {
 
     fn guarantee_of(&mut self, look: &mut Look, total: &Quantities) {
         self.core.roles.settle_quotas(&self.core.ledger, self.core.mutations);
-        // Roles that lack nothing get what is reserved for them all the same.
+        // Roles whose guarantee is met still receive their reservations.
         let mut reserved = self.reserved_for(look.key, total);
         reserved.sort_unstable_by(|a, b| b.cmp(a));
         let with_reservations: Vec<_> = reserved.iter().map(|(_, quota)| *quota).collect();
@@ -50,7 +50,7 @@ impl Run<'_> {
         self.core.roles.close_lacking(&cursor);
     }
 
-    /// The roles with quota and an active framework that something of the agent is reserved for.
+    /// Returns the roles that have a quota, an active framework and a reservation on the agent.
     fn reserved_for(&self, key: AgentKey, total: &Quantities) -> Vec<(Rank, QuotaKey)> {
         let Some(agent) = self.core.agents.get(key) else { return Vec::new() };
         let ranked =
@@ -58,7 +58,7 @@ impl Run<'_> {
         agent.reservations().keys().filter_map(ranked).collect()
     }
 
-    /// Whether anything that is free on the agent is lacked.
+    /// Returns whether the agent has a free resource that an unsatisfied guarantee needs.
     fn is_of_use(&self, key: AgentKey) -> bool {
         let lacked = |name| self.core.roles.quotas.is_lacked(name);
         self.core.agents.get(key).is_some_and(|agent| {
@@ -66,7 +66,7 @@ impl Run<'_> {
         })
     }
 
-    /// Offers an agent to the roles that a quota is for.
+    /// Offers an agent to the roles that a quota applies to.
     fn serve(&mut self, look: &mut Look, key: QuotaKey) {
         let roles = &self.core.roles;
         let Some((name, quota, unsatisfied)) = roles.quotas.by_key(key) else { return };
@@ -74,7 +74,7 @@ impl Run<'_> {
         if quota.limits.is_some()
             && let Some(node) = roles.tree.open_node(name)
         {
-            // A quota above or below may have been served from this agent.
+            // This agent may already have been offered under an ancestor's or descendant's quota.
             unsatisfied = quota.guarantee.clone() - &roles.charged_below(name, &self.core.ledger);
             let mut walk = self.core.roles.tree.walk_below(node);
             while self.core.agents.get(look.key).is_some_and(|agent| serves(agent.free(), &unsatisfied))
@@ -95,7 +95,7 @@ impl Run<'_> {
         while let Some(framework) = self.core.roles.get(role).and_then(|role| role.next(&mut cursor)) {
             let Some(chosen) = self.choose(look, role, framework, quota, unsatisfied) else { continue };
             if !is_allocatable(&self.core.options, &chosen.resources) {
-                // Other frameworks may see shared resources.
+                // Other frameworks may be able to use shared resources.
                 let shared = self.core.agents.get(look.key).is_some_and(|agent| !agent.shared().is_empty());
                 if shared {
                     continue;
@@ -114,7 +114,7 @@ impl Run<'_> {
         self.core.roles.close(role, &cursor);
     }
 
-    /// What a framework may have of the agent under a quota.
+    /// Chooses the agent's resources to offer to a framework under a quota.
     fn choose(
         &mut self,
         look: &mut Look,
@@ -147,7 +147,8 @@ impl Run<'_> {
         Some(chosen)
     }
 
-    /// What of the chosen resources the framework can be offered, if it is to be.
+    /// Returns the chosen resources that the framework supports, or `None` if there are none or they are
+    /// filtered.
     fn acceptable(
         &self,
         key: AgentKey,

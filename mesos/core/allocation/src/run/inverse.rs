@@ -1,4 +1,4 @@
-//! The third stage: asking frameworks to leave agents that are planned to go away.
+//! The third stage: inverse offers for agents with scheduled maintenance.
 
 use std::collections::BTreeMap;
 
@@ -6,8 +6,8 @@ use crate::table::{AgentKey, FrameworkKey};
 use crate::{Allocation, Output};
 
 impl Allocation {
-    /// Asks every framework that holds something on such an agent, once until it answers. Without
-    /// candidates, all agents are.
+    /// Sends an inverse offer to each framework that holds resources on such an agent, unless one is already
+    /// outstanding. If `candidates` is `None`, considers all agents.
     pub(super) fn make_inverse_offers(&mut self, candidates: Option<Vec<AgentKey>>, out: &mut Vec<Output>) {
         let mut agents: Vec<_> = match candidates {
             Some(agents) => agents.into_iter().filter(|key| self.maintained.contains(key)).collect(),

@@ -1,4 +1,4 @@
-//! The order in which walks come to roles.
+//! Tests of the order in which walks visit roles.
 
 use super::*;
 use crate::table::Key;
@@ -55,7 +55,7 @@ fn the_lower_dominant_share_comes_first() {
 }
 
 #[test]
-fn equal_shares_are_told_apart_by_how_often_was_allocated() {
+fn equal_shares_are_ordered_by_allocation_count() {
     let mut roles = tree(&["a", "b"]);
     roles.allocate("a", "cpus:1");
     roles.allocate("a", "cpus:1");
@@ -84,7 +84,7 @@ fn a_subtree_competes_as_one() {
 }
 
 #[test]
-fn removing_a_role_leaves_its_relatives() {
+fn removing_a_role_keeps_its_descendants() {
     let mut roles = tree(&["a", "a/b/c", "d"]);
     roles.allocate("a/b/c", "cpus:1");
     roles.tree.remove(roles.leaves["a"]);
@@ -109,7 +109,7 @@ fn a_walk_keeps_its_order_while_allocating() {
 }
 
 #[test]
-fn closed_roles_are_left_out() {
+fn closed_roles_are_skipped() {
     let mut roles = tree(&["a", "a/b", "d"]);
     roles.tree.set_open(roles.leaves["a/b"], false);
     assert_eq!(roles.order(), ["a", "d"]);
@@ -120,7 +120,7 @@ fn closed_roles_are_left_out() {
 }
 
 #[test]
-fn some_roles_come_in_the_order_of_all() {
+fn subset_of_roles_has_the_same_order_as_a_full_walk() {
     let mut roles = tree(&["a", "a/b", "a/b/c", "d", "e"]);
     roles.allocate("a/b", "cpus:4");
     roles.allocate("d", "cpus:2");
@@ -134,7 +134,7 @@ fn some_roles_come_in_the_order_of_all() {
 }
 
 #[test]
-fn names_in_descending_order_run_out_of_room_and_keep_their_order() {
+fn order_is_kept_when_descending_names_force_renumbering() {
     let names: Vec<String> = (0..200).rev().map(|n| format!("r{n:03}")).collect();
     let names: Vec<&'static str> = names.into_iter().map(|name| &*name.leak()).collect();
     let mut sorted = names.clone();

@@ -1,4 +1,4 @@
-//! What a framework or an agent must understand to be part of an offer.
+//! Tests of the framework and agent capabilities that offers require.
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,7 @@ fn classic(role: &str) -> FrameworkInfo {
 }
 
 #[test]
-fn check_17_agents_with_gpus_are_kept_for_frameworks_that_use_them() {
+fn gpu_agents_are_offered_only_to_gpu_frameworks() {
     let all = "cpus:2;mem:64;gpus:1";
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", all).expect(&[]);
@@ -29,7 +29,7 @@ fn check_17_agents_with_gpus_are_kept_for_frameworks_that_use_them() {
 }
 
 #[test]
-fn check_18_agents_of_another_region_go_to_frameworks_that_know_regions() {
+fn remote_agents_are_offered_only_to_region_aware_frameworks() {
     let mut cluster = Cluster::with(Options { domain: Some(domain("near")), ..Default::default() });
     cluster.framework("f", &["r"]);
     let mut add = |id: &str, domain| {
@@ -55,21 +55,21 @@ fn check_18_agents_of_another_region_go_to_frameworks_that_know_regions() {
 }
 
 #[test]
-fn agents_without_multi_role_go_to_frameworks_with_one_role() {
+fn agents_without_multi_role_are_offered_only_to_single_role_frameworks() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent_with("a1", "cpus:1;mem:64", &[], None).expect(&[]);
     cluster.framework_with("g", classic("s")).expect(&[("g", "s", "a1", "cpus:1;mem:64")]);
 }
 
 #[test]
-fn a_framework_without_a_role_is_in_the_default_one() {
+fn framework_without_a_role_uses_the_default_role() {
     let mut cluster = Cluster::new();
     cluster.framework_with("f", FrameworkInfo::default());
     cluster.agent("a1", "cpus:1;mem:64;disk(x):5").expect(&[("f", "*", "a1", "cpus:1;mem:64")]);
 }
 
 #[test]
-fn agents_without_hierarchical_roles_are_not_offered_in_one() {
+fn hierarchical_roles_require_the_agent_capability() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r/s"]);
     cluster.agent_with("a1", "cpus:1;mem:64", &[AgentCapability::MultiRole], None).expect(&[]);
@@ -83,7 +83,7 @@ fn agents_without_hierarchical_roles_are_not_offered_in_one() {
 }
 
 #[test]
-fn refined_reservations_go_to_frameworks_that_understand_them() {
+fn refined_reservations_require_the_framework_capability() {
     let refined = "cpus(reservations: [(STATIC,a),(DYNAMIC,a/b)]):4;mem(reservations: [(STATIC,a)]):64";
     let mut info = framework_info(&["a/b"], &[]);
     info.capabilities = vec![Capability { r#type: Some(Type::MultiRole as i32) }];
@@ -99,7 +99,7 @@ fn refined_reservations_go_to_frameworks_that_understand_them() {
 }
 
 #[test]
-fn revocable_resources_go_to_frameworks_that_take_them() {
+fn revocable_resources_require_the_framework_capability() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]);
     cluster.agent("a1", "cpus:1;mem:64;cpus{REV}:2").expect(&[("f", "r", "a1", "cpus:1;mem:64")]);
@@ -118,7 +118,7 @@ const VOLUME: &str = r#"[
      "reservations":[{"type":"DYNAMIC","role":"r"}],"disk":{"persistence":{"id":"v"}}}]"#;
 
 #[test]
-fn check_20_a_shared_volume_in_use_is_offered_again_once_a_run() {
+fn shared_volume_in_use_is_offered_once_per_run() {
     let all = resources(VOLUME);
     let rest = all.non_shared();
     let mut cluster = Cluster::with(Options { min_allocatable_resources: vec![], ..Default::default() });
@@ -129,7 +129,8 @@ fn check_20_a_shared_volume_in_use_is_offered_again_once_a_run() {
     cluster.agent("a1", VOLUME);
     let offers = cluster.offers();
     let seen: Vec<_> = offers.iter().map(|(id, _, _, what)| (id.as_str(), what.clone())).collect();
-    // The framework without the capability came first by name or share; the volume is still there for one other.
+    // If the framework without the capability came first by name or share, the volume is still available to
+    // one other.
     assert_eq!(seen.len(), 2 - usize::from(seen[0].1 == all));
     assert_eq!(seen.iter().filter(|(_, what)| !what.shared().is_empty()).count(), 1);
     assert!(seen.iter().all(|(id, what)| *id != "old" || what == &rest));

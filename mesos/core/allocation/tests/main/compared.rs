@@ -1,4 +1,4 @@
-//! The allocation beside one that computes everything anew, and what must hold whatever happens.
+//! Compares the allocator with a naive reference implementation, and checks invariants under random inputs.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -27,14 +27,14 @@ const TOTALS: [&str; 7] = [
     "cpus:2;mem:640;gpus:1",
     "cpus(reservations: [(STATIC,q)]):3;mem(reservations: [(STATIC,q)]):2000;mem{REV}:100",
 ];
-/// What an agent may have besides: volumes that can be shared, and disks that are given whole.
+/// Extra disks that an agent may have: shared volumes and indivisible disks.
 const DISKS: [&str; 4] = [
     r#""value":50},"shared":{},"reservations":[{"type":"DYNAMIC","role":"a"}],"disk":{"persistence":{"id":"v"}}"#,
     r#""value":50},"shared":{},"reservations":[{"type":"DYNAMIC","role":"q"}],"disk":{"persistence":{"id":"w"}}"#,
     r#""value":100},"disk":{"source":{"type":"MOUNT","mount":{"root":"/m"}}}"#,
     r#""value":300},"disk":{"source":{"type":"MOUNT","mount":{"root":"/m"}}}"#,
 ];
-/// What frameworks may or may not be able to do.
+/// Optional framework capabilities.
 const ABILITIES: [Type; 5] = [
     Type::RevocableResources,
     Type::GpuResources,
@@ -50,26 +50,26 @@ enum Step {
     AddFramework(u8, Vec<usize>, Vec<Type>),
     RemoveFramework(u8),
     Activate(u8, bool),
-    /// With one of the disks, and whether it is in another region.
+    /// Adds an agent with an optional extra disk, optionally in a remote region.
     AddAgent(u8, usize, Option<usize>, bool),
     RemoveAgent(u8),
-    /// Gives back the offer at this place, or only its processors, with a refusal of so many seconds.
+    /// Returns the offer at this index, or only its CPUs, with an optional filter of this many seconds.
     GiveBack(prop::sample::Index, bool, Option<u8>),
     Suppress(u8, usize, bool),
-    /// The guarantee and the limits of a role.
+    /// Sets a role's guarantee and limits.
     Quota(usize, usize, Option<usize>),
     RemoveQuota(usize),
     Weight(usize, u8),
-    /// A run over one agent.
+    /// Triggers a run over one agent.
     Look(u8),
     SetRoles(u8, Vec<usize>),
-    /// Other amounts for an agent; its disks and what is held stay.
+    /// Changes an agent's total, keeping its disks and its allocated resources.
     SetTotal(u8, usize),
-    /// Reserves a processor of an agent for a role.
+    /// Reserves one CPU of an agent for a role.
     Reserve(u8, usize),
-    /// Undoes that, for whichever role.
+    /// Unreserves one CPU for each role that has one.
     Unreserve(u8),
-    /// So many times, all of an agent comes back without a refusal and is offered again.
+    /// Declines all of an agent's offers without a filter and triggers a run, this many times.
     Spurn(u8, u8),
     Tick,
 }
@@ -282,7 +282,7 @@ impl Both {
             }
             _ => {}
         }
-        assert!(self.fast.offers().is_empty(), "only runs offer");
+        assert!(self.fast.offers().is_empty(), "only runs make offers");
         self.check_sums();
     }
 
@@ -306,7 +306,7 @@ impl Both {
         }
     }
 
-    /// An operator's operation, which succeeds if what it needs is free.
+    /// Applies an operator's operation, which succeeds if the resources that it needs are free.
     fn operate(&mut self, id: &str, operation: Operation) {
         let is_free = self.naive.free(id).apply(&operation).is_ok();
         if is_free {
@@ -318,11 +318,11 @@ impl Both {
             token: 0,
             operations: vec![operation],
         });
-        let Some(Output::Available { result, .. }) = self.fast.out.pop() else { panic!("no answer") };
+        let Some(Output::Available { result, .. }) = self.fast.out.pop() else { panic!("no response") };
         assert_eq!(result.is_ok(), is_free);
     }
 
-    /// Compares the run that the fast one has just done.
+    /// Compares the allocator's latest run with the same run of the naive implementation.
     fn check_run(&mut self, only: Option<String>, periodic: bool) {
         let before: BTreeMap<_, _> =
             self.naive.quotas.keys().map(|role| (role.clone(), self.naive.charged(role))).collect();
@@ -350,7 +350,7 @@ impl Both {
         self.check_headroom(&fast, &required, &available);
     }
 
-    /// What quotas need was not given to others, as far as it was there.
+    /// Checks that roles without quota received none of the available headroom that quotas require.
     fn check_headroom(&self, offers: &[Offer], required: &Quantities, available: &Quantities) {
         let mut others = Quantities::new();
         for (_, role, _, what) in offers {
@@ -361,7 +361,7 @@ impl Both {
         }
         for (name, amount) in others.iter() {
             let spare: Scalar = available.get(name) - required.get(name);
-            assert!(amount <= spare, "{name}: {amount} was given of {spare}");
+            assert!(amount <= spare, "{name}: {amount} was offered, but only {spare} was spare");
         }
     }
 
@@ -371,7 +371,7 @@ impl Both {
             let held = naive.held.iter().filter(|offer| offer.2 == *id);
             let held = held.fold(resources(""), |sum, offer| sum + &offer.3);
             let divided = held.non_shared();
-            assert!(total.contains(&divided), "{id} has {total}, given are {held}");
+            assert!(total.contains(&divided), "{id} has {total}, but {held} is allocated");
             assert!(held.shared().iter().all(|one| total.has(&one.single())), "{id} has {total}, not {held}");
         }
         let all = naive.agents.values().fold(Quantities::new(), |sum, total| sum + &total.quantities());
@@ -398,9 +398,9 @@ impl Both {
 proptest! {
     #![proptest_config(ProptestConfig { cases: 2000, ..Default::default() })]
 
-    /// Whatever was remembered to save time, the offers are those of one who remembers nothing.
+    /// Despite its caching, the allocator makes the same offers as one that recomputes everything.
     #[test]
-    fn offers_are_those_of_the_naive_allocation(
+    fn offers_match_the_naive_allocator(
         offers_all in any::<bool>(),
         steps in proptest::collection::vec(step(), 1..50),
     ) {
@@ -408,9 +408,9 @@ proptest! {
         steps.into_iter().for_each(|step| both.take(step));
     }
 
-    /// With divisible resources, nothing refused and enough of everything, a role reaches its guarantee.
+    /// A role reaches its guarantee if resources are divisible and sufficient, and no offers are declined.
     #[test]
-    fn a_guarantee_is_reached_whenever_there_is_enough(
+    fn guarantee_is_met_whenever_resources_suffice(
         agents in proptest::collection::vec((1u32..8, 32u32..2048), 1..8),
         parts in (1u32..=100, 1u32..=100),
         reserved in 0u32..3,
@@ -434,7 +434,7 @@ proptest! {
         prop_assert_eq!(has, guarantee);
     }
 
-    /// However long was refused, after the longest time the offer is back.
+    /// A filter expires after the maximum duration, however long a duration was requested.
     #[test]
     fn no_filter_outlives_its_cap(seconds in prop_oneof![Just(f64::MAX), Just(f64::INFINITY), 0.0f64..1e12]) {
         let mut cluster = Cluster::new();

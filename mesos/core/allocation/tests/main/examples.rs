@@ -1,5 +1,5 @@
-//! The worked examples of quota, by their numbers in the list of what must be checked, and that each of the
-//! five fixes behind them is needed.
+//! Worked examples of quota allocation, and mutation tests that show that each of the five quota fixes is
+//! needed.
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
@@ -86,7 +86,7 @@ fn what_a_role_has_no_quota_for_respects_the_headroom(cluster: &mut Cluster) {
     cluster.agent("a3", shape).tick().expect(&[]);
 }
 
-/// Of three agents, two are kept.
+/// Two of the three agents are held back.
 fn headroom_is_kept_from_roles_without_quota(cluster: &mut Cluster) {
     cluster.quota("q", "cpus:2;mem:1024");
     for agent in ["a1", "a2", "a3"] {
@@ -127,7 +127,8 @@ checks! {
     check_10_the_headroom_does_not_divide_an_agent: the_headroom_does_not_divide_an_agent;
 }
 
-/// Which examples go wrong with a fix turned off.
+/// Asserts that exactly the `expected` examples fail with `fix` disabled. They are numbered from 1, in the
+/// order of `EXAMPLES`.
 #[track_caller]
 fn check_without(fix: Fix, expected: &[usize]) {
     let goes_wrong = |example: fn(&mut Cluster)| {
@@ -142,26 +143,26 @@ fn check_without(fix: Fix, expected: &[usize]) {
 }
 
 #[test]
-fn without_charging_reservations_check_1_fails() {
+fn example_fails_if_reservations_are_not_charged() {
     check_without(Fix::ReservationsAreCharged, &[1]);
 }
 
 #[test]
-fn without_dividing_agents_checks_3_to_5_fail() {
+fn examples_fail_if_agents_are_not_divided() {
     check_without(Fix::AgentsAreDivided, &[3, 4, 5]);
 }
 
 #[test]
-fn with_reservations_held_check_6_fails() {
+fn example_fails_if_reservations_are_held_as_headroom() {
     check_without(Fix::ReservationsAreNotHeld, &[6]);
 }
 
 #[test]
-fn with_surplus_serving_others_check_7_fails() {
+fn example_fails_if_surplus_counts_toward_other_roles() {
     check_without(Fix::SurplusServesNobodyElse, &[7]);
 }
 
 #[test]
-fn without_headroom_for_all_check_8_fails() {
+fn example_fails_if_quota_roles_ignore_headroom() {
     check_without(Fix::HeadroomIsForAll, &[8]);
 }

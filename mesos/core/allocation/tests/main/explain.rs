@@ -1,4 +1,4 @@
-//! Why a role gets nothing.
+//! Tests of the explanations of why a role receives no offers.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -11,7 +11,7 @@ fn explain(cluster: &Cluster, role: &str) -> Explanation {
     cluster.allocation.explain(role, |_| true, cluster.now)
 }
 
-/// The reasons for a role, then those for its frameworks.
+/// Checks the role's reasons, followed by those of its frameworks.
 #[track_caller]
 fn check(cluster: &Cluster, role: &str, expected: &[&str]) {
     let explanation = explain(cluster, role);
@@ -21,25 +21,29 @@ fn check(cluster: &Cluster, role: &str, expected: &[&str]) {
 }
 
 #[test]
-fn nobody_is_there() {
+fn missing_agents_and_missing_or_suppressed_frameworks_are_reported() {
     let mut cluster = Cluster::new();
-    check(&cluster, "r", &["there are no agents", "no framework is in the role"]);
+    check(&cluster, "r", &["there are no agents", "the role has no frameworks"]);
     cluster.agent("a1", "cpus:1").framework("f", &["r"]);
-    check(&cluster, "r", &["1 of 1 agents are offered to the framework or used by it"]);
+    check(&cluster, "r", &["1 of 1 agents are already offered to or used by the framework"]);
     cluster.apply(Input::Suppress { framework: framework_id("f"), roles: BTreeSet::new() });
     check(
         &cluster,
         "r",
-        &["no framework of the role takes offers: 1 suppressed them, 0 are not connected, 0 left the role"],
+        &["no framework in the role is accepting offers: 1 suppressed, 0 disconnected, 0 left the role"],
     );
     assert_eq!(explain(&cluster, "r").frameworks[0].state, FrameworkState::Suppressed);
 }
 
 #[test]
-fn filters_are_told_with_their_end() {
+fn filters_are_reported_with_their_expiry() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", "cpus:1").decline("f", "r", "a1", &resources("cpus:1"), 7.5);
-    check(&cluster, "r", &["1 of 1 agents were refused; the next filter ends in 7.5secs"]);
+    check(
+        &cluster,
+        "r",
+        &["1 of 1 agents were declined by the framework; the next filter expires in 7.5secs"],
+    );
     let framework = explain(&cluster, "r").frameworks.remove(0);
     assert_eq!(
         (framework.filters, framework.next_expiry),
@@ -50,16 +54,16 @@ fn filters_are_told_with_their_end() {
 }
 
 #[test]
-fn a_met_guarantee_and_a_reached_limit_are_told_with_their_amounts() {
+fn met_guarantee_and_reached_limit_are_reported_with_amounts() {
     let mut cluster = Cluster::new();
     cluster.quota("q", "cpus:1").framework("fq", &["q"]).agent("a1", "cpus:4");
     check(
         &cluster,
         "q",
         &[
-            "the role has what it is guaranteed, cpus:1, which without limits is also the most it gets: cpus:1 is \
-             charged to it, of which nothing for its reservations",
-            "1 of 1 agents have only what the role already has its guarantee of",
+            "the role has reached its guarantee of cpus:1, which is also its limit because no limits are \
+             set: cpus:1 is charged to it (reservations: nothing)",
+            "1 of 1 agents have only resources for which the role's guarantee is already met",
         ],
     );
     let limits = Some([("cpus".into(), mesos_resources::Scalar::from_f64(1.0))].into());
@@ -69,29 +73,30 @@ fn a_met_guarantee_and_a_reached_limit_are_told_with_their_amounts() {
         &cluster,
         "q",
         &[
-            "its limit of cpus:1 is reached: cpus:1 is charged to it",
-            "1 of 1 agents have only what the role has reached its limit of",
+            "its limit of cpus:1 has been reached: cpus:1 is charged to it",
+            "1 of 1 agents have only resources for which the role has reached its limit",
         ],
     );
 }
 
 #[test]
-fn what_is_held_for_quotas_is_told_with_the_headroom() {
+fn agents_held_for_quota_are_reported_with_the_headroom() {
     let mut cluster = Cluster::new();
     cluster.quota("q", "cpus:3").framework("fn", &["n"]).agent("a1", "cpus:2").agent("a2", "cpus:2");
     check(
         &cluster,
         "n",
-        &["2 of 2 agents are held back for quotas: cpus:3 must stay free, cpus:4 is free in all"],
+        &["2 of 2 agents are held back as quota headroom: cpus:3 must stay free, and cpus:4 is free in \
+             total"],
     );
     let explanation = explain(&cluster, "q");
     assert_eq!(explanation.headroom_required_for_role, quantities("cpus:3"));
     assert_eq!(explanation.headroom_available, quantities("cpus:4"));
-    check(&cluster, "q", &["no framework is in the role"]);
+    check(&cluster, "q", &["the role has no frameworks"]);
 }
 
 #[test]
-fn gpus_and_the_whitelist_are_told() {
+fn gpu_and_whitelist_exclusions_are_reported() {
     let mut cluster = Cluster::with(Options::default());
     cluster.framework("f", &["r"]).agent("a1", "cpus:2;gpus:1").agent("a2", "cpus:2").agent("a3", "cpus:1");
     cluster.offers();
@@ -101,14 +106,14 @@ fn gpus_and_the_whitelist_are_told() {
         "r",
         &[
             "1 of 3 agents are not on the whitelist",
-            "1 of 3 agents have GPUs, which the framework does not use",
-            "1 of 3 agents are offered to the framework or used by it",
+            "1 of 3 agents have GPUs, but the framework lacks the GPU_RESOURCES capability",
+            "1 of 3 agents are already offered to or used by the framework",
         ],
     );
 }
 
 #[test]
-fn who_waits_longest_comes_first() {
+fn longest_waiting_framework_comes_first() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", "cpus:1");
     cluster.now += Duration::from_secs(30);
@@ -122,11 +127,11 @@ fn who_waits_longest_comes_first() {
     assert_eq!(cluster.allocation.waiting_of(&framework_id("f"), cluster.now), Some(Duration::from_secs(30)));
     cluster.recover("f", "r", "a1", &resources("cpus:1"), None).tick();
     let most = cluster.allocation.starvation(cluster.now).map(|(_, waiting)| waiting.as_secs()).max();
-    assert!(most >= Some(1), "one of both was not offered the agent: {most:?}");
+    assert!(most >= Some(1), "one of the two was not offered the agent: {most:?}");
 }
 
 #[test]
-fn what_can_be_offered_has_no_reason() {
+fn offerable_agent_produces_no_reason() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", "cpus:1").recover("f", "r", "a1", &resources("cpus:1"), None);
     check(&cluster, "r", &[]);
@@ -134,7 +139,7 @@ fn what_can_be_offered_has_no_reason() {
 }
 
 #[test]
-fn waiting_for_agents_after_a_failover_is_told() {
+fn pause_after_a_failover_is_reported() {
     let mut cluster = Cluster::new();
     let quotas = [("q".to_owned(), quantities("cpus:1").into())].into();
     cluster
@@ -144,12 +149,13 @@ fn waiting_for_agents_after_a_failover_is_told() {
     let reasons = explain(&cluster, "q").reasons;
     assert_eq!(
         reasons,
-        ["nothing is offered to anybody until 8 agents are back, of which 1 are, or 10mins have passed"]
+        ["offers are paused after a master failover until 8 agents have reregistered (1 so far), for \
+             at most another 10mins"]
     );
 }
 
 #[test]
-fn who_holds_what_is_not_free_is_told() {
+fn reason_why_each_agent_is_unavailable_is_reported() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", "cpus:1").agent("a2", "cpus:0.001");
     cluster.agent("a3", "cpus(reservations: [(STATIC,s)]):1").framework("g", &["r"]);
@@ -158,20 +164,20 @@ fn who_holds_what_is_not_free_is_told() {
         &cluster,
         "r",
         &[
-            "1 of 3 agents are offered to the framework or used by it",
-            "1 of 3 agents have only free what is reserved for others or can be taken back",
-            "1 of 3 agents have too little to be offered",
-            "1 of 3 agents are offered to other frameworks or used by them",
-            "1 of 3 agents have only free what is reserved for others or can be taken back",
-            "1 of 3 agents have too little to be offered",
+            "1 of 3 agents are already offered to or used by the framework",
+            "1 of 3 agents have only free resources that are revocable or reserved for other roles",
+            "1 of 3 agents have less than the minimum allocatable resources",
+            "1 of 3 agents are offered to or used by other frameworks",
+            "1 of 3 agents have only free resources that are revocable or reserved for other roles",
+            "1 of 3 agents have less than the minimum allocatable resources",
         ],
     );
     let offered: Vec<_> = explain(&cluster, "r").frameworks.iter().map(|one| one.was_offered).collect();
-    assert_eq!(offered, [true, false], "the other one never had an offer");
+    assert_eq!(offered, [true, false], "the second framework never received an offer");
 }
 
 #[test]
-fn roles_above_and_below_are_told_with_all_that_their_trees_have() {
+fn ancestors_and_children_are_reported_with_subtree_shares() {
     let mut cluster = Cluster::new();
     cluster.weight("a", 2.0).framework("f", &["a/b/c"]).agent("a1", "cpus:3");
     cluster.framework("g", &["a/b"]).agent("a2", "cpus:1");
@@ -186,7 +192,7 @@ fn roles_above_and_below_are_told_with_all_that_their_trees_have() {
 }
 
 #[test]
-fn many_frameworks_are_counted_and_only_those_shown_are_looked_at() {
+fn all_frameworks_are_counted_and_only_visible_ones_are_scanned() {
     let mut cluster = Cluster::new();
     for number in 0..150 {
         cluster.framework(&format!("f{number:03}"), &["r"]);
@@ -198,11 +204,14 @@ fn many_frameworks_are_counted_and_only_those_shown_are_looked_at() {
     assert_eq!(looked_at, 20);
     let shown = cluster.allocation.explain("r", |id| id.value == "f149", cluster.now);
     assert_eq!(shown.frameworks.len(), 1);
-    assert!(shown.frameworks[0].offerable_agents.is_some(), "others do not take its place");
+    assert!(
+        shown.frameworks[0].offerable_agents.is_some(),
+        "hidden frameworks do not count toward the scan limit"
+    );
 }
 
 #[test]
-fn a_refusal_of_what_a_guarantee_or_a_limit_leaves_is_the_reason() {
+fn filter_on_an_offer_capped_by_quota_is_reported() {
     for role in ["q", "limited"] {
         let mut cluster = Cluster::new();
         crate::limits::quota(&mut cluster, "limited", "", &[("cpus", 1.0), ("mem", 100.0)]);
@@ -212,6 +221,10 @@ fn a_refusal_of_what_a_guarantee_or_a_limit_leaves_is_the_reason() {
             .agent("a1", "cpus:4;mem:1024")
             .offers();
         cluster.decline_all(&offers, 7.5);
-        check(&cluster, role, &["1 of 1 agents were refused; the next filter ends in 7.5secs"]);
+        check(
+            &cluster,
+            role,
+            &["1 of 1 agents were declined by the framework; the next filter expires in 7.5secs"],
+        );
     }
 }

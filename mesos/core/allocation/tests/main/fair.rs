@@ -1,4 +1,4 @@
-//! Shares among roles and frameworks.
+//! Tests of fair sharing among roles and frameworks.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ fn add_agents(cluster: &mut Cluster, count: usize) {
 }
 
 #[test]
-fn check_11_weights_decide_how_much_a_role_gets() {
+fn weights_determine_role_shares() {
     let mut cluster = Cluster::new();
     cluster.framework("f1", &["a"]).framework("f2", &["b"]);
     add_agents(&mut cluster, 6);
@@ -30,7 +30,7 @@ fn check_11_weights_decide_how_much_a_role_gets() {
 }
 
 #[test]
-fn nonsense_weights_change_nothing() {
+fn invalid_weights_are_ignored() {
     let mut cluster = Cluster::new();
     cluster.framework("f1", &["a"]).framework("f2", &["b"]);
     cluster.weight("a", 0.0).weight("a", -1.0).weight("b", f64::NAN).weight("b", f64::INFINITY);
@@ -39,7 +39,7 @@ fn nonsense_weights_change_nothing() {
 }
 
 #[test]
-fn check_12_subroles_divide_the_share_of_the_role_above() {
+fn subroles_divide_their_parents_share() {
     let mut cluster = Cluster::new();
     cluster.framework("f1", &["a/b"]).framework("f2", &["a/c"]).framework("f3", &["d"]);
     add_agents(&mut cluster, 8);
@@ -47,7 +47,7 @@ fn check_12_subroles_divide_the_share_of_the_role_above() {
 }
 
 #[test]
-fn example_the_smaller_dominant_share_is_served_first() {
+fn smaller_dominant_share_is_served_first() {
     let mut cluster = Cluster::new();
     let used =
         |role: &str, agent: &str, what: &str| BTreeMap::from([(agent_id(agent), allocated(what, role))]);
@@ -82,7 +82,7 @@ fn excluded_names_do_not_count_for_shares() {
     cluster.agent("a1", "cpus:1;mem:64;gpus:1").expect(&[("f1", "a", "a1", "cpus:1;mem:64;gpus:1")]);
     cluster.framework("f2", &["b"]);
     cluster.agent("a2", "cpus:3;mem:512").expect(&[("f2", "b", "a2", "cpus:3;mem:512")]);
-    // All GPUs are with a, but that does not count.
+    // Role a has all the GPUs, but they are excluded from its share.
     cluster.agent("a3", "cpus:1;mem:64").expect(&[("f1", "a", "a3", "cpus:1;mem:64")]);
 }
 
@@ -97,7 +97,7 @@ fn frameworks_of_a_role_share_it() {
 }
 
 #[test]
-fn example_reservations_go_to_their_role_and_the_roles_below() {
+fn reservations_are_offered_to_their_role_and_its_descendants() {
     let unreserved = "cpus:1;mem:64";
     let a = "cpus(reservations: [(STATIC,a)]):2";
     let ab = "cpus(reservations: [(STATIC,a),(DYNAMIC,a/b)]):4";
@@ -111,7 +111,7 @@ fn example_reservations_go_to_their_role_and_the_roles_below() {
 }
 
 #[test]
-fn two_runs_from_one_seed_are_the_same() {
+fn runs_with_the_same_seed_are_identical() {
     let run = |seed| {
         let mut cluster = Cluster::with(Options { seed, ..Default::default() });
         for agent in 0..20 {
@@ -138,7 +138,7 @@ fn two_runs_from_one_seed_are_the_same() {
 }
 
 #[test]
-fn what_is_used_is_not_offered() {
+fn used_resources_are_not_offered() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]);
     cluster.apply(Input::AddAgent {
@@ -156,13 +156,13 @@ fn what_is_used_is_not_offered() {
     assert_eq!(cluster.allocation.allocated().to_string(), "cpus:3; mem:1024");
     cluster.apply(Input::RemoveAgent(agent_id("a1")));
     assert!(cluster.allocation.allocated().is_empty() && cluster.allocation.total().is_empty());
-    // The master says so afterwards; it must not count twice.
+    // The master recovers the resources afterward; they must not be released twice.
     cluster.recover("f", "r", "a1", &resources("cpus:3;mem:1024"), None);
     assert!(cluster.allocation.allocated().is_empty());
 }
 
 #[test]
-fn a_removed_framework_frees_its_share_at_once_and_the_agent_when_recovered() {
+fn removed_framework_frees_its_share_immediately_and_its_resources_on_recovery() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", "cpus:4;mem:1024");
     assert_eq!(cluster.offers().len(), 1);
@@ -174,7 +174,7 @@ fn a_removed_framework_frees_its_share_at_once_and_the_agent_when_recovered() {
 }
 
 #[test]
-fn a_framework_can_hold_what_it_got_in_a_role_that_it_left() {
+fn framework_keeps_its_resources_in_a_role_that_it_left() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", "cpus:4;mem:1024");
     cluster.offers();

@@ -1,4 +1,4 @@
-//! Refusals, suppressing and reviving, and what triggers a run.
+//! Tests of offer filters, suppress and revive, and the inputs that trigger a run.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -27,12 +27,12 @@ fn roles(roles: &[&str]) -> BTreeSet<String> {
     roles.iter().map(|role| (*role).to_owned()).collect()
 }
 
-/// How many refusals count in each role.
+/// Returns the number of active filters in each role.
 fn filters(cluster: &Cluster) -> Vec<(&str, usize)> {
     cluster.allocation.roles().map(|role| (role.name, role.active_filters)).collect()
 }
 
-/// After how many ticks the offer comes back.
+/// Checks that a declined offer is made again after exactly `ticks` ticks.
 #[track_caller]
 fn check_back_after(seconds: f64, ticks: usize) {
     let mut cluster = declined(seconds);
@@ -43,7 +43,7 @@ fn check_back_after(seconds: f64, ticks: usize) {
 }
 
 #[test]
-fn check_13_and_14_a_refusal_counts_as_long_as_it_says() {
+fn filter_lasts_for_refuse_seconds() {
     check_back_after(0.0, 1);
     check_back_after(5.0, 6);
     check_back_after(-1.0, 6);
@@ -51,9 +51,9 @@ fn check_13_and_14_a_refusal_counts_as_long_as_it_says() {
 }
 
 #[test]
-fn mesos_4302_at_least_one_periodic_run_sees_a_refusal() {
+fn mesos_4302_at_least_one_periodic_run_sees_a_filter() {
     check_back_after(0.1, 2);
-    // Even if that run comes late.
+    // This holds even if that run is late.
     let mut cluster = declined(0.1);
     cluster.now += Duration::from_secs(60);
     cluster.tick().expect(&[]);
@@ -61,7 +61,7 @@ fn mesos_4302_at_least_one_periodic_run_sees_a_refusal() {
 }
 
 #[test]
-fn check_13_a_refusal_counts_for_a_year_at_most() {
+fn filter_lasts_at_most_one_year() {
     let mut cluster = declined(1e9);
     cluster.tick();
     cluster.now += Duration::from_secs(364 * 86400);
@@ -71,22 +71,22 @@ fn check_13_a_refusal_counts_for_a_year_at_most() {
 }
 
 #[test]
-fn recovering_without_a_filter_refuses_nothing_and_does_not_allocate() {
+fn recovering_without_a_filter_installs_none_and_triggers_no_run() {
     let mut cluster = offered();
     cluster.recover("f", "r", "a1", &resources(ALL), None).expect(&[]);
     cluster.tick().expect(&[OFFER]);
 }
 
 #[test]
-fn check_15_a_refusal_hides_no_more_than_was_refused() {
+fn filter_blocks_only_subsets_of_the_declined_resources() {
     let mut cluster = offered();
-    // Half is in use while the other half is refused.
+    // Half is in use and the other half is declined.
     cluster.decline("f", "r", "a1", &resources("cpus:1;mem:512"), 1e6).tick().expect(&[]);
     cluster.recover("f", "r", "a1", &resources("cpus:1;mem:512"), None).tick().expect(&[OFFER]);
 }
 
 #[test]
-fn a_refusal_is_for_one_role_and_framework() {
+fn filter_applies_to_one_role_and_framework() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r", "s"]).agent("a1", ALL);
     let offers = cluster.offers();
@@ -101,7 +101,7 @@ fn a_refusal_is_for_one_role_and_framework() {
 }
 
 #[test]
-fn check_13_reviving_drops_all_refusals_and_allocates() {
+fn revive_removes_all_filters_and_triggers_a_run() {
     let mut cluster = declined(1e9);
     cluster.apply(Input::Revive { framework: framework_id("f"), roles: roles(&["r"]) }).expect(&[OFFER]);
 
@@ -116,14 +116,14 @@ fn check_13_reviving_drops_all_refusals_and_allocates() {
 }
 
 #[test]
-fn deactivating_drops_refusals() {
+fn deactivating_a_framework_removes_its_filters() {
     let mut cluster = declined(1e9);
     cluster.apply(Input::DeactivateFramework(framework_id("f"))).tick().expect(&[]);
     cluster.apply(Input::ActivateFramework(framework_id("f"))).expect(&[OFFER]);
 }
 
 #[test]
-fn leaving_a_role_drops_its_refusals() {
+fn leaving_a_role_removes_its_filters() {
     let mut cluster = declined(1e9);
     for role in ["s", "r"] {
         cluster.apply(Input::UpdateFramework {
@@ -136,7 +136,7 @@ fn leaving_a_role_drops_its_refusals() {
 }
 
 #[test]
-fn other_attributes_drop_refusals_and_wake_who_suppressed_after_refusing() {
+fn attribute_change_removes_filters_and_revives_roles_that_had_them() {
     let mut cluster = declined(1e9);
     cluster.apply(Input::Suppress { framework: framework_id("f"), roles: BTreeSet::new() });
     let info = |attributes| AgentInfo { hostname: "a1".to_owned(), attributes, ..Default::default() };
@@ -147,13 +147,13 @@ fn other_attributes_drop_refusals_and_wake_who_suppressed_after_refusing() {
 }
 
 #[test]
-fn refusals_die_with_their_agent() {
+fn filters_are_removed_with_their_agent() {
     let mut cluster = declined(1e9);
     cluster.apply(Input::RemoveAgent(agent_id("a1"))).agent("a1", ALL).expect(&[OFFER]);
 }
 
 #[test]
-fn check_16_suppressing_stops_offers_in_a_role() {
+fn suppress_stops_offers_in_a_role() {
     let mut cluster = declined(0.0);
     cluster.apply(Input::Suppress { framework: framework_id("f"), roles: roles(&["unknown"]) });
     cluster.tick().expect(&[OFFER]).recover("f", "r", "a1", &resources(ALL), None);
@@ -186,7 +186,7 @@ fn roles_can_be_suppressed_when_subscribing() {
 }
 
 #[test]
-fn an_inactive_agent_or_one_off_the_whitelist_is_not_offered() {
+fn inactive_or_non_whitelisted_agent_is_not_offered() {
     let mut cluster = declined(0.0);
     cluster.apply(Input::DeactivateAgent(agent_id("a1"))).tick().expect(&[]);
     cluster.apply(Input::ActivateAgent(agent_id("a1")));
@@ -198,7 +198,7 @@ fn an_inactive_agent_or_one_off_the_whitelist_is_not_offered() {
 }
 
 #[test]
-fn an_agent_that_grew_is_offered_at_once() {
+fn agent_that_grew_is_offered_immediately() {
     let mut cluster = offered();
     let update = |total| Input::UpdateAgent {
         id: agent_id("a1"),
@@ -208,7 +208,7 @@ fn an_agent_that_grew_is_offered_at_once() {
     };
     cluster.apply(update(ALL)).expect(&[]);
     cluster.apply(update("cpus:3;mem:1024")).expect(&[("f", "r", "a1", "cpus:1")]);
-    // Shrinking below what is allocated frees nothing until enough is given back.
+    // Shrinking below the allocation frees nothing until enough is recovered.
     cluster.apply(update("cpus:1;mem:512")).tick().expect(&[]);
     cluster
         .recover("f", "r", "a1", &resources("cpus:2;mem:1024"), None)
@@ -217,7 +217,7 @@ fn an_agent_that_grew_is_offered_at_once() {
 }
 
 #[test]
-fn inputs_that_wait_are_served_by_one_run() {
+fn batched_inputs_are_handled_by_one_run() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]);
     let runs = cluster.allocation.runs();
@@ -241,7 +241,7 @@ fn inputs_that_wait_are_served_by_one_run() {
 }
 
 #[test]
-fn check_19_too_little_is_never_offered() {
+fn resources_below_the_minimum_are_never_offered() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", "cpus:0.005;mem:16").tick().expect(&[]);
     cluster.agent("a2", "cpus:0.005;mem:32").expect(&[("f", "r", "a2", "cpus:0.005;mem:32")]);

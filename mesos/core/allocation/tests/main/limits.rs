@@ -1,4 +1,4 @@
-//! Limits beside guarantees.
+//! Tests of quota limits, with and without guarantees.
 
 use mesos_allocation::{Input, Quota};
 use mesos_api::v1::framework_info::capability::Type;
@@ -6,7 +6,7 @@ use mesos_resources::Resources;
 
 use crate::support::{Cluster, framework_info, quantities, resources};
 
-/// Sets a guarantee and limits; `cpus:0` is a limit, too.
+/// Sets a guarantee and limits. Zero is a valid limit.
 pub(crate) fn quota(cluster: &mut Cluster, role: &str, guarantee: &str, limits: &[(&str, f64)]) {
     let limits = limits
         .iter()
@@ -29,7 +29,7 @@ fn a_limit_alone_caps_the_fair_share() {
 }
 
 #[test]
-fn a_limit_of_nothing_leaves_reservations_and_what_can_be_taken_back() {
+fn zero_limit_still_allows_reservations_and_revocable_resources() {
     let reserved = "cpus(reservations: [(STATIC,r)]):1";
     let mut cluster = Cluster::new();
     quota(&mut cluster, "r", "", &[("cpus", 0.0), ("mem", 0.0)]);
@@ -43,7 +43,7 @@ fn a_limit_of_nothing_leaves_reservations_and_what_can_be_taken_back() {
 }
 
 #[test]
-fn a_role_with_both_has_its_guarantee_first_and_its_share_up_to_the_limit() {
+fn role_receives_its_guarantee_first_and_then_its_share_up_to_the_limit() {
     let mut cluster = Cluster::new();
     quota(&mut cluster, "r", "cpus:1;mem:256", &[("cpus", 3.0), ("mem", 512.0)]);
     cluster.framework("f", &["r"]);
@@ -52,7 +52,7 @@ fn a_role_with_both_has_its_guarantee_first_and_its_share_up_to_the_limit() {
 }
 
 #[test]
-fn without_a_name_in_the_limits_there_is_no_limit_for_it() {
+fn resource_not_listed_in_the_limits_is_unlimited() {
     let mut cluster = Cluster::new();
     quota(&mut cluster, "r", "cpus:1", &[]);
     cluster.framework("f", &["r"]).agent("a1", "cpus:4;mem:1024").expect(&[(
@@ -64,7 +64,7 @@ fn without_a_name_in_the_limits_there_is_no_limit_for_it() {
 }
 
 #[test]
-fn reservations_are_charged_to_a_limit_used_or_not() {
+fn used_and_unused_reservations_count_against_a_limit() {
     let mut cluster = Cluster::new();
     quota(&mut cluster, "r", "", &[("cpus", 2.0)]);
     let reserved = "cpus(reservations: [(STATIC,r)]):1";
@@ -74,7 +74,7 @@ fn reservations_are_charged_to_a_limit_used_or_not() {
 }
 
 #[test]
-fn roles_below_share_the_limit() {
+fn descendants_share_the_limit() {
     let mut cluster = Cluster::new();
     quota(&mut cluster, "r", "", &[("cpus", 3.0)]);
     quota(&mut cluster, "r/a", "", &[("cpus", 2.0)]);
@@ -84,7 +84,7 @@ fn roles_below_share_the_limit() {
 }
 
 #[test]
-fn what_becomes_free_under_a_limit_is_offered_again() {
+fn capacity_freed_under_a_limit_is_offered_again() {
     let mut cluster = Cluster::new();
     quota(&mut cluster, "r", "", &[("cpus", 2.0)]);
     cluster.framework("f", &["r"]).agent("a1", "cpus:2").agent("a2", "cpus:2");
@@ -94,7 +94,7 @@ fn what_becomes_free_under_a_limit_is_offered_again() {
 }
 
 #[test]
-fn an_indivisible_disk_over_the_limit_is_left_out() {
+fn indivisible_disk_over_the_limit_is_not_offered() {
     let disk = |size: u32| -> Resources {
         resources(&format!(
             r#"[{{"name":"disk","type":"SCALAR","scalar":{{"value":{size}}},
@@ -115,25 +115,25 @@ fn an_indivisible_disk_over_the_limit_is_left_out() {
 }
 
 #[test]
-fn a_limit_does_not_touch_the_headroom_of_others() {
+fn role_with_a_limit_does_not_consume_other_roles_headroom() {
     let mut cluster = Cluster::new();
     cluster.quota("q", "cpus:2");
     quota(&mut cluster, "r", "", &[("cpus", 3.0)]);
-    // Of four, two must stay free: three are too many, one is not.
+    // Two of the four CPUs must stay free, so an offer of three is blocked but an offer of one is not.
     cluster.framework("f", &["r"]).agent("a1", "cpus:4").expect(&[]);
     quota(&mut cluster, "r", "", &[("cpus", 1.0)]);
     cluster.tick().expect(&[("f", "r", "a1", "cpus:1")]);
 }
 
 #[test]
-fn nothing_is_kept_for_a_guarantee_that_a_limit_puts_out_of_reach() {
+fn no_headroom_is_held_for_a_guarantee_that_a_limit_makes_unreachable() {
     let mut cluster = Cluster::new();
     quota(&mut cluster, "r", "cpus:2", &[("cpus", 0.0)]);
     cluster.framework("g", &["s"]).agent("a1", "cpus:3").expect(&[("g", "s", "a1", "cpus:3")]);
 }
 
 #[test]
-fn roles_below_share_a_guarantee_with_limits_and_are_charged_to_it() {
+fn descendants_share_a_guarantee_with_limits_and_are_charged_to_it() {
     let mut cluster = Cluster::new();
     quota(&mut cluster, "e", "cpus:4", &[]);
     cluster.framework("f", &["e/x"]).framework("g", &["e/y"]).framework("h", &["a"]);
@@ -143,7 +143,7 @@ fn roles_below_share_a_guarantee_with_limits_and_are_charged_to_it() {
 }
 
 #[test]
-fn a_quota_of_nothing_leaves_reservations_unless_it_has_limits() {
+fn empty_quota_allows_only_agents_with_reservations_unless_it_has_limits() {
     let reserved = "cpus(reservations: [(STATIC,r)]):1";
     let mut cluster = Cluster::new();
     cluster.quota("r", "").framework("f", &["r"]).agent("a1", "cpus:1").expect(&[]);

@@ -1,4 +1,4 @@
-//! The allocation as its users see it: inputs go in, offers come out.
+//! Tests the allocator through its public API of inputs and outputs.
 
 mod capabilities;
 mod compared;

@@ -1,4 +1,4 @@
-//! Inverse offers.
+//! Tests of inverse offers.
 
 use mesos_allocation::{Input, Output};
 use mesos_api::v1::allocator::{InverseOfferStatus, inverse_offer_status::Status};
@@ -14,7 +14,7 @@ fn plan(cluster: &mut Cluster, unavailability: Option<Unavailability>) {
     cluster.apply(Input::UpdateUnavailability { agent: agent_id("a1"), unavailability });
 }
 
-/// Who was asked to leave since the last call.
+/// Returns the frameworks that received an inverse offer since the last call.
 fn asked(cluster: &mut Cluster) -> Vec<String> {
     let out = std::mem::take(&mut cluster.out);
     let inverse = out.into_iter().filter_map(|output| match output {
@@ -56,7 +56,7 @@ fn planned() -> Cluster {
 }
 
 #[test]
-fn check_25_who_holds_something_is_asked_once_until_it_answers() {
+fn framework_with_resources_has_one_outstanding_inverse_offer_at_a_time() {
     let mut cluster = planned();
     assert_eq!(asked(&mut cluster), ["f"]);
     cluster.tick();
@@ -68,7 +68,7 @@ fn check_25_who_holds_something_is_asked_once_until_it_answers() {
 }
 
 #[test]
-fn check_25_an_answer_with_a_filter_delays_the_next_question() {
+fn response_with_a_filter_delays_the_next_inverse_offer() {
     let mut cluster = planned();
     asked(&mut cluster);
     answer(&mut cluster, Some(Status::Decline), Some(10.0));
@@ -82,7 +82,7 @@ fn check_25_an_answer_with_a_filter_delays_the_next_question() {
 }
 
 #[test]
-fn another_plan_asks_again_whatever_was_answered() {
+fn new_schedule_resets_responses_and_sends_new_inverse_offers() {
     let mut cluster = planned();
     answer(&mut cluster, Some(Status::Decline), Some(1e6));
     asked(&mut cluster);
@@ -96,11 +96,11 @@ fn another_plan_asks_again_whatever_was_answered() {
 }
 
 #[test]
-fn who_gave_everything_back_or_is_gone_is_not_asked() {
+fn framework_that_is_inactive_or_holds_nothing_gets_no_inverse_offer() {
     let mut cluster = planned();
     answer(&mut cluster, None, None);
     cluster.recover("f", "r", "a1", &resources("cpus:1;mem:64"), Some(1e6)).tick();
-    assert_eq!(asked(&mut cluster), ["f"], "before it gave everything back");
+    assert_eq!(asked(&mut cluster), ["f"], "sent before the resources were recovered");
     cluster.tick();
     assert!(asked(&mut cluster).is_empty());
 

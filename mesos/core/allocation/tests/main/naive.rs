@@ -1,4 +1,5 @@
-//! An allocator that computes everything anew each time, in the words of the rules: slow and obviously right.
+//! A reference allocator that follows the rules literally and recomputes everything in each run. It is slow
+//! but easy to verify.
 
 mod turns;
 
@@ -27,38 +28,38 @@ struct Filter {
     agent: String,
     resources: Resources,
     until: Time,
-    /// How many periodic runs there had been.
+    /// The number of periodic runs before the filter was installed.
     ticks: u64,
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct Naive {
     pub(crate) frameworks: BTreeMap<String, Framework>,
-    /// In the order of visits: a new agent takes the place of the one removed last.
+    /// The agents in visiting order. A new agent takes the slot of the most recently removed one.
     places: Vec<Option<String>>,
     vacant: Vec<usize>,
     pub(crate) agents: BTreeMap<String, Resources>,
-    /// Those in another region than the master.
+    /// The agents in a different region from the master.
     pub(crate) remote: BTreeSet<String>,
-    /// Whether anything is worth an offer.
+    /// Whether there is no minimum offer size.
     offers_all: bool,
-    /// What was offered in this run of what can be shared.
+    /// The shared resources offered in this run.
     offered_shared: BTreeMap<String, Resources>,
     pub(crate) held: Vec<Offer>,
     pub(crate) quotas: BTreeMap<String, Quota>,
     pub(crate) weights: BTreeMap<String, f64>,
     filters: Vec<Filter>,
-    /// How often was allocated at or below a path of the role tree, and to a framework in a role.
+    /// The number of allocations to each subtree of the role tree, and to each framework in a role.
     counts: BTreeMap<String, u64>,
     framework_counts: BTreeMap<(String, String), u64>,
-    /// The frameworks in the order of turns: a new one takes the seat of the one removed last.
+    /// The frameworks in round-robin order. A new framework takes the slot of the most recently removed one.
     seats: BTreeMap<usize, String>,
     vacant_seats: Vec<usize>,
     turns: BTreeMap<String, turns::Turns>,
     ticks: u64,
 }
 
-/// Whether quotas are met from it.
+/// Returns whether a resource can serve as quota headroom.
 fn is_headroom(resource: &Resource) -> bool {
     resource.is_unreserved() && !resource.is_revocable() && resource.scalar().is_some()
 }
@@ -67,7 +68,7 @@ fn headroom(resources: &Resources) -> Quantities {
     resources.filter(is_headroom).quantities()
 }
 
-/// What resources are held, a shared one once on each agent.
+/// Sums the resources that match `of`, counting a shared resource once per agent.
 fn sum<'a>(offers: impl Iterator<Item = &'a Offer>, of: impl Fn(&Resource) -> bool) -> Quantities {
     let (mut all, mut seen) = (Quantities::new(), BTreeSet::new());
     for (_, _, agent, what) in offers {
@@ -151,7 +152,7 @@ impl Naive {
         }
     }
 
-    /// The roles that some framework is subscribed in or holds something in.
+    /// Returns the roles in which a framework is subscribed or holds resources.
     pub(crate) fn roles(&self) -> BTreeSet<String> {
         let subscribed = self.frameworks.values().flat_map(|framework| framework.roles.iter().cloned());
         subscribed.chain(self.held.iter().map(|offer| offer.1.clone())).collect()
@@ -170,7 +171,7 @@ impl Naive {
         });
     }
 
-    /// Runs an allocation over one agent or all, and returns what is offered.
+    /// Runs an allocation over one agent or all of them, and returns the offers.
     pub(crate) fn run(&mut self, only: Option<&str>, now: Time, periodic: bool) -> Vec<Offer> {
         self.filters.sort_by_key(|filter| filter.until);
         while self.filters.first().is_some_and(|one| one.until < now && one.ticks < self.ticks) {
@@ -270,12 +271,12 @@ impl Naive {
         .then_some(what)
     }
 
-    /// Whether a role has a quota that is for the roles below it, too.
+    /// Returns whether a role has a quota that also applies to its descendants.
     fn is_for_tree(&self, role: &str) -> bool {
         self.quotas.get(role).is_some_and(|quota| quota.limits.is_some())
     }
 
-    /// Whether some quota is for a role.
+    /// Returns whether any quota applies to a role.
     pub(crate) fn is_under_quota(&self, role: &str) -> bool {
         self.quotas.keys().any(|path| path == role || (self.is_for_tree(path) && is_below(role, path)))
     }
@@ -291,7 +292,7 @@ impl Naive {
         self.frameworks[framework].capabilities.contains(&capability)
     }
 
-    /// What is free, and one copy of each shared resource that was not offered in this run.
+    /// Returns the free resources, plus one copy of each shared resource not yet offered in this run.
     fn offerable(&self, agent: &str, framework: &str) -> Resources {
         let mut all = self.free(agent);
         if self.can(framework, Type::SharedResources) {
@@ -369,7 +370,7 @@ impl Naive {
         what.into_iter().filter_map(cut).collect()
     }
 
-    /// What the limits of a role and of those above leave.
+    /// Returns the amounts remaining under the limits of a role and its ancestors.
     pub(crate) fn room(&self, role: &str) -> BTreeMap<String, Scalar> {
         let mut room: BTreeMap<String, Scalar> = BTreeMap::new();
         for (path, quota) in self.quotas.iter().filter(|(path, _)| is_below(role, path)) {
@@ -382,7 +383,7 @@ impl Naive {
         room
     }
 
-    /// What is charged to the limits of a role.
+    /// Returns the amounts charged against a role's limits.
     pub(crate) fn charged_below(&self, path: &str) -> Quantities {
         let held = self.held.iter().filter(|offer| is_below(&offer.1, path));
         let unreserved = held.fold(Quantities::new(), |sum, offer| sum + &headroom(&offer.3));
@@ -399,12 +400,12 @@ impl Naive {
         all
     }
 
-    /// What is allocated in roles, of resources that are wanted.
+    /// Sums the resources that match `of` and are allocated to roles that match `whose`.
     pub(crate) fn allocated(&self, whose: impl Fn(&str) -> bool, of: fn(&Resource) -> bool) -> Quantities {
         sum(self.held.iter().filter(|offer| whose(&offer.1)), of)
     }
 
-    /// What is charged to the guarantee of a role.
+    /// Returns the amounts charged against a role's guarantee.
     pub(crate) fn charged(&self, role: &str) -> Quantities {
         if self.is_for_tree(role) {
             return self.charged_below(role);
@@ -433,7 +434,7 @@ impl Naive {
         headroom(&free)
     }
 
-    /// What is not shared and nobody has.
+    /// Returns an agent's unallocated, non-shared resources.
     pub(crate) fn free(&self, agent: &str) -> Resources {
         let held = self.held.iter().filter(|offer| offer.2 == agent);
         held.fold(self.agents[agent].non_shared(), |free, offer| free - &offer.3.non_shared())
@@ -475,7 +476,7 @@ impl Naive {
         all
     }
 
-    /// The roles below a path that take part in the second stage, in fair order.
+    /// Returns the roles below a path that take part in the second stage, in fair order.
     fn walk(&self, above: &str) -> Vec<String> {
         let total = self.agents.values().fold(Quantities::new(), |sum, all| sum + &all.quantities());
         let mut children = BTreeSet::new();

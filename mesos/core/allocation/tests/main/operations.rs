@@ -1,4 +1,4 @@
-//! Operations on offered and on free resources.
+//! Tests of operations on offered and free resources.
 
 use mesos_allocation::{Input, Output};
 use mesos_api::v1::offer::{Operation, operation};
@@ -17,7 +17,7 @@ pub(crate) fn reserve(what: &Resources) -> Operation {
 }
 
 #[test]
-fn an_accepted_operation_changes_what_the_framework_has_and_what_the_agent_is() {
+fn accepted_operation_changes_the_allocation_and_the_agent_total() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", "cpus:2;mem:64");
     cluster.offers();
@@ -37,7 +37,7 @@ fn an_accepted_operation_changes_what_the_framework_has_and_what_the_agent_is() 
 }
 
 #[test]
-fn an_operator_changes_what_is_free() {
+fn operator_operations_apply_to_free_resources() {
     let mut cluster = Cluster::new();
     cluster.agent("a1", "cpus:2;mem:64");
     let available = |operations| Input::UpdateAvailable { agent: agent_id("a1"), token: 3, operations };
@@ -54,7 +54,7 @@ fn an_operator_changes_what_is_free() {
 }
 
 #[test]
-fn a_resource_provider_makes_its_agent_bigger() {
+fn resource_provider_adds_to_its_agents_total() {
     let mut cluster = Cluster::new();
     cluster.framework("f", &["r"]).agent("a1", "cpus:1;mem:64");
     cluster.offers();
@@ -67,7 +67,7 @@ fn a_resource_provider_makes_its_agent_bigger() {
 }
 
 #[test]
-fn agent_that_says_its_resources_have_a_role_has_nothing_offered_twice() {
+fn agent_resources_reported_with_an_allocation_role_are_not_offered_twice() {
     let mut cluster = Cluster::new();
     cluster.apply(Input::AddAgent {
         id: agent_id("odd"),

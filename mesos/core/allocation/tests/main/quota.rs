@@ -1,4 +1,4 @@
-//! Guarantees, headroom, and what is left for the other roles.
+//! Tests of guarantees, headroom, and the resources left for other roles.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use mesos_allocation::Input;
 use crate::support::{Cluster, quantities};
 
 #[test]
-fn example_with_a_deficit_only_reservations_are_offered() {
+fn only_reservations_are_offered_while_headroom_is_short() {
     let reserved = "cpus(reservations: [(STATIC,n)]):1;mem(reservations: [(STATIC,n)]):64";
     let mut cluster = Cluster::new();
     cluster.quota("q", "cpus:10;mem:10240").framework("fn", &["n"]);
@@ -16,7 +16,7 @@ fn example_with_a_deficit_only_reservations_are_offered() {
 }
 
 #[test]
-fn example_frameworks_of_a_quota_role_share_it() {
+fn frameworks_of_a_quota_role_share_the_guarantee() {
     let mut cluster = Cluster::new();
     cluster.quota("q", "cpus:4;mem:2048").framework("f1", &["q"]).framework("f2", &["q"]);
     for agent in 1..=6 {
@@ -28,7 +28,7 @@ fn example_frameworks_of_a_quota_role_share_it() {
 }
 
 #[test]
-fn check_24_quota_roles_get_no_revocable_resources() {
+fn quota_roles_get_no_revocable_resources() {
     let mut cluster = Cluster::new();
     let revocable = [mesos_api::v1::framework_info::capability::Type::RevocableResources];
     cluster.quota("q", "cpus:4;mem:4096");
@@ -40,7 +40,7 @@ fn check_24_quota_roles_get_no_revocable_resources() {
 }
 
 #[test]
-fn example_subroles_of_a_quota_role_are_not_charged_to_it() {
+fn subroles_of_a_quota_role_are_not_charged_to_it() {
     let mut cluster = Cluster::new();
     cluster.quota("q", "cpus:1;mem:512").framework("fx", &["q/x"]).framework("fq", &["q"]);
     cluster.agent("a1", "cpus:1;mem:512").expect(&[("fq", "q", "a1", "cpus:1;mem:512")]);
@@ -48,7 +48,7 @@ fn example_subroles_of_a_quota_role_are_not_charged_to_it() {
 }
 
 #[test]
-fn example_without_quota_a_role_shares_again() {
+fn role_returns_to_fair_sharing_when_its_quota_is_removed() {
     let mut cluster = Cluster::new();
     cluster.quota("q", "cpus:1;mem:512").framework("fq", &["q"]);
     cluster.agent("a1", "cpus:4;mem:4096").expect(&[("fq", "q", "a1", "cpus:1;mem:512")]);
@@ -57,7 +57,7 @@ fn example_without_quota_a_role_shares_again() {
 }
 
 #[test]
-fn setting_quota_does_not_allocate() {
+fn setting_quota_does_not_trigger_a_run() {
     let mut cluster = Cluster::new();
     cluster.quota("n", "cpus:100;mem:100").framework("fq", &["q"]);
     cluster.agent("a1", "cpus:4;mem:4096").expect(&[]);
@@ -72,7 +72,7 @@ fn recover(cluster: &mut Cluster, expected_agents: usize, quotas: &[(&str, &str)
 }
 
 #[test]
-fn check_21_after_a_failover_quotas_wait_for_most_agents() {
+fn failover_with_quotas_pauses_offers_until_most_agents_reregister() {
     let mut cluster = Cluster::new();
     recover(&mut cluster, 10, &[("q", "cpus:100")]);
     cluster.framework("fq", &["q"]);
@@ -85,7 +85,7 @@ fn check_21_after_a_failover_quotas_wait_for_most_agents() {
 }
 
 #[test]
-fn check_21_after_a_failover_quotas_wait_ten_minutes_at_most() {
+fn failover_with_quotas_pauses_offers_for_at_most_ten_minutes() {
     let mut cluster = Cluster::new();
     recover(&mut cluster, 10, &[("q", "cpus:100")]);
     cluster.framework("fq", &["q"]).agent("a1", "cpus:1;mem:512");
@@ -95,7 +95,7 @@ fn check_21_after_a_failover_quotas_wait_ten_minutes_at_most() {
 }
 
 #[test]
-fn check_21_after_a_failover_without_quota_nothing_waits() {
+fn failover_without_quotas_does_not_pause_offers() {
     let mut cluster = Cluster::new();
     recover(&mut cluster, 10, &[]);
     cluster.framework("f", &["r"]).agent("a1", "cpus:1;mem:512");

@@ -1,4 +1,4 @@
-//! Whatever happens, nothing is given twice and nothing is lost.
+//! Property test that no sequence of inputs offers resources twice or loses them.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,7 +24,7 @@ enum Step {
     UpdateRoles(u8, Vec<usize>),
     AddAgent(u8, usize),
     RemoveAgent(u8),
-    /// Gives back the offer at this place, or only its processors, with a refusal of so many seconds.
+    /// Returns the offer at this index, or only its CPUs, with an optional filter of this many seconds.
     GiveBack(prop::sample::Index, bool, Option<u8>),
     Suppress(u8, bool),
     Quota(bool),
@@ -50,7 +50,7 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// What a master would know.
+/// A model of the master's view of the cluster.
 struct Model {
     cluster: Cluster,
     frameworks: BTreeMap<String, Vec<&'static str>>,
@@ -143,7 +143,7 @@ impl Model {
         for (framework, role, agent, what) in &offers {
             assert!(self.frameworks[framework].contains(&role.as_str()), "{framework} left {role}");
             assert!(self.agents.contains_key(agent) && !what.is_empty());
-            assert!(what.reservable_to(role) == *what, "{what} is not for {role}");
+            assert!(what.reservable_to(role) == *what, "{what} cannot be allocated to {role}");
         }
         self.held.extend(offers);
     }
@@ -152,7 +152,7 @@ impl Model {
         let mut allocated = Quantities::new();
         for (id, total) in &self.agents {
             let held: Resources = self.held.iter().filter(|offer| offer.2 == *id).map(|offer| &offer.3).sum();
-            assert!(total.contains(&held), "{id} has {total}, given are {held}");
+            assert!(total.contains(&held), "{id} has {total}, but {held} is allocated");
             allocated += &held.quantities();
         }
         assert_eq!(*self.cluster.allocation.allocated(), allocated);
@@ -169,7 +169,7 @@ impl Model {
 
 proptest! {
     #[test]
-    fn nothing_is_given_twice_or_lost(steps in proptest::collection::vec(step(), 1..80)) {
+    fn resources_are_never_offered_twice_or_lost(steps in proptest::collection::vec(step(), 1..80)) {
         let mut model = Model::new();
         for step in steps {
             model.take(step);

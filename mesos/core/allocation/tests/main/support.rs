@@ -1,4 +1,4 @@
-//! A cluster to drive an allocation with.
+//! A test harness that drives an allocator.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -15,7 +15,7 @@ use stout::Time;
 
 pub(crate) use mesos_api::v1::agent_info::capability::Type as AgentCapability;
 
-/// One offer: to whom, for which role, of which agent, what.
+/// An offer, as (framework, role, agent, resources).
 pub(crate) type Offer = (String, String, String, Resources);
 
 pub(crate) struct Cluster {
@@ -32,7 +32,7 @@ pub(crate) fn agent_id(id: &str) -> AgentId {
     AgentId { value: id.to_owned() }
 }
 
-/// Reads resources as operators or `Display` write them.
+/// Parses resources from JSON, operator syntax or `Display` output.
 pub(crate) fn resources(text: &str) -> Resources {
     if text.starts_with('[') {
         let array: Vec<serde_json::Value> = serde_json::from_str(text).unwrap();
@@ -92,7 +92,7 @@ impl Cluster {
         self
     }
 
-    /// Adds a framework that understands roles and refinement.
+    /// Adds a framework with the `MULTI_ROLE` and `RESERVATION_REFINEMENT` capabilities.
     pub(crate) fn framework(&mut self, id: &str, roles: &[&str]) -> &mut Self {
         self.framework_with(id, framework_info(roles, &[]))
     }
@@ -107,7 +107,7 @@ impl Cluster {
         })
     }
 
-    /// Adds an agent with all capabilities on a host of its own name.
+    /// Adds an agent with all capabilities, using its ID as its hostname.
     pub(crate) fn agent(&mut self, id: &str, total: &str) -> &mut Self {
         self.agent_with(id, total, &MODERN, None)
     }
@@ -137,13 +137,13 @@ impl Cluster {
         self.apply(Input::UpdateWeights(vec![WeightInfo { weight, role: Some(role.to_owned()) }]))
     }
 
-    /// Lets an allocation interval pass.
+    /// Advances time by one allocation interval and triggers a periodic run.
     pub(crate) fn tick(&mut self) -> &mut Self {
         self.now += Duration::from_secs(1);
         self.apply(Input::Tick)
     }
 
-    /// Gives resources back, as `role`'s, with a refusal of so many seconds.
+    /// Recovers resources allocated to `role`, with a filter that lasts `seconds`.
     pub(crate) fn decline(
         &mut self,
         framework: &str,
@@ -180,7 +180,7 @@ impl Cluster {
         self
     }
 
-    /// The offers since the last call, sorted; the resources no longer carry their role.
+    /// Returns the offers since the last call, sorted and with their allocation roles removed.
     pub(crate) fn offers(&mut self) -> Vec<Offer> {
         let mut all = Vec::new();
         for output in std::mem::take(&mut self.out) {
@@ -215,7 +215,7 @@ impl Cluster {
         self
     }
 
-    /// How many agents each role was offered since the last check.
+    /// Returns the number of agents offered to each role since the last check.
     pub(crate) fn agents_by_role(&mut self) -> BTreeMap<String, usize> {
         let mut all = BTreeMap::new();
         for (_, role, _, _) in self.offers() {

@@ -1,4 +1,4 @@
-//! Frameworks that hoard, decline everything, or come and go.
+//! Tests with misbehaving frameworks that hoard offers, decline everything, or keep resubscribing.
 
 use std::collections::BTreeSet;
 
@@ -7,7 +7,8 @@ use mesos_api::v1::framework_info::capability::Type;
 
 use crate::support::{Cluster, agent_id, framework_id, framework_info, quantities, resources};
 
-/// `good` uses one agent and wants the two others, which `bad` is offered in these roles.
+/// Creates a cluster in which `good` uses one agent and wants the other two, which are offered to `bad` in
+/// `roles`.
 fn contested(roles: &[&str]) -> Cluster {
     let mut cluster = Cluster::new();
     cluster.framework("good", &["g"]).agent("used", "cpus:8").offers();
@@ -15,7 +16,8 @@ fn contested(roles: &[&str]) -> Cluster {
     cluster
 }
 
-/// How many agents `good` gets in ten rounds, in which all others give back what they get.
+/// Returns the number of agents offered to `good` over ten rounds in which all other frameworks return their
+/// offers.
 fn gained(mut cluster: Cluster, seconds: Option<f64>, between: impl Fn(&mut Cluster, usize)) -> usize {
     let mut agents = BTreeSet::new();
     for round in 0..10 {
@@ -33,14 +35,14 @@ fn gained(mut cluster: Cluster, seconds: Option<f64>, between: impl Fn(&mut Clus
 }
 
 #[test]
-fn who_declines_for_no_time_keeps_no_agent_idle() {
+fn declining_without_a_filter_cannot_keep_agents_idle() {
     for role in ["b", "g"] {
         assert_eq!(gained(contested(&[role]), Some(0.0), |_, _| {}), 2, "{role}");
     }
 }
 
 #[test]
-fn whose_tasks_take_whole_agents_keeps_its_place() {
+fn framework_that_uses_whole_agents_triggers_no_round_robin() {
     let mut cluster = contested(&["b"]);
     for _ in 0..10 {
         let offers = cluster.offers();
@@ -54,7 +56,7 @@ fn whose_tasks_take_whole_agents_keeps_its_place() {
 }
 
 #[test]
-fn who_lets_offers_time_out_keeps_no_agent_idle() {
+fn letting_offers_time_out_cannot_keep_agents_idle() {
     let hoard = |cluster: &mut Cluster, _| {
         cluster.tick().tick().tick();
     };
@@ -62,7 +64,7 @@ fn who_lets_offers_time_out_keeps_no_agent_idle() {
 }
 
 #[test]
-fn who_comes_back_under_new_names_keeps_no_agent_idle() {
+fn resubscribing_under_new_names_cannot_keep_agents_idle() {
     let flap = |cluster: &mut Cluster, round| {
         let name = |round| format!("bad{}", "x".repeat(round));
         cluster.apply(Input::RemoveFramework(framework_id(&name(round))));
@@ -72,7 +74,7 @@ fn who_comes_back_under_new_names_keeps_no_agent_idle() {
 }
 
 #[test]
-fn ten_thousand_roles_are_one_turn_and_leave_nothing_behind() {
+fn ten_thousand_roles_get_one_turn_and_are_removed_with_their_framework() {
     let roles: Vec<_> = (0..10_000).map(|at| format!("r{at:05}")).collect();
     let roles: Vec<_> = roles.iter().map(String::as_str).collect();
     assert_eq!(gained(contested(&roles), Some(0.0), |_, _| {}), 2);
@@ -82,14 +84,14 @@ fn ten_thousand_roles_are_one_turn_and_leave_nothing_behind() {
 }
 
 #[test]
-fn a_turn_gives_nothing_beyond_a_quota() {
+fn round_robin_turn_respects_quota() {
     let mut cluster = contested(&["b"]);
     cluster.quota("g", "cpus:8");
     assert_eq!(gained(cluster, Some(0.0), |_, _| {}), 0);
 }
 
 #[test]
-fn offers_of_a_shared_volume_do_not_pile_up_and_it_still_comes_with_processors() {
+fn shared_volume_offers_do_not_accumulate_but_still_accompany_cpus() {
     let total = r#"[{"name":"cpus","type":"SCALAR","scalar":{"value":1}},
         {"name":"disk","type":"SCALAR","scalar":{"value":5},"shared":{},
          "reservations":[{"type":"DYNAMIC","role":"r"}],"disk":{"persistence":{"id":"v"}}}]"#;

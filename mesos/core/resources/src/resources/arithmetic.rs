@@ -1,4 +1,4 @@
-//! Adding collections, and taking them away.
+//! Addition and subtraction of collections.
 
 use std::iter::Sum;
 use std::ops::{Add, AddAssign, Sub, SubAssign};

@@ -1,17 +1,17 @@
-//! Comparing and subtracting in linear time, where both sides have many resources: each volume of an agent is one.
+//! Linear-time containment and subtraction for large collections, such as those of agents with many volumes.
 
 use std::collections::HashMap;
 
 use super::{INDEXED_ITEMS_MIN, Resources};
 
 impl Resources {
-    /// Whether an index pays.
+    /// Returns whether both collections are large enough to justify an index.
     #[inline]
     pub(super) fn both_are_many(&self, other: &Resources) -> bool {
         other.len() >= INDEXED_ITEMS_MIN && self.len() >= INDEXED_ITEMS_MIN
     }
 
-    /// Where the resources are, by the hash of their kind.
+    /// Builds an index from kind hash to positions.
     fn places(&self) -> HashMap<u64, Vec<usize>> {
         let mut places: HashMap<u64, Vec<usize>> = HashMap::with_capacity(self.len());
         for (at, item) in self.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! The roles that resources are reserved for, and allocated to.
+//! Methods for reservations and allocation roles.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,7 +10,7 @@ use crate::Resource;
 use crate::resource::same_allocation;
 
 impl Resources {
-    /// What is reserved, by the role of the last reservation.
+    /// Groups the reserved resources by the role of their last reservation.
     pub fn reservations(&self) -> BTreeMap<String, Resources> {
         let mut all: BTreeMap<String, Resources> = BTreeMap::new();
         for item in &self.items {
@@ -21,23 +21,23 @@ impl Resources {
         all
     }
 
-    /// Whether any has more than one reservation.
+    /// Returns whether any resource has multiple reservations.
     pub fn has_refined_reservations(&self) -> bool {
         self.items.iter().any(Resource::has_refined_reservations)
     }
 
-    /// Drops those with more than one reservation.
+    /// Removes the resources that have multiple reservations.
     pub fn strip_refined(&mut self) {
         self.retain(|item| !item.has_refined_reservations());
     }
 
-    /// Allocates all to a role.
+    /// Sets the allocation role of all resources.
     pub fn allocate(&mut self, role: impl Into<Arc<str>>) {
         let role = role.into();
         self.reallocate(Some(&role));
     }
 
-    /// Makes all unallocated.
+    /// Removes the allocation role from all resources.
     pub fn unallocate(&mut self) {
         self.reallocate(None);
     }
@@ -46,7 +46,7 @@ impl Resources {
         if self.items.iter().all(|item| item.allocation.as_ref() == role) {
             return;
         }
-        // Entries that differed in their allocation alone must merge.
+        // Entries that differed only in their allocation role must be merged.
         let mixed = self.items.windows(2).any(|pair| pair[0].allocation != pair[1].allocation);
         for item in self.items.make_mut() {
             item.allocation = role.cloned();
@@ -56,9 +56,9 @@ impl Resources {
         }
     }
 
-    /// What is allocated, by role; what is not allocated is left out.
+    /// Groups the allocated resources by role, omitting unallocated ones.
     pub fn allocations(&self) -> impl Iterator<Item = (&str, Resources)> {
-        // Nearly always there is one role, and nothing to sort.
+        // Fast path: there is nearly always a single role.
         let first = self.items.first().and_then(Resource::allocation_role);
         let only = first.filter(|_| {
             self.items.windows(2).all(|pair| same_allocation(&pair[0].allocation, &pair[1].allocation))
@@ -72,12 +72,12 @@ impl Resources {
         only.map(|role| (role, self.clone())).into_iter().chain(several)
     }
 
-    /// All with one more reservation on top.
+    /// Returns the resources with `reservation` appended to each.
     pub fn push_reservation(&self, reservation: &ReservationInfo) -> Resources {
         self.map(|item| item.with(|parts| parts.reservations.push(reservation.clone())))
     }
 
-    /// All without the last reservation; what is unreserved stays as it is.
+    /// Returns the resources with the last reservation removed from each. Unreserved ones are unchanged.
     pub fn pop_reservation(&self) -> Resources {
         self.map(|item| {
             item.with(|parts| {
@@ -86,15 +86,15 @@ impl Resources {
         })
     }
 
-    /// All without any reservation.
+    /// Returns the resources with all reservations removed.
     pub fn to_unreserved(&self) -> Resources {
         self.map(|item| {
             if item.is_unreserved() { item.clone() } else { item.with(|parts| parts.reservations.clear()) }
         })
     }
 
-    /// Looks for as much as `target`, wherever it is reserved: first where the target says, then
-    /// among what is unreserved, then anywhere. The result is what was found.
+    /// Finds resources with the amounts in `target`, regardless of reservation. Prefers the target's own
+    /// role, then unreserved resources, then any other role. Returns `None` if there are not enough.
     pub fn find(&self, target: &Resources) -> Option<Resources> {
         let mut total = Resources::new();
         for wanted in &target.items {

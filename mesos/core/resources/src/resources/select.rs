@@ -1,4 +1,4 @@
-//! Parts of a collection, and how much it has of something.
+//! Filters and totals over a collection.
 
 use std::ops::Add;
 
@@ -6,7 +6,7 @@ use super::Resources;
 use crate::{Name, Quantities, Ranges, Resource, Scalar};
 
 impl Resources {
-    /// Those that satisfy a condition.
+    /// Returns the resources that satisfy `keep`.
     pub fn filter(&self, keep: impl Fn(&Resource) -> bool) -> Resources {
         if self.items.iter().all(&keep) {
             return self.clone();
@@ -14,76 +14,77 @@ impl Resources {
         Self { items: self.items.iter().filter(|item| keep(item)).cloned().collect() }
     }
 
-    /// Drops those that do not satisfy a condition.
+    /// Removes the resources that do not satisfy `keep`.
     pub fn retain(&mut self, keep: impl Fn(&Resource) -> bool) {
         if !self.items.iter().all(&keep) {
             self.items.retain(|item| keep(item));
         }
     }
 
-    /// Those reserved for any role.
+    /// Returns the resources reserved for any role.
     pub fn reserved(&self) -> Resources {
         self.filter(Resource::is_reserved)
     }
 
-    /// Those reserved for exactly this role.
+    /// Returns the resources reserved for exactly this role.
     pub fn reserved_to(&self, role: &str) -> Resources {
         self.filter(|item| item.is_reserved_to(role))
     }
 
-    /// Those reserved for no role.
+    /// Returns the unreserved resources.
     pub fn unreserved(&self) -> Resources {
         self.filter(Resource::is_unreserved)
     }
 
-    /// Those that may be given to the role: unreserved, or reserved for it or for a role above it.
+    /// Returns the resources that can be allocated to `role`: unreserved, or reserved for that role or an
+    /// ancestor.
     pub fn reservable_to(&self, role: &str) -> Resources {
         self.filter(|item| item.is_reservable_to(role))
     }
 
-    /// Those that may be taken back at any time.
+    /// Returns the revocable resources.
     pub fn revocable(&self) -> Resources {
         self.filter(Resource::is_revocable)
     }
 
-    /// Those that are held until given back.
+    /// Returns the non-revocable resources.
     pub fn non_revocable(&self) -> Resources {
         self.filter(|item| !item.is_revocable())
     }
 
-    /// Those that several tasks may use at once.
+    /// Returns the shared resources.
     pub fn shared(&self) -> Resources {
         self.filter(Resource::is_shared)
     }
 
-    /// Those that one user has alone.
+    /// Returns the non-shared resources.
     pub fn non_shared(&self) -> Resources {
         self.filter(|item| !item.is_shared())
     }
 
-    /// The persistent volumes.
+    /// Returns the persistent volumes.
     pub fn persistent_volumes(&self) -> Resources {
         self.filter(Resource::is_persistent_volume)
     }
 
-    /// The scalars.
+    /// Returns the scalar resources.
     pub fn scalars(&self) -> Resources {
         self.filter(|item| item.scalar().is_some())
     }
 
-    /// Those of this name.
+    /// Returns the resources with this name.
     pub fn named(&self, name: &str) -> Resources {
         self.filter(|item| item.name().as_str() == name)
     }
 
-    /// The sum of the scalars of this name, if there are any.
+    /// Returns the sum of the scalars with this name, or `None` if there are none.
     pub fn get_scalar(&self, name: &str) -> Option<Scalar> {
         let mut found =
             self.items.iter().filter(|item| item.name().as_str() == name).filter_map(Resource::scalar);
         found.next().map(|first| found.fold(first, Add::add))
     }
 
-    /// The sum of the ranges of this name, if there are any.
+    /// Returns the union of the ranges with this name, or `None` if there are none.
     pub fn get_ranges(&self, name: &str) -> Option<Ranges> {
         let mut found =
             self.items.iter().filter(|item| item.name().as_str() == name).filter_map(Resource::ranges);
@@ -91,32 +92,32 @@ impl Resources {
         Some(found.fold(first, |all, more| all.union(more)))
     }
 
-    /// Processors, in cores.
+    /// Returns the total CPUs, in cores.
     pub fn cpus(&self) -> Option<f64> {
         self.get_scalar("cpus").map(Scalar::as_f64)
     }
 
-    /// Memory, in MB.
+    /// Returns the total memory, in MB.
     pub fn mem(&self) -> Option<f64> {
         self.get_scalar("mem").map(Scalar::as_f64)
     }
 
-    /// Disk space, in MB.
+    /// Returns the total disk space, in MB.
     pub fn disk(&self) -> Option<f64> {
         self.get_scalar("disk").map(Scalar::as_f64)
     }
 
-    /// Graphics processors.
+    /// Returns the total number of GPUs.
     pub fn gpus(&self) -> Option<f64> {
         self.get_scalar("gpus").map(Scalar::as_f64)
     }
 
-    /// Network ports.
+    /// Returns the network ports.
     pub fn ports(&self) -> Option<Ranges> {
         self.get_ranges("ports")
     }
 
-    /// The names of all resources, sorted.
+    /// Returns the sorted names of all resources.
     pub fn names(&self) -> Vec<Name> {
         let mut names: Vec<_> = self.items.iter().map(|item| item.name().clone()).collect();
         names.sort_unstable();
@@ -124,7 +125,7 @@ impl Resources {
         names
     }
 
-    /// The scalars as bare amounts by name. A shared resource counts once, however many copies there are.
+    /// Returns the scalar amounts by name. A shared resource counts once, regardless of its number of copies.
     pub fn quantities(&self) -> Quantities {
         let mut all = Quantities::new();
         for item in &self.items {

@@ -10,7 +10,7 @@ fn disk(size: u32, fields: &str) -> Resource {
     Resource::from_proto(mesos_api::json::from_str(&json).unwrap()).unwrap()
 }
 
-/// Whether two equal resources become one, and whether half of one can be taken.
+/// Checks whether two equal resources merge, and whether half of one can be subtracted.
 #[track_caller]
 fn check(fields: &str, adds: bool, divides: bool) {
     let whole = disk(10, fields);
@@ -29,7 +29,7 @@ fn check(fields: &str, adds: bool, divides: bool) {
 }
 
 #[test]
-fn disks_that_are_things_of_their_own_neither_add_nor_divide() {
+fn exclusive_disks_neither_merge_nor_divide() {
     check(r#""disk":{"source":{"type":"PATH","path":{"root":"/d"}}}"#, true, true);
     check(r#""disk":{"source":{"type":"RAW","profile":"fast"}}"#, true, true);
     check(r#""disk":{"source":{"type":"RAW","id":"1"}}"#, false, false);
@@ -50,9 +50,9 @@ fn copies_of_a_shared_volume_are_counted() {
     assert_eq!(two.to_protos(), one.to_protos());
 }
 
-/// The index that many need gives what a search gives.
+/// Merging with the index gives the same result as a linear search.
 #[test]
-fn many_resources_are_merged_as_few_are() {
+fn large_collections_merge_like_small_ones() {
     let kinds = [
         r#""role":"a""#,
         r#""role":"a","allocation_info":{"role":"x"}"#,
@@ -72,7 +72,7 @@ fn many_resources_are_merged_as_few_are() {
 }
 
 #[test]
-fn an_index_compares_and_subtracts_as_a_search_does() {
+fn indexed_containment_and_subtraction_match_a_linear_search() {
     let mount = r#""disk":{"source":{"type":"MOUNT","mount":{"root":"/d"}}}"#;
     let shared = r#""role":"a","shared":{},"disk":{"persistence":{"id":"v"}}"#;
     let parts = [
@@ -96,14 +96,14 @@ fn an_index_compares_and_subtracts_as_a_search_does() {
 }
 
 #[test]
-fn more_different_resources_than_anybody_has_are_refused() {
+fn too_many_distinct_resources_are_rejected() {
     let protos = |count| (0..count).map(|n| disk(1, &format!(r#""role":"r{n}""#)).to_proto());
     assert_eq!(Resources::from_protos(protos(12_000)).unwrap().len(), 12_000);
     assert!(Resources::from_protos(protos(12_001)).is_err());
 }
 
 #[test]
-fn what_differs_in_anything_but_its_use_is_kept_apart() {
+fn all_metadata_except_the_mount_point_distinguishes_resources() {
     let plain = disk(1, r#""role":"a""#);
     for other in [
         r#""role":"b""#,
@@ -142,7 +142,7 @@ fn allocation_is_set_and_removed_for_all() {
 }
 
 #[test]
-fn resources_are_found_where_they_are_reserved_then_unreserved_then_anywhere() {
+fn find_prefers_the_target_role_then_unreserved_then_any_role() {
     let all: Resources =
         "cpus:1;cpus(reservations: [(STATIC,a)]):2;cpus(reservations: [(STATIC,b)]):4".parse().unwrap();
     let found = |target: &str| all.find(&target.parse().unwrap()).map(|found| found.to_string());
@@ -160,7 +160,7 @@ fn resources_are_found_where_they_are_reserved_then_unreserved_then_anywhere() {
 }
 
 #[test]
-fn a_role_may_have_what_is_reserved_for_it_or_above_it() {
+fn role_can_use_its_own_and_its_ancestors_reservations() {
     let all: Resources =
         "cpus:1;cpus(reservations: [(STATIC,a)]):2;mem(reservations: [(STATIC,a),(DYNAMIC,a/b)]):4"
             .parse()

@@ -1,11 +1,11 @@
-//! Turns at agents whose offers come back untouched.
+//! Round-robin offers for agents whose offers are returned unused.
 
 use mesos_resources::Resources;
 
 use super::{Naive, is_headroom};
 use crate::support::Offer;
 
-/// A lap and a seat.
+/// A lap number and a framework slot.
 type Round = (usize, usize);
 
 #[derive(Debug, Default)]
@@ -36,7 +36,7 @@ impl Naive {
         }
     }
 
-    /// The roles and frameworks that are tried ahead of fair order.
+    /// Returns the roles and frameworks to try ahead of the fair order.
     pub(super) fn next_turns(&self, agent: &str) -> Vec<(Round, String, String)> {
         let Some(turns) = self.turns.get(agent).filter(|turns| turns.spurned >= 4) else { return Vec::new() };
         let place = self.places.iter().position(|place| place.as_deref() == Some(agent)).unwrap();
