@@ -37,13 +37,13 @@ fn main() -> Result<(), Box<dyn Error>> {
     let model = model::Model::new(&files, &diff)?;
     let mut config = prost_build::Config::new();
     config.btree_map(["."]);
-    for (proto_name, rust_path) in model.v0_twins() {
+    for (proto_name, rust_path) in model.v0_counterparts() {
         config.extern_path(format!(".{proto_name}"), rust_path);
     }
     for id in names::ORDERED {
         config.type_attribute(format!(".{id}"), "#[derive(PartialOrd, Ord)]");
     }
-    patch::forget_deprecations(&mut files);
+    patch::clear_deprecations(&mut files);
     config.compile_fds(files)?;
 
     fs::write(out.join("hash.rs"), hash::generate(&model))?;

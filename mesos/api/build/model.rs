@@ -14,7 +14,7 @@ pub(crate) struct Model {
     pub(crate) messages: Vec<Message>,
     pub(crate) enums: Vec<Enum>,
     /// v0 type -> Rust path of its v1 counterpart.
-    twins: BTreeMap<String, String>,
+    counterparts: BTreeMap<String, String>,
 }
 
 pub(crate) struct Message {
@@ -89,16 +89,16 @@ impl Model {
             }
         }
         let Builder { messages, enums, rust_paths, .. } = builder;
-        let twins = rust_paths.iter().filter_map(|(name, path)| {
+        let counterparts = rust_paths.iter().filter_map(|(name, path)| {
             let v0 = diff.scope(name);
             (v0 != *name).then(|| (v0, path.clone()))
         });
-        Ok(Self { messages, enums, twins: twins.collect() })
+        Ok(Self { messages, enums, counterparts: counterparts.collect() })
     }
 
     /// Returns the v0 types and the Rust paths that they map to.
-    pub(crate) fn v0_twins(&self) -> impl Iterator<Item = (&String, &String)> {
-        self.twins.iter()
+    pub(crate) fn v0_counterparts(&self) -> impl Iterator<Item = (&String, &String)> {
+        self.counterparts.iter()
     }
 }
 

@@ -88,13 +88,13 @@ fn add(files: &mut FileDescriptorSet, new: &V0Field) -> Result<(), Box<dyn Error
 }
 
 /// Removes the deprecation marker from every field.
-pub(crate) fn forget_deprecations(files: &mut FileDescriptorSet) {
-    files.file.iter_mut().flat_map(|file| &mut file.message_type).for_each(forget_in);
+pub(crate) fn clear_deprecations(files: &mut FileDescriptorSet) {
+    files.file.iter_mut().flat_map(|file| &mut file.message_type).for_each(clear_deprecations_in);
 }
 
-fn forget_in(message: &mut DescriptorProto) {
+fn clear_deprecations_in(message: &mut DescriptorProto) {
     for options in message.field.iter_mut().filter_map(|field| field.options.as_mut()) {
         options.deprecated = None;
     }
-    message.nested_type.iter_mut().for_each(forget_in);
+    message.nested_type.iter_mut().for_each(clear_deprecations_in);
 }

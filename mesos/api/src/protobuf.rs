@@ -16,9 +16,9 @@
 //! ```
 
 mod check;
+mod fast_path;
 mod generated;
 mod normalize;
-mod quick;
 mod subscribe;
 mod wire;
 
@@ -95,10 +95,10 @@ pub fn decode<M: Message>(bytes: &[u8]) -> Result<M, DecodeError> {
 /// assert_eq!(error.to_string(), "missing required field 'task_id'");
 /// ```
 pub fn check<M: Message>(bytes: &[u8]) -> Result<Cow<'_, [u8]>, DecodeError> {
-    if quick::is_sound(M::table(), bytes) {
+    if fast_path::is_valid(M::table(), bytes) {
         return Ok(Cow::Borrowed(bytes));
     }
-    check_unusual(M::table(), bytes, |bytes| M::default().merge_slice(bytes))
+    check_fully(M::table(), bytes, |bytes| M::default().merge_slice(bytes))
 }
 
 /// Iterates over the top-level fields of a message in wire order, stopping at the first malformed one.
@@ -118,13 +118,21 @@ pub fn fields(bytes: &[u8]) -> impl Iterator<Item = Entry<'_>> {
 ///
 /// ```
 /// let bytes = [0x08, 1, 0x10, 2, 0x18, 3]; // the fields 1, 2 and 3
-/// assert_eq!(mesos_api::protobuf::fields_beyond(&bytes, |number| number == 2), [0x08, 1, 0x18, 3]);
+/// assert_eq!(mesos_api::protobuf::unknown_fields(&bytes, |number| number == 2), [0x08, 1, 0x18, 3]);
 /// ```
 #[must_use]
-pub fn fields_beyond(bytes: &[u8], known: impl Fn(u32) -> bool) -> Vec<u8> {
+pub fn unknown_fields(bytes: &[u8], known: impl Fn(u32) -> bool) -> Vec<u8> {
     let mut unknown = Vec::new();
     fields(bytes).filter(|field| !known(field.number)).for_each(|field| unknown.extend_from_slice(field.raw));
     unknown
+}
+
+/// Deprecated name of [`unknown_fields`].
+#[deprecated(note = "use `unknown_fields`")]
+#[doc(hidden)]
+#[must_use]
+pub fn fields_beyond(bytes: &[u8], known: impl Fn(u32) -> bool) -> Vec<u8> {
+    unknown_fields(bytes, known)
 }
 
 /// Appends a field that holds a message.
@@ -170,31 +178,31 @@ pub fn put_head(bytes: &mut Vec<u8>, number: u32, length: usize) {
 
 /// Fully checks a message that did not pass the fast path.
 #[cold]
-fn check_unusual<'a>(
+fn check_fully<'a>(
     table: &'static Table,
     bytes: &'a [u8],
     decode: Decode,
 ) -> Result<Cow<'a, [u8]>, DecodeError> {
     match check::message(table, bytes) {
         Ok(()) => Ok(Cow::Borrowed(bytes)), // valid, but in a form that the fast path does not handle
-        Err(Finding::Unusual) => {
-            let usual = normalize::message(table, bytes);
-            match check::message(table, &usual) {
-                Ok(()) => Ok(Cow::Owned(usual)),
-                Err(finding) => Err(refuse(finding, &usual, decode)),
+        Err(Finding::NeedsNormalization) => {
+            let normalized = normalize::message(table, bytes);
+            match check::message(table, &normalized) {
+                Ok(()) => Ok(Cow::Owned(normalized)),
+                Err(finding) => Err(to_error(finding, &normalized, decode)),
             }
         }
-        Err(finding) => Err(refuse(finding, bytes, decode)),
+        Err(finding) => Err(to_error(finding, bytes, decode)),
     }
 }
 
-fn refuse(finding: Finding, bytes: &[u8], decode: Decode) -> DecodeError {
+fn to_error(finding: Finding, bytes: &[u8], decode: Decode) -> DecodeError {
     match finding {
         Finding::Missing(path) => DecodeError::Missing { path },
         Finding::TooLarge => DecodeError::TooLarge,
         // prost gives the most precise error. It stops at the malformed bytes, so this uses no more memory
         // than decoding the well-formed prefix.
-        Finding::Malformed | Finding::Unusual => {
+        Finding::Malformed | Finding::NeedsNormalization => {
             decode(bytes).map_or_else(DecodeError::Malformed, |()| DecodeError::TooDeep)
         }
     }

@@ -19,7 +19,7 @@ proptest! {
     fn random_messages_round_trip_through_json_and_protobuf(seed in any::<u64>()) {
         for_each(seed, |name, kind, bytes| {
             for dialect in [Dialect::V1, Dialect::V0] {
-                (kind.survives)(bytes, dialect).map_err(|error| format!("{name}: {error}"))?;
+                (kind.round_trips)(bytes, dialect).map_err(|error| format!("{name}: {error}"))?;
             }
             Ok(())
         })?;
@@ -31,9 +31,9 @@ proptest! {
     fn corrupt_messages_never_panic(seed in any::<u64>(), cuts in prop::collection::vec((any::<usize>(), any::<u8>()), 1..4)) {
         for_each(seed, |_, kind, bytes| {
             let text = (kind.to_json)(bytes, Dialect::V1)?;
-            let (damaged, damaged_text) = (damage(bytes, &cuts), damage(text.as_bytes(), &cuts));
-            let _ = (kind.survives)(&damaged, Dialect::V0);
-            let _ = (kind.from_json)(&damaged_text, Dialect::V1);
+            let (corrupted, corrupted_text) = (corrupt(bytes, &cuts), corrupt(text.as_bytes(), &cuts));
+            let _ = (kind.round_trips)(&corrupted, Dialect::V0);
+            let _ = (kind.from_json)(&corrupted_text, Dialect::V1);
             Ok(())
         })?;
     }
@@ -69,18 +69,18 @@ fn for_each(
     Ok(())
 }
 
-fn damage(bytes: &[u8], cuts: &[(usize, u8)]) -> Vec<u8> {
-    let mut damaged = bytes.to_vec();
+fn corrupt(bytes: &[u8], cuts: &[(usize, u8)]) -> Vec<u8> {
+    let mut corrupted = bytes.to_vec();
     for &(at, what) in cuts {
-        let at = at % (damaged.len() + 1);
+        let at = at % (corrupted.len() + 1);
         match what % 4 {
-            0 => damaged.truncate(at),
-            1 => damaged.insert(at, what),
-            2 if at < damaged.len() => damaged[at] = what,
-            _ => damaged.extend_from_within(at..),
+            0 => corrupted.truncate(at),
+            1 => corrupted.insert(at, what),
+            2 if at < corrupted.len() => corrupted[at] = what,
+            _ => corrupted.extend_from_within(at..),
         }
     }
-    damaged
+    corrupted
 }
 
 /// A seeded pseudorandom number generator (splitmix64).

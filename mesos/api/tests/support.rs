@@ -18,7 +18,7 @@ pub(crate) struct Kind {
     /// Reads JSON, and writes protobuf.
     pub(crate) from_json: fn(&[u8], Dialect) -> Result<Vec<u8>, json::JsonError>,
     /// Checks that a protobuf-encoded message round-trips through both JSON and protobuf.
-    pub(crate) survives: fn(&[u8], Dialect) -> Result<(), String>,
+    pub(crate) round_trips: fn(&[u8], Dialect) -> Result<(), String>,
 }
 
 impl Kind {
@@ -27,7 +27,7 @@ impl Kind {
             protobuf: |bytes| Ok(protobuf::encode(&decode::<M>(bytes)?)),
             to_json: |bytes, dialect| Ok(to_json(&decode::<M>(bytes)?, dialect)),
             from_json: |text, dialect| Ok(protobuf::encode(&json::read::<M>(text, dialect)?)),
-            survives: |bytes, dialect| {
+            round_trips: |bytes, dialect| {
                 let message = decode::<M>(bytes)?;
                 let written = protobuf::encode(&message);
                 if written != message.encode_to_vec() {

@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use super::text::shortened;
+use super::text::truncated;
 
 /// The reason why a number cannot be converted.
 pub(super) type Problem = Cow<'static, str>;
@@ -80,7 +80,7 @@ impl<'a> Number<'a> {
             Magnitude::Other => {
                 let value = self.float()?;
                 if value.fract() != 0.0 {
-                    return Err(format!("expected an integer, found {}", shortened(self.text)).into());
+                    return Err(format!("expected an integer, found {}", truncated(self.text)).into());
                 }
                 value as i128 // saturates to a value that is out of range for every field type
             }
@@ -89,7 +89,7 @@ impl<'a> Number<'a> {
     }
 
     fn out_of_range(self) -> Problem {
-        format!("{} is out of range", shortened(self.text)).into()
+        format!("{} is out of range", truncated(self.text)).into()
     }
 }
 

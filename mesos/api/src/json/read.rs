@@ -36,12 +36,12 @@ pub(super) fn document<M: Message>(bytes: &[u8], dialect: Dialect) -> Result<M, 
     let memory_left = elements_bytes_max(text.len());
     let mut reader = Reader { text, position: 0, depth: 0, memory_left, dialect };
     let mut message = M::default();
-    reader.whole(&mut message).map_err(|failure| *failure)?;
+    reader.root(&mut message).map_err(|failure| *failure)?;
     Ok(message)
 }
 
 impl<'a> Reader<'a> {
-    fn whole<M: Message>(&mut self, message: &mut M) -> Result<(), Failure> {
+    fn root<M: Message>(&mut self, message: &mut M) -> Result<(), Failure> {
         if self.peek()? != b'{' {
             let found = self.kind().ok_or_else(|| self.syntax("expected an object"))?;
             return Err(Box::new(JsonError::NotAnObject { found }));
@@ -157,7 +157,7 @@ impl<'a> Reader<'a> {
         }
         let name = self.string()?;
         *slot = E::number_of(&name, self.dialect)
-            .ok_or_else(|| JsonError::field(format!("unknown value '{}'", text::shortened(&name))))?;
+            .ok_or_else(|| JsonError::field(format!("unknown value '{}'", text::truncated(&name))))?;
         *seen |= bit;
         Ok(())
     }

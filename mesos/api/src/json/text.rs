@@ -31,9 +31,9 @@ pub(super) fn write(text: &str, out: &mut Vec<u8>) {
         let plain = plain_prefix(rest);
         let (before, special) = rest.split_at(plain);
         out.extend_from_slice(before);
-        let Some((&byte, behind)) = special.split_first() else { break };
+        let Some((&byte, after)) = special.split_first() else { break };
         write_escape(byte, out);
-        rest = behind;
+        rest = after;
     }
     out.push(b'"');
 }
@@ -106,7 +106,7 @@ fn has_control(word: u64) -> u64 {
 }
 
 /// Truncates text for quoting in an error message.
-pub(super) fn shortened(text: &str) -> Cow<'_, str> {
+pub(super) fn truncated(text: &str) -> Cow<'_, str> {
     const CHARACTERS_MAX: usize = 64;
     match text.char_indices().nth(CHARACTERS_MAX) {
         Some((end, _)) => Cow::Owned(format!("{}...", text.get(..end).unwrap_or_default())),
@@ -151,8 +151,8 @@ fn character(rest: &mut &str) -> Option<char> {
 }
 
 fn hex(rest: &mut &str) -> Option<u32> {
-    let (digits, behind) = rest.split_at_checked(4)?;
-    *rest = behind;
+    let (digits, after) = rest.split_at_checked(4)?;
+    *rest = after;
     let all_digits = digits.bytes().all(|digit| digit.is_ascii_hexdigit());
     all_digits.then(|| u32::from_str_radix(digits, 16).ok())?
 }

@@ -85,7 +85,7 @@ pub(super) enum Finding {
     /// The required field at this path is missing.
     Missing(String),
     /// The bytes contain unknown enum numbers or a split submessage, and must be normalized.
-    Unusual,
+    NeedsNormalization,
 }
 
 impl From<Malformed> for Finding {
@@ -100,10 +100,10 @@ pub(super) const DEPTH_MAX: usize = 100;
 /// Checks a message and all its submessages.
 pub(super) fn message(table: &Table, bytes: &[u8]) -> Result<(), Finding> {
     let memory_left = elements_bytes_max(bytes.len());
-    let mut check = Check { memory_left, unusual: false, missing: None };
+    let mut check = Check { memory_left, needs_normalization: false, missing: None };
     check.message(table, bytes, 0)?;
     match check {
-        Check { unusual: true, .. } => Err(Finding::Unusual),
+        Check { needs_normalization: true, .. } => Err(Finding::NeedsNormalization),
         Check { missing: Some(path), .. } => Err(Finding::Missing(path)),
         _ => Ok(()),
     }
@@ -112,7 +112,7 @@ pub(super) fn message(table: &Table, bytes: &[u8]) -> Result<(), Finding> {
 struct Check {
     /// The remaining memory budget for list elements, in bytes.
     memory_left: usize,
-    unusual: bool,
+    needs_normalization: bool,
     /// The path of the first missing required field. A later part of a split message may still supply it, so
     /// this counts only if no normalization is needed.
     missing: Option<String>,
@@ -133,7 +133,7 @@ impl Check {
                         let left = self.memory_left.checked_sub(inner.size);
                         self.memory_left = left.ok_or(Finding::TooLarge)?;
                     } else if seen & (1 << index) != 0 {
-                        self.unusual = true;
+                        self.needs_normalization = true;
                     }
                     let found_before = self.missing.is_some();
                     self.message(inner, value, depth + 1)?;
@@ -142,7 +142,7 @@ impl Check {
                     }
                 }
                 (Kind::Enum(numbers), value) if !all_known(*numbers, value) => {
-                    self.unusual = true;
+                    self.needs_normalization = true;
                     continue;
                 }
                 _ => {}

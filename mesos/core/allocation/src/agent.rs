@@ -8,8 +8,8 @@ use mesos_api::v1::allocator::InverseOfferStatus;
 use mesos_api::v1::{AgentId, AgentInfo, Attribute, DomainInfo, FrameworkId, Unavailability};
 use mesos_resources::{Quantities, Resource, Resources};
 
+use crate::round_robin::RoundRobin;
 use crate::table::{FrameworkKey, RoleKey};
-use crate::turns::Turns;
 
 #[derive(Debug)]
 pub(crate) struct Agent {
@@ -18,8 +18,8 @@ pub(crate) struct Agent {
     pub(crate) info: Box<AgentInfo>,
     pub(crate) capabilities: Capabilities,
     pub(crate) active: bool,
-    pub(crate) attention: Attention,
-    pub(crate) turns: Turns,
+    pub(crate) dirty_state: DirtyState,
+    pub(crate) round_robin: RoundRobin,
     pub(crate) maintenance: Option<Maintenance>,
     /// The (role, framework) pairs that hold resources on this agent, sorted.
     pub(crate) holders: Vec<(RoleKey, FrameworkKey)>,
@@ -32,14 +32,14 @@ pub(crate) struct Agent {
     shared: Resources,
     free_revocable: Quantities,
     /// Whether the allocation exceeds the total because the agent shrank.
-    overdrawn: bool,
+    overallocated: bool,
     has_gpus: bool,
     reservations: BTreeMap<Arc<str>, Quantities>,
 }
 
 /// The state that determines whether allocation runs visit an agent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(crate) struct Attention {
+pub(crate) struct DirtyState {
     /// Whether the next run visits the agent, even if it is not a full run.
     pub(crate) candidate: bool,
     /// Whether the agent is on the list that the next full run visits.
@@ -88,8 +88,8 @@ impl Agent {
             info: Box::new(info),
             capabilities,
             active: true,
-            attention: Attention::default(),
-            turns: Turns::default(),
+            dirty_state: DirtyState::default(),
+            round_robin: RoundRobin::default(),
             maintenance: None,
             holders: Vec::new(),
             total: Resources::new(),
@@ -97,7 +97,7 @@ impl Agent {
             free: Resources::new(),
             shared: Resources::new(),
             free_revocable: Quantities::new(),
-            overdrawn: false,
+            overallocated: false,
             has_gpus: false,
             reservations: BTreeMap::new(),
         }
@@ -124,7 +124,7 @@ impl Agent {
     }
 
     /// Returns whether the agent has any free or shared resources to offer.
-    pub(crate) fn has_something(&self) -> bool {
+    pub(crate) fn has_offerable(&self) -> bool {
         !(self.free.is_empty() && self.shared.is_empty())
     }
 
@@ -161,14 +161,14 @@ impl Agent {
         }
         let mut taken = resources.non_shared();
         taken.unallocate();
-        self.overdrawn |= !self.free.contains(&taken);
+        self.overallocated |= !self.free.contains(&taken);
         self.free -= &taken;
         self.recompute_revocable();
     }
 
     /// Recovers resources, ignoring any part that is not allocated.
     pub(crate) fn recover(&mut self, resources: &Resources) {
-        let simple = !self.overdrawn && self.allocated.contains(resources);
+        let simple = !self.overallocated && self.allocated.contains(resources);
         self.allocated -= resources;
         // Adding them back would exceed the total, or create an unshared copy of it.
         if !simple || self.allocated.is_empty() {
@@ -181,16 +181,16 @@ impl Agent {
     }
 
     /// Recovers resources that a framework declined or no longer uses.
-    pub(crate) fn take_back(&mut self, resources: &Resources, refused: bool) {
+    pub(crate) fn reclaim(&mut self, resources: &Resources, refused: bool) {
         self.recover(resources);
-        self.turns.recovered(resources, &self.allocated, refused);
+        self.round_robin.recovered(resources, &self.allocated, refused);
     }
 
     fn recompute(&mut self) {
         let mut allocated = self.allocated.non_shared();
         allocated.unallocate();
         let all = self.total.non_shared();
-        self.overdrawn = !all.contains(&allocated);
+        self.overallocated = !all.contains(&allocated);
         self.free = all - &allocated;
         self.recompute_revocable();
     }
@@ -224,7 +224,7 @@ impl Agent {
     }
 
     /// Returns the quantities of the non-revocable resources.
-    pub(crate) fn firm(&self) -> Quantities {
+    pub(crate) fn non_revocable(&self) -> Quantities {
         match self.total.iter().any(Resource::is_revocable) {
             true => self.total.non_revocable().quantities(),
             false => self.total.quantities(),

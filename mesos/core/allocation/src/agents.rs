@@ -24,7 +24,7 @@ impl Allocation {
         self.remove_agent(&id);
         let mut agent = Agent::new(id.clone(), info, Capabilities::of(capabilities));
         agent.maintenance = unavailability.map(Maintenance::new);
-        let maintained = agent.maintenance.is_some();
+        let in_maintenance = agent.maintenance.is_some();
         // An agent may report resources with an allocation role. Subtraction would never match those.
         total.unallocate();
         if !total.is_like(&self.latest_total) {
@@ -34,17 +34,20 @@ impl Allocation {
         used.values().for_each(|resources| agent.allocate(resources));
         self.ledger.add(&agent);
         let key = self.agents.insert(id, agent);
-        if maintained {
-            self.maintained.insert(key);
+        if in_maintenance {
+            self.in_maintenance.insert(key);
         }
         self.reservations_changed(key);
         self.refresh_total();
-        self.wake(key);
+        self.mark_dirty(key);
         self.charge_all(key, used);
-        if self.hold.is_some_and(|hold| self.agents.len() >= hold.expected_agents) {
-            self.hold = None;
+        if self
+            .recovery_pause
+            .is_some_and(|recovery_pause| self.agents.len() >= recovery_pause.expected_agents)
+        {
+            self.recovery_pause = None;
         }
-        self.mark(key);
+        self.schedule(key);
     }
 
     /// Removes an agent and releases everything that frameworks hold on it, so the caller may recover those
@@ -58,9 +61,9 @@ impl Allocation {
             self.release(key, framework, &held);
         }
         for (_, framework) in self.frameworks.iter_mut() {
-            framework.forget_agent(key);
+            framework.clear_agent_filters(key);
         }
-        self.maintained.remove(&key);
+        self.in_maintenance.remove(&key);
         self.reservations_changed(key);
         let saturated = self.ledger.is_saturated();
         if let Some(agent) = self.agents.remove(id) {
@@ -84,7 +87,7 @@ impl Allocation {
             agent.active = active;
         }
         if let (true, Some(key)) = (active, self.agents.key(id)) {
-            self.wake(key);
+            self.mark_dirty(key);
         }
     }
 
@@ -110,25 +113,25 @@ impl Allocation {
             changed = true;
         }
         if attributes_changed {
-            self.forget_refusals_of(key);
+            self.clear_filters_for_agent(key);
         }
         if let Some(total) = total {
             changed |= self.set_agent_total(key, total);
         }
         if changed || attributes_changed {
-            self.wake(key);
+            self.mark_dirty(key);
         }
         if changed {
-            self.mark(key);
+            self.schedule(key);
         }
     }
 
     /// Removes all offer filters for an agent. Frameworks may have declined it because of its old attributes,
     /// so it is offered again, even in roles that they suppressed after declining it.
-    fn forget_refusals_of(&mut self, agent: AgentKey) {
+    fn clear_filters_for_agent(&mut self, agent: AgentKey) {
         let mut revived = Vec::new();
         for (key, framework) in self.frameworks.iter_mut() {
-            for role in framework.forget_agent(agent) {
+            for role in framework.clear_agent_filters(agent) {
                 if let Some(role) = self.roles.get(role)
                     && framework.suppressed.remove(&*role.name)
                 {
@@ -137,7 +140,7 @@ impl Allocation {
             }
         }
         if !revived.is_empty() {
-            self.attentions.wake_all();
+            self.dirty_agents.mark_all_dirty();
         }
         revived.into_iter().for_each(|framework| self.refresh_roles(framework));
     }
@@ -153,24 +156,24 @@ impl Allocation {
         let total = agent.total() + total;
         self.set_agent_total(key, total);
         self.with_free(key, |agent| used.values().for_each(|resources| agent.allocate(resources)));
-        self.wake(key);
+        self.mark_dirty(key);
         self.charge_all(key, used);
     }
 
     pub(crate) fn update_unavailability(&mut self, id: &AgentId, unavailability: Option<Unavailability>) {
         let Some(key) = self.agents.key(id) else { return };
         for (_, framework) in self.frameworks.iter_mut() {
-            framework.inverse_refusals.remove(&key);
+            framework.inverse_offer_filters.remove(&key);
         }
         if let Some(agent) = self.agents.get_mut(key) {
             agent.maintenance = unavailability.map(Maintenance::new);
         }
         if unavailability.is_some() {
-            self.maintained.insert(key);
+            self.in_maintenance.insert(key);
         } else {
-            self.maintained.remove(&key);
+            self.in_maintenance.remove(&key);
         }
-        self.mark(key);
+        self.schedule(key);
     }
 
     fn charge_all(&mut self, agent: AgentKey, used: &BTreeMap<FrameworkId, Resources>) {
@@ -195,8 +198,8 @@ impl Allocation {
         agent.reservations().keys().for_each(|role| self.roles.quotas.touch(role));
         self.ledger.add(agent);
         self.refresh_total();
-        self.roles.quotas.loosen();
-        self.wake(key);
+        self.roles.quotas.relax_limits();
+        self.mark_dirty(key);
         true
     }
 

@@ -7,7 +7,7 @@ use mesos_resources::{Quantities, Resources, Scalar};
 use stout::Time;
 
 use crate::agent::Agent;
-use crate::attention::Attentions;
+use crate::dirty::DirtyAgents;
 use crate::filter::Expiries;
 use crate::framework::Framework;
 use crate::ledger::Ledger;
@@ -35,19 +35,19 @@ pub struct Allocation {
     /// The frameworks sorted by ID, which breaks ties between equal shares.
     pub(crate) frameworks_in_order: BTreeMap<FrameworkId, FrameworkKey>,
     /// The frameworks that want offers in at least one role.
-    pub(crate) wanting: BTreeSet<FrameworkKey>,
+    pub(crate) wanting_offers: BTreeSet<FrameworkKey>,
     pub(crate) roles: Roles,
     /// The total resources of the most recently added agent. Agents with the same total share this value's
     /// memory.
     pub(crate) latest_total: Resources,
     pub(crate) ledger: Ledger,
-    pub(crate) attentions: Attentions,
+    pub(crate) dirty_agents: DirtyAgents,
     /// The agents with scheduled maintenance.
-    pub(crate) maintained: BTreeSet<AgentKey>,
+    pub(crate) in_maintenance: BTreeSet<AgentKey>,
     /// The hostnames whose agents may be offered. `None` allows all agents.
     pub(crate) whitelist: Option<BTreeSet<String>>,
     pub(crate) expiries: Expiries,
-    pub(crate) hold: Option<Hold>,
+    pub(crate) recovery_pause: Option<RecoveryPause>,
     /// Whether an allocation run is due.
     pub(crate) due: bool,
     /// Whether the due run is a periodic one.
@@ -58,7 +58,7 @@ pub struct Allocation {
 
 /// Pauses offers while agents reregister after a master failover.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Hold {
+pub(crate) struct RecoveryPause {
     pub(crate) expected_agents: usize,
     pub(crate) until: Time,
 }
@@ -85,15 +85,15 @@ impl Allocation {
             agents: Table::new(),
             frameworks: Table::new(),
             frameworks_in_order: BTreeMap::new(),
-            wanting: BTreeSet::new(),
+            wanting_offers: BTreeSet::new(),
             roles: Roles::new(),
             latest_total: Resources::new(),
             ledger: Ledger::default(),
-            attentions: Attentions::default(),
-            maintained: BTreeSet::new(),
+            dirty_agents: DirtyAgents::default(),
+            in_maintenance: BTreeSet::new(),
             whitelist: None,
             expiries: Expiries::default(),
-            hold: None,
+            recovery_pause: None,
             due: false,
             periodic: false,
             runs: 0,
@@ -133,7 +133,7 @@ impl Allocation {
             }
             Input::UpdateWhitelist(hosts) => {
                 self.whitelist = hosts;
-                self.attentions.wake_all();
+                self.dirty_agents.mark_all_dirty();
             }
             Input::RequestResources { .. } => {}
             Input::UpdateAllocation { framework, agent, offered, conversions } => {
@@ -141,7 +141,7 @@ impl Allocation {
             }
             Input::UsedUp(agent) => {
                 if let Some(agent) = self.agents.key(&agent).and_then(|key| self.agents.get_mut(key)) {
-                    agent.turns.used();
+                    agent.round_robin.used();
                 }
             }
             Input::UpdateAvailable { agent, token, operations } => {
@@ -212,7 +212,7 @@ impl Allocation {
         RoleStatus {
             name: &role.name,
             dominant_share: self.roles.tree.dominant_share(role.leaf),
-            active_filters: role.refusals.get(),
+            active_filters: role.offer_filters.get(),
         }
     }
 
@@ -231,7 +231,7 @@ impl Allocation {
             return Some((quota, self.roles.charged_below(role, &self.ledger)));
         }
         let has = self.roles.key(role).and_then(|role| self.roles.get(role));
-        Some((quota, has.map(|role| role.firm().clone()).unwrap_or_default()))
+        Some((quota, has.map(|role| role.non_revocable().clone()).unwrap_or_default()))
     }
 
     /// Disables a fix, for mutation tests.
@@ -244,42 +244,42 @@ impl Allocation {
     /// Makes runs visit agents in insertion order. A new agent takes the slot of a removed one.
     #[doc(hidden)]
     #[cfg(feature = "mutations")]
-    pub fn be_orderly(&mut self) {
-        self.mutations.be_orderly();
+    pub fn disable_shuffling(&mut self) {
+        self.mutations.disable_shuffling();
     }
 
     fn tick(&mut self, now: Time) {
-        if self.hold.is_some_and(|hold| hold.until <= now) {
-            self.hold = None;
+        if self.recovery_pause.is_some_and(|recovery_pause| recovery_pause.until <= now) {
+            self.recovery_pause = None;
         }
-        self.mark_all();
+        self.schedule_all();
         self.periodic = true;
     }
 
     /// Schedules a full run over all agents.
-    pub(crate) fn mark_all(&mut self) {
-        if self.hold.is_some() {
+    pub(crate) fn schedule_all(&mut self) {
+        if self.recovery_pause.is_some() {
             return;
         }
         self.due = true;
-        self.attentions.mark_all();
+        self.dirty_agents.schedule_all();
     }
 
     /// Schedules a run over one agent.
-    pub(crate) fn mark(&mut self, key: AgentKey) {
-        if self.hold.is_some() {
+    pub(crate) fn schedule(&mut self, key: AgentKey) {
+        if self.recovery_pause.is_some() {
             return;
         }
         self.due = true;
         if let Some(agent) = self.agents.get_mut(key) {
-            self.attentions.mark(key, agent);
+            self.dirty_agents.schedule(key, agent);
         }
     }
 
     /// Marks an agent as dirty, so that runs visit it again.
-    pub(crate) fn wake(&mut self, key: AgentKey) {
+    pub(crate) fn mark_dirty(&mut self, key: AgentKey) {
         if let Some(agent) = self.agents.get_mut(key) {
-            self.attentions.wake(key, agent);
+            self.dirty_agents.mark_dirty(key, agent);
         }
     }
 }

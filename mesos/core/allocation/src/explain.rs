@@ -1,6 +1,6 @@
 //! Explains why a role is not receiving offers.
 
-mod family;
+mod hierarchy;
 mod verdict;
 
 use std::collections::BTreeMap;
@@ -10,7 +10,7 @@ use mesos_api::v1::FrameworkId;
 use mesos_resources::{Name, Quantities, Scalar, roles};
 use stout::{Time, duration};
 
-pub use crate::explain::family::{Family, TreeShare};
+pub use crate::explain::hierarchy::{RoleHierarchy, TreeShare};
 use crate::explain::verdict::{Verdict, Verdicts};
 use crate::framework::Framework;
 use crate::role::{Member, Role};
@@ -37,7 +37,7 @@ pub struct Explanation {
     /// The role's own unweighted dominant share of the cluster, excluding descendants.
     pub dominant_share: f64,
     /// The role's ancestors and children, with their allocations.
-    pub family: Family,
+    pub family: RoleHierarchy,
     /// The resources offered to or used by the role's frameworks.
     pub allocated: Quantities,
     /// The resources reserved for the role, whether used or not.
@@ -110,7 +110,7 @@ impl Allocation {
     /// for which `shown` returns `true`, and scans all agents for up to 20 of them, longest-waiting first.
     pub fn explain(&self, role: &str, shown: impl Fn(&FrameworkId) -> bool, now: Time) -> Explanation {
         let row = self.roles.key(role).and_then(|key| self.roles.get(key));
-        let room = self.roles.room(role, &self.ledger);
+        let capacity = self.roles.capacity(role, &self.ledger);
         let required_for_role = self.roles.required_for(role, &self.ledger, self.mutations);
         let mut explanation = Explanation {
             role: role.to_owned(),
@@ -121,7 +121,7 @@ impl Allocation {
             allocated: row.and_then(|row| self.roles.tree.amounts(row.leaf)).cloned().unwrap_or_default(),
             reserved: self.ledger.reserved_to(role).cloned().unwrap_or_default(),
             charged: self.roles.charged(role, &self.ledger, self.mutations),
-            room: room.iter().map(|(name, left)| (name.clone(), left)).collect(),
+            room: capacity.iter().map(|(name, left)| (name.clone(), left)).collect(),
             agents: self.agents.len(),
             headroom_required: self.required_headroom_now(),
             headroom_required_for_role: required_for_role,
@@ -169,14 +169,15 @@ impl Allocation {
         let explained = |(key, member): (FrameworkKey, &Member)| {
             let framework = self.frameworks.get(key).filter(|framework| shown(&framework.id))?;
             let in_role = self.roles.key(&role.name)?;
-            let filters = framework.refusals.iter().filter(|((_, refused), _)| *refused == in_role);
-            let ends = filters.clone().flat_map(|(_, refusals)| refusals.iter().map(|one| one.until));
+            let filters = framework.offer_filters.iter().filter(|((_, refused), _)| *refused == in_role);
+            let ends =
+                filters.clone().flat_map(|(_, offer_filters)| offer_filters.iter().map(|one| one.until));
             Some(FrameworkExplanation {
                 id: framework.id.clone(),
                 state: state(framework, member, &role.name),
                 allocated: member.amounts().clone(),
                 dominant_share: member.amounts().dominant_share(&total),
-                filters: filters.map(|(_, refusals)| refusals.len()).sum(),
+                filters: filters.map(|(_, offer_filters)| offer_filters.len()).sum(),
                 next_expiry: ends.min(),
                 was_offered: framework.offered.is_some(),
                 waiting: Self::waiting(framework, now),
@@ -198,19 +199,19 @@ impl Allocation {
             };
             let verdicts = Verdicts::of(self, role, row, headroom_required, headroom_available);
             framework.offerable_agents = Some(verdicts.count(Verdict::Offerable));
-            framework.reasons = verdicts.in_words(framework, self.agents.len(), now);
+            framework.reasons = verdicts.describe(framework, self.agents.len(), now);
         }
     }
 
     fn reasons(&self, explanation: &Explanation, is_empty: bool, now: Time) -> Vec<String> {
         let mut reasons = Vec::new();
-        if let Some(hold) = &self.hold {
+        if let Some(recovery_pause) = &self.recovery_pause {
             reasons.push(format!(
                 "offers are paused after a master failover until {} agents have reregistered ({} so far), \
                  for at most another {}",
-                hold.expected_agents,
+                recovery_pause.expected_agents,
                 self.agents.len(),
-                duration::rough(until(hold.until, now))
+                duration::rough(until(recovery_pause.until, now))
             ));
         }
         if self.agents.len() == 0 {
@@ -234,9 +235,9 @@ impl Allocation {
             reasons.push(format!(
                 "the role has reached its guarantee of {}, which is also its limit because no limits are \
                  set: {} is charged to it (reservations: {})",
-                told(guarantee),
-                told(&explanation.charged),
-                told(&explanation.reserved)
+                format_amounts(guarantee),
+                format_amounts(&explanation.charged),
+                format_amounts(&explanation.reserved)
             ));
         }
         for (name, _) in explanation.room.iter().filter(|(_, left)| left.is_zero()) {
@@ -251,15 +252,15 @@ impl Allocation {
             let limit = *self.roles.quotas.get(path)?.limits.as_ref()?.get(name)?;
             let charged = self.roles.charged_below(path, &self.ledger).get(name);
             (charged >= limit).then(|| {
-                let whose = if path == role { "its".to_owned() } else { format!("role {path}'s") };
-                format!("{whose} limit of {name}:{limit} has been reached: {name}:{charged} is charged to it")
+                let owner = if path == role { "its".to_owned() } else { format!("role {path}'s") };
+                format!("{owner} limit of {name}:{limit} has been reached: {name}:{charged} is charged to it")
             })
         })
     }
 }
 
 /// Formats amounts in the syntax that operators use for resources.
-fn told(amounts: &Quantities) -> String {
+fn format_amounts(amounts: &Quantities) -> String {
     let amounts: Vec<_> = amounts.iter().map(|(name, amount)| format!("{name}:{amount}")).collect();
     if amounts.is_empty() { "nothing".to_owned() } else { amounts.join(";") }
 }

@@ -17,10 +17,10 @@ const REFUSE_DEFAULT: Duration = Duration::from_secs(5);
 const REFUSE_MAX: Duration = Duration::from_secs(365 * 24 * 60 * 60);
 
 /// The expiry queue is not compacted while it has fewer entries than this.
-const CROWD_MIN: usize = 1024;
+const COMPACTION_MIN: usize = 1024;
 
 /// Returns the duration of the filter to install, or `None` for no filter.
-pub(crate) fn refuse_time(filters: &Filters) -> Option<Duration> {
+pub(crate) fn filter_duration(filters: &Filters) -> Option<Duration> {
     let Some(seconds) = filters.refuse_seconds else { return Some(REFUSE_DEFAULT) };
     if seconds > REFUSE_MAX.as_secs_f64() {
         return Some(REFUSE_MAX);
@@ -32,20 +32,20 @@ pub(crate) fn refuse_time(filters: &Filters) -> Option<Duration> {
 
 /// A filter for a declined offer. Blocks offers of any subset of `resources`.
 #[derive(Clone, Debug)]
-pub(crate) struct Refusal {
+pub(crate) struct OfferFilter {
     pub(crate) resources: Resources,
     pub(crate) until: Time,
     pub(crate) number: u64,
     /// Counts this filter toward its role's total; see [`FilterCount`].
-    pub(crate) _counted: RefusalCount,
+    pub(crate) _counted: FilterCount,
 }
 
 /// Counts a role's filters by reference count. Each filter holds one clone, so the count stays correct
 /// wherever a filter is stored or dropped.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct RefusalCount(Arc<()>);
+pub(crate) struct FilterCount(Arc<()>);
 
-impl RefusalCount {
+impl FilterCount {
     pub(crate) fn get(&self) -> usize {
         Arc::strong_count(&self.0).saturating_sub(1)
     }
@@ -71,12 +71,12 @@ pub(crate) struct Expiries {
     numbers: u64,
     ticks: u64,
     /// The queue's length after the last compaction.
-    cleared_to: usize,
+    compacted_len: usize,
 }
 
 impl Expiries {
     /// Schedules a filter's expiration and returns the filter's unique number.
-    pub(crate) fn plan(
+    pub(crate) fn schedule(
         &mut self,
         at: Time,
         framework: FrameworkKey,
@@ -99,14 +99,14 @@ impl Expiries {
     }
 
     /// Returns whether the queue has grown enough since the last compaction to make another worthwhile.
-    pub(crate) fn is_crowded(&self) -> bool {
-        self.heap.len() > 2 * self.cleared_to + CROWD_MIN
+    pub(crate) fn needs_compaction(&self) -> bool {
+        self.heap.len() > 2 * self.compacted_len + COMPACTION_MIN
     }
 
     /// Removes the entries of filters that were dropped before they expired.
-    pub(crate) fn clear_out(&mut self, is_live: impl Fn(&Expiry) -> bool) {
+    pub(crate) fn compact(&mut self, is_live: impl Fn(&Expiry) -> bool) {
         self.heap.retain(|Reverse(expiry)| is_live(expiry));
-        self.cleared_to = self.heap.len();
+        self.compacted_len = self.heap.len();
     }
 
     /// Counts a periodic run.
@@ -125,12 +125,12 @@ mod tests {
         let mut expiries = Expiries::default();
         let (framework, agent) = (FrameworkKey::new(0), AgentKey::new(0));
         for _ in 0..10_000 {
-            let last = expiries.plan(Time::EPOCH + REFUSE_MAX, framework, None, agent);
-            if expiries.is_crowded() {
-                expiries.clear_out(|expiry| expiry.number == last);
+            let last = expiries.schedule(Time::EPOCH + REFUSE_MAX, framework, None, agent);
+            if expiries.needs_compaction() {
+                expiries.compact(|expiry| expiry.number == last);
             }
         }
-        assert!(expiries.heap.len() <= 1 + 2 * CROWD_MIN);
+        assert!(expiries.heap.len() <= 1 + 2 * COMPACTION_MIN);
     }
 
     #[test]
@@ -147,7 +147,7 @@ mod tests {
             (Some(1e9), Some(year)),
             (Some(f64::INFINITY), Some(year)),
         ] {
-            let found = refuse_time(&Filters { refuse_seconds: seconds });
+            let found = filter_duration(&Filters { refuse_seconds: seconds });
             assert_eq!(found.map(|time| time.as_secs_f64()), expected, "{seconds:?}");
         }
     }

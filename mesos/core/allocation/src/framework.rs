@@ -7,14 +7,14 @@ use mesos_api::v1::{FrameworkId, FrameworkInfo};
 use mesos_resources::Resources;
 use stout::Time;
 
-use crate::filter::Refusal;
+use crate::filter::OfferFilter;
 use crate::table::{AgentKey, RoleKey};
 
 #[derive(Debug)]
 pub(crate) struct Framework {
     pub(crate) id: FrameworkId,
     /// The framework's position in ID order, used to break ties.
-    pub(crate) place: u64,
+    pub(crate) ordinal: u64,
     pub(crate) added: Time,
     pub(crate) offered: Option<Time>,
     pub(crate) active: bool,
@@ -27,9 +27,9 @@ pub(crate) struct Framework {
     /// The roles in which the framework wants offers, sorted by name.
     pub(crate) wanted: Vec<RoleKey>,
     pub(crate) capabilities: Capabilities,
-    pub(crate) refusals: HashMap<(AgentKey, RoleKey), Vec<Refusal>>,
+    pub(crate) offer_filters: HashMap<(AgentKey, RoleKey), Vec<OfferFilter>>,
     /// The numbers of the framework's inverse offer filters, by agent.
-    pub(crate) inverse_refusals: BTreeMap<AgentKey, BTreeSet<u64>>,
+    pub(crate) inverse_offer_filters: BTreeMap<AgentKey, BTreeSet<u64>>,
 }
 
 /// The capabilities that determine which resources a framework can be offered.
@@ -65,7 +65,7 @@ impl Framework {
     pub(crate) fn new(id: FrameworkId, info: &FrameworkInfo, active: bool, added: Time) -> Self {
         let mut framework = Self {
             id,
-            place: 0,
+            ordinal: 0,
             added,
             offered: None,
             active,
@@ -74,8 +74,8 @@ impl Framework {
             member_of: BTreeSet::new(),
             wanted: Vec::new(),
             capabilities: Capabilities::default(),
-            refusals: HashMap::new(),
-            inverse_refusals: BTreeMap::new(),
+            offer_filters: HashMap::new(),
+            inverse_offer_filters: BTreeMap::new(),
         };
         framework.update(info);
         framework
@@ -93,24 +93,23 @@ impl Framework {
     }
 
     /// Returns whether one of the framework's filters covers all of `resources`.
-    pub(crate) fn refuses(&self, role: RoleKey, agent: AgentKey, resources: &Resources) -> bool {
+    pub(crate) fn filters_out(&self, role: RoleKey, agent: AgentKey, resources: &Resources) -> bool {
         // Most frameworks have no filters, so check that first.
-        !self.refusals.is_empty()
-            && self
-                .refusals
-                .get(&(agent, role))
-                .is_some_and(|refusals| refusals.iter().any(|refusal| refusal.resources.contains(resources)))
+        !self.offer_filters.is_empty()
+            && self.offer_filters.get(&(agent, role)).is_some_and(|offer_filters| {
+                offer_filters.iter().any(|filter| filter.resources.contains(resources))
+            })
     }
 
-    pub(crate) fn forget_refusals(&mut self) {
-        self.refusals.clear();
-        self.inverse_refusals.clear();
+    pub(crate) fn clear_filters(&mut self) {
+        self.offer_filters.clear();
+        self.inverse_offer_filters.clear();
     }
 
     /// Removes the framework's filters for an agent, and returns the roles that had any.
-    pub(crate) fn forget_agent(&mut self, agent: AgentKey) -> Vec<RoleKey> {
-        self.inverse_refusals.remove(&agent);
-        let refused = |role: &RoleKey| self.refusals.remove(&(agent, *role)).is_some();
+    pub(crate) fn clear_agent_filters(&mut self, agent: AgentKey) -> Vec<RoleKey> {
+        self.inverse_offer_filters.remove(&agent);
+        let refused = |role: &RoleKey| self.offer_filters.remove(&(agent, *role)).is_some();
         self.member_of.iter().copied().filter(refused).collect()
     }
 }

@@ -24,7 +24,7 @@ impl Allocation {
         self.remove_framework(&id);
         let mut framework = Framework::new(id.clone(), info, active, now);
         framework.suppressed = suppressed;
-        framework.place = self.place(&id);
+        framework.ordinal = self.ordinal(&id);
         let key = self.frameworks.insert(id.clone(), framework);
         self.frameworks_in_order.insert(id, key);
         self.refresh_roles(key);
@@ -35,15 +35,15 @@ impl Allocation {
             }
         }
         if active {
-            self.attentions.wake_all();
-            self.mark_all();
+            self.dirty_agents.mark_all_dirty();
+            self.schedule_all();
         }
     }
 
     pub(crate) fn remove_framework(&mut self, id: &FrameworkId) {
         let Some(key) = self.frameworks_in_order.remove(id) else { return };
         let Some(framework) = self.frameworks.remove(id) else { return };
-        self.wanting.remove(&key);
+        self.wanting_offers.remove(&key);
         for role in framework.member_of {
             let member = self.roles.get(role).and_then(|role| role.member(key));
             let held = member.map(|member| member.held().clone()).unwrap_or_default();
@@ -55,25 +55,25 @@ impl Allocation {
     }
 
     /// Returns the ordinal for a new framework, renumbering all frameworks if there is no gap for it.
-    fn place(&mut self, id: &FrameworkId) -> u64 {
+    fn ordinal(&mut self, id: &FrameworkId) -> u64 {
         let before = self.frameworks_in_order.range(..id).next_back().map(|(_, key)| *key);
         let after = self.frameworks_in_order.range(id..).next().map(|(_, key)| *key);
-        let place_of = |key: Option<FrameworkKey>| Some(self.frameworks.get(key?)?.place);
-        if let Some(place) = ranking::between(place_of(before), place_of(after)) {
-            return place;
+        let ordinal_of = |key: Option<FrameworkKey>| Some(self.frameworks.get(key?)?.ordinal);
+        if let Some(ordinal) = ranking::between(ordinal_of(before), ordinal_of(after)) {
+            return ordinal;
         }
-        let mut places = ranking::spread(self.frameworks.len() + 1);
-        let mut ours = if before.is_none() { places.next() } else { None };
+        let mut ordinals = ranking::spread(self.frameworks.len() + 1);
+        let mut new_ordinal = if before.is_none() { ordinals.next() } else { None };
         for key in self.frameworks_in_order.values().copied() {
-            let Some(place) = places.next() else { continue };
+            let Some(ordinal) = ordinals.next() else { continue };
             let Some(framework) = self.frameworks.get_mut(key) else { continue };
-            framework.place = place;
-            framework.member_of.iter().for_each(|role| self.roles.set_place(*role, key, place));
+            framework.ordinal = ordinal;
+            framework.member_of.iter().for_each(|role| self.roles.set_ordinal(*role, key, ordinal));
             if before == Some(key) {
-                ours = places.next();
+                new_ordinal = ordinals.next();
             }
         }
-        ours.unwrap_or_default()
+        new_ordinal.unwrap_or_default()
     }
 
     pub(crate) fn activate_framework(&mut self, id: &FrameworkId) {
@@ -82,15 +82,15 @@ impl Allocation {
             framework.active = true;
         }
         self.refresh_roles(key);
-        self.attentions.wake_all();
-        self.mark_all();
+        self.dirty_agents.mark_all_dirty();
+        self.schedule_all();
     }
 
     pub(crate) fn deactivate_framework(&mut self, id: &FrameworkId) {
         let Some(key) = self.frameworks.key(id) else { return };
         if let Some(framework) = self.frameworks.get_mut(key) {
             framework.active = false;
-            framework.forget_refusals();
+            framework.clear_filters();
         }
         self.refresh_roles(key);
     }
@@ -107,7 +107,7 @@ impl Allocation {
             framework.suppressed = suppressed;
         }
         self.refresh_roles(key);
-        self.attentions.wake_all();
+        self.dirty_agents.mark_all_dirty();
     }
 
     pub(crate) fn suppress(&mut self, id: &FrameworkId, roles: BTreeSet<String>) {
@@ -123,7 +123,7 @@ impl Allocation {
         let Some(key) = self.frameworks.key(id) else { return };
         if let Some(framework) = self.frameworks.get_mut(key) {
             // Reviving one role removes the filters in all roles.
-            framework.forget_refusals();
+            framework.clear_filters();
             if roles.is_empty() {
                 framework.suppressed.clear();
             } else {
@@ -131,8 +131,8 @@ impl Allocation {
             }
         }
         self.refresh_roles(key);
-        self.attentions.wake_all();
-        self.mark_all();
+        self.dirty_agents.mark_all_dirty();
+        self.schedule_all();
     }
 
     /// Updates a framework's role memberships to match its subscriptions, suppressed roles and allocations.
@@ -142,23 +142,23 @@ impl Allocation {
         framework.suppressed.retain(|role| roles.contains(role));
         framework.wanted.clear();
         for name in &framework.roles {
-            let role = self.roles.join(name, key, framework.place);
+            let role = self.roles.join(name, key, framework.ordinal);
             framework.member_of.insert(role);
             if framework.wants(name) {
                 framework.wanted.push(role);
             }
         }
         if framework.wanted.is_empty() {
-            self.wanting.remove(&key);
+            self.wanting_offers.remove(&key);
         } else {
-            self.wanting.insert(key);
+            self.wanting_offers.insert(key);
         }
         let mut left = Vec::new();
         for role in &framework.member_of {
             let Some(name) = self.roles.get(*role).map(|role| role.name.clone()) else { continue };
             self.roles.set_active(*role, key, framework.wants(&name));
             if !framework.roles.contains(&*name) {
-                framework.refusals.retain(|(_, refused), _| refused != role);
+                framework.offer_filters.retain(|(_, refused), _| refused != role);
                 if self.roles.is_idle(*role, key) {
                     left.push(*role);
                 }
@@ -175,7 +175,7 @@ impl Allocation {
         for (name, resources) in resources.allocations() {
             let Some(framework) = self.frameworks.get_mut(key) else { return };
             // The framework may hold resources in a role that it has since left.
-            let role = self.roles.join(name, key, framework.place);
+            let role = self.roles.join(name, key, framework.ordinal);
             framework.member_of.insert(role);
             self.charge_in(role, agent, key, &resources);
         }

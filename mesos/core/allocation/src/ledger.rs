@@ -10,7 +10,7 @@ use crate::agent::Agent;
 #[derive(Debug, Default)]
 pub(crate) struct Ledger {
     total: Quantities,
-    firm: Quantities,
+    non_revocable: Quantities,
     reserved: Quantities,
     reservations: BTreeMap<String, Quantities>,
     free_revocable: Quantities,
@@ -23,8 +23,8 @@ impl Ledger {
     }
 
     /// Returns the total non-revocable resources.
-    pub(crate) fn firm(&self) -> &Quantities {
-        &self.firm
+    pub(crate) fn non_revocable(&self) -> &Quantities {
+        &self.non_revocable
     }
 
     /// Returns the total reserved resources, whether allocated or not.
@@ -52,7 +52,7 @@ impl Ledger {
 
     /// Returns whether a total has saturated, in which case subtracting from it would give a wrong result.
     pub(crate) fn is_saturated(&self) -> bool {
-        [&self.total, &self.firm, &self.reserved, &self.free_revocable]
+        [&self.total, &self.non_revocable, &self.reserved, &self.free_revocable]
             .iter()
             .any(|sum| sum.iter().any(|(_, amount)| amount == Scalar::MAX))
     }
@@ -64,7 +64,7 @@ impl Ledger {
 
     pub(crate) fn add(&mut self, agent: &Agent) {
         self.total += &agent.total().quantities();
-        self.firm += &agent.firm();
+        self.non_revocable += &agent.non_revocable();
         for (role, amounts) in agent.reservations() {
             self.reserved += amounts;
             match self.reservations.get_mut(&**role) {
@@ -79,7 +79,7 @@ impl Ledger {
 
     pub(crate) fn remove(&mut self, agent: &Agent) {
         self.total -= &agent.total().quantities();
-        self.firm -= &agent.firm();
+        self.non_revocable -= &agent.non_revocable();
         for (role, amounts) in agent.reservations() {
             self.reserved -= amounts;
             if let Some(all) = self.reservations.get_mut(&**role) {

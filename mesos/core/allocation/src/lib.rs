@@ -54,7 +54,7 @@
 mod agent;
 mod agents;
 mod allocation;
-mod attention;
+mod dirty;
 mod explain;
 mod filter;
 mod framework;
@@ -71,14 +71,14 @@ mod random;
 mod ranking;
 mod role;
 mod roles;
+mod round_robin;
 mod run;
 mod table;
 mod tally;
 mod tree;
-mod turns;
 
 pub use allocation::{Allocation, RoleStatus};
-pub use explain::{Explanation, Family, FrameworkExplanation, FrameworkState, TreeShare};
+pub use explain::{Explanation, FrameworkExplanation, FrameworkState, RoleHierarchy, TreeShare};
 pub use input::Input;
 #[doc(hidden)]
 #[cfg(feature = "mutations")]

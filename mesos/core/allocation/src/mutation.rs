@@ -12,10 +12,10 @@ pub enum Fix {
     /// MESOS-8293: reservations of a role without quota are not held back as quota headroom.
     ReservationsAreNotHeld,
     /// MESOS-8339: reservations in excess of one role's quota do not count toward another role's.
-    SurplusServesNobodyElse,
+    SurplusIsPerRole,
     /// MESOS-8352: a role with quota receives resources that it has no quota for only if the headroom does
     /// not need them.
-    HeadroomIsForAll,
+    HeadroomAppliesToQuotaRoles,
 }
 
 /// The disabled fix, if any, and whether shuffling is disabled. Only tests change the defaults.
@@ -24,7 +24,7 @@ pub(crate) struct Mutations {
     #[cfg(feature = "mutations")]
     off: Option<Fix>,
     #[cfg(feature = "mutations")]
-    orderly: bool,
+    shuffling_disabled: bool,
 }
 
 impl Mutations {
@@ -34,14 +34,14 @@ impl Mutations {
     }
 
     #[cfg(feature = "mutations")]
-    pub(crate) fn be_orderly(&mut self) {
-        self.orderly = true;
+    pub(crate) fn disable_shuffling(&mut self) {
+        self.shuffling_disabled = true;
     }
 
     /// Returns whether runs visit agents in key order.
     pub(crate) fn keep_order(self) -> bool {
         #[cfg(feature = "mutations")]
-        return self.orderly;
+        return self.shuffling_disabled;
         #[cfg(not(feature = "mutations"))]
         false
     }

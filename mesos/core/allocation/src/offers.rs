@@ -9,7 +9,7 @@ use mesos_resources::{Conversion, ResourceError, Resources, format};
 use stout::Time;
 
 use crate::Allocation;
-use crate::filter::{Refusal, refuse_time};
+use crate::filter::{OfferFilter, filter_duration};
 use crate::table::{AgentKey, FrameworkKey};
 
 impl Allocation {
@@ -47,7 +47,7 @@ impl Allocation {
             agent.allocate(&converted);
         });
         self.set_agent_total(key, total);
-        self.wake(key);
+        self.mark_dirty(key);
     }
 
     pub(crate) fn update_available(
@@ -79,21 +79,21 @@ impl Allocation {
     ) {
         // Resources on a removed agent have already been released.
         let Some(agent) = self.agents.key(agent) else { return };
-        let refused = filters.and_then(refuse_time);
-        self.with_free(agent, |agent| agent.take_back(resources, refused.is_some()));
-        self.wake(agent);
+        let refused = filters.and_then(filter_duration);
+        self.with_free(agent, |agent| agent.reclaim(resources, refused.is_some()));
+        self.mark_dirty(agent);
         let Some(framework) = framework else { return };
         self.release(agent, framework, resources);
         if let Some(time) = refused {
             // At least one periodic run must see the filter.
             let until = now + time.max(self.options.allocation_interval);
             for (role, resources) in resources.allocations() {
-                self.refuse(framework, role, agent, resources, until);
+                self.add_filter(framework, role, agent, resources, until);
             }
         }
     }
 
-    fn refuse(
+    fn add_filter(
         &mut self,
         key: FrameworkKey,
         role: &str,
@@ -103,14 +103,14 @@ impl Allocation {
     ) {
         let Some(framework) = self.frameworks.get_mut(key) else { return };
         let Some(role) = self.roles.key(role).filter(|_| framework.roles.contains(role)) else { return };
-        let Some(counted) = self.roles.get(role).map(|role| role.refusals.clone()) else { return };
+        let Some(counted) = self.roles.get(role).map(|role| role.offer_filters.clone()) else { return };
         resources.unallocate();
-        let number = self.expiries.plan(until, key, Some(role), agent);
-        let refusals = framework.refusals.entry((agent, role)).or_default();
+        let number = self.expiries.schedule(until, key, Some(role), agent);
+        let offer_filters = framework.offer_filters.entry((agent, role)).or_default();
         // The new filter supersedes any filter that covers no more and expires no later.
-        refusals.retain(|old| old.until > until || !resources.contains(&old.resources));
-        refusals.push(Refusal { resources, until, number, _counted: counted });
-        self.clear_out_expiries();
+        offer_filters.retain(|old| old.until > until || !resources.contains(&old.resources));
+        offer_filters.push(OfferFilter { resources, until, number, _counted: counted });
+        self.compact_expiries();
     }
 
     pub(crate) fn update_inverse_offer(
@@ -131,13 +131,13 @@ impl Allocation {
         {
             maintenance.statuses.insert(framework.clone(), status);
         }
-        let Some(time) = filters.and_then(refuse_time) else { return };
+        let Some(time) = filters.and_then(filter_duration) else { return };
         let Some(framework) = self.frameworks.key(framework) else { return };
-        let number = self.expiries.plan(now + time, framework, None, key);
+        let number = self.expiries.schedule(now + time, framework, None, key);
         if let Some(framework) = self.frameworks.get_mut(framework) {
-            framework.inverse_refusals.entry(key).or_default().insert(number);
+            framework.inverse_offer_filters.entry(key).or_default().insert(number);
         }
-        self.clear_out_expiries();
+        self.compact_expiries();
     }
 
     pub(crate) fn inverse_offer_statuses(
@@ -149,21 +149,22 @@ impl Allocation {
             .collect()
     }
 
-    fn clear_out_expiries(&mut self) {
-        if !self.expiries.is_crowded() {
+    fn compact_expiries(&mut self) {
+        if !self.expiries.needs_compaction() {
             return;
         }
         let frameworks = &self.frameworks;
-        self.expiries.clear_out(|expiry| {
+        self.expiries.compact(|expiry| {
             frameworks.get(expiry.framework).is_some_and(|framework| match expiry.role {
-                Some(role) => framework
-                    .refusals
-                    .get(&(expiry.agent, role))
-                    .is_some_and(|refusals| refusals.iter().any(|refusal| refusal.number == expiry.number)),
+                Some(role) => {
+                    framework.offer_filters.get(&(expiry.agent, role)).is_some_and(|offer_filters| {
+                        offer_filters.iter().any(|filter| filter.number == expiry.number)
+                    })
+                }
                 None => framework
-                    .inverse_refusals
+                    .inverse_offer_filters
                     .get(&expiry.agent)
-                    .is_some_and(|refusals| refusals.contains(&expiry.number)),
+                    .is_some_and(|offer_filters| offer_filters.contains(&expiry.number)),
             })
         });
     }
@@ -175,24 +176,24 @@ impl Allocation {
             // The filter may have been removed and its keys reused, so match it by its unique number.
             match expiry.role {
                 Some(role) => {
-                    let place = (expiry.agent, role);
-                    if let Some(refusals) = framework.refusals.get_mut(&place) {
-                        let before = refusals.len();
-                        refusals.retain(|refusal| refusal.number != expiry.number);
-                        let ended = refusals.len() < before;
-                        if refusals.is_empty() {
-                            framework.refusals.remove(&place);
+                    let filter_key = (expiry.agent, role);
+                    if let Some(offer_filters) = framework.offer_filters.get_mut(&filter_key) {
+                        let before = offer_filters.len();
+                        offer_filters.retain(|filter| filter.number != expiry.number);
+                        let ended = offer_filters.len() < before;
+                        if offer_filters.is_empty() {
+                            framework.offer_filters.remove(&filter_key);
                         }
                         if ended {
-                            self.wake(expiry.agent);
+                            self.mark_dirty(expiry.agent);
                         }
                     }
                 }
                 None => {
-                    if let Some(refusals) = framework.inverse_refusals.get_mut(&expiry.agent) {
-                        refusals.remove(&expiry.number);
-                        if refusals.is_empty() {
-                            framework.inverse_refusals.remove(&expiry.agent);
+                    if let Some(offer_filters) = framework.inverse_offer_filters.get_mut(&expiry.agent) {
+                        offer_filters.remove(&expiry.number);
+                        if offer_filters.is_empty() {
+                            framework.inverse_offer_filters.remove(&expiry.agent);
                         }
                     }
                 }

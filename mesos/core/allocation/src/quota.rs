@@ -7,13 +7,13 @@ use mesos_api::v1::WeightInfo;
 use mesos_resources::roles;
 use stout::Time;
 
-use crate::allocation::Hold;
+use crate::allocation::RecoveryPause;
 use crate::{Allocation, Quota};
 
 /// The fraction of known agents, in tenths, that must reregister before offers resume.
-const AGENTS_AWAITED_IN_TEN: usize = 8;
+const RECOVERY_AGENT_TENTHS: usize = 8;
 /// The maximum time to wait for agents to reregister.
-const HOLD_MAX: Duration = Duration::from_secs(10 * 60);
+const RECOVERY_PAUSE_MAX: Duration = Duration::from_secs(10 * 60);
 
 impl Allocation {
     pub(crate) fn update_weights(&mut self, weights: &[WeightInfo]) {
@@ -35,9 +35,9 @@ impl Allocation {
         for (role, quota) in quotas {
             self.set_quota(&role, Some(quota));
         }
-        let expected_agents = known.saturating_mul(AGENTS_AWAITED_IN_TEN) / 10;
+        let expected_agents = known.saturating_mul(RECOVERY_AGENT_TENTHS) / 10;
         if expected_agents > self.agents.len() {
-            self.hold = Some(Hold { expected_agents, until: now + HOLD_MAX });
+            self.recovery_pause = Some(RecoveryPause { expected_agents, until: now + RECOVERY_PAUSE_MAX });
         }
     }
 
@@ -48,6 +48,6 @@ impl Allocation {
             quota.guarantee.is_empty() && quota.limits.as_ref().is_some_and(BTreeMap::is_empty)
         };
         self.roles.set_quota(role, quota.filter(|quota| !is_none(quota)));
-        self.attentions.wake_all();
+        self.dirty_agents.mark_all_dirty();
     }
 }

@@ -8,7 +8,7 @@ use mesos_resources::{Name, Quantities, Scalar, roles};
 
 use crate::ledger::Ledger;
 use crate::mutation::{Fix, Mutations};
-use crate::ranking::{Cursor, Rank, Ranking, Standing};
+use crate::ranking::{Cursor, Rank, Ranking, SortKey};
 use crate::role::Role;
 use crate::roles::{Roles, without};
 use crate::table::{QuotaKey, Slab};
@@ -49,13 +49,13 @@ pub(crate) struct Quotas {
     /// The roles that have an active framework and an unsatisfied guarantee, in fair order.
     lacking: Ranking<QuotaKey>,
     /// Whether the unsatisfied guarantee of a role with an active framework has grown.
-    risen: bool,
+    demand_grew: bool,
     /// Whether the remaining capacity under some limit may have grown.
-    loosened: bool,
+    limits_relaxed: bool,
     /// For each resource name, the number of roles in `lacking` that need it.
-    lacked: BTreeMap<Name, usize>,
+    needed: BTreeMap<Name, usize>,
     /// The tree's renumbering count when the sort keys here were computed.
-    relabelled: u64,
+    renumberings: u64,
 }
 
 #[derive(Debug)]
@@ -65,7 +65,7 @@ struct Row {
     required: Quantities,
     unsatisfied: Quantities,
     /// The role's sort key in `Quotas::lacking`, if it is ranked there.
-    lacking: Option<Standing>,
+    lacking: Option<SortKey>,
 }
 
 impl Quotas {
@@ -77,10 +77,10 @@ impl Quotas {
             touched: BTreeSet::new(),
             required: Quantities::new(),
             lacking: Ranking::new(),
-            risen: false,
-            loosened: false,
-            lacked: BTreeMap::new(),
-            relabelled: 0,
+            demand_grew: false,
+            limits_relaxed: false,
+            needed: BTreeMap::new(),
+            renumberings: 0,
         }
     }
 
@@ -107,31 +107,31 @@ impl Quotas {
     }
 
     /// Returns whether any role's unsatisfied guarantee has grown since the last call.
-    pub(crate) fn take_risen(&mut self) -> bool {
-        std::mem::take(&mut self.risen)
+    pub(crate) fn take_demand_grew(&mut self) -> bool {
+        std::mem::take(&mut self.demand_grew)
     }
 
     /// Records that the remaining capacity under some limit may have grown.
-    pub(crate) fn loosen(&mut self) {
-        self.loosened |= self.has_limits();
+    pub(crate) fn relax_limits(&mut self) {
+        self.limits_relaxed |= self.has_limits();
     }
 
     /// Returns whether the remaining capacity under some limit may have grown since the last call.
-    pub(crate) fn take_loosened(&mut self) -> bool {
-        std::mem::take(&mut self.loosened)
+    pub(crate) fn take_limits_relaxed(&mut self) -> bool {
+        std::mem::take(&mut self.limits_relaxed)
     }
 
     /// Returns whether a role with an active framework has an unsatisfied guarantee for this resource.
-    pub(crate) fn is_lacked(&self, name: &Name) -> bool {
-        self.lacked.contains_key(name)
+    pub(crate) fn is_needed(&self, name: &Name) -> bool {
+        self.needed.contains_key(name)
     }
 
-    fn count_lacked(&mut self, names: &Quantities, more: bool) {
+    fn count_needed(&mut self, names: &Quantities, more: bool) {
         for (name, _) in names.iter() {
-            let count = self.lacked.entry(name.clone()).or_default();
+            let count = self.needed.entry(name.clone()).or_default();
             *count = if more { *count + 1 } else { count.saturating_sub(1) };
             if *count == 0 {
-                self.lacked.remove(name);
+                self.needed.remove(name);
             }
         }
     }
@@ -189,7 +189,7 @@ impl Quotas {
             self.names.remove(row.key);
             if row.lacking.is_some() {
                 self.lacking.replace(row.key, row.lacking, None);
-                self.count_lacked(&row.unsatisfied, false);
+                self.count_needed(&row.unsatisfied, false);
             }
         }
     }
@@ -228,39 +228,40 @@ impl Roles {
         }
         let role = self.key(name).and_then(|role| self.get(role));
         if mutations.lacks(Fix::ReservationsAreCharged) {
-            return role.map_or_else(Quantities::new, |role| role.firm().clone());
+            return role.map_or_else(Quantities::new, |role| role.non_revocable().clone());
         }
-        let unreserved = role.map_or_else(Quantities::new, |role| role.firm().clone() - role.reserved());
+        let unreserved =
+            role.map_or_else(Quantities::new, |role| role.non_revocable().clone() - role.reserved());
         unreserved + ledger.reserved_to(name).unwrap_or(&Quantities::new())
     }
 
     /// Recomputes the derived state of all changed quotas.
-    pub(crate) fn settle_quotas(&mut self, ledger: &Ledger, mutations: Mutations) {
-        if self.quotas.relabelled != self.tree.relabelled() {
-            self.quotas.relabelled = self.tree.relabelled();
+    pub(crate) fn refresh_quotas(&mut self, ledger: &Ledger, mutations: Mutations) {
+        if self.quotas.renumberings != self.tree.renumberings() {
+            self.quotas.renumberings = self.tree.renumberings();
             self.quotas.touched.extend(self.quotas.rows.keys().cloned());
         }
         while let Some(name) = self.quotas.touched.pop_first() {
             let Some(row) = self.quotas.rows.get(&name) else { continue };
             let required = self.required_for(&name, ledger, mutations);
             let unsatisfied = row.quota.guarantee.clone() - &self.charged(&name, ledger, mutations);
-            let standing = if unsatisfied.is_empty() { None } else { self.standing_for_quota(&name, ledger) };
-            if standing.is_some() && !(row.lacking.is_some() && row.unsatisfied.contains(&unsatisfied)) {
-                self.quotas.risen = true;
+            let sort_key = if unsatisfied.is_empty() { None } else { self.sort_key_for_quota(&name, ledger) };
+            if sort_key.is_some() && !(row.lacking.is_some() && row.unsatisfied.contains(&unsatisfied)) {
+                self.quotas.demand_grew = true;
             }
             let Some(row) = self.quotas.rows.get_mut(&name) else { continue };
-            let lacking = standing.is_some();
-            let lacked = row.lacking.is_some();
-            let stood = std::mem::replace(&mut row.lacking, standing.clone());
-            self.quotas.lacking.replace(row.key, stood, standing);
+            let lacking = sort_key.is_some();
+            let needed = row.lacking.is_some();
+            let old_sort_key = std::mem::replace(&mut row.lacking, sort_key.clone());
+            self.quotas.lacking.replace(row.key, old_sort_key, sort_key);
             let old = std::mem::replace(&mut row.unsatisfied, unsatisfied.clone());
             let before = std::mem::replace(&mut row.required, required.clone());
             self.quotas.require(&before, &required);
-            if lacked {
-                self.quotas.count_lacked(&old, false);
+            if needed {
+                self.quotas.count_needed(&old, false);
             }
             if lacking {
-                self.quotas.count_lacked(&unsatisfied, true);
+                self.quotas.count_needed(&unsatisfied, true);
             }
         }
     }
@@ -274,27 +275,27 @@ impl Roles {
             None => required(&row.quota.guarantee, role, ledger.reserved_to(name), mutations),
         };
         // No headroom is needed for amounts that limits prevent the role from receiving.
-        for (name, left) in self.room(name, ledger).iter() {
+        for (name, left) in self.capacity(name, ledger).iter() {
             required.set(name, required.get(name).min(left));
         }
         required
     }
 
     /// Returns `None` if no framework wants offers under the quota.
-    fn standing_for_quota(&self, name: &str, ledger: &Ledger) -> Option<Standing> {
-        let standing = |node, amounts: &Quantities| {
-            Standing::new(
+    fn sort_key_for_quota(&self, name: &str, ledger: &Ledger) -> Option<SortKey> {
+        let sort_key = |node, amounts: &Quantities| {
+            SortKey::new(
                 amounts,
                 self.tree.weight(name),
                 self.tree.allocations(node),
-                self.tree.place_of(node),
+                self.tree.ordinal_of(node),
             )
         };
         if self.quotas.is_for_tree(name) {
-            return Some(standing(self.tree.open_node(name)?, &self.charged_below(name, ledger)));
+            return Some(sort_key(self.tree.open_node(name)?, &self.charged_below(name, ledger)));
         }
         let role = self.get(self.key(name)?).filter(|role| role.is_active())?;
-        Some(standing(role.leaf, role.firm()))
+        Some(sort_key(role.leaf, role.non_revocable()))
     }
 
     /// Returns the rank of a role's quota, if it has one and a framework wants offers under it.
@@ -305,7 +306,7 @@ impl Roles {
         total: &Quantities,
     ) -> Option<(Rank, QuotaKey)> {
         let key = self.quotas.rows.get(name)?.key;
-        Some((self.standing_for_quota(name, ledger)?.rank(total), key))
+        Some((self.sort_key_for_quota(name, ledger)?.rank(total), key))
     }
 
     /// Starts a walk over the roles that have an active framework and an unsatisfied guarantee. End it with
@@ -325,18 +326,18 @@ impl Roles {
 
     /// Returns how much more of each limited resource a role may receive: the minimum remaining under its own
     /// limits and those of its ancestors.
-    pub(crate) fn room(&self, name: &str, ledger: &Ledger) -> Room {
-        let mut room = Room::default();
+    pub(crate) fn capacity(&self, name: &str, ledger: &Ledger) -> RemainingCapacity {
+        let mut capacity = RemainingCapacity::default();
         if !self.quotas.has_limits() {
-            return room;
+            return capacity;
         }
         for path in std::iter::once(name).chain(roles::ancestors(name)) {
             let Some(limits) = self.quotas.get(path).and_then(|quota| quota.limits.as_ref()) else {
                 continue;
             };
-            room.narrow(limits, &self.charged_below(path, ledger));
+            capacity.narrow(limits, &self.charged_below(path, ledger));
         }
-        room
+        capacity
     }
 
     /// Returns the amounts charged to a role and its descendants.
@@ -350,7 +351,7 @@ impl Roles {
 
     /// Returns the total against which the shares of quota roles are computed.
     pub(crate) fn total_for_quota(&self, ledger: &Ledger, excluded: &Quantities) -> Quantities {
-        without(ledger.firm(), excluded)
+        without(ledger.non_revocable(), excluded)
     }
 }
 
@@ -365,23 +366,23 @@ fn required(
     let mut lacking = guarantee.clone();
     let mut unused = reserved.cloned().unwrap_or_default();
     if let Some(role) = role {
-        lacking -= role.firm();
+        lacking -= role.non_revocable();
         unused -= role.reserved();
     }
     // Without the fix, `required_headroom` subtracts the unused reservations across all roles.
-    if mutations.lacks(Fix::SurplusServesNobodyElse) { lacking } else { lacking - &unused }
+    if mutations.lacks(Fix::SurplusIsPerRole) { lacking } else { lacking - &unused }
 }
 
 /// The amounts that a role may still receive under its limits. Unlisted resources have no limit.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Room(Vec<(Name, Scalar)>);
+pub(crate) struct RemainingCapacity(Vec<(Name, Scalar)>);
 
-impl Room {
+impl RemainingCapacity {
     fn narrow(&mut self, limits: &BTreeMap<Name, Scalar>, charged: &Quantities) {
         for (name, most) in limits {
             let left = *most - charged.get(name);
             match self.0.iter_mut().find(|(known, _)| known == name) {
-                Some((_, room)) => *room = (*room).min(left),
+                Some((_, capacity)) => *capacity = (*capacity).min(left),
                 None => self.0.push((name.clone(), left)),
             }
         }
@@ -389,7 +390,7 @@ impl Room {
 
     /// Returns the remaining amount of a resource, or `None` if it is unlimited.
     pub(crate) fn of(&self, name: &str) -> Option<Scalar> {
-        self.0.iter().find(|(known, _)| known.as_str() == name).map(|(_, room)| *room)
+        self.0.iter().find(|(known, _)| known.as_str() == name).map(|(_, capacity)| *capacity)
     }
 
     pub(crate) fn is_unlimited(&self) -> bool {
@@ -397,13 +398,13 @@ impl Room {
     }
 
     /// Reduces the remaining amount of a resource.
-    pub(crate) fn use_up(&mut self, name: &str, amount: Scalar) {
-        if let Some((_, room)) = self.0.iter_mut().find(|(known, _)| known.as_str() == name) {
-            *room -= amount;
+    pub(crate) fn consume(&mut self, name: &str, amount: Scalar) {
+        if let Some((_, capacity)) = self.0.iter_mut().find(|(known, _)| known.as_str() == name) {
+            *capacity -= amount;
         }
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = (&Name, Scalar)> {
-        self.0.iter().map(|(name, room)| (name, *room))
+        self.0.iter().map(|(name, capacity)| (name, *capacity))
     }
 }

@@ -19,10 +19,10 @@ use mesos_resources::{Quantities, Scalar};
 
 /// The values that order siblings: lowest share first, then fewest allocations, then name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Standing {
+pub(crate) struct SortKey {
     portion: Shared,
     allocations: u64,
-    place: u64,
+    ordinal: u64,
 }
 
 /// A shared portion. It speeds up sorting, because entries stay small and equal portions can be recognized by
@@ -49,28 +49,28 @@ struct Portion {
     /// The bit pattern of the weight. Weights are positive, so their bits sort in the same order.
     weight: u64,
     amounts: Quantities,
-    whole: Whole,
+    original: Original,
 }
 
 /// The original of a condensed portion. Ignored in comparisons.
 #[derive(Clone, Debug, Default)]
-struct Whole(Option<Arc<Portion>>);
+struct Original(Option<Arc<Portion>>);
 
-impl PartialEq for Whole {
+impl PartialEq for Original {
     fn eq(&self, _: &Self) -> bool {
         true
     }
 }
 
-impl Eq for Whole {}
+impl Eq for Original {}
 
-impl PartialOrd for Whole {
+impl PartialOrd for Original {
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
 }
 
-impl Ord for Whole {
+impl Ord for Original {
     fn cmp(&self, _: &Self) -> Ordering {
         Ordering::Equal
     }
@@ -79,7 +79,7 @@ impl Ord for Whole {
 impl Portion {
     /// Drops the amounts whose share of `total` is so far below the dominant one that they cannot become
     /// dominant while the total's proportions stay about the same.
-    fn essence(self: Arc<Self>, total: &Quantities) -> Arc<Self> {
+    fn condense(self: Arc<Self>, total: &Quantities) -> Arc<Self> {
         let share = self.amounts.dominant_share(total);
         let mut amounts = self.amounts.clone();
         for (name, amount) in self.amounts.iter() {
@@ -91,7 +91,7 @@ impl Portion {
         }
         match amounts == self.amounts {
             true => self,
-            false => Arc::new(Self { weight: self.weight, amounts, whole: Whole(Some(self)) }),
+            false => Arc::new(Self { weight: self.weight, amounts, original: Original(Some(self)) }),
         }
     }
 }
@@ -102,11 +102,11 @@ const PROPORTION_MAX: f64 = 1.25;
 /// A sort key: the share's bit pattern, the number of allocations, and the ordinal by name.
 pub(crate) type Rank = (u64, u64, u64);
 
-impl Standing {
-    pub(crate) fn new(amounts: &Quantities, weight: f64, allocations: u64, place: u64) -> Self {
+impl SortKey {
+    pub(crate) fn new(amounts: &Quantities, weight: f64, allocations: u64, ordinal: u64) -> Self {
         let portion =
-            Portion { weight: weight.max(0.0).to_bits(), amounts: amounts.clone(), whole: Whole(None) };
-        Self { portion: Shared(Arc::new(portion)), allocations, place }
+            Portion { weight: weight.max(0.0).to_bits(), amounts: amounts.clone(), original: Original(None) };
+        Self { portion: Shared(Arc::new(portion)), allocations, ordinal }
     }
 
     /// Returns the weighted dominant share of `total`, as bits that sort in the same order.
@@ -116,21 +116,21 @@ impl Standing {
     }
 
     pub(crate) fn rank(&self, total: &Quantities) -> Rank {
-        (self.share(total), self.allocations, self.place)
+        (self.share(total), self.allocations, self.ordinal)
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Entry<K> {
     floor: u64,
-    standing: Standing,
+    sort_key: SortKey,
     key: K,
 }
 
 impl<K> Entry<K> {
     /// Returns whether both entries have the same share of any total.
-    fn is_level_with(&self, other: &Self) -> bool {
-        self.floor == other.floor && self.standing.portion == other.standing.portion
+    fn has_same_share(&self, other: &Self) -> bool {
+        self.floor == other.floor && self.sort_key.portion == other.sort_key.portion
     }
 }
 
@@ -164,8 +164,8 @@ pub(crate) struct Cursor<K> {
     only: Option<K>,
     /// The first entry that has not been examined.
     frontier: Option<Entry<K>>,
-    looked_at: usize,
-    given: usize,
+    examined: usize,
+    returned: usize,
 }
 
 type Head<K> = (Rank, Entry<K>);
@@ -207,8 +207,8 @@ impl<K> Cursor<K> {
             last: None,
             only,
             frontier: None,
-            looked_at: 0,
-            given: 0,
+            examined: 0,
+            returned: 0,
         }
     }
 }
@@ -233,24 +233,24 @@ impl<K: Copy + Ord> Ranking<K> {
 
     /// Creates a sibling's sort key. Reuses the previous portion if it is equal, which is common for
     /// consecutive siblings.
-    pub(crate) fn standing(
+    pub(crate) fn sort_key(
         &mut self,
         amounts: &Quantities,
         weight: f64,
         allocations: u64,
-        place: u64,
-    ) -> Standing {
+        ordinal: u64,
+    ) -> SortKey {
         let is_same = |latest: &&Shared| latest.0.weight == weight.to_bits() && latest.0.amounts == *amounts;
         if let Some(portion) = self.latest.as_ref().filter(is_same) {
-            return Standing { portion: portion.clone(), allocations, place };
+            return SortKey { portion: portion.clone(), allocations, ordinal };
         }
-        let standing = Standing::new(amounts, weight, allocations, place);
-        self.latest = Some(standing.portion.clone());
-        standing
+        let sort_key = SortKey::new(amounts, weight, allocations, ordinal);
+        self.latest = Some(sort_key.portion.clone());
+        sort_key
     }
 
     /// Replaces a sibling's entry.
-    pub(crate) fn replace(&mut self, key: K, old: Option<Standing>, new: Option<Standing>) {
+    pub(crate) fn replace(&mut self, key: K, old: Option<SortKey>, new: Option<SortKey>) {
         if let Some(old) = old {
             self.entries.remove(&self.entry(old, key));
         }
@@ -259,22 +259,22 @@ impl<K: Copy + Ord> Ranking<K> {
         }
     }
 
-    fn entry(&self, mut standing: Standing, key: K) -> Entry<K> {
+    fn entry(&self, mut sort_key: SortKey, key: K) -> Entry<K> {
         if self.condensed {
-            standing.portion.0 = standing.portion.0.essence(&self.base);
+            sort_key.portion.0 = sort_key.portion.0.condense(&self.base);
         }
-        Entry { floor: standing.share(&self.base), standing, key }
+        Entry { floor: sort_key.share(&self.base), sort_key, key }
     }
 
     /// Starts a walk from the front, with shares computed against `total`.
     pub(crate) fn open(&mut self, total: &Quantities) -> Cursor<K> {
         let (mut factor, drift) = self.factor(total);
-        let in_vain = self.wasted > 4 * self.entries.len();
-        let outdated = factor <= 0.0 || in_vain || (self.condensed && drift > PROPORTION_MAX);
+        let wasteful = self.wasted > 4 * self.entries.len();
+        let outdated = factor <= 0.0 || wasteful || (self.condensed && drift > PROPORTION_MAX);
         // This much wasted work in a few walks is not caused by drift: many siblings have the same share.
-        let many_alike = in_vain && self.entries.len() > FEW && self.walks < FEW;
+        let many_alike = wasteful && self.entries.len() > FEW && self.walks < FEW;
         if outdated && (self.base != *total || (many_alike && !self.condensed)) {
-            self.condensed = many_alike || (self.condensed && !in_vain);
+            self.condensed = many_alike || (self.condensed && !wasteful);
             self.rebase(total);
             factor = 1.0;
         }
@@ -291,15 +291,15 @@ impl<K: Copy + Ord> Ranking<K> {
     fn rebase(&mut self, total: &Quantities) {
         self.base = total.clone();
         (self.wasted, self.walks) = (0, 0);
-        let whole = |mut standing: Standing| {
-            if let Some(portion) = &standing.portion.0.whole.0 {
-                standing.portion.0 = Arc::clone(portion);
+        let original = |mut sort_key: SortKey| {
+            if let Some(portion) = &sort_key.portion.0.original.0 {
+                sort_key.portion.0 = Arc::clone(portion);
             }
-            standing
+            sort_key
         };
         let entries = std::mem::take(&mut self.entries);
         self.entries =
-            entries.into_iter().map(|entry| self.entry(whole(entry.standing), entry.key)).collect();
+            entries.into_iter().map(|entry| self.entry(original(entry.sort_key), entry.key)).collect();
     }
 
     /// Returns the smallest possible ratio of a share of `total` to its floor, and the drift: how much more
@@ -324,8 +324,8 @@ impl<K: Copy + Ord> Ranking<K> {
         }
         if let Some((rank, entry)) = cursor.last.take() {
             let after = (Bound::Excluded(&entry), Bound::Unbounded);
-            if let Some(next) = self.entries.range(after).next().filter(|next| next.is_level_with(&entry)) {
-                let rank = (rank.0, next.standing.allocations, next.standing.place);
+            if let Some(next) = self.entries.range(after).next().filter(|next| next.has_same_share(&entry)) {
+                let rank = (rank.0, next.sort_key.allocations, next.sort_key.ordinal);
                 cursor.heads.push((rank, next.clone()));
             }
         }
@@ -337,21 +337,21 @@ impl<K: Copy + Ord> Ranking<K> {
                 break;
             }
             let mut last = frontier.clone();
-            (last.standing.allocations, last.standing.place) = (u64::MAX, u64::MAX);
+            (last.sort_key.allocations, last.sort_key.ordinal) = (u64::MAX, u64::MAX);
             let beyond = self.entries.range((Bound::Excluded(&last), Bound::Unbounded)).next().cloned();
             if let Some(entry) = std::mem::replace(&mut cursor.frontier, beyond) {
-                cursor.heads.push((entry.standing.rank(&cursor.total), entry));
+                cursor.heads.push((entry.sort_key.rank(&cursor.total), entry));
             }
-            cursor.looked_at += 1;
+            cursor.examined += 1;
         }
         let (_, entry) = cursor.last.insert(cursor.heads.pop()?);
-        cursor.given += 1;
+        cursor.returned += 1;
         Some(entry.key)
     }
 
     /// Ends a walk.
     pub(crate) fn close(&mut self, cursor: &Cursor<K>) {
-        self.wasted += cursor.looked_at.saturating_sub(cursor.given + 1);
+        self.wasted += cursor.examined.saturating_sub(cursor.returned + 1);
     }
 }
 
@@ -398,8 +398,8 @@ mod tests {
         assert_eq!(between(Some(4), Some(6)), Some(5));
         assert_eq!(between(Some(4), Some(5)), None);
         assert_eq!(between(Some(u64::MAX - 3), None), None);
-        let places: Vec<_> = spread(1000).take(1000).collect();
-        assert!(places.is_sorted() && between(places.last().copied(), None).is_some());
+        let ordinals: Vec<_> = spread(1000).take(1000).collect();
+        assert!(ordinals.is_sorted() && between(ordinals.last().copied(), None).is_some());
     }
 
     #[test]
@@ -408,17 +408,17 @@ mod tests {
             let mut ranking = Ranking::new();
             for key in 0..1000 {
                 let of = amounts(&[1000, 1 + key as i64 % 700, 0]);
-                ranking.replace(key, None, Some(Standing::new(&of, 1.0, key as u64 % 7, key as u64)));
+                ranking.replace(key, None, Some(SortKey::new(&of, 1.0, key as u64 % 7, key as u64)));
             }
-            let mut looked_at = 0;
+            let mut examined = 0;
             for walk in 0..100 {
                 let total = amounts(&[1_000_000 + grows * walk * 1000, 1_000_000 + grows * walk * 900, 5]);
                 let mut cursor = ranking.open(&total);
                 assert_eq!(ranking.next(&mut cursor), Some(0));
-                looked_at = cursor.looked_at;
+                examined = cursor.examined;
                 ranking.close(&cursor);
             }
-            assert!(looked_at < 10, "{looked_at} were examined");
+            assert!(examined < 10, "{examined} were examined");
         }
     }
 
@@ -434,7 +434,7 @@ mod tests {
             ),
         ) {
             let mut ranking = Ranking::new();
-            let mut now: Vec<Option<Standing>> = vec![None; 6];
+            let mut now: Vec<Option<SortKey>> = vec![None; 6];
             for (key, of, weight, allocations, total) in steps {
                 if condensed != ranking.condensed {
                     ranking.condensed = condensed;
@@ -442,12 +442,12 @@ mod tests {
                     ranking.rebase(&base);
                 }
                 let new = (of[0] != 4)
-                    .then(|| ranking.standing(&amounts(&of), f64::from(weight), allocations, key as u64));
+                    .then(|| ranking.sort_key(&amounts(&of), f64::from(weight), allocations, key as u64));
                 ranking.replace(key, now[key].take(), new.clone());
                 now[key] = new;
                 let total = amounts(&total);
                 let mut sorted: Vec<_> = now.iter().enumerate()
-                    .filter_map(|(key, standing)| Some((standing.as_ref()?.rank(&total), key)))
+                    .filter_map(|(key, sort_key)| Some((sort_key.as_ref()?.rank(&total), key)))
                     .collect();
                 sorted.sort_unstable();
                 let sorted: Vec<_> = sorted.into_iter().map(|(_, key)| key).collect();

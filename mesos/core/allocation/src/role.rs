@@ -6,8 +6,8 @@ use std::sync::Arc;
 use mesos_resources::{Quantities, Resource, Resources};
 
 use crate::Quota;
-use crate::filter::RefusalCount;
-use crate::ranking::{Cursor, Ranking, Standing};
+use crate::filter::FilterCount;
+use crate::ranking::{Cursor, Ranking, SortKey};
 use crate::table::{AgentKey, FrameworkKey, NodeKey};
 use crate::tally::{Charge, Tally};
 
@@ -29,10 +29,10 @@ pub(crate) struct Role {
     /// The members that changed since they were last ranked.
     touched: Vec<FrameworkKey>,
     /// The non-revocable allocation, which counts against quota.
-    firm: Tally,
+    non_revocable: Tally,
     /// The allocated reservations.
     reserved: Tally,
-    pub(crate) refusals: RefusalCount,
+    pub(crate) offer_filters: FilterCount,
     /// The resources most recently allocated to the role.
     latest: Resources,
 }
@@ -43,12 +43,12 @@ pub(crate) struct Member {
     /// Whether the framework wants offers in this role.
     pub(crate) active: bool,
     /// The framework's position in ID order, used to break ties.
-    place: u64,
+    ordinal: u64,
     tally: Tally,
     allocations: u64,
     /// The framework's resources in this role, by agent.
     held: BTreeMap<AgentKey, Resources>,
-    standing: Option<Standing>,
+    sort_key: Option<SortKey>,
     touched: bool,
 }
 
@@ -74,9 +74,9 @@ impl Role {
             active: 0,
             ranking: Ranking::new(),
             touched: Vec::new(),
-            firm: Tally::default(),
+            non_revocable: Tally::default(),
             reserved: Tally::default(),
-            refusals: RefusalCount::default(),
+            offer_filters: FilterCount::default(),
             latest: Resources::new(),
         }
     }
@@ -92,8 +92,8 @@ impl Role {
     }
 
     /// Returns the non-revocable allocation, which counts against quota.
-    pub(crate) fn firm(&self) -> &Quantities {
-        self.firm.amounts()
+    pub(crate) fn non_revocable(&self) -> &Quantities {
+        self.non_revocable.amounts()
     }
 
     /// Returns the allocated reservations.
@@ -127,7 +127,12 @@ impl Role {
     /// Returns whether `resources` are all shared and the framework already holds many copies of them. Shared
     /// resources never run out, so without this check an unresponsive framework would receive another offer
     /// in every run.
-    pub(crate) fn has_plenty(&self, framework: FrameworkKey, agent: AgentKey, resources: &Resources) -> bool {
+    pub(crate) fn has_max_shared_copies(
+        &self,
+        framework: FrameworkKey,
+        agent: AgentKey,
+        resources: &Resources,
+    ) -> bool {
         resources.iter().all(Resource::is_shared)
             && self.member(framework).and_then(|member| member.held.get(&agent)).is_some_and(|held| {
                 let mut plenty: Resources = std::iter::repeat_n(resources.clone(), COPIES_MAX).sum();
@@ -137,14 +142,14 @@ impl Role {
     }
 
     /// Adds a framework as an inactive member, unless it is already a member.
-    pub(super) fn join(&mut self, framework: FrameworkKey, place: u64) {
+    pub(super) fn join(&mut self, framework: FrameworkKey, ordinal: u64) {
         let member = || Member {
             active: false,
-            place,
+            ordinal,
             tally: Tally::default(),
             allocations: 0,
             held: BTreeMap::new(),
-            standing: None,
+            sort_key: None,
             touched: false,
         };
         self.members.entry(framework).or_insert_with(|| Box::new(member()));
@@ -153,11 +158,11 @@ impl Role {
     pub(super) fn leave(&mut self, framework: FrameworkKey) {
         self.set_active(framework, false);
         if let Some(member) = self.members.remove(&framework) {
-            self.ranking.replace(framework, member.standing, None);
+            self.ranking.replace(framework, member.sort_key, None);
         }
         // Keep frameworks that join and leave between walks from accumulating in the list.
         if self.touched.len() > 2 * self.members.len() {
-            self.settle();
+            self.rerank();
         }
     }
 
@@ -170,9 +175,9 @@ impl Role {
         }
     }
 
-    pub(super) fn set_place(&mut self, framework: FrameworkKey, place: u64) {
+    pub(super) fn set_ordinal(&mut self, framework: FrameworkKey, ordinal: u64) {
         if let Some(member) = self.members.get_mut(&framework) {
-            member.place = place;
+            member.ordinal = ordinal;
             self.touch(framework);
         }
     }
@@ -189,19 +194,20 @@ impl Role {
         if let (1, Some((only, member))) = (self.members.len(), self.members.first_key_value()) {
             return Cursor::over(member.active.then_some(*only));
         }
-        self.settle();
+        self.rerank();
         self.ranking.open(total)
     }
 
     /// Updates the ranking for the members that changed.
-    fn settle(&mut self) {
+    fn rerank(&mut self) {
         for key in self.touched.drain(..) {
             let Some(member) = self.members.get_mut(&key) else { continue };
             member.touched = false;
             let amounts = member.tally.amounts();
-            let new =
-                member.active.then(|| self.ranking.standing(amounts, 1.0, member.allocations, member.place));
-            let old = std::mem::replace(&mut member.standing, new.clone());
+            let new = member
+                .active
+                .then(|| self.ranking.sort_key(amounts, 1.0, member.allocations, member.ordinal));
+            let old = std::mem::replace(&mut member.sort_key, new.clone());
             self.ranking.replace(key, old, new);
         }
     }
@@ -228,7 +234,7 @@ impl Role {
         *member.held.entry(agent).or_default() += resources;
         member.tally.add(agent, &charge.all);
         member.allocations += 1;
-        self.firm.add(agent, charge.firm());
+        self.non_revocable.add(agent, charge.non_revocable());
         if let Some(reserved) = &charge.reserved {
             self.reserved.add(agent, reserved);
         }
@@ -257,7 +263,7 @@ impl Role {
     pub(super) fn release(&mut self, framework: FrameworkKey, agent: AgentKey, charge: &Charge) {
         let Some(member) = self.members.get_mut(&framework) else { return };
         member.tally.remove(agent, &charge.all);
-        self.firm.remove(agent, charge.firm());
+        self.non_revocable.remove(agent, charge.non_revocable());
         if let Some(reserved) = &charge.reserved {
             self.reserved.remove(agent, reserved);
         }

@@ -53,7 +53,7 @@ impl Roles {
     }
 
     /// An addition and a removal cancel out, so the set stays bounded even if it is never taken.
-    fn note_change(&mut self, name: &Arc<str>) {
+    fn record_change(&mut self, name: &Arc<str>) {
         if !self.changed.remove(name) {
             self.changed.insert(Arc::clone(name));
         }
@@ -72,17 +72,17 @@ impl Roles {
     }
 
     /// Adds a framework to a role as an inactive member, unless it is already a member.
-    pub(crate) fn join(&mut self, name: &str, framework: FrameworkKey, place: u64) -> RoleKey {
+    pub(crate) fn join(&mut self, name: &str, framework: FrameworkKey, ordinal: u64) -> RoleKey {
         let key = self.table.key(name).unwrap_or_else(|| self.create(name));
         if let Some(role) = self.table.get_mut(key) {
-            role.join(framework, place);
+            role.join(framework, ordinal);
         }
         key
     }
 
     fn create(&mut self, name: &str) -> RoleKey {
         let name: Arc<str> = Arc::from(name);
-        self.note_change(&name);
+        self.record_change(&name);
         // The leaf needs the key and the role needs the leaf.
         let quota = self.quotas.get(&name).cloned();
         let key = self.table.insert(name.clone(), Role::new(name.clone(), quota));
@@ -103,7 +103,7 @@ impl Roles {
             return self.refresh_open(key);
         }
         let (name, leaf) = (role.name.clone(), role.leaf);
-        self.note_change(&name);
+        self.record_change(&name);
         self.quotas.touch(&name);
         self.tree.remove(leaf);
         self.table.remove(&*name);
@@ -127,13 +127,13 @@ impl Roles {
     }
 
     /// Updates a framework's position in ID order.
-    pub(crate) fn set_place(&mut self, key: RoleKey, framework: FrameworkKey, place: u64) {
+    pub(crate) fn set_ordinal(&mut self, key: RoleKey, framework: FrameworkKey, ordinal: u64) {
         if let Some(role) = self.table.get_mut(key) {
-            role.set_place(framework, place);
+            role.set_ordinal(framework, ordinal);
         }
     }
 
-    /// Whether a framework has nothing allocated in a role.
+    /// Returns whether a framework has no allocation in a role.
     pub(crate) fn is_idle(&self, key: RoleKey, framework: FrameworkKey) -> bool {
         let member = self.table.get(key).and_then(|role| role.member(framework));
         member.is_none_or(|member| member.held().is_empty())
@@ -180,7 +180,7 @@ impl Roles {
         if role.quota.is_some() || self.quotas.has_limits() {
             self.quotas.touch(&role.name);
         }
-        self.quotas.loosen();
+        self.quotas.relax_limits();
         self.allocated -= &self.tree.subtract(role.leaf, agent, &charge);
         role.member(framework).is_none_or(|member| !member.held().contains_key(&agent))
     }

@@ -2,7 +2,7 @@
 
 pub(crate) mod chop;
 mod fair;
-mod guaranteed;
+mod guarantees;
 mod inverse;
 
 use std::borrow::Cow;
@@ -12,7 +12,7 @@ use mesos_resources::{Name, Quantities, Resource, Resources, Scalar, Value, role
 use stout::Time;
 
 use crate::agent::Agent;
-use crate::attention::Found;
+use crate::dirty::Outcome;
 use crate::framework::Framework;
 use crate::mutation::Fix;
 use crate::table::{AgentKey, FrameworkKey, RoleKey};
@@ -27,63 +27,64 @@ impl Allocation {
         }
         self.runs += 1;
         self.expire(now);
-        self.roles.settle_quotas(&self.ledger, self.mutations);
+        self.roles.refresh_quotas(&self.ledger, self.mutations);
         let (required, available) = match self.roles.quotas.is_empty() {
             // Headroom is unused if there are no quotas.
             true => Default::default(),
             false => (self.required_headroom(), self.available_headroom()),
         };
-        let asks_all = self.attentions.is_for_all();
-        if self.wanting.is_empty() {
-            self.attentions.put_off_all(self.agents.len());
+        let full_run_requested = self.dirty_agents.is_full_run();
+        if self.wanting_offers.is_empty() {
+            self.dirty_agents.defer_full_run(self.agents.len());
         }
-        let for_all = self.attentions.is_for_all();
-        let risen = for_all && self.roles.quotas.take_risen();
-        let loosened = for_all && self.roles.quotas.take_loosened();
-        let visit = self.attentions.take(&mut self.agents, risen, loosened, (&required, &available));
-        let mut agents = Vec::with_capacity(visit.agents.len());
-        for key in visit.agents {
+        let full_run = self.dirty_agents.is_full_run();
+        let demand_grew = full_run && self.roles.quotas.take_demand_grew();
+        let limits_relaxed = full_run && self.roles.quotas.take_limits_relaxed();
+        let selection =
+            self.dirty_agents.take(&mut self.agents, demand_grew, limits_relaxed, (&required, &available));
+        let mut agents = Vec::with_capacity(selection.agents.len());
+        for key in selection.agents {
             match self.may_offer(key) {
-                true => agents.push(Look { key, ..Look::default() }),
-                false => self.note(key, Found::Nothing { held: false }),
+                true => agents.push(Visit { key, ..Visit::default() }),
+                false => self.record_outcome(key, Outcome::Nothing { held: false }),
             }
         }
-        let settled = visit.settled.into_iter().filter(|key| self.may_offer(*key));
-        agents.extend(settled.map(|key| Look { key, settled: true, ..Look::default() }));
-        self.arrange(&mut agents);
+        let settled = selection.settled.into_iter().filter(|key| self.may_offer(*key));
+        agents.extend(settled.map(|key| Visit { key, settled: true, ..Visit::default() }));
+        self.shuffle_agents(&mut agents);
         let offers = Vec::with_capacity(agents.len());
         let mut run = Run { core: self, now, required, available, offered_shared: BTreeMap::new(), offers };
         run.guarantee(&mut agents);
         run.share(&mut agents);
         let (required, available) = (run.required.clone(), run.available.clone());
         run.finish(out);
-        if for_all {
-            self.attentions.note_headroom(required, available);
+        if full_run {
+            self.dirty_agents.record_headroom(required, available);
         }
-        self.make_inverse_offers(visit.candidates.filter(|_| !asks_all), out);
+        self.make_inverse_offers(selection.candidates.filter(|_| !full_run_requested), out);
         if std::mem::take(&mut self.periodic) {
             self.expiries.tick();
         }
     }
 
     /// Shuffles the agents.
-    fn arrange(&mut self, looks: &mut [Look]) {
+    fn shuffle_agents(&mut self, visits: &mut [Visit]) {
         if self.mutations.keep_order() {
-            return looks.sort_unstable_by_key(|look| look.key);
+            return visits.sort_unstable_by_key(|visit| visit.key);
         }
-        self.random.shuffle(looks);
+        self.random.shuffle(visits);
     }
 
-    fn note(&mut self, key: AgentKey, found: Found) {
+    fn record_outcome(&mut self, key: AgentKey, outcome: Outcome) {
         if let Some(agent) = self.agents.get_mut(key) {
-            self.attentions.note(key, agent, found);
+            self.dirty_agents.record_outcome(key, agent, outcome);
         }
     }
 
     fn may_offer(&self, agent: AgentKey) -> bool {
         self.agents.get(agent).is_some_and(|agent| {
             agent.active
-                && agent.has_something()
+                && agent.has_offerable()
                 && self.whitelist.as_ref().is_none_or(|hosts| hosts.contains(&agent.info.hostname))
         })
     }
@@ -91,7 +92,7 @@ impl Allocation {
     /// Returns the required headroom: the unsatisfied guarantees that unused reservations do not cover.
     pub(crate) fn required_headroom(&self) -> Quantities {
         let mut required = self.roles.quotas.required().clone();
-        if self.mutations.lacks(Fix::SurplusServesNobodyElse) {
+        if self.mutations.lacks(Fix::SurplusIsPerRole) {
             for (name, _) in self.roles.quotas.iter() {
                 let role = self.roles.key(name).and_then(|role| self.roles.get(role));
                 let used = role.map_or_else(Quantities::new, |role| role.reserved().clone());
@@ -121,20 +122,20 @@ impl Allocation {
 
 /// The state of one agent during a run.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Look {
+pub(crate) struct Visit {
     key: AgentKey,
     /// Whether the agent can only be offered to roles whose unsatisfied guarantee has grown.
     settled: bool,
     /// Whether any resources were offered.
-    given: bool,
+    offered: bool,
     /// Whether quotas or limits withheld any resources.
     held: bool,
     /// Whether the outcome depended on the random order of resources.
-    chance: bool,
+    randomized: bool,
 }
 
 /// An offer of one agent's resources to a framework in a role.
-struct Given {
+struct PendingOffer {
     framework: FrameworkKey,
     role: RoleKey,
     agent: AgentKey,
@@ -151,17 +152,17 @@ struct Run<'a> {
     available: Quantities,
     /// The shared resources offered in this run. They can be offered while in use, but only once per run.
     offered_shared: BTreeMap<AgentKey, Resources>,
-    offers: Vec<Given>,
+    offers: Vec<PendingOffer>,
 }
 
 /// The number of agents to prefetch at a time.
-const AT_ONCE: usize = 16;
+const PREFETCH_BATCH: usize = 16;
 
 impl Run<'_> {
     /// Prefetches a batch of agents. They are scattered in memory, so reading them one at a time between
     /// other work would stall on each cache miss.
-    fn fetch(&self, looks: &[Look]) {
-        let agents = looks.iter().filter_map(|look| self.core.agents.get(look.key));
+    fn prefetch(&self, visits: &[Visit]) {
+        let agents = visits.iter().filter_map(|visit| self.core.agents.get(visit.key));
         let revocable = agents.map(|agent| {
             agent.free().iter().filter(|resource| resource.is_revocable()).count() + agent.holders.len()
         });
@@ -201,11 +202,11 @@ impl Run<'_> {
     ) -> bool {
         (framework.capabilities.multi_role && !agent.capabilities.multi_role)
             || (roles::is_hierarchical(role.1) && !agent.capabilities.hierarchical_role)
-            || framework.refuses(role.0, key, resources)
+            || framework.filters_out(role.0, key, resources)
     }
 
     /// Allocates resources to a framework and adds them to this run's offers.
-    fn give(&mut self, key: AgentKey, framework: FrameworkKey, role: RoleKey, resources: Resources) {
+    fn add_offer(&mut self, key: AgentKey, framework: FrameworkKey, role: RoleKey, resources: Resources) {
         let Some(row) = self.core.frameworks.get_mut(framework) else { return };
         row.offered = Some(self.now);
         if resources.iter().any(Resource::is_shared) {
@@ -217,46 +218,46 @@ impl Run<'_> {
         self.core.charge_in(role, key, framework, &resources);
         self.core.with_free(key, |agent| {
             agent.allocate(&resources);
-            agent.turns.offered(&resources);
+            agent.round_robin.offered(&resources);
         });
-        self.offers.push(Given { framework, role, agent: key, resources });
+        self.offers.push(PendingOffer { framework, role, agent: key, resources });
     }
 
     /// Records the outcome of visiting an agent, for later runs.
-    fn conclude(&mut self, look: &Look) {
-        let Some(agent) = self.core.agents.get(look.key) else { return };
+    fn finish_visit(&mut self, visit: &Visit) {
+        let Some(agent) = self.core.agents.get(visit.key) else { return };
         // An offered shared resource is available again in the next run.
-        let over = !look.given || !agent.has_something();
-        let found = match over && !look.chance {
-            true => Found::Nothing { held: look.held },
-            false => Found::Something,
+        let over = !visit.offered || !agent.has_offerable();
+        let outcome = match over && !visit.randomized {
+            true => Outcome::Nothing { held: visit.held },
+            false => Outcome::Something,
         };
-        self.core.note(look.key, found);
+        self.core.record_outcome(visit.key, outcome);
     }
 
     /// Appends the offers to `out`, grouped by framework in key order.
     fn finish(self, out: &mut Vec<Output>) {
         let Run { core, mut offers, .. } = self;
-        let place = |given: &Given| (given.framework, given.role, given.agent);
-        offers.sort_unstable_by_key(place);
+        let sort_key = |offered: &PendingOffer| (offered.framework, offered.role, offered.agent);
+        offers.sort_unstable_by_key(sort_key);
         // A role with limits may receive resources from the same agent in both stages.
         offers.dedup_by(|more, first| {
-            let same = place(more) == place(first);
+            let same = sort_key(more) == sort_key(first);
             if same {
                 first.resources += std::mem::take(&mut more.resources);
             }
             same
         });
-        let of_agent = |given: &mut Given| {
-            Some((core.agents.get(given.agent)?.id.clone(), std::mem::take(&mut given.resources)))
+        let of_agent = |offered: &mut PendingOffer| {
+            Some((core.agents.get(offered.agent)?.id.clone(), std::mem::take(&mut offered.resources)))
         };
-        let of_role = |all: &mut [Given]| {
+        let of_role = |all: &mut [PendingOffer]| {
             let role = core.roles.get(all.first()?.role)?.name.to_string();
             let mut agents = Vec::with_capacity(all.len());
             agents.extend(all.iter_mut().filter_map(of_agent));
             Some((role, agents))
         };
-        let of_framework = |all: &mut [Given]| {
+        let of_framework = |all: &mut [PendingOffer]| {
             let framework = core.frameworks.get(all.first()?.framework)?.id.clone();
             let offers = all.chunk_by_mut(|one, next| one.role == next.role).filter_map(of_role).collect();
             Some(Output::Offers { framework, offers })

@@ -34,7 +34,7 @@ impl Portion {
 pub(crate) struct Charge {
     pub(crate) all: Portion,
     /// The non-revocable part, or `None` if it equals `all`.
-    firm: Option<Portion>,
+    non_revocable: Option<Portion>,
     /// The reserved part, if any.
     pub(crate) reserved: Option<Portion>,
     /// The unreserved, non-revocable part.
@@ -48,19 +48,19 @@ impl Charge {
             true => all.clone(),
             false => Portion::of(resources.iter().filter(|resource| keep(resource))),
         };
-        let firm =
+        let non_revocable =
             resources.iter().any(Resource::is_revocable).then(|| part(|resource| !resource.is_revocable()));
         let reserved = resources.iter().any(Resource::is_reserved).then(|| part(Resource::is_reserved));
-        let plain = match (&firm, &reserved) {
+        let plain = match (&non_revocable, &reserved) {
             (None, None) => all.amounts.clone(),
             _ => Portion::of(resources.iter().filter(|resource| is_plain(resource))).amounts,
         };
-        Self { all, firm, reserved, plain }
+        Self { all, non_revocable, reserved, plain }
     }
 
     /// Returns the non-revocable part.
-    pub(crate) fn firm(&self) -> &Portion {
-        self.firm.as_ref().unwrap_or(&self.all)
+    pub(crate) fn non_revocable(&self) -> &Portion {
+        self.non_revocable.as_ref().unwrap_or(&self.all)
     }
 }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use mesos_resources::Quantities;
 
-use crate::ranking::{self, Cursor, Rank, Ranking, Standing};
+use crate::ranking::{self, Cursor, Rank, Ranking, SortKey};
 use crate::table::{AgentKey, NodeKey, RoleKey, Slab};
 use crate::tally::{Charge, Tally};
 
@@ -25,7 +25,7 @@ pub(crate) struct Tree {
     /// The nodes that changed since they were last ranked among their siblings.
     touched: Vec<NodeKey>,
     /// The number of times that all ordinals have been reassigned.
-    relabelled: u64,
+    renumberings: u64,
     /// An empty walk whose buffer is reused, to avoid an allocation for each agent.
     spare: Walk,
 }
@@ -42,13 +42,13 @@ struct Node {
     plain: Quantities,
     allocations: u64,
     /// The node's position in path order, used to break ties.
-    place: u64,
+    ordinal: u64,
     /// The number of open leaves in this subtree.
     open: usize,
     /// The open children in fair order.
     ranking: Ranking<NodeKey>,
     /// The node's current sort key in its parent's ranking.
-    standing: Option<Standing>,
+    sort_key: Option<SortKey>,
     touched: bool,
 }
 
@@ -66,7 +66,7 @@ impl Tree {
             weights: BTreeMap::new(),
             total: Quantities::new(),
             touched: Vec::new(),
-            relabelled: 0,
+            renumberings: 0,
             spare: Walk::default(),
         };
         tree.root = tree.nodes.insert(Node::new(Arc::from(""), None, None, 0));
@@ -89,7 +89,7 @@ impl Tree {
 
     fn insert_node(&mut self, path: &str, parent: NodeKey, role: Option<RoleKey>) -> NodeKey {
         let path: Arc<str> = Arc::from(path);
-        let node = Node::new(path.clone(), Some(parent), role, self.place(&path));
+        let node = Node::new(path.clone(), Some(parent), role, self.ordinal(&path));
         let key = self.nodes.insert(node);
         self.paths.insert(path.clone(), key);
         let at = self.position(parent, &path);
@@ -110,32 +110,32 @@ impl Tree {
     }
 
     /// Returns the ordinal for a new node, renumbering all nodes if there is no gap for it.
-    fn place(&mut self, path: &str) -> u64 {
-        let place_of = |neighbour: Option<(&Arc<str>, &NodeKey)>| {
-            neighbour.and_then(|(_, key)| self.nodes.get(*key)).map(|node| node.place)
+    fn ordinal(&mut self, path: &str) -> u64 {
+        let ordinal_of = |neighbor: Option<(&Arc<str>, &NodeKey)>| {
+            neighbor.and_then(|(_, key)| self.nodes.get(*key)).map(|node| node.ordinal)
         };
         let below = (Bound::Unbounded, Bound::Excluded(path));
         let above = (Bound::Excluded(path), Bound::Unbounded);
-        let before = place_of(self.paths.range::<str, _>(below).next_back());
-        let after = place_of(self.paths.range::<str, _>(above).next());
-        if let Some(place) = ranking::between(before, after) {
-            return place;
+        let before = ordinal_of(self.paths.range::<str, _>(below).next_back());
+        let after = ordinal_of(self.paths.range::<str, _>(above).next());
+        if let Some(ordinal) = ranking::between(before, after) {
+            return ordinal;
         }
-        self.relabelled += 1;
-        let mut places = ranking::spread(self.paths.len() + 1);
-        let mut ours = None;
+        self.renumberings += 1;
+        let mut ordinals = ranking::spread(self.paths.len() + 1);
+        let mut new_ordinal = None;
         for (other, key) in &self.paths {
-            if ours.is_none() && **other > *path {
-                ours = places.next();
+            if new_ordinal.is_none() && **other > *path {
+                new_ordinal = ordinals.next();
             }
-            if let (Some(node), Some(place)) = (self.nodes.get_mut(*key), places.next()) {
-                node.place = place;
+            if let (Some(node), Some(ordinal)) = (self.nodes.get_mut(*key), ordinals.next()) {
+                node.ordinal = ordinal;
             }
         }
         for key in self.paths.values().copied().collect::<Vec<_>>() {
             self.touch(key);
         }
-        ours.or_else(|| places.next()).unwrap_or_default()
+        new_ordinal.or_else(|| ordinals.next()).unwrap_or_default()
     }
 
     /// Removes a role's leaf, and any inner nodes that become empty.
@@ -144,19 +144,19 @@ impl Tree {
         let mut key = leaf;
         while let Some(node) = self.nodes.get_mut(key) {
             let Some(parent) = node.parent.filter(|_| node.children.is_empty()) else { break };
-            let (standing, path) = (node.standing.take(), node.path.clone());
+            let (sort_key, path) = (node.sort_key.take(), node.path.clone());
             let at = self.position(parent, &path);
             self.paths.remove(&path);
             self.nodes.remove(key);
             if let Some(parent) = self.nodes.get_mut(parent).filter(|parent| at < parent.children.len()) {
                 parent.children.remove(at);
-                parent.ranking.replace(key, standing, None);
+                parent.ranking.replace(key, sort_key, None);
             }
             key = parent;
         }
         // Keys of removed nodes are harmless in this list, as long as they do not accumulate.
         if self.touched.len() > 2 * self.nodes.len() {
-            self.settle();
+            self.rerank();
         }
     }
 
@@ -227,7 +227,7 @@ impl Tree {
     }
 
     /// Returns the paths of the direct children of `path`, sorted by name.
-    pub(crate) fn right_below(&self, path: &str) -> impl Iterator<Item = &str> {
+    pub(crate) fn child_paths(&self, path: &str) -> impl Iterator<Item = &str> {
         let children = self.paths.get(path).and_then(|node| self.nodes.get(*node)).map(|node| &node.children);
         let children = children.into_iter().flatten().filter_map(|child| self.nodes.get(*child));
         children.filter(|child| child.role.is_none()).map(|child| &*child.path)
@@ -239,13 +239,13 @@ impl Tree {
     }
 
     /// Returns the position of a role's leaf in path order.
-    pub(crate) fn place_of(&self, leaf: NodeKey) -> u64 {
-        self.nodes.get(leaf).map_or(0, |node| node.place)
+    pub(crate) fn ordinal_of(&self, leaf: NodeKey) -> u64 {
+        self.nodes.get(leaf).map_or(0, |node| node.ordinal)
     }
 
     /// Returns the number of times that all ordinals have been reassigned.
-    pub(crate) fn relabelled(&self) -> u64 {
-        self.relabelled
+    pub(crate) fn renumberings(&self) -> u64 {
+        self.renumberings
     }
 
     /// Returns a role's unweighted dominant share of the cluster.
@@ -269,27 +269,27 @@ impl Tree {
         }
     }
 
-    fn standing(&self, node: &Node) -> Standing {
-        Standing::new(node.tally.amounts(), self.weight(&node.path), node.allocations, node.place)
+    fn sort_key(&self, node: &Node) -> SortKey {
+        SortKey::new(node.tally.amounts(), self.weight(&node.path), node.allocations, node.ordinal)
     }
 
     /// Updates the rankings for the nodes that changed.
-    fn settle(&mut self) {
+    fn rerank(&mut self) {
         while let Some(key) = self.touched.pop() {
             let Some(node) = self.nodes.get_mut(key) else { continue };
             node.touched = false;
-            let old = node.standing.take();
+            let old = node.sort_key.take();
             let Some(node) = self.nodes.get(key) else { continue };
             let Some(parent) = node.parent else { continue };
             let alone = self.nodes.get(parent).is_some_and(|parent| parent.children.len() == 1);
-            let (allocations, place) = (node.allocations, node.place);
+            let (allocations, ordinal) = (node.allocations, node.ordinal);
             let share =
                 (!alone && node.open > 0).then(|| (node.tally.amounts().clone(), self.weight(&node.path)));
             let Some(Node { ranking, .. }) = self.nodes.get_mut(parent) else { continue };
-            let new = share.map(|(amounts, weight)| ranking.standing(&amounts, weight, allocations, place));
+            let new = share.map(|(amounts, weight)| ranking.sort_key(&amounts, weight, allocations, ordinal));
             ranking.replace(key, old, new.clone());
             if let Some(node) = self.nodes.get_mut(key) {
-                node.standing = new;
+                node.sort_key = new;
             }
         }
     }
@@ -306,7 +306,7 @@ impl Tree {
 
     /// Starts a walk over the open roles below a node.
     pub(crate) fn walk_below(&mut self, node: NodeKey) -> Walk {
-        self.settle();
+        self.rerank();
         let mut walk = std::mem::take(&mut self.spare);
         self.enter(&mut walk, node);
         walk
@@ -378,14 +378,14 @@ impl Tree {
     /// Returns the ranks of a node and its ancestors, root first.
     fn ranks(&self, leaf: NodeKey) -> Vec<Rank> {
         let chain = std::iter::successors(self.nodes.get(leaf), |node| self.nodes.get(node.parent?));
-        let mut ranks: Vec<_> = chain.map(|node| self.standing(node).rank(&self.total)).collect();
+        let mut ranks: Vec<_> = chain.map(|node| self.sort_key(node).rank(&self.total)).collect();
         ranks.reverse();
         ranks
     }
 }
 
 impl Node {
-    fn new(path: Arc<str>, parent: Option<NodeKey>, role: Option<RoleKey>, place: u64) -> Self {
+    fn new(path: Arc<str>, parent: Option<NodeKey>, role: Option<RoleKey>, ordinal: u64) -> Self {
         Self {
             path,
             parent,
@@ -394,10 +394,10 @@ impl Node {
             tally: Tally::default(),
             plain: Quantities::new(),
             allocations: 0,
-            place,
+            ordinal,
             open: 0,
             ranking: Ranking::new(),
-            standing: None,
+            sort_key: None,
             touched: false,
         }
     }

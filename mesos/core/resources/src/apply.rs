@@ -183,10 +183,10 @@ impl Resources {
 /// Fails if a checkpointed resource does not need checkpointing, or no longer fits the configured resources.
 pub fn apply_checkpointed(
     configured: &Resources,
-    remembered: &Resources,
+    checkpointed: &Resources,
 ) -> Result<Resources, ResourceError> {
     let mut total = configured.clone();
-    for resource in remembered {
+    for resource in checkpointed {
         if !resource.needs_checkpointing() {
             return Err(ResourceError::Invalid(format!("Unexpected checkpointed resources {resource}")));
         }
@@ -248,27 +248,27 @@ mod tests {
 
     /// Checks an operation and its inverse.
     #[track_caller]
-    fn check(before: &str, there: OperationType, back: OperationType, what: &str, after: &str) {
+    fn check(before: &str, forward: OperationType, inverse: OperationType, what: &str, after: &str) {
         let (before, what, after) = (resources(before), resources(what), resources(after));
-        assert_eq!(before.apply(&operation(there, &what)), Ok(after.clone()));
-        assert_eq!(after.apply(&operation(back, &what)), Ok(before.clone()));
+        assert_eq!(before.apply(&operation(forward, &what)), Ok(after.clone()));
+        assert_eq!(after.apply(&operation(inverse, &what)), Ok(before.clone()));
         assert_eq!(before.quantities(), after.quantities());
     }
 
     #[test]
     fn reserving_pushes_one_reservation_and_unreserving_pops_it() {
-        let there = OperationType::Reserve;
-        let back = OperationType::Unreserve;
+        let forward = OperationType::Reserve;
+        let inverse = OperationType::Unreserve;
         let dynamic = "cpus(reservations: [(DYNAMIC,r,me)]):1";
-        check("cpus:3;mem:5", there, back, dynamic, &format!("cpus:2;mem:5;{dynamic}"));
-        check("cpus:1", there, back, dynamic, dynamic);
+        check("cpus:3;mem:5", forward, inverse, dynamic, &format!("cpus:2;mem:5;{dynamic}"));
+        check("cpus:1", forward, inverse, dynamic, dynamic);
         let refined = "cpus(reservations: [(STATIC,r),(DYNAMIC,r/s)]):1";
         let reserved = "cpus(reservations: [(STATIC,r)])";
-        check(&format!("{reserved}:2"), there, back, refined, &format!("{reserved}:1;{refined}"));
+        check(&format!("{reserved}:2"), forward, inverse, refined, &format!("{reserved}:1;{refined}"));
         check(
             "ports:[1-9]",
-            there,
-            back,
+            forward,
+            inverse,
             "ports(reservations: [(DYNAMIC,r)]):[3-4]",
             "ports:[1-2,5-9];ports(reservations: [(DYNAMIC,r)]):[3-4]",
         );
@@ -276,22 +276,22 @@ mod tests {
 
     #[test]
     fn create_turns_reserved_space_into_a_volume_and_destroy_reverses_it() {
-        let (there, back) = (OperationType::Create, OperationType::Destroy);
+        let (forward, inverse) = (OperationType::Create, OperationType::Destroy);
         let space = "disk(reservations: [(DYNAMIC,r)])";
         let after = |volume| resources(&format!("{space}:5")) + resources(volume);
         for volume in [VOLUME, SHARED] {
             let before = resources(&format!("{space}:15"));
-            assert_eq!(before.apply(&operation(there, &resources(volume))), Ok(after(volume)));
-            assert_eq!(after(volume).apply(&operation(back, &resources(volume))), Ok(before));
+            assert_eq!(before.apply(&operation(forward, &resources(volume))), Ok(after(volume)));
+            assert_eq!(after(volume).apply(&operation(inverse, &resources(volume))), Ok(before));
         }
         let mount = resources(MOUNTED).map(Resource::without_volume);
-        assert_eq!(mount.apply(&operation(there, &resources(MOUNTED))), Ok(resources(MOUNTED)));
+        assert_eq!(mount.apply(&operation(forward, &resources(MOUNTED))), Ok(resources(MOUNTED)));
         // A MOUNT disk can only be used whole.
         let bigger = mount.map(|disk| Resource {
             value: crate::Value::Scalar(crate::Scalar::from_f64(20.0)),
             ..disk.clone()
         });
-        assert!(bigger.apply(&operation(there, &resources(MOUNTED))).is_err());
+        assert!(bigger.apply(&operation(forward, &resources(MOUNTED))).is_err());
     }
 
     #[test]
@@ -331,9 +331,9 @@ mod tests {
 
     #[test]
     fn checkpointed_reservations_and_volumes_apply_to_configured_resources() {
-        let remembered = resources("cpus(reservations: [(DYNAMIC,r)]):1") + resources(SHARED);
-        let found = apply_checkpointed(&resources("cpus:2;disk:30"), &remembered).unwrap();
-        assert_eq!(found, resources("cpus:1;disk:20") + &remembered);
+        let checkpointed = resources("cpus(reservations: [(DYNAMIC,r)]):1") + resources(SHARED);
+        let found = apply_checkpointed(&resources("cpus:2;disk:30"), &checkpointed).unwrap();
+        assert_eq!(found, resources("cpus:1;disk:20") + &checkpointed);
         let refined = resources("cpus(reservations: [(STATIC,r),(DYNAMIC,r/s)]):1");
         let configured = resources("cpus(reservations: [(STATIC,r)]):2");
         let found = apply_checkpointed(&configured, &refined).unwrap();

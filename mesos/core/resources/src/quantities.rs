@@ -20,7 +20,7 @@ pub struct Quantities {
 const KNOWN: [Name; 4] = [Name::CPUS, Name::DISK, Name::GPUS, Name::MEM];
 
 #[inline]
-fn place(name: &str) -> Option<usize> {
+fn known_index(name: &str) -> Option<usize> {
     match name {
         "cpus" => Some(0),
         "disk" => Some(1),
@@ -40,7 +40,7 @@ impl Quantities {
     /// Returns the amount of `name`.
     #[inline]
     pub fn get(&self, name: &str) -> Scalar {
-        match place(name) {
+        match known_index(name) {
             Some(at) => self.known[at],
             None => match self.find(name) {
                 Ok(at) => self.others[at].1,
@@ -51,7 +51,7 @@ impl Quantities {
 
     /// Sets the amount of `name`.
     pub fn set(&mut self, name: &Name, amount: Scalar) {
-        if let Some(at) = place(name) {
+        if let Some(at) = known_index(name) {
             self.known[at] = amount;
             return;
         }
@@ -68,7 +68,7 @@ impl Quantities {
     /// Adds to the amount of `name`.
     #[inline]
     pub fn increase(&mut self, name: &Name, amount: Scalar) {
-        match place(name) {
+        match known_index(name) {
             Some(at) => self.known[at] += amount,
             None => self.set(name, self.get(name) + amount),
         }
@@ -76,7 +76,7 @@ impl Quantities {
 
     /// Subtracts from the amount of `name`, saturating at zero.
     pub fn decrease(&mut self, name: &Name, amount: Scalar) {
-        match place(name) {
+        match known_index(name) {
             Some(at) => self.known[at] -= amount,
             None => self.set(name, self.get(name) - amount),
         }

@@ -1,8 +1,8 @@
 //! The canonical collection of resources.
 
 mod arithmetic;
-mod many;
-mod owners;
+mod indexed;
+mod reservations;
 mod select;
 #[cfg(test)]
 mod tests;
@@ -18,7 +18,7 @@ use crate::{Quantities, Resource, ResourceError};
 
 /// The maximum number of distinct resources in external input: 10,000 volumes plus an agent's other
 /// resources.
-const ITEMS_FROM_OUTSIDE_MAX: usize = 12_000;
+const EXTERNAL_ITEMS_MAX: usize = 12_000;
 
 /// The collection size from which an index is faster than a linear search.
 const INDEXED_ITEMS_MIN: usize = 64;
@@ -48,20 +48,20 @@ impl Resources {
         let protos = protos.into_iter();
         let mut all = Self { items: EcoVec::with_capacity(protos.size_hint().0.min(1024)) };
         // An index of merge candidates, built once it is faster than a linear search.
-        let mut places: HashMap<_, Vec<usize>> = HashMap::new();
+        let mut index: HashMap<_, Vec<usize>> = HashMap::new();
         for proto in protos {
             let resource = Resource::from_proto(proto)?;
             if all.items.len() < INDEXED_ITEMS_MIN {
                 all.insert(resource);
                 continue;
             }
-            if places.is_empty() {
+            if index.is_empty() {
                 let keys = all.items.iter().enumerate();
-                keys.for_each(|(at, item)| places.entry(item.merge_key()).or_default().push(at));
+                keys.for_each(|(at, item)| index.entry(item.merge_key()).or_default().push(at));
             }
-            all.insert_among(resource, &mut places);
-            if all.items.len() > ITEMS_FROM_OUTSIDE_MAX {
-                let text = format!("More than {ITEMS_FROM_OUTSIDE_MAX} distinct resources");
+            all.insert_indexed(resource, &mut index);
+            if all.items.len() > EXTERNAL_ITEMS_MAX {
+                let text = format!("More than {EXTERNAL_ITEMS_MAX} distinct resources");
                 return Err(ResourceError::invalid(text));
             }
         }
@@ -69,12 +69,12 @@ impl Resources {
     }
 
     /// Adds a resource, using and updating `index`, which maps merge keys to positions.
-    fn insert_among(&mut self, resource: Resource, places: &mut HashMap<Option<MergeKey>, Vec<usize>>) {
+    fn insert_indexed(&mut self, resource: Resource, index: &mut HashMap<Option<MergeKey>, Vec<usize>>) {
         if resource.is_empty() {
             return;
         }
         let key = resource.merge_key();
-        let same = places.entry(key.clone()).or_default();
+        let same = index.entry(key.clone()).or_default();
         let found = key.is_some().then(|| {
             let fits = |at: &&usize| self.items.get(**at).is_some_and(|item| item.can_add(&resource));
             same.iter().find(fits).copied()
@@ -142,7 +142,7 @@ impl Resources {
 
     /// Returns whether both share the same storage, as unmodified clones do.
     #[inline]
-    fn is(&self, other: &Resources) -> bool {
+    fn shares_storage(&self, other: &Resources) -> bool {
         std::ptr::eq(self.items.as_slice(), other.items.as_slice())
     }
 
@@ -159,11 +159,11 @@ impl Resources {
 
     /// Returns whether this contains all of `other`, counting copies of shared resources.
     pub fn contains(&self, other: &Resources) -> bool {
-        if self.is(other) {
+        if self.shares_storage(other) {
             return true;
         }
-        if self.both_are_many(other) {
-            return self.contains_many(other);
+        if self.should_index(other) {
+            return self.contains_indexed(other);
         }
         // Distinct resources match distinct entries, except for those that are never merged: each of several
         // equal ones needs its own entry.

@@ -20,31 +20,31 @@ pub fn validate(role: &str) -> Result<(), ResourceError> {
     if role == DEFAULT {
         return Ok(());
     }
-    let wrong = |text: String| Err(ResourceError::Invalid(text));
+    let invalid = |text: String| Err(ResourceError::Invalid(text));
     if role.is_empty() {
-        return wrong("Role names cannot be the empty string".to_owned());
+        return invalid("Role names cannot be the empty string".to_owned());
     }
     if role.len() > LENGTH_MAX {
-        return wrong(format!("Role names cannot be longer than {LENGTH_MAX} bytes (got {})", role.len()));
+        return invalid(format!("Role names cannot be longer than {LENGTH_MAX} bytes (got {})", role.len()));
     }
     if role.starts_with('/') {
-        return wrong(format!("Role '{role}' cannot start with a slash"));
+        return invalid(format!("Role '{role}' cannot start with a slash"));
     }
     if role.ends_with('/') {
-        return wrong(format!("Role '{role}' cannot end with a slash"));
+        return invalid(format!("Role '{role}' cannot end with a slash"));
     }
     if role.contains("//") {
-        return wrong(format!("Role '{role}' cannot contain two adjacent slashes"));
+        return invalid(format!("Role '{role}' cannot contain two adjacent slashes"));
     }
     for component in role.split('/') {
         if matches!(component, "." | ".." | "*") {
-            return wrong(format!("Role '{role}' cannot include '{component}' as a component"));
+            return invalid(format!("Role '{role}' cannot include '{component}' as a component"));
         }
         if component.starts_with('-') {
-            return wrong(format!("Role component '{component}' is invalid because it starts with a dash"));
+            return invalid(format!("Role component '{component}' is invalid because it starts with a dash"));
         }
         if component.contains(['\t', '\n', '\x0b', '\x0c', '\r', ' ', '\x7f']) {
-            return wrong(format!(
+            return invalid(format!(
                 "Role component '{component}' is invalid because it contains backspace or whitespace"
             ));
         }

@@ -31,7 +31,7 @@ pub fn role(role: &str) -> Result<(), ResourceError> {
 /// Fails if the resource is invalid.
 pub fn resource(resource: &v1::Resource) -> Result<(), ResourceError> {
     if resource.name.is_empty() {
-        return wrong("Empty resource name");
+        return invalid("Empty resource name");
     }
     value(resource)?;
     disk(resource)?;
@@ -42,10 +42,10 @@ pub fn resource(resource: &v1::Resource) -> Result<(), ResourceError> {
     }
     if resource.shared.is_some() {
         if resource.name != "disk" {
-            return wrong(format!("Resource {} cannot be shared", resource.name));
+            return invalid(format!("Resource {} cannot be shared", resource.name));
         }
         if resource.disk.as_ref().is_none_or(|disk| disk.persistence.is_none()) {
-            return wrong("Only persistent volumes can be shared");
+            return invalid("Only persistent volumes can be shared");
         }
     }
     Ok(())
@@ -108,14 +108,14 @@ pub fn operation(operation: &mut Operation) -> Result<(), ResourceError> {
     Ok(())
 }
 
-fn wrong<T>(text: impl Into<String>) -> Result<T, ResourceError> {
+fn invalid<T>(text: impl Into<String>) -> Result<T, ResourceError> {
     Err(ResourceError::invalid(text))
 }
 
 fn value(resource: &v1::Resource) -> Result<(), ResourceError> {
     let present = (resource.scalar.is_some(), resource.ranges.is_some(), resource.set.is_some());
     match (ValueType::try_from(resource.r#type), present) {
-        (Err(_), _) => wrong("Invalid resource type"),
+        (Err(_), _) => invalid("Invalid resource type"),
         (Ok(ValueType::Scalar), (true, false, false)) => {
             scalar(resource.scalar.as_ref().map_or(0.0, |scalar| scalar.value))
         }
@@ -126,34 +126,34 @@ fn value(resource: &v1::Resource) -> Result<(), ResourceError> {
             let mut seen = HashSet::new();
             match resource.set.iter().flat_map(|set| &set.item).all(|item| seen.insert(item)) {
                 true => Ok(()),
-                false => wrong("Invalid set resource: duplicated elements"),
+                false => invalid("Invalid set resource: duplicated elements"),
             }
         }
-        (Ok(ValueType::Scalar), _) => wrong("Invalid scalar resource"),
-        (Ok(ValueType::Ranges), _) => wrong("Invalid ranges resource"),
-        (Ok(ValueType::Set), _) => wrong("Invalid set resource"),
-        (Ok(ValueType::Text), _) => wrong("Unsupported resource type"),
+        (Ok(ValueType::Scalar), _) => invalid("Invalid scalar resource"),
+        (Ok(ValueType::Ranges), _) => invalid("Invalid ranges resource"),
+        (Ok(ValueType::Set), _) => invalid("Invalid set resource"),
+        (Ok(ValueType::Text), _) => invalid("Unsupported resource type"),
     }
 }
 
 fn scalar(value: f64) -> Result<(), ResourceError> {
     if !value.is_finite() || value > Scalar::MAX.as_f64() {
-        return wrong("Invalid scalar resource: value is not a number or too large");
+        return invalid("Invalid scalar resource: value is not a number or too large");
     }
     if value != 0.0 && Scalar::from_f64(value).is_zero() {
-        return wrong("Invalid scalar resource: value <= 0");
+        return invalid("Invalid scalar resource: value <= 0");
     }
     Ok(())
 }
 
 fn ranges(ranges: &[v1::value::Range]) -> Result<(), ResourceError> {
     if ranges.iter().any(|range| range.begin > range.end) {
-        return wrong("Invalid ranges resource: begin > end");
+        return invalid("Invalid ranges resource: begin > end");
     }
     let mut sorted: Vec<_> = ranges.iter().map(|range| (range.begin, range.end)).collect();
     sorted.sort_unstable();
     if sorted.windows(2).any(|pair| matches!(pair, [a, b] if b.0 <= a.1)) {
-        return wrong("Invalid ranges resource: overlapping ranges");
+        return invalid("Invalid ranges resource: overlapping ranges");
     }
     Ok(())
 }
@@ -161,10 +161,10 @@ fn ranges(ranges: &[v1::value::Range]) -> Result<(), ResourceError> {
 fn disk(resource: &v1::Resource) -> Result<(), ResourceError> {
     let Some(disk) = &resource.disk else { return Ok(()) };
     if resource.name != "disk" {
-        return wrong(format!("DiskInfo should not be set for {} resource", resource.name));
+        return invalid(format!("DiskInfo should not be set for {} resource", resource.name));
     }
     match disk.source.as_ref().map(|source| source.r#type()) {
-        Some(SourceType::Unknown) => wrong("Unsupported 'DiskInfo.Source.Type' in 'UNKNOWN'"),
+        Some(SourceType::Unknown) => invalid("Unsupported 'DiskInfo.Source.Type' in 'UNKNOWN'"),
         _ => Ok(()),
     }
 }
@@ -175,13 +175,17 @@ fn single_reservation(resource: &v1::Resource) -> Result<(), ResourceError> {
     roles::validate(role)?;
     let Some(reservation) = &resource.reservation else { return Ok(()) };
     if reservation.r#type.is_some() {
-        return wrong("'Resource.ReservationInfo.type' must not be set for the 'Resource.reservation' field");
+        return invalid(
+            "'Resource.ReservationInfo.type' must not be set for the 'Resource.reservation' field",
+        );
     }
     if reservation.role.is_some() {
-        return wrong("'Resource.ReservationInfo.role' must not be set for the 'Resource.reservation' field");
+        return invalid(
+            "'Resource.ReservationInfo.role' must not be set for the 'Resource.reservation' field",
+        );
     }
     if role == roles::DEFAULT {
-        return wrong("Invalid reservation: role \"*\" cannot be dynamically reserved");
+        return invalid("Invalid reservation: role \"*\" cannot be dynamically reserved");
     }
     Ok(())
 }
@@ -191,25 +195,25 @@ fn reservations(resource: &v1::Resource) -> Result<(), ResourceError> {
     let mut above: Option<&ReservationInfo> = None;
     for reservation in &resource.reservations {
         let Some(r#type) = reservation.r#type else {
-            return wrong("Invalid reservation: 'Resource.ReservationInfo.type' field must be set.");
+            return invalid("Invalid reservation: 'Resource.ReservationInfo.type' field must be set.");
         };
         let Some(role) = &reservation.role else {
-            return wrong("Invalid reservation: 'Resource.ReservationInfo.role' field must be set.");
+            return invalid("Invalid reservation: 'Resource.ReservationInfo.role' field must be set.");
         };
         roles::validate(role)?;
         if role == roles::DEFAULT {
-            return wrong("Invalid reservation: role \"*\" cannot be reserved");
+            return invalid("Invalid reservation: role \"*\" cannot be reserved");
         }
         if r#type != ReservationType::Static as i32 && r#type != ReservationType::Dynamic as i32 {
-            return wrong("Unsupported 'Resource.ReservationInfo.Type'");
+            return invalid("Unsupported 'Resource.ReservationInfo.Type'");
         }
         if let Some(above) = above {
             if r#type == ReservationType::Static as i32 {
-                return wrong("Invalid refined reservation: A refined reservation cannot be STATIC");
+                return invalid("Invalid refined reservation: A refined reservation cannot be STATIC");
             }
             if !roles::is_strict_subrole(role, above.role()) {
                 let ancestor = above.role();
-                return wrong(format!(
+                return invalid(format!(
                     "Invalid refined reservation: role '{role}' is not a refinement of '{ancestor}'"
                 ));
             }
@@ -218,11 +222,11 @@ fn reservations(resource: &v1::Resource) -> Result<(), ResourceError> {
     }
     match resource.reservations.as_slice() {
         [only] => agrees(resource, only),
-        _ if resource.role.is_some() => wrong(
+        _ if resource.role.is_some() => invalid(
             "Invalid resource format: 'Resource.role' must not be set if there is more than one reservation \
              in 'Resource.reservations'",
         ),
-        _ if resource.reservation.is_some() => wrong(
+        _ if resource.reservation.is_some() => invalid(
             "Invalid resource format: 'Resource.reservation' must not be set if there is more than one \
              reservation in 'Resource.reservations'",
         ),
@@ -232,7 +236,7 @@ fn reservations(resource: &v1::Resource) -> Result<(), ResourceError> {
 
 fn agrees(resource: &v1::Resource, only: &ReservationInfo) -> Result<(), ResourceError> {
     if let Some(role) = resource.role.as_deref().filter(|role| *role != only.role()) {
-        return wrong(format!(
+        return invalid(format!(
             "Invalid resource format: 'Resource.role' field with '{role}' does not match the role '{}' in \
              'Resource.reservations'",
             only.role()
@@ -241,21 +245,21 @@ fn agrees(resource: &v1::Resource, only: &ReservationInfo) -> Result<(), Resourc
     if only.r#type() == ReservationType::Static {
         return match resource.reservation {
             None => Ok(()),
-            Some(_) => wrong(
+            Some(_) => invalid(
                 "Invalid resource format: 'Resource.reservation' must not be set if the single reservation in \
                  'Resource.reservations' is STATIC",
             ),
         };
     }
     if resource.role.is_some() != resource.reservation.is_some() {
-        return wrong(
+        return invalid(
             "Invalid resource format: 'Resource.role' and 'Resource.reservation' must either be both set or \
              both not set if the single reservation in 'Resource.reservations' is DYNAMIC",
         );
     }
     let Some(older) = &resource.reservation else { return Ok(()) };
     if older.principal() != only.principal() {
-        return wrong(format!(
+        return invalid(format!(
             "Invalid resource format: 'Resource.reservation.principal' field with '{}' does not match the \
              principal '{}' in 'Resource.reservations'",
             older.principal(),
@@ -264,7 +268,7 @@ fn agrees(resource: &v1::Resource, only: &ReservationInfo) -> Result<(), Resourc
     }
     let labels = |reservation: &ReservationInfo| reservation.labels.clone().unwrap_or_default();
     if !same_labels(&labels(older), &labels(only)) {
-        return wrong(
+        return invalid(
             "Invalid resource format: 'Resource.reservation.labels' field does not match the labels in \
              'Resource.reservations'",
         );

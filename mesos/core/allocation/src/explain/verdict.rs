@@ -6,14 +6,14 @@ use std::collections::BTreeMap;
 use mesos_resources::{Quantities, Resource, Resources, roles};
 use stout::{Time, duration};
 
-use super::{FrameworkExplanation, told, until};
+use super::{FrameworkExplanation, format_amounts, until};
 use crate::agent::Agent;
 use crate::framework::Framework;
-use crate::quotas::Room;
+use crate::quotas::RemainingCapacity;
 use crate::random::Random;
 use crate::role::Role;
 use crate::run::chop::{Claim, limited, serves};
-use crate::run::{Look, is_allocatable, is_headroom};
+use crate::run::{Visit, is_allocatable, is_headroom};
 use crate::table::{AgentKey, FrameworkKey, RoleKey};
 use crate::{Allocation, Quota};
 
@@ -25,18 +25,18 @@ pub(super) enum Verdict {
     OffWhitelist,
     HasGpus,
     InOtherRegion,
-    TooOld,
+    AgentLacksCapability,
     /// The framework already holds all of the agent's offerable resources.
-    HeldByIt,
+    HeldByFramework,
     HeldByOthers,
     /// The free resources are reserved for other roles, or require a capability that the framework lacks.
-    NotForIt,
-    TooLittle,
+    NotUsable,
+    BelowMinimum,
     QuotaMet,
-    TooLittleLacked,
+    BelowMinimumWithinQuota,
     LimitReached,
     HeldForQuotas,
-    Refused,
+    Filtered,
 }
 
 /// The number of agents with each verdict.
@@ -47,12 +47,12 @@ pub(super) struct Verdicts {
 }
 
 /// The context for computing the verdict of each agent.
-struct Judge<'a> {
+struct Classifier<'a> {
     core: &'a Allocation,
     role: &'a Role,
     key: RoleKey,
     framework: &'a Framework,
-    room: Room,
+    capacity: RemainingCapacity,
     member: FrameworkKey,
     /// The quotas that apply to the role, as (owning role, quota, unsatisfied guarantee).
     quotas: Vec<(&'a str, &'a Quota, Quantities)>,
@@ -72,18 +72,19 @@ impl Verdicts {
         if let (Some(key), Some(member)) = (core.roles.key(&role.name), core.frameworks.key(&framework.id)) {
             let quota_of = |path| {
                 let quota = &**core.roles.quotas.get(path)?;
-                let is_for_it = path == &*role.name || (quota.limits.is_some() && !role.is_guaranteed_only());
-                let charged = is_for_it.then(|| core.roles.charged(path, &core.ledger, core.mutations))?;
+                let applies = path == &*role.name || (quota.limits.is_some() && !role.is_guaranteed_only());
+                let charged = applies.then(|| core.roles.charged(path, &core.ledger, core.mutations))?;
                 Some((path, quota, quota.guarantee.clone() - &charged))
             };
             let quotas = std::iter::once(&*role.name)
                 .chain(roles::ancestors(&role.name))
                 .filter_map(quota_of)
                 .collect();
-            let room = core.roles.room(&role.name, &core.ledger);
-            let judge = Judge { core, role, key, framework, room, member, quotas, required, available };
+            let capacity = core.roles.capacity(&role.name, &core.ledger);
+            let classifier =
+                Classifier { core, role, key, framework, capacity, member, quotas, required, available };
             for (key, agent) in core.agents.iter() {
-                *counts.entry(judge.verdict(key, agent)).or_default() += 1;
+                *counts.entry(classifier.verdict(key, agent)).or_default() += 1;
             }
         }
         Self { counts, required: required.clone(), available: available.clone() }
@@ -93,7 +94,7 @@ impl Verdicts {
         self.counts.get(&verdict).copied().unwrap_or_default()
     }
 
-    pub(super) fn in_words(&self, framework: &FrameworkExplanation, agents: usize, now: Time) -> Vec<String> {
+    pub(super) fn describe(&self, framework: &FrameworkExplanation, agents: usize, now: Time) -> Vec<String> {
         let words = |(verdict, count): (&Verdict, &usize)| {
             let why = match verdict {
                 Verdict::Offerable => return None,
@@ -105,20 +106,20 @@ impl Verdicts {
                 Verdict::InOtherRegion => {
                     "are in another region, but the framework lacks the REGION_AWARE capability".to_owned()
                 }
-                Verdict::TooOld => {
+                Verdict::AgentLacksCapability => {
                     "lack the MULTI_ROLE or HIERARCHICAL_ROLE capability that the framework's roles require"
                         .to_owned()
                 }
-                Verdict::HeldByIt => "are already offered to or used by the framework".to_owned(),
+                Verdict::HeldByFramework => "are already offered to or used by the framework".to_owned(),
                 Verdict::HeldByOthers => "are offered to or used by other frameworks".to_owned(),
-                Verdict::NotForIt => {
+                Verdict::NotUsable => {
                     "have only free resources that are revocable or reserved for other roles".to_owned()
                 }
-                Verdict::TooLittle => "have less than the minimum allocatable resources".to_owned(),
+                Verdict::BelowMinimum => "have less than the minimum allocatable resources".to_owned(),
                 Verdict::QuotaMet => {
                     "have only resources for which the role's guarantee is already met".to_owned()
                 }
-                Verdict::TooLittleLacked => {
+                Verdict::BelowMinimumWithinQuota => {
                     "have less than the minimum allocatable resources once capped at the role's remaining \
                      quota"
                         .to_owned()
@@ -126,12 +127,13 @@ impl Verdicts {
                 Verdict::LimitReached => {
                     "have only resources for which the role has reached its limit".to_owned()
                 }
+                // The master cuts this at the first colon to hide the amounts from unauthorized principals.
                 Verdict::HeldForQuotas => format!(
                     "are held back as quota headroom: {} must stay free, and {} is free in total",
-                    told(&self.required),
-                    told(&self.available)
+                    format_amounts(&self.required),
+                    format_amounts(&self.available)
                 ),
-                Verdict::Refused => {
+                Verdict::Filtered => {
                     let next = framework.next_expiry.map(|end| {
                         format!("; the next filter expires in {}", duration::rough(until(end, now)))
                     });
@@ -144,7 +146,7 @@ impl Verdicts {
     }
 }
 
-impl Judge<'_> {
+impl Classifier<'_> {
     fn verdict(&self, key: AgentKey, agent: &Agent) -> Verdict {
         let options = &self.core.options;
         let capabilities = &self.framework.capabilities;
@@ -170,36 +172,36 @@ impl Judge<'_> {
     /// Returns the offer that the first stage would make under each quota.
     fn guaranteed(&self, agent: &Agent, free: &Resources) -> impl Iterator<Item = Resources> {
         let Self { core, required, available, .. } = *self;
-        let (role, room, mutations) = (&*self.role.name, &self.room, core.mutations);
+        let (role, capacity, mutations) = (&*self.role.name, &self.capacity, core.mutations);
         self.quotas
             .iter()
-            .filter(move |(whose, _, unsatisfied)| *whose == role || serves(agent.free(), unsatisfied))
+            .filter(move |(owner, _, unsatisfied)| *owner == role || serves(agent.free(), unsatisfied))
             .map(move |(_, quota, unsatisfied)| {
-                let claim = Claim { role, quota, unsatisfied, room, required, available, mutations };
-                claim.choose(free, &mut Random::new(0), &mut Look::default()).resources
+                let claim = Claim { role, quota, unsatisfied, capacity, required, available, mutations };
+                claim.choose(free, &mut Random::new(0), &mut Visit::default()).resources
             })
             .filter(move |offer| is_allocatable(&core.options, offer))
     }
 
     /// Returns the offer that the second stage would make, or the reason why it would make none.
     fn fair(&self, agent: &Agent, free: &Resources) -> Result<Resources, Verdict> {
-        let worth_it = |resources: &Resources| is_allocatable(&self.core.options, resources);
-        if !worth_it(free) {
+        let allocatable = |resources: &Resources| is_allocatable(&self.core.options, resources);
+        if !allocatable(free) {
             return Err(self.why_not_free(agent));
         }
         let mut resources =
-            limited(Cow::Borrowed(free), self.room.clone(), &mut Look::default()).into_owned();
-        if !worth_it(&resources) {
+            limited(Cow::Borrowed(free), self.capacity.clone(), &mut Visit::default()).into_owned();
+        if !allocatable(&resources) {
             return Err(Verdict::LimitReached);
         }
         if self.role.is_guaranteed_only() {
-            let is_lacked = self.quotas.iter().any(|(_, _, unsatisfied)| serves(free, unsatisfied));
-            return Err(if is_lacked { Verdict::TooLittleLacked } else { Verdict::QuotaMet });
+            let is_needed = self.quotas.iter().any(|(_, _, unsatisfied)| serves(free, unsatisfied));
+            return Err(if is_needed { Verdict::BelowMinimumWithinQuota } else { Verdict::QuotaMet });
         }
         if self.is_short_of(&resources) {
             resources.retain(|one| !is_headroom(one));
         }
-        if worth_it(&resources) { Ok(resources) } else { Err(Verdict::HeldForQuotas) }
+        if allocatable(&resources) { Ok(resources) } else { Err(Verdict::HeldForQuotas) }
     }
 
     fn of_offer(&self, key: AgentKey, agent: &Agent, resources: &Resources) -> Verdict {
@@ -208,13 +210,13 @@ impl Judge<'_> {
         if (capabilities.multi_role && !agent.capabilities.multi_role)
             || (hierarchical && !agent.capabilities.hierarchical_role)
         {
-            return Verdict::TooOld;
+            return Verdict::AgentLacksCapability;
         }
-        if self.role.has_plenty(self.member, key, resources) {
-            return Verdict::HeldByIt;
+        if self.role.has_max_shared_copies(self.member, key, resources) {
+            return Verdict::HeldByFramework;
         }
-        match self.framework.refuses(self.key, key, resources) {
-            true => Verdict::Refused,
+        match self.framework.filters_out(self.key, key, resources) {
+            true => Verdict::Filtered,
             false => Verdict::Offerable,
         }
     }
@@ -222,12 +224,15 @@ impl Judge<'_> {
     fn why_not_free(&self, agent: &Agent) -> Verdict {
         let core = self.core;
         if is_allocatable(&core.options, agent.free()) {
-            return Verdict::NotForIt;
+            return Verdict::NotUsable;
         }
-        let is_it = |framework| core.frameworks.get(framework).is_some_and(|one| one.id == self.framework.id);
+        let is_this_framework =
+            |framework| core.frameworks.get(framework).is_some_and(|one| one.id == self.framework.id);
         match &agent.holders[..] {
-            [] => Verdict::TooLittle,
-            holders if holders.iter().all(|(_, framework)| is_it(*framework)) => Verdict::HeldByIt,
+            [] => Verdict::BelowMinimum,
+            holders if holders.iter().all(|(_, framework)| is_this_framework(*framework)) => {
+                Verdict::HeldByFramework
+            }
             _ => Verdict::HeldByOthers,
         }
     }

@@ -4,10 +4,10 @@ use std::borrow::Cow;
 
 use mesos_resources::{Quantities, Resources, Scalar};
 
-use super::{Look, is_headroom};
+use super::{Visit, is_headroom};
 use crate::Quota;
 use crate::mutation::{Fix, Mutations};
-use crate::quotas::Room;
+use crate::quotas::RemainingCapacity;
 use crate::random::Random;
 use crate::tally::is_plain;
 
@@ -16,7 +16,7 @@ pub(crate) struct Claim<'a> {
     pub(crate) role: &'a str,
     pub(crate) quota: &'a Quota,
     pub(crate) unsatisfied: &'a Quantities,
-    pub(crate) room: &'a Room,
+    pub(crate) capacity: &'a RemainingCapacity,
     /// The headroom that must stay free.
     pub(crate) required: &'a Quantities,
     /// The headroom that is free.
@@ -35,8 +35,8 @@ impl Claim<'_> {
     /// Chooses the role's reservations, and unreserved resources up to its unsatisfied guarantee. If that
     /// yields anything, also adds resources that the role has no quota for, as long as the headroom does not
     /// need them.
-    pub(crate) fn choose(&self, free: &Resources, random: &mut Random, look: &mut Look) -> Chosen {
-        let Self { role, quota, unsatisfied, room, mutations, .. } = *self;
+    pub(crate) fn choose(&self, free: &Resources, random: &mut Random, visit: &mut Visit) -> Chosen {
+        let Self { role, quota, unsatisfied, capacity, mutations, .. } = *self;
         let mut unreserved: Vec<_> = free.iter().filter(|one| is_plain(one)).cloned().collect();
         let mut resources: Resources =
             free.iter().filter(|one| !one.is_revocable() && one.is_reserved_to(role)).cloned().collect();
@@ -54,16 +54,16 @@ impl Claim<'_> {
             let tentative = amounts_beside.get(&name);
             let mut limit = match has_quota {
                 true => unsatisfied.get(&name) - towards_quota.get(&name),
-                false if mutations.lacks(Fix::HeadroomIsForAll) => Scalar::MAX,
+                false if mutations.lacks(Fix::HeadroomAppliesToQuotaRoles) => Scalar::MAX,
                 false => self.available.get(&name) - self.required.get(&name) - tentative,
             };
-            if let Some(room) = room.of(&name) {
-                limit = limit.min(room - towards_quota.get(&name) - tentative);
+            if let Some(capacity) = capacity.of(&name) {
+                limit = limit.min(capacity - towards_quota.get(&name) - tentative);
             }
             // A cap by the guarantee needs no flag: agents are revisited when an unsatisfied guarantee grows.
-            look.held |= limit < amount && (!has_quota || room.of(&name).is_some());
+            visit.held |= limit < amount && (!has_quota || capacity.of(&name).is_some());
             let mut alike = unreserved.iter().filter(|other| *other.name() == name);
-            look.chance |= limit < amount && alike.nth(1).is_some();
+            visit.randomized |= limit < amount && alike.nth(1).is_some();
             if has_quota && mutations.lacks(Fix::AgentsAreDivided) && !unsatisfied.is_empty() {
                 limit = Scalar::MAX;
             }
@@ -94,20 +94,20 @@ pub(crate) fn serves(free: &Resources, unsatisfied: &Quantities) -> bool {
 /// dropped.
 pub(crate) fn limited<'r>(
     resources: Cow<'r, Resources>,
-    mut room: Room,
-    look: &mut Look,
+    mut capacity: RemainingCapacity,
+    visit: &mut Visit,
 ) -> Cow<'r, Resources> {
     let mut kept = Resources::new();
     for resource in resources.iter() {
         let mut resource = resource.clone();
         if is_headroom(&resource)
-            && let Some(left) = room.of(resource.name())
+            && let Some(left) = capacity.of(resource.name())
         {
-            look.held |= resource.scalar() > Some(left);
+            visit.held |= resource.scalar() > Some(left);
             if left.is_zero() || !resource.shrink(left) {
                 continue;
             }
-            room.use_up(resource.name(), resource.scalar().unwrap_or_default());
+            capacity.consume(resource.name(), resource.scalar().unwrap_or_default());
         }
         kept.insert(resource);
     }

@@ -5,12 +5,12 @@ use std::borrow::Cow;
 use mesos_resources::{Quantities, Resource, Resources};
 
 use super::chop::limited;
-use super::{AT_ONCE, Look, Run, is_allocatable, is_headroom};
+use super::{PREFETCH_BATCH, Run, Visit, is_allocatable, is_headroom};
 use crate::agent::Agent;
 use crate::framework::Framework;
 use crate::mutation::Fix;
+use crate::round_robin::Round;
 use crate::table::{FrameworkKey, RoleKey};
-use crate::turns::Round;
 
 /// The maximum number of frameworks to try in one round-robin turn.
 const TRIES_MAX: usize = 4;
@@ -23,54 +23,54 @@ enum Scope {
 
 impl Run<'_> {
     /// Offers each agent to the open roles, lowest share first.
-    pub(super) fn share(&mut self, looks: &mut [Look]) {
-        for some in looks.chunks_mut(AT_ONCE) {
-            self.fetch(some);
-            for look in some {
-                if look.settled {
-                    self.conclude(look);
+    pub(super) fn share(&mut self, visits: &mut [Visit]) {
+        for some in visits.chunks_mut(PREFETCH_BATCH) {
+            self.prefetch(some);
+            for visit in some {
+                if visit.settled {
+                    self.finish_visit(visit);
                     continue;
                 }
                 let offers = self.offers.len();
-                let due = self.core.agents.get(look.key).and_then(|agent| agent.turns.due());
-                let round = due.map(|round| self.give_turn(look, round));
-                let scope = match self.scope(look) {
-                    Scope::All => self.share_with_all(look),
+                let due = self.core.agents.get(visit.key).and_then(|agent| agent.round_robin.due());
+                let round = due.map(|round| self.offer_round_robin(visit, round));
+                let scope = match self.scope(visit) {
+                    Scope::All => self.share_with_all(visit),
                     some => some,
                 };
                 if let Scope::Some(roles) = scope {
                     for role in roles {
-                        self.share_with(look, role);
+                        self.share_with(visit, role);
                     }
                 }
                 // The turn stays pending until some framework receives an offer.
                 if let Some(round) = round
                     && self.offers.len() > offers
-                    && let Some(agent) = self.core.agents.get_mut(look.key)
+                    && let Some(agent) = self.core.agents.get_mut(visit.key)
                 {
-                    agent.turns.taken(round);
+                    agent.round_robin.taken(round);
                 }
-                self.conclude(look);
+                self.finish_visit(visit);
             }
         }
     }
 
     /// Offers an agent to the next eligible framework in round-robin order, regardless of its share.
-    fn give_turn(&mut self, look: &mut Look, mut round: Round) -> Round {
+    fn offer_round_robin(&mut self, visit: &mut Visit, mut round: Round) -> Round {
         for _ in 0..TRIES_MAX {
             let core = &*self.core;
-            let Some((framework, pick)) = round.advance(look.key, &core.wanting) else { break };
+            let Some((framework, pick)) = round.advance(visit.key, &core.wanting_offers) else { break };
             let role = core
                 .frameworks
                 .get(framework)
                 .and_then(|row| row.wanted.get(pick.checked_rem(row.wanted.len())?));
             if let Some(&role) = role
                 && core.roles.get(role).is_some_and(|role| !role.is_guaranteed_only())
-                && let Part::Some(resources, headroom) = self.fair_part(look, role, framework)
+                && let Part::Some(resources, headroom) = self.fair_part(visit, role, framework)
             {
                 self.available -= &headroom;
-                self.give(look.key, framework, role, resources);
-                look.given = true;
+                self.add_offer(visit.key, framework, role, resources);
+                visit.offered = true;
                 break;
             }
         }
@@ -79,12 +79,12 @@ impl Run<'_> {
 
     /// Walks over all roles while the agent has allocatable resources that any role can use. Returns the
     /// remaining scope.
-    fn share_with_all(&mut self, look: &mut Look) -> Scope {
+    fn share_with_all(&mut self, visit: &mut Visit) -> Scope {
         let mut walk = self.core.roles.tree.walk();
         let mut scope = Scope::All;
         while let Some(role) = self.core.roles.tree.next(&mut walk) {
-            if self.share_with(look, role) {
-                scope = self.scope(look);
+            if self.share_with(visit, role) {
+                scope = self.scope(visit);
                 if matches!(scope, Scope::Some(_)) {
                     break;
                 }
@@ -99,27 +99,27 @@ impl Run<'_> {
     }
 
     /// Determines which roles can receive resources from the agent, without checking each role.
-    fn scope(&self, look: &mut Look) -> Scope {
+    fn scope(&self, visit: &mut Visit) -> Scope {
         let core = &*self.core;
         let none = Scope::Some(Vec::new());
-        let Some(agent) = core.agents.get(look.key) else { return none };
-        if !agent.has_something() {
+        let Some(agent) = core.agents.get(visit.key) else { return none };
+        if !agent.has_offerable() {
             return none;
         }
         let headroom = self.headroom_of(agent.free());
         // A limit may shrink an offer enough that it does not affect the headroom.
         let holds_back = !core.roles.quotas.has_limits() && self.is_short_of(&headroom);
-        look.held |= holds_back;
+        visit.held |= holds_back;
         let unreserved =
             |resource: &&Resource| resource.is_unreserved() && !(holds_back && is_headroom(resource));
-        let worth_it = match agent.reservations().is_empty() && agent.shared().is_empty() && !holds_back {
+        let allocatable = match agent.reservations().is_empty() && agent.shared().is_empty() && !holds_back {
             // Most agents need no filtering.
             true => is_allocatable(&core.options, agent.free()),
             false => {
                 is_allocatable(&core.options, agent.free().iter().chain(agent.shared()).filter(unreserved))
             }
         };
-        if worth_it {
+        if allocatable {
             return Scope::All;
         }
         if !is_allocatable(&core.options, agent.free().iter().chain(agent.shared())) {
@@ -130,16 +130,16 @@ impl Run<'_> {
     }
 
     /// Offers an agent to a role's frameworks, and returns whether any received an offer.
-    fn share_with(&mut self, look: &mut Look, role: RoleKey) -> bool {
+    fn share_with(&mut self, visit: &mut Visit, role: RoleKey) -> bool {
         let Some(mut cursor) = self.core.roles.open(role, &self.core.excluded) else { return false };
-        let mut given = false;
+        let mut offered = false;
         while let Some(framework) = self.core.roles.get(role).and_then(|role| role.next(&mut cursor)) {
-            match self.fair_part(look, role, framework) {
+            match self.fair_part(visit, role, framework) {
                 Part::Some(resources, headroom) => {
                     self.available -= &headroom;
-                    self.give(look.key, framework, role, resources);
-                    given = true;
-                    if !self.core.agents.get(look.key).is_some_and(Agent::has_something) {
+                    self.add_offer(visit.key, framework, role, resources);
+                    offered = true;
+                    if !self.core.agents.get(visit.key).is_some_and(Agent::has_offerable) {
                         break;
                     }
                 }
@@ -148,13 +148,13 @@ impl Run<'_> {
             }
         }
         self.core.roles.close(role, &cursor);
-        look.given |= given;
-        given
+        visit.offered |= offered;
+        offered
     }
 
     /// Returns the agent's resources to offer to a framework in a role.
-    fn fair_part(&self, look: &mut Look, role: RoleKey, member: FrameworkKey) -> Part {
-        let (core, key) = (&*self.core, look.key);
+    fn fair_part(&self, visit: &mut Visit, role: RoleKey, member: FrameworkKey) -> Part {
+        let (core, key) = (&*self.core, visit.key);
         let (Some(agent), Some(framework), Some(row)) =
             (core.agents.get(key), core.frameworks.get(member), core.roles.get(role))
         else {
@@ -171,21 +171,21 @@ impl Run<'_> {
             // The result is the same for the role's other frameworks, unless they can use shared resources.
             return if agent.shared().is_empty() { Part::NoneForAll } else { Part::None };
         }
-        resources = understood(resources, framework);
-        let room = core.roles.room(&row.name, &core.ledger);
-        if !room.is_unlimited() {
-            resources = limited(resources, room, look);
+        resources = supported(resources, framework);
+        let capacity = core.roles.capacity(&row.name, &core.ledger);
+        if !capacity.is_unlimited() {
+            resources = limited(resources, capacity, visit);
         }
         let headroom = self.headroom_of(&resources);
         let held_back = self.is_short_of(&headroom);
         if held_back {
-            look.held = true;
+            visit.held = true;
             let keep_reserved = !core.mutations.lacks(Fix::ReservationsAreNotHeld);
             resources = narrow(resources, |resource| keep_reserved && !is_headroom(resource));
         }
         if !is_allocatable(&core.options, &*resources)
             || self.is_filtered(key, agent, framework, (role, &row.name), &resources)
-            || row.has_plenty(member, key, &resources)
+            || row.has_max_shared_copies(member, key, &resources)
         {
             return Part::None;
         }
@@ -220,7 +220,7 @@ enum Part {
 }
 
 /// Keeps only the resources that the framework's capabilities support.
-pub(super) fn understood<'r>(resources: Cow<'r, Resources>, framework: &Framework) -> Cow<'r, Resources> {
+pub(super) fn supported<'r>(resources: Cow<'r, Resources>, framework: &Framework) -> Cow<'r, Resources> {
     let capabilities = framework.capabilities;
     narrow(resources, |resource| {
         (capabilities.revocable_resources || !resource.is_revocable())

@@ -10,8 +10,8 @@ impl Allocation {
     /// outstanding. If `candidates` is `None`, considers all agents.
     pub(super) fn make_inverse_offers(&mut self, candidates: Option<Vec<AgentKey>>, out: &mut Vec<Output>) {
         let mut agents: Vec<_> = match candidates {
-            Some(agents) => agents.into_iter().filter(|key| self.maintained.contains(key)).collect(),
-            None => self.maintained.iter().copied().collect(),
+            Some(agents) => agents.into_iter().filter(|key| self.in_maintenance.contains(key)).collect(),
+            None => self.in_maintenance.iter().copied().collect(),
         };
         agents.sort_unstable();
         let mut all: BTreeMap<FrameworkKey, BTreeMap<_, _>> = BTreeMap::new();
@@ -21,7 +21,7 @@ impl Allocation {
             for (_, holder) in &agent.holders {
                 let Some(framework) = self.frameworks.get(*holder) else { continue };
                 let asked = framework.active
-                    && !framework.inverse_refusals.contains_key(&key)
+                    && !framework.inverse_offer_filters.contains_key(&key)
                     && !maintenance.outstanding.contains(&framework.id);
                 if asked {
                     maintenance.outstanding.insert(framework.id.clone());

@@ -128,12 +128,12 @@ fn shared_volume_in_use_is_offered_once_per_run() {
     }
     cluster.agent("a1", VOLUME);
     let offers = cluster.offers();
-    let seen: Vec<_> = offers.iter().map(|(id, _, _, what)| (id.as_str(), what.clone())).collect();
+    let seen: Vec<_> = offers.iter().map(|(id, _, _, offered)| (id.as_str(), offered.clone())).collect();
     // If the framework without the capability came first by name or share, the volume is still available to
     // one other.
     assert_eq!(seen.len(), 2 - usize::from(seen[0].1 == all));
-    assert_eq!(seen.iter().filter(|(_, what)| !what.shared().is_empty()).count(), 1);
-    assert!(seen.iter().all(|(id, what)| *id != "old" || what == &rest));
+    assert_eq!(seen.iter().filter(|(_, offered)| !offered.shared().is_empty()).count(), 1);
+    assert!(seen.iter().all(|(id, offered)| *id != "old" || offered == &rest));
     assert_eq!(cluster.allocation.allocated().get("disk").as_f64(), 10.0);
 
     cluster.tick();
@@ -143,8 +143,8 @@ fn shared_volume_in_use_is_offered_once_per_run() {
     assert_ne!(again[0].0, "old");
     assert_eq!(cluster.allocation.allocated().get("disk").as_f64(), 10.0);
 
-    for (framework, role, agent, what) in offers.iter().chain(&again) {
-        cluster.recover(framework, role, agent, what, None);
+    for (framework, role, agent, offered) in offers.iter().chain(&again) {
+        cluster.recover(framework, role, agent, offered, None);
     }
     assert!(cluster.allocation.allocated().is_empty());
 }

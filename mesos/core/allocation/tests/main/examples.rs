@@ -37,7 +37,7 @@ fn used_reservations_are_charged_once(cluster: &mut Cluster) {
 }
 
 /// MESOS-7099.
-fn an_agent_is_divided_at_the_guarantee(cluster: &mut Cluster) {
+fn agent_is_divided_at_the_guarantee(cluster: &mut Cluster) {
     cluster.quota("q", "cpus:0.5;mem:200").framework("fq", &["q"]).framework("fn", &["n"]);
     cluster
         .agent("a1", "cpus:1;mem:512")
@@ -45,7 +45,7 @@ fn an_agent_is_divided_at_the_guarantee(cluster: &mut Cluster) {
 }
 
 /// MESOS-7099.
-fn an_indivisible_disk_is_given_whole_or_not(cluster: &mut Cluster) {
+fn indivisible_disk_is_offered_whole_or_not_at_all(cluster: &mut Cluster) {
     cluster.quota("q", "cpus:2;mem:2048;disk:150").framework("fq", &["q"]);
     let disk = mount_disk(100);
     cluster.agent("a1", &disk).expect(&[("fq", "q", "a1", &disk)]);
@@ -54,21 +54,21 @@ fn an_indivisible_disk_is_given_whole_or_not(cluster: &mut Cluster) {
 }
 
 /// MESOS-7099.
-fn each_name_is_limited_by_itself(cluster: &mut Cluster) {
+fn each_resource_is_limited_independently(cluster: &mut Cluster) {
     cluster.quota("q", "cpus:4;mem:1024").framework("fq", &["q"]);
     cluster.agent("a1", "cpus:2;mem:1024").expect(&[("fq", "q", "a1", "cpus:2;mem:1024")]);
     cluster.agent("a2", "cpus:2;mem:1024").expect(&[("fq", "q", "a2", "cpus:2")]);
 }
 
 /// MESOS-8293.
-fn a_role_without_quota_gets_its_reservations(cluster: &mut Cluster) {
+fn role_without_quota_gets_its_reservations(cluster: &mut Cluster) {
     let reserved = "cpus(reservations: [(STATIC,n)]):2;mem(reservations: [(STATIC,n)]):2048";
     cluster.quota("q", "cpus:2;mem:2048").framework("fn", &["n"]);
     cluster.agent("a1", &format!("cpus:2;mem:2048;{reserved}")).expect(&[("fn", "n", "a1", reserved)]);
 }
 
 /// MESOS-8339.
-fn surplus_reservations_of_one_role_do_not_serve_another(cluster: &mut Cluster) {
+fn surplus_reservations_do_not_serve_another_role(cluster: &mut Cluster) {
     let reserved = "cpus(reservations: [(STATIC,q1)]):2;mem(reservations: [(STATIC,q1)]):2048";
     cluster.quota("q1", "cpus:1;mem:1024").quota("q2", "cpus:1;mem:1024").framework("fn", &["n"]);
     cluster.agent("a1", reserved).agent("a2", "cpus:1;mem:1024").tick().expect(&[]);
@@ -77,7 +77,7 @@ fn surplus_reservations_of_one_role_do_not_serve_another(cluster: &mut Cluster) 
 }
 
 /// MESOS-8352.
-fn what_a_role_has_no_quota_for_respects_the_headroom(cluster: &mut Cluster) {
+fn resources_outside_the_quota_respect_headroom(cluster: &mut Cluster) {
     let shape = "cpus:1;mem:1024;ports:[31000-32000]";
     cluster.quota("q1", "cpus:2").framework("fq1", &["q1"]);
     cluster.agent("a1", shape).expect(&[("fq1", "q1", "a1", shape)]);
@@ -87,7 +87,7 @@ fn what_a_role_has_no_quota_for_respects_the_headroom(cluster: &mut Cluster) {
 }
 
 /// Two of the three agents are held back.
-fn headroom_is_kept_from_roles_without_quota(cluster: &mut Cluster) {
+fn headroom_is_withheld_from_roles_without_quota(cluster: &mut Cluster) {
     cluster.quota("q", "cpus:2;mem:1024");
     for agent in ["a1", "a2", "a3"] {
         cluster.agent(agent, "cpus:1;mem:512");
@@ -96,7 +96,7 @@ fn headroom_is_kept_from_roles_without_quota(cluster: &mut Cluster) {
     assert_eq!(cluster.agents_by_role(), [("n".to_owned(), 1)].into());
 }
 
-fn the_headroom_does_not_divide_an_agent(cluster: &mut Cluster) {
+fn headroom_does_not_divide_an_agent(cluster: &mut Cluster) {
     cluster.quota("q", "cpus:1;mem:512").framework("fn", &["n"]);
     cluster.agent("a1", "cpus:4;mem:4096").tick().expect(&[]);
 }
@@ -113,18 +113,19 @@ macro_rules! checks {
 }
 
 checks! {
-    check_1_unused_reservations_are_charged: unused_reservations_are_charged;
-    check_2_used_reservations_are_charged_once: used_reservations_are_charged_once;
-    check_3_an_agent_is_divided_at_the_guarantee: an_agent_is_divided_at_the_guarantee;
-    check_4_an_indivisible_disk_is_given_whole_or_not: an_indivisible_disk_is_given_whole_or_not;
-    check_5_each_name_is_limited_by_itself: each_name_is_limited_by_itself;
-    check_6_a_role_without_quota_gets_its_reservations: a_role_without_quota_gets_its_reservations;
-    check_7_surplus_reservations_do_not_serve_another_role:
-        surplus_reservations_of_one_role_do_not_serve_another;
-    check_8_what_a_role_has_no_quota_for_respects_the_headroom:
-        what_a_role_has_no_quota_for_respects_the_headroom;
-    check_9_headroom_is_kept_from_roles_without_quota: headroom_is_kept_from_roles_without_quota;
-    check_10_the_headroom_does_not_divide_an_agent: the_headroom_does_not_divide_an_agent;
+    mesos_4527_unused_reservations_are_charged: unused_reservations_are_charged;
+    mesos_4527_used_reservations_are_charged_once: used_reservations_are_charged_once;
+    mesos_7099_agent_is_divided_at_the_guarantee: agent_is_divided_at_the_guarantee;
+    mesos_7099_indivisible_disk_is_offered_whole_or_not_at_all:
+        indivisible_disk_is_offered_whole_or_not_at_all;
+    mesos_7099_each_resource_is_limited_independently: each_resource_is_limited_independently;
+    mesos_8293_role_without_quota_gets_its_reservations: role_without_quota_gets_its_reservations;
+    mesos_8339_surplus_reservations_do_not_serve_another_role:
+        surplus_reservations_do_not_serve_another_role;
+    mesos_8352_resources_outside_the_quota_respect_headroom:
+        resources_outside_the_quota_respect_headroom;
+    quota_headroom_is_withheld_from_roles_without_quota: headroom_is_withheld_from_roles_without_quota;
+    quota_headroom_does_not_divide_an_agent: headroom_does_not_divide_an_agent;
 }
 
 /// Asserts that exactly the `expected` examples fail with `fix` disabled. They are numbered from 1, in the
@@ -159,10 +160,10 @@ fn example_fails_if_reservations_are_held_as_headroom() {
 
 #[test]
 fn example_fails_if_surplus_counts_toward_other_roles() {
-    check_without(Fix::SurplusServesNobodyElse, &[7]);
+    check_without(Fix::SurplusIsPerRole, &[7]);
 }
 
 #[test]
 fn example_fails_if_quota_roles_ignore_headroom() {
-    check_without(Fix::HeadroomIsForAll, &[8]);
+    check_without(Fix::HeadroomAppliesToQuotaRoles, &[8]);
 }

@@ -200,8 +200,8 @@ fn all_frameworks_are_counted_and_only_visible_ones_are_scanned() {
     cluster.agent("a1", "cpus:1");
     let explanation = explain(&cluster, "r");
     assert_eq!((explanation.frameworks.len(), explanation.framework_count), (100, 150));
-    let looked_at = explanation.frameworks.iter().filter(|one| one.offerable_agents.is_some()).count();
-    assert_eq!(looked_at, 20);
+    let scanned = explanation.frameworks.iter().filter(|one| one.offerable_agents.is_some()).count();
+    assert_eq!(scanned, 20);
     let shown = cluster.allocation.explain("r", |id| id.value == "f149", cluster.now);
     assert_eq!(shown.frameworks.len(), 1);
     assert!(

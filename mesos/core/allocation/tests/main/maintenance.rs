@@ -15,7 +15,7 @@ fn plan(cluster: &mut Cluster, unavailability: Option<Unavailability>) {
 }
 
 /// Returns the frameworks that received an inverse offer since the last call.
-fn asked(cluster: &mut Cluster) -> Vec<String> {
+fn inverse_offer_recipients(cluster: &mut Cluster) -> Vec<String> {
     let out = std::mem::take(&mut cluster.out);
     let inverse = out.into_iter().filter_map(|output| match output {
         Output::InverseOffers { framework, agents } => {
@@ -27,7 +27,7 @@ fn asked(cluster: &mut Cluster) -> Vec<String> {
     inverse.collect()
 }
 
-fn answer(cluster: &mut Cluster, status: Option<Status>, refuse_seconds: Option<f64>) {
+fn respond(cluster: &mut Cluster, status: Option<Status>, refuse_seconds: Option<f64>) {
     cluster.apply(Input::UpdateInverseOffer {
         agent: agent_id("a1"),
         framework: framework_id("f"),
@@ -58,55 +58,55 @@ fn planned() -> Cluster {
 #[test]
 fn framework_with_resources_has_one_outstanding_inverse_offer_at_a_time() {
     let mut cluster = planned();
-    assert_eq!(asked(&mut cluster), ["f"]);
+    assert_eq!(inverse_offer_recipients(&mut cluster), ["f"]);
     cluster.tick();
-    assert!(asked(&mut cluster).is_empty());
-    answer(&mut cluster, Some(Status::Accept), None);
+    assert!(inverse_offer_recipients(&mut cluster).is_empty());
+    respond(&mut cluster, Some(Status::Accept), None);
     assert_eq!(statuses(&mut cluster), [Status::Accept as i32]);
     cluster.tick();
-    assert_eq!(asked(&mut cluster), ["f"]);
+    assert_eq!(inverse_offer_recipients(&mut cluster), ["f"]);
 }
 
 #[test]
 fn response_with_a_filter_delays_the_next_inverse_offer() {
     let mut cluster = planned();
-    asked(&mut cluster);
-    answer(&mut cluster, Some(Status::Decline), Some(10.0));
+    inverse_offer_recipients(&mut cluster);
+    respond(&mut cluster, Some(Status::Decline), Some(10.0));
     for _ in 0..10 {
         cluster.tick();
-        assert!(asked(&mut cluster).is_empty());
+        assert!(inverse_offer_recipients(&mut cluster).is_empty());
     }
     cluster.tick();
-    assert_eq!(asked(&mut cluster), ["f"]);
+    assert_eq!(inverse_offer_recipients(&mut cluster), ["f"]);
     assert_eq!(statuses(&mut cluster), [Status::Decline as i32]);
 }
 
 #[test]
 fn new_schedule_resets_responses_and_sends_new_inverse_offers() {
     let mut cluster = planned();
-    answer(&mut cluster, Some(Status::Decline), Some(1e6));
-    asked(&mut cluster);
+    respond(&mut cluster, Some(Status::Decline), Some(1e6));
+    inverse_offer_recipients(&mut cluster);
     plan(&mut cluster, Some(window(6)));
-    assert_eq!(asked(&mut cluster), ["f"]);
+    assert_eq!(inverse_offer_recipients(&mut cluster), ["f"]);
     assert!(statuses(&mut cluster).is_empty());
     plan(&mut cluster, None);
-    answer(&mut cluster, Some(Status::Decline), None);
+    respond(&mut cluster, Some(Status::Decline), None);
     cluster.tick();
-    assert!(asked(&mut cluster).is_empty());
+    assert!(inverse_offer_recipients(&mut cluster).is_empty());
 }
 
 #[test]
 fn framework_that_is_inactive_or_holds_nothing_gets_no_inverse_offer() {
     let mut cluster = planned();
-    answer(&mut cluster, None, None);
+    respond(&mut cluster, None, None);
     cluster.recover("f", "r", "a1", &resources("cpus:1;mem:64"), Some(1e6)).tick();
-    assert_eq!(asked(&mut cluster), ["f"], "sent before the resources were recovered");
+    assert_eq!(inverse_offer_recipients(&mut cluster), ["f"], "sent before the resources were recovered");
     cluster.tick();
-    assert!(asked(&mut cluster).is_empty());
+    assert!(inverse_offer_recipients(&mut cluster).is_empty());
 
     let mut cluster = planned();
-    asked(&mut cluster);
-    answer(&mut cluster, None, None);
+    inverse_offer_recipients(&mut cluster);
+    respond(&mut cluster, None, None);
     cluster.apply(Input::DeactivateFramework(framework_id("f"))).tick();
-    assert!(asked(&mut cluster).is_empty());
+    assert!(inverse_offer_recipients(&mut cluster).is_empty());
 }

@@ -1,7 +1,7 @@
 //! A reference allocator that follows the rules literally and recomputes everything in each run. It is slow
 //! but easy to verify.
 
-mod turns;
+mod round_robin;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -36,7 +36,7 @@ struct Filter {
 pub(crate) struct Naive {
     pub(crate) frameworks: BTreeMap<String, Framework>,
     /// The agents in visiting order. A new agent takes the slot of the most recently removed one.
-    places: Vec<Option<String>>,
+    agent_slots: Vec<Option<String>>,
     vacant: Vec<usize>,
     pub(crate) agents: BTreeMap<String, Resources>,
     /// The agents in a different region from the master.
@@ -53,9 +53,9 @@ pub(crate) struct Naive {
     counts: BTreeMap<String, u64>,
     framework_counts: BTreeMap<(String, String), u64>,
     /// The frameworks in round-robin order. A new framework takes the slot of the most recently removed one.
-    seats: BTreeMap<usize, String>,
-    vacant_seats: Vec<usize>,
-    turns: BTreeMap<String, turns::Turns>,
+    framework_slots: BTreeMap<usize, String>,
+    vacant_framework_slots: Vec<usize>,
+    round_robin: BTreeMap<String, round_robin::RoundRobin>,
     ticks: u64,
 }
 
@@ -71,8 +71,8 @@ fn headroom(resources: &Resources) -> Quantities {
 /// Sums the resources that match `of`, counting a shared resource once per agent.
 fn sum<'a>(offers: impl Iterator<Item = &'a Offer>, of: impl Fn(&Resource) -> bool) -> Quantities {
     let (mut all, mut seen) = (Quantities::new(), BTreeSet::new());
-    for (_, _, agent, what) in offers {
-        for resource in what.iter().filter(|resource| of(resource)) {
+    for (_, _, agent, offered) in offers {
+        for resource in offered.iter().filter(|resource| of(resource)) {
             let one = resource.single();
             if !resource.is_shared() || seen.insert((agent, one.to_string())) {
                 all += &Resources::from(one).quantities();
@@ -92,18 +92,18 @@ impl Naive {
     }
 
     pub(crate) fn add_agent(&mut self, id: &str, total: Resources) {
-        let at = self.vacant.pop().unwrap_or(self.places.len());
-        self.places.resize(self.places.len().max(at + 1), None);
-        self.places[at] = Some(id.to_owned());
+        let at = self.vacant.pop().unwrap_or(self.agent_slots.len());
+        self.agent_slots.resize(self.agent_slots.len().max(at + 1), None);
+        self.agent_slots[at] = Some(id.to_owned());
         self.agents.insert(id.to_owned(), total);
     }
 
     pub(crate) fn remove_agent(&mut self, id: &str) {
         self.agents.remove(id);
         self.remote.remove(id);
-        self.turns.remove(id);
-        let at = self.places.iter().position(|place| place.as_deref() == Some(id)).unwrap();
-        self.places[at] = None;
+        self.round_robin.remove(id);
+        let at = self.agent_slots.iter().position(|agent_slot| agent_slot.as_deref() == Some(id)).unwrap();
+        self.agent_slots[at] = None;
         self.vacant.push(at);
         self.held.retain(|offer| offer.2 != id);
         self.filters.retain(|filter| filter.agent != id);
@@ -111,8 +111,8 @@ impl Naive {
     }
 
     pub(crate) fn add_framework(&mut self, id: &str, row: Framework) {
-        let seat = self.vacant_seats.pop().unwrap_or(self.seats.len());
-        self.seats.insert(seat, id.to_owned());
+        let slot = self.vacant_framework_slots.pop().unwrap_or(self.framework_slots.len());
+        self.framework_slots.insert(slot, id.to_owned());
         self.frameworks.insert(id.to_owned(), row);
     }
 
@@ -125,9 +125,9 @@ impl Naive {
 
     pub(crate) fn remove_framework(&mut self, id: &str) {
         self.frameworks.remove(id);
-        let seat = *self.seats.iter().find(|(_, one)| *one == id).unwrap().0;
-        self.seats.remove(&seat);
-        self.vacant_seats.push(seat);
+        let slot = *self.framework_slots.iter().find(|(_, one)| *one == id).unwrap().0;
+        self.framework_slots.remove(&slot);
+        self.vacant_framework_slots.push(slot);
         self.drop_filters(id);
         self.framework_counts.retain(|(_, framework), _| framework != id);
         self.forget_roles();
@@ -177,18 +177,18 @@ impl Naive {
         while self.filters.first().is_some_and(|one| one.until < now && one.ticks < self.ticks) {
             self.filters.remove(0);
         }
-        let agents: Vec<String> = self.places.iter().flatten().cloned().collect();
+        let agents: Vec<String> = self.agent_slots.iter().flatten().cloned().collect();
         let agents: Vec<String> =
             agents.into_iter().filter(|agent| only.is_none_or(|only| agent == only)).collect();
         let mut offers = Vec::new();
         self.offered_shared.clear();
         let (mut required, mut available) = (self.required(), self.available());
         for agent in &agents {
-            for whose in self.quota_order() {
-                let mut unsatisfied = self.quotas[&whose].guarantee.clone() - &self.charged(&whose);
-                for role in if self.is_for_tree(&whose) { self.walk(&whose) } else { vec![whose.clone()] } {
+            for owner in self.quota_order() {
+                let mut unsatisfied = self.quotas[&owner].guarantee.clone() - &self.charged(&owner);
+                for role in if self.is_for_tree(&owner) { self.walk(&owner) } else { vec![owner.clone()] } {
                     let free = headroom(&self.free(agent));
-                    if role != whose && unsatisfied.iter().all(|(name, _)| free.get(name).is_zero()) {
+                    if role != owner && unsatisfied.iter().all(|(name, _)| free.get(name).is_zero()) {
                         continue;
                     }
                     for framework in self.framework_order(&role) {
@@ -196,19 +196,19 @@ impl Naive {
                             continue;
                         }
                         let free = self.offerable(agent, &framework);
-                        let (mut what, towards) =
-                            self.choose(free, (&role, &whose), &unsatisfied, &required, &available);
-                        if !self.is_allocatable(&what) {
+                        let (mut offered, towards) =
+                            self.choose(free, (&role, &owner), &unsatisfied, &required, &available);
+                        if !self.is_allocatable(&offered) {
                             continue;
                         }
                         if !self.can(&framework, Type::ReservationRefinement) {
-                            what.strip_refined();
+                            offered.strip_refined();
                         }
-                        if !what.is_empty() && !self.is_filtered(&framework, &role, agent, &what) {
+                        if !offered.is_empty() && !self.is_filtered(&framework, &role, agent, &offered) {
                             unsatisfied -= &towards;
                             required -= &towards;
-                            available -= &what.unreserved().quantities();
-                            self.give(&framework, &role, agent, what, &mut offers);
+                            available -= &offered.unreserved().quantities();
+                            self.add_offer(&framework, &role, agent, offered, &mut offers);
                         }
                     }
                 }
@@ -216,11 +216,11 @@ impl Naive {
         }
         for agent in &agents {
             let mut share = |naive: &mut Self, role: &str, framework: &str| {
-                let Some(what) = naive.fair_part(agent, role, framework, &required, &available) else {
+                let Some(offered) = naive.fair_part(agent, role, framework, &required, &available) else {
                     return false;
                 };
-                available -= &headroom(&what);
-                naive.give(framework, role, agent, what, &mut offers);
+                available -= &headroom(&offered);
+                naive.add_offer(framework, role, agent, offered, &mut offers);
                 true
             };
             let (mut given, mut reached) = (false, None);
@@ -254,21 +254,21 @@ impl Naive {
         required: &Quantities,
         available: &Quantities,
     ) -> Option<Resources> {
-        let mut what = self.offerable(agent, framework).reservable_to(role);
+        let mut offered = self.offerable(agent, framework).reservable_to(role);
         if !self.can(framework, Type::RevocableResources) {
-            what = what.non_revocable();
+            offered = offered.non_revocable();
         }
         if !self.can(framework, Type::ReservationRefinement) {
-            what.strip_refined();
+            offered.strip_refined();
         }
-        what = self.within_limits(role, what);
-        if !(available.clone() - &headroom(&what)).contains(required) {
-            what.retain(|resource| !is_headroom(resource));
+        offered = self.within_limits(role, offered);
+        if !(available.clone() - &headroom(&offered)).contains(required) {
+            offered.retain(|resource| !is_headroom(resource));
         }
         (self.fits(agent, framework)
-            && self.is_allocatable(&what)
-            && !self.is_filtered(framework, role, agent, &what))
-        .then_some(what)
+            && self.is_allocatable(&offered)
+            && !self.is_filtered(framework, role, agent, &offered))
+        .then_some(offered)
     }
 
     /// Returns whether a role has a quota that also applies to its descendants.
@@ -304,14 +304,21 @@ impl Naive {
         all
     }
 
-    fn give(&mut self, framework: &str, role: &str, agent: &str, what: Resources, offers: &mut Vec<Offer>) {
-        *self.offered_shared.entry(agent.to_owned()).or_default() += what.shared();
+    fn add_offer(
+        &mut self,
+        framework: &str,
+        role: &str,
+        agent: &str,
+        offered: Resources,
+        offers: &mut Vec<Offer>,
+    ) {
+        *self.offered_shared.entry(agent.to_owned()).or_default() += offered.shared();
         let prefixes = role.match_indices('/').map(|(at, _)| role[..at].to_owned());
         for path in prefixes.chain([role.to_owned(), format!("{role}/.")]) {
             *self.counts.entry(path).or_default() += 1;
         }
         *self.framework_counts.entry((role.to_owned(), framework.to_owned())).or_default() += 1;
-        let offer = (framework.to_owned(), role.to_owned(), agent.to_owned(), what);
+        let offer = (framework.to_owned(), role.to_owned(), agent.to_owned(), offered);
         self.note_offer(&offer);
         for all in [&mut self.held, offers] {
             match all.iter_mut().find(|one| (&one.0, &one.1, &one.2) == (&offer.0, &offer.1, &offer.2)) {
@@ -324,63 +331,63 @@ impl Naive {
     fn choose(
         &self,
         free: Resources,
-        (role, whose): (&str, &str),
+        (role, owner): (&str, &str),
         unsatisfied: &Quantities,
         required: &Quantities,
         available: &Quantities,
     ) -> (Resources, Quantities) {
         let free = free.non_revocable();
-        let mut what = free.reserved_to(role);
+        let mut offered = free.reserved_to(role);
         let (mut towards, mut beside) = (Quantities::new(), Resources::new());
-        let room = self.room(role);
+        let capacity = self.capacity(role);
         for mut resource in free.unreserved() {
             let Some(before) = resource.scalar() else {
                 beside.insert(resource);
                 continue;
             };
             let name = resource.name().clone();
-            let wanted = !self.quotas[whose].guarantee.get(&name).is_zero();
+            let wanted = !self.quotas[owner].guarantee.get(&name).is_zero();
             let mut limit =
                 if wanted { unsatisfied.get(&name) } else { available.get(&name) - required.get(&name) };
-            limit = room.get(name.as_str()).map_or(limit, |room| limit.min(*room));
+            limit = capacity.get(name.as_str()).map_or(limit, |capacity| limit.min(*capacity));
             if limit.is_zero() || !resource.shrink(limit) {
                 continue;
             }
             if wanted {
                 towards.increase(&name, before.min(limit));
-                what.insert(resource);
+                offered.insert(resource);
             } else {
                 beside.insert(resource);
             }
         }
-        if !what.is_empty() {
-            what += beside;
+        if !offered.is_empty() {
+            offered += beside;
         }
-        (what, towards)
+        (offered, towards)
     }
 
-    fn within_limits(&self, role: &str, what: Resources) -> Resources {
-        let room = self.room(role);
-        let cut = |mut resource: Resource| match room.get(resource.name().as_str()) {
+    fn within_limits(&self, role: &str, offered: Resources) -> Resources {
+        let capacity = self.capacity(role);
+        let cut = |mut resource: Resource| match capacity.get(resource.name().as_str()) {
             Some(left) if is_headroom(&resource) => {
                 (!left.is_zero() && resource.shrink(*left)).then_some(resource)
             }
             _ => Some(resource),
         };
-        what.into_iter().filter_map(cut).collect()
+        offered.into_iter().filter_map(cut).collect()
     }
 
     /// Returns the amounts remaining under the limits of a role and its ancestors.
-    pub(crate) fn room(&self, role: &str) -> BTreeMap<String, Scalar> {
-        let mut room: BTreeMap<String, Scalar> = BTreeMap::new();
+    pub(crate) fn capacity(&self, role: &str) -> BTreeMap<String, Scalar> {
+        let mut capacity: BTreeMap<String, Scalar> = BTreeMap::new();
         for (path, quota) in self.quotas.iter().filter(|(path, _)| is_below(role, path)) {
             for (name, limit) in quota.limits.iter().flatten() {
                 let left = *limit - self.charged_below(path).get(name);
-                let least = room.get(name.as_str()).map_or(left, |least| left.min(*least));
-                room.insert(name.to_string(), least);
+                let least = capacity.get(name.as_str()).map_or(left, |least| left.min(*least));
+                capacity.insert(name.to_string(), least);
             }
         }
-        room
+        capacity
     }
 
     /// Returns the amounts charged against a role's limits.
@@ -390,19 +397,19 @@ impl Naive {
         self.reserved(|role| is_below(role, path)) + &unreserved
     }
 
-    fn reserved(&self, whose: impl Fn(&str) -> bool) -> Quantities {
+    fn reserved(&self, owner: impl Fn(&str) -> bool) -> Quantities {
         let mut all = Quantities::new();
         for resource in self.agents.values().flatten() {
-            if resource.reservation_role().is_some_and(&whose) {
+            if resource.reservation_role().is_some_and(&owner) {
                 all += &Resources::from(resource.clone()).quantities();
             }
         }
         all
     }
 
-    /// Sums the resources that match `of` and are allocated to roles that match `whose`.
-    pub(crate) fn allocated(&self, whose: impl Fn(&str) -> bool, of: fn(&Resource) -> bool) -> Quantities {
-        sum(self.held.iter().filter(|offer| whose(&offer.1)), of)
+    /// Sums the resources that match `of` and are allocated to roles that match `owner`.
+    pub(crate) fn allocated(&self, owner: impl Fn(&str) -> bool, of: fn(&Resource) -> bool) -> Quantities {
+        sum(self.held.iter().filter(|offer| owner(&offer.1)), of)
     }
 
     /// Returns the amounts charged against a role's guarantee.
@@ -420,10 +427,10 @@ impl Naive {
             let allocated = self.allocated(|one| one == role, |one| !one.is_revocable());
             let used = self.allocated(|one| one == role, Resource::is_reserved);
             let unused = self.reserved(|one| one == role) - &used;
-            let room = self.room(role);
+            let capacity = self.capacity(role);
             let lacking = quota.guarantee.clone()
                 - &if self.is_for_tree(role) { self.charged(role) } else { allocated + &unused };
-            let most = |name: &Name| room.get(name.as_str()).copied().unwrap_or(Scalar::MAX);
+            let most = |name: &Name| capacity.get(name.as_str()).copied().unwrap_or(Scalar::MAX);
             all += &lacking.iter().map(|(name, amount)| (name.as_str(), amount.min(most(name)))).collect();
         }
         all
@@ -445,15 +452,15 @@ impl Naive {
             && (self.can(framework, Type::RegionAware) || !self.remote.contains(agent))
     }
 
-    fn is_filtered(&self, framework: &str, role: &str, agent: &str, what: &Resources) -> bool {
-        let has_plenty = |held: &Offer| {
+    fn is_filtered(&self, framework: &str, role: &str, agent: &str, offered: &Resources) -> bool {
+        let has_max_shared_copies = |held: &Offer| {
             (&*held.0, &*held.1, &*held.2) == (framework, role, agent)
-                && held.3.contains(&(what + what + what + what))
+                && held.3.contains(&(offered + offered + offered + offered))
         };
-        (what.non_shared().is_empty() && self.held.iter().any(has_plenty))
+        (offered.non_shared().is_empty() && self.held.iter().any(has_max_shared_copies))
             || self.filters.iter().any(|filter| {
                 (&*filter.framework, &*filter.role, &*filter.agent) == (framework, role, agent)
-                    && filter.resources.contains(what)
+                    && filter.resources.contains(offered)
             })
     }
 

@@ -25,7 +25,7 @@ enum Step {
     AddAgent(u8, usize),
     RemoveAgent(u8),
     /// Returns the offer at this index, or only its CPUs, with an optional filter of this many seconds.
-    GiveBack(prop::sample::Index, bool, Option<u8>),
+    Recover(prop::sample::Index, bool, Option<u8>),
     Suppress(u8, bool),
     Quota(bool),
     Tick,
@@ -43,7 +43,7 @@ fn step() -> impl Strategy<Value = Step> {
         3 => (agent.clone(), 0..TOTALS.len()).prop_map(|(id, total)| Step::AddAgent(id, total)),
         1 => agent.prop_map(Step::RemoveAgent),
         6 => (any::<prop::sample::Index>(), any::<bool>(), proptest::option::of(0u8..9))
-            .prop_map(|(at, part, seconds)| Step::GiveBack(at, part, seconds)),
+            .prop_map(|(at, part, seconds)| Step::Recover(at, part, seconds)),
         1 => (framework, any::<bool>()).prop_map(|(id, suppress)| Step::Suppress(id, suppress)),
         1 => any::<bool>().prop_map(Step::Quota),
         3 => Just(Step::Tick),
@@ -90,8 +90,8 @@ impl Model {
             }
             Step::RemoveFramework(id) if self.frameworks.remove(&framework(id)).is_some() => {
                 cluster.apply(Input::RemoveFramework(framework_id(&framework(id))));
-                for (_, role, agent, what) in self.held.extract_if(.., |offer| offer.0 == framework(id)) {
-                    cluster.recover(&framework(id), &role, &agent, &what, None);
+                for (_, role, agent, offered) in self.held.extract_if(.., |offer| offer.0 == framework(id)) {
+                    cluster.recover(&framework(id), &role, &agent, &offered, None);
                 }
             }
             Step::Activate(id, true) => {
@@ -106,14 +106,16 @@ impl Model {
             }
             Step::RemoveAgent(id) if self.agents.remove(&agent(id)).is_some() => {
                 cluster.apply(Input::RemoveAgent(agent_id(&agent(id))));
-                for (framework, role, agent, what) in self.held.extract_if(.., |offer| offer.2 == agent(id)) {
-                    cluster.recover(&framework, &role, &agent, &what, Some(5.0));
+                for (framework, role, agent, offered) in
+                    self.held.extract_if(.., |offer| offer.2 == agent(id))
+                {
+                    cluster.recover(&framework, &role, &agent, &offered, Some(5.0));
                 }
             }
-            Step::GiveBack(at, part, seconds) if !self.held.is_empty() => {
+            Step::Recover(at, part, seconds) if !self.held.is_empty() => {
                 let at = at.index(self.held.len());
-                let (framework, role, agent, what) = self.held[at].clone();
-                let back = if part { what.named("cpus") } else { what };
+                let (framework, role, agent, offered) = self.held[at].clone();
+                let back = if part { offered.named("cpus") } else { offered };
                 cluster.recover(&framework, &role, &agent, &back, seconds.map(f64::from));
                 self.held[at].3 -= back;
                 self.held.retain(|offer| !offer.3.is_empty());
@@ -140,10 +142,10 @@ impl Model {
             _ => {}
         }
         let offers = self.cluster.offers();
-        for (framework, role, agent, what) in &offers {
+        for (framework, role, agent, offered) in &offers {
             assert!(self.frameworks[framework].contains(&role.as_str()), "{framework} left {role}");
-            assert!(self.agents.contains_key(agent) && !what.is_empty());
-            assert!(what.reservable_to(role) == *what, "{what} cannot be allocated to {role}");
+            assert!(self.agents.contains_key(agent) && !offered.is_empty());
+            assert!(offered.reservable_to(role) == *offered, "{offered} cannot be allocated to {role}");
         }
         self.held.extend(offers);
     }
@@ -158,10 +160,10 @@ impl Model {
         assert_eq!(*self.cluster.allocation.allocated(), allocated);
         let total: Resources = self.agents.values().sum();
         assert_eq!(*self.cluster.allocation.total(), total.quantities());
-        let firm_of_q: Resources =
+        let allocated_to_q: Resources =
             self.held.iter().filter(|offer| offer.1 == "q").map(|offer| &offer.3).sum();
         if let Some((_, guarantee, has)) = self.cluster.allocation.quotas().next() {
-            assert_eq!(has, firm_of_q.quantities());
+            assert_eq!(has, allocated_to_q.quantities());
             assert_eq!(guarantee.guarantee, quantities("cpus:3;mem:1000"));
         }
     }
@@ -176,8 +178,8 @@ proptest! {
             model.check();
         }
         while !model.held.is_empty() {
-            let (framework, role, agent, what) = model.held.remove(0);
-            model.cluster.recover(&framework, &role, &agent, &what, None);
+            let (framework, role, agent, offered) = model.held.remove(0);
+            model.cluster.recover(&framework, &role, &agent, &offered, None);
         }
         prop_assert!(model.cluster.allocation.allocated().is_empty());
         for id in model.frameworks.keys() {

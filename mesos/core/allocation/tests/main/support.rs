@@ -149,10 +149,10 @@ impl Cluster {
         framework: &str,
         role: &str,
         agent: &str,
-        what: &Resources,
+        offered: &Resources,
         seconds: f64,
     ) -> &mut Self {
-        self.recover(framework, role, agent, what, Some(seconds))
+        self.recover(framework, role, agent, offered, Some(seconds))
     }
 
     pub(crate) fn recover(
@@ -160,22 +160,22 @@ impl Cluster {
         framework: &str,
         role: &str,
         agent: &str,
-        what: &Resources,
+        offered: &Resources,
         refuse_seconds: Option<f64>,
     ) -> &mut Self {
-        let mut what = what.clone();
-        what.allocate(role);
+        let mut offered = offered.clone();
+        offered.allocate(role);
         self.apply(Input::RecoverResources {
             framework: framework_id(framework),
-            resources: vec![(agent_id(agent), what)],
+            resources: vec![(agent_id(agent), offered)],
             filters: refuse_seconds.map(|seconds| Filters { refuse_seconds: Some(seconds) }),
         })
     }
 
     /// Declines all of these offers.
     pub(crate) fn decline_all(&mut self, offers: &[Offer], seconds: f64) -> &mut Self {
-        for (framework, role, agent, what) in offers {
-            self.decline(framework, role, agent, what, seconds);
+        for (framework, role, agent, offered) in offers {
+            self.decline(framework, role, agent, offered, seconds);
         }
         self
     }
@@ -189,10 +189,10 @@ impl Cluster {
                 continue;
             };
             for (role, agents) in offers {
-                for (agent, mut what) in agents {
-                    assert!(what.iter().all(|resource| resource.allocation_role() == Some(&role)));
-                    what.unallocate();
-                    all.push((framework.value.clone(), role.clone(), agent.value, what));
+                for (agent, mut offered) in agents {
+                    assert!(offered.iter().all(|resource| resource.allocation_role() == Some(&role)));
+                    offered.unallocate();
+                    all.push((framework.value.clone(), role.clone(), agent.value, offered));
                 }
             }
         }
@@ -206,8 +206,8 @@ impl Cluster {
         let found = self.offers();
         let expected: Vec<Offer> = expected
             .iter()
-            .map(|(framework, role, agent, what)| {
-                ((*framework).to_owned(), (*role).to_owned(), (*agent).to_owned(), resources(what))
+            .map(|(framework, role, agent, offered)| {
+                ((*framework).to_owned(), (*role).to_owned(), (*agent).to_owned(), resources(offered))
             })
             .collect();
         assert_eq!(show(&found), show(&expected));
@@ -226,8 +226,8 @@ impl Cluster {
 }
 
 fn show(offers: &[Offer]) -> Vec<String> {
-    let line = |(framework, role, agent, what): &Offer| {
-        let mut parts: Vec<_> = what.iter().map(ToString::to_string).collect();
+    let line = |(framework, role, agent, offered): &Offer| {
+        let mut parts: Vec<_> = offered.iter().map(ToString::to_string).collect();
         parts.sort();
         format!("{framework} {role} {agent} {}", parts.join("; "))
     };

@@ -27,12 +27,12 @@ impl AddAssign for Resources {
 
 impl SubAssign<&Resources> for Resources {
     fn sub_assign(&mut self, other: &Resources) {
-        if self.is(other) {
+        if self.shares_storage(other) {
             *self = Self::new();
             return;
         }
-        if self.both_are_many(other) {
-            return self.subtract_many(other);
+        if self.should_index(other) {
+            return self.subtract_indexed(other);
         }
         other.items.iter().for_each(|item| self.remove(item));
     }

@@ -88,9 +88,9 @@ fn indexed_containment_and_subtraction_match_a_linear_search() {
     let subset = |bits: u32| (0..7).filter(|at| bits >> at & 1 == 1).map(|at| parts[at].clone()).collect();
     let subsets: Vec<Resources> = (0..128).map(subset).collect();
     for (one, other) in subsets.iter().flat_map(|one| subsets.iter().map(move |other| (one, other))) {
-        assert_eq!(one.contains_many(other), one.contains(other), "{one} and {other}");
+        assert_eq!(one.contains_indexed(other), one.contains(other), "{one} and {other}");
         let mut rest = one.clone();
-        rest.subtract_many(other);
+        rest.subtract_indexed(other);
         assert_eq!(rest, one - other, "{one} and {other}");
     }
 }

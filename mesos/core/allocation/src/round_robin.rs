@@ -13,14 +13,14 @@ use crate::run::is_headroom;
 use crate::table::{AgentKey, FrameworkKey, Key};
 
 /// The number of offers that must be returned unused before a round-robin turn.
-const SPURNED_MAX: u8 = 4;
+const UNUSED_OFFERS_MAX: u8 = 4;
 
 /// Tracks how an agent's offers are used, to decide when a round-robin turn is due.
 #[derive(Debug, Default)]
-pub(crate) struct Turns {
+pub(crate) struct RoundRobin {
     /// The tracked offer, with its allocation role.
     watched: Option<Resources>,
-    spurned: u8,
+    unused_offers: u8,
     round: Round,
 }
 
@@ -31,7 +31,7 @@ pub(crate) struct Round {
     laps: u32,
 }
 
-impl Turns {
+impl RoundRobin {
     /// Records an offer. Only one is tracked at a time, preferably one with resources that any framework
     /// could use.
     pub(crate) fn offered(&mut self, resources: &Resources) {
@@ -44,7 +44,7 @@ impl Turns {
     pub(crate) fn recovered(&mut self, resources: &Resources, allocated: &Resources, refused: bool) {
         let Some(watched) = &self.watched else { return };
         if resources.contains(watched) {
-            self.spurned = self.spurned.saturating_add(u8::from(!refused));
+            self.unused_offers = self.unused_offers.saturating_add(u8::from(!refused));
             self.watched = None;
         } else if !allocated.contains(watched) {
             self.used();
@@ -53,17 +53,17 @@ impl Turns {
 
     /// Records that at least part of an offer was used.
     pub(crate) fn used(&mut self) {
-        (self.spurned, self.watched) = (0, None);
+        (self.unused_offers, self.watched) = (0, None);
     }
 
     /// Returns the position to continue from, if a turn is due.
     pub(crate) fn due(&self) -> Option<Round> {
-        (self.spurned >= SPURNED_MAX).then_some(self.round)
+        (self.unused_offers >= UNUSED_OFFERS_MAX).then_some(self.round)
     }
 
     /// Ends a turn.
     pub(crate) fn taken(&mut self, round: Round) {
-        (self.spurned, self.round) = (0, round);
+        (self.unused_offers, self.round) = (0, round);
     }
 }
 

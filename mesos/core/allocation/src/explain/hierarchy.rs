@@ -22,7 +22,7 @@ pub struct TreeShare {
 
 /// A role's ancestors and children.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Family {
+pub struct RoleHierarchy {
     /// The role's ancestors from the top down, followed by the role itself.
     pub above: Vec<TreeShare>,
     /// Up to 20 direct children, largest share first.
@@ -32,15 +32,15 @@ pub struct Family {
 }
 
 impl Allocation {
-    pub(super) fn family(&self, role: &str) -> Family {
+    pub(super) fn family(&self, role: &str) -> RoleHierarchy {
         let mut above: Vec<_> =
             std::iter::once(role).chain(roles::ancestors(role)).map(|path| self.tree_share(path)).collect();
         above.reverse();
-        let mut below: Vec<_> = self.roles.tree.right_below(role).map(|path| self.tree_share(path)).collect();
+        let mut below: Vec<_> = self.roles.tree.child_paths(role).map(|path| self.tree_share(path)).collect();
         let below_count = below.len();
         below.sort_by(|a, b| b.dominant_share.total_cmp(&a.dominant_share).then_with(|| a.role.cmp(&b.role)));
         below.truncate(BELOW_MAX);
-        Family { above, below, below_count }
+        RoleHierarchy { above, below, below_count }
     }
 
     fn tree_share(&self, path: &str) -> TreeShare {

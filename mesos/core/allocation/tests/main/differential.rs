@@ -35,7 +35,7 @@ const DISKS: [&str; 4] = [
     r#""value":300},"disk":{"source":{"type":"MOUNT","mount":{"root":"/m"}}}"#,
 ];
 /// Optional framework capabilities.
-const ABILITIES: [Type; 5] = [
+const CAPABILITIES: [Type; 5] = [
     Type::RevocableResources,
     Type::GpuResources,
     Type::SharedResources,
@@ -54,14 +54,14 @@ enum Step {
     AddAgent(u8, usize, Option<usize>, bool),
     RemoveAgent(u8),
     /// Returns the offer at this index, or only its CPUs, with an optional filter of this many seconds.
-    GiveBack(prop::sample::Index, bool, Option<u8>),
+    Recover(prop::sample::Index, bool, Option<u8>),
     Suppress(u8, usize, bool),
     /// Sets a role's guarantee and limits.
     Quota(usize, usize, Option<usize>),
     RemoveQuota(usize),
     Weight(usize, u8),
     /// Triggers a run over one agent.
-    Look(u8),
+    RunAgent(u8),
     SetRoles(u8, Vec<usize>),
     /// Changes an agent's total, keeping its disks and its allocated resources.
     SetTotal(u8, usize),
@@ -70,7 +70,7 @@ enum Step {
     /// Unreserves one CPU for each role that has one.
     Unreserve(u8),
     /// Declines all of an agent's offers without a filter and triggers a run, this many times.
-    Spurn(u8, u8),
+    DeclineRepeatedly(u8, u8),
     Tick,
 }
 
@@ -82,30 +82,30 @@ fn step() -> impl Strategy<Value = Step> {
         2 => (agent.clone(), 0..TOTALS.len()).prop_map(|(id, total)| Step::SetTotal(id, total)),
         3 => (agent.clone(), role.clone()).prop_map(|(id, role)| Step::Reserve(id, role)),
         3 => agent.clone().prop_map(Step::Unreserve),
-        2 => (agent.clone(), 1u8..10).prop_map(|(id, times)| Step::Spurn(id, times)),
-        4 => (framework.clone(), roles, proptest::sample::subsequence(ABILITIES.to_vec(), 0..=5))
-            .prop_map(|(id, roles, able)| Step::AddFramework(id, roles, able)),
+        2 => (agent.clone(), 1u8..10).prop_map(|(id, times)| Step::DeclineRepeatedly(id, times)),
+        4 => (framework.clone(), roles, proptest::sample::subsequence(CAPABILITIES.to_vec(), 0..=5))
+            .prop_map(|(id, roles, capabilities)| Step::AddFramework(id, roles, capabilities)),
         1 => framework.clone().prop_map(Step::RemoveFramework),
         1 => (framework.clone(), any::<bool>()).prop_map(|(id, active)| Step::Activate(id, active)),
         5 => (agent.clone(), 0..TOTALS.len(), proptest::option::of(0..DISKS.len()), any::<bool>())
             .prop_map(|(id, total, disk, remote)| Step::AddAgent(id, total, disk, remote)),
         1 => agent.clone().prop_map(Step::RemoveAgent),
         8 => (any::<prop::sample::Index>(), any::<bool>(), proptest::option::of(0u8..9))
-            .prop_map(|(at, part, seconds)| Step::GiveBack(at, part, seconds)),
+            .prop_map(|(at, part, seconds)| Step::Recover(at, part, seconds)),
         1 => (framework, role.clone(), any::<bool>())
             .prop_map(|(id, role, suppress)| Step::Suppress(id, role, suppress)),
         3 => (role.clone(), 0..AMOUNTS.len(), proptest::option::of(0..AMOUNTS.len()))
             .prop_map(|(role, guarantee, limits)| Step::Quota(role, guarantee, limits)),
         1 => role.clone().prop_map(Step::RemoveQuota),
         1 => (role, 1u8..4).prop_map(|(role, weight)| Step::Weight(role, weight)),
-        2 => agent.prop_map(Step::Look),
+        2 => agent.prop_map(Step::RunAgent),
         5 => Just(Step::Tick),
     ]
 }
 
-fn info(roles: &[&str], able: &[Type]) -> FrameworkInfo {
-    let mut info = framework_info(roles, able);
-    info.capabilities.retain(|one| one.r#type() == Type::MultiRole || able.contains(&one.r#type()));
+fn info(roles: &[&str], capabilities: &[Type]) -> FrameworkInfo {
+    let mut info = framework_info(roles, capabilities);
+    info.capabilities.retain(|one| one.r#type() == Type::MultiRole || capabilities.contains(&one.r#type()));
     info
 }
 
@@ -121,7 +121,7 @@ impl Both {
             options.min_allocatable_resources.clear();
         }
         let mut fast = Cluster::with(options);
-        fast.allocation.be_orderly();
+        fast.allocation.disable_shuffling();
         Self { fast, naive: Naive::new(offers_all) }
     }
 
@@ -129,11 +129,18 @@ impl Both {
         let (framework, agent) = (|id: u8| format!("f{id}"), |id: u8| format!("a{id}"));
         let now = self.fast.now;
         match step {
-            Step::AddFramework(id, roles, able) if !self.naive.frameworks.contains_key(&framework(id)) => {
+            Step::AddFramework(id, roles, capabilities)
+                if !self.naive.frameworks.contains_key(&framework(id)) =>
+            {
                 let roles: Vec<_> = roles.into_iter().map(|role| ROLES[role]).collect();
-                self.fast.framework_with(&framework(id), info(&roles, &able));
+                self.fast.framework_with(&framework(id), info(&roles, &capabilities));
                 let roles = roles.into_iter().map(str::to_owned).collect();
-                let row = Framework { roles, suppressed: BTreeSet::new(), active: true, capabilities: able };
+                let row = Framework {
+                    roles,
+                    suppressed: BTreeSet::new(),
+                    active: true,
+                    capabilities: capabilities,
+                };
                 self.naive.add_framework(&framework(id), row);
                 self.check_run(None, false);
             }
@@ -160,7 +167,7 @@ impl Both {
             }
             Step::AddAgent(id, total, disk, remote) if !self.naive.agents.contains_key(&agent(id)) => {
                 let mut total = resources(TOTALS[total]);
-                // Of two disks chance would decide which one fits.
+                // With two disks, the random order would decide which one fits.
                 if let Some(disk) = disk.filter(|_| total.unreserved().disk().is_none()) {
                     total += resources(&format!(
                         r#"[{{"name":"disk","type":"SCALAR","scalar":{{{}}}]"#,
@@ -185,7 +192,7 @@ impl Both {
                 self.fast.apply(Input::RemoveAgent(agent_id(&agent(id))));
                 self.naive.remove_agent(&agent(id));
             }
-            Step::GiveBack(at, part, seconds) if !self.naive.held.is_empty() => {
+            Step::Recover(at, part, seconds) if !self.naive.held.is_empty() => {
                 let (framework, role, agent, what) = self.naive.held[at.index(self.naive.held.len())].clone();
                 let back = if part { what.named("cpus") } else { what };
                 if back.is_empty() {
@@ -233,7 +240,7 @@ impl Both {
                 self.naive.weights.insert(role.clone(), weight);
                 self.fast.apply(Input::UpdateWeights(vec![WeightInfo { weight, role: Some(role) }]));
             }
-            Step::Look(id) if self.naive.agents.contains_key(&agent(id)) => {
+            Step::RunAgent(id) if self.naive.agents.contains_key(&agent(id)) => {
                 self.fast
                     .apply(Input::UpdateUnavailability { agent: agent_id(&agent(id)), unavailability: None });
                 self.check_run(Some(agent(id)), false);
@@ -264,13 +271,13 @@ impl Both {
                     self.operate(&agent(id), Operation { r#type, unreserve, ..Default::default() });
                 }
             }
-            Step::Spurn(id, times) => {
+            Step::DeclineRepeatedly(id, times) => {
                 for _ in 0..times {
                     let held: Vec<_> =
                         self.naive.held.iter().filter(|offer| offer.2 == agent(id)).cloned().collect();
                     self.fast.decline_all(&held, 0.0);
                     held.iter().for_each(|offer| self.naive.recover(offer, None));
-                    self.take(Step::Look(id));
+                    self.take(Step::RunAgent(id));
                 }
             }
             Step::Tick => {

@@ -5,37 +5,37 @@ use std::borrow::Cow;
 use mesos_resources::{Quantities, Resources};
 
 use super::chop::{Chosen, Claim, serves};
-use super::{AT_ONCE, Look, Run, is_allocatable, is_headroom};
+use super::{PREFETCH_BATCH, Run, Visit, is_allocatable, is_headroom};
 use crate::Quota;
 use crate::ranking::Rank;
-use crate::run::fair::understood;
+use crate::run::fair::supported;
 use crate::table::{AgentKey, FrameworkKey, QuotaKey, RoleKey};
 
 impl Run<'_> {
     /// Offers each agent to the roles with quota, up to their unsatisfied guarantees.
-    pub(super) fn guarantee(&mut self, looks: &mut [Look]) {
+    pub(super) fn guarantee(&mut self, visits: &mut [Visit]) {
         if self.core.roles.quotas.is_empty() {
             return;
         }
         let total = self.core.roles.total_for_quota(&self.core.ledger, &self.core.excluded);
-        for some in looks.chunks_mut(AT_ONCE) {
-            self.fetch(some);
-            for look in some {
-                self.guarantee_of(look, &total);
+        for some in visits.chunks_mut(PREFETCH_BATCH) {
+            self.prefetch(some);
+            for visit in some {
+                self.guarantee_of(visit, &total);
             }
         }
     }
 
-    fn guarantee_of(&mut self, look: &mut Look, total: &Quantities) {
-        self.core.roles.settle_quotas(&self.core.ledger, self.core.mutations);
+    fn guarantee_of(&mut self, visit: &mut Visit, total: &Quantities) {
+        self.core.roles.refresh_quotas(&self.core.ledger, self.core.mutations);
         // Roles whose guarantee is met still receive their reservations.
-        let mut reserved = self.reserved_for(look.key, total);
+        let mut reserved = self.reserved_for(visit.key, total);
         reserved.sort_unstable_by(|a, b| b.cmp(a));
         let with_reservations: Vec<_> = reserved.iter().map(|(_, quota)| *quota).collect();
         let mut cursor = self.core.roles.open_lacking(total);
         let mut lacking = None;
         loop {
-            if lacking.is_none() && self.is_of_use(look.key) {
+            if lacking.is_none() && self.has_needed_resources(visit.key) {
                 let next = || self.core.roles.next_lacking(&mut cursor);
                 lacking = std::iter::from_fn(next).find(|(_, quota)| !with_reservations.contains(quota));
             }
@@ -45,7 +45,7 @@ impl Run<'_> {
                 _ => reserved.pop(),
             };
             let Some((_, quota)) = next else { break };
-            self.serve(look, quota);
+            self.serve(visit, quota);
         }
         self.core.roles.close_lacking(&cursor);
     }
@@ -59,15 +59,15 @@ impl Run<'_> {
     }
 
     /// Returns whether the agent has a free resource that an unsatisfied guarantee needs.
-    fn is_of_use(&self, key: AgentKey) -> bool {
-        let lacked = |name| self.core.roles.quotas.is_lacked(name);
+    fn has_needed_resources(&self, key: AgentKey) -> bool {
+        let needed = |name| self.core.roles.quotas.is_needed(name);
         self.core.agents.get(key).is_some_and(|agent| {
-            agent.free().iter().any(|resource| is_headroom(resource) && lacked(resource.name()))
+            agent.free().iter().any(|resource| is_headroom(resource) && needed(resource.name()))
         })
     }
 
     /// Offers an agent to the roles that a quota applies to.
-    fn serve(&mut self, look: &mut Look, key: QuotaKey) {
+    fn serve(&mut self, visit: &mut Visit, key: QuotaKey) {
         let roles = &self.core.roles;
         let Some((name, quota, unsatisfied)) = roles.quotas.by_key(key) else { return };
         let (mut own, quota, mut unsatisfied) = (roles.key(name), quota.clone(), unsatisfied.clone());
@@ -77,39 +77,45 @@ impl Run<'_> {
             // This agent may already have been offered under an ancestor's or descendant's quota.
             unsatisfied = quota.guarantee.clone() - &roles.charged_below(name, &self.core.ledger);
             let mut walk = self.core.roles.tree.walk_below(node);
-            while self.core.agents.get(look.key).is_some_and(|agent| serves(agent.free(), &unsatisfied))
+            while self.core.agents.get(visit.key).is_some_and(|agent| serves(agent.free(), &unsatisfied))
                 && let Some(role) = self.core.roles.tree.next(&mut walk)
             {
                 own = own.filter(|own| *own != role);
-                self.guarantee_to(look, role, &quota, &mut unsatisfied);
+                self.guarantee_to(visit, role, &quota, &mut unsatisfied);
             }
             self.core.roles.tree.finish(walk);
         }
         if let Some(role) = own {
-            self.guarantee_to(look, role, &quota, &mut unsatisfied);
+            self.guarantee_to(visit, role, &quota, &mut unsatisfied);
         }
     }
 
-    fn guarantee_to(&mut self, look: &mut Look, role: RoleKey, quota: &Quota, unsatisfied: &mut Quantities) {
+    fn guarantee_to(
+        &mut self,
+        visit: &mut Visit,
+        role: RoleKey,
+        quota: &Quota,
+        unsatisfied: &mut Quantities,
+    ) {
         let Some(mut cursor) = self.core.roles.open(role, &self.core.excluded) else { return };
         while let Some(framework) = self.core.roles.get(role).and_then(|role| role.next(&mut cursor)) {
-            let Some(chosen) = self.choose(look, role, framework, quota, unsatisfied) else { continue };
+            let Some(chosen) = self.choose(visit, role, framework, quota, unsatisfied) else { continue };
             if !is_allocatable(&self.core.options, &chosen.resources) {
                 // Other frameworks may be able to use shared resources.
-                let shared = self.core.agents.get(look.key).is_some_and(|agent| !agent.shared().is_empty());
+                let shared = self.core.agents.get(visit.key).is_some_and(|agent| !agent.shared().is_empty());
                 if shared {
                     continue;
                 }
                 break;
             }
-            let Some(resources) = self.acceptable(look.key, role, framework, chosen.resources) else {
+            let Some(resources) = self.acceptable(visit.key, role, framework, chosen.resources) else {
                 continue;
             };
             *unsatisfied -= &chosen.towards_quota;
             self.required -= &chosen.towards_quota;
             self.available -= &resources.unreserved().quantities();
-            self.give(look.key, framework, role, resources);
-            look.given = true;
+            self.add_offer(visit.key, framework, role, resources);
+            visit.offered = true;
         }
         self.core.roles.close(role, &cursor);
     }
@@ -117,32 +123,32 @@ impl Run<'_> {
     /// Chooses the agent's resources to offer to a framework under a quota.
     fn choose(
         &mut self,
-        look: &mut Look,
+        visit: &mut Visit,
         role: RoleKey,
         framework: FrameworkKey,
         quota: &Quota,
         unsatisfied: &Quantities,
     ) -> Option<Chosen> {
         let core = &*self.core;
-        let agent = core.agents.get(look.key)?;
+        let agent = core.agents.get(visit.key)?;
         let framework = core.frameworks.get(framework)?;
         let role = core.roles.get(role)?;
         if !self.fits(agent, framework) {
             return None;
         }
-        let room = core.roles.room(&role.name, &core.ledger);
-        let available = self.available_on(look.key, agent, framework.capabilities.shared_resources);
+        let capacity = core.roles.capacity(&role.name, &core.ledger);
+        let available = self.available_on(visit.key, agent, framework.capabilities.shared_resources);
         let claim = Claim {
             role: &role.name,
             quota,
             unsatisfied,
-            room: &room,
+            capacity: &capacity,
             required: &self.required,
             available: &self.available,
             mutations: core.mutations,
         };
         let mut random = core.random.clone();
-        let chosen = claim.choose(&available, &mut random, look);
+        let chosen = claim.choose(&available, &mut random, visit);
         self.core.random = random;
         Some(chosen)
     }
@@ -158,9 +164,9 @@ impl Run<'_> {
     ) -> Option<Resources> {
         let core = &*self.core;
         let (framework, row) = (core.frameworks.get(member)?, core.roles.get(role)?);
-        let resources = understood(Cow::Owned(resources), framework).into_owned();
+        let resources = supported(Cow::Owned(resources), framework).into_owned();
         let filtered = self.is_filtered(key, core.agents.get(key)?, framework, (role, &row.name), &resources)
-            || row.has_plenty(member, key, &resources);
+            || row.has_max_shared_copies(member, key, &resources);
         (!resources.is_empty() && !filtered).then_some(resources)
     }
 }

@@ -9,7 +9,7 @@ use crate::budget::elements_bytes_max;
 
 /// Returns `true` if the message has no problems other than those that prost detects. `false` is
 /// inconclusive, because rare encodings are not examined.
-pub(super) fn is_sound(table: &Table, bytes: &[u8]) -> bool {
+pub(super) fn is_valid(table: &Table, bytes: &[u8]) -> bool {
     message(table, bytes, 0, elements_bytes_max(bytes.len())).is_some()
 }
 
@@ -105,13 +105,13 @@ mod tests {
 
     /// Returns whether a message passes the fast path, and asserts that the full check agrees.
     fn passes<M: Message>(bytes: &[u8]) -> bool {
-        let sound = is_sound(M::table(), bytes);
+        let valid = is_valid(M::table(), bytes);
         match check::message(M::table(), bytes) {
             Ok(()) => {}
-            Err(Finding::Malformed) => assert!(!sound || M::decode(bytes).is_err(), "{bytes:?}"),
-            Err(finding) => assert!(!sound, "{finding:?} in {bytes:?}"),
+            Err(Finding::Malformed) => assert!(!valid || M::decode(bytes).is_err(), "{bytes:?}"),
+            Err(finding) => assert!(!valid, "{finding:?} in {bytes:?}"),
         }
-        sound
+        valid
     }
 
     #[test]
@@ -141,7 +141,7 @@ mod tests {
     }
 
     /// Generates bytes that are likely to be tags, lengths and enum numbers.
-    fn nearly_messages() -> impl Strategy<Value = Vec<u8>> {
+    fn message_like_bytes() -> impl Strategy<Value = Vec<u8>> {
         let tag =
             prop::sample::select(vec![0x08, 0x0a, 0x10, 0x12, 0x18, 0x1a, 0x22, 0x2a, 0x3a, 0x0b, 0x0c]);
         prop::collection::vec(prop_oneof![3 => tag, 3 => 0_u8..8, 1 => any::<u8>()], 0..24)
@@ -151,7 +151,7 @@ mod tests {
         #![proptest_config(ProptestConfig::with_cases(4_000))]
 
         #[test]
-        fn fast_path_accepts_nothing_that_only_the_full_check_rejects(bytes in nearly_messages()) {
+        fn fast_path_accepts_nothing_that_only_the_full_check_rejects(bytes in message_like_bytes()) {
             passes::<Call>(&bytes);
             passes::<Event>(&bytes);
             passes::<ContainerId>(&bytes);

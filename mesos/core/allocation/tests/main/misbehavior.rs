@@ -21,11 +21,11 @@ fn contested(roles: &[&str]) -> Cluster {
 fn gained(mut cluster: Cluster, seconds: Option<f64>, between: impl Fn(&mut Cluster, usize)) -> usize {
     let mut agents = BTreeSet::new();
     for round in 0..10 {
-        for (framework, role, agent, what) in cluster.offers() {
+        for (framework, role, agent, offered) in cluster.offers() {
             if framework == "good" {
                 agents.insert(agent);
             } else {
-                cluster.recover(&framework, &role, &agent, &what, seconds);
+                cluster.recover(&framework, &role, &agent, &offered, seconds);
             }
         }
         between(&mut cluster, round);
@@ -47,9 +47,9 @@ fn framework_that_uses_whole_agents_triggers_no_round_robin() {
     for _ in 0..10 {
         let offers = cluster.offers();
         assert_eq!(offers.len(), 2);
-        for (framework, role, agent, what) in offers {
+        for (framework, role, agent, offered) in offers {
             assert_ne!(framework, "good");
-            cluster.apply(Input::UsedUp(agent_id(&agent))).recover(&framework, &role, &agent, &what, None);
+            cluster.apply(Input::UsedUp(agent_id(&agent))).recover(&framework, &role, &agent, &offered, None);
         }
         cluster.tick();
     }

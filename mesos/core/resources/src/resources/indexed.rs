@@ -7,24 +7,24 @@ use super::{INDEXED_ITEMS_MIN, Resources};
 impl Resources {
     /// Returns whether both collections are large enough to justify an index.
     #[inline]
-    pub(super) fn both_are_many(&self, other: &Resources) -> bool {
+    pub(super) fn should_index(&self, other: &Resources) -> bool {
         other.len() >= INDEXED_ITEMS_MIN && self.len() >= INDEXED_ITEMS_MIN
     }
 
     /// Builds an index from kind hash to positions.
-    fn places(&self) -> HashMap<u64, Vec<usize>> {
-        let mut places: HashMap<u64, Vec<usize>> = HashMap::with_capacity(self.len());
+    fn index(&self) -> HashMap<u64, Vec<usize>> {
+        let mut index: HashMap<u64, Vec<usize>> = HashMap::with_capacity(self.len());
         for (at, item) in self.iter().enumerate() {
-            places.entry(item.kind.hash()).or_default().push(at);
+            index.entry(item.kind.hash()).or_default().push(at);
         }
-        places
+        index
     }
 
     #[cold]
-    pub(super) fn contains_many(&self, other: &Resources) -> bool {
-        let mut places = self.places();
+    pub(super) fn contains_indexed(&self, other: &Resources) -> bool {
+        let mut index = self.index();
         other.iter().all(|wanted| {
-            let Some(same) = places.get_mut(&wanted.kind.hash()) else { return false };
+            let Some(same) = index.get_mut(&wanted.kind.hash()) else { return false };
             let Some(found) = same.iter().position(|at| self.items[*at].contains(wanted)) else {
                 return false;
             };
@@ -36,11 +36,11 @@ impl Resources {
     }
 
     #[cold]
-    pub(super) fn subtract_many(&mut self, other: &Resources) {
-        let mut places = self.places();
+    pub(super) fn subtract_indexed(&mut self, other: &Resources) {
+        let mut index = self.index();
         let items = self.items.make_mut();
         for taken in other {
-            let Some(same) = places.get_mut(&taken.kind.hash()) else { continue };
+            let Some(same) = index.get_mut(&taken.kind.hash()) else { continue };
             let Some(found) = same.iter().position(|at| items[*at].can_subtract(taken)) else { continue };
             let item = &mut items[same[found]];
             item.subtract(taken);

@@ -11,7 +11,7 @@ use mesos_resources::Quantities;
 
 /// The set of agents that allocation runs must visit.
 #[derive(Debug, Default)]
-pub(crate) struct Attentions {
+pub(crate) struct DirtyAgents {
     /// Whether the next run is a full run over all agents.
     all: bool,
     /// The agents that the next run visits, even if it is not a full run.
@@ -21,16 +21,16 @@ pub(crate) struct Attentions {
     /// The agents that settled because quotas withheld some of their resources.
     held: Vec<AgentKey>,
     /// Incremented by each change that may affect every agent.
-    age: u64,
+    epoch: u64,
     /// The epoch of the last full run.
-    swept: Option<u64>,
+    full_run_epoch: Option<u64>,
     /// The required and available headroom at the end of the last full run.
     headroom: (Quantities, Quantities),
 }
 
 /// The agents selected for a run.
 #[derive(Debug, Default)]
-pub(crate) struct Visit {
+pub(crate) struct Selection {
     /// The agents that may have resources to offer.
     pub(crate) agents: Vec<AgentKey>,
     /// Settled agents, which can only be offered to roles whose unsatisfied guarantee has grown.
@@ -41,47 +41,47 @@ pub(crate) struct Visit {
 
 type Agents = Table<AgentId, AgentKey, Agent>;
 
-impl Attentions {
+impl DirtyAgents {
     /// Makes the next run a full run.
-    pub(crate) fn mark_all(&mut self) {
+    pub(crate) fn schedule_all(&mut self) {
         self.all = true;
     }
 
     /// Adds an agent to the next run.
-    pub(crate) fn mark(&mut self, key: AgentKey, agent: &mut Agent) {
-        if !agent.attention.candidate {
-            agent.attention.candidate = true;
+    pub(crate) fn schedule(&mut self, key: AgentKey, agent: &mut Agent) {
+        if !agent.dirty_state.candidate {
+            agent.dirty_state.candidate = true;
             self.candidates.push(key);
         }
     }
 
     /// Marks an agent as dirty.
-    pub(crate) fn wake(&mut self, key: AgentKey, agent: &mut Agent) {
-        agent.attention.settled = None;
-        if !agent.attention.listed {
-            agent.attention.listed = true;
+    pub(crate) fn mark_dirty(&mut self, key: AgentKey, agent: &mut Agent) {
+        agent.dirty_state.settled = None;
+        if !agent.dirty_state.listed {
+            agent.dirty_state.listed = true;
             self.listed.push(key);
         }
     }
 
     /// Marks all agents as dirty.
-    pub(crate) fn wake_all(&mut self) {
-        self.age += 1;
+    pub(crate) fn mark_all_dirty(&mut self) {
+        self.epoch += 1;
     }
 
     /// Returns whether runs can skip an agent.
     fn is_settled(&self, agent: &Agent) -> bool {
-        agent.attention.settled == Some(self.age)
+        agent.dirty_state.settled == Some(self.epoch)
     }
 
     /// Returns whether the next run is a full run.
-    pub(crate) fn is_for_all(&self) -> bool {
+    pub(crate) fn is_full_run(&self) -> bool {
         self.all
     }
 
     /// Reduces a pending full run to its candidates, leaving the other agents' state unchanged. Has no effect
     /// if the list has accumulated too many removed agents, which only a full run clears.
-    pub(crate) fn put_off_all(&mut self, agents: usize) {
+    pub(crate) fn defer_full_run(&mut self, agents: usize) {
         self.all &= self.listed.len() > 2 * agents;
     }
 
@@ -90,33 +90,37 @@ impl Attentions {
     pub(crate) fn take(
         &mut self,
         agents: &mut Agents,
-        risen: bool,
-        loosened: bool,
+        demand_grew: bool,
+        limits_relaxed: bool,
         headroom: (&Quantities, &Quantities),
-    ) -> Visit {
+    ) -> Selection {
         let mut candidates = std::mem::take(&mut self.candidates);
         // A removed agent's key may be listed twice.
         candidates.retain(|key| {
-            agents.get_mut(*key).is_some_and(|agent| std::mem::take(&mut agent.attention.candidate))
+            agents.get_mut(*key).is_some_and(|agent| std::mem::take(&mut agent.dirty_state.candidate))
         });
         if !std::mem::take(&mut self.all) {
-            return Visit { agents: candidates.clone(), settled: Vec::new(), candidates: Some(candidates) };
+            return Selection {
+                agents: candidates.clone(),
+                settled: Vec::new(),
+                candidates: Some(candidates),
+            };
         }
-        if loosened || (&self.headroom.0, &self.headroom.1) != headroom {
+        if limits_relaxed || (&self.headroom.0, &self.headroom.1) != headroom {
             for key in std::mem::take(&mut self.held) {
-                if let Some(agent) = agents.get_mut(key).filter(|agent| agent.attention.held) {
-                    agent.attention.held = false;
-                    self.wake(key, agent);
+                if let Some(agent) = agents.get_mut(key).filter(|agent| agent.dirty_state.held) {
+                    agent.dirty_state.held = false;
+                    self.mark_dirty(key, agent);
                 }
             }
         }
         let mut listed = std::mem::take(&mut self.listed);
         let mut settled = Vec::new();
-        if self.swept == Some(self.age) {
+        if self.full_run_epoch == Some(self.epoch) {
             listed.retain(|key| {
-                agents.get_mut(*key).is_some_and(|agent| std::mem::take(&mut agent.attention.listed))
+                agents.get_mut(*key).is_some_and(|agent| std::mem::take(&mut agent.dirty_state.listed))
             });
-            if risen {
+            if demand_grew {
                 let settled_ones = agents.iter().filter(|(_, agent)| self.is_settled(agent));
                 settled
                     .extend(settled_ones.filter(|(_, agent)| !agent.free().is_empty()).map(|(key, _)| key));
@@ -125,36 +129,36 @@ impl Attentions {
             self.held.clear();
             listed.clear();
             for (key, agent) in agents.iter_mut() {
-                (agent.attention.listed, agent.attention.held) = (false, false);
+                (agent.dirty_state.listed, agent.dirty_state.held) = (false, false);
                 listed.push(key);
             }
         }
-        self.swept = Some(self.age);
-        Visit { agents: listed, settled, candidates: None }
+        self.full_run_epoch = Some(self.epoch);
+        Selection { agents: listed, settled, candidates: None }
     }
 
     /// Records the outcome of visiting an agent.
-    pub(crate) fn note(&mut self, key: AgentKey, agent: &mut Agent, found: Found) {
-        match found {
-            Found::Nothing { held } => {
-                agent.attention.settled = Some(self.age);
-                if held && !std::mem::replace(&mut agent.attention.held, true) {
+    pub(crate) fn record_outcome(&mut self, key: AgentKey, agent: &mut Agent, outcome: Outcome) {
+        match outcome {
+            Outcome::Nothing { held } => {
+                agent.dirty_state.settled = Some(self.epoch);
+                if held && !std::mem::replace(&mut agent.dirty_state.held, true) {
                     self.held.push(key);
                 }
             }
-            Found::Something => self.wake(key, agent),
+            Outcome::Something => self.mark_dirty(key, agent),
         }
     }
 
     /// Records the required and available headroom at the end of a run.
-    pub(crate) fn note_headroom(&mut self, required: Quantities, available: Quantities) {
+    pub(crate) fn record_headroom(&mut self, required: Quantities, available: Quantities) {
         self.headroom = (required, available);
     }
 }
 
 /// The outcome of visiting an agent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Found {
+pub(crate) enum Outcome {
     /// There is nothing more to offer to any framework.
     Nothing {
         /// Whether quotas withheld any resources.
