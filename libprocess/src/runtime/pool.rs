@@ -1,4 +1,7 @@
 //! The program-wide pool of worker threads.
+//!
+//! Runnable actors are served in FIFO order. With tokio's LIFO policy, an actor with a hundred concurrent
+//! senders would handle only one message per turn.
 
 use std::collections::VecDeque;
 use std::ffi::OsStr;

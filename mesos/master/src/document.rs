@@ -5,6 +5,10 @@
 //! is keyed by the identity of its entities, which are immutable while shared. A cached fragment thus matches
 //! only a client that sees exactly those entities, and the function that serializes it has no other input, in
 //! particular not the client's identity.
+//!
+//! The cache holds weak references, so modifying an entity moves it to a new address and no explicit
+//! invalidation is needed. A fragment covers dozens of entities, because caching each one separately would
+//! add hundreds of thousands of allocations.
 
 mod fragment;
 mod gzip;

@@ -4,6 +4,9 @@
 //! covers its view. Equivalent queued requests are coalesced and all receive the newest view that any of them
 //! asked for. The fragments of the last document of each kind are cached for the next render, subject to a
 //! time limit and a size limit.
+//!
+//! Rendering threads have a high nice value but not the kernel's idle policy, under which they would starve
+//! exactly when an operator needs to inspect a busy master.
 
 mod request_queue;
 

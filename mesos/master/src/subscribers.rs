@@ -4,6 +4,9 @@
 //! event is serialized once for all subscribers with the same visibility and content type, and they all read
 //! it from one shared buffer. A stalled subscriber therefore costs only buffer space, and is disconnected
 //! when the buffer is full.
+//!
+//! With more than 16 subscribers, events are flushed by a 10 ms timer, because a socket write costs far more
+//! than the event that it carries.
 
 mod broadcaster;
 mod event_buffer;

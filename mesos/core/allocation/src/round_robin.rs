@@ -4,6 +4,9 @@
 //! same resources forever (MESOS-3202). Such an agent is therefore occasionally offered in round-robin order,
 //! regardless of shares. The rotation is over frameworks, so having many roles is no advantage. It is tracked
 //! per agent, so every framework eventually sees every agent.
+//!
+//! This needs one counter per agent, where an offer filter for each decline would need memory proportional to
+//! agents times frameworks.
 
 use std::collections::BTreeSet;
 

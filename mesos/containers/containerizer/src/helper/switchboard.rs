@@ -1,4 +1,9 @@
 //! The I/O switchboard server, which connects clients to a container's input and output.
+//!
+//! Apache Mesos starts a separate server process for this. Here the supervisor, which already holds the pipes
+//! or the terminal, listens on a socket in the runtime directory, and the agent only converts its frames to
+//! API records. A terminal therefore survives an agent restart. A session applies backpressure to its
+//! command; a slow reader of any other container is disconnected.
 
 use std::fs::File;
 use std::io::{self, Write};

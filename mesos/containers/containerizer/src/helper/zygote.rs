@@ -4,6 +4,9 @@
 //! Its standard input is a socket on which the agent sends [`ForkRequest`]s, and it exits when that socket closes.
 //! It keeps no container state and running containers do not depend on it, so a dead zygote is simply
 //! replaced at the next launch.
+//!
+//! Each forked supervisor writes its container's directory into its command line, by which it can be
+//! identified.
 
 use std::ffi::OsStr;
 use std::io::{self, IoSlice, IoSliceMut, PipeReader, PipeWriter, Write};
