@@ -1,4 +1,4 @@
-//! No library: a task that reads an unbounded channel.
+//! The baseline without an actor library: a tokio task that reads an unbounded channel.
 
 use std::future::Future;
 
@@ -40,14 +40,14 @@ impl Library for Tokio {
 
 impl Actor for Sender {
     async fn tell(&self, message: Tell<Self>) {
-        // Whoever counts the messages sees that one is missing.
+        // A lost message is caught by the message count.
         let _ = self.0.send(Message::Tell(message));
     }
 
     async fn bump(&self) -> u64 {
         let (reply, answer) = oneshot::channel();
         let _ = self.0.send(Message::Bump(reply));
-        answer.await.expect("the task answers")
+        answer.await.expect("the task did not reply")
     }
 }
 

@@ -1,4 +1,4 @@
-//! No actor: the same work by function calls, which nothing can beat that also crosses a mailbox.
+//! The lower bound: the same work as plain function calls, with no actor or mailbox.
 
 use std::hint::black_box;
 

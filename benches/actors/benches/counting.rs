@@ -1,7 +1,7 @@
-//! The system's allocator, which counts what is allocated once it is told to.
+//! A wrapper around the system allocator that counts allocated bytes once enabled.
 //!
-//! Only a process of its own tells it to. In all others each allocation also reads a flag that never
-//! changes: less than can be measured, and the same for every library.
+//! Only a dedicated process enables it. Elsewhere each allocation just reads a flag that never changes, an
+//! overhead that is too small to measure and equal for every library.
 
 use std::alloc::{GlobalAlloc, Layout, System};
 use std::sync::atomic::{AtomicBool, AtomicIsize, Ordering};
@@ -14,12 +14,12 @@ static ALLOCATOR: Counting = Counting;
 static ON: AtomicBool = AtomicBool::new(false);
 static BYTES: AtomicIsize = AtomicIsize::new(0);
 
-/// Begins to count.
+/// Starts counting.
 pub(crate) fn start() {
     ON.store(true, Ordering::SeqCst);
 }
 
-/// How many bytes more have been allocated than freed since [`start`].
+/// Returns the net number of bytes allocated since [`start`].
 pub(crate) fn bytes() -> isize {
     BYTES.load(Ordering::SeqCst)
 }
@@ -31,12 +31,12 @@ fn count(bytes: isize) {
     }
 }
 
-// SAFETY: every call goes on to the system's allocator as it is.
+// SAFETY: every call is forwarded unchanged to the system allocator.
 unsafe impl GlobalAlloc for Counting {
     #[inline]
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         count(layout.size() as isize);
-        // SAFETY: the caller promises what the system's allocator wants.
+        // SAFETY: the caller upholds the system allocator's contract.
         unsafe { System.alloc(layout) }
     }
 

@@ -1,7 +1,7 @@
-//! How many HTTP requests a second, and how much processor time is one?
+//! HTTP throughput and CPU time per request.
 //!
-//! Each server is a process of its own, so that the time of the clients does not count; what counts is
-//! processor time a request. All answer the same five bytes, over connections that stay open.
+//! Each server runs in its own process, so client time is excluded; the main result is CPU time per request.
+//! All servers return the same five bytes over keep-alive connections.
 
 mod load;
 mod server;
@@ -21,13 +21,13 @@ pub(crate) use server::serve;
 const CONNECTIONS: u64 = 50;
 const REQUESTS: u64 = 20_000;
 
-/// They are short, and one differs from the next by more than the libraries do.
+/// HTTP rounds are short and vary more than the libraries differ, so many are run.
 const ROUNDS_PER_ROUND: usize = 20;
 
-/// The servers that no limit is about take part in one of so many rounds.
+/// Servers without a limit run in only one of this many rounds.
 const ROUNDS_PER_OTHER: usize = 4;
 
-/// So many times the processor time of bare hyper a request may take.
+/// Limit on CPU time per request, as a multiple of bare hyper's.
 const HYPER_RATIO_MAX: f64 = 2.5;
 
 pub(crate) fn measure(plan: &Plan) -> Vec<String> {
@@ -41,7 +41,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     let rounds = ROUNDS_PER_ROUND * plan.rounds();
     for round in 0..rounds {
         eprintln!("http: round {} of {rounds}", round + 1);
-        // The two that are compared come first, each of them before the other in turns.
+        // The two compared servers run first, in alternating order.
         let others = (2..servers.len()).filter(|_| round % ROUNDS_PER_OTHER == 0);
         for who in [round % 2, 1 - round % 2].into_iter().chain(others) {
             let (server, samples) = (&mut servers[who], &mut samples[who]);
@@ -68,7 +68,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     vec![Limit::AtMost(HYPER_RATIO_MAX).bar("actors/http", median(ratios))]
 }
 
-/// A server in a process of its own, which ends with this handle.
+/// A server in a child process, killed when this handle is dropped.
 struct Server {
     child: Child,
     input: ChildStdin,
@@ -82,36 +82,36 @@ impl Server {
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
-            .expect("this program starts");
-        let input = child.stdin.take().expect("it is piped");
-        let output = BufReader::new(child.stdout.take().expect("it is piped"));
+            .expect("failed to start the child process");
+        let input = child.stdin.take().expect("stdin is piped");
+        let output = BufReader::new(child.stdout.take().expect("stdout is piped"));
         let mut server = Self { child, input, output, address: String::new() };
         server.address = server.line();
         server
     }
 
-    /// Its processor time so far.
+    /// Returns the server's CPU time so far.
     fn cpu_ns(&mut self) -> u64 {
-        writeln!(self.input, "cpu").expect("the server lives");
-        self.line().parse().expect("the server prints a number")
+        writeln!(self.input, "cpu").expect("failed to write to the server");
+        self.line().parse().expect("the server did not print a number")
     }
 
     fn line(&mut self) -> String {
         let mut line = String::new();
-        self.output.read_line(&mut line).expect("the server lives");
+        self.output.read_line(&mut line).expect("failed to read from the server");
         line.trim().to_owned()
     }
 }
 
 impl Drop for Server {
     fn drop(&mut self) {
-        // It is gone already, or goes now.
+        // Errors only mean that the process has already exited.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
 }
 
-/// What a server process prints when it is asked for its processor time, until nobody asks any more.
+/// Prints the server's address, then its CPU time for each line of input until standard input is closed.
 fn answer_for_cpu_time(address: impl std::fmt::Display) -> ExitCode {
     println!("{address}");
     for line in std::io::stdin().lines() {

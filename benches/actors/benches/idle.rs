@@ -1,7 +1,7 @@
-//! How many bytes an actor takes that has had a message and waits for the next?
+//! Memory usage of an idle actor that has handled one message.
 //!
-//! Each library is measured in a process of its own, which counts its allocations. The bytes are those
-//! that were asked for; 40 of them are what the actor keeps.
+//! Each library is measured in its own process, which counts allocations. The result is the requested bytes,
+//! 40 of which are the actor's state.
 
 use std::process::ExitCode;
 
@@ -17,7 +17,7 @@ use crate::peers::xtra::Xtra;
 use crate::{Plan, child, counting, local, work};
 
 const ACTORS: usize = 20_000;
-/// Actors that are there before the count begins, with all that is made once.
+/// Actors spawned before the measurement, to exclude one-time allocations.
 const ACTORS_BEFORE: usize = 1000;
 
 const BYTES_MAX: f64 = 375.0;
@@ -39,7 +39,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     if !plan.wants("idle_bytes") {
         return Vec::new();
     }
-    println!("\nBytes of an idle actor");
+    println!("\nBytes per idle actor");
     let mut ours = f64::NAN;
     let mut crates = f64::NAN;
     for (name, _) in COMPETITORS {
@@ -57,10 +57,10 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     ]
 }
 
-/// Prints the figure of one library.
+/// Prints the result for one library.
 pub(crate) fn child(name: &str) -> ExitCode {
     let Some((_, measure)) = COMPETITORS.iter().find(|(other, _)| *other == name) else {
-        eprintln!("there is no library '{name}'");
+        eprintln!("unknown library '{name}'");
         return ExitCode::FAILURE;
     };
     counting::start();
@@ -73,7 +73,7 @@ fn bytes<L: Library>() -> f64 {
         let before = crowd(&library, ACTORS_BEFORE).await;
         let empty: Vec<L::Actor> = Vec::with_capacity(ACTORS);
         let bytes = counting::bytes();
-        // As long as the other, so that handles do not count.
+        // This vector has the same capacity as `actors`, so freeing it cancels out the handles.
         drop(empty);
         let actors = crowd(&library, ACTORS).await;
         let bytes = counting::bytes() - bytes;

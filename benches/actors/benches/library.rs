@@ -1,4 +1,4 @@
-//! What every library is given to do: the actor, its messages, and who waits for the end.
+//! The workload common to all libraries: the actor, its messages and the completion gate.
 
 use std::future::Future;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -9,49 +9,48 @@ use tokio::sync::Notify;
 
 /// A library that runs actors.
 pub(crate) trait Library: Clone + Send + Sync + 'static {
-    /// How one of its actors is reached.
+    /// The handle to one of its actors.
     type Actor: Actor;
 
-    /// Starts it on a runtime of two workers; one that has threads of its own leaves that idle.
+    /// Starts the library on a two-worker runtime. A library with its own threads leaves the runtime idle.
     fn start(runtime: &Handle) -> Self;
 
-    /// Starts an actor. `place` says which ones belong together, to a library that cares on which
-    /// thread an actor runs.
+    /// Spawns an actor. `place` groups related actors, for libraries that pin actors to threads.
     fn spawn(&self, place: usize, worker: Worker<Self::Actor>) -> impl Future<Output = Self::Actor> + Send;
 
-    /// Runs code that is no actor where those who use the library would run it.
+    /// Runs non-actor code where users of the library would normally run it.
     fn client(&self, place: usize, work: impl Future<Output = ()> + Send + 'static);
 
-    /// Ends its threads, and waits for that.
+    /// Stops the library's threads and waits for them to exit.
     fn stop(self, runtime: &Handle);
 }
 
-/// A handle on an actor, as a library's users hold it.
+/// An actor handle, as users of the library hold it.
 pub(crate) trait Actor: Clone + Send + Sync + 'static {
-    /// Sends a message that is not answered.
+    /// Sends a one-way message.
     fn tell(&self, message: Tell<Self>) -> impl Future<Output = ()> + Send;
 
-    /// Has the actor count one more, and waits for how many that makes.
+    /// Increments the actor's counter and returns the new value.
     fn bump(&self) -> impl Future<Output = u64> + Send;
 }
 
-/// A message that is not answered.
+/// A one-way message.
 pub(crate) enum Tell<A> {
-    /// Counts.
+    /// Adds to the counter.
     Add(u64),
-    /// Counts, and arrives at the gate.
+    /// Increments the counter and signals the gate.
     Touch,
-    /// Counts, and goes on to the neighbour so many times more.
+    /// Increments the counter and is forwarded to the neighbor for this many more hops.
     Ball(u64),
-    /// Makes an actor the neighbour.
+    /// Sets the actor's neighbor.
     Meet(A),
-    /// Sets [`timers`], which touch the actor.
+    /// Starts [`timers`], each of which sends `Touch` to the actor.
     Arm(Duration),
-    /// Counts, and ends the actor.
+    /// Increments the counter and stops the actor.
     Finish,
 }
 
-/// What remains for the library to do after a message.
+/// The action that the library must take after a message.
 pub(crate) enum Then<'a, A> {
     Wait,
     Send(&'a A, Tell<A>),
@@ -59,10 +58,10 @@ pub(crate) enum Then<'a, A> {
     Stop,
 }
 
-/// What an actor keeps, and what it does with a message: the same for every library.
+/// The actor's state and message handling, shared by all libraries.
 pub(crate) struct Worker<A> {
     seen: u64,
-    /// At how many it arrives at the gate.
+    /// The count at which the actor signals the gate.
     awaited: u64,
     neighbour: Option<A>,
     gate: &'static Gate,
@@ -118,7 +117,7 @@ impl<A> Worker<A> {
         self.gate.arrive();
     }
 
-    /// Where the ball goes next, and how many hops it then has left.
+    /// Returns the ball's next recipient and its remaining hops.
     #[inline]
     pub(crate) fn ball(&mut self, hops: u64) -> Option<(&A, u64)> {
         self.seen += 1;
@@ -135,7 +134,7 @@ impl<A> Worker<A> {
 
     #[inline]
     pub(crate) fn finish(&mut self) {
-        // Who ends without a message that came before keeps the gate closed.
+        // An actor that missed the preceding message leaves the gate closed.
         self.finished = self.seen > 0;
         self.seen += 1;
     }
@@ -149,18 +148,18 @@ impl<A> Drop for Worker<A> {
     }
 }
 
-/// How many timers an actor sets.
+/// Number of timers per actor.
 pub(crate) const TIMERS: usize = 100;
 
-/// After how long each timer of an actor is due.
+/// Returns the delay of each of an actor's timers.
 pub(crate) fn timers(first: Duration) -> impl Iterator<Item = Duration> + Send {
     (0..TIMERS as u64).map(move |n| first + Duration::from_millis(2) * n as u32)
 }
 
-/// Opens when as many have arrived as are expected.
+/// A countdown latch that opens after the expected number of arrivals.
 ///
-/// It stays for ever: counted handles would have all threads write to one line of memory for each actor that comes
-/// or goes, which is more than some libraries do for it themselves.
+/// It is leaked on purpose. With reference counting, all threads would write to one cache line whenever an
+/// actor starts or stops, which is more than some libraries do themselves.
 pub(crate) struct Gate {
     left: AtomicUsize,
     opened: Notify,
@@ -171,10 +170,10 @@ impl Gate {
         Box::leak(Box::new(Self { left: AtomicUsize::new(expected), opened: Notify::new() }))
     }
 
-    /// Closes it again, for so many.
+    /// Resets the gate to wait for `expected` arrivals.
     pub(crate) fn close(&self, expected: usize) {
         let left = self.left.swap(expected, Ordering::AcqRel);
-        assert_eq!(left, 0, "as many arrived as were expected");
+        assert_eq!(left, 0, "unexpected number of arrivals");
     }
 
     fn arrive(&self) {
@@ -183,9 +182,9 @@ impl Gate {
         }
     }
 
-    /// Waits until it is open; one waits at a time.
+    /// Waits until the gate opens. Supports one waiter at a time.
     pub(crate) async fn wait(&self) {
         self.opened.notified().await;
-        assert_eq!(self.left.load(Ordering::Acquire), 0, "as many arrived as were expected");
+        assert_eq!(self.left.load(Ordering::Acquire), 0, "unexpected number of arrivals");
     }
 }

@@ -1,4 +1,4 @@
-//! The rows between actors of one process, for every library in turn.
+//! Benchmarks of in-process messaging, run for each library in turn.
 
 use std::process::ExitCode;
 use std::sync::mpsc;
@@ -17,7 +17,7 @@ use crate::peers::xtra::Xtra;
 use crate::report::{Figure, Results, Role, Row};
 use crate::{Plan, call, child, work};
 
-/// No sample takes nearly as long; one that does hangs.
+/// Far longer than any sample takes; exceeding it indicates a hang.
 const SAMPLE_WAIT_MAX: Duration = Duration::from_secs(120);
 
 #[derive(Clone, Copy)]
@@ -33,7 +33,7 @@ enum Work {
     Timers,
 }
 
-/// What is measured, how often in a round, and how many times as long as tokio's task ours may take.
+/// Each row's name and metric, its workload, and its operations per round.
 const ROWS: [(Row, Work, u64); 12] = [
     (Row::new("tell_1", Figure::Wall), Work::Tell { producers: 1 }, 1_000_000),
     (Row::new("tell_4", Figure::Wall), Work::Tell { producers: 4 }, 1_000_000),
@@ -62,8 +62,8 @@ const COMPETITORS: [(&str, Role, Measure); 8] = [
     ("xtra", Role::Crate, sample::<Xtra>),
 ];
 
-/// Samples differ. Those that a limit is held against are soon made, so there are more of them: but
-/// for the quickest of each row, the crates take part in every so many rounds.
+/// Samples are noisy, so those that limits depend on, which are cheap, are taken more often. Third-party
+/// crates run in only one of this many rounds, except for the fastest in each row.
 const ROUNDS_PER_CRATE: usize = 4;
 
 pub(crate) fn measure(plan: &Plan) -> Vec<String> {
@@ -93,16 +93,16 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
             }
         }
     }
-    println!("\nBetween actors of one process: wall/cpu ns per operation, best of {rounds} rounds");
+    println!("\nIn-process messaging: wall/cpu ns per operation, best of {rounds} rounds");
     results.print()
 }
 
-/// Prints the figures of one sample.
+/// Prints the results of one sample.
 pub(crate) fn child(name: &str, row: &str, count: &str) -> ExitCode {
     let competitor = COMPETITORS.iter().find(|(other, ..)| *other == name);
     let work = ROWS.iter().find(|(other, ..)| other.name == row);
     let (Some((_, _, measure)), Some((_, work, _)), Ok(count)) = (competitor, work, count.parse()) else {
-        eprintln!("there is no library '{name}', no row '{row}', or '{count}' is no number");
+        eprintln!("unknown library '{name}', unknown row '{row}' or invalid count '{count}'");
         return ExitCode::FAILURE;
     };
     let figures = measure(*work, count).figures();
@@ -110,20 +110,20 @@ pub(crate) fn child(name: &str, row: &str, count: &str) -> ExitCode {
     ExitCode::SUCCESS
 }
 
-/// Two workers, which every library on tokio has.
+/// Returns the two-worker runtime used for every tokio-based library.
 pub(crate) fn runtime() -> Runtime {
-    Builder::new_multi_thread().worker_threads(2).enable_all().build().expect("threads can be started")
+    Builder::new_multi_thread().worker_threads(2).enable_all().build().expect("failed to start the runtime")
 }
 
 fn sample<L: Library>(work: Work, count: u64) -> Sample {
     on_client(move |library: L| async move {
-        // Now there is memory, and the next one is measured.
+        // The first run warms up the allocator; the second is measured.
         run(work, library.clone(), count).await;
         run(work, library, count).await
     })
 }
 
-/// Starts a library, has a client of it do the work, and ends the library again.
+/// Starts a library, runs `work` as its client and stops the library.
 pub(crate) fn on_client<L, T, F>(work: impl FnOnce(L) -> F) -> T
 where
     L: Library,
@@ -135,10 +135,10 @@ where
     let (done, result) = mpsc::channel();
     let work = work(library.clone());
     library.client(0, async move {
-        // Whoever waits has given up only if all ends.
+        // The receiver is gone only if the process is exiting.
         let _ = done.send(work.await);
     });
-    let result = result.recv_timeout(SAMPLE_WAIT_MAX).expect("the work ends, and well");
+    let result = result.recv_timeout(SAMPLE_WAIT_MAX).expect("the workload timed out or panicked");
     library.stop(runtime.handle());
     result
 }
@@ -157,7 +157,7 @@ async fn run<L: Library>(work: Work, library: L, count: u64) -> Sample {
     }
 }
 
-/// Whether there is anything to call.
+/// Returns whether the workload has a plain function call equivalent.
 fn is_call(work: Work) -> bool {
     matches!(work, Work::Tell { producers: 1 } | Work::Ask { clients: 1 } | Work::PingPong | Work::Ring)
 }

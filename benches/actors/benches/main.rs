@@ -1,22 +1,22 @@
-//! How fast are our actors beside those of other crates, and beside no library at all?
+//! Benchmark of libprocess actors against other actor crates and against plain tokio.
 //!
-//! `cargo bench --bench actors [-- FILTER... | --quick]`. A filter is a part of a row's name, such as
-//! `tell` or `http`.
+//! Run with `cargo bench --bench actors [-- FILTER... | --quick]`. A filter is a substring of a row name,
+//! such as `tell` or `http`.
 //!
-//! Every library does the same work: what an actor keeps and does with a message is [`library::Worker`],
-//! the same struct for all; what is sent, how much of it and how it is checked is one generic function
-//! a row in [`work`]; the file of a library holds only how that library says it. All have two worker
-//! threads: `tokio` is a task that reads an unbounded channel, and `call` a function call, which are the
-//! baselines. Mailboxes are unbounded, as ours are by default. actix has no pool of threads: it stands
-//! here spread over two arbiters, and, as `actix (1)`, with actors and clients on one thread.
+//! Every library does the same work. [`library::Worker`] holds the actor's state and message handling, and
+//! each row is one generic function in [`work`] that sends the messages and checks the result. A library's
+//! own file contains only the adapter. Every library gets two worker threads. The baselines are `tokio`, a
+//! task that reads an unbounded channel, and `call`, a function call. Mailboxes are unbounded, which is the
+//! libprocess default. actix has no thread pool, so it is measured both across two arbiters and, as
+//! `actix (1)`, with actors and clients on one thread.
 //!
-//! Criterion measures one function for long, then the next. On a machine whose speed drifts by a fifth
-//! that compares moments and not libraries, so the timing here is plain: in each round every library
-//! does every row, one after the other and each round beginning with another one. The table has the best
-//! of the rounds; what is held against a limit is the median of the ratios of each. A run takes some minutes.
+//! Criterion measures one function for a long time before the next. On a machine whose speed drifts by 20%,
+//! that measures the drift instead of the libraries. So this benchmark interleaves them: in each round every
+//! library runs every row, and a different library goes first. The table shows the best round, and limits
+//! apply to the median of the per-round ratios. A run takes several minutes.
 //!
-//! Each sample is made by a process of its own: the memory that one library has left behind, or has not, would else be
-//! the luck of the next, and a factor of two where actors are made.
+//! Each sample runs in its own process. Otherwise the heap state left by one library would skew the next, by
+//! a factor of two when spawning actors.
 
 mod bare;
 mod call;
@@ -35,7 +35,7 @@ mod work;
 
 use std::process::ExitCode;
 
-/// What a run measures, and how long it takes over it.
+/// The rows that a run measures, and at what scale.
 pub(crate) struct Plan {
     filters: Vec<String>,
     pub(crate) quick: bool,
@@ -50,7 +50,7 @@ impl Plan {
         if self.quick { 1 } else { 3 }
     }
 
-    /// So many operations instead of `full`.
+    /// Returns the operation count `full`, scaled down in a `--quick` run.
     pub(crate) fn scaled(&self, full: u64) -> u64 {
         if self.quick { full / 50 } else { full }
     }
@@ -58,7 +58,7 @@ impl Plan {
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
-    // What is measured in processes of their own is this program once more.
+    // The benchmark re-executes itself for measurements that need their own process.
     match arguments.iter().map(String::as_str).collect::<Vec<_>>().as_slice() {
         ["--sample", name, row, count] => return local::child(name, row, count),
         ["--idle", name] => return idle::child(name),

@@ -1,12 +1,13 @@
-//! Wall time and processor time.
+//! Wall-clock and CPU time measurement.
 
 use std::time::Instant;
 
 use nix::time::{ClockId, clock_gettime};
 
-/// The processor time of this process so far, in nanoseconds, of all threads and in the kernel too.
+/// Returns this process's user and system CPU time across all threads, in nanoseconds.
 pub(crate) fn cpu_ns() -> u64 {
-    let time = clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID).expect("every process has this clock");
+    let time =
+        clock_gettime(ClockId::CLOCK_PROCESS_CPUTIME_ID).expect("failed to read the process CPU clock");
     time.tv_sec() as u64 * 1_000_000_000 + time.tv_nsec() as u64
 }
 
@@ -28,7 +29,7 @@ impl Stopwatch {
     }
 }
 
-/// What one operation took, in nanoseconds; what was not measured is no number.
+/// Time per operation, in nanoseconds. Values that were not measured are NaN.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Sample {
     pub(crate) wall: f64,
@@ -58,15 +59,15 @@ impl Sample {
         [self.wall, self.cpu, self.p50, self.p99]
     }
 
-    /// What [`Sample::figures`] gives, of another process.
+    /// Rebuilds a sample from another process's [`Sample::figures`].
     pub(crate) fn from_figures(figures: &[f64]) -> Self {
         let of = |place: usize| figures.get(place).copied().unwrap_or(f64::NAN);
         Self { wall: of(0), cpu: of(1), p50: of(2), p99: of(3) }
     }
 
-    /// The best of both, figure by figure.
+    /// Returns the minimum of each field.
     pub(crate) fn best(self, other: Self) -> Self {
-        // `min` prefers a number to what is none.
+        // `min` ignores NaN.
         Self {
             wall: self.wall.min(other.wall),
             cpu: self.cpu.min(other.cpu),

@@ -1,4 +1,4 @@
-//! libprocess: a message is a closure, which runs on the actor.
+//! Adapter for libprocess, where a message is a closure that runs on the actor.
 
 use std::future::Future;
 
@@ -19,7 +19,7 @@ impl Library for Libprocess {
 
     fn start(runtime: &Handle) -> Self {
         let node = runtime.block_on(Node::builder().start());
-        Self(node.expect("a node that listens on the loopback address starts"))
+        Self(node.expect("failed to start a node on loopback"))
     }
 
     async fn spawn(&self, _place: usize, worker: Worker<Pid<Player>>) -> Pid<Player> {
@@ -55,7 +55,7 @@ impl Actor for Pid<Player> {
     }
 
     async fn bump(&self) -> u64 {
-        self.ask(|player, _cx| player.0.bump()).await.expect("the actor answers")
+        self.ask(|player, _cx| player.0.bump()).await.expect("the actor did not reply")
     }
 }
 

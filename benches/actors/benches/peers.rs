@@ -1,4 +1,4 @@
-//! The other crates, each as its guide has it.
+//! Adapters for other actor crates, each following that crate's guide.
 
 pub(crate) mod actix;
 pub(crate) mod kameo;

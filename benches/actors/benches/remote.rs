@@ -1,9 +1,9 @@
-//! How many messages a second go from one node to another, over loopback?
+//! Message throughput between two nodes over loopback.
 //!
-//! Both ends are in this process, so that the processor time of a message is that of both. Beside ours
-//! stand the same bytes, made before and sent in large pieces to a reader that only counts them, and
-//! hyper on both ends, which asks for one message at a time, since it sends the next on a connection
-//! when it has the answer to the last, and messages must keep their order.
+//! Both nodes run in this process, so the CPU time per message covers sender and receiver. There are two
+//! baselines. One sends the same bytes, pre-encoded, in large chunks to a reader that only counts them. The
+//! other uses hyper on both ends with one message in flight, because hyper waits for a response before
+//! reusing a connection and messages must stay in order.
 
 mod hyper;
 mod stream;
@@ -23,15 +23,15 @@ const COUNT: u64 = 200_000;
 const BODY_BYTES: usize = 64;
 const NAME: &str = "bench.Numbered";
 
-/// Ten times what C++ libprocess does on such a machine (26 to 40 thousand a second), for a tenth of
-/// the processor time (22 to 35 microseconds each).
+/// Ten times the throughput of C++ libprocess on a comparable machine (26,000 to 40,000 per second), at a
+/// tenth of its CPU time (22 to 35 µs per message).
 const PER_SECOND_MIN: f64 = 200_000.0;
 const CPU_MICROSECONDS_MAX: f64 = 3.3;
 
 type Measure = fn(u64) -> Sample;
 
 const OURS: usize = 0;
-/// With the part of the messages that each is given.
+/// Name, divisor of the message count, and benchmark function.
 const COMPETITORS: [(&str, u64, Measure); 3] =
     [("libprocess", 1, ours), ("bytes", 1, stream::measure), ("hyper", 50, hyper::measure)];
 
@@ -39,7 +39,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     if !plan.wants("remote") {
         return Vec::new();
     }
-    // As many as between actors of one process.
+    // The same number of rounds as the in-process benchmarks.
     let rounds = plan.rounds() * 4;
     let mut best = [Sample::default(); COMPETITORS.len()];
     for round in 0..rounds {
@@ -60,7 +60,7 @@ pub(crate) fn measure(plan: &Plan) -> Vec<String> {
     ]
 }
 
-/// The body of a message: its number, and filling.
+/// Returns a message body: the sequence number followed by padding.
 fn body(number: u64) -> Vec<u8> {
     let mut body = Vec::with_capacity(BODY_BYTES);
     body.extend(number.to_le_bytes());
@@ -82,7 +82,7 @@ struct Receiver {
 impl Process for Receiver {
     fn initialize(&mut self, cx: &mut Context<Self>) {
         cx.install_raw(NAME, |receiver, _cx, _from, body| {
-            assert_eq!(number_of(body), Some(receiver.seen), "messages keep their order, and none is lost");
+            assert_eq!(number_of(body), Some(receiver.seen), "a message was lost or reordered");
             receiver.seen += 1;
             if receiver.seen == receiver.awaited {
                 receiver.done.notify_one();
@@ -98,20 +98,20 @@ impl Process for Source {}
 fn ours(count: u64) -> Sample {
     let runtime = runtime();
     runtime.block_on(async {
-        let start = || async { Node::builder().start().await.expect("a node starts on loopback") };
+        let start = || async { Node::builder().start().await.expect("failed to start a node on loopback") };
         let (near, far) = (start().await, start().await);
         let done = Arc::new(Notify::new());
         let receiver = far.spawn(Receiver { seen: 0, awaited: count, done: Arc::clone(&done) });
         let source = near.spawn(Source);
-        // Until it has its handlers.
-        receiver.ask(|_, _| ()).await.expect("the receiver runs");
+        // Wait until the receiver has installed its handlers.
+        receiver.ask(|_, _| ()).await.expect("the receiver has terminated");
 
         let watch = Stopwatch::start();
         let (from, to, node) = (source.upid().clone(), receiver.upid().clone(), near.clone());
         let sending = near.run(async move {
             for number in 0..count {
                 node.send_raw(&from, &to, NAME, body(number));
-                // As a sender does who has more than the network carries.
+                // Apply backpressure, as any sender that outpaces the network must.
                 if number % 1000 == 0 {
                     node.room(&to).await;
                 }
@@ -119,7 +119,7 @@ fn ours(count: u64) -> Sample {
         });
         done.notified().await;
         let sample = watch.stop(count);
-        sending.await.expect("all is sent when all has come");
+        sending.await.expect("the sender failed");
         near.shutdown().await;
         far.shutdown().await;
         sample

@@ -1,30 +1,30 @@
-//! Each row as a table of the best, and as bars.
+//! Reports each row's best results as a table, and its ratios as `bar` lines.
 
 use bars::{Limit, median};
 
 use crate::measure::Sample;
 
-/// Ours must be ahead of every crate in every row; within 10% counts as level.
+/// libprocess must be at least as fast as every crate in every row; within 10% counts as a tie.
 pub(crate) const CRATE_RATIO_MAX: f64 = 1.1;
 
-/// What a competitor is there for.
+/// A competitor's role in the comparison.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) enum Role {
-    /// Shown, and compared with nothing.
+    /// Shown for reference only.
     Floor,
-    /// Bare tokio: the ratio to it is reported, and has no limit.
+    /// Bare tokio. The ratio to it is reported but has no limit.
     Baseline,
     Ours,
-    /// What ours must be ahead of.
+    /// A third-party crate that libprocess must match or beat.
     Crate,
 }
 
-/// The figure that a row is about.
+/// The metric that a row reports.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub(crate) enum Figure {
     Wall,
     Cpu,
-    /// What 99 of 100 operations take at most; the row shows the median before it.
+    /// The 99th percentile latency. The table shows the median before it.
     P99,
 }
 
@@ -66,7 +66,7 @@ impl Results {
         self.rows[row].1[competitor].push(sample);
     }
 
-    /// The competitor among the crates that has the best sample of the row so far.
+    /// Returns the index of the third-party crate with the best sample so far in `row`.
     pub(crate) fn quickest_crate(&self, row: usize) -> Option<usize> {
         let (row, samples) = &self.rows[row];
         let best =
@@ -75,7 +75,7 @@ impl Results {
         crates.min_by(|one, other| best(one).total_cmp(&best(other)))
     }
 
-    /// Prints the table, and gives back the bars.
+    /// Prints the table and returns the `bar` lines.
     pub(crate) fn print(&self) -> Vec<String> {
         self.print_rows("", |row| row.figure != Figure::P99, |sample| (sample.wall, sample.cpu));
         self.print_rows("p50/p99", |row| row.figure == Figure::P99, |sample| (sample.p50, sample.p99));
@@ -100,8 +100,8 @@ impl Results {
         }
     }
 
-    /// What is held against a limit is the median of the rounds: in each, ours is compared with what had its turn a
-    /// moment before or after it. Of the crates, the one counts beside which ours does worst.
+    /// Returns a row's `bar` line. The limit applies to the median of the per-round ratios, so libprocess is
+    /// compared with samples taken at almost the same time. The worst ratio across the crates counts.
     fn bar(&self, row: &Row, samples: &[Vec<Sample>]) -> String {
         let figures = |role: Role| {
             let of_role = self.competitors.iter().zip(samples).filter(move |((_, other), _)| *other == role);
@@ -109,14 +109,14 @@ impl Results {
         };
         let ours = figures(Role::Ours).next().unwrap_or_default();
         let ratio = |others: Vec<f64>| median(ours.iter().zip(others).map(|(ours, other)| ours / other));
-        // `max` prefers a number to what is none.
+        // `max` ignores NaN.
         let worst = |role: Role| figures(role).map(ratio).fold(f64::NAN, f64::max);
         println!("{:12} {:.2} times tokio", row.name, worst(Role::Baseline));
         Limit::AtMost(CRATE_RATIO_MAX).bar(&format!("actors/{}/ahead", row.name), worst(Role::Crate))
     }
 }
 
-/// As many digits as can be told apart.
+/// Formats a number without insignificant digits.
 pub(crate) fn number(number: f64) -> String {
     match number {
         n if n.is_nan() => "-".into(),

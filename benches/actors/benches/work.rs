@@ -1,4 +1,4 @@
-//! The rows: what is sent, how much of it, and what must have come of it.
+//! The workload of each row, with checks of its results.
 
 use std::time::{Duration, Instant};
 
@@ -7,13 +7,13 @@ use tokio::sync::mpsc;
 use crate::library::{Actor, Gate, Library, TIMERS, Tell, Worker};
 use crate::measure::{Sample, Stopwatch};
 
-/// How many actors a ring, a fan-out and the timers have.
+/// Number of actors in the ring, fan-out and timer workloads.
 pub(crate) const CROWD: usize = 1000;
-/// How many balls each pair plays with.
+/// Number of messages in flight per pair.
 const BALLS: usize = 1000;
 const PAIRS: usize = 2;
 
-/// Clients that never pause send to one actor.
+/// Measures producers that send to one actor continuously.
 pub(crate) async fn tell<L: Library>(library: L, producers: u64, count: u64) -> Sample {
     let each = count / producers;
     let gate = Gate::new(1);
@@ -29,11 +29,11 @@ pub(crate) async fn tell<L: Library>(library: L, producers: u64, count: u64) -> 
     }
     gate.wait().await;
     let sample = watch.stop(each * producers);
-    assert_eq!(actor.bump().await, each * producers + 1, "the actor had every message once");
+    assert_eq!(actor.bump().await, each * producers + 1, "the actor received every message exactly once");
     sample
 }
 
-/// Clients ask one actor, each again when it has its answer.
+/// Measures clients that ask one actor, each with one request in flight.
 pub(crate) async fn ask<L: Library>(library: L, clients: u64, count: u64, timed: bool) -> Sample {
     let each = count / clients;
     let actor = library.spawn(1, Worker::new(Gate::new(1))).await;
@@ -44,16 +44,16 @@ pub(crate) async fn ask<L: Library>(library: L, clients: u64, count: u64, timed:
         library.client(client as usize, async move {
             let latencies =
                 if timed { asks_timed(&actor, each).await } else { asks(&actor, each, clients == 1).await };
-            // The row waits for it.
+            // The receiver outlives the clients.
             let _ = done.send(latencies);
         });
     }
     let mut latencies = Vec::new();
     for _ in 0..clients {
-        latencies.extend(results.recv().await.expect("no client gives up"));
+        latencies.extend(results.recv().await.expect("a client exited early"));
     }
     let sample = watch.stop(each * clients);
-    assert_eq!(actor.bump().await, each * clients + 1, "the actor answered every question once");
+    assert_eq!(actor.bump().await, each * clients + 1, "the actor replied to every request exactly once");
     if timed { Sample::default().with_latencies(latencies) } else { sample }
 }
 
@@ -61,14 +61,14 @@ async fn asks<A: Actor>(actor: &A, count: u64, alone: bool) -> Vec<u32> {
     let mut last = 0;
     for _ in 0..count {
         let seen = actor.bump().await;
-        assert!(if alone { seen == last + 1 } else { seen > last }, "{seen} is the answer to {last}");
+        assert!(if alone { seen == last + 1 } else { seen > last }, "unexpected count {seen} after {last}");
         last = seen;
     }
     Vec::new()
 }
 
 async fn asks_timed<A: Actor>(actor: &A, count: u64) -> Vec<u32> {
-    // Written before, or its page faults would be the slowest answers.
+    // Touch the memory first, or page faults would show up as the highest latencies.
     let mut latencies = vec![u32::MAX; count as usize];
     for latency in &mut latencies {
         let asked = Instant::now();
@@ -78,7 +78,7 @@ async fn asks_timed<A: Actor>(actor: &A, count: u64) -> Vec<u32> {
     latencies
 }
 
-/// Two pairs of actors, each with many balls in the air.
+/// Measures two pairs of actors, each with many messages in flight.
 pub(crate) async fn pairs<L: Library>(library: L, hops: u64) -> Sample {
     let each = hops / (PAIRS * BALLS) as u64;
     let gate = Gate::new(PAIRS * BALLS);
@@ -100,7 +100,7 @@ pub(crate) async fn pairs<L: Library>(library: L, hops: u64) -> Sample {
     sample
 }
 
-/// One ball goes round a ring of actors; between two it goes back and forth.
+/// Measures one message passed around a ring of actors. With two actors this is ping-pong.
 pub(crate) async fn around<L: Library>(library: L, actors: usize, hops: u64) -> Sample {
     let gate = Gate::new(1);
     let actors = ring(&library, 0, actors, gate).await;
@@ -112,7 +112,7 @@ pub(crate) async fn around<L: Library>(library: L, actors: usize, hops: u64) -> 
     sample
 }
 
-/// One sends to a crowd, and again when all of it has the message.
+/// Measures a sender that sends to many actors and waits for all of them before each next round.
 pub(crate) async fn fan_out<L: Library>(library: L, messages: u64) -> Sample {
     let rounds = messages / CROWD as u64;
     let gate = Gate::new(0);
@@ -134,7 +134,7 @@ pub(crate) async fn fan_out<L: Library>(library: L, messages: u64) -> Sample {
     sample
 }
 
-/// Actors that start and have a message, and when all of them live, end.
+/// Measures the actor life cycle: spawns the actors, sends each a message, then stops them all.
 pub(crate) async fn lives<L: Library>(library: L, actors: u64) -> Sample {
     let gate = Gate::new(actors as usize);
     let watch = Stopwatch::start();
@@ -151,7 +151,7 @@ pub(crate) async fn lives<L: Library>(library: L, actors: u64) -> Sample {
     watch.stop(actors)
 }
 
-/// Actors that set timers, which all come back as messages.
+/// Measures actors that set timers, each of which fires as a message.
 pub(crate) async fn timers<L: Library>(library: L, timers: u64) -> Sample {
     let count = (timers as usize / TIMERS).clamp(1, CROWD);
     let gate = Gate::new(count * TIMERS);
@@ -167,11 +167,11 @@ pub(crate) async fn timers<L: Library>(library: L, timers: u64) -> Sample {
     gate.wait().await;
     let sample = watch.stop((count * TIMERS) as u64);
     check(&actors, (count * TIMERS) as u64).await;
-    // How long they take is what they were told.
+    // Wall time only reflects the configured delays.
     Sample { wall: f64::NAN, ..sample }
 }
 
-/// Actors each of which has the next one as neighbour, and the last one the first.
+/// Spawns a ring of actors, each with the next as its neighbor.
 async fn ring<L: Library>(library: &L, place: usize, count: usize, gate: &'static Gate) -> Vec<L::Actor> {
     let mut actors = Vec::new();
     for _ in 0..count {
@@ -184,18 +184,18 @@ async fn ring<L: Library>(library: &L, place: usize, count: usize, gate: &'stati
     actors
 }
 
-/// Waits until all have started.
+/// Waits until all actors have started.
 pub(crate) async fn ready<A: Actor>(actors: &[A]) {
     for actor in actors {
-        assert_eq!(actor.bump().await, 1, "an actor counts from nothing");
+        assert_eq!(actor.bump().await, 1, "an actor's count starts at zero");
     }
 }
 
-/// Sees that the actors had so many messages, beside those that [`ready`] and this send.
+/// Asserts that the actors received `messages` messages, excluding those sent by [`ready`] and this function.
 async fn check<A: Actor>(actors: &[A], messages: u64) {
     let mut seen = 0;
     for actor in actors {
         seen += actor.bump().await - 2;
     }
-    assert_eq!(seen, messages, "the actors had every message once");
+    assert_eq!(seen, messages, "the actors received every message exactly once");
 }

@@ -1,24 +1,24 @@
-//! What the benchmarks share: figures, their limits, and how both are printed.
+//! Shared benchmark helpers: result limits and their output format.
 //!
-//! Each benchmark is one question, `cargo bench --bench NAME`. It ends with one line for each figure
-//! that has a limit: `bar NAME FIGURE limit LIMIT ok`, or `short` where the limit is missed.
+//! Each benchmark runs with `cargo bench --bench NAME`. It finishes with one line per result that has a
+//! limit: `bar NAME FIGURE limit LIMIT ok`, with `short` instead of `ok` if the limit is missed.
 
 #![forbid(unsafe_code)]
 
 use std::hint::black_box;
 use std::time::{Duration, Instant};
 
-/// Which side of its limit a figure must be on.
+/// An upper or lower limit on a result.
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub enum Limit {
-    /// The figure is a cost.
+    /// An upper limit, for a cost such as latency.
     AtMost(f64),
-    /// The figure is an achievement.
+    /// A lower limit, for a rate such as throughput.
     AtLeast(f64),
 }
 
 impl Limit {
-    /// The line for a figure called `name`.
+    /// Returns the `bar` line for the result `name`.
     ///
     /// ```
     /// use bars::Limit;
@@ -31,35 +31,35 @@ impl Limit {
             Self::AtMost(limit) => (limit, figure <= limit),
             Self::AtLeast(limit) => (limit, figure >= limit),
         };
-        // A figure that is no number was not measured.
+        // A non-finite result was not measured.
         let verdict = if met && figure.is_finite() { "ok" } else { "short" };
         format!("bar {name} {figure:.3} limit {limit:.3} {verdict}")
     }
 }
 
-/// Whether a benchmark only has to show that it works at all: it was told to be `--quick`, or runs in `cargo test`, which
+/// Returns whether this run is only a smoke test: `--quick` was given, or it runs under `cargo test`, which
 /// does not pass `--bench`.
 pub fn is_quick() -> bool {
     let given = |flag: &str| std::env::args().any(|argument| argument == flag);
     given("--quick") || !given("--bench")
 }
 
-/// Prints the lines with which a benchmark ends, unless it [was quick](is_quick): such figures are too small to be held
-/// against anything.
+/// Prints a benchmark's final `bar` lines, except in a [quick run](is_quick), which is too small to compare
+/// with limits.
 pub fn print_bars(bars: &[String]) {
     if !is_quick() {
         bars.iter().for_each(|bar| println!("{bar}"));
     }
 }
 
-/// How many rounds [`ratio`] measures.
+/// Number of rounds that [`ratio`] measures.
 const ROUNDS: u32 = 200;
 
-/// How long one side of a round takes, about.
+/// Approximate duration of one side's turn in a round.
 const TURN: Duration = Duration::from_millis(2);
 
-/// How many times as long `ours` takes as `peer`: the quickest of many short turns of each, taken one after the
-/// other, so that what else the machine does hits both.
+/// Returns the time of `ours` divided by the time of `peer`. It takes the fastest of many short, alternating
+/// turns, so that other load on the machine affects both equally.
 ///
 /// ```
 /// let sum = |to: u64| std::hint::black_box((0..std::hint::black_box(to)).map(std::hint::black_box).sum::<u64>());
@@ -75,7 +75,7 @@ pub fn ratio<A, B>(mut ours: impl FnMut() -> A, mut peer: impl FnMut() -> B) -> 
     quickest[0].as_secs_f64() / quickest[1].as_secs_f64()
 }
 
-/// How often `f` runs in a turn; this also warms it up.
+/// Returns the number of calls to `f` that fill a turn. This also warms `f` up.
 fn iterations<T>(f: &mut impl FnMut() -> T) -> u32 {
     let mut iterations = 1;
     while turn(f, iterations) < TURN {
@@ -92,7 +92,7 @@ fn turn<T>(f: &mut impl FnMut() -> T, iterations: u32) -> Duration {
     begun.elapsed()
 }
 
-/// The middle one of some figures, or the higher of two that are; what is no number does not count.
+/// Returns the median, ignoring NaN. For an even count it is the higher of the two middle values.
 pub fn median(figures: impl IntoIterator<Item = f64>) -> f64 {
     let mut figures: Vec<f64> = figures.into_iter().filter(|figure| !figure.is_nan()).collect();
     figures.sort_by(f64::total_cmp);

@@ -1,4 +1,4 @@
-//! A cluster that takes offers and gives them back.
+//! A simulated cluster that receives and declines offers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -11,10 +11,10 @@ use mesos_resources::Resources;
 
 use crate::timing::cpu;
 
-/// One offer: to whom, of which agent, what; the resources carry the role.
+/// An offer's framework, agent and resources. The resources carry the role.
 pub(crate) type Offer = (FrameworkId, AgentId, Resources);
 
-/// The agents of Mesos' own benchmarks.
+/// Agent resources used by Mesos' own benchmarks.
 pub(crate) const AGENT: &str = "cpus:24;mem:4096;disk:4096;ports:[31000-32000]";
 
 pub(crate) struct Cluster {
@@ -60,7 +60,7 @@ impl Cluster {
         Self { allocation: Allocation::new(options), now: Time::from_secs_f64(1e9), out: Vec::new() }
     }
 
-    /// Takes an input in and throws away what the allocation offers at once.
+    /// Applies an input and collects its immediate outputs in `out`.
     pub(crate) fn accept(&mut self, input: Input) {
         self.allocation.accept(input, self.now, &mut self.out);
     }
@@ -71,7 +71,7 @@ impl Cluster {
         }
     }
 
-    /// What adding a framework is.
+    /// Returns the input that adds a framework.
     pub(crate) fn framework(framework: usize, role: &str) -> Input {
         let capabilities = [
             FrameworkCapability::MultiRole,
@@ -93,7 +93,7 @@ impl Cluster {
         }
     }
 
-    /// What adding an agent is.
+    /// Returns the input that adds an agent.
     pub(crate) fn agent(agent: usize, total: Resources) -> Input {
         use agent_info::capability::Type;
         let capabilities = [Type::MultiRole, Type::HierarchicalRole, Type::ReservationRefinement];
@@ -119,19 +119,19 @@ impl Cluster {
         self.accept(Input::SetQuota { role, quota });
     }
 
-    /// Runs what is due, and tells how many seconds that took.
+    /// Runs the pending allocation and returns its CPU time in seconds.
     pub(crate) fn run(&mut self) -> f64 {
         cpu(|| self.allocation.run(self.now, &mut self.out)).1
     }
 
-    /// Lets an interval pass and runs a cycle over all agents.
+    /// Advances the clock by one interval and runs a cycle over all agents.
     pub(crate) fn tick(&mut self) -> f64 {
         self.now += Duration::from_secs(1);
         let tick = cpu(|| self.accept(Input::Tick)).1;
         tick + self.run()
     }
 
-    /// The offers since the last call.
+    /// Returns the offers made since the last call.
     pub(crate) fn offers(&mut self) -> Vec<Offer> {
         let mut all = Vec::new();
         for output in self.out.drain(..) {
@@ -143,7 +143,7 @@ impl Cluster {
         all
     }
 
-    /// Gives offers back, refusing them for so long, and tells how many seconds that took.
+    /// Declines `offers` with a `refuse_seconds` filter and returns the CPU time in seconds.
     pub(crate) fn decline(&mut self, offers: Vec<Offer>, refuse_seconds: f64) -> f64 {
         cpu(|| {
             for (framework, agent, resources) in offers {
@@ -157,5 +157,5 @@ impl Cluster {
 }
 
 pub(crate) fn resources(text: &str) -> Resources {
-    text.parse().expect("the text is right")
+    text.parse().expect("invalid resource string")
 }

@@ -8,8 +8,8 @@ use crate::cluster::{AGENT, Cluster, Roles, resources};
 use crate::timing::{cpu, median};
 use crate::{Bars, Plan};
 
-/// Agents, frameworks, and the most milliseconds that a cycle over all may take, if there is a limit apart from
-/// that for each agent.
+/// Agent count, framework count, and an optional limit on a full cycle in milliseconds, which applies in
+/// addition to the per-agent limit.
 const SIZES: [(usize, usize, Option<f64>); 9] = [
     (1_000, 50, None),
     (1_000, 100, None),
@@ -22,11 +22,11 @@ const SIZES: [(usize, usize, Option<f64>); 9] = [
     (50_000, 5_000, Some(750.0)),
 ];
 
-/// The most microseconds for each agent that is offered.
+/// Limit per offered agent, in microseconds.
 pub(crate) const MICROS_PER_AGENT_MAX: f64 = 9.0;
 
 pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
-    println!("A cycle that offers every agent; milliseconds for all, microseconds for each agent.");
+    println!("Cycle that offers every agent: totals in milliseconds, 'each' in microseconds per agent.");
     println!(
         "{:>7} {:>10}  {:<11} {:>9} {:>9} {:>8} {:>9} {:>8} {:>9} {:>7} {:>7}",
         "agents", "frameworks", "", "add", "cycle", "each", "again", "each", "decline", "bare", "ratio"
@@ -47,13 +47,14 @@ pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     one_by_one(plan);
 }
 
-/// Seconds.
+/// Timings of one run, in seconds.
 struct Figures {
     agents: usize,
     frameworks: usize,
     add: f64,
     cycle: f64,
-    /// Once all were declined for long, so that each goes to somebody else.
+    /// The second cycle. Every offer was declined with a long filter, so each agent goes to another
+    /// framework.
     again: f64,
     decline: f64,
     bare: f64,
@@ -92,11 +93,11 @@ fn cycle(agents: usize, frameworks: usize, roles: Roles) -> Figures {
     assert_eq!(offers.len(), agents, "every agent is offered");
     let decline = cluster.decline(offers, 1e6);
     let again = cluster.tick();
-    assert_eq!(cluster.offers().len(), agents, "every agent is offered to somebody else");
+    assert_eq!(cluster.offers().len(), agents, "every agent is offered to another framework");
     Figures { agents, frameworks, add, cycle, again, decline, bare: bare(agents) }
 }
 
-/// One pass over the resources of so many agents.
+/// Times the baseline: one pass over the resources of `agents` agents.
 pub(crate) fn bare(agents: usize) -> f64 {
     let total = resources(AGENT);
     let all: Vec<Resources> = (0..agents).map(|_| total.iter().cloned().collect()).collect();
@@ -111,9 +112,9 @@ pub(crate) fn bare(agents: usize) -> f64 {
     (0..5).map(|_| cpu(pass).1).fold(f64::INFINITY, f64::min)
 }
 
-/// Adds agents with a run for each, as when they register slowly.
+/// Runs an allocation after each added agent, as happens when agents register slowly.
 fn one_by_one(plan: Plan) {
-    println!("Adding agents with a run for each:");
+    println!("Adding agents, with one allocation run per agent:");
     for roles in [Roles::One, Roles::Each] {
         let (agents, frameworks) = (plan.scaled(10_000), plan.scaled(1_000));
         let mut cluster = Cluster::new();

@@ -8,13 +8,13 @@ use crate::cluster::{AGENT, Cluster, Roles, framework_id, resources};
 use crate::cycles::bare;
 use crate::{Bars, Plan};
 
-/// The most milliseconds of a cycle with nothing to do.
+/// Limit on an idle cycle, in milliseconds.
 const IDLE_MS_MAX: f64 = 7.5;
 
 pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     let agents = plan.scaled(50_000);
     println!(
-        "Cycles over {agents} agents with nothing to do, in milliseconds; a bare pass takes {:.3}.",
+        "Idle cycles over {agents} agents, in milliseconds; a bare pass takes {:.3}.",
         bare(agents) * 1e3
     );
 
@@ -28,16 +28,16 @@ pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     cluster.agents(agents, |_| resources(AGENT));
     report(&mut cluster, bars, "all suppressed", frameworks);
 
-    // Each framework has a filter for each agent: they cannot both be many.
+    // There is one filter per framework and agent, so only one of the two counts can be large.
     let frameworks = plan.scaled(100);
     report(&mut filtered(plan.scaled(1_000), frameworks), bars, "1000 agents filtered", frameworks);
     let frameworks = plan.scaled(500).min(10);
     let mut cluster = filtered(agents, frameworks);
     report(&mut cluster, bars, "all filtered", frameworks);
     curve(&mut cluster, agents);
-    // Of everything that was woken, nothing is left to do.
+    // The changed agents have all been processed, so no offers remain.
     let offers = cluster.offers();
-    assert!(offers.is_empty(), "all is filtered");
+    assert!(offers.is_empty(), "all resources are filtered");
 
     let mut cluster = Cluster::new();
     cluster.frameworks(frameworks, Roles::Each);
@@ -46,7 +46,7 @@ pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     report(&mut cluster, bars, "all held for a quota", frameworks);
 }
 
-/// A cluster in which everybody has refused everything.
+/// Returns a cluster in which every framework has declined every agent.
 fn filtered(agents: usize, frameworks: usize) -> Cluster {
     let mut cluster = Cluster::new();
     cluster.frameworks(frameworks, Roles::One);
@@ -54,13 +54,13 @@ fn filtered(agents: usize, frameworks: usize) -> Cluster {
     for _ in 0..frameworks {
         cluster.tick();
         let offers = cluster.offers();
-        assert!(!offers.is_empty(), "somebody has not refused yet");
+        assert!(!offers.is_empty(), "some framework has not declined yet");
         cluster.decline(offers, 1e6);
     }
     cluster
 }
 
-/// Runs a cycle that has to look at everything, then one that has not.
+/// Times the first cycle, which must scan every agent, and then later cycles, which need not.
 fn report(cluster: &mut Cluster, bars: &mut Bars, name: &str, frameworks: usize) {
     let first = cluster.tick();
     assert!(cluster.offers().is_empty(), "nothing is offered");
@@ -69,14 +69,14 @@ fn report(cluster: &mut Cluster, bars: &mut Bars, name: &str, frameworks: usize)
     bars.at_most(&format!("idle/{}/ms", name.replace(' ', "_")), IDLE_MS_MAX, later * 1e3);
 }
 
-/// What a cycle costs in which some agents changed.
+/// Measures cycle time as a function of the number of changed agents.
 fn curve(cluster: &mut Cluster, agents: usize) {
-    println!("A cycle in which so many of them changed:");
+    println!("Cycle time by number of changed agents:");
     let bare = bare(agents);
     for changed in [0, 1, 10, 100, 1_000, 10_000, 50_000] {
         let changed = changed.min(agents);
         for agent in 0..changed {
-            // A hair more, which was never refused.
+            // Add a small resource that no filter covers.
             let total = resources("cpus:24;mem:4096;disk:4096;ports:[31000-32000]") + resources("spare:1");
             cluster.accept(Input::UpdateAgent {
                 id: crate::cluster::agent_id(agent),
@@ -87,7 +87,7 @@ fn curve(cluster: &mut Cluster, agents: usize) {
         }
         let took = cluster.tick();
         let offers = cluster.offers();
-        assert_eq!(offers.len(), changed, "what changed is offered");
+        assert_eq!(offers.len(), changed, "every changed agent is offered");
         cluster.decline(offers, 0.0);
         for agent in 0..changed {
             cluster.accept(Input::UpdateAgent {

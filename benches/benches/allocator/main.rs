@@ -1,10 +1,10 @@
-//! How long is one allocation cycle, and what does it depend on?
+//! Benchmark of allocation cycle time.
 //!
-//! `cargo bench --bench allocator [-- --quick]`, in the shape of Mesos' own allocator benchmarks: clusters of
-//! up to 50,000 agents and 5,000 frameworks, in one role or in a role each. What is timed is the pure core, by
-//! the processor time of this process; of cycles that offer every agent, the median of five.
+//! Run with `cargo bench --bench allocator [-- --quick]`. It is modeled on Mesos' own allocator benchmarks:
+//! up to 50,000 agents and 5,000 frameworks, sharing one role or with one role each. It times the pure core
+//! by process CPU time. Cycles that offer every agent report the median of five runs.
 //!
-//! The `bare` column is the limit: one pass over the resources of all agents that copies and sums them up.
+//! The `bare` column is the baseline: one pass that copies and sums the resources of all agents.
 
 mod cluster;
 #[path = "../../actors/benches/counting.rs"]
@@ -20,7 +20,7 @@ use std::process::ExitCode;
 
 use bars::Limit;
 
-/// The figures that have limits, printed at the end.
+/// Results that have limits, printed at the end.
 #[derive(Default)]
 pub(crate) struct Bars(Vec<String>);
 
@@ -30,14 +30,14 @@ impl Bars {
     }
 }
 
-/// How large the clusters are.
+/// The scale of the benchmark clusters.
 #[derive(Clone, Copy)]
 pub(crate) struct Plan {
     quick: bool,
 }
 
 impl Plan {
-    /// So many instead of `full`.
+    /// Returns `full`, scaled down in a `--quick` run.
     pub(crate) fn scaled(self, full: usize) -> usize {
         if self.quick { (full / 50).max(2) } else { full }
     }
@@ -50,7 +50,7 @@ fn main() -> ExitCode {
     variety::measure(plan, &mut bars);
     idle::measure(plan, &mut bars);
     metrics::measure(plan);
-    // Last: to count slows all that follows.
+    // Runs last because counting allocations slows down everything after it.
     memory::measure(plan);
     bars::print_bars(&bars.0);
     ExitCode::SUCCESS

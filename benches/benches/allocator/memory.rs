@@ -1,4 +1,4 @@
-//! What the allocation keeps.
+//! Memory usage of the allocator.
 
 use mesos_resources::Resources;
 
@@ -21,7 +21,7 @@ pub(crate) fn measure(plan: Plan) {
     let offered = counting::bytes();
     let each = |bytes: isize, count: usize| bytes as f64 / count as f64;
     println!("Memory in bytes:");
-    println!("{:>9.0} for a framework in a role of its own", each(with_frameworks - before, frameworks));
-    println!("{:>9.0} for an agent", each(with_agents - with_frameworks, agents));
-    println!("{:>9.0} more for an agent that is offered", each(offered - with_agents, agents));
+    println!("{:>9.0} per framework with its own role", each(with_frameworks - before, frameworks));
+    println!("{:>9.0} per agent", each(with_agents - with_frameworks, agents));
+    println!("{:>9.0} extra per offered agent", each(offered - with_agents, agents));
 }

@@ -1,4 +1,4 @@
-//! Clusters that are less plain.
+//! Heterogeneous clusters: mixed agent sizes, quotas, labeled reservations and shared volumes.
 
 use mesos_resources::Resources;
 
@@ -10,7 +10,7 @@ use crate::{Bars, Plan};
 pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     let (agents, frameworks) = (plan.scaled(10_000), plan.scaled(1_000));
     println!(
-        "Less plain clusters of {agents} agents and {frameworks} frameworks; microseconds for each agent."
+        "Heterogeneous clusters of {agents} agents and {frameworks} frameworks, in microseconds per agent."
     );
     println!("{:<36} {:>8} {:>8} {:>7}", "", "cycle", "again", "ratio");
     let bare = bare(agents);
@@ -41,7 +41,7 @@ pub(crate) fn measure(plan: Plan, bars: &mut Bars) {
     report("shared volumes", Roles::Each, 0, &|agent| resources(AGENT) + shared(agent % frameworks, agent));
 }
 
-/// No two agents have the same.
+/// Returns resources that differ from agent to agent.
 fn uneven(agent: usize) -> Resources {
     let (cpus, mem, disk) = (8 + agent % 57, 4096 + agent * 37 % 9001, 1000 + agent * 101 % 7919);
     resources(&format!("cpus:{cpus};mem:{mem};disk:{disk};ports:[31000-32000]"))
@@ -68,6 +68,6 @@ fn shared(framework: usize, agent: usize) -> Resources {
 }
 
 fn from_json(texts: &[String]) -> Resources {
-    let protos = texts.iter().map(|text| mesos_api::json::from_str(text).expect("the text is right"));
-    Resources::from_protos(protos).expect("the resources are right")
+    let protos = texts.iter().map(|text| mesos_api::json::from_str(text).expect("invalid resource JSON"));
+    Resources::from_protos(protos).expect("invalid resources")
 }

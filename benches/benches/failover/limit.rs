@@ -1,4 +1,4 @@
-//! The least that a master must do: read what the agents say, and keep it.
+//! The baseline: the minimum work of a master, which is to decode and store the agents' messages.
 
 use std::collections::HashMap;
 use std::hint::black_box;
@@ -10,18 +10,19 @@ use prost::Message;
 
 use crate::shape::Shape;
 
-/// Processor time of one thread that decodes what all agents say with prost, and puts agents and tasks into maps.
+/// Returns the CPU time for one thread to decode every agent's message with prost and insert the agents and
+/// tasks into maps.
 pub(crate) fn decode_and_insert(shape: Shape) -> Duration {
     let messages: Vec<Vec<u8>> = (0..shape.agents).map(|agent| shape.message(agent)).collect();
     let begun = now();
     let mut agents = HashMap::new();
     let mut tasks = HashMap::new();
     for message in &messages {
-        let message = ReregisterSlaveMessage::decode(&message[..]).expect("it was encoded so");
+        let message = ReregisterSlaveMessage::decode(&message[..]).expect("failed to decode the message");
         for task in message.tasks {
             tasks.insert((task.framework_id.value.clone(), task.task_id.value.clone()), task);
         }
-        agents.insert(message.slave.id.clone().expect("it has an id").value, message.slave);
+        agents.insert(message.slave.id.clone().expect("the agent has no ID").value, message.slave);
     }
     let elapsed = now() - begun;
     black_box((agents, tasks));
@@ -29,5 +30,5 @@ pub(crate) fn decode_and_insert(shape: Shape) -> Duration {
 }
 
 fn now() -> Duration {
-    ClockId::CLOCK_THREAD_CPUTIME_ID.now().expect("this thread has a clock").into()
+    ClockId::CLOCK_THREAD_CPUTIME_ID.now().expect("failed to read the thread CPU clock").into()
 }

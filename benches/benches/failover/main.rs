@@ -1,11 +1,13 @@
-//! How long does a new master take until all agents are back?
+//! Benchmark of master failover: the time until all agents have reregistered.
 //!
-//! `cargo bench --bench failover [-- --quick] [SHAPE...]`. Agents, which are made up, tell a master that was just
-//! elected what runs on them, all at once; measured is the time until the last one has been taken in. The master keeps
-//! its registry on disk and knows none of them, so that it has to write down each; its successor finds them there.
-//! First the agents are in the process
-//! of the master, then in another one; what the master's process needs then is held against one thread that only
-//! decodes the same bytes and keeps them. A run takes some minutes; one of single shapes, such as `2000x5x20`, less.
+//! Run with `cargo bench --bench failover [-- --quick] [SHAPE...]`. Simulated agents all reregister at once
+//! with a newly elected master, and the benchmark measures the time until the last one is admitted. The
+//! master's on-disk registry starts empty, so it must write every agent; its successor finds them already
+//! there.
+//!
+//! The agents first run in the master's process, then in a separate one. In the second case the master's CPU
+//! time is compared with one thread that only decodes and stores the same bytes. A full run takes several
+//! minutes; select shapes, such as `2000x5x20`, for a shorter one.
 
 mod limit;
 mod master;
@@ -20,8 +22,8 @@ use libprocess::Node;
 use master::Master;
 use shape::Shape;
 
-/// Clusters; the seconds that their agents may take to come back in the process of the master; and the memory in MiB that a
-/// master of Mesos 1.5.2 takes for them, where that was measured.
+/// Cluster shape, limit in seconds for in-process reregistration, and the memory in MiB that a Mesos 1.5.2
+/// master uses for that shape, where measured.
 const SHAPES: [(Shape, Option<f64>, Option<f64>); 14] = [
     (Shape::new(2_000, 5, 10).after(5, 10), None, Some(677.0)),
     (Shape::new(2_000, 5, 20), None, Some(803.0)),
@@ -39,16 +41,16 @@ const SHAPES: [(Shape, Option<f64>, Option<f64>); 14] = [
     (Shape::new(40_000, 5, 2).after(5, 20), Some(18.0), None),
 ];
 
-/// The median of so many is held against a limit in seconds.
+/// Number of rounds whose median is compared with a time limit.
 const ROUNDS: usize = 3;
 
-/// How many times the processor time of one thread that only decodes and keeps.
+/// Limit on CPU time, as a multiple of the decode-and-store baseline.
 const TIMES_THE_LIMIT_MAX: f64 = 6.0;
 
-/// What part of the memory of Mesos 1.5.2.
+/// Limit on memory, as a fraction of Mesos 1.5.2's usage.
 const SHARE_OF_MEMORY_MAX: f64 = 0.5;
 
-/// As in `mesos master`.
+/// The same allocator as `mesos master`.
 #[global_allocator]
 static HEAP: mesos_heap::Heap = mesos_heap::Heap::new();
 
@@ -61,11 +63,13 @@ fn main() -> ExitCode {
     let scaled = |shape: Shape| if quick { Shape { agents: shape.agents / 100, ..shape } } else { shape };
     let named: Vec<&String> = arguments.iter().filter(|argument| !argument.starts_with("--")).collect();
     let wanted = |shape: Shape| named.is_empty() || named.iter().any(|name| **name == shape.to_string());
-    println!("Agents x frameworks x tasks of each on an agent, and the same of what is over there.\n");
+    println!(
+        "Shapes are agents x frameworks x tasks per framework and agent, + completed frameworks x tasks.\n"
+    );
     let shapes = || SHAPES.into_iter().filter(|(shape, ..)| wanted(*shape));
     let mut bars = measure_together(shapes().map(|(shape, seconds_max, _)| (scaled(shape), seconds_max)));
     println!();
-    let runtime = tokio::runtime::Runtime::new().expect("threads can be started");
+    let runtime = tokio::runtime::Runtime::new().expect("failed to start the runtime");
     bars.extend(runtime.block_on(measure_apart(shapes().map(|(shape, _, memory)| (scaled(shape), memory)))));
     println!();
     bars::print_bars(&bars);
@@ -79,7 +83,7 @@ fn measure_together(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<S
         "in one process", "seconds", "tasks/second", "MiB", "seconds if known"
     );
     for (shape, seconds_max) in shapes {
-        // What is over takes long to make up, and its limit is far.
+        // Completed tasks are slow to generate, and those shapes are well within their limit.
         let rounds = if seconds_max.is_some() && !shape.has_completed() { ROUNDS } else { 1 };
         let mut samples: Vec<f64> = (1..rounds).map(|_| Master::start_with_agents(shape).seconds()).collect();
         let mut master = Master::start_with_agents(shape);
@@ -87,7 +91,7 @@ fn measure_together(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Vec<S
         let seconds = bars::median(samples);
         let rate = shape.live_tasks() as f64 / seconds;
         print!("{shape:<22}{seconds:>10.2}{rate:>14.0}{:>10.0}", master.memory_max());
-        // The registry has nothing to do with what is over, which takes long to make up.
+        // Completed tasks do not affect the registry and are slow to generate.
         if !shape.has_completed() {
             print!("{:>20.2}", master.successor(shape).seconds());
         }
@@ -107,8 +111,8 @@ async fn measure_apart(shapes: impl Iterator<Item = (Shape, Option<f64>)>) -> Ve
     for (shape, memory_of_mesos) in shapes {
         let limit = limit::decode_and_insert(shape).as_secs_f64();
         let mut master = Master::start();
-        let pid = format!("master@{}", master.line()).parse().expect("the master has an address");
-        let node = Node::builder().start().await.expect("loopback has a free port");
+        let pid = format!("master@{}", master.line()).parse().expect("invalid master address");
+        let node = Node::builder().start().await.expect("failed to start a node on loopback");
         let agents = Agents::start(&node, &pid, shape.messages());
         let before = master.cpu().await;
         let seconds = agents.reregister().await.as_secs_f64();

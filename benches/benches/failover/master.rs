@@ -1,4 +1,4 @@
-//! A master that has just been elected, in a process of its own, with its agents or without.
+//! A newly elected master in a child process, with or without in-process agents.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -12,11 +12,11 @@ use tempfile::TempDir;
 
 use crate::shape::Shape;
 
-/// What this program is called with to be a master; its work directory follows, and then the shape of the
-/// cluster if the agents are to be in the same process.
+/// The argument that runs this program as a master. It is followed by the work directory and, for in-process
+/// agents, the cluster shape.
 pub(crate) const FLAG: &str = "master";
 
-/// The process, which ends with this handle.
+/// Handle to the master process, which stops when the handle is dropped.
 pub(crate) struct Master {
     child: Child,
     /// Holds the registry.
@@ -24,17 +24,17 @@ pub(crate) struct Master {
 }
 
 impl Master {
-    /// Starts one, which prints its address.
+    /// Starts a master that prints its address.
     pub(crate) fn start() -> Self {
         Self::start_with(new_directory(), &[])
     }
 
-    /// Starts one with agents, which prints how many seconds it took them to come back.
+    /// Starts a master with in-process agents. It prints their reregistration time in seconds.
     pub(crate) fn start_with_agents(shape: Shape) -> Self {
         Self::start_with(new_directory(), &shape.arguments())
     }
 
-    /// Ends this one, and starts one with agents that has its registry.
+    /// Stops this master and starts another, with in-process agents, on the same registry.
     pub(crate) fn successor(self, shape: Shape) -> Self {
         drop(self.child);
         Self::start_with(self.directory, &shape.arguments())
@@ -50,17 +50,17 @@ impl Master {
         self.child.line()
     }
 
-    /// How long its own agents took.
+    /// Returns the reregistration time of the in-process agents.
     pub(crate) fn seconds(&mut self) -> f64 {
-        self.line().parse().expect("the other process prints a number")
+        self.line().parse().expect("the child process did not print a number")
     }
 
     pub(crate) fn memory_max(&self) -> f64 {
         self.child.memory_max()
     }
 
-    /// Its processor time, once nothing is left to do but what a master always does, or after ten seconds: pings to
-    /// very many agents never end.
+    /// Returns the master's CPU time once it is idle, or after ten seconds: with very many agents, pings keep
+    /// it busy.
     pub(crate) async fn cpu(&self) -> Duration {
         const WHILE: Duration = Duration::from_millis(200);
         let mut cpu = self.child.cpu();
@@ -76,10 +76,10 @@ impl Master {
 }
 
 fn new_directory() -> TempDir {
-    tempfile::tempdir().expect("there is a place for the registry")
+    tempfile::tempdir().expect("failed to create the registry directory")
 }
 
-/// Is a master until standard input ends.
+/// Runs a master until standard input is closed.
 pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let directory = arguments.iter().skip_while(|argument| *argument != FLAG).nth(1).map(PathBuf::from);
     let flags = Flags { work_dir: directory, ..Flags::default() };

@@ -1,4 +1,4 @@
-//! How large a cluster is, and what its agents say when they come back.
+//! Cluster sizes and the agents' reregistration messages.
 
 use std::fmt;
 
@@ -10,7 +10,7 @@ use mesos_api::v1::{
 };
 use stout::WireMessage;
 
-/// How many agents there are, and what each of them has.
+/// The number of agents and the workload on each.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Shape {
     pub(crate) agents: usize,
@@ -18,7 +18,7 @@ pub(crate) struct Shape {
     pub(crate) completed: Frameworks,
 }
 
-/// So many frameworks on each agent, the same on all, and so many tasks of each of them there.
+/// Frameworks per agent (the same ones on every agent) and tasks per framework on each agent.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Frameworks {
     frameworks: usize,
@@ -31,12 +31,12 @@ impl Shape {
         Self { agents, live: Frameworks { frameworks, tasks }, completed }
     }
 
-    /// The same with what is over: agents remember it and tell it.
+    /// Adds completed frameworks and tasks, which agents retain and report.
     pub(crate) const fn after(self, frameworks: usize, tasks: usize) -> Self {
         Self { completed: Frameworks { frameworks, tasks }, ..self }
     }
 
-    /// Reads what [`Shape::arguments`] wrote.
+    /// Parses the output of [`Shape::arguments`].
     pub(crate) fn read(arguments: &[String]) -> Option<Self> {
         let mut numbers = arguments.iter().filter_map(|argument| argument.parse().ok());
         let mut next = || numbers.next();
@@ -57,12 +57,12 @@ impl Shape {
         self.completed.frameworks > 0
     }
 
-    /// What all agents tell a new master.
+    /// Returns the encoded reregistration messages of all agents.
     pub(crate) fn messages(self) -> impl Iterator<Item = Vec<u8>> {
         (0..self.agents).map(move |agent| self.message(agent))
     }
 
-    /// What an agent tells a new master, in bytes.
+    /// Returns the encoded reregistration message of one agent.
     pub(crate) fn message(self, agent: usize) -> Vec<u8> {
         let id = AgentId { value: format!("6f2bb6b5-8f0c-4a35-9ef7-2f1c3b3d9a10-S{agent}") };
         let tasks = Tasks { agent: &id, number: agent as u64, resources: allocated("cpus:0.1;mem:5") };
@@ -97,7 +97,7 @@ impl Shape {
     }
 }
 
-/// Such as `2000x5x10+5x10`.
+/// Formats a shape as, for example, `2000x5x10+5x10`.
 impl fmt::Display for Shape {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self { agents, live, completed } = self;
@@ -122,7 +122,7 @@ impl Tasks<'_> {
     }
 
     fn task(&self, framework: &FrameworkInfo, number: u64, state: TaskState) -> Task {
-        // Most frameworks name their tasks at random, so that no two neighbours in a map came together.
+        // Most frameworks use random task IDs, so insertion order is unrelated to map order.
         let place = framework.name.bytes().fold(number, |sum, byte| sum * 31 + u64::from(byte));
         let agent = scattered(self.number);
         let id = format!("{:016x}-{agent:016x}", scattered(agent ^ place));
@@ -130,7 +130,7 @@ impl Tasks<'_> {
         Task {
             name: "task".to_owned(),
             task_id: TaskId { value: id },
-            framework_id: framework.id.clone().expect("it has one"),
+            framework_id: framework.id.clone().expect("the framework has no ID"),
             agent_id: self.agent.clone(),
             state: state as i32,
             resources: self.resources.clone(),
@@ -140,7 +140,7 @@ impl Tasks<'_> {
     }
 }
 
-/// Another number for each, in no order that one sees.
+/// Maps each number to a distinct pseudorandom number.
 fn scattered(number: u64) -> u64 {
     let number = (number ^ (number >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
     let number = (number ^ (number >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);

@@ -1,8 +1,9 @@
-//! How many entries a second can a replicated log take, and what does that cost beside the disk itself?
+//! Benchmark of replicated log throughput, compared with the raw disk.
 //!
-//! `cargo bench --bench log` appends entries to a log of one replica and to one of three, in turns with a bare write
-//! and fsync of the same bytes, so that what else the disk does hits all of them. The directories are below the
-//! current one, or below `TMPDIR`: it must not be a memory file system.
+//! `cargo bench --bench log` appends entries to a one-replica log and a three-replica log. It alternates with
+//! a plain write and fsync of the same bytes, so that other disk activity affects all three equally. Data
+//! goes under `TMPDIR` if set, otherwise under the current directory; it must not be an in-memory file
+//! system.
 
 use std::fs::File;
 use std::io::Write;
@@ -20,7 +21,7 @@ use mesos_state::{LogStorage, State};
 
 type Error = Box<dyn std::error::Error>;
 
-/// How many entries are appended in a turn, and how many turns each has.
+/// Entries appended per turn, and turns per variant.
 const TURN: usize = 20;
 const TURNS: usize = 25;
 
@@ -30,13 +31,13 @@ async fn main() -> ExitCode {
     match measure(if trial { 1 } else { TURNS }, trial).await {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            eprintln!("the log could not be measured: {error}");
+            eprintln!("log benchmark failed: {error}");
             ExitCode::FAILURE
         }
     }
 }
 
-/// What each append took.
+/// The latency of each append.
 #[derive(Default)]
 struct Times(Vec<Duration>);
 
@@ -50,7 +51,7 @@ impl Times {
         let total: Duration = self.0.iter().sum();
         let median = self.median();
         println!(
-            "  {name:28} {:8.0} a second   median {:8.3} ms   99 in 100 within {:8.3} ms",
+            "  {name:28} {:8.0} per second   median {:8.3} ms   p99 {:8.3} ms",
             self.0.len() as f64 / total.as_secs_f64(),
             median * 1e3,
             self.0[self.0.len() * 99 / 100].as_secs_f64() * 1e3,
@@ -82,8 +83,8 @@ async fn measure(turns: usize, trial: bool) -> Result<(), Error> {
         }
         println!("entries of {size} bytes");
         bare.print("write and fsync");
-        single.print("a log of one replica");
-        triple.print("a log of three replicas");
+        single.print("log with one replica");
+        triple.print("log with three replicas");
         bars.push((format!("log/append_{size}_to_write_and_fsync"), single.median() / bare.median()));
     }
     registrar(&scratch.path().join("registrar"), if trial { 500 } else { 50_000 }).await?;
@@ -98,13 +99,13 @@ async fn measure(turns: usize, trial: bool) -> Result<(), Error> {
 async fn append(writer: &Writer, data: &bytes::Bytes, times: &mut Times) -> Result<(), Error> {
     for _ in 0..TURN {
         let started = Instant::now();
-        writer.append(data.clone()).await?.ok_or("somebody else writes the log")?;
+        writer.append(data.clone()).await?.ok_or("another writer took over the log")?;
         times.0.push(started.elapsed());
     }
     Ok(())
 }
 
-/// A log whose replicas are on nodes, and in directories, of their own.
+/// A log whose replicas each have their own node and directory.
 struct Group {
     writer: Writer,
     _replicas: Vec<(Node, Log)>,
@@ -127,7 +128,7 @@ async fn group(directory: &Path, size: usize) -> Result<Group, Error> {
     Ok(Group { writer, _replicas: replicas })
 }
 
-/// What comes while the registry is written goes into the next write together.
+/// Measures the registrar, which batches operations that arrive during a write into the next write.
 async fn registrar(directory: &Path, agents: usize) -> Result<(), Error> {
     let node = Node::builder().start().await?;
     let log = Log::start(&node, directory, Network::default(), Options::default());
@@ -143,16 +144,16 @@ async fn registrar(directory: &Path, agents: usize) -> Result<(), Error> {
         })
     };
     let print = |name: &str, count: usize, started: Instant| {
-        println!("  {name:28} {:8.0} a second", count as f64 / started.elapsed().as_secs_f64());
+        println!("  {name:28} {:8.0} per second", count as f64 / started.elapsed().as_secs_f64());
     };
-    println!("{agents} agents in a registry in a log of one replica");
+    println!("registry of {agents} agents on a one-replica log");
     let (few, started) = (agents / 500, Instant::now());
     for number in agents..agents + few {
         registrar.apply(Operation::AdmitAgent(info(number))).await??;
     }
-    print("admitted one after the other", few, started);
+    print("admitted sequentially", few, started);
     let steps: [(&str, &dyn Fn(usize) -> Operation); 3] = [
-        ("admitted all at once", &|number| Operation::AdmitAgent(info(number))),
+        ("admitted concurrently", &|number| Operation::AdmitAgent(info(number))),
         ("marked unreachable", &|number| Operation::MarkUnreachable { id: id(number), at: node.now() }),
         ("marked reachable again", &|number| Operation::MarkReachable(info(number))),
     ];

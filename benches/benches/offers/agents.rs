@@ -1,4 +1,4 @@
-//! Agents that say what they have and answer pings.
+//! Simulated agents that register their resources and respond to pings.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use mesos_api::v1::{AgentInfo, Attribute, agent_info, value};
 use mesos_resources::Resources;
 use tokio::sync::Semaphore;
 
-/// The master pings each agent so often, counted from its registration.
+/// Interval at which the master pings an agent, starting at its registration.
 pub(crate) const PING_INTERVAL: Duration = Duration::from_secs(15);
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
@@ -20,19 +20,19 @@ pub(crate) struct Agents {
     node: Node,
     master: Upid,
     count: usize,
-    /// One permit for each that the master has taken in.
+    /// Holds one permit per registered agent.
     registered: Arc<Semaphore>,
 }
 
 impl Agents {
     pub(crate) async fn start(master: &str) -> Self {
-        let node = Node::builder().start().await.expect("loopback has a free port");
-        let master = format!("master@{master}").parse().expect("the master has an address");
+        let node = Node::builder().start().await.expect("failed to start a node on loopback");
+        let master = format!("master@{master}").parse().expect("invalid master address");
         Self { node, master, count: 0, registered: Arc::new(Semaphore::new(0)) }
     }
 
-    /// Registers agents until there are `count`, one after the other over the given time: so that the master does
-    /// not ping all of them in the same moment.
+    /// Registers agents until there are `count`, spread across `over` so that the master does not ping them
+    /// all at once.
     pub(crate) async fn grow(&mut self, count: usize, over: Duration) {
         let added = count - self.count;
         for number in self.count..count {
@@ -40,7 +40,7 @@ impl Agents {
             self.node.spawn(Agent { master, number, registered: Some(registered) });
             tokio::time::sleep(over / added as u32).await;
         }
-        let all = self.registered.acquire_many(added as u32).await.expect("nobody closes it");
+        let all = self.registered.acquire_many(added as u32).await.expect("the semaphore is never closed");
         all.forget();
         self.count = count;
     }
@@ -53,7 +53,7 @@ impl Agents {
 struct Agent {
     master: Upid,
     number: usize,
-    /// Gets a permit when the master has taken the agent in.
+    /// Receives a permit when the agent is registered.
     registered: Option<Arc<Semaphore>>,
 }
 
@@ -73,7 +73,7 @@ impl Process for Agent {
 }
 
 impl Agent {
-    /// Registers, again and again: a master that has just begun does not listen.
+    /// Registers with retries, because a master that has just started ignores registrations.
     fn register(&mut self, cx: &mut Context<Self>) {
         if self.registered.is_some() {
             cx.send(&self.master, &registration(self.number));
@@ -94,7 +94,7 @@ fn registration(number: usize) -> RegisterSlaveMessage {
     RegisterSlaveMessage {
         slave: AgentInfo {
             hostname: format!("agent-{number}.example.net"),
-            resources: Resources::parse(RESOURCES, "*").expect("the text above is right").to_protos(),
+            resources: Resources::parse(RESOURCES, "*").expect("invalid resource string").to_protos(),
             attributes: vec![text("rack", format!("r{}", number / 40)), text("zone", "eu-1b".into())],
             ..Default::default()
         },

@@ -1,8 +1,8 @@
-//! What does an offer cost the master, from end to end?
+//! Benchmark of the master's end-to-end CPU cost per offer.
 //!
-//! `cargo bench --bench offers [-- --quick]`. A master, in a process of its own, offers all its agents each
-//! second to fifty schedulers that decline everything. What counts is the processor time of the master's
-//! process for each offer, with all that it does besides, such as pinging agents. A run takes a minute and a half.
+//! Run with `cargo bench --bench offers [-- --quick]`. A master in a child process offers all its agents
+//! every second to 50 schedulers that decline everything. The result is the master's CPU time per offer,
+//! including background work such as pinging agents. A run takes 90 seconds.
 
 mod agents;
 mod master;
@@ -21,11 +21,11 @@ use schedulers::{Answer, Schedulers};
 const AGENTS: [usize; 2] = [1_000, 5_000];
 const SCHEDULERS: usize = 50;
 
-/// Mesos 1.5.2 takes about 225 of them on such a machine.
+/// Mesos 1.5.2 takes about 225 µs on a comparable machine.
 const MICROS_PER_OFFER_MAX: f64 = 22.5;
 
-/// Each way to speak with the master, and how many allocations are measured of it. The first one is held
-/// against the limit, and lasts until each agent was pinged.
+/// Content type, decline mode and number of allocation cycles to measure. The first variant is compared with
+/// the limit and runs long enough for every agent to be pinged.
 const WAYS: [(ContentType, Answer, u32); 4] = [
     (ContentType::Protobuf, Answer::AllAtOnce, 15),
     (ContentType::Protobuf, Answer::OneByOne, 2),
@@ -33,7 +33,7 @@ const WAYS: [(ContentType, Answer, u32); 4] = [
     (ContentType::Json, Answer::OneByOne, 2),
 ];
 
-/// As in `mesos master`.
+/// The same allocator as `mesos master`.
 #[global_allocator]
 static HEAP: mesos_heap::Heap = mesos_heap::Heap::new();
 
@@ -43,7 +43,7 @@ fn main() -> ExitCode {
         return master::child(&arguments);
     }
     let quick = bars::is_quick();
-    let runtime = tokio::runtime::Runtime::new().expect("threads can be started");
+    let runtime = tokio::runtime::Runtime::new().expect("failed to start the runtime");
     let bars = runtime.block_on(measure(quick));
     bars::print_bars(&bars);
     ExitCode::SUCCESS
@@ -54,8 +54,8 @@ async fn measure(quick: bool) -> Vec<String> {
     let scaled = |full: usize| if quick { full / 50 } else { full };
     let master = Master::start(interval);
     let mut agents = Agents::start(&master.address).await;
-    println!("Processor time of the master for an offer to one of {SCHEDULERS} schedulers, in microseconds;");
-    println!("an event's offers are declined by one call, or by one call each.");
+    println!("Master CPU time per offer with {SCHEDULERS} schedulers, in microseconds.");
+    println!("The offers of an event are declined in one call, or in one call each.");
     println!("{:>7}{:>24}{:>24}", "", "protobuf", "JSON");
     println!("{:>7}{:>12}{:>12}{:>12}{:>12}", "agents", "one call", "each", "one call", "each");
     let mut bars = Vec::new();
@@ -79,9 +79,9 @@ async fn measure(quick: bool) -> Vec<String> {
     bars
 }
 
-/// From the beginning of an allocation to that of another one, so many later.
+/// Returns the CPU time per offer from the start of one allocation cycle until `cycles` cycles later.
 async fn micros_per_offer(master: &Master, schedulers: &Schedulers, cycles: u32) -> f64 {
-    // In the first one not all schedulers are there yet.
+    // Skip the first cycle, in which not all schedulers have subscribed yet.
     schedulers.allocation().await;
     let (offers, cpu) = (schedulers.allocation().await, master.cpu());
     let mut last = offers;

@@ -1,4 +1,4 @@
-//! A master in a process of its own.
+//! A master in a child process.
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -6,11 +6,11 @@ use std::time::Duration;
 use bench_support::{child, child::Child};
 use mesos_master::Flags;
 
-/// What this program is called with to be the master; how many milliseconds are between two allocations
-/// follows.
+/// The argument that runs this program as the master. It is followed by the allocation interval in
+/// milliseconds.
 pub(crate) const FLAG: &str = "master";
 
-/// The master's process, which ends with this handle.
+/// Handle to the master process, which stops when the handle is dropped.
 pub(crate) struct Master {
     child: Child,
     pub(crate) address: String,
@@ -23,13 +23,13 @@ impl Master {
         Self { child, address }
     }
 
-    /// Its processor time so far.
+    /// Returns the master's CPU time so far.
     pub(crate) fn cpu(&self) -> Duration {
         self.child.cpu()
     }
 }
 
-/// Is a master until standard input ends.
+/// Runs a master until standard input is closed.
 pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let interval = arguments.iter().find_map(|argument| argument.parse().ok()).unwrap_or(1_000);
     let flags = Flags { allocation_interval: Duration::from_millis(interval), ..Flags::default() };

@@ -1,4 +1,4 @@
-//! Schedulers that want nothing.
+//! Schedulers that decline every offer.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -20,15 +20,15 @@ pub(crate) enum Answer {
 pub(crate) struct Schedulers {
     node: Node,
     running: Vec<Running>,
-    /// How many offers they got.
+    /// Total number of offers received.
     offers: Arc<AtomicU64>,
 }
 
 impl Schedulers {
-    /// Subscribes so many; every other one is of the kind that was there before roles and reservations could be
-    /// many.
+    /// Subscribes `count` schedulers. Every second one lacks the multi-role and reservation refinement
+    /// capabilities.
     pub(crate) async fn start(master: &str, count: usize, content_type: ContentType, answer: Answer) -> Self {
-        let node = Node::builder().start().await.expect("loopback has a free port");
+        let node = Node::builder().start().await.expect("failed to start a node on loopback");
         let offers = Arc::new(AtomicU64::new(0));
         let start = |number: usize| {
             let mut config = Config::new(master, framework(number));
@@ -39,7 +39,7 @@ impl Schedulers {
         Self { node, running, offers }
     }
 
-    /// Waits until offers come after a pause, and tells how many came before.
+    /// Waits for the next burst of offers and returns the number of offers received before it.
     pub(crate) async fn allocation(&self) -> u64 {
         const PAUSE: Duration = Duration::from_millis(40);
         let offers = || self.offers.load(Ordering::Relaxed);
@@ -61,7 +61,7 @@ impl Schedulers {
     pub(crate) async fn stop(self) {
         for running in self.running {
             running.driver().teardown();
-            running.wait().await.expect("the node lives");
+            running.wait().await.expect("the node has shut down");
         }
         self.node.shutdown().await;
     }

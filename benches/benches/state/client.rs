@@ -1,10 +1,9 @@
-//! A client that costs next to nothing.
+//! A minimal HTTP client with negligible overhead.
 
 use std::io::{Read, Write};
 use std::net::TcpStream;
 
-/// How much is read at a time: about what curl does. A kernel may let nobody else have the core until a read is over,
-/// however nice the reader is.
+/// Read size, about the same as curl's. The kernel may not preempt a read, however low the reader's priority.
 const BUFFER_BYTES: usize = 128 << 10;
 
 /// A connection to the master.
@@ -16,7 +15,7 @@ pub(crate) struct Client {
 /// A request.
 pub(crate) struct Question<'a> {
     pub(crate) path: &'a str,
-    /// A call in JSON; without one this is a GET.
+    /// The call as JSON. If empty, the request is a GET.
     pub(crate) call: &'a str,
     pub(crate) accept: &'a str,
 }
@@ -29,17 +28,17 @@ impl<'a> Question<'a> {
 
 impl Client {
     pub(crate) fn connect(address: &str) -> Self {
-        let stream = TcpStream::connect(address).expect("the master listens");
-        stream.set_nodelay(true).expect("it is a connection");
+        let stream = TcpStream::connect(address).expect("failed to connect to the master");
+        stream.set_nodelay(true).expect("failed to set TCP_NODELAY");
         Self { stream, buffer: vec![0; BUFFER_BYTES] }
     }
 
-    /// Asks, and reads the whole answer; gives its length.
+    /// Sends a request, discards the response body and returns its length.
     pub(crate) fn ask(&mut self, question: &Question<'_>) -> usize {
         self.read(question, |_| {})
     }
 
-    /// Asks, and keeps the answer.
+    /// Sends a request and returns the response body.
     pub(crate) fn fetch(&mut self, question: &Question<'_>) -> Vec<u8> {
         let mut body = Vec::new();
         self.read(question, |bytes| body.extend_from_slice(bytes));
@@ -54,10 +53,10 @@ impl Client {
         };
         let request =
             format!("{method} {path} HTTP/1.1\r\nHost: master\r\nAccept: {accept}\r\n{body}\r\n{call}");
-        self.stream.write_all(request.as_bytes()).expect("the master reads");
+        self.stream.write_all(request.as_bytes()).expect("failed to send the request");
         let mut head = Vec::new();
         let (length, begun) = loop {
-            let read = self.stream.read(&mut self.buffer).expect("the master answers");
+            let read = self.stream.read(&mut self.buffer).expect("failed to read the response");
             assert_ne!(read, 0, "the master has closed the connection");
             head.extend_from_slice(&self.buffer[..read]);
             if let Some(end) = head.windows(4).position(|window| window == b"\r\n\r\n") {
@@ -65,14 +64,14 @@ impl Client {
                 assert!(text.starts_with("http/1.1 200"), "{text}");
                 let length = text.lines().find_map(|line| line.strip_prefix("content-length: "));
                 let length = length.and_then(|length| length.parse::<usize>().ok());
-                break (length.expect("the answer says how long it is"), head.split_off(end + 4));
+                break (length.expect("the response has no Content-Length"), head.split_off(end + 4));
             }
         };
         take(&begun);
         let mut left = length - begun.len();
         while left > 0 {
-            let read = self.stream.read(&mut self.buffer).expect("the master goes on");
-            assert_ne!(read, 0, "the answer ends too soon");
+            let read = self.stream.read(&mut self.buffer).expect("failed to read the response body");
+            assert_ne!(read, 0, "the response is truncated");
             take(&self.buffer[..read]);
             left -= read;
         }

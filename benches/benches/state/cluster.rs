@@ -1,4 +1,4 @@
-//! What runs on the agents.
+//! The simulated workload on the agents.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
@@ -10,18 +10,18 @@ use mesos_api::v1::{
 };
 use stout::WireMessage;
 
-/// How many frameworks there are. Each has tasks on each agent.
+/// Number of frameworks. Each has tasks on every agent.
 const FRAMEWORKS: usize = 5;
 
-/// So many of each framework run on each agent, and as many are over.
+/// Running tasks per framework and agent. There are as many completed tasks.
 const TASKS: usize = 2;
 
-/// How many tasks are over of each framework.
+/// Returns the number of completed tasks per framework.
 pub(crate) const fn completed_tasks(agents: usize) -> usize {
     agents * TASKS
 }
 
-/// What an agent tells a new master.
+/// Returns the encoded reregistration message of an agent.
 pub(crate) fn report(agent: usize) -> Vec<u8> {
     use agent_info::capability::Type;
     let frameworks: Vec<FrameworkInfo> = (0..FRAMEWORKS).map(framework).collect();
@@ -36,7 +36,7 @@ pub(crate) fn report(agent: usize) -> Vec<u8> {
         slave: AgentInfo {
             hostname: format!("host-{agent}.example.net"),
             port: Some(5051),
-            // All of it is in use: offers would be something else to measure.
+            // The agent is fully used, so that offers do not affect the measurement.
             resources: resources("cpus:1;mem:50"),
             id: Some(agent_id(agent)),
             checkpoint: Some(true),
@@ -54,7 +54,7 @@ pub(crate) fn report(agent: usize) -> Vec<u8> {
     message.encode_wire()
 }
 
-/// An update of a task of the first framework: it runs, as before, and is healthy.
+/// Returns a status update for a task of the first framework: still running, and healthy.
 pub(crate) fn update(agent: usize, number: u64) -> StatusUpdateMessage {
     let uuid = u128::from(number).to_be_bytes().to_vec();
     let status = TaskStatus {
@@ -75,9 +75,9 @@ pub(crate) fn update(agent: usize, number: u64) -> StatusUpdateMessage {
     StatusUpdateMessage { update, pid: None }
 }
 
-/// The time in seconds, the same for all processes of the machine.
+/// Returns the wall-clock time in seconds, which is comparable across processes.
 pub(crate) fn now() -> f64 {
-    SystemTime::now().duration_since(UNIX_EPOCH).expect("it is past 1970").as_secs_f64()
+    SystemTime::now().duration_since(UNIX_EPOCH).expect("the clock is before 1970").as_secs_f64()
 }
 
 pub(crate) fn framework(number: usize) -> FrameworkInfo {
@@ -100,7 +100,7 @@ fn agent_id(number: usize) -> AgentId {
 }
 
 fn task_id(agent: usize, framework: usize, number: usize, state: TaskState) -> TaskId {
-    // So that no two neighbours in a map came together.
+    // Scatter the IDs so that insertion order is unrelated to map order.
     let place = ((agent * FRAMEWORKS + framework) * TASKS + number) as u64;
     let scattered = place.wrapping_mul(0x9e37_79b9_7f4a_7c15);
     TaskId { value: format!("{scattered:016x}-{}", state as i32) }

@@ -1,4 +1,4 @@
-//! One reader of the whole state.
+//! Latency of fetching the full state with a single client.
 
 use std::hint::black_box;
 use std::time::{Duration, Instant};
@@ -14,24 +14,24 @@ use crate::master::Master;
 const JSON: &str = "application/json";
 const PROTOBUF: &str = "application/x-protobuf";
 
-/// How often each is asked for before it counts, and then.
+/// Warm-up requests and measured requests per document.
 const WARM_UP: usize = 2;
 const ROUNDS: usize = 7;
 
-/// So many tasks are encoded by prost or serde_json, to know how long all of them would take.
+/// Fetches a sample of tasks, which is encoded with prost or serde_json to estimate the time for all tasks.
 const SAMPLE: &str = r#"{"type":"LIST_TASKS","list_tasks":{"limit":20000}}"#;
 
 const STATE: &str = r#"{"type":"GET_STATE"}"#;
 
-/// How many times as long as protobuf JSON may take.
+/// Limit on the JSON response time, as a multiple of the protobuf response time.
 const JSON_PER_PROTOBUF_MAX: f64 = 3.75;
 
-/// One form of the state.
+/// One encoding of the state.
 struct Document {
     name: &'static str,
     question: Question<'static>,
     seconds_max: Option<f64>,
-    /// Seconds for each byte that a bare encoder writes.
+    /// Measures the seconds per output byte of the encoder alone.
     bare: fn(&mut Client) -> f64,
 }
 
@@ -88,7 +88,7 @@ pub(crate) fn measure(master: &Master) -> Vec<String> {
         }
     }
     bars.push(Limit::AtMost(JSON_PER_PROTOBUF_MAX).bar("state/v1_json_per_protobuf", took[1] / took[0]));
-    println!("The master has held {:.0} MiB.\n", master.memory_max());
+    println!("Peak master memory: {:.0} MiB.\n", master.memory_max());
     bars
 }
 
@@ -98,7 +98,7 @@ fn time(client: &mut Client, question: &Question<'_>) -> (f64, usize) {
     (begun.elapsed().as_secs_f64(), bytes)
 }
 
-/// How long it takes to copy bytes into memory that is there already.
+/// Returns the time to copy `bytes` into preallocated memory.
 fn copying(bytes: &[u8]) -> Duration {
     let mut copy = bytes.to_vec();
     let begun = Instant::now();
@@ -118,11 +118,12 @@ fn seconds_per_byte(encode: impl Fn() -> Vec<u8>) -> f64 {
 
 fn prost_seconds_per_byte(client: &mut Client) -> f64 {
     let bytes = client.fetch(&Question { path: "/api/ext/v1", call: SAMPLE, accept: PROTOBUF });
-    let tasks = ext::Response::decode(&bytes[..]).expect("the answer is protobuf");
+    let tasks = ext::Response::decode(&bytes[..]).expect("the response is not valid protobuf");
     seconds_per_byte(|| tasks.encode_to_vec())
 }
 
 fn serde_seconds_per_byte(client: &mut Client, question: &Question<'_>) -> f64 {
-    let tasks: Value = serde_json::from_slice(&client.fetch(question)).expect("the answer is JSON");
-    seconds_per_byte(|| serde_json::to_vec(&tasks).expect("it was JSON before"))
+    let tasks: Value =
+        serde_json::from_slice(&client.fetch(question)).expect("the response is not valid JSON");
+    seconds_per_byte(|| serde_json::to_vec(&tasks).expect("failed to encode JSON"))
 }

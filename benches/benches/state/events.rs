@@ -1,4 +1,4 @@
-//! A thousand subscribers.
+//! Event delivery to 1,000 subscribers.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -14,27 +14,29 @@ use crate::cluster;
 use crate::master::{Master, allow_connections};
 use crate::updates::{RATE, WINDOW};
 
-/// Few agents: what counts is what happens.
+/// Few agents are needed, since only the event rate matters.
 const AGENTS: usize = 10;
 
-/// How many read to see what each further one costs, and how many never read beside them.
+/// Active subscriber counts, compared to get the marginal cost of a subscriber. `MANY` stalled subscribers
+/// are then added.
 const FEW: usize = 50;
 const MANY: usize = 500;
 
-/// One of so many who read notes how late events are; a prime, so that they are of every shift that the master may have.
+/// One in this many active subscribers records event latency. It is prime, so the sample covers all of the
+/// master's flush batches.
 const WATCHFUL_ONE_IN: usize = 23;
 
-/// How much a subscriber reads at a time.
+/// Read size of a subscriber.
 const BUFFER_BYTES: usize = 16 << 10;
 
-/// Microseconds of processor time.
+/// Limit on CPU time per subscriber and event, in microseconds.
 const MICROS_PER_SUBSCRIBER_MAX: f64 = 8.0;
 
-/// Milliseconds.
+/// Latency limits, in milliseconds.
 const DELAY_P99_MAX: f64 = 50.0;
 const UPDATE_P99_MAX: f64 = 15.0;
 
-/// Events wait in 64 MiB, whoever reads them, and a connection has 100 KiB; the limit is 1.5 times that.
+/// 1.5 times the sum of the shared 64 MiB event buffer and 100 KiB per connection.
 const MIB_MAX: f64 = 1.5 * (64.0 + (2 * MANY) as f64 * 0.1);
 
 pub(crate) fn measure(quick: bool) -> Vec<String> {
@@ -43,7 +45,7 @@ pub(crate) fn measure(quick: bool) -> Vec<String> {
     let seconds = if quick { 1 } else { 10 };
     let mut master = Master::start(AGENTS);
     let memory = master.memory_max();
-    let runtime = Runtime::new().expect("threads can be started");
+    let runtime = Runtime::new().expect("failed to start the runtime");
     runtime.block_on(async {
         let columns = ["CPU us/event", "update p99, ms", "event p99, ms", "more MiB"];
         println!("{:<14}{}", "subscribers", columns.map(|column| format!("{column:>16}")).concat());
@@ -55,7 +57,7 @@ pub(crate) fn measure(quick: bool) -> Vec<String> {
         subscribers.add(scaled(MANY), false).await;
         let all = subscribers.figures(seconds).await;
         let each = (many.micros - few.micros) / (scaled(MANY) - scaled(FEW)) as f64;
-        println!("Each further subscriber costs {each:.2} us for an event.");
+        println!("Each additional subscriber costs {each:.2} us per event.");
         vec![
             Limit::AtMost(MICROS_PER_SUBSCRIBER_MAX).bar("state/events/us_per_subscriber", each),
             Limit::AtMost(UPDATE_P99_MAX).bar("state/events/update_p99_ms", all.update),
@@ -66,11 +68,11 @@ pub(crate) fn measure(quick: bool) -> Vec<String> {
 }
 
 struct Figures {
-    /// Processor time of the master for an event.
+    /// Master CPU time per event.
     micros: f64,
-    /// Until an update is on its way to its scheduler: the 99th percentile, in milliseconds.
+    /// 99th percentile of the time until an update is forwarded to its scheduler, in milliseconds.
     update: f64,
-    /// The same until a subscriber has read of it.
+    /// 99th percentile of the time until a subscriber reads the update, in milliseconds.
     delay: f64,
 }
 
@@ -78,11 +80,11 @@ struct Subscribers<'a> {
     master: &'a mut Master,
     memory: f64,
     count: usize,
-    /// Those who never read; a connection lasts as long as its end.
+    /// Subscribers that never read, held to keep their connections open.
     silent: Vec<TcpStream>,
     noted: mpsc::UnboundedReceiver<f64>,
     note: mpsc::UnboundedSender<f64>,
-    /// Whether delays count now.
+    /// Whether latencies are being recorded.
     watches: Arc<AtomicBool>,
 }
 
@@ -96,8 +98,8 @@ impl<'a> Subscribers<'a> {
     async fn add(&mut self, count: usize, read: bool) {
         for _ in 0..count {
             let stream = subscribe(&self.master.address).await;
-            // It has its state, or that is on its way: what is measured comes after.
-            stream.readable().await.expect("the master answers");
+            // Wait until the initial state starts to arrive, so that it is not measured.
+            stream.readable().await.expect("the master did not respond");
             self.count += 1;
             if !read {
                 self.silent.push(stream);
@@ -133,12 +135,12 @@ impl<'a> Subscribers<'a> {
 
 async fn subscribe(address: &str) -> TcpStream {
     const CALL: &str = r#"{"type":"SUBSCRIBE"}"#;
-    let mut stream = TcpStream::connect(address).await.expect("the master listens");
+    let mut stream = TcpStream::connect(address).await.expect("failed to connect to the master");
     let request = format!(
         "POST /api/v1 HTTP/1.1\r\nHost: master\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\r\n{CALL}",
         CALL.len()
     );
-    stream.write_all(request.as_bytes()).await.expect("the master reads");
+    stream.write_all(request.as_bytes()).await.expect("failed to send the request");
     stream
 }
 
@@ -147,10 +149,10 @@ async fn read_on(mut stream: TcpStream) {
     while !matches!(stream.read(&mut buffer).await, Ok(0) | Err(_)) {}
 }
 
-/// Notes how much later than it was sent each update comes.
+/// Records the delivery latency of each update.
 async fn watch(mut stream: TcpStream, note: mpsc::UnboundedSender<f64>, watches: Arc<AtomicBool>) {
     const KEY: &[u8] = br#""timestamp":"#;
-    // The state that comes first has the times of earlier ones.
+    // The initial state contains the timestamps of earlier updates.
     let (mut text, subscribed) = (Vec::with_capacity(BUFFER_BYTES), cluster::now());
     while !matches!(stream.read_buf(&mut text).await, Ok(0) | Err(_)) {
         let now = cluster::now();
@@ -165,11 +167,11 @@ async fn watch(mut stream: TcpStream, note: mpsc::UnboundedSender<f64>, watches:
                 .and_then(|text| text.parse::<f64>().ok());
             read = begin + length;
             if let Some(sent) = sent.filter(|sent| *sent >= subscribed && watches.load(Ordering::Relaxed)) {
-                // The end of the benchmark.
+                // Sending fails only once the benchmark is over.
                 let _ = note.send(now - sent);
             }
         }
-        // The end of the text may be the beginning of the next one.
+        // Keep the tail, which may hold the start of the next timestamp.
         let keep = (KEY.len() + 32).min(text.len() - read);
         let rest = text.len() - keep;
         text.drain(..read.max(rest));

@@ -1,9 +1,10 @@
-//! What does it cost to read the state of a large cluster, and to hear of what happens there?
+//! Benchmark of the state endpoints and the event stream of a large cluster.
 //!
-//! `cargo bench --bench state [-- --quick] [AGENTS]`. The master, in a process of its own, has 20,000 agents unless told
-//! otherwise, with ten tasks on each that run and ten that are over, and takes in 500 status updates a second all the while:
-//! no two answers are the same. First one reader asks, then sixteen do so without a pause, then a master with a few agents
-//! tells a thousand subscribers of each update. A run takes some minutes.
+//! Run with `cargo bench --bench state [-- --quick] [AGENTS]`. The master runs in a child process with 20,000
+//! agents by default, each with ten running and ten completed tasks. It handles 500 status updates per second
+//! throughout, so no two responses are identical. The benchmark measures one client, then 16 clients polling
+//! continuously, then a master with a few agents that sends each update to 1,000 subscribers. A run takes
+//! several minutes.
 
 mod client;
 mod cluster;
@@ -19,7 +20,7 @@ use master::Master;
 
 const AGENTS: usize = 20_000;
 
-/// As in `mesos master`.
+/// The same allocator as `mesos master`.
 #[global_allocator]
 static HEAP: mesos_heap::Heap = mesos_heap::Heap::new();
 

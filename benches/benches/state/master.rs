@@ -1,4 +1,4 @@
-//! A master with its agents, in a process of its own.
+//! A master and its agents in a child process.
 
 use std::process::ExitCode;
 use std::time::Duration;
@@ -12,23 +12,23 @@ use nix::sys::resource::{Resource, getrlimit, setrlimit};
 
 use crate::{cluster, updates};
 
-/// What this program is called with to be the master; how many agents it has follows.
+/// The argument that runs this program as the master. It is followed by the number of agents.
 pub(crate) const FLAG: &str = "master";
 
-/// The process, which ends with this handle.
+/// Handle to the master process, which stops when the handle is dropped.
 pub(crate) struct Master {
     child: Child,
     pub(crate) address: String,
 }
 
-/// How long the master took to hand updates on, in microseconds.
+/// The master's latency in forwarding status updates, in microseconds.
 pub(crate) struct Handling {
     pub(crate) median: f64,
     pub(crate) p99: f64,
 }
 
 impl Handling {
-    /// The median of each figure.
+    /// Returns the median of each field.
     pub(crate) fn median_of(all: &[Self]) -> Self {
         Self { median: median(all.iter().map(|one| one.median)), p99: median(all.iter().map(|one| one.p99)) }
     }
@@ -41,22 +41,25 @@ impl Master {
         Self { child, address }
     }
 
-    /// Its processor time so far.
+    /// Returns the master's CPU time so far.
     pub(crate) fn cpu(&self) -> Duration {
         self.child.cpu()
     }
 
-    /// The most memory that it has held, in MiB.
+    /// Returns the master's peak memory in MiB.
     pub(crate) fn memory_max(&self) -> f64 {
         self.child.memory_max()
     }
 
-    /// How it has handled the next updates from a [time](cluster::now) on; waits for them.
+    /// Waits for the first window of updates that starts at or after the [time](cluster::now) `since`, and
+    /// returns its latency.
     pub(crate) fn handling(&mut self, since: f64) -> Handling {
         loop {
             let line = self.child.line();
-            let mut numbers = line.split(' ').map(|number| number.parse::<f64>().expect("it prints numbers"));
-            let mut next = || numbers.next().expect("it prints three of them");
+            let mut numbers = line
+                .split(' ')
+                .map(|number| number.parse::<f64>().expect("the master did not print a number"));
+            let mut next = || numbers.next().expect("expected three numbers");
             let (begun, median, p99) = (next(), next(), next());
             if begun >= since {
                 return Handling { median, p99 };
@@ -65,19 +68,19 @@ impl Master {
     }
 }
 
-/// Lets this process have as many connections as it may.
+/// Raises the open file limit to the hard limit.
 pub(crate) fn allow_connections() {
-    let (_, most) = getrlimit(Resource::RLIMIT_NOFILE).expect("the system tells its limits");
-    setrlimit(Resource::RLIMIT_NOFILE, most, most).expect("it is within the limit");
+    let (_, most) = getrlimit(Resource::RLIMIT_NOFILE).expect("failed to read the open file limit");
+    setrlimit(Resource::RLIMIT_NOFILE, most, most).expect("failed to raise the open file limit");
 }
 
-/// Is a master until standard input ends.
+/// Runs a master until standard input is closed.
 pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let count: usize = arguments.iter().find_map(|argument| argument.parse().ok()).unwrap_or(1);
     let flags =
         Flags { max_completed_tasks_per_framework: cluster::completed_tasks(count), ..Flags::default() };
     allow_connections();
-    crate::HEAP.purge_in_background().expect("threads can be started");
+    crate::HEAP.purge_in_background().expect("failed to start the purge thread");
     child::serve(async move {
         let (node, master) = bench_support::master::start(flags).await;
         let pid = Upid::new("master", node.address());

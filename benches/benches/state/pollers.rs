@@ -1,4 +1,4 @@
-//! Readers that never pause.
+//! Clients that poll the state continuously.
 
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -16,28 +16,29 @@ use crate::client::{Client, Question};
 use crate::cluster;
 use crate::master::{Handling, Master};
 
-/// What this program is called with to be the readers; the address of the master follows.
+/// The argument that runs this program as the pollers. It is followed by the master's address.
 pub(crate) const FLAG: &str = "--pollers";
 
 const POLLERS: usize = 16;
 
-/// `/health` is asked so often, with such pauses.
+/// Number of `/health` requests, and the pause between them.
 const CHECKS: usize = 200;
 const PAUSE: Duration = Duration::from_millis(4);
 
-/// The 99th percentile of status updates and of `/health` under polling, in milliseconds.
+/// Limit on the 99th percentile latency of status updates and `/health` during polling, in milliseconds.
 const P99_MAX: f64 = 20.0;
 
-/// With and without them takes turns so often: what else the machine does shows in the slowest of a hundred first.
+/// Number of rounds, each without and then with polling. Many are needed because other load on the machine
+/// shows first in the 99th percentile.
 const ROUNDS: usize = 11;
 
-/// So often the readers tell how many bytes they have read.
+/// Interval at which the pollers report the number of bytes read.
 const TELLING_PAUSE: Duration = Duration::from_millis(200);
 static READ: AtomicUsize = AtomicUsize::new(0);
 
 pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
     let mut pollers = Child::start([FLAG, &master.address]);
-    // All of them have read the state once.
+    // Wait until every poller has read the state once.
     pollers.line();
     let mut seconds = 0.0;
     let mut turn = |signal| {
@@ -63,26 +64,26 @@ pub(crate) fn measure(master: &mut Master, quick: bool) -> Vec<String> {
         );
         (health, p99)
     });
-    println!("Together they have read {rate:.2} GB a second.\n");
+    println!("Total poller throughput: {rate:.2} GB/s.\n");
     vec![
         Limit::AtMost(P99_MAX).bar("state/polled/health_p99_ms", health),
         Limit::AtMost(P99_MAX).bar("state/polled/update_p99_ms", polled / 1e3),
     ]
 }
 
-/// How much the readers have read by now, after their first answers.
+/// Returns the bytes that the pollers have read so far, excluding their first responses.
 fn bytes_read(pollers: &mut Child) -> f64 {
     let now = cluster::now();
     loop {
         let line = pollers.line();
-        let (time, bytes) = line.split_once(' ').expect("it prints two numbers");
-        if time.parse::<f64>().expect("it is a time") >= now {
-            return bytes.parse().expect("it is a number");
+        let (time, bytes) = line.split_once(' ').expect("expected two numbers");
+        if time.parse::<f64>().expect("invalid timestamp") >= now {
+            return bytes.parse().expect("invalid byte count");
         }
     }
 }
 
-/// The 99th percentile of the milliseconds that `/health` takes.
+/// Returns the 99th percentile latency of `/health`, in milliseconds.
 fn health(master: &Master) -> f64 {
     let mut client = Client::connect(&master.address);
     let mut check = || {
@@ -96,23 +97,22 @@ fn health(master: &Master) -> f64 {
     took[CHECKS * 99 / 100]
 }
 
-/// Reads the state again and again, on one core and behind everybody else, until standard input ends.
+/// Polls the state at low priority on one core until standard input is closed.
 pub(crate) fn child(arguments: &[String]) -> ExitCode {
     let address = arguments.iter().skip_while(|argument| *argument != FLAG).nth(1);
-    let address = address.expect("the address of the master follows").clone();
-    // The threads below have what this one has.
+    let address = address.expect("the master's address is required").clone();
+    // The threads spawned below inherit this thread's priority and affinity.
     stout::give_way();
     let mut core = CpuSet::new();
-    core.set(thread::available_parallelism().map_or(0, |cores| cores.get() - 1))
-        .expect("there is such a core");
-    sched_setaffinity(Pid::from_raw(0), &core).expect("the core is there");
+    core.set(thread::available_parallelism().map_or(0, |cores| cores.get() - 1)).expect("invalid core index");
+    sched_setaffinity(Pid::from_raw(0), &core).expect("failed to set the CPU affinity");
     let (read, has_read) = mpsc::channel();
     for _ in 0..POLLERS {
         let (address, read) = (address.clone(), read.clone());
         thread::spawn(move || {
             let mut client = Client::connect(&address);
             client.ask(&Question::get("/state"));
-            read.send(()).expect("somebody counts");
+            read.send(()).expect("the receiver was dropped");
             loop {
                 READ.fetch_add(client.ask(&Question::get("/state")), Ordering::Relaxed);
             }

@@ -1,4 +1,4 @@
-//! News of tasks, and how long the master takes to hand them on.
+//! Status updates, and the master's latency in forwarding them.
 
 use std::thread;
 use std::time::{Duration, Instant};
@@ -9,18 +9,19 @@ use mesos_api::internal::{ReregisterFrameworkMessage, StatusUpdateMessage};
 
 use crate::cluster;
 
-/// So many come in a second.
+/// Updates per second.
 pub(crate) const RATE: u32 = 500;
 
-/// Between two of them. It is no whole number of milliseconds: else they would meet the timers of the master always, or never.
+/// Interval between updates. It is not a whole number of milliseconds, so that updates do not run in lockstep
+/// with the master's timers.
 const PAUSE: Duration = Duration::from_micros(1_000_000 / RATE as u64 - 3);
 
-/// After so many it is told how long they took.
+/// Number of updates per latency report.
 pub(crate) const WINDOW: usize = 1_000;
 
-/// Has agents of the master's node send updates for ever. Both sides are in the process of the master: what is measured is
-/// the time from the moment in which an update is there for the master to the moment in which it is on its way to the
-/// scheduler.
+/// Sends updates indefinitely from agents on the master's node. The agents and the scheduler share the
+/// master's process, so the measured latency runs from when an update is queued for the master until it is
+/// forwarded to the scheduler.
 pub(crate) fn send(node: &Node, agents: Agents, count: usize) {
     let master = Upid::new("master", node.address());
     node.spawn(Scheduler { master, window: Window::new() });
@@ -29,14 +30,14 @@ pub(crate) fn send(node: &Node, agents: Agents, count: usize) {
         for number in 0u64.. {
             due += PAUSE;
             thread::sleep(due.saturating_duration_since(Instant::now()));
-            // From one end of the cluster to the other.
+            // Spread the updates across the whole cluster.
             let agent = (number as usize).wrapping_mul(7_919) % count;
             agents.say(agent, &cluster::update(agent, number + 1));
         }
     });
 }
 
-/// The scheduler of the first framework, a driver.
+/// The first framework's scheduler, which uses the v0 driver protocol.
 struct Scheduler {
     master: Upid,
     window: Window,
@@ -58,7 +59,7 @@ impl Process for Scheduler {
     }
 }
 
-/// Updates one after the other.
+/// The latencies of consecutive updates.
 struct Window {
     begun: f64,
     took: Vec<f64>,
@@ -69,7 +70,8 @@ impl Window {
         Self { begun: cluster::now(), took: Vec::with_capacity(WINDOW) }
     }
 
-    /// Prints when the window began, and the median and the 99th percentile in microseconds, when it is full.
+    /// Records a latency. When the window is full, prints its start time and the median and 99th percentile
+    /// in microseconds.
     fn add(&mut self, sent: f64, now: f64) {
         self.took.push((now - sent) * 1e6);
         if self.took.len() == WINDOW {

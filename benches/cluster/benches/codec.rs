@@ -1,4 +1,4 @@
-//! How long is one message in JSON and in protobuf, beside bare serde and bare prost?
+//! JSON and protobuf encoding and decoding time, compared with plain serde and prost.
 
 use std::hint::black_box;
 
@@ -10,10 +10,9 @@ use serde::de::DeserializeOwned;
 
 use crate::messages::{PlainEvent, PlainLabels, labels, offers, update};
 
-/// Ours may cost so many times as much as the bare library. JSON is Mesos' own dialect, written from
-/// and read into the same types as protobuf. Encoding protobuf is prost's, so the limit only allows
-/// for noise. Decoding takes a pass over the bytes before prost's, for required fields, unknown enum
-/// numbers and a bound on memory.
+/// Limits as multiples of the plain library's time. JSON uses Mesos' own mapping and the same types as
+/// protobuf. Protobuf encoding is prost's, so its limit only allows for noise. Decoding makes an extra pass
+/// before prost's to check required fields, unknown enum values and a memory limit.
 const LIMITS: [(&str, f64); 4] =
     [("json_write", 1.5), ("json_read", 1.5), ("protobuf_encode", 1.65), ("protobuf_decode", 2.25)];
 
@@ -29,7 +28,7 @@ pub(crate) fn bars() {
     relative::<_, PlainLabels>("labels", &labels(100));
 }
 
-/// One message in all its forms.
+/// One message in every representation.
 struct Forms<'a, M, Plain> {
     message: &'a M,
     plain: Plain,
@@ -42,8 +41,8 @@ impl<'a, M: Message, Plain: Serialize + DeserializeOwned> Forms<'a, M, Plain> {
         let text = json::to_vec(message);
         let bytes = protobuf::encode(message);
         let plain: Plain = serde_json::from_slice(&text).expect("the plain structs have all fields");
-        let rewritten = serde_json::to_vec(&plain).expect("plain structs can be written");
-        // Mesos escapes each slash, which these messages do not have in number.
+        let rewritten = serde_json::to_vec(&plain).expect("failed to serialize the plain structs");
+        // Mesos escapes slashes, but these messages contain few of them.
         assert!(rewritten.len().abs_diff(text.len()) < 32, "both sides write the same message");
         Self { message, plain, text, bytes }
     }

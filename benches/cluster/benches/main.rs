@@ -1,7 +1,7 @@
-//! How quick is a cluster in one process, and what do its messages cost?
+//! Benchmark of task throughput and message encoding in an in-process cluster.
 //!
-//! `cargo bench --bench cluster` measures the codecs by criterion, then launches real tasks on a real
-//! cluster: master and agents in this process, executors and commands as processes of their own.
+//! `cargo bench --bench cluster` measures the codecs with criterion, then launches real tasks on a real
+//! cluster. The master and agents run in this process; executors and commands run as child processes.
 
 mod codec;
 mod messages;
@@ -13,11 +13,11 @@ use criterion::Criterion;
 
 fn main() -> ExitCode {
     let arguments: Vec<String> = std::env::args().collect();
-    // The agents start their executors as this program.
+    // The agents re-execute this program to start their executors.
     if let Some(code) = mesos_local::helpers::dispatch() {
         return code;
     }
-    // `cargo test` runs benchmarks to see that they work: then once, and small.
+    // `cargo test` runs benchmarks as smoke tests: once, at a small scale.
     let trial = arguments.iter().any(|argument| argument == "--test");
     let mut criterion = Criterion::default().configure_from_args();
     codec::measure(&mut criterion);
@@ -25,7 +25,7 @@ fn main() -> ExitCode {
     let figures = match tasks::measure(if trial { 4 } else { 400 }) {
         Ok(figures) => figures,
         Err(error) => {
-            eprintln!("the cluster could not be measured: {error}");
+            eprintln!("cluster benchmark failed: {error}");
             return ExitCode::FAILURE;
         }
     };

@@ -1,4 +1,4 @@
-//! The messages that are measured, and the same as plain serde structs.
+//! The benchmarked messages and their plain serde equivalents.
 
 use mesos_api::v1::scheduler::{Event, event};
 use mesos_api::v1::{
@@ -8,7 +8,7 @@ use mesos_api::v1::{
 use mesos_resources::Resources;
 use serde::{Deserialize, Serialize};
 
-/// An update as an executor's first one reaches a framework.
+/// Returns an executor's first status update, as a framework receives it.
 pub(crate) fn update() -> Event {
     let address = network_info::IpAddress { ip_address: Some("10.0.3.17".into()), ..Default::default() };
     let mut status = TaskStatus {
@@ -33,10 +33,10 @@ pub(crate) fn update() -> Event {
     event
 }
 
-/// Offers of `count` agents.
+/// Returns an event with offers from `count` agents.
 pub(crate) fn offers(count: usize) -> Event {
     let resources = Resources::parse("cpus:15.5;mem:61440;disk:409600;ports:[31000-31499, 31600-32000]", "*")
-        .expect("the text above is right")
+        .expect("invalid resource string")
         .to_protos();
     let text = |name: &str, text: &str| Attribute {
         name: name.into(),
@@ -61,13 +61,13 @@ pub(crate) fn offers(count: usize) -> Event {
     event
 }
 
-/// A message with nested maps of labels, to see what many small parts cost.
+/// Returns `count` labels, to measure the cost of many small nested messages.
 pub(crate) fn labels(count: usize) -> Labels {
     let label = |n: usize| Label { key: format!("key{n}"), value: Some(format!("value of the key {n}")) };
     Labels { labels: (0..count).map(label).collect() }
 }
 
-/// What serde, without knowing of Mesos, makes of the JSON of [`offers`] and [`update`].
+/// The plain serde equivalent of [`offers`] and [`update`].
 #[derive(Serialize, Deserialize)]
 pub(crate) struct PlainEvent {
     r#type: String,
@@ -144,7 +144,7 @@ struct PlainStatus {
     agent_id: PlainId,
     executor_id: PlainId,
     timestamp: f64,
-    /// The text: plain serde has no base64.
+    /// Kept as text because plain serde has no base64 support.
     uuid: String,
     container_status: PlainContainerStatus,
 }
@@ -166,7 +166,7 @@ struct PlainAddress {
     ip_address: String,
 }
 
-/// What serde makes of the JSON of [`labels`].
+/// The plain serde equivalent of [`labels`].
 #[derive(Serialize, Deserialize)]
 pub(crate) struct PlainLabels {
     labels: Vec<PlainLabel>,

@@ -1,4 +1,4 @@
-//! How many tasks a second, and how long from an offer to a running task?
+//! Task throughput, and latency from an offer to a running task.
 
 use std::collections::HashMap;
 use std::error::Error;
@@ -16,9 +16,8 @@ use tokio::sync::oneshot;
 const AGENTS: usize = 2;
 const NEEDS: &str = "cpus:0.01;mem:1";
 
-/// A task costs at least the processes that it is made of: its container's helper, its executor, and
-/// its command. So much of the rate at which this machine starts three processes in a row, each
-/// waited for, a cluster must reach.
+/// A task needs at least three processes: the container helper, the executor and the command. A cluster must
+/// reach this fraction of the rate at which the machine can spawn and wait for three processes in sequence.
 const SHARE_OF_PROCESS_RATE: f64 = 0.133;
 
 pub(crate) struct Figures {
@@ -38,7 +37,7 @@ impl Figures {
         println!("tasks per second, {AGENTS} agents:        {:.1}", self.tasks_per_second);
         println!("three processes in a row per second: {:.1}", self.processes_per_second / 3.0);
         println!(
-            "offer to TASK_RUNNING of one task:   {:.1} ms median, {:.1} ms of 99 in 100",
+            "offer to TASK_RUNNING of one task:   {:.1} ms median, {:.1} ms p99",
             quantile(0.5) * 1e3,
             quantile(0.99) * 1e3
         );
@@ -68,7 +67,7 @@ pub(crate) fn measure(tasks: usize) -> Result<Figures, Box<dyn Error>> {
     })
 }
 
-/// How many processes a second this machine starts and waits for, one after the other.
+/// Returns how many processes per second this machine can spawn and wait for sequentially.
 fn process_rate(count: usize) -> Result<f64, Box<dyn Error>> {
     let start = Instant::now();
     for _ in 0..count {
@@ -108,7 +107,7 @@ struct Framework {
     count: usize,
     at_once: usize,
     launched: usize,
-    /// When the offer came that each task runs on.
+    /// The arrival time of the offer that each live task was launched on.
     live: HashMap<TaskId, Instant>,
     start: Instant,
     latencies: Vec<Duration>,
@@ -121,7 +120,7 @@ impl Scheduler for Framework {
         let came = Instant::now();
         for offer in offers {
             let room = self.at_once.saturating_sub(self.live.len()).min(self.count - self.launched);
-            // Both agents get their part.
+            // Split the tasks between the agents.
             let share = if self.at_once == 1 { room } else { room.min(self.count.div_ceil(AGENTS)) };
             let tasks: Vec<_> = (0..share).map(|n| task(self.launched + n, &offer)).collect();
             self.launched += tasks.len();
@@ -165,14 +164,14 @@ impl Framework {
         let Some(report) = self.report.take() else { return };
         let outcome =
             Outcome { elapsed: self.start.elapsed(), latencies: std::mem::take(&mut self.latencies) };
-        // Whoever waits is gone only when the benchmark is.
+        // The receiver is gone only if the benchmark is exiting.
         let _ = report.send(failure.map_or(Ok(outcome), Err));
         driver.teardown();
     }
 }
 
 fn task(n: usize, offer: &Offer) -> TaskInfo {
-    let needs = Resources::parse(NEEDS, "*").expect("the text above is right");
+    let needs = Resources::parse(NEEDS, "*").expect("invalid resource string");
     TaskInfo {
         name: "true".into(),
         task_id: format!("task-{n}").into(),

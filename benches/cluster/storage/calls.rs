@@ -1,4 +1,5 @@
-//! Calls by `libprocess_grpc`, beside the same by tonic alone. Both have a deadline, and go to the same server.
+//! gRPC throughput of `libprocess_grpc` compared with plain tonic. Both set a deadline and call the same
+//! server.
 
 use std::time::{Duration, Instant};
 
@@ -43,7 +44,7 @@ impl Caller {
         }
     }
 
-    /// Calls a second, in a short turn.
+    /// Returns the calls per second in one short turn.
     async fn rate(&self, at_once: usize) -> Result<f64, Status> {
         let (each, start) = (scaled(640).div_ceil(at_once), Instant::now());
         let mut callers = JoinSet::new();
@@ -66,7 +67,7 @@ pub(crate) async fn measure() -> crate::Result<Vec<String>> {
     let bare =
         Caller::Bare(Box::new(Grpc::new(Endpoint::from_shared(plugin.endpoint.clone())?.connect().await?)));
     println!(
-        "gRPC calls a second over a unix socket, medians:\n  at once       ours      tonic   tonic / ours"
+        "gRPC calls per second over a Unix socket, medians:\nin flight       ours      tonic   tonic / ours"
     );
     let mut bars = Vec::new();
     for at_once in [1, 32] {

@@ -1,4 +1,4 @@
-//! A framework that is told what to do, step by step.
+//! A framework that the benchmark drives step by step.
 
 use std::time::Duration;
 
@@ -33,7 +33,7 @@ impl Scheduler for Relay {
 
 async fn next<T>(what: &str, from: &mut UnboundedReceiver<T>) -> Result<T> {
     let next = tokio::time::timeout(PATIENCE, from.recv()).await;
-    Ok(next.ok().flatten().ok_or_else(|| format!("waited in vain for {what}"))?)
+    Ok(next.ok().flatten().ok_or_else(|| format!("timed out waiting for {what}"))?)
 }
 
 impl Framework {
@@ -50,7 +50,8 @@ impl Framework {
         next("an offer", &mut self.offers).await
     }
 
-    /// The next offer with such a disk, and the disk. Others are held, until the master takes them back.
+    /// Returns the next offer that has a matching disk, and that disk. Other offers are held until the master
+    /// rescinds them.
     pub(crate) async fn disk(&mut self, is: impl Fn(&Source) -> bool) -> Result<(Box<Offer>, Resource)> {
         let is_it = |it: &&Resource| it.disk.as_ref().and_then(|disk| disk.source.as_ref()).is_some_and(&is);
         loop {
@@ -61,9 +62,13 @@ impl Framework {
         }
     }
 
-    /// The next news of an operation, which must be this.
+    /// Returns the next operation status update, which must be in `state`.
     pub(crate) async fn expect(&mut self, state: OperationState) -> Result<OperationStatus> {
         let status = next(state.as_str_name(), &mut self.statuses).await?;
-        if status.state() == state { Ok(status) } else { Err(format!("not {state:?}: {status:?}").into()) }
+        if status.state() == state {
+            Ok(status)
+        } else {
+            Err(format!("expected {state:?}, got {status:?}").into())
+        }
     }
 }

@@ -1,4 +1,4 @@
-//! From the start of a provider until a framework is offered all volumes that the plugin lists.
+//! Time from provider startup until a framework is offered all the volumes that the plugin lists.
 
 use std::time::{Duration, Instant};
 
@@ -10,12 +10,13 @@ use crate::{Result, counting, milliseconds_since, scaled};
 
 const SIZES: [usize; 3] = [1_000, 3_000, 10_000];
 
-/// How much more one of ten times as many volumes may cost. What is quadratic has 10; caches make it more than 1.
+/// Limit on the growth of the per-volume cost with ten times as many volumes. Quadratic behavior gives 10;
+/// cache effects push it above 1.
 const GROWTH_MAX: f64 = 3.0;
 
 pub(crate) async fn measure() -> Result<Vec<String>> {
     counting::start();
-    println!("Volumes listed and offered, medians; memory is that of all parties after the last listing:");
+    println!("Volumes listed and offered, medians. Memory covers all components after the last listing:");
     println!("  volumes   first ms   again ms   bytes each");
     let mut rows = Vec::new();
     for count in SIZES.map(scaled) {
@@ -34,13 +35,13 @@ pub(crate) async fn measure() -> Result<Vec<String>> {
     Ok(["listed", "listed_again", "memory"].into_iter().enumerate().map(bar).collect())
 }
 
-/// Milliseconds for the first listing and for a later one, and bytes.
+/// Returns the milliseconds of the first listing and of a later one, and the bytes allocated.
 async fn sample(count: usize) -> Result<[f64; 3]> {
     let mut world = World::start(Duration::from_millis(2)).await?;
     let before = counting::bytes();
     let mut times = Vec::new();
     for round in 0..4 {
-        // One volume goes and one comes, by which the offer is known.
+        // Replace one volume, so that the new one identifies the next offer.
         world.plugin.list(round..round + count);
         let (newest, start) = (Some(volume_id(round + count - 1)), Instant::now());
         world.start_provider().await?;

@@ -1,8 +1,9 @@
-//! What does Mesos add to the time of a CSI plugin?
+//! Benchmark of the overhead that Mesos adds to a CSI plugin.
 //!
-//! `cargo bench --bench storage` has a framework, a master, an agent with a storage provider, and a plugin in one process. They
-//! talk over sockets, and the agent writes to the disk of `target`. The plugin keeps its volumes in memory. Behind `--`,
-//! `operations`, `calls` or `listing` runs that part alone.
+//! `cargo bench --bench storage` runs a framework, a master, an agent with a storage provider, and a plugin
+//! in one process. They communicate over sockets, and the agent writes to the disk that holds `target`. The
+//! plugin keeps its volumes in memory. Pass `operations`, `calls` or `listing` after `--` to run only that
+//! part.
 
 mod calls;
 #[path = "../../actors/benches/counting.rs"]
@@ -28,7 +29,7 @@ async fn main() -> Result<()> {
     if is_wanted("calls") {
         bars.extend(calls::measure().await?);
     }
-    // Last, since memory is counted from then on.
+    // Runs last because it turns on allocation counting.
     if is_wanted("listing") {
         bars.extend(Box::pin(listing::measure()).await?);
     }
@@ -36,7 +37,7 @@ async fn main() -> Result<()> {
     Ok(())
 }
 
-/// So many, or a few in a run that only shows that all works.
+/// Returns `count`, scaled down in a smoke test.
 fn scaled(count: usize) -> usize {
     if bars::is_quick() { count.div_ceil(50) } else { count }
 }

@@ -1,4 +1,5 @@
-//! From CREATE_VOLUME until its end is acknowledged: one at a time, and many at once.
+//! Latency from CREATE_VOLUME until its terminal status is acknowledged, for sequential and concurrent
+//! operations.
 
 use std::fs::File;
 use std::io::Write;
@@ -17,7 +18,7 @@ use crate::framework::Framework;
 use crate::world::World;
 use crate::{Result, milliseconds_since, scaled};
 
-/// What Mesos may add to the plugin and two fsyncs.
+/// Limit on Mesos' overhead on top of the plugin call and two fsyncs.
 const OWN_MILLISECONDS_MAX: f64 = 5.0;
 
 pub(crate) async fn measure() -> Result<Vec<String>> {
@@ -27,7 +28,7 @@ pub(crate) async fn measure() -> Result<Vec<String>> {
     let plugin = Plugin::connect(node, endpoint, Service::Controller, PluginOptions::default()).await?;
     let mut file = File::create(world.directory.path().join("synced"))?;
     let [mut alone, mut calls, mut syncs, mut together] = [const { Vec::new() }; 4];
-    // In turns, so that what else the machine does hits all three.
+    // Interleaved, so that other load on the machine affects all three equally.
     for _ in 0..scaled(200) {
         alone.push(create(&mut world.framework, 1).await?);
         let start = Instant::now();
@@ -45,9 +46,9 @@ pub(crate) async fn measure() -> Result<Vec<String>> {
     world.end().await;
     let [alone, call, sync, together] = [alone, calls, syncs, together].map(median);
     let each = together / at_once as f64;
-    println!("CREATE_VOLUME until its end is acknowledged, medians in ms:");
+    println!("CREATE_VOLUME until its terminal status is acknowledged, medians in ms:");
     println!("{alone:>9.3} one at a time\n{call:>9.3} the plugin alone\n{sync:>9.3} a write and an fsync");
-    println!("{together:>9.3} {at_once} in flight, {each:.3} for each\n");
+    println!("{together:>9.3} {at_once} in flight, {each:.3} each\n");
     Ok(vec![
         Limit::AtMost(1.5 * (call + OWN_MILLISECONDS_MAX + 2.0 * sync))
             .bar("storage/create_to_acknowledged_ms", alone),
@@ -55,7 +56,7 @@ pub(crate) async fn measure() -> Result<Vec<String>> {
     ])
 }
 
-/// How many milliseconds so many volumes take, in one ACCEPT.
+/// Creates `count` volumes in one ACCEPT and returns the elapsed milliseconds.
 async fn create(framework: &mut Framework, count: usize) -> Result<f64> {
     framework.driver.revive(Vec::new());
     let (offer, pool) = framework.disk(|source| source.id.is_none()).await?;
@@ -72,8 +73,8 @@ async fn create(framework: &mut Framework, count: usize) -> Result<f64> {
     for _ in 0..count {
         last = framework.expect(OperationState::OperationFinished).await?.operation_id;
     }
-    // The master has the acknowledgements when it knows the last operation no more.
-    framework.driver.reconcile_operations(vec![(last.ok_or("a status has no id")?, None)]);
+    // Once the last operation is unknown to the master, it has processed the acknowledgements.
+    framework.driver.reconcile_operations(vec![(last.ok_or("the status has no operation ID")?, None)]);
     framework.expect(OperationState::OperationUnknown).await?;
     Ok(milliseconds_since(start))
 }

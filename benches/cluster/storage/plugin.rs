@@ -1,4 +1,4 @@
-//! A plugin that takes no time of its own to speak of.
+//! An in-memory CSI plugin with negligible latency.
 
 use std::ops::Range;
 use std::sync::{Arc, Mutex};
@@ -10,7 +10,7 @@ use mesos_api::csi::v1::*;
 use mesos_csi::service::{self, Controller, ControllerServer, Identity, IdentityServer, NodeServer};
 use tempfile::TempDir;
 
-/// A plugin that listens.
+/// A running plugin server.
 pub(crate) struct Served {
     pub(crate) node: Node,
     pub(crate) endpoint: String,
@@ -32,13 +32,13 @@ impl Served {
         Ok(Self { node, endpoint: format!("unix://{}", socket.display()), volumes, _directory: directory })
     }
 
-    /// From now on it lists the volumes of these numbers.
+    /// Sets the range of volume numbers that the plugin lists.
     pub(crate) fn list(&self, numbers: Range<usize>) {
-        *self.volumes.0.lock().expect("nobody panics") = numbers;
+        *self.volumes.0.lock().expect("the lock is poisoned") = numbers;
     }
 }
 
-/// As long as a UUID.
+/// Returns a volume ID with the length of a UUID.
 pub(crate) fn volume_id(number: usize) -> String {
     format!("{number:036}")
 }
@@ -85,7 +85,7 @@ impl Controller for Volumes {
     }
 
     async fn list_volumes(&self, _: ListVolumesRequest) -> Result<ListVolumesResponse, Status> {
-        let numbers = self.0.lock().expect("nobody panics").clone();
+        let numbers = self.0.lock().expect("the lock is poisoned").clone();
         let entries = numbers.map(|number| {
             let volume =
                 Volume { volume_id: volume_id(number), capacity_bytes: 1 << 30, ..Default::default() };

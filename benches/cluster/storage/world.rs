@@ -1,4 +1,4 @@
-//! All who have a part in an operation.
+//! The components involved in a storage operation: framework, cluster and plugin.
 
 use std::time::Duration;
 
@@ -24,9 +24,9 @@ pub(crate) struct World {
 }
 
 impl World {
-    /// A cluster whose agent has been offered, and has no provider yet.
+    /// Starts a cluster without a provider and waits for the first offer.
     pub(crate) async fn start(allocation_interval: Duration) -> Result<Self> {
-        // Not the temporary directory, which may be in memory.
+        // Avoid the system's temporary directory, which may be in memory.
         let directory = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR"))?;
         let (providers, profiles) = (directory.path().join("providers"), directory.path().join("profiles"));
         std::fs::create_dir(&providers)?;
@@ -50,7 +50,7 @@ impl World {
         Ok(Self { framework, plugin, directory, cluster, client: Client::new(), starts: 0 })
     }
 
-    /// Has the agent start the provider, or start it anew: its configuration is another each time.
+    /// Starts the provider, or restarts it by changing its configuration.
     pub(crate) async fn start_provider(&mut self) -> Result<()> {
         let kind = format!("{}_RESOURCE_PROVIDER_CONFIG", if self.starts == 0 { "ADD" } else { "UPDATE" });
         self.starts += 1;
@@ -65,7 +65,7 @@ impl World {
         let url = format!("http://{}/api/v1", self.cluster.agents()[0]);
         let status =
             self.client.request(Method::POST, &url, headers, serde_json::to_vec(&call)?).await?.status;
-        if status.is_success() { Ok(()) } else { Err(format!("{kind} is answered with {status}").into()) }
+        if status.is_success() { Ok(()) } else { Err(format!("{kind} failed with {status}").into()) }
     }
 
     pub(crate) async fn end(self) {

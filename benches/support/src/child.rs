@@ -1,4 +1,4 @@
-//! A part of a benchmark in a process of its own, so that it is measured apart from the rest.
+//! Runs part of a benchmark in a child process, so that it can be measured separately.
 
 use std::fmt::Display;
 use std::io::{BufRead, BufReader, Read};
@@ -9,7 +9,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::time::ClockId;
 use nix::unistd::Pid;
 
-/// This program once more. The process ends with this handle.
+/// A child process that re-executes this program. It is killed when this handle is dropped.
 #[derive(Debug)]
 pub struct Child {
     process: std::process::Child,
@@ -17,87 +17,87 @@ pub struct Child {
 }
 
 impl Child {
-    /// Starts this program with arguments that have it call [`serve`].
+    /// Starts this program with arguments that make it call [`serve`].
     ///
     /// # Panics
     ///
-    /// It cannot be started.
+    /// Panics if the process cannot be started.
     pub fn start<A: Display>(arguments: impl IntoIterator<Item = A>) -> Self {
-        let program = std::env::current_exe().expect("this program has a path");
+        let program = std::env::current_exe().expect("failed to find the current executable");
         let mut process = Command::new(program)
             .args(arguments.into_iter().map(|argument| argument.to_string()))
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .stderr(Stdio::null())
             .spawn()
-            .expect("this program starts");
-        let output = BufReader::new(process.stdout.take().expect("it is piped"));
+            .expect("failed to start the child process");
+        let output = BufReader::new(process.stdout.take().expect("stdout is piped"));
         Self { process, output }
     }
 
-    /// Waits for the next line that it prints.
+    /// Returns the next line of the child's output, blocking until there is one.
     ///
     /// # Panics
     ///
-    /// It has ended without one.
+    /// Panics if the child exits first.
     pub fn line(&mut self) -> String {
         let mut line = String::new();
-        let length = self.output.read_line(&mut line).expect("the other process prints text");
-        assert_ne!(length, 0, "the other process has ended early");
+        let length = self.output.read_line(&mut line).expect("failed to read from the child process");
+        assert_ne!(length, 0, "the child process exited early");
         line.trim().to_owned()
     }
 
-    /// Sends it a signal.
+    /// Sends a signal to the child.
     ///
     /// # Panics
     ///
-    /// It has ended.
+    /// Panics if the child has exited.
     pub fn signal(&self, signal: Signal) {
-        kill(Pid::from_raw(self.process.id() as i32), signal).expect("the other process lives");
+        kill(Pid::from_raw(self.process.id() as i32), signal).expect("the child process has exited");
     }
 
-    /// The processor time that it took so far, of all threads and in the kernel too.
+    /// Returns the child's user and system CPU time so far, across all threads.
     ///
     /// # Panics
     ///
-    /// It has ended.
+    /// Panics if the child has exited.
     pub fn cpu(&self) -> Duration {
         let pid = Pid::from_raw(self.process.id() as i32);
-        let clock = ClockId::pid_cpu_clock_id(pid).expect("the other process lives");
-        clock.now().expect("the other process lives").into()
+        let clock = ClockId::pid_cpu_clock_id(pid).expect("the child process has exited");
+        clock.now().expect("the child process has exited").into()
     }
 
-    /// The most memory that it has held at a time, in MiB.
+    /// Returns the child's peak memory in MiB.
     ///
     /// # Panics
     ///
-    /// It has ended.
+    /// Panics if the child has exited.
     pub fn memory_max(&self) -> f64 {
         let status = std::fs::read_to_string(format!("/proc/{}/status", self.process.id()));
-        let status = status.expect("the other process lives");
+        let status = status.expect("the child process has exited");
         let line = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
         let kilobytes = line.and_then(|line| line.trim().trim_end_matches(" kB").parse::<f64>().ok());
-        kilobytes.expect("the kernel tells the memory of a process") / 1024.0
+        kilobytes.expect("the process status has no VmHWM") / 1024.0
     }
 }
 
 impl Drop for Child {
     fn drop(&mut self) {
-        // It is gone already, or goes now.
+        // Errors only mean that the process has already exited.
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
 }
 
-/// Is such a process: runs a future, and keeps what it returns until standard input ends.
+/// Runs the child side: awaits `start` and keeps its result alive until standard input is closed.
 ///
 /// # Panics
 ///
-/// There can be no threads.
+/// Panics if the runtime cannot be started.
 pub fn serve<T>(start: impl Future<Output = T>) -> ExitCode {
-    let runtime = tokio::runtime::Runtime::new().expect("threads can be started");
+    let runtime = tokio::runtime::Runtime::new().expect("failed to start the runtime");
     let _running = runtime.block_on(start);
-    // An error is an end, too.
+    // Treat a read error as end of input.
     let _ = std::io::stdin().read_to_end(&mut Vec::new());
     ExitCode::SUCCESS
 }

@@ -1,4 +1,4 @@
-//! What the benchmarks of Mesos share.
+//! Shared support code for the Mesos benchmarks.
 
 #![forbid(unsafe_code)]
 

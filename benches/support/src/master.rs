@@ -1,4 +1,4 @@
-//! A master to be measured.
+//! Starts the master under test.
 
 use std::time::Duration;
 
@@ -7,25 +7,27 @@ use libprocess::http::{Client, HeaderMap, Method, StatusCode};
 use mesos_daemon::logging;
 use mesos_master::{Components, Flags, Master};
 
-/// How long a master may take until it leads.
+/// Timeout for the master to become the leader.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Starts a master on a node of its own, as `mesos master` does, and waits until it leads.
+/// Starts a master on its own node, as `mesos master` does, and waits until it is the leader.
 ///
 /// # Panics
 ///
-/// The process has a master already, or it does not come to lead.
+/// Panics if this process already has a master, or if the master does not become the leader.
 pub async fn start(flags: Flags) -> (Node, Master) {
-    let verbosity = logging::init(&flags.logging, "mesos-master").expect("nothing logs yet");
-    let node = Master::prepare(Node::builder()).start().await.expect("loopback has a free port");
-    let components = Components::new(&node, &flags, verbosity).expect("the node is new");
-    let master = Master::start_with(&node, flags, components).expect("the node is new");
+    let verbosity = logging::init(&flags.logging, "mesos-master").expect("logging is already initialized");
+    let node = Master::prepare(Node::builder()).start().await.expect("failed to start a node on loopback");
+    let components =
+        Components::new(&node, &flags, verbosity).expect("failed to create the master's components");
+    let master = Master::start_with(&node, flags, components).expect("failed to start the master");
     let led = tokio::time::timeout(PATIENCE, until_it_leads(&node)).await;
-    led.expect("a master that is alone soon leads");
+    led.expect("timed out waiting for the master to become the leader");
     (node, master)
 }
 
-/// Until it has read its registry it drops what agents say, and its API is unavailable before it minds the method.
+/// Waits for registry recovery. Until then the master drops agent messages, and its API reports that it is
+/// unavailable before checking the method.
 async fn until_it_leads(node: &Node) {
     let url = format!("http://{}/master/api/v1", node.address());
     let client = Client::new();

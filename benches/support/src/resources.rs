@@ -1,23 +1,23 @@
-//! Resources as agents and tasks have them.
+//! Resources for simulated agents and tasks.
 
 use mesos_api::v1::Resource;
 use mesos_api::v1::resource::AllocationInfo;
 use mesos_resources::Resources;
 
-/// The resources of a text such as `cpus:20;mem:10240`.
+/// Parses a resource string such as `cpus:20;mem:10240`.
 ///
 /// # Panics
 ///
-/// Panics when the text names none.
+/// Panics if the string is invalid.
 pub fn resources(text: &str) -> Vec<Resource> {
-    Resources::parse(text, "*").expect("the text is right").to_protos()
+    Resources::parse(text, "*").expect("invalid resource string").to_protos()
 }
 
-/// The same, in use.
+/// Like [`resources`], but allocated to the role `*`.
 ///
 /// # Panics
 ///
-/// As [`resources`].
+/// Panics if the string is invalid.
 pub fn allocated(text: &str) -> Vec<Resource> {
     let mut resources = resources(text);
     for resource in &mut resources {

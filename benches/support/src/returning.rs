@@ -1,4 +1,4 @@
-//! Agents that tell a master that they are back, and what runs on them.
+//! Simulated agents that reregister with a master and report their tasks.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -10,24 +10,24 @@ use mesos_api::internal::{
 use stout::WireMessage;
 use tokio::sync::Semaphore;
 
-/// How long the master may take to take all of them in.
+/// Timeout for all agents to reregister.
 const PATIENCE: Duration = Duration::from_secs(600);
 
-/// So many speak at once. What they say is to be much less than may wait for a connection.
+/// Number of agents that send at once. Their messages must stay well below a connection's send queue limit.
 const AT_ONCE: usize = 500;
 
-/// All of them, on one node.
+/// A set of simulated agents on one node.
 #[derive(Debug)]
 pub struct Agents {
     node: Node,
     master: Upid,
     pids: Vec<Pid<Agent>>,
-    /// One permit for each that the master has taken in.
+    /// Holds one permit per reregistered agent.
     reregistered: Arc<Semaphore>,
 }
 
 impl Agents {
-    /// Starts them. Each knows what it will say: a `ReregisterSlaveMessage`, encoded.
+    /// Starts one agent for each encoded `ReregisterSlaveMessage` in `messages`.
     pub fn start(node: &Node, master: &Upid, messages: impl Iterator<Item = Vec<u8>>) -> Self {
         let reregistered = Arc::new(Semaphore::new(0));
         let agent =
@@ -36,11 +36,11 @@ impl Agents {
         Self { node: node.clone(), master: master.clone(), pids, reregistered }
     }
 
-    /// How long it takes from their first word until the master has taken in the last one.
+    /// Reregisters all agents and returns the time from the first message until the last agent is admitted.
     ///
     /// # Panics
     ///
-    /// The master does not take them in within ten minutes.
+    /// Panics if that takes more than ten minutes.
     pub async fn reregister(&self) -> Duration {
         let begun = Instant::now();
         for some in self.pids.chunks(AT_ONCE) {
@@ -51,19 +51,21 @@ impl Agents {
                 })
             });
             for said in said.collect::<Vec<_>>() {
-                said.await.expect("an agent lives as long as its node");
+                said.await.expect("the agents' node has shut down");
             }
-            // Agents elsewhere have a connection each. These share one, which is cut off when too much waits for it, and
-            // what was said is lost then.
+            // Real agents have one connection each. These share one, which is dropped with its messages if
+            // the send queue overflows.
             self.node.room(&self.master).await;
         }
-        let count = u32::try_from(self.pids.len()).expect("there are not so many");
+        let count = u32::try_from(self.pids.len()).expect("too many agents");
         let all = tokio::time::timeout(PATIENCE, self.reregistered.acquire_many(count)).await;
-        all.expect("the master takes in all agents").expect("nobody closes it").forget();
+        all.expect("timed out waiting for the agents to reregister")
+            .expect("the semaphore is never closed")
+            .forget();
         begun.elapsed()
     }
 
-    /// Has one of them, the last ones followed by the first again, tell the master something.
+    /// Sends a message to the master from the agent at index `agent`, modulo the number of agents.
     pub fn say<M: WireMessage>(&self, agent: usize, message: &M) {
         let message = message.encode_wire();
         self.pids[agent % self.pids.len()].tell(|agent, cx| {

@@ -1,4 +1,4 @@
-//! A cluster where everybody must show who he is.
+//! Tests of authentication, authorization and TLS.
 
 use std::process::Command;
 
@@ -7,7 +7,7 @@ use serde_json::json;
 
 use crate::harness::{Daemon, Finished, Scratch, finish, get, mesos, until};
 
-/// A master and an agent that let nobody in whom they do not know.
+/// A master and an agent that require authentication.
 struct Guarded {
     _agent: Daemon,
     _master: Daemon,
@@ -79,12 +79,12 @@ impl Guarded {
 }
 
 #[test]
-fn who_is_known_runs_what_he_may_and_others_are_told_what_is_missing() {
+fn authenticated_user_runs_authorized_tasks_and_others_get_an_explanation() {
     let cluster = Guarded::start();
     let run = |arguments: &[&str]| {
         cluster.call(&[&["run", "--quiet", "--master", &cluster.master], arguments].concat())
     };
-    // The executor has shown its token, and keeps it to itself.
+    // The executor authenticated with its token and does not pass it to the task.
     let done = run(&["echo hello; env | grep -c AUTHENTICATION_TOKEN"]);
     assert_eq!((done.code, done.stdout.as_str()), (Some(1), "hello\n0\n"), "{}", done.stderr);
     let refused = run(&["--user", "nobody", "true"]);
@@ -118,7 +118,7 @@ fn executor_of_a_task_group_launches_containers_with_its_token() {
 }
 
 #[test]
-fn daemons_executors_and_commands_speak_tls() {
+fn daemons_executors_and_commands_use_tls() {
     let scratch = Scratch::new();
     mesos_testing::make_certificate(scratch.path());
     let secure = |arguments: &[&str]| {
@@ -162,16 +162,16 @@ fn daemons_executors_and_commands_speak_tls() {
         let agent = &listed["get_agents"]["agents"][0]["agent_info"]["id"]["value"];
         agent.as_str().map(str::to_owned)
     });
-    // Its output is read from the agent, and the executor speaks with the agent.
+    // This covers both reading output from the agent and the executor's connection to the agent.
     let done = finish(&mut secure(&["run", "--quiet", "--master", &address, "echo hello"]));
     assert_eq!((done.code, done.stdout.as_str()), (Some(0), "hello\n"), "{}", done.stderr);
 
-    // The master reads the agent for the web page.
+    // The master proxies the agent's endpoints for the web UI.
     let url = format!("https://{address}/agents/{id}/flags");
     let arguments = ["-sS", "--cacert", "ca.crt", "--cert", "ca.crt", "--key", "key.pem", &url];
     let flags = finish(Command::new("curl").current_dir(scratch.path()).args(arguments));
     assert!(flags.stdout.contains("\"runtime_dir\""), "{flags:?}");
-    // Nobody else gets in: neither without TLS, nor without a certificate.
+    // Clients without TLS or without a certificate are rejected.
     for master in [address.clone(), format!("https://{address}")] {
         let refused = finish(mesos(&scratch).args(["tasks", "--master", &master]));
         assert_eq!(refused.code, Some(1), "{refused:?}");

@@ -1,4 +1,4 @@
-//! Checks and health checks, of command tasks and of tasks of groups.
+//! Tests of checks and health checks, for command tasks and task groups.
 
 use std::fs;
 use std::path::Path;
@@ -12,16 +12,16 @@ use crate::harness::{
 
 const CNI_PLUGINS: &str = "/usr/lib/cni";
 
-/// The ids of the two tasks that each test has.
+/// IDs of the two tasks in each test.
 const ALONE: &str = "alone";
 const GROUPED: &str = "grouped";
 
-/// A check that begins at once, and looks often.
+/// Returns a check with no initial delay and a short interval.
 fn eager(kind: &str, what: Value) -> Value {
     json!({ "type": kind, kind.to_lowercase(): what, "delay_seconds": 0.0, "interval_seconds": 0.1 })
 }
 
-/// Launches a command with these fields as a command task, and in a group.
+/// Launches `command` with the extra `fields` twice: as a command task and in a task group.
 fn launch_both(cluster: &Cluster, command: &str, fields: &Value) -> Framework {
     let mut info = framework_info("checks");
     info["checkpoint"] = json!(true);
@@ -41,7 +41,7 @@ fn launch_both(cluster: &Cluster, command: &str, fields: &Value) -> Framework {
     framework
 }
 
-/// The first update of each task that is as wanted. Neither may end before.
+/// Returns each task's first update that matches. Panics if a task terminates first.
 #[track_caller]
 fn both_tell(framework: &mut Framework, is_it: impl Fn(&Value) -> bool) -> [Value; 2] {
     [ALONE, GROUPED].map(|id| {
@@ -55,7 +55,7 @@ fn both_tell(framework: &mut Framework, is_it: impl Fn(&Value) -> bool) -> [Valu
 }
 
 #[test]
-fn checks_go_on_after_the_agent_was_killed_and_its_absence_is_no_failure() {
+fn checks_resume_after_an_agent_restart_and_the_downtime_is_not_a_failure() {
     let mut cluster = Cluster::separate(1, &[], &["--executor_reregistration_timeout=15secs"]);
     let [ready, ill] = ["ready", "ill"].map(|name| cluster.scratch.join(name));
     let check = eager("COMMAND", json!({ "command": { "value": format!("test -e {ready}") } }));
@@ -86,7 +86,7 @@ fn checks_go_on_after_the_agent_was_killed_and_its_absence_is_no_failure() {
 }
 
 #[test]
-fn command_that_takes_too_long_is_a_failure() {
+fn health_check_timeout_counts_as_a_failure() {
     let cluster = Cluster::local(1);
     let mut health = eager("COMMAND", json!({ "value": "sleep 600" }));
     health["timeout_seconds"] = json!(0.1);
@@ -103,7 +103,9 @@ fn command_that_takes_too_long_is_a_failure() {
 #[test]
 fn https_and_tcp_reach_the_loopback_of_a_container_with_its_own_network() {
     if !Path::new(CNI_PLUGINS).join("ptp").exists() {
-        return mesos_testing::skip("CNI plugins are Debian's package 'containernetworking-plugins'");
+        return mesos_testing::skip(
+            "the CNI plugins are missing; install Debian's 'containernetworking-plugins'",
+        );
     }
     let Some(lan) = Lan::new(0) else { return };
     let mut cluster = Cluster::separate(0, &[], &[]);
@@ -118,7 +120,7 @@ fn https_and_tcp_reach_the_loopback_of_a_container_with_its_own_network() {
     fs::create_dir(scratch.join("networks")).unwrap();
     scratch.file("networks/wire.conf", &network.to_string());
     mesos_testing::make_certificate(scratch.path());
-    // Both have the same port, which they could not in one network.
+    // Both tasks use the same port, which only works in separate networks.
     let server = "openssl s_server -www -cert ca.crt -key key.pem -accept 127.0.0.1:443";
     let command = format!("cd {} && exec {server}", scratch.path().display());
     cluster.add_agent(&[

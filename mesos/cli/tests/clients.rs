@@ -1,11 +1,11 @@
-//! Frameworks and executors in Python: with pymesos, with a client of our own in JSON and in protobuf, and in the old
-//! protocol. All of them must see the same.
+//! Tests with Python frameworks and executors: pymesos, a custom client in JSON and protobuf, and the v0
+//! protocol. All must observe the same behavior.
 
 use serde_json::{Value, json};
 
 use crate::harness::{Cluster, descriptors, interpreter, transcript};
 
-/// What every client of the v1 API sees in `python/scenario.py`.
+/// Returns the transcript expected from every v1 client running `python/scenario.py`.
 fn v1_expected() -> Value {
     let executor = "SOURCE_EXECUTOR";
     json!({
@@ -51,7 +51,7 @@ fn v1_expected() -> Value {
     })
 }
 
-/// What every driver of the old protocol sees in `python/v0_scheduler.py`.
+/// Returns the transcript expected from every v0 driver running `python/v0_scheduler.py`.
 fn v0_expected() -> Value {
     let executor = "SOURCE_EXECUTOR";
     json!({
@@ -108,12 +108,12 @@ fn v1(encoding: &str) {
 }
 
 #[test]
-fn v1_client_in_json_sees_what_pymesos_sees() {
+fn v1_json_client_matches_pymesos() {
     v1("json");
 }
 
 #[test]
-fn v1_client_in_protobuf_sees_what_pymesos_sees() {
+fn v1_protobuf_client_matches_pymesos() {
     v1("protobuf");
 }
 
@@ -137,12 +137,12 @@ fn older_driver_sends_a_message_for_each_call() {
 }
 
 #[test]
-fn old_driver_may_speak_http_1_0_with_keep_alive() {
+fn v0_driver_can_use_http_1_0_with_keep_alive() {
     v0("messages", "1.0");
 }
 
 #[test]
-fn pymesos_frameworks_get_what_quota_weights_and_reservations_say() {
+fn offers_to_pymesos_frameworks_respect_quota_weights_and_reservations() {
     let Some(interpreter) = interpreter() else { return };
     let cluster = Cluster::local(6);
     let seen = transcript(&cluster.scratch, &interpreter, "roles.py", &[cluster.master()]);

@@ -1,4 +1,4 @@
-//! Many tasks, by a framework in Rust.
+//! Tests that run many tasks from a Rust framework.
 
 use std::collections::{BTreeMap, HashSet};
 
@@ -13,10 +13,11 @@ use crate::harness::{Cluster, PATIENCE, command_task, framework_info};
 
 const TASKS: usize = 500;
 
-/// What one task needs: ten go onto an agent at a time.
+/// CPUs per task, so that ten fit on an agent at a time.
 const CPUS: f64 = 0.2;
 
-/// Launches tasks until enough of them have finished; one that never started is launched again under another name.
+/// A scheduler that launches tasks until enough have finished. A task that never started is relaunched under
+/// a new name.
 struct Crowd {
     waiting: Vec<String>,
     started: HashSet<String>,
@@ -63,7 +64,7 @@ impl Scheduler for Crowd {
             _ if self.started.contains(id) => {}
             _ => self.waiting.push(format!("{id}-again")),
         }
-        // The test may be over.
+        // The test may have finished already.
         let _ = self.updates.send(status);
     }
 }
@@ -75,8 +76,7 @@ fn task(name: &str, offer: &Offer) -> TaskInfo {
     json::from_str(&task.to_string()).expect("a task")
 }
 
-/// Runs the tasks; `on_finished` is called with the number of those that have finished. Gives the updates of each
-/// task.
+/// Runs the tasks and returns each one's updates. Calls `on_finished` with the number of finished tasks.
 fn run(
     cluster: &mut Cluster,
     checkpoint: bool,
@@ -84,7 +84,7 @@ fn run(
 ) -> BTreeMap<String, Vec<TaskStatus>> {
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(async {
-        let node = Node::builder().start().await.expect("a port of the loopback address");
+        let node = Node::builder().start().await.expect("failed to start a node on loopback");
         let mut info: FrameworkInfo =
             json::from_str(&framework_info("crowd").to_string()).expect("a framework");
         info.checkpoint = Some(checkpoint);
@@ -97,8 +97,8 @@ fn run(
         while finished < TASKS {
             let status = tokio::time::timeout(PATIENCE, received.recv()).await;
             let status =
-                status.unwrap_or_else(|_| panic!("only {finished} tasks finish: {}", unfinished(&all)));
-            let status = status.expect("the framework goes on");
+                status.unwrap_or_else(|_| panic!("only {finished} tasks finished: {}", unfinished(&all)));
+            let status = status.expect("the framework stopped early");
             let seen = all.entry(status.task_id.value.clone()).or_default();
             let over = status.state() == TaskState::TaskFinished;
             seen.push(status);
@@ -108,13 +108,13 @@ fn run(
             }
         }
         running.driver().teardown();
-        running.wait().await.expect("the framework ends");
+        running.wait().await.expect("the framework failed to stop");
         node.shutdown().await;
         all
     })
 }
 
-/// The last states of tasks that have not finished.
+/// Describes the last state of each unfinished task.
 fn unfinished(all: &BTreeMap<String, Vec<TaskStatus>>) -> String {
     let last = all.iter().filter_map(|(id, statuses)| Some((id, statuses.last()?)));
     let open = last.filter(|(_, status)| status.state() != TaskState::TaskFinished);
@@ -128,7 +128,7 @@ fn states(statuses: &[TaskStatus]) -> Vec<TaskState> {
 const WHOLE: [TaskState; 3] = [TaskState::TaskStarting, TaskState::TaskRunning, TaskState::TaskFinished];
 
 #[test]
-fn five_hundred_tasks_start_run_and_finish_once_each() {
+fn five_hundred_tasks_each_start_run_and_finish_once() {
     let mut cluster = Cluster::local(5);
     let all = run(&mut cluster, false, |_, _| {});
     assert_eq!(all.len(), TASKS);
@@ -140,7 +140,7 @@ fn five_hundred_tasks_start_run_and_finish_once_each() {
 }
 
 #[test]
-fn five_hundred_tasks_finish_though_an_agent_is_killed_and_comes_back() {
+fn five_hundred_tasks_finish_across_an_agent_restart() {
     let mut cluster = Cluster::separate(5, &[], &[]);
     let all = run(&mut cluster, true, |cluster, finished| {
         if finished == TASKS / 3 {
@@ -155,7 +155,7 @@ fn five_hundred_tasks_finish_though_an_agent_is_killed_and_comes_back() {
     };
     let lost: Vec<_> = lost.iter().map(|row| (row.1.len(), tell(row))).collect();
     assert_eq!(whole.len(), TASKS, "{lost:#?}");
-    // What was lost on its way to the agent was launched again; of that nothing was heard before.
+    // Tasks lost in transit to the agent were relaunched. The loss was their only update.
     assert!(lost.iter().all(|(count, _)| *count == 1), "{lost:#?}");
     let agents: HashSet<_> = all.values().flatten().filter_map(|status| status.agent_id.clone()).collect();
     assert_eq!(agents.len(), 5, "the agent that was killed kept its id");

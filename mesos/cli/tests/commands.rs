@@ -1,4 +1,4 @@
-//! What people type.
+//! Tests of the `mesos` subcommands.
 
 mod execute;
 mod flags;
@@ -20,13 +20,13 @@ use std::process::Command;
 
 use crate::harness::{Finished, Scratch, descriptors, finish, get_json, interpreter, mesos, shared};
 
-/// Runs `mesos` with these arguments to its end.
+/// Runs `mesos` with `arguments` and waits for it to exit.
 fn call(scratch: &Scratch, arguments: &[&str]) -> Finished {
     finish(mesos(scratch).args(arguments))
 }
 
 #[test]
-fn version_is_told_by_the_program_and_by_daemons() {
+fn version_reports_the_program_and_daemon_versions() {
     let cluster = shared();
     let own = call(&cluster.scratch, &["version"]);
     assert_eq!((own.code, own.stdout), (Some(0), format!("mesos {}\n", env!("CARGO_PKG_VERSION"))));
@@ -41,12 +41,12 @@ fn version_is_told_by_the_program_and_by_daemons() {
 }
 
 #[test]
-fn descriptors_are_those_of_mesos() {
+fn descriptors_match_mesos() {
     let Some(interpreter) = interpreter() else { return };
     let scratch = Scratch::new();
     let api = Path::new(env!("CARGO_MANIFEST_DIR")).join("../api");
-    // What is newer than the tables: one list of Mesos, and one of CSI.
-    let read = |path: &str| std::fs::read_to_string(api.join(path)).expect("it is there");
+    // Fields newer than the reference tables: one list for Mesos and one for CSI.
+    let read = |path: &str| std::fs::read_to_string(api.join(path)).expect("failed to read the table");
     let newer_csi = read("proto/csi/beyond-1.1.tsv");
     let rows = newer_csi.lines().skip_while(|line| line.starts_with('#')).skip(1);
     let newer = read("tests/wire/beyond-1.5.tsv") + &rows.map(|row| format!("{row}\n")).collect::<String>();

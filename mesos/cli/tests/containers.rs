@@ -1,4 +1,4 @@
-//! `mesos containers` at an agent without a master.
+//! Tests of `mesos containers` against a standalone agent.
 
 mod images;
 
@@ -15,7 +15,7 @@ use crate::harness::{
     framework_info, get, get_json, launch_group, mesos, mesos_in_a_session, shared, until,
 };
 
-/// An agent that looks for no master.
+/// An agent that runs without a master.
 struct Alone {
     daemon: Daemon,
     arguments: Vec<String>,
@@ -39,7 +39,7 @@ impl Alone {
             format!("--work_dir={}", scratch.join("work")),
             format!("--runtime_dir={}", scratch.join("run")),
             "--resources=cpus:1;mem:64;disk:64;ports:[]".to_owned(),
-            // Containers of other tests have the same names.
+            // Other tests use the same container names.
             format!("--cgroups_root={}", scratch.cgroups_root()),
         ];
         arguments.extend_from_slice(flags);
@@ -54,7 +54,7 @@ impl Alone {
         until("the agent to be ready", || (get(&self.address, "/state").status == 200).then_some(()));
     }
 
-    /// Ends the agent as a crash does, and has another take its place.
+    /// Kills the agent, runs `meanwhile` and restarts the agent.
     fn crash(&mut self, meanwhile: impl FnOnce(&Scratch)) {
         self.daemon.kill();
         meanwhile(&self.scratch);
@@ -81,7 +81,7 @@ impl Alone {
 }
 
 #[test]
-fn container_outlives_a_killed_agent_and_its_end_is_known() {
+fn container_survives_an_agent_crash_and_its_exit_status_is_recovered() {
     let mut alone = Alone::start();
     let script = "echo up; while ! [ -e go ]; do sleep 0.01; done; echo down; exit 7";
     assert_eq!(alone.done(&["launch", "--id", "first", script]), "first\n");
@@ -90,7 +90,7 @@ fn container_outlives_a_killed_agent_and_its_end_is_known() {
     until("its output", || (alone.done(&["logs", "first"]) == "up\n").then_some(()));
     alone.crash(|scratch| {
         std::fs::write(scratch.path().join("work/containers/first/go"), "").unwrap();
-        until("the end of the container", || {
+        until("the container to exit", || {
             let status = std::fs::read_to_string(scratch.path().join("run/containers/first/status")).ok()?;
             status.trim().parse::<i32>().ok()
         });
@@ -102,7 +102,7 @@ fn container_outlives_a_killed_agent_and_its_end_is_known() {
     assert_eq!(alone.done(&["logs", "first"]), "up\ndown\n");
     assert_eq!(alone.done(&["logs", "first", "-n", "1"]), "down\n");
 
-    // The other one is as it was.
+    // The other container is unaffected.
     let listed = alone.done(&["list"]);
     let row = listed.lines().find(|line| line.starts_with(generated)).expect("the container is listed");
     assert!(row.contains("RUNNING") && listed.lines().count() == 2, "{listed}");
@@ -117,7 +117,7 @@ fn container_outlives_a_killed_agent_and_its_end_is_known() {
 }
 
 #[test]
-fn container_that_has_ended_is_not_taken_for_one_that_begins_so() {
+fn id_of_an_exited_container_is_not_matched_as_a_prefix() {
     let alone = Alone::start();
     alone.done(&["launch", "--id", "web", "exit 4"]);
     assert_eq!(alone.call(&["wait", "web"]).code, Some(4));
@@ -129,7 +129,7 @@ fn container_that_has_ended_is_not_taken_for_one_that_begins_so() {
 }
 
 #[test]
-fn program_in_a_container_has_its_streams_and_its_status() {
+fn exec_forwards_standard_streams_and_the_exit_status() {
     let alone = Alone::start();
     alone.done(&["launch", "--id", "c", "exec sleep 600"]);
     let done = alone.call(&["exec", "c", "sh", "-c", "pwd; echo err >&2; exit 3"]);
@@ -148,33 +148,33 @@ fn program_in_a_container_has_its_streams_and_its_status() {
     drop(stdin);
     let output = child.wait_with_output().unwrap();
     assert!(written.is_ok(), "{written:?}: {output:?}");
-    // Of ten megabytes of zeros.
+    // The SHA-256 of 10 MiB of zeros.
     let sum = "e5b844cc57f57094ea4585e235f36c78c1cd222262bb89d53c94dcb4d6b3e55d  -\n";
     assert_eq!(String::from_utf8_lossy(&output.stdout), sum);
-    // Nothing is left of the sessions.
+    // The sessions left no containers behind.
     let left = alone.done(&["list", "--json"]);
     assert_eq!(left.matches("container_status").count(), 1, "{left}");
 }
 
 #[test]
-fn shell_has_a_terminal_that_is_as_before_afterwards() {
+fn interactive_shell_restores_the_terminal() {
     let alone = Alone::start();
     alone.done(&["launch", "--id", "c", "exec sleep 600"]);
     let shell = || {
         let mut terminal = alone.terminal(&["exec", "-it", "c", "sh"]);
         terminal.type_in("echo $((6 * 7))\n");
         terminal.until_shown("42");
-        assert!(!terminal.is_cooked(), "every key goes to the container");
+        assert!(!terminal.is_cooked(), "the terminal is in raw mode");
         terminal
     };
     let mut terminal = shell();
     terminal.type_in("stty size\n");
     terminal.until_shown("30 100");
     terminal.resize(40, 120);
-    // The terminal shows what is typed, too: there the word is in two parts.
+    // The terminal echoes input, so split the word to match only the output.
     terminal.type_in("until [ \"$(stty size)\" = '40 120' ]; do sleep 0.01; done; echo re''sized\n");
     terminal.until_shown("resized");
-    // Ctrl-C is for the program in the container.
+    // Ctrl-C goes to the program in the container.
     terminal.type_in("sleep 600\n");
     terminal.until_shown("sleep 600");
     terminal.type_in("\x03");
@@ -194,7 +194,7 @@ fn shell_has_a_terminal_that_is_as_before_afterwards() {
 }
 
 #[test]
-fn terminal_of_a_container_can_be_left_and_found_again() {
+fn container_terminal_can_be_detached_and_reattached() {
     let mut alone = Alone::start();
     alone.done(&["launch", "--tty", "--id", "shell", "--", "sh"]);
     let mut terminal = alone.terminal(&["attach", "shell"]);
@@ -213,9 +213,9 @@ fn terminal_of_a_container_can_be_left_and_found_again() {
     assert!(refused.code == Some(1) && refused.stderr.contains("switchboard"), "{refused:?}");
 }
 
-/// The command of a check is a session in the container of its task, as one of a person can be.
+/// A command check runs as a session in its task's container, just like `containers exec`.
 #[test]
-fn task_of_a_group_is_checked_and_entered_in_its_container() {
+fn checks_and_exec_run_in_the_container_of_a_grouped_task() {
     let cluster = shared();
     let mut framework = Framework::subscribe(cluster.master(), framework_info("entered"));
     let offer = framework.offer_of(0.3);
@@ -252,9 +252,9 @@ fn task_of_a_group_is_checked_and_entered_in_its_container() {
 }
 
 #[test]
-fn task_of_a_group_that_shares_no_cgroups_is_bounded_by_itself() {
+fn grouped_task_without_shared_cgroups_has_its_own_limits() {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("cgroups take root");
+        return mesos_testing::skip("cgroups require root");
     }
     let mut cluster = Cluster::separate(0, &[], &[]);
     let cgroups = format!("--cgroups_root={}", cluster.scratch.cgroups_root());
@@ -274,14 +274,14 @@ fn task_of_a_group_that_shares_no_cgroups_is_bounded_by_itself() {
 }
 
 #[test]
-fn sandbox_of_a_container_that_has_ended_is_collected() {
+fn sandbox_of_an_exited_container_is_garbage_collected() {
     let mut alone = Alone::start();
     alone.done(&["launch", "--id", "stays", "exec sleep 600"]);
     alone.done(&["launch", "--id", "goes", "true"]);
     alone.arguments.extend(["--gc_delay=1ms", "--disk_watch_interval=20ms"].map(String::from));
     alone.crash(|_| ());
     let sandboxes = alone.scratch.path().join("work/containers");
-    until("the sandbox to go", || (!sandboxes.join("goes").exists()).then_some(()));
+    until("the sandbox to be removed", || (!sandboxes.join("goes").exists()).then_some(()));
     assert!(sandboxes.join("stays").exists());
 }
 
@@ -292,7 +292,7 @@ fn sandbox_with_ten_thousand_files_is_measured_listed_and_removed() {
     let script = "for n in $(seq 10000); do echo >$n; done; echo up; exec sleep 600";
     alone.done(&["launch", "--id=c", "--resources=disk:64", script]);
     until("the files", || (alone.done(&["logs", "c"]) == "up\n").then_some(()));
-    until("them to be measured", || {
+    until("the disk usage to be measured", || {
         let listed: serde_json::Value = serde_json::from_str(&alone.done(&["list", "--json"])).unwrap();
         let used = &listed["get_containers"]["containers"][0]["resource_statistics"]["disk_used_bytes"];
         used.as_u64().filter(|used| *used >= 10_000 * 512)
@@ -307,13 +307,13 @@ fn sandbox_with_ten_thousand_files_is_measured_listed_and_removed() {
 }
 
 #[test]
-fn agent_without_root_runs_containers_and_says_what_takes_root() {
+fn unprivileged_agent_runs_containers_and_reports_isolators_that_need_root() {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("it takes root to become another user");
+        return mesos_testing::skip("switching users requires root");
     }
     let mut alone = Alone::start();
     alone.daemon.kill();
-    // The program may have been built where others cannot get.
+    // The build directory may be inaccessible to other users.
     let script = "chown -R nobody . && { ln \"$0\" program || cp \"$0\" program; }";
     let given = finish(
         Command::new("sh")

@@ -1,4 +1,4 @@
-//! Tasks and executors in containers of a real Docker engine, and beside one that hangs.
+//! Tests of tasks and executors on a real Docker engine, and of an engine that hangs.
 
 mod engine;
 mod failing;
@@ -9,10 +9,10 @@ use serde_json::{Value, json};
 use crate::harness::{Cluster, Framework, command_task, framework_info};
 use engine::IMAGE;
 
-/// Waits until the test puts a file `go` into the sandbox.
+/// A shell command that waits until the test creates the file `go` in the sandbox.
 const UNTIL_GO: &str = "until test -e $MESOS_SANDBOX/go; do sleep 0.05; done";
 
-/// A cluster whose agent has the engine at `socket`, and a framework that checkpoints.
+/// Starts a cluster whose agent uses the engine at `socket`, and a checkpointing framework.
 fn cluster(socket: &str, flags: &[&str]) -> (Cluster, Framework) {
     let socket = format!("--docker_socket={socket}");
     let mut cluster = Cluster::separate(0, &["--allocation_interval=50ms"], &[]);
@@ -32,7 +32,7 @@ fn task(id: &str, offer: &Value, command: &str) -> Value {
     task
 }
 
-/// Waits for the end of a task, which must be this one.
+/// Waits for a task to reach `state` and asserts that the status message contains `words`.
 #[track_caller]
 fn ends(framework: &mut Framework, task: &str, state: &str, words: &str) -> Value {
     let status = framework.updates_to(task, state).pop().unwrap();
@@ -44,12 +44,12 @@ fn running(framework: &mut Framework, task: &str) -> Value {
     framework.updates_to(task, "TASK_RUNNING").pop().unwrap()
 }
 
-/// What the engine calls the container of a task.
+/// Returns the Docker name of a task's container.
 fn name(status: &Value) -> String {
     format!("mesos-{}", status["container_status"]["container_id"]["value"].as_str().unwrap())
 }
 
-/// A file in the sandbox of a task.
+/// Returns the path of a file in a task's sandbox.
 fn file(cluster: &Cluster, framework: &Framework, status: &Value, name: &str) -> String {
     let [agent, executor] = ["agent_id", "executor_id"].map(|id| status[id]["value"].as_str().unwrap());
     let framework = framework.id();

@@ -1,4 +1,4 @@
-//! Several masters, one of which leads.
+//! Tests of leader election and failover with several masters.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,22 +22,22 @@ use crate::harness::{
     mesos, python, request, transcript, until,
 };
 
-/// Three masters and agents that know each other from ZooKeeper.
+/// Three masters and some agents that discover each other through ZooKeeper.
 struct Masters {
     /// The masters, then the agents.
     daemons: Vec<Daemon>,
-    /// How each of them is started.
+    /// The command line of each daemon.
     arguments: Vec<Vec<String>>,
     agents: usize,
     addresses: Vec<String>,
-    /// Where they settle who leads.
+    /// The ZooKeeper URL used for leader election.
     url: String,
     scratch: Scratch,
     _zookeeper: Arc<ZooKeeper>,
 }
 
 impl Masters {
-    /// With one agent, and sessions that a busy machine does not lose.
+    /// Starts with one agent and a session timeout long enough for a busy machine.
     fn start(path: &str) -> Option<Self> {
         Self::start_with(path, 1, "6secs")
     }
@@ -83,15 +83,15 @@ impl Masters {
         Some(masters)
     }
 
-    /// The number of the master that leads and has the agents, which all that run agree about.
+    /// Waits for a leader with all agents registered and returns its index.
     fn until_led(&self) -> usize {
         let agents = self.agents as f64;
-        until("a master that leads and has the agents", || {
+        until("a leader with all agents registered", || {
             self.leader(|answer| answer.json()["activated_slaves"] == agents)
         })
     }
 
-    /// The number of the master that leads, if its state is such a one.
+    /// Returns the index of the leader, if its state satisfies `fits`.
     fn leader(&self, fits: impl Fn(&Answer) -> bool) -> Option<usize> {
         let leads = |address: &String| {
             std::net::TcpStream::connect(address).ok()?;
@@ -101,7 +101,7 @@ impl Masters {
         self.addresses.iter().position(|address| leads(address).is_some())
     }
 
-    /// Starts the daemons again that have ended.
+    /// Restarts the daemons that have exited.
     fn revive(&mut self) {
         for (number, daemon) in self.daemons.iter_mut().enumerate() {
             if !daemon.is_running() {
@@ -111,12 +111,12 @@ impl Masters {
     }
 }
 
-/// The name of a daemon's log.
+/// Returns the name of a daemon's log.
 fn log(number: usize) -> String {
     format!("daemon-{number}")
 }
 
-/// Runs a task for as long as a file is missing, and tells what it hears.
+/// A scheduler that runs one task until a file appears, and forwards its events.
 struct Waiting {
     command: String,
     launched: bool,
@@ -154,16 +154,16 @@ impl Scheduler for Waiting {
 async fn news(received: &mut mpsc::UnboundedReceiver<News>) -> News {
     tokio::time::timeout(PATIENCE, received.recv())
         .await
-        .expect("news in time")
-        .expect("a framework that goes on")
+        .expect("timed out waiting for an event")
+        .expect("the framework stopped early")
 }
 
 #[test]
-fn task_outlives_the_leader_and_its_framework_hears_of_its_end_once() {
+fn task_survives_leader_failover_and_reports_its_terminal_state_once() {
     let Some(mut masters) = Masters::start("/failover/task") else { return };
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(async {
-        let node = Node::builder().start().await.expect("a port of the loopback address");
+        let node = Node::builder().start().await.expect("failed to start a node on loopback");
         let mut info = framework_info("waiting");
         info["checkpoint"] = true.into();
         let info = json::from_str(&info.to_string()).expect("a framework");
@@ -175,10 +175,12 @@ fn task_outlives_the_leader_and_its_framework_hears_of_its_end_once() {
             Config::new(&masters.url, info),
             Waiting { command, launched: false, news: tell },
         );
-        let News::Subscribed(id) = news(&mut received).await else { panic!("it is subscribed first") };
+        let News::Subscribed(id) = news(&mut received).await else { panic!("expected SUBSCRIBED first") };
         let mut states = Vec::new();
         while states.last() != Some(&TaskState::TaskRunning) {
-            let News::Update(status) = news(&mut received).await else { panic!("one subscription") };
+            let News::Update(status) = news(&mut received).await else {
+                panic!("unexpected second subscription")
+            };
             states.push(status.state());
         }
         let first = masters.until_led();
@@ -186,7 +188,7 @@ fn task_outlives_the_leader_and_its_framework_hears_of_its_end_once() {
         loop {
             match news(&mut received).await {
                 News::Subscribed(again) => break assert_eq!(again, id),
-                // The agent may repeat what the dead master has not passed on.
+                // The agent may resend an update that was still unacknowledged when the master died.
                 News::Update(status) => assert_eq!(status.state(), TaskState::TaskRunning),
             }
         }
@@ -202,16 +204,16 @@ fn task_outlives_the_leader_and_its_framework_hears_of_its_end_once() {
             }
         }
         running.driver().teardown();
-        running.wait().await.expect("the framework ends");
+        running.wait().await.expect("the framework failed to stop");
         if let Ok(News::Update(status)) = received.try_recv() {
-            panic!("an update after the end: {status:?}");
+            panic!("unexpected update after the terminal one: {status:?}");
         }
         node.shutdown().await;
     });
 }
 
 #[test]
-fn next_leader_knows_the_quotas() {
+fn quotas_survive_leader_failover() {
     let Some(mut masters) = Masters::start("/failover/quotas") else { return };
     let quota = |masters: &Masters, arguments: &[&str]| {
         let done =
@@ -229,7 +231,7 @@ fn next_leader_knows_the_quotas() {
 }
 
 #[test]
-fn masters_that_do_not_lead_send_clients_to_the_one_that_does() {
+fn standby_masters_redirect_to_the_leader() {
     let Some(masters) = Masters::start("/failover/redirect") else { return };
     let leader = masters.until_led();
     let address = &masters.addresses[leader];
@@ -266,7 +268,7 @@ fn masters_that_do_not_lead_send_clients_to_the_one_that_does() {
 }
 
 #[test]
-fn master_that_knows_no_leader_says_so() {
+fn master_without_a_leader_returns_503() {
     let (scratch, port) = (Scratch::new(), free_port());
     let listen = format!("--port={port}");
     let arguments =
@@ -279,10 +281,10 @@ fn master_that_knows_no_leader_says_so() {
     }
 }
 
-/// Frameworks ask again at once when their stream ends, and pymesos gives up for good on a 404.
+/// Frameworks retry immediately when their stream closes, and pymesos gives up permanently on a 404.
 #[tokio::test(flavor = "multi_thread")]
-async fn master_that_is_starting_or_ending_is_unavailable() {
-    let node = Master::prepare(Node::builder()).start().await.expect("a port of the loopback address");
+async fn master_that_is_starting_or_stopping_is_unavailable() {
+    let node = Master::prepare(Node::builder()).start().await.expect("failed to start a node on loopback");
     let status = |path| request(&node.address().to_string(), "POST", path, &[], b"").status;
     assert_eq!(status("/api/v1/scheduler"), 503);
     let master = Master::start(&node, mesos_master::Flags::default()).expect("a master");
@@ -293,11 +295,11 @@ async fn master_that_is_starting_or_ending_is_unavailable() {
 }
 
 #[test]
-fn leader_that_slept_too_long_ends_when_it_wakes_up() {
+fn leader_suspended_past_its_session_exits_on_resume() {
     let Some(mut masters) = Masters::start("/failover/asleep") else { return };
     let first = masters.until_led();
     masters.daemons[first].signal(Signal::SIGSTOP);
-    // One that sleeps takes connections and answers nothing.
+    // A suspended master accepts connections but never responds.
     let asleep = std::mem::take(&mut masters.addresses[first]);
     let second = masters.until_led();
     assert_ne!(first, second);
@@ -315,15 +317,15 @@ fn pymesos_framework_finds_the_leader_in_zookeeper() {
     assert_eq!(seen, serde_json::json!({ "states": ["TASK_STARTING", "TASK_RUNNING", "TASK_FINISHED"] }));
 }
 
-/// The longest time without a leader when the leaders of sessions of two seconds are killed.
+/// Limit on the time without a leader after the leader is killed, with two-second sessions.
 const GAP_MAX: Duration = Duration::from_secs(3);
 
-/// A number that whoever runs the tests has asked for.
+/// Reads a number from an environment variable.
 fn asked(variable: &str) -> Option<u64> {
     std::env::var(variable).ok().map(|number| number.parse().expect(variable))
 }
 
-/// `.ci/kill-leaders` kills more of them, and measures.
+/// `.ci/kill-leaders` runs this with more kills and checks the failover time.
 #[test]
 fn tasks_finish_exactly_once_while_leaders_are_killed() {
     let kills = asked("MESOS_TEST_LEADERS_KILLED");
@@ -336,7 +338,8 @@ fn tasks_finish_exactly_once_while_leaders_are_killed() {
     });
     let longest = gaps.iter().max().copied().unwrap_or_default();
     println!("{} leaders killed; the longest time without a leader was {longest:?}", gaps.len());
-    // Other tests take their time from this one, but whoever asks for so many kills has the machine for it.
+    // Concurrent tests slow this one down, so check the time only in a dedicated run, which sets the kill
+    // count.
     assert!(kills.is_none() || longest < GAP_MAX, "{gaps:?}");
 }
 
@@ -345,14 +348,15 @@ fn tasks_finish_exactly_once_while_leaders_are_killed() {
 fn tasks_finish_exactly_once_while_leaders_are_stopped() {
     let stops = asked("MESOS_TEST_LEADERS_KILLED").unwrap_or(50);
     tasks_finish_exactly_once("/failover/stopped", stops, |masters, leader, draws| {
-        // Some wake up within their session, some at its end, and some when another one leads.
+        // The leader resumes before its session expires, around the expiry, or after another master is
+        // elected.
         let pause = Duration::from_millis(draws.random_range(0..4000));
         masters.daemons[leader].signal(Signal::SIGSTOP);
         std::thread::sleep(pause);
         masters.daemons[leader].signal(Signal::SIGCONT);
-        // One that is deposed ends by itself, and would leave a question without an answer.
+        // Give a deposed leader time to exit, or a request to it would get no response.
         std::thread::sleep(GAP_MAX);
-        println!("stopped for {pause:?}; it goes on: {}", masters.daemons[leader].is_running());
+        println!("stopped for {pause:?}; still running: {}", masters.daemons[leader].is_running());
     });
 }
 
@@ -361,7 +365,7 @@ fn tasks_finish_exactly_once_while_leaders_are_stopped() {
 fn tasks_finish_exactly_once_while_leaders_are_spared() {
     let faults = asked("MESOS_TEST_LEADERS_KILLED").unwrap_or(50);
     tasks_finish_exactly_once("/failover/spared", faults, |masters, leader, draws| {
-        // An agent, or a master that only keeps a replica.
+        // An agent or a standby master.
         let count = masters.daemons.len();
         let victim = &mut masters.daemons[(leader + draws.random_range(1..count)) % count];
         if draws.random_ratio(2, 3) {
@@ -373,7 +377,7 @@ fn tasks_finish_exactly_once_while_leaders_are_spared() {
     });
 }
 
-/// Has tasks run while something is done to the daemons, so many times, at points that a seed gives.
+/// Runs tasks while injecting `fault` `rounds` times, at points determined by a seed.
 fn tasks_finish_exactly_once(
     path: &str,
     rounds: u64,
@@ -390,11 +394,12 @@ fn tasks_finish_exactly_once(
     let mut framework = Daemon::spawn(&scratch, "pymesos_busy", script);
     let ran = || std::fs::read_to_string(scratch.path().join("ran")).unwrap_or_default();
     for round in 0..rounds {
-        // Mostly amid tasks; else while agents and the framework come back, and the last victim catches up.
+        // Usually inject the fault while tasks are running. Otherwise inject it while the agents and the
+        // framework reconnect and the previous victim catches up.
         let wait_max = if round == 0 || draws.random_ratio(2, 3) {
             masters.until_led();
             let before = ran().len();
-            until("tasks that run", || (ran().len() > before).then_some(()));
+            until("tasks to run", || (ran().len() > before).then_some(()));
             1000
         } else {
             100
@@ -417,12 +422,12 @@ fn tasks_finish_exactly_once(
         *times.entry(job.parse().expect("the number of a job")).or_default() += 1;
     }
     times.retain(|_, times| *times != 1);
-    assert!(times.is_empty(), "jobs that did not run exactly once, and how often they did: {times:?}");
+    assert!(times.is_empty(), "jobs that did not run exactly once, with their run counts: {times:?}");
     println!("{jobs} tasks finished");
 }
 
 #[test]
-fn master_with_the_log_of_another_cluster_ends_before_it_takes_part() {
+fn master_with_the_log_of_another_cluster_exits_before_joining() {
     let Some(mut masters) = Masters::start_with("/foreign", 0, "6secs") else { return };
     let files =
         [0, 1, 2].map(|number| masters.scratch.join(&format!("master-{number}/replicated_log/cluster_id")));

@@ -1,4 +1,4 @@
-//! URIs of tasks: the cache, TLS, and Hadoop's client.
+//! Tests of the fetcher: caching, TLS and the Hadoop client.
 
 use std::fs::{self, Permissions};
 use std::io::{BufRead, BufReader, Write};
@@ -25,7 +25,7 @@ impl Site {
         Self { framework: Framework::subscribe(cluster.master(), framework_info("fetching")), cluster }
     }
 
-    /// A task that finishes if it gets a `file` of its own that says hello.
+    /// Launches a task that succeeds if it gets a `file` that it owns and that contains `hello`.
     fn launch(&mut self, id: &str, uri: &str, user: Option<&str>) {
         let offer = self.framework.offer_of(0.3);
         let mut task = command_task(id, &offer, "test -O file && grep -x hello file");
@@ -48,7 +48,8 @@ impl Site {
         all[format!("containerizer/fetcher/{name}")].as_f64().unwrap()
     }
 
-    /// Until the kernel says that somebody waits for the one file of the cache; gives the process that it waits for.
+    /// Waits until a process is blocked on the lock of the only cache file, and returns the PID of the lock
+    /// holder.
     fn until_one_waits(&self) -> Pid {
         let file = fs::read_dir(self.cluster.scratch.join("agent-0/fetch/cached")).unwrap().next().unwrap();
         let inode = format!(":{} ", file.unwrap().metadata().unwrap().ino());
@@ -67,7 +68,11 @@ impl Site {
 fn next_request(server: &TcpListener) -> TcpStream {
     server.set_nonblocking(true).unwrap();
     let (stream, _) = until("a download", || server.accept().ok());
-    BufReader::new(&stream).lines().map(Result::unwrap).find(String::is_empty).expect("a whole head");
+    BufReader::new(&stream)
+        .lines()
+        .map(Result::unwrap)
+        .find(String::is_empty)
+        .expect("a complete request head");
     stream
 }
 
@@ -84,7 +89,7 @@ fn tasks_share_one_download_even_if_the_first_of_them_is_killed() {
     drop(server);
     site.launch("guest", &uri, None);
     site.until_one_waits();
-    // It need not tell its length.
+    // The response need not have a Content-Length.
     download.write_all(b"HTTP/1.0 200 OK\r\n\r\nhello").unwrap();
     drop(download);
     site.ends("heir", "TASK_FINISHED");
@@ -99,9 +104,9 @@ fn tasks_share_one_download_even_if_the_first_of_them_is_killed() {
 }
 
 #[test]
-fn cache_gives_nobody_what_another_user_has_fetched() {
+fn cache_is_not_shared_between_users() {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("other users take root");
+        return mesos_testing::skip("switching users requires root");
     }
     let mut site = Site::new(&[]);
     let file = site.cluster.scratch.file("file", "hello");
@@ -115,13 +120,13 @@ fn cache_gives_nobody_what_another_user_has_fetched() {
     fs::set_permissions(site.cluster.scratch.path(), Permissions::from_mode(0o755)).unwrap();
     fs::set_permissions(&file, Permissions::from_mode(0o644)).unwrap();
     site.launch("allowed", &file, Some("nobody"));
-    // However it ends: the executor may lie where this user cannot run it.
+    // Accept any terminal state: this user may lack access to the executor binary.
     site.framework.updates_to_end("allowed");
     assert_eq!(site.metric("cache_size_used_bytes"), 10.0);
 }
 
 #[test]
-fn server_must_show_a_certificate_that_the_agent_trusts() {
+fn server_certificate_must_be_trusted_by_the_agent() {
     let scratch = Scratch::new();
     mesos_testing::make_certificate(scratch.path());
     scratch.file("file", "HTTP/1.0 200 OK\r\nContent-Length: 5\r\n\r\nhello");
@@ -150,7 +155,7 @@ fn server_must_show_a_certificate_that_the_agent_trusts() {
 }
 
 #[test]
-fn flags_name_the_hadoop_client_and_how_long_a_server_may_be_silent() {
+fn flags_set_the_hadoop_client_and_the_stall_timeout() {
     let home = Scratch::new();
     fs::create_dir(home.join("bin")).unwrap();
     symlink("/bin/false", home.join("bin/hadoop")).unwrap();

@@ -1,4 +1,4 @@
-//! What the tests stand on: daemons in processes of their own, plain HTTP, a framework, Python clients.
+//! The test harness: daemon processes, a raw HTTP client, a framework and Python clients.
 
 mod browser;
 mod cluster;

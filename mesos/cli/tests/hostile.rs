@@ -1,5 +1,5 @@
-//! Requests, connections, tasks and accidents that must not do harm: who asks is told what is wrong, everybody else
-//! is served as before.
+//! Robustness tests with bad requests, connections and tasks, and with crashes. The offending client gets an
+//! error, and other clients are unaffected.
 
 mod connections;
 mod crashes;

@@ -1,4 +1,4 @@
-//! What a framework can do with offers, tasks and groups beyond the simplest.
+//! Tests of the life cycle of offers, tasks and task groups.
 
 use std::time::{Duration, Instant};
 
@@ -33,7 +33,7 @@ fn task_that_ignores_sigterm_is_killed_after_its_grace_period() {
 }
 
 #[test]
-fn offer_is_taken_back_after_its_timeout() {
+fn offer_is_rescinded_after_its_timeout() {
     let cluster = Cluster::separate(1, &["--offer_timeout=200ms"], &[]);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("slow"));
     let offer = framework.offer();
@@ -44,7 +44,7 @@ fn offer_is_taken_back_after_its_timeout() {
 }
 
 #[test]
-fn failed_task_takes_its_group_along_and_no_other() {
+fn failed_task_kills_only_its_own_group() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("groups"));
     let go = cluster.scratch.join("go");
@@ -126,7 +126,7 @@ fn volume_outlives_its_task() {
 }
 
 #[test]
-fn operator_sees_tasks_and_agents_come_and_go() {
+fn operator_receives_framework_task_and_agent_events() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let mut operator = Events::operator(cluster.master());
     let mut framework = Framework::subscribe(cluster.master(), framework_info("watched"));
@@ -151,7 +151,7 @@ fn operator_sees_tasks_and_agents_come_and_go() {
 }
 
 #[test]
-fn agent_that_is_gone_is_gone_for_good() {
+fn agent_marked_gone_is_removed_permanently() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let mut info = framework_info("gone");
     info["capabilities"] = json!([{ "type": "PARTITION_AWARE" }]);
@@ -163,11 +163,15 @@ fn agent_that_is_gone_is_gone_for_good() {
     let seen = [&last["state"], &last["reason"]];
     assert_eq!(seen, [&json!("TASK_GONE_BY_OPERATOR"), &json!("REASON_AGENT_REMOVED_BY_OPERATOR")]);
     cluster.agent_daemon(0).wait();
-    assert_eq!(post_json(cluster.master(), "/api/v1", &call).status, 200, "it is gone already");
+    assert_eq!(
+        post_json(cluster.master(), "/api/v1", &call).status,
+        200,
+        "marking an agent gone is idempotent"
+    );
 }
 
 #[test]
-fn resources_that_are_declined_come_back_after_the_filter() {
+fn declined_resources_are_offered_again_after_the_filter_expires() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("filters"));
     let offer = framework.offer();

@@ -1,4 +1,4 @@
-//! What daemons log of those who ask them, and in which form.
+//! Tests of audit logs, request logs and log levels.
 
 use serde_json::{Value, json};
 
@@ -8,22 +8,23 @@ const ANN: (&str, &str) = ("Authorization", "Basic YW5uOmh1bnRlcjI=");
 const BOB: (&str, &str) = ("Authorization", "Basic Ym9iOnNlY3JldA==");
 const JSON: (&str, &str) = ("Content-Type", "application/json");
 
-/// The fields of the lines with a target. All lines must be JSON.
+/// Returns the fields of each log line with `target`. Every line must be JSON.
 fn lines(daemon: &Daemon, target: &str) -> Vec<Value> {
     let log = daemon.log();
     let whole = log.split_inclusive('\n').filter(|line| line.ends_with('\n'));
-    let lines = whole.map(|line| serde_json::from_str(line).unwrap_or_else(|_| panic!("no JSON: {line}")));
+    let lines =
+        whole.map(|line| serde_json::from_str(line).unwrap_or_else(|_| panic!("invalid JSON: {line}")));
     lines.filter(|line: &Value| line["target"] == target).map(|line| line["fields"].clone()).collect()
 }
 
-/// How many lines with a target have all these fields.
+/// Counts the log lines with `target` that contain all of `fields`.
 fn count(daemon: &Daemon, target: &str, fields: &Value) -> usize {
     let fits = |line: &&Value| fields.as_object().expect("fields").iter().all(|(name, it)| line[name] == *it);
     lines(daemon, target).iter().filter(fits).count()
 }
 
 #[test]
-fn changes_and_requests_are_logged_with_their_senders() {
+fn changes_and_requests_are_logged_with_their_principals() {
     let scratch = Scratch::new();
     let known = scratch.file("known", "ann hunter2\nbob secret\n");
     let acls =
@@ -77,7 +78,7 @@ fn changes_and_requests_are_logged_with_their_senders() {
 }
 
 #[test]
-fn module_has_its_own_level_for_a_while() {
+fn module_log_level_can_be_set_temporarily() {
     let mut cluster = Cluster::local(1);
     let master = cluster.master().to_owned();
     let scratch = Scratch::new();
@@ -93,10 +94,10 @@ fn module_has_its_own_level_for_a_while() {
     assert_eq!(set.stdout, "MODULE   LEVEL\nrequest  info\n", "{}", set.stderr);
     assert!(is_logged("/health?number=2"));
     assert_eq!(levels(&["request=info", "--for", "1ms"]).code, Some(0));
-    until("the level to go back", || (levels(&[]).stdout == "MODULE  LEVEL\n").then_some(()));
+    until("the level to revert", || (levels(&[]).stdout == "MODULE  LEVEL\n").then_some(()));
     assert!(!is_logged("/health?number=3"));
     assert!(levels(&["audit=off"]).stderr.contains("always written"));
-    // The level of all modules counts in a cluster of one process, too.
+    // The global level also applies in a single-process cluster.
     assert_eq!(get(&master, "/logging/toggle?level=1&duration=1hrs").status, 200);
     assert!(is_logged("/health?number=4"));
 }

@@ -1,5 +1,5 @@
-//! The built `mesos` command, as its users and their clients meet it: daemons in processes of their own, commands,
-//! frameworks and executors over real sockets, in Rust, in Python, and byte by byte.
+//! End-to-end tests of the `mesos` binary. They run daemons as separate processes and drive them with
+//! commands, frameworks and executors over real sockets, using Rust clients, Python clients and raw bytes.
 
 #![forbid(unsafe_code)]
 

@@ -1,4 +1,4 @@
-//! Extensions of master and agent: a module in Python, and resources that are lent.
+//! Tests of master and agent modules: a Python module, and oversubscription.
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -11,7 +11,7 @@ use crate::harness::{
     request, until,
 };
 
-/// `--modules` with one module.
+/// Returns one module's entry for `--modules`.
 fn listed(name: &str, parameters: &[(&str, &str)]) -> Value {
     let parameters: Vec<_> =
         parameters.iter().map(|(key, value)| json!({ "key": key, "value": value })).collect();
@@ -23,7 +23,7 @@ fn flag(modules: &[Value]) -> String {
 }
 
 #[test]
-fn module_in_python_knows_secrets_of_tasks_and_says_whose_they_are() {
+fn python_module_resolves_secrets_and_labels_tasks() {
     let Some(interpreter) = interpreter() else { return };
     let mut cluster = Cluster::separate(0, &[], &[]);
     let descriptors = descriptors(&cluster.scratch);
@@ -47,11 +47,11 @@ fn module_in_python_knows_secrets_of_tasks_and_says_whose_they_are() {
     };
     let last = run("knows", "db", r#"test "$TEAM ${#PASSWORD}" = "search 5""#);
     assert_eq!(last["state"], "TASK_FINISHED", "{last}");
-    // The flags hold the parameters.
+    // Check only the tasks, because the agent's flags contain the module parameters.
     let state = get_json(cluster.agent(0), "/state");
     let tasks = json!([state["frameworks"], state["completed_frameworks"]]).to_string();
     assert!(tasks.contains(r#"{"key":"team","value":"search"}"#), "{tasks}");
-    assert!(!tasks.contains("12345"), "a secret is shown: {tasks}");
+    assert!(!tasks.contains("12345"), "a secret is exposed: {tasks}");
 
     let last = run("does_not", "mail", "true");
     assert_eq!(last["state"], "TASK_FAILED", "{last}");
@@ -59,10 +59,10 @@ fn module_in_python_knows_secrets_of_tasks_and_says_whose_they_are() {
 }
 
 #[test]
-fn what_is_lent_is_taken_back_when_the_machine_is_busy() {
+fn revocable_tasks_are_preempted_when_the_machine_is_busy() {
     let mut cluster = Cluster::separate(0, &[], &[]);
     let estimator = "org_apache_mesos_FixedResourceEstimator";
-    // Nothing is as idle as that.
+    // A load threshold of zero is always exceeded.
     let controller = "org_apache_mesos_LoadQoSController";
     let modules = flag(&[
         listed(estimator, &[("resources", "cpus:3;mem:512")]),
@@ -101,7 +101,7 @@ fn what_is_lent_is_taken_back_when_the_machine_is_busy() {
 }
 
 #[test]
-fn module_in_python_says_who_is_there_and_what_he_may_do() {
+fn python_module_authenticates_and_authorizes_http_requests() {
     let Some(interpreter) = interpreter() else { return };
     let scratch = Scratch::new();
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/module.py");
@@ -131,7 +131,7 @@ fn module_in_python_says_who_is_there_and_what_he_may_do() {
         let headers = headers.each_ref().map(|(name, value)| (*name, value.as_str()));
         request(&address, "PUT", "/weights", &headers, body.as_bytes())
     };
-    // Until the module has answered, nobody is let in.
+    // All requests are rejected until the module responds.
     until("the master to lead", || {
         std::net::TcpStream::connect(&address).ok()?;
         (weights("a").status == 200).then_some(())
@@ -141,7 +141,8 @@ fn module_in_python_says_who_is_there_and_what_he_may_do() {
     assert_eq!(weights("b").status, 403);
 }
 
-/// The command of the module in Python, if there is Python. It runs once, so that it stays dead when it is killed.
+/// Returns the Python module's command, if Python is available. The command succeeds only once, so the module
+/// cannot be restarted after it is killed.
 fn mortal_module(scratch: &Scratch) -> Option<String> {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples/module.py");
     let (python, pid) = (interpreter()?, scratch.join("module.pid"));
@@ -154,7 +155,7 @@ fn kill_module(scratch: &Scratch) {
 }
 
 #[test]
-fn module_in_python_knows_agents_and_withholds_offers() {
+fn python_module_authenticates_agents_and_withholds_offers() {
     let scratch = Scratch::new();
     let Some(command) = mortal_module(&scratch) else { return };
     let modules =
@@ -165,11 +166,11 @@ fn module_in_python_knows_agents_and_withholds_offers() {
         let file = scratch.file(secret, &json!({ "principal": "ann", "secret": secret }).to_string());
         cluster.add_agent(&[&format!("--credential={file}"), "--attributes=only_for:second"]);
     }
-    until("the wrong secret to be refused", || {
+    until("the wrong secret to be rejected", || {
         cluster.daemon().log().contains("or wrong ones").then_some(())
     });
     cluster.until_agents(1);
-    // It answers no offer: one that it got would stay with it.
+    // This framework never responds, so it would hold on to any offer that it got.
     let _first = Framework::subscribe(cluster.master(), framework_info("first"));
     until("an offer to be withheld", || {
         let metrics = get_json(cluster.master(), "/metrics/snapshot");
@@ -179,7 +180,7 @@ fn module_in_python_knows_agents_and_withholds_offers() {
 }
 
 #[test]
-fn module_that_is_killed_under_load_leaves_the_agent_up_with_its_policy() {
+fn agent_applies_the_failure_policy_when_a_module_is_killed_under_load() {
     for (policy, runs) in [("open", true), ("closed", false)] {
         let mut cluster = Cluster::separate(0, &[], &[]);
         let Some(command) = mortal_module(&cluster.scratch) else { return };
@@ -203,7 +204,7 @@ fn module_that_is_killed_under_load_leaves_the_agent_up_with_its_policy() {
 }
 
 #[test]
-fn allocator_module_that_is_killed_leaves_the_master_up_with_its_policy() {
+fn master_applies_the_failure_policy_when_the_allocator_module_is_killed() {
     for policy in ["open", "closed"] {
         let scratch = Scratch::new();
         let Some(command) = mortal_module(&scratch) else { return };

@@ -1,4 +1,5 @@
-//! What a real Mesos 1.5.2 does and old clients depend on: `docs/compatibility.md` lists it, with these tests.
+//! Tests of Mesos 1.5.2 behavior that existing clients depend on. `docs/compatibility.md` lists each behavior
+//! with its tests.
 
 mod endpoints;
 mod environment;
@@ -16,7 +17,7 @@ mod updates;
 use std::collections::BTreeSet;
 use std::path::Path;
 
-/// The names of the tests in a file and in those of its modules, with the modules that they are in.
+/// Returns the qualified names of the tests in `file` and its submodules.
 fn tests_of(file: &Path, module: &str) -> BTreeSet<String> {
     let text = std::fs::read_to_string(file).unwrap_or_else(|error| panic!("{}: {error}", file.display()));
     let mut names = BTreeSet::new();
@@ -44,8 +45,8 @@ fn compatibility_page_lists_every_test_and_no_other() {
     let mut all = tests_of(&root.join("tests/clients.rs"), "clients");
     all.extend(observed.iter().cloned());
     let absent: Vec<_> = listed.difference(&all).collect();
-    assert!(absent.is_empty(), "the page lists tests that are not there: {absent:?}");
+    assert!(absent.is_empty(), "the page lists tests that do not exist: {absent:?}");
     let own = "observed::compatibility_page_lists_every_test_and_no_other";
     let unlisted: Vec<_> = observed.difference(&listed).filter(|name| *name != own).collect();
-    assert!(unlisted.is_empty(), "tests are not on the page: {unlisted:?}");
+    assert!(unlisted.is_empty(), "tests are missing from the page: {unlisted:?}");
 }

@@ -1,4 +1,5 @@
-//! Masters, agents and replicas of a log on machines of their own, between which packets get lost without a word.
+//! Network partition tests. Masters, agents and log replicas run on separate simulated machines, and packets
+//! between them are dropped silently.
 
 mod agents;
 mod masters;

@@ -1,4 +1,4 @@
-//! Agents that are killed or changed while tasks run, and come back.
+//! Tests of agent recovery after a crash or a reconfiguration while tasks are running.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +17,7 @@ fn checkpointing(name: &str) -> Value {
     info
 }
 
-/// The states of the tasks that the master knows, by name.
+/// Returns the state of each task that the master knows, by task ID.
 fn task_states(master: &str) -> BTreeMap<String, String> {
     let tasks = get_json(master, "/tasks?limit=-1")["tasks"].clone();
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
@@ -26,8 +26,8 @@ fn task_states(master: &str) -> BTreeMap<String, String> {
 }
 
 #[test]
-fn agent_killed_twenty_times_under_a_hundred_tasks_loses_none() {
-    // They are many for a small machine: each may take its time to come back.
+fn agent_killed_twenty_times_with_a_hundred_tasks_loses_none() {
+    // This many executors can be slow to reregister on a small machine.
     let flags =
         ["--resources=cpus:12;mem:8192;disk:1024;ports:[]", "--executor_reregistration_timeout=15secs"];
     let mut cluster = Cluster::separate(1, &[], &flags);
@@ -44,7 +44,7 @@ fn agent_killed_twenty_times_under_a_hundred_tasks_loses_none() {
     for restart in 0..RESTARTS {
         cluster.agent_daemon(0).kill();
         cluster.restart_agent(0);
-        until("the agent to be back", || {
+        until("the agent to recover", || {
             std::net::TcpStream::connect(cluster.agent(0)).ok()?;
             let answer = get(cluster.agent(0), "/state");
             (answer.status == 200 && answer.json()["id"] == agent["value"]).then_some(())
@@ -65,7 +65,7 @@ fn agent_killed_twenty_times_under_a_hundred_tasks_loses_none() {
 }
 
 #[test]
-fn agent_that_becomes_too_small_for_its_tasks_keeps_them() {
+fn agent_shrunk_below_its_task_usage_keeps_the_tasks() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let mut framework = Framework::subscribe(cluster.master(), checkpointing("large"));
     let large = |id: &str, offer: &Value| {
@@ -76,7 +76,8 @@ fn agent_that_becomes_too_small_for_its_tasks_keeps_them() {
     let before = framework.run(|offer| large("large", offer));
     cluster.agent_daemon(0).kill();
 
-    // What it has become too small for is no reason to lose it, but nothing that one does by accident.
+    // Shrinking the agent keeps the task, but requires an explicit policy so that it cannot happen by
+    // accident.
     cluster.configure_agent(0, &["--resources=cpus:1;mem:1024;disk:512;ports:[]", "--attributes=rack:b"]);
     cluster.restart_agent(0);
     assert!(!cluster.agent_daemon(0).wait().success());
@@ -86,7 +87,7 @@ fn agent_that_becomes_too_small_for_its_tasks_keeps_them() {
     }
     cluster.configure_agent(0, &["--reconfiguration_policy=any"]);
     cluster.restart_agent(0);
-    until("the master to hear of the change", || {
+    until("the master to see the change", || {
         let agents = get_json(cluster.master(), "/slaves")["slaves"].clone();
         let agent = &agents[0];
         (agent["resources"]["cpus"] == 1.0 && agent["attributes"]["rack"] == "b").then(|| {
@@ -100,11 +101,11 @@ fn agent_that_becomes_too_small_for_its_tasks_keeps_them() {
     );
     let stored = &get_json(cluster.master(), "/registrar(1)/registry")["slaves"]["slaves"][0]["info"];
     assert_eq!(stored["attributes"][0]["text"]["value"], "b", "{stored}");
-    // The task holds more than there is.
+    // The task uses more than the agent now has.
     let changed = json!([{ "name": "rack", "type": "TEXT", "text": { "value": "b" } }]);
     let mut offer = framework.offer();
     while offer["attributes"] != changed {
-        offer = framework.offer(); // The other one was taken back when the agent was killed.
+        offer = framework.offer(); // The previous offer was rescinded when the agent was killed.
     }
     assert_eq!(offer_cpus(&offer), 0.0, "{offer}");
     framework.decline(&[offer], 0.0);
@@ -115,7 +116,7 @@ fn agent_that_becomes_too_small_for_its_tasks_keeps_them() {
 }
 
 #[test]
-fn agent_that_becomes_too_small_for_a_reservation_refuses_to_start_and_keeps_it() {
+fn agent_shrunk_below_a_reservation_refuses_to_start_and_keeps_it() {
     let mut cluster = Cluster::separate(1, &[], &["--reconfiguration_policy=any"]);
     let agent = |cluster: &Cluster| get_json(cluster.master(), "/slaves")["slaves"][0].clone();
     let id = agent(&cluster)["id"].clone();

@@ -1,4 +1,4 @@
-//! The rotating logger, as an operator and a task set it.
+//! Tests of the rotating container logger, as configured by the operator and by a task.
 
 use std::fs;
 
@@ -7,14 +7,14 @@ use serde_json::{Value, json};
 
 use crate::harness::{Cluster, Framework, command_task, framework_info};
 
-/// Files of a page, of which one is kept.
+/// Agent flags that rotate at 4 KB and keep one file.
 pub(crate) const FLAGS: [&str; 2] = [
     "--container_logger=org_apache_mesos_LogrotateContainerLogger",
     r#"--modules={"libraries": [{"modules": [{"name": "org_apache_mesos_LogrotateContainerLogger",
         "parameters": [{"key": "max_stdout_size", "value": "4KB"}]}]}]}"#,
 ];
 
-/// Runs a task that wants three files kept and packed, and is healthy once they are there.
+/// Runs a task that requests three compressed rotated files and becomes healthy once they exist.
 pub(crate) fn check_own_rotation(framework: &mut Framework, container: Value) {
     let look = "cd $MESOS_SANDBOX && test -s stdout.1.gz -a -s stdout.3.gz -a ! -e stdout.4.gz";
     framework.run(|offer| {
@@ -40,16 +40,16 @@ pub(crate) fn check_own_rotation(framework: &mut Framework, container: Value) {
 }
 
 #[test]
-fn task_says_how_its_output_is_rotated() {
+fn task_configures_its_log_rotation() {
     let cluster = Cluster::separate(1, &[], &FLAGS);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("rotation"));
     check_own_rotation(&mut framework, json!({ "type": "MESOS" }));
 }
 
 #[test]
-fn task_with_an_image_says_how_its_output_is_rotated() {
+fn task_with_an_image_configures_its_log_rotation() {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("images take root");
+        return mesos_testing::skip("images require root");
     }
     let Some(image) = TestImage::new() else { return };
     let mut cluster = Cluster::separate(0, &[], &[]);

@@ -1,4 +1,4 @@
-//! Disks of a CSI plugin, from the agent's configuration to a task that writes on them.
+//! Tests of CSI volumes, from the agent's configuration to a task that writes to them.
 
 mod crashes;
 mod removal;
@@ -21,7 +21,7 @@ const FEATURES: &str = r#"--agent_features={"capabilities":[{"type":"MULTI_ROLE"
 struct Storage {
     cluster: Cluster,
     framework: Framework,
-    /// Where the plugin keeps its volumes.
+    /// The directory in which the plugin stores its volumes.
     root: String,
 }
 
@@ -30,7 +30,7 @@ impl Storage {
         Self::on(Cluster::separate(0, &[], &[]), &[])
     }
 
-    /// With a master that has no agent yet, and more flags for that.
+    /// Adds an agent, with the extra flags `more`, to a cluster that has none yet.
     fn on(mut cluster: Cluster, more: &[&str]) -> Self {
         let root = cluster.scratch.join("storage");
         let path = |name: &str| cluster.scratch.join(name);
@@ -55,14 +55,14 @@ impl Storage {
         Self { cluster, framework, root }
     }
 
-    /// A provider on `mesos csi-plugin`.
+    /// Returns a provider configuration that uses `mesos csi-plugin`.
     fn provider(&self) -> Value {
         let mesos = env!("CARGO_BIN_EXE_mesos");
         let root = &self.root;
         self.provider_on(&format!("exec {mesos} csi-plugin --root {root} --publish-by link --capacity 100MB"))
     }
 
-    /// A provider on the plugin in Python, which has 1024 MB, if there is Python.
+    /// Returns a provider configuration that uses the Python plugin (1024 MB), if Python is available.
     fn provider_in_python(&self, version: &str) -> Option<Value> {
         std::fs::create_dir_all(&self.root).unwrap();
         let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../storage/csi/tests/python/plugin.py");
@@ -79,13 +79,14 @@ impl Storage {
         Some(provider)
     }
 
-    /// The name of the provider. It is in the id of the plugin's container, which may be on a machine only once.
+    /// Returns a unique provider name. It is part of the plugin's container ID, which must be unique on the
+    /// machine.
     fn name(&self) -> String {
         let name = self.cluster.scratch.path().file_name().expect("a directory with a name");
         name.to_string_lossy().replace('-', "_")
     }
 
-    /// A provider whose plugin is this command.
+    /// Returns a provider configuration whose plugin runs `command`.
     fn provider_on(&self, command: &str) -> Value {
         let services = ["CONTROLLER_SERVICE", "NODE_SERVICE"];
         let containers = json!([{ "services": services, "command": { "value": command } }]);
@@ -100,9 +101,9 @@ impl Storage {
         post_json(self.cluster.agent(0), "/api/v1", &call).status
     }
 
-    /// What the framework hears next of an operation.
+    /// Returns the next status update of an operation.
     fn news(&mut self, operation: &str) -> Value {
-        self.framework.expect(&format!("news of {operation}"), |event| {
+        self.framework.expect(&format!("an update of {operation}"), |event| {
             let status = &event["update_operation_status"]["status"];
             (status["operation_id"]["value"] == operation).then(|| status.clone())
         })
@@ -115,25 +116,25 @@ impl Storage {
         self.framework.call(json!({ "type": kind, "acknowledge_operation_status": acknowledge }));
     }
 
-    /// Waits for the end of an operation, and acknowledges it.
+    /// Waits for an operation to finish and acknowledges the update.
     fn finished(&mut self, operation: &str) {
         let status = self.news(operation);
         assert_eq!(status["state"], "OPERATION_FINISHED", "{status}");
         self.acknowledge(&status);
     }
 
-    /// Waits until neither the master nor the agent knows an operation.
+    /// Waits until neither the master nor the agent has any operations.
     fn until_no_operations(&self) {
         let count = |address: &str| {
             let answer = post_json(address, "/api/v1", &json!({ "type": "GET_OPERATIONS" })).json();
             answer["get_operations"]["operations"].as_array().map_or(0, Vec::len)
         };
-        until("the operations to be forgotten", || {
+        until("the operations to be removed", || {
             (count(self.cluster.master()) + count(self.cluster.agent(0)) == 0).then_some(())
         });
     }
 
-    /// Whether an offer is still good: all that has come since is read first.
+    /// Returns whether an offer is still valid, after reading all events sent so far.
     fn is_good(&mut self, offer: &Value) -> bool {
         let unknown = json!({ "operations": [{ "operation_id": task_id("unknown") }] });
         let answer = self
@@ -144,12 +145,15 @@ impl Storage {
         !self.framework.is_rescinded(offer)
     }
 
-    /// The next offer with a disk of the provider of this type and size, and that disk.
+    /// Returns the next offer that has a provider disk of this type and size, and that disk.
     fn disk(&mut self, kind: &str, megabytes: f64) -> (Value, Value) {
         let deadline = Instant::now() + PATIENCE;
         loop {
             let offer = self.framework.offer();
-            assert!(Instant::now() < deadline, "no {kind} disk of {megabytes} MB is offered, but {offer}");
+            assert!(
+                Instant::now() < deadline,
+                "timed out waiting for a {kind} disk of {megabytes} MB; last offer: {offer}"
+            );
             if !self.is_good(&offer) {
                 continue;
             }
@@ -195,19 +199,20 @@ fn provider_is_configured_while_the_agent_runs() {
     assert_eq!(storage.configure("MARK_RESOURCE_PROVIDER_GONE", gone), 409);
     let name = json!({ "type": info["type"], "name": info["name"] });
     assert_eq!(storage.configure("REMOVE_RESOURCE_PROVIDER_CONFIG", name), 200);
-    until("its disks to go", || {
+    until("the provider's disks to be removed", || {
         let state = get_json(storage.cluster.agent(0), "/state");
         (state["resources"]["disk"] == 2048.0).then_some(())
     });
 }
 
-/// An operation that the framework wants to hear of.
+/// Gives an operation an ID, which requests status updates for it.
 fn named(id: &str, mut operation: Value) -> Value {
     operation["id"] = task_id(id);
     operation
 }
 
-/// From a reservation to the data of a task, and back. `pool` is what the provider has before and after, in MB.
+/// Runs a volume's full life cycle, from reservation through use by tasks to deletion. `pool` is the
+/// provider's capacity before and after, in MB.
 fn data_outlives_its_task_and_the_agent(storage: &mut Storage, provider: &Value, pool: [f64; 2]) {
     assert_eq!(storage.configure("ADD_RESOURCE_PROVIDER_CONFIG", json!({ "info": provider })), 200);
     let (offer, raw) = storage.disk("RAW", pool[0]);
@@ -238,13 +243,13 @@ fn data_outlives_its_task_and_the_agent(storage: &mut Storage, provider: &Value,
     let end = storage.framework.updates_to_end("write").pop().unwrap();
     assert_eq!(end["state"], "TASK_FINISHED", "{end}");
     let found = Command::new("find").args([&storage.root, "-name", "file"]).output().unwrap();
-    assert!(!found.stdout.is_empty(), "the task has written elsewhere than on the volume");
+    assert!(!found.stdout.is_empty(), "the task did not write to the volume");
 
     storage.cluster.agent_daemon(0).kill();
     storage.cluster.restart_agent(0);
     let (offer, again) = storage.disk("MOUNT", 40.0);
     assert_eq!(again["disk"]["persistence"]["id"], "data", "{again}");
-    // The provider has not forgotten what was not acknowledged.
+    // The provider still has the unacknowledged update.
     storage.acknowledge(&status);
     storage.until_no_operations();
     let mut task = command_task("read", &offer, "test \"$(cat data/file)\" = hello");
@@ -275,7 +280,7 @@ fn data_outlives_its_task_and_the_agent(storage: &mut Storage, provider: &Value,
 }
 
 #[test]
-fn provider_shows_a_token_where_everybody_must_show_who_he_is() {
+fn provider_authenticates_with_a_token_when_authentication_is_required() {
     let mut storage = Storage::new();
     let file = |name: &str, text: &str| storage.cluster.scratch.file(name, text);
     file("providers/provider.json", &storage.provider().to_string());
@@ -288,7 +293,7 @@ fn provider_shows_a_token_where_everybody_must_show_who_he_is() {
     cluster.agent_daemon(0).kill();
     cluster.configure_agent(0, &flags.each_ref().map(String::as_str));
     cluster.restart_agent(0);
-    until("the disks of the provider to be known", || {
+    until("the provider's disks to be reported", || {
         let agents = post_json(cluster.master(), "/api/v1", &json!({ "type": "GET_AGENTS" })).json();
         let total =
             agents["get_agents"]["agents"][0]["total_resources"].as_array().cloned().unwrap_or_default();
@@ -297,13 +302,13 @@ fn provider_shows_a_token_where_everybody_must_show_who_he_is() {
 }
 
 #[test]
-fn data_is_kept_by_our_plugin() {
+fn data_persists_with_the_built_in_plugin() {
     let mut storage = Storage::new();
     let provider = storage.provider();
     data_outlives_its_task_and_the_agent(&mut storage, &provider, [100.0; 2]);
 }
 
-/// Takes away what is mounted below a directory, also after a failure.
+/// A guard that unmounts everything below a directory, even if the test fails.
 struct Mounts(PathBuf);
 
 impl Drop for Mounts {
@@ -315,9 +320,9 @@ impl Drop for Mounts {
 }
 
 #[test]
-fn data_is_kept_by_a_plugin_that_mounts_in_a_namespace_of_its_own() {
+fn data_persists_with_a_plugin_that_mounts_in_its_own_namespace() {
     if !nix::unistd::geteuid().is_root() {
-        return mesos_testing::skip("mounts take root");
+        return mesos_testing::skip("mounting requires root");
     }
     let cluster = Cluster::separate(0, &[], &[]);
     let cgroups = format!("--cgroups_root={}", cluster.scratch.cgroups_root());
@@ -329,7 +334,7 @@ fn data_is_kept_by_a_plugin_that_mounts_in_a_namespace_of_its_own() {
 }
 
 #[test]
-fn data_is_kept_by_a_plugin_in_python() {
+fn data_persists_with_a_python_plugin() {
     for version in ["1", "0.1"] {
         let mut storage = Storage::new();
         let Some(provider) = storage.provider_in_python(version) else { return };
@@ -338,19 +343,19 @@ fn data_is_kept_by_a_plugin_in_python() {
 }
 
 #[test]
-#[ignore = "needs root, and the hostpath plugin of Kubernetes at MESOS_TEST_HOSTPATH"]
-fn data_is_kept_by_the_hostpath_plugin() {
+#[ignore = "requires root and the Kubernetes hostpath plugin at MESOS_TEST_HOSTPATH"]
+fn data_persists_with_the_hostpath_plugin() {
     let plugin = std::env::var("MESOS_TEST_HOSTPATH").expect("MESOS_TEST_HOSTPATH");
     let mut storage = Storage::new();
     let flags = "--nodeid here --max-volume-size 104857600 --enable-attach --check-volume-lifecycle";
     let command = format!("exec {plugin} --endpoint $CSI_ENDPOINT --statedir {} {flags}", storage.root);
     let provider = storage.provider_on(&command);
-    // It says that it has 100 MB whatever it holds, also to the agent that starts anew while 40 are in use.
+    // The plugin always reports 100 MB available, even to the restarted agent while 40 MB are in use.
     data_outlives_its_task_and_the_agent(&mut storage, &provider, [100.0, 140.0]);
 }
 
 #[test]
-fn plugin_that_runs_already_is_used() {
+fn already_running_plugin_is_used() {
     let mut storage = Storage::new();
     let endpoint = format!("unix://{}", storage.cluster.scratch.join("csi.sock"));
     let arguments = ["csi-plugin", "--endpoint", &endpoint, "--root", &storage.root, "--capacity", "100MB"];
@@ -363,7 +368,7 @@ fn plugin_that_runs_already_is_used() {
 }
 
 #[test]
-fn end_of_an_operation_is_told_again_after_agent_and_master_have_died() {
+fn terminal_operation_status_is_resent_after_agent_and_master_restarts() {
     let mut storage = Storage::new();
     let cpus = json!({ "name": "cpus", "type": "SCALAR", "scalar": { "value": 0.1 }, "role": "storage",
         "reservation": {} });
@@ -372,7 +377,7 @@ fn end_of_an_operation_is_told_again_after_agent_and_master_have_died() {
         let offer = storage.framework.offer();
         storage.framework.accept(&offer, &[named("reserve", reserve.clone())]);
         let status = storage.news("reserve");
-        // The first offer is taken back when the agent says which providers it has.
+        // The first offer is rescinded when the agent reports its providers.
         if status["state"] != "OPERATION_DROPPED" {
             break (offer, status);
         }

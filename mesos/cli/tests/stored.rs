@@ -1,4 +1,5 @@
-//! Data that earlier releases stored must open whole. `stored/generate.py` writes each fixture with that release's binary.
+//! Tests that data stored by earlier releases is read without loss. `stored/generate.py` writes each fixture
+//! with that release's binary.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -93,7 +94,7 @@ fn agent_of_format_1_keeps_its_id_reservations_volume_and_unacknowledged_update(
     let flags = [format!("--master={address}"), format!("--runtime_dir={}", scratch.join("runtime"))];
     let flags = [&[&flags[0], &flags[1], "--launcher=posix"][..], &AGENT_IDENTITY].concat();
 
-    // Subscribed first, so that it gets the update when the agent sends it for the first time.
+    // Subscribe first, to receive the agent's first attempt to send the update.
     let frameworks = scratch.join("agent/meta/slaves/latest/frameworks");
     let framework_id = fs::read_dir(frameworks).unwrap().next().unwrap().unwrap().file_name();
     let info = json!({
@@ -121,7 +122,7 @@ fn agent_of_format_1_keeps_its_id_reservations_volume_and_unacknowledged_update(
 #[test]
 fn image_store_of_format_1_runs_a_container_without_a_registry() {
     if !nix::unistd::geteuid().is_root() || !Path::new("/bin/busybox").exists() {
-        return skip("a container of the stored image needs root and busybox-static");
+        return skip("running the stored image requires root and busybox-static");
     }
     let scratch = unpack(FORMAT_1);
     fs::remove_dir_all(scratch.join("agent")).unwrap();

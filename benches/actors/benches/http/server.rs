@@ -1,4 +1,4 @@
-//! The servers: bare hyper, hyper whose service asks an actor, and a route of ours.
+//! The servers: bare hyper, hyper with a service that asks an actor, and a libprocess route.
 
 use std::convert::Infallible;
 use std::future::Future;
@@ -23,12 +23,12 @@ use crate::local::runtime;
 use crate::ours::Libprocess;
 
 pub(super) const HYPER: &str = "hyper";
-pub(super) const HYPER_AND_OURS: &str = "hyper, our actor";
+pub(super) const HYPER_AND_OURS: &str = "hyper + actor";
 pub(super) const OURS: &str = "libprocess";
-const HYPER_AND_TASK: &str = "hyper, a task";
+const HYPER_AND_TASK: &str = "hyper + task";
 pub(super) const NAMES: [&str; 4] = [HYPER, OURS, HYPER_AND_TASK, HYPER_AND_OURS];
 
-/// Serves until standard input ends.
+/// Serves until standard input is closed.
 pub(crate) fn serve(name: &str) -> ExitCode {
     let runtime = runtime();
     match name {
@@ -46,13 +46,13 @@ pub(crate) fn serve(name: &str) -> ExitCode {
             answer_for_cpu_time(runtime.block_on(hyper_asks(&library)))
         }
         OURS => {
-            let node = runtime.block_on(Node::builder().start()).expect("a node starts on loopback");
-            let site = node.spawn_as(ACTOR, Site { seen: 0 }).expect("the id is free");
-            runtime.block_on(site.ask(|_, _| ())).expect("the site runs");
+            let node = runtime.block_on(Node::builder().start()).expect("failed to start a node on loopback");
+            let site = node.spawn_as(ACTOR, Site { seen: 0 }).expect("the actor ID is in use");
+            runtime.block_on(site.ask(|_, _| ())).expect("the actor has terminated");
             answer_for_cpu_time(node.address())
         }
         _ => {
-            eprintln!("there is no server '{name}'");
+            eprintln!("unknown server '{name}'");
             ExitCode::FAILURE
         }
     }
@@ -80,16 +80,16 @@ async fn hyper_asks<L: Library>(library: &L) -> SocketAddr {
     .await
 }
 
-/// Answers each request when `count` has counted it.
+/// Starts a server that responds to each request after awaiting `count`.
 async fn hyper_server<F>(count: impl Fn() -> F + Clone + Send + 'static) -> SocketAddr
 where
     F: Future<Output = u64> + Send + 'static,
 {
-    let listener = TcpListener::bind("127.0.0.1:0").await.expect("loopback has a free port");
-    let address = listener.local_addr().expect("it is bound");
+    let listener = TcpListener::bind("127.0.0.1:0").await.expect("failed to bind on loopback");
+    let address = listener.local_addr().expect("the listener is bound");
     tokio::spawn(async move {
         while let Ok((stream, _)) = listener.accept().await {
-            stream.set_nodelay(true).expect("a socket has this option");
+            stream.set_nodelay(true).expect("failed to set TCP_NODELAY");
             let count = count.clone();
             let service = service_fn(move |_request| {
                 let counted = count();

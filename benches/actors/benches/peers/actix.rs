@@ -1,4 +1,4 @@
-//! actix: actors belong to arbiters, which are threads; a message has a type and a handler.
+//! Adapter for actix, where actors run on arbiters (threads) and each message type has a handler.
 
 use std::future::Future;
 use std::sync::Arc;
@@ -10,11 +10,11 @@ use tokio::runtime::Handle;
 
 use crate::library::{Actor, Library, Tell, Then, Worker, timers};
 
-/// On so many threads.
+/// actix with `THREADS` arbiters.
 #[derive(Clone)]
 pub(crate) struct Actix<const THREADS: usize> {
     handles: Arc<[ArbiterHandle]>,
-    /// Until it stops.
+    /// Emptied by `stop`.
     arbiters: Arc<Mutex<Vec<Arbiter>>>,
 }
 
@@ -70,7 +70,7 @@ impl<const THREADS: usize> Library for Actix<THREADS> {
 
     async fn spawn(&self, place: usize, worker: Worker<Addr<Player>>) -> Addr<Player> {
         if THREADS == 1 {
-            // The client is on the same one.
+            // The client runs on the same arbiter.
             Player(worker).start()
         } else {
             Player::start_in_arbiter(&self.handles[place % THREADS], |_context| Player(worker))
@@ -84,7 +84,7 @@ impl<const THREADS: usize> Library for Actix<THREADS> {
     fn stop(self, _runtime: &Handle) {
         for arbiter in std::mem::take(&mut *self.arbiters.lock()) {
             arbiter.stop();
-            arbiter.join().expect("no arbiter panics");
+            arbiter.join().expect("an arbiter panicked");
         }
     }
 }
@@ -95,6 +95,6 @@ impl Actor for Addr<Player> {
     }
 
     async fn bump(&self) -> u64 {
-        self.send(Bump).await.expect("the actor answers")
+        self.send(Bump).await.expect("the actor did not reply")
     }
 }

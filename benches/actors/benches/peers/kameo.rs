@@ -1,4 +1,4 @@
-//! kameo: a message has a type and an asynchronous handler.
+//! Adapter for kameo, where each message type has an asynchronous handler.
 
 use std::future::Future;
 
@@ -63,6 +63,6 @@ impl Actor for ActorRef<Player> {
     }
 
     async fn bump(&self) -> u64 {
-        self.ask(Bump).await.expect("the actor answers")
+        self.ask(Bump).await.expect("the actor did not reply")
     }
 }

@@ -1,4 +1,4 @@
-//! ractor: an actor has one type of messages, and its state apart from itself.
+//! Adapter for ractor, where an actor has one message type and a separate state type.
 
 use std::future::Future;
 
@@ -60,7 +60,7 @@ impl Library for Ractor {
     }
 
     async fn spawn(&self, _place: usize, worker: Worker<ActorRef<Message>>) -> ActorRef<Message> {
-        let (actor, _join) = Player::spawn(None, Player, worker).await.expect("it starts without fail");
+        let (actor, _join) = Player::spawn(None, Player, worker).await.expect("failed to spawn the actor");
         actor
     }
 
@@ -77,6 +77,6 @@ impl Actor for ActorRef<Message> {
     }
 
     async fn bump(&self) -> u64 {
-        ractor::call!(self, Message::Bump).expect("the actor answers")
+        ractor::call!(self, Message::Bump).expect("the actor did not reply")
     }
 }

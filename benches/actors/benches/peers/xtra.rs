@@ -1,4 +1,4 @@
-//! xtra: a message has a type and an asynchronous handler; timers are left to the runtime.
+//! Adapter for xtra, where each message type has an asynchronous handler and timers come from the runtime.
 
 use std::future::Future;
 
@@ -73,6 +73,6 @@ impl Actor for Address<Player> {
     }
 
     async fn bump(&self) -> u64 {
-        self.send(Bump).await.expect("the actor answers")
+        self.send(Bump).await.expect("the actor did not reply")
     }
 }

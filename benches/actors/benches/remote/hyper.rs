@@ -1,4 +1,4 @@
-//! Each message is a request to hyper, and sent when the one before is answered.
+//! Baseline that sends each message as a hyper request and waits for the response.
 
 use std::convert::Infallible;
 use std::sync::Arc;
@@ -19,21 +19,22 @@ use crate::measure::{Sample, Stopwatch};
 pub(super) fn measure(count: u64) -> Sample {
     let runtime = runtime();
     runtime.block_on(async {
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("loopback has a free port");
-        let address = listener.local_addr().expect("it is bound");
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("failed to bind on loopback");
+        let address = listener.local_addr().expect("the listener is bound");
         let seen = Arc::new(AtomicU64::new(0));
         let counted = Arc::clone(&seen);
         tokio::spawn(async move {
-            let (stream, _) = listener.accept().await.expect("somebody connects");
-            stream.set_nodelay(true).expect("a socket has this option");
+            let (stream, _) = listener.accept().await.expect("failed to accept a connection");
+            stream.set_nodelay(true).expect("failed to set TCP_NODELAY");
             let service = service_fn(move |request| receive(request, Arc::clone(&counted)));
             let served = hyper::server::conn::http1::Builder::new();
             served.serve_connection(TokioIo::new(stream), service).await
         });
-        let stream = TcpStream::connect(address).await.expect("it listens");
-        stream.set_nodelay(true).expect("a socket has this option");
-        let (mut sender, connection) =
-            hyper::client::conn::http1::handshake(TokioIo::new(stream)).await.expect("it is connected");
+        let stream = TcpStream::connect(address).await.expect("failed to connect");
+        stream.set_nodelay(true).expect("failed to set TCP_NODELAY");
+        let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream))
+            .await
+            .expect("the HTTP handshake failed");
         tokio::spawn(connection);
 
         let watch = Stopwatch::start();
@@ -43,8 +44,8 @@ pub(super) fn measure(count: u64) -> Sample {
                     .header("Host", "127.0.0.1")
                     .header("Libprocess-From", "source(1)@127.0.0.1:40000")
                     .body(Full::new(Bytes::from(body(number))))
-                    .expect("the request is right");
-                let response = sender.send_request(request).await.expect("the server lives");
+                    .expect("invalid request");
+                let response = sender.send_request(request).await.expect("the request failed");
                 assert_eq!(response.status(), StatusCode::ACCEPTED);
             }
         });

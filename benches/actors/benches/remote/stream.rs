@@ -1,4 +1,4 @@
-//! The bytes of the same messages, without anybody who makes or reads them.
+//! Baseline that transfers the same bytes without encoding or parsing them.
 
 use libprocess::http::encode_message;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -19,29 +19,29 @@ pub(super) fn measure(count: u64) -> Sample {
             })
             .collect();
         let total = bytes.len();
-        let listener = TcpListener::bind("127.0.0.1:0").await.expect("loopback has a free port");
-        let address = listener.local_addr().expect("it is bound");
+        let listener = TcpListener::bind("127.0.0.1:0").await.expect("failed to bind on loopback");
+        let address = listener.local_addr().expect("the listener is bound");
         let reading = tokio::spawn(async move {
-            let (mut stream, _) = listener.accept().await.expect("somebody connects");
+            let (mut stream, _) = listener.accept().await.expect("failed to accept a connection");
             let mut piece = vec![0; PIECE_BYTES];
             let mut read = 0;
             while read < total {
-                let count = stream.read(&mut piece).await.expect("the sender lives");
-                assert_ne!(count, 0, "the stream ends with the last message");
+                let count = stream.read(&mut piece).await.expect("failed to read from the sender");
+                assert_ne!(count, 0, "the stream closed before the last message");
                 read += count;
             }
             read
         });
-        let mut stream = TcpStream::connect(address).await.expect("it listens");
+        let mut stream = TcpStream::connect(address).await.expect("failed to connect");
 
         let watch = Stopwatch::start();
         let writing = tokio::spawn(async move {
             for piece in bytes.chunks(PIECE_BYTES) {
-                stream.write_all(piece).await.expect("the reader lives");
+                stream.write_all(piece).await.expect("failed to write to the reader");
             }
             stream
         });
-        assert_eq!(reading.await.expect("the reader does not panic"), total);
+        assert_eq!(reading.await.expect("the reader panicked"), total);
         let sample = watch.stop(count);
         drop(writing.await);
         sample

@@ -1,4 +1,4 @@
-//! An agent without a master, and calls of its API.
+//! A standalone agent and a client for its API.
 
 use std::fs::File;
 use std::process::{Child, Command};
@@ -14,7 +14,7 @@ use crate::site::{COMMAND, MEMORY_BYTES, Site};
 const ISOLATION: &str =
     "cgroups/cpu,cgroups/mem,filesystem/linux,docker/runtime,namespaces/pid,namespaces/ipc";
 
-/// It ends with the benchmark's namespace.
+/// The agent process, which exits with the benchmark's PID namespace.
 pub(crate) struct Agent {
     process: Child,
     port: u16,
@@ -35,7 +35,11 @@ impl Agent {
             .spawn()?;
         let mut agent = Self { process, port, client: Client::new() };
         while agent.call("get_containers", json!({})).await.is_err() {
-            ensure!(agent.process.try_wait()?.is_none(), "the agent ends: {}", std::fs::read_to_string(log)?);
+            ensure!(
+                agent.process.try_wait()?.is_none(),
+                "the agent exited: {}",
+                std::fs::read_to_string(log)?
+            );
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
         Ok(agent)
@@ -45,7 +49,7 @@ impl Agent {
         self.process.id()
     }
 
-    /// The answer to a call, as JSON.
+    /// Makes an API call and returns the JSON response.
     pub(crate) async fn call(&self, name: &str, message: Value) -> Result<Vec<u8>> {
         let json = header::HeaderValue::from_static("application/json");
         let headers = HeaderMap::from_iter([(header::CONTENT_TYPE, json.clone()), (header::ACCEPT, json)]);
@@ -69,22 +73,25 @@ impl Agent {
         self.call("launch_container", launch).await.map(drop)
     }
 
-    /// Waits until a container has ended with a wait status, and removes it.
+    /// Waits for a container to exit with the wait status `status`, then removes it.
     pub(crate) async fn reap(&self, id: &str, status: i32) -> Result<()> {
         let container = json!({ "container_id": { "value": id } });
         let ended: Value = serde_json::from_slice(&self.call("wait_container", container.clone()).await?)?;
-        ensure!(ended["wait_container"]["exit_status"] == status, "{id} has ended so: {ended}");
+        ensure!(
+            ended["wait_container"]["exit_status"] == status,
+            "{id} exited with an unexpected status: {ended}"
+        );
         self.call("remove_container", container).await.map(drop)
     }
 
-    /// The whole life of a container.
+    /// Launches a container, waits for it and removes it.
     pub(crate) async fn run(&self, id: &str, image: &str) -> Result<()> {
         self.launch(id, image, &[COMMAND]).await?;
         self.reap(id, 0).await
     }
 }
 
-/// Does something with so many ids of containers, with some at once.
+/// Runs `work` for `count` container IDs, at most `at_once` concurrently.
 pub(crate) async fn for_each_id(
     count: usize,
     at_once: usize,

@@ -1,5 +1,5 @@
-//! The system calls that make the container, and nothing else: no program is loaded but the command, nothing is written
-//! down, and nobody takes the output.
+//! The kernel baseline: only the system calls that create the container. It executes nothing but the command,
+//! checkpoints nothing and captures no output.
 
 use std::convert::Infallible;
 use std::fs::{self, File};
@@ -16,7 +16,7 @@ use nix::sys::wait::{WaitStatus, waitpid};
 
 use crate::site::{COMMAND, DEVICES, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, Site, VIRTUAL};
 
-/// The argument that makes this program such a loop.
+/// The argument that runs this program as the baseline loop.
 pub(crate) const LOOP: &str = "bare-loop";
 
 pub(crate) fn run(site: &Site, count: usize) -> Result<()> {
@@ -45,7 +45,7 @@ pub(crate) fn run(site: &Site, count: usize) -> Result<()> {
             let Err(error) = move_in(&cgroups, bundle);
             return Err(error);
         };
-        ensure!(waitpid(child, None)? == WaitStatus::Exited(child, 0), "the command has failed");
+        ensure!(waitpid(child, None)? == WaitStatus::Exited(child, 0), "the command failed");
         Ok(cgroups.iter().try_for_each(|cgroup| fs::remove_dir(cgroup.path()))?)
     })
 }

@@ -1,4 +1,4 @@
-//! The container by `crun run`, without a monitor such as engines put beside it.
+//! The `crun run` baseline, without the monitor process that container engines add.
 
 use std::process::Command;
 
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use crate::site::{COMMAND, FILES, MEMORY_BYTES, READ_ONLY, SANDBOX, Site, VIRTUAL};
 
-/// The argument that makes this program such a loop.
+/// The argument that runs this program as the crun loop.
 pub(crate) const LOOP: &str = "crun-loop";
 
 pub(crate) fn run(site: &Site, count: usize) -> Result<()> {
@@ -20,7 +20,7 @@ pub(crate) fn run(site: &Site, count: usize) -> Result<()> {
     })
 }
 
-/// In the form of the OCI runtime specification. crun sees to devices by itself.
+/// Returns the OCI runtime configuration. crun sets up the devices itself.
 fn config(site: &Site, name: &str) -> Value {
     let mount = |kind: &str, source: &str, place: &str, options: &str| {
         let options: Vec<_> = options.split_terminator(',').collect();

@@ -1,4 +1,4 @@
-//! Containers that do nothing: what they cost the machine, and how long their statistics take.
+//! The overhead of idle containers, and the latency of collecting their statistics.
 
 use std::time::{Duration, Instant};
 
@@ -12,7 +12,7 @@ use stout::proc;
 use crate::agent::{Agent, for_each_id};
 use crate::{AT_ONCE, scaled};
 
-/// As long as the longest interval at which an agent looks after a container.
+/// Covers the agent's longest polling interval for a container.
 const WATCHED: Duration = Duration::from_secs(10);
 
 pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<String> {
@@ -29,8 +29,8 @@ pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<String> {
     let used = processor_time(&all)?;
     tokio::time::sleep(WATCHED).await;
     let share = (processor_time(&all)? - used).div_duration_f64(WATCHED);
-    println!("\nEach of {count} idle containers");
-    println!("{:>10.1} us of processor time a second, agent and helpers", each(share * 1e6));
+    println!("\nPer container, with {count} idle containers");
+    println!("{:>10.1} us of CPU time per second, agent and helpers", each(share * 1e6));
     println!("{:>10.0} kB in the agent", each(kilobytes(&[agent.pid()])? - before));
     println!("{:>10.0} kB in its helpers", each(kilobytes(&helpers)?));
 
@@ -43,11 +43,12 @@ pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<String> {
     .await?;
     let [launched, destroyed] = [launched, begun.elapsed()].map(|time| each(time.as_secs_f64() * 1e3));
     println!("{launched:>10.2} ms to launch, {destroyed:.2} ms to kill and destroy");
-    println!("{statistics:>10.1} ms for the statistics of all");
+    println!("{statistics:>10.1} ms to collect the statistics of all containers");
     Ok(Limit::AtMost(75.0).bar("containers/statistics_milliseconds", statistics))
 }
 
-/// The median of the milliseconds of GET_CONTAINERS, which is `/containers` with those that have no executor.
+/// Returns the median latency in milliseconds of GET_CONTAINERS, which is `/containers` plus the containers
+/// without an executor.
 async fn statistics(agent: &Agent, count: usize) -> Result<f64> {
     let mut times = Vec::new();
     for _ in 0..21 {
@@ -68,12 +69,14 @@ fn processor_time(pids: &[u32]) -> Result<Duration> {
         .sum()
 }
 
-/// The memory of processes that is no file's; what they share counts once.
+/// Returns the processes' anonymous memory, counting shared pages once.
 fn kilobytes(pids: &[u32]) -> Result<f64> {
     let of = |pid| {
         let text = std::fs::read_to_string(format!("/proc/{pid}/smaps_rollup"))?;
-        let line =
-            text.lines().find_map(|line| line.strip_prefix("Pss_Anon:")).context("no memory is told")?;
+        let line = text
+            .lines()
+            .find_map(|line| line.strip_prefix("Pss_Anon:"))
+            .context("smaps_rollup has no Pss_Anon")?;
         Ok(line.trim_end_matches("kB").trim().parse::<f64>()?)
     };
     pids.iter().map(of).sum()

@@ -1,4 +1,4 @@
-//! Containers that are launched, run a command that ends at once, and are destroyed.
+//! Time to launch a container, run a command that exits immediately, and destroy the container.
 
 use std::io::Read;
 use std::process::{Command, Stdio};
@@ -10,12 +10,13 @@ use bars::{Limit, median};
 use crate::agent::{Agent, for_each_id};
 use crate::{AT_ONCE, bare, crun, scaled};
 
-/// The three take turns, so that what else the machine does hits all. All rounds together have over 1,000 containers.
+/// The three variants are interleaved, so that other load affects them equally. All rounds total over 1,000
+/// containers.
 const ROUNDS: usize = 15;
 const EACH_IN_A_ROUND: usize = 9;
 
 pub(crate) async fn measure(agent: &Agent, image: &str) -> Result<[String; 2]> {
-    println!("Launch, run and destroy: milliseconds for each container, the median of {ROUNDS} rounds");
+    println!("Launch, run and destroy: milliseconds per container, median of {ROUNDS} rounds");
     println!(
         "{:>8}{:>12}{:>8}{:>8}{:>8}{:>14}{:>14}",
         "at once", "containers", "agent", "kernel", "crun", "agent/kernel", "agent/crun"
@@ -48,19 +49,19 @@ async fn row(agent: &Agent, image: &str, at_once: usize) -> Result<[f64; 2]> {
     Ok([to_kernel, to_crun])
 }
 
-/// The seconds that processes take which each have some containers run.
+/// Returns the seconds that `processes` processes take to run `each` containers apiece.
 fn loops(kind: &str, processes: usize, each: usize) -> Result<f64> {
     let mut command = Command::new(std::env::current_exe()?);
     command.arg(kind).arg(each.to_string()).stdin(Stdio::piped()).stdout(Stdio::piped());
     let mut children = (0..processes).map(|_| command.spawn()).collect::<Result<Vec<_>, _>>()?;
-    // How long they take to start does not count.
+    // Exclude process startup from the measurement.
     for ready in children.iter_mut().filter_map(|child| child.stdout.as_mut()) {
         ready.read_exact(&mut [0])?;
     }
     let begun = Instant::now();
     children.iter_mut().for_each(|child| child.stdin = None);
     for mut child in children {
-        ensure!(child.wait()?.success(), "a {kind} has failed");
+        ensure!(child.wait()?.success(), "a {kind} failed");
     }
     Ok(begun.elapsed().as_secs_f64())
 }

@@ -1,8 +1,8 @@
-//! What does a container cost: to launch and destroy, to keep, and to pull its image?
+//! Benchmark of container launch, idle overhead and image pulls.
 //!
-//! `cargo bench --bench containers [launch|idle|pull]`, as root, with Debian's crun, skopeo, umoci, docker-registry and
-//! busybox-static. It asks a real agent over its API. All happens in namespaces of its own, with which mounts and
-//! processes go, also after Ctrl-C.
+//! Run with `cargo bench --bench containers [launch|idle|pull]`, as root, with Debian's crun, skopeo, umoci,
+//! docker-registry and busybox-static installed. It drives a real agent through its API. Everything runs in
+//! private namespaces, so mounts and processes are cleaned up even after Ctrl-C.
 
 mod agent;
 mod bare;
@@ -21,7 +21,7 @@ use mesos_testing::{Access, Registry, TestImage};
 use agent::Agent;
 use site::Site;
 
-/// So many containers are launched at a time.
+/// Number of concurrent launches.
 const AT_ONCE: usize = 16;
 
 fn main() -> Result<()> {
@@ -36,9 +36,9 @@ fn main() -> Result<()> {
     }
 }
 
-/// Runs this program again, and removes what the end of its namespaces does not.
+/// Re-executes this program in new namespaces, then cleans up anything that outlives them.
 async fn in_namespaces() -> Result<()> {
-    ensure!(nix::unistd::geteuid().is_root(), "containers take root");
+    ensure!(nix::unistd::geteuid().is_root(), "this benchmark requires root");
     let directory =
         tempfile::Builder::new().prefix("mesos-bench-").tempdir_in(env!("CARGO_TARGET_TMPDIR"))?;
     let mut inner = tokio::process::Command::new("unshare")
@@ -47,7 +47,7 @@ async fn in_namespaces() -> Result<()> {
         .args(std::env::args().skip(1))
         .envs([(site::VARIABLE, directory.path()), ("TMPDIR", directory.path())])
         .spawn()
-        .context("unshare does not start")?;
+        .context("failed to start unshare")?;
     tokio::select! {
         _ = inner.wait() => {}
         _ = tokio::signal::ctrl_c() => inner.start_kill()?,
@@ -57,14 +57,14 @@ async fn in_namespaces() -> Result<()> {
     for hierarchy in Hierarchies::mounted()?.all() {
         Site(directory.path().to_owned()).cgroup(&hierarchy).destroy(Duration::from_secs(30))?;
     }
-    ensure!(status.success(), "not all was measured");
+    ensure!(status.success(), "the benchmark did not complete");
     Ok(())
 }
 
 async fn measure(site: &Site, parts: &[&str]) -> Result<()> {
     let wants = |part| parts.is_empty() || parts.contains(&part);
-    let image = TestImage::new().context("no image can be made")?;
-    let registry = Registry::start(Access::default()).context("there is no registry")?;
+    let image = TestImage::new().context("failed to build the test image")?;
+    let registry = Registry::start(Access::default()).context("failed to start the registry")?;
     registry.push(&image, "small:1", "oci");
     let small = format!("{}/small:1", registry.host());
     site.furnish(&image)?;
@@ -85,14 +85,14 @@ async fn measure(site: &Site, parts: &[&str]) -> Result<()> {
     Ok(())
 }
 
-/// A count, or a small part of it where the benchmark only has to show that it works.
+/// Returns `count`, scaled down in a smoke test.
 fn scaled(count: usize) -> usize {
     if bars::is_quick() { count.div_ceil(20) } else { count }
 }
 
-/// Runs a program to its end.
+/// Runs a command and fails unless it exits successfully.
 fn succeed(command: &mut std::process::Command) -> Result<()> {
-    let status = command.status().with_context(|| format!("{command:?} does not start"))?;
-    ensure!(status.success(), "{command:?} ended with {status}");
+    let status = command.status().with_context(|| format!("failed to start {command:?}"))?;
+    ensure!(status.success(), "{command:?} exited with {status}");
     Ok(())
 }

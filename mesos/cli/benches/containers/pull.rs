@@ -1,7 +1,8 @@
-//! An image of 500 MB from a registry on this machine.
+//! Time to pull a 500 MB image from a local registry.
 //!
-//! The limit is held against skopeo copying into `containers-storage`, which like an agent unpacks the layers, checks
-//! both of their digests, and is then ready for a container. Beside it stands skopeo copying them as they are.
+//! The limit is relative to skopeo copying into `containers-storage`. Like the agent, that unpacks the
+//! layers, verifies both of their digests and leaves the image ready to run. A plain skopeo copy of the
+//! compressed layers is shown for reference.
 
 use std::fs;
 use std::process::Command;
@@ -27,7 +28,7 @@ pub(crate) async fn measure(
     registry: &Registry,
     image: &TestImage,
 ) -> Result<String> {
-    eprintln!("making a large image");
+    eprintln!("building a large image");
     enlarge(image)?;
     registry.push(image, "large:1", "oci");
     let name = format!("{}/large:1", registry.host());
@@ -35,7 +36,7 @@ pub(crate) async fn measure(
     for round in 1..=ROUNDS {
         eprintln!("pull: round {round} of {ROUNDS}");
         agent.call("prune_images", json!({})).await?;
-        ensure!(fs::read_dir(site.0.join("store/layers"))?.next().is_none(), "layers are left");
+        ensure!(fs::read_dir(site.0.join("store/layers"))?.next().is_none(), "layers remain after pruning");
         let unpacked = skopeo(&name, |to| format!("containers-storage:[overlay@{to}/root+{to}/run]large"))?;
         let packed = skopeo(&name, |to| format!("dir:{to}"))?;
         nix::unistd::sync();
@@ -50,17 +51,17 @@ pub(crate) async fn measure(
     let [cold, warm, unpacked, packed] =
         [0, 1, 2, 3].map(|who| median(rounds.iter().map(|round| round[who])));
     println!(
-        "\nAn image of {} MB: seconds, the median of {ROUNDS} rounds",
+        "\nImage of {} MB: seconds, median of {ROUNDS} rounds",
         LAYERS * scaled(FILES) * FILE_BYTES / 1_000_000
     );
     println!("{cold:>10.3} agent: pull, unpack, sync, and run a container");
     println!("{warm:>10.3} agent: run another one");
     println!("{unpacked:>10.3} skopeo: copy and unpack");
-    println!("{packed:>10.3} skopeo: copy alone");
+    println!("{packed:>10.3} skopeo: copy only");
     Ok(Limit::AtMost(1.5).bar("containers/pull_to_skopeo", cold / unpacked))
 }
 
-/// Adds layers whose files are pieces of a program, so that they can be packed as well as those of real images.
+/// Adds layers whose files are chunks of an executable, so that they compress like those of real images.
 fn enlarge(image: &TestImage) -> Result<()> {
     let (program, directory) = (fs::read("/bin/busybox")?, tempfile::tempdir()?);
     for (number, piece) in program.chunks_exact(FILE_BYTES).cycle().take(scaled(FILES)).enumerate() {
@@ -70,7 +71,7 @@ fn enlarge(image: &TestImage) -> Result<()> {
     Ok(())
 }
 
-/// The seconds of a copy to a destination in an empty directory.
+/// Returns the seconds that skopeo takes to copy `image` into an empty directory.
 fn skopeo(image: &str, destination: impl Fn(&str) -> String) -> Result<f64> {
     let directory = tempfile::tempdir()?;
     let path = directory.path().display().to_string();

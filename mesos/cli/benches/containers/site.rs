@@ -1,4 +1,4 @@
-//! Where the benchmark works, and the container that all are to make.
+//! The benchmark's work directory, and the container specification that all variants share.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -10,13 +10,13 @@ use mesos_linux::mounts;
 use mesos_testing::TestImage;
 use nix::mount::{MsFlags, mount};
 
-/// Names the directory to the processes of the benchmark.
+/// The environment variable that passes the work directory to child processes.
 pub(crate) const VARIABLE: &str = "MESOS_BENCH_DIRECTORY";
 
 pub(crate) const COMMAND: &str = "/bin/true";
 pub(crate) const MEMORY_BYTES: u64 = 64 << 20;
 
-/// The file systems without a device that an agent gives a container: kind, place and options.
+/// The virtual file systems that an agent mounts in a container: type, mount point and options.
 pub(crate) const VIRTUAL: [(&str, &str, &str); 5] = [
     ("proc", "proc", ""),
     ("sysfs", "sys", "ro"),
@@ -25,14 +25,14 @@ pub(crate) const VIRTUAL: [(&str, &str, &str); 5] = [
     ("tmpfs", "dev/shm", "mode=1777"),
 ];
 
-/// The files of the machine that it is shown, and what of its own it cannot write.
+/// Host files that are bind-mounted into the container, and container paths that are read-only.
 pub(crate) const DEVICES: [&str; 6] =
     ["dev/null", "dev/zero", "dev/full", "dev/random", "dev/urandom", "dev/tty"];
 pub(crate) const FILES: [&str; 3] = ["etc/hosts", "etc/hostname", "etc/resolv.conf"];
 pub(crate) const READ_ONLY: [&str; 2] = ["proc/sys", "proc/sysrq-trigger"];
 pub(crate) const SANDBOX: &str = "mnt/mesos/sandbox";
 
-/// A directory on a disk.
+/// The on-disk work directory.
 pub(crate) struct Site(pub(crate) PathBuf);
 
 impl Site {
@@ -40,12 +40,12 @@ impl Site {
         std::env::var_os(VARIABLE).map(|path| Self(path.into()))
     }
 
-    /// In memory, as `/run` is, where both an agent and crun keep what they know of containers.
+    /// Returns the directory in which the agent and crun keep container state. Like `/run`, it is in memory.
     pub(crate) fn run(&self) -> PathBuf {
         self.0.join("run")
     }
 
-    /// The name of the cgroup above all containers.
+    /// Returns the name of the parent cgroup of all containers.
     pub(crate) fn cgroups_root(&self) -> String {
         self.0.file_name().unwrap_or_default().to_string_lossy().into_owned()
     }
@@ -54,9 +54,10 @@ impl Site {
         Cgroup::new(hierarchy, self.cgroups_root())
     }
 
-    /// Makes what those need who know no images.
+    /// Prepares the runtime directory, and an unpacked image for the baselines, which cannot pull one.
     pub(crate) fn furnish(&self, image: &TestImage) -> Result<()> {
-        // crun refuses a machine that has controllers in both versions of cgroups. The mount goes in this namespace alone.
+        // crun rejects hosts with controllers in both cgroup versions. The unmount only affects this
+        // namespace.
         let second = Path::new("/sys/fs/cgroup/unified");
         if second.join("cgroup.controllers").exists() {
             mounts::unmount(second)?;
@@ -69,8 +70,8 @@ impl Site {
         )
     }
 
-    /// Has containers run one after the other, each with a name and a directory in which are `sandbox` and `rootfs`, an
-    /// overlay on the image. It says that it is ready, and begins at the end of its input.
+    /// Runs `count` containers sequentially. Each gets a name and a bundle directory that contains `sandbox`
+    /// and `rootfs`, an overlay on the image. Prints `ready` first, and starts when standard input is closed.
     pub(crate) fn for_each_bundle(
         &self,
         count: usize,

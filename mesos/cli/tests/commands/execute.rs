@@ -1,4 +1,4 @@
-//! `mesos execute`.
+//! Tests of `mesos execute`.
 
 use std::process::Command;
 
@@ -25,7 +25,7 @@ fn execute_prints_each_update() {
 }
 
 #[test]
-fn execute_tells_a_wrong_command_line_from_a_failed_task() {
+fn execute_distinguishes_a_usage_error_from_a_failed_task() {
     let cluster = Cluster::local(1);
     let master = format!("--master={}", cluster.master());
     for (wrong, reason) in [("--name=x", "--command is missing"), ("--task={\"x", "--task")] {
@@ -36,7 +36,7 @@ fn execute_tells_a_wrong_command_line_from_a_failed_task() {
 }
 
 #[test]
-fn execute_takes_a_task_as_json() {
+fn execute_accepts_a_task_as_json() {
     let cluster = Cluster::local(1);
     let task = json!({
         "name": "json",
@@ -53,7 +53,7 @@ fn execute_takes_a_task_as_json() {
 }
 
 #[test]
-fn task_group_ends_when_all_its_tasks_finished() {
+fn task_group_completes_when_all_its_tasks_finish() {
     let cluster = Cluster::local(1);
     let group = |commands: [&str; 2]| {
         let task = |(number, command): (usize, &&str)| {
@@ -71,7 +71,7 @@ fn task_group_ends_when_all_its_tasks_finished() {
     let done = call(&cluster.scratch, &["execute", &master, &both]);
     assert_eq!(done.code, Some(0), "{}\n{}", done.stdout, done.stderr);
     assert_eq!(done.stdout.matches("TASK_FINISHED").count(), 2, "{}", done.stdout);
-    // Each has a sandbox of its own.
+    // Each task has its own sandbox.
     assert_eq!(call(&cluster.scratch, &["cat", &master, "member-1", "stdout"]).stdout, "mine\n");
     let failed = call(
         &cluster.scratch,
@@ -83,7 +83,7 @@ fn task_group_ends_when_all_its_tasks_finished() {
 }
 
 #[test]
-fn task_is_killed_after_its_time() {
+fn task_is_killed_after_the_kill_after_timeout() {
     let cluster = Cluster::local(1);
     let master = format!("--master={}", cluster.master());
     let arguments = ["execute", &master, "--name=long", "--command=sleep 1000", "--kill_after=100ms"];
@@ -93,15 +93,16 @@ fn task_is_killed_after_its_time() {
 }
 
 #[test]
-fn command_has_its_limits_and_its_package() {
+fn execute_applies_rlimits_and_uploads_the_package() {
     let hdfs = Scratch::new();
     std::fs::create_dir(hdfs.path().join("bin")).expect("a directory");
-    // It has room for one file.
+    // The fake HDFS stores a single file.
     let script = format!(
         "#!/bin/sh\nf={}\ncase $2 in -test) test -e $f;; -rm) rm $f;; -copyFromLocal) cp -n $3 $f;; *) cp $f $4;; esac\n",
         hdfs.join("stored")
     );
-    // By another program: one that is forked here meanwhile would have it open for writing, and nobody could run it.
+    // Write the executable from another process. A concurrent fork of this one would inherit the open file,
+    // and executing it would then fail.
     let (source, hadoop) = (hdfs.file("script", &script), hdfs.join("bin/hadoop"));
     assert_eq!(finish(Command::new("install").args([&source, &hadoop])).code, Some(0));
     let home = format!("--hadoop_home={}", hdfs.path().display());

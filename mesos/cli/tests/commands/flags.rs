@@ -1,4 +1,4 @@
-//! Names, flags, and what is wrong with them.
+//! Tests of program names, flags and flag errors.
 
 use std::os::unix::fs::symlink;
 use std::process::Command;
@@ -7,7 +7,7 @@ use super::call;
 use crate::harness::{Scratch, finish};
 
 #[test]
-fn program_is_the_one_that_it_is_called() {
+fn program_name_selects_the_subcommand() {
     let scratch = Scratch::new();
     for (name, flag) in [
         ("mesos-master", "--agent_ping_timeout"),
@@ -37,9 +37,9 @@ fn help_lists_the_commands() {
     }
 }
 
-/// What is wrong with a command line is named, and the status is not that of success.
+/// The error names the offending argument, and the exit status is nonzero.
 #[test]
-fn wrong_flags_are_named() {
+fn errors_name_the_invalid_flag() {
     let scratch = Scratch::new();
     for (arguments, name) in [
         (&["master", "--no_such_flag=1"][..], "no_such_flag"),
@@ -96,7 +96,7 @@ fn wrong_flags_are_named() {
         (&["no-such-command"], "no-such-command"),
     ] {
         let done = call(&scratch, arguments);
-        // What only shows once the flags are put together is an ordinary failure.
+        // Errors that are only detected when flags are combined exit with status 1.
         let late = done.code == Some(1) && matches!(arguments[0], "master" | "agent" | "execute");
         assert!(done.code == Some(2) || late, "{arguments:?}: {done:?}");
         assert!(done.stderr.contains(name), "{arguments:?}: {}", done.stderr);
@@ -105,7 +105,7 @@ fn wrong_flags_are_named() {
 }
 
 #[test]
-fn flag_on_the_line_wins_over_the_environment() {
+fn command_line_flag_overrides_the_environment() {
     let scratch = Scratch::new();
     let bad = finish(crate::harness::mesos(&scratch).args(["master", "--help"]).env("MESOS_PORT", "many"));
     assert_eq!(bad.code, Some(0), "{}", bad.stderr);

@@ -1,4 +1,4 @@
-//! What the help of each command teaches.
+//! Tests of each command's help text.
 
 use super::call;
 use crate::harness::Scratch;
@@ -37,7 +37,7 @@ const COMMANDS: [&str; 30] = [
 ];
 
 #[test]
-fn help_of_each_command_has_examples_of_it() {
+fn help_of_each_command_has_examples() {
     let scratch = Scratch::new();
     for command in COMMANDS {
         let help = call(&scratch, &[command, "--help"]);
@@ -50,7 +50,7 @@ fn help_of_each_command_has_examples_of_it() {
 }
 
 #[test]
-fn exit_statuses_are_told() {
+fn help_documents_exit_statuses() {
     let scratch = Scratch::new();
     for command in ["run", "local", "master", "agent", "execute"] {
         let help = call(&scratch, &[command, "--help"]).stdout;
@@ -59,9 +59,9 @@ fn exit_statuses_are_told() {
     assert!(call(&scratch, &["--help"]).stdout.contains("Exit status:"));
 }
 
-/// Wherever a command asks a daemon, it is named by the same flags.
+/// Every command that contacts a daemon selects it with the same flags.
 #[test]
-fn daemons_are_named_by_the_same_flags_everywhere() {
+fn connection_flags_are_the_same_for_all_commands() {
     let scratch = Scratch::new();
     for command in [
         "run",

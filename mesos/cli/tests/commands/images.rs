@@ -1,4 +1,4 @@
-//! Tasks that are made of images, and `mesos images`.
+//! Tests of tasks with container images, and of `mesos images`.
 
 use mesos_testing::TestImage;
 use serde_json::{Value, json};
@@ -7,7 +7,7 @@ use super::call;
 use crate::harness::{Cluster, Scratch, get, get_json, resources, task_id};
 
 #[test]
-fn tasks_run_in_images_which_are_listed_and_removed() {
+fn tasks_run_in_images_that_can_be_listed_and_pruned() {
     let Some(image) = TestImage::new() else { return };
     let images = Scratch::new();
     image.save(&images.path().join("test:1.tar"), "test:1");
@@ -24,7 +24,7 @@ fn tasks_run_in_images_which_are_listed_and_removed() {
     let master = format!("--master={}", cluster.master());
     let mesos = |arguments: &[&str]| call(&cluster.scratch, &[arguments, &[&master]].concat());
 
-    // A task that is a command: its executor is a program of the machine.
+    // A command task, whose executor is a host program.
     let script = "cat /etc/os-release; pwd; echo $GREETING $A; id -u; echo x > $MESOS_SANDBOX/out";
     let task = ["execute", "--docker_image=test:1", "--resources=cpus:0.1;mem:32"];
     let done = mesos(
@@ -40,7 +40,7 @@ fn tasks_run_in_images_which_are_listed_and_removed() {
         assert!(numbers[format!("containerizer/mesos/{name}")].is_number(), "{name}: {numbers}");
     }
     let page = get(cluster.agent(0), "/metrics").text();
-    assert!(!page.contains("in /metrics/snapshot"), "nobody has described one of these:\n{page}");
+    assert!(!page.contains("in /metrics/snapshot"), "a metric has no description:\n{page}");
     let printed = mesos(&["cat", "command"]);
     assert_eq!(
         printed.stdout,

@@ -1,4 +1,4 @@
-//! How commands end that are told to, or that are killed.
+//! Tests of how commands exit when interrupted or killed.
 
 use std::fs;
 
@@ -9,10 +9,10 @@ use super::call;
 use super::run::assert_nothing_is_left;
 use crate::harness::{Cluster, Daemon, Scratch, get_json, mesos, mesos_on_a_terminal, until};
 
-/// A task that does not end when it is told to, and says when it runs.
+/// A task that prints `started` and ignores SIGTERM and SIGINT.
 const STUBBORN: &str = "trap '' TERM INT; echo started; while :; do sleep 0.2; done";
 
-/// Starts a stubborn task with more arguments, and waits until it runs.
+/// Starts the `STUBBORN` task with extra arguments and waits until it is running.
 fn stubborn(scratch: &Scratch, arguments: &[&str]) -> Daemon {
     let mut command = mesos(scratch);
     command.args(["run", "--grace-period", "10mins", STUBBORN]).args(arguments);
@@ -25,9 +25,9 @@ fn until_logged(daemon: &Daemon, text: &str) {
     until(text, || daemon.log().contains(text).then_some(()));
 }
 
-/// The grace period is far longer than a test waits.
+/// The grace period is far longer than the test timeout.
 #[test]
-fn second_ctrl_c_ends_everything_at_once() {
+fn second_ctrl_c_stops_everything_immediately() {
     let scratch = Scratch::new();
     let mut run = stubborn(&scratch, &[]);
     run.signal(Signal::SIGINT);
@@ -38,14 +38,14 @@ fn second_ctrl_c_ends_everything_at_once() {
 }
 
 #[test]
-fn second_ctrl_c_ends_the_tasks_of_a_served_cluster_at_once() {
+fn second_ctrl_c_stops_the_tasks_of_a_local_cluster_immediately() {
     let mut cluster = Cluster::local(1);
     let master = cluster.master().to_owned();
     let mut run = stubborn(&cluster.scratch, &["--master", &master]);
-    // The framework goes, and the agent waits for its executor.
+    // The framework is removed, and the agent waits for its executor.
     run.kill();
     let frameworks = || get_json(&master, "/frameworks")["completed_frameworks"].as_array().map(Vec::len);
-    until("the framework to be over", || (frameworks() == Some(1)).then_some(()));
+    until("the framework to complete", || (frameworks() == Some(1)).then_some(()));
     let local = cluster.daemon();
     local.signal(Signal::SIGINT);
     local.signal(Signal::SIGTERM);
@@ -53,7 +53,7 @@ fn second_ctrl_c_ends_the_tasks_of_a_served_cluster_at_once() {
 }
 
 #[test]
-fn closed_terminal_ends_a_served_cluster_and_leaves_nothing() {
+fn hangup_stops_a_local_cluster_and_cleans_up() {
     for signal in [Signal::SIGHUP, Signal::SIGINT] {
         let scratch = Scratch::new();
         let mut command = mesos_on_a_terminal(&scratch);
@@ -67,19 +67,19 @@ fn closed_terminal_ends_a_served_cluster_and_leaves_nothing() {
 }
 
 #[test]
-fn start_of_many_agents_can_be_interrupted() {
+fn startup_of_many_agents_can_be_interrupted() {
     let scratch = Scratch::new();
     let arguments = ["local", "--port=0", "--agents=100", "--resources=cpus:1;mem:32"].map(str::to_owned);
     let mut local = Daemon::start(&scratch, "local", &arguments);
     let begun = || fs::read_dir(scratch.temporary()).is_ok_and(|mut entries| entries.next().is_some());
-    until("the start to begin", || begun().then_some(()));
+    until("startup to begin", || begun().then_some(()));
     local.signal(Signal::SIGINT);
     assert_eq!(local.wait().code(), Some(0), "{}", local.log());
     assert_nothing_is_left(&scratch);
 }
 
 #[test]
-fn more_agents_than_there_can_be_are_refused_with_the_limit() {
+fn too_many_agents_are_rejected_with_the_limit() {
     let scratch = Scratch::new();
     let done = call(&scratch, &["local", "--port=0", "--agents=100000"]);
     assert_eq!((done.code, done.stdout.as_str()), (Some(1), ""), "{}", done.stderr);
@@ -90,22 +90,23 @@ fn more_agents_than_there_can_be_are_refused_with_the_limit() {
 }
 
 #[test]
-fn directory_of_a_command_that_was_killed_goes_with_the_next() {
+fn next_command_removes_the_directory_of_a_killed_one() {
     let scratch = Scratch::new();
     let mut local = Daemon::start(&scratch, "local", &["local".to_owned(), "--port=0".to_owned()]);
     local.until_printed("'ready'", |output| output.contains("ready\n").then_some(()));
     let directories = || fs::read_dir(scratch.temporary()).unwrap().count();
     let next = || assert_eq!(call(&scratch, &["run", "true"]).code, Some(0));
     next();
-    assert_eq!(directories(), 1, "one that is in use stays");
+    assert_eq!(directories(), 1, "a directory that is in use is kept");
     local.kill();
     next();
     assert_eq!(directories(), 0);
 }
 
-/// What is left running is told, with how it can be ended; which is then done so.
+/// The command reports the task that it leaves running and how to stop it. The test then follows those
+/// instructions.
 #[test]
-fn task_of_a_master_that_is_away_is_told_of() {
+fn task_left_running_without_a_master_is_reported() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let master = cluster.master().to_owned();
     let mut run = stubborn(&cluster.scratch, &["-q", "--master", &master]);
@@ -117,7 +118,7 @@ fn task_of_a_master_that_is_away_is_told_of() {
     assert_eq!(run.wait().code(), Some(130), "{}", run.log());
     let log = run.log();
     assert!(log.contains("the task is left running") && log.contains("never does by itself"), "{log}");
-    let curl = log.split_once("curl -d ").expect("how to kill the task").1.trim();
+    let curl = log.split_once("curl -d ").expect("instructions for killing the task").1.trim();
     assert!(curl.ends_with(&format!(" http://{master}/master/teardown")), "{log}");
     let body = curl.split(' ').next().expect("a body");
     cluster.restart_master();
@@ -131,9 +132,9 @@ fn task_of_a_master_that_is_away_is_told_of() {
     assert_eq!(torn_down.status, 200, "{}", torn_down.text());
 }
 
-/// Once it has the master back, the command has the task killed as it was told to.
+/// The command sends the pending kill once it reconnects to the master.
 #[test]
-fn task_is_killed_when_the_master_is_back() {
+fn task_is_killed_after_the_master_restarts() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let master = cluster.master().to_owned();
     let mut command = mesos(&cluster.scratch);
@@ -144,16 +145,17 @@ fn task_is_killed_when_the_master_is_back() {
     until_logged(&run, "waiting for a master");
     run.signal(Signal::SIGINT);
     until_logged(&run, "the task goes on until it can be told");
-    // A master does not know the task before its agent is back.
+    // The master does not know the task until its agent reregisters.
     cluster.agent_daemon(0).signal(Signal::SIGSTOP);
     cluster.restart_master();
     let frameworks = || get_json(&master, "/frameworks")["frameworks"].as_array().map(Vec::len);
-    until("the command to be back", || (frameworks() == Some(1)).then_some(()));
+    until("the command to resubscribe", || (frameworks() == Some(1)).then_some(()));
     cluster.agent_daemon(0).signal(Signal::SIGCONT);
     assert_eq!(run.wait().code(), Some(130), "{}", run.log());
     assert_eq!(frameworks(), Some(0));
-    // By the kill, or, where the agent is back after the command, because its framework is over.
-    until("the task to end", || {
+    // The task is stopped by the kill or, if the agent reregisters after the command exits, because its
+    // framework has completed.
+    until("the task to terminate", || {
         let containers: Value = get_json(cluster.agent(0), "/containers");
         containers.as_array().is_some_and(Vec::is_empty).then_some(())
     });

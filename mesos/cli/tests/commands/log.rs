@@ -1,4 +1,4 @@
-//! `mesos log`.
+//! Tests of `mesos log`.
 
 use serde_json::Value;
 
@@ -11,7 +11,7 @@ use super::call;
 use crate::harness::{Daemon, Scratch, until};
 
 #[test]
-fn log_is_written_looked_at_and_checked() {
+fn log_can_be_written_read_and_verified() {
     let scratch = Scratch::new();
     let path = format!("--path={}", scratch.join("log"));
     let made = call(&scratch, &["log", "initialize", &path]);
@@ -46,7 +46,7 @@ fn log_is_written_looked_at_and_checked() {
 }
 
 #[test]
-fn benchmark_truncates_to_the_entries_that_it_is_to_keep() {
+fn benchmark_truncates_to_the_keep_count() {
     let scratch = Scratch::new();
     let path = format!("--path={}", scratch.join("log"));
     let input = format!("--input={}", scratch.file("sizes", "1B\n2B\n3B\n4B\n5B\n"));
@@ -57,7 +57,7 @@ fn benchmark_truncates_to_the_entries_that_it_is_to_keep() {
 }
 
 #[test]
-fn directory_that_is_not_there_is_no_log() {
+fn missing_or_empty_directory_is_not_a_log() {
     let scratch = Scratch::new();
     let path = format!("--path={}", scratch.join("typo"));
     for command in ["read", "status", "verify"] {
@@ -85,14 +85,14 @@ fn replicas_find_each_other_in_zookeeper() {
         let arguments = [vec!["log".to_owned(), "replica".to_owned()], options(&path).to_vec()].concat();
         Daemon::start(&scratch, path.rsplit('/').next().expect("a name"), &arguments)
     });
-    // Empty ones need all three to begin, and then any two.
+    // Empty replicas need all three to initialize; after that any two form a quorum.
     for replica in &mut replicas {
-        replica.until_printed("a replica that takes part", |output| output.contains("ready").then_some(()));
+        replica.until_printed("the replica to be ready", |output| output.contains("ready").then_some(()));
     }
     let [one, two, mut three] = replicas;
     three.signal(Signal::SIGINT);
     assert!(three.wait().success());
-    // The third one writes.
+    // Write through the third replica.
     let input = format!("--input={}", scratch.file("sizes", "100B\n2KB\n"));
     let written = options(&paths[2]);
     let mut arguments = vec!["log", "benchmark", &input];
@@ -100,9 +100,9 @@ fn replicas_find_each_other_in_zookeeper() {
     let written = call(&scratch, &arguments);
     assert_eq!(written.code, Some(0), "{}", written.stderr);
     for (path, mut replica) in paths.iter().zip([one, two]) {
-        until("what the third replica wrote", || {
+        until("the third replica's entries", || {
             let status = call(&scratch, &["log", "status", "--path", path, "--json"]).stdout;
-            let status: Value = serde_json::from_str(&status).ok()?; // Not while it is written to.
+            let status: Value = serde_json::from_str(&status).ok()?; // Fails during a write.
             (status["end"] == 2 && status["missing"] == 0).then_some(())
         });
         replica.signal(Signal::SIGINT);
@@ -113,7 +113,7 @@ fn replicas_find_each_other_in_zookeeper() {
 }
 
 #[test]
-fn replica_waits_for_others_as_long_as_it_is_told_to() {
+fn replica_times_out_waiting_for_a_quorum() {
     let scratch = Scratch::new();
     let path = format!("--path={}", scratch.join("log"));
     let late = call(&scratch, &["log", "replica", &path, "--quorum=2", "--timeout=50ms"]);
@@ -122,7 +122,7 @@ fn replica_waits_for_others_as_long_as_it_is_told_to() {
 }
 
 #[test]
-fn disk_that_does_not_answer_is_given_up_on() {
+fn commands_time_out_on_an_unresponsive_disk() {
     let scratch = Scratch::new();
     let path = scratch.join("log");
     std::fs::create_dir(&path).unwrap();
@@ -148,7 +148,7 @@ fn more_replicas_than_the_quorum_allows_are_reported() {
 }
 
 #[test]
-fn master_that_does_not_lead_ends_when_its_replica_fails() {
+fn standby_master_exits_when_its_replica_fails() {
     let scratch = Scratch::new();
     offline::initialize(scratch.join("master/replicated_log")).unwrap();
     scratch.file("master/replicated_log/identity", "/other/log_replicas");
@@ -165,7 +165,7 @@ fn master_that_does_not_lead_ends_when_its_replica_fails() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn follower_prints_what_it_has_missed_and_what_comes_across_truncations() {
+async fn follower_prints_missed_and_new_entries_across_truncations() {
     let scratch = Scratch::new();
     let (network, mut replicas) = (Network::default(), Vec::new());
     for name in ["one", "two"] {
@@ -177,7 +177,7 @@ async fn follower_prints_what_it_has_missed_and_what_comes_across_truncations() 
     network.set(replicas.iter().map(|(log, _)| log.upid().clone()));
     let writer = replicas[0].0.writer();
     while writer.start().await.unwrap().is_none() {}
-    // Each entry is as long as its position says.
+    // Each entry's length equals its position.
     let append = async |positions: &[u64]| {
         for &position in positions {
             assert_eq!(writer.append(vec![0; position as usize]).await, Ok(Some(position)));
@@ -192,13 +192,13 @@ async fn follower_prints_what_it_has_missed_and_what_comes_across_truncations() 
     let others = format!("--replicas={},{}", replicas[0].0.upid(), replicas[1].0.upid());
     let arguments = ["log", "replica", "--follow", "--quorum=2", "--path", &path, &others];
     let mut follower = Daemon::start(&scratch, "follower", &arguments.map(str::to_owned));
-    follower.until_printed("a replica that takes part", |output| output.contains("ready").then_some(()));
+    follower.until_printed("the replica to be ready", |output| output.contains("ready").then_some(()));
     let pid = follower.log().lines().find_map(|line| line.split_once("replica ")?.1.parse().ok()).unwrap();
     network.set(network.members().into_iter().chain([pid]));
-    follower.until_printed("what it has missed", |output| output.contains("6B\n").then_some(()));
+    follower.until_printed("the missed entries", |output| output.contains("6B\n").then_some(()));
     assert_eq!(writer.truncate(7).await, Ok(Some(8)));
     append(&[9, 10]).await;
-    follower.until_printed("what came since", |output| output.contains("9B\n").then_some(()));
+    follower.until_printed("the new entries", |output| output.contains("9B\n").then_some(()));
     let entries = [3, 4, 6, 7, 9].map(|position| format!("{position} append {position}B\n")).concat();
     assert_eq!(follower.output(), format!("ready\n1 to 2 truncated\n{entries}"));
     for (_, node) in replicas {

@@ -1,4 +1,4 @@
-//! Commands that look into a cluster.
+//! Tests of the commands that inspect a cluster.
 
 use nix::sys::signal::Signal;
 use serde_json::Value;
@@ -10,7 +10,7 @@ use crate::harness::{
 };
 
 #[test]
-fn agents_are_listed_as_text_and_as_the_master_gives_them() {
+fn agents_are_listed_as_a_table_and_as_json() {
     let cluster = shared();
     let table = call(&cluster.scratch, &["agents", "--master", cluster.master()]);
     assert_eq!(table.code, Some(0), "{}", table.stderr);
@@ -29,7 +29,7 @@ fn agents_are_listed_as_text_and_as_the_master_gives_them() {
 }
 
 #[test]
-fn agent_that_is_named_as_the_master_is_none() {
+fn agent_address_is_rejected_as_a_master() {
     let cluster = shared();
     for command in ["agents", "frameworks", "tasks"] {
         for more in [&[][..], &["--json"]] {
@@ -81,7 +81,7 @@ fn sandbox_of_a_task_is_listed_printed_and_followed() {
     let mut tail = Daemon::spawn(&cluster.scratch, "tail", command);
     tail.until_printed("the last line", |output| (output == "20\n").then_some(()));
     cluster.scratch.file("more", "");
-    tail.until_printed("the line that came later", |output| (output == "20\nmore\n").then_some(()));
+    tail.until_printed("the appended line", |output| (output == "20\nmore\n").then_some(()));
     tail.signal(Signal::SIGINT);
     assert_eq!(tail.wait().code(), Some(0), "{}", tail.log());
 
@@ -101,7 +101,7 @@ fn sandbox_of_a_task_is_listed_printed_and_followed() {
 }
 
 #[test]
-fn what_is_not_there_is_named() {
+fn errors_name_the_missing_task_or_master() {
     let cluster = shared();
     let task = call(&cluster.scratch, &["cat", "--master", cluster.master(), "no-such-task"]);
     assert_eq!(task.code, Some(1));
@@ -112,7 +112,7 @@ fn what_is_not_there_is_named() {
 }
 
 #[test]
-fn terminal_is_shown_the_escape_codes_of_a_task_and_a_pipe_gets_them() {
+fn task_escape_codes_are_escaped_on_a_terminal_but_not_in_a_pipe() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("codes"));
     framework.run(|offer| command_task("codes", offer, r"printf '\033]0;title\007\n'; sleep 1000"));

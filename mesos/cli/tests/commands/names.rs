@@ -1,4 +1,4 @@
-//! Other ways to say the same: links, a configuration file, completion, a typo.
+//! Tests of program aliases, the configuration file, shell completion and typo suggestions.
 
 use std::os::unix::process::CommandExt;
 use std::process::Command;
@@ -7,7 +7,7 @@ use super::call;
 use crate::harness::{Cluster, Framework, Scratch, command_task, finish, framework_info, mesos, shared};
 
 #[test]
-fn programs_of_mesos_work_by_their_names() {
+fn mesos_program_names_work_as_aliases() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("names"));
     framework.run(|offer| command_task("names-1", offer, "echo hello"));
@@ -26,14 +26,14 @@ fn programs_of_mesos_work_by_their_names() {
 }
 
 #[test]
-fn master_of_the_configuration_is_asked() {
+fn master_is_read_from_the_configuration_file() {
     let cluster = shared();
     let scratch = Scratch::new();
     std::fs::create_dir(scratch.path().join("mesos")).expect("a directory");
     scratch.file("mesos/config.toml", &format!("master = '{}'\n", cluster.master()));
     let agents = call(&scratch, &["agents"]);
     assert_eq!((agents.code, agents.stdout.lines().count()), (Some(0), 3), "{}", agents.stderr);
-    // What is said elsewhere wins.
+    // The environment overrides the file.
     let other = finish(mesos(&scratch).arg("agents").env("MESOS_MASTER", "127.0.0.1:1"));
     assert!(other.code == Some(1) && other.stderr.contains("127.0.0.1:1"), "{}", other.stderr);
     let wrong = scratch.file("wrong.toml", "mastr = 'm:1'\n");
@@ -45,7 +45,7 @@ fn master_of_the_configuration_is_asked() {
 }
 
 #[test]
-fn shells_and_man_know_all_commands() {
+fn completions_and_man_pages_cover_all_commands() {
     let scratch = Scratch::new();
     for shell in ["bash", "zsh", "fish"] {
         let script = call(&scratch, &["completion", shell]);
@@ -70,7 +70,7 @@ fn shells_and_man_know_all_commands() {
 }
 
 #[test]
-fn typo_is_answered_by_what_was_meant() {
+fn mistyped_command_gets_a_suggestion() {
     let scratch = Scratch::new();
     for (typed, meant) in [("tsaks", "tasks"), ("mantenance", "maintenance"), ("role", "roles")] {
         let refused = call(&scratch, &[typed]);

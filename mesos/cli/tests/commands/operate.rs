@@ -1,4 +1,4 @@
-//! Commands that look at a whole cluster, or change it.
+//! Tests of the commands that inspect or change a whole cluster.
 
 use nix::sys::signal::Signal;
 use serde_json::Value;
@@ -27,7 +27,7 @@ fn weights_are_set_and_roles_listed() {
 }
 
 #[test]
-fn machine_is_planned_to_be_away_taken_down_and_back() {
+fn maintenance_is_planned_started_and_stopped() {
     let cluster = Cluster::local(1);
     let ask = |arguments: &[&str]| {
         let arguments = [&["maintenance"][..], arguments, &["--master", cluster.master()]].concat();
@@ -39,7 +39,7 @@ fn machine_is_planned_to_be_away_taken_down_and_back() {
     let lines: Vec<_> = planned.lines().collect();
     assert!(lines.len() == 3 && lines[1].starts_with("host ") && lines[1].ends_with(" 30mins"), "{planned}");
     assert!(lines[1].contains(" in 1hrs 59mins "), "{planned}");
-    // One that was planned gets the new time, and the other one keeps its own.
+    // A machine that is already scheduled gets the new window; the other keeps its own.
     let planned = ask(&["plan", "host"]);
     assert!(planned.lines().any(|line| line.starts_with("host ") && line.ends_with(" ever")), "{planned}");
     assert!(planned.lines().any(|line| line.starts_with("other ") && line.ends_with(" 30mins")), "{planned}");
@@ -57,7 +57,7 @@ fn machine_is_planned_to_be_away_taken_down_and_back() {
 }
 
 #[test]
-fn machines_that_are_planned_at_the_same_time_are_all_in_the_schedule() {
+fn concurrent_maintenance_plans_all_reach_the_schedule() {
     let cluster = Cluster::local(1);
     let (scratch, master) = (&cluster.scratch, cluster.master());
     std::thread::scope(|scope| {
@@ -100,7 +100,7 @@ fn events_are_printed_as_they_happen() {
 }
 
 #[test]
-fn list_is_printed_again_and_again() {
+fn watch_reprints_the_list() {
     let cluster = shared();
     let (master, agent) = (["--master", cluster.master()], ["--agent", cluster.agent(0)]);
     for (words, daemon, header) in [
@@ -121,7 +121,7 @@ fn list_is_printed_again_and_again() {
 }
 
 #[test]
-fn any_call_can_be_made() {
+fn api_call_sends_arbitrary_calls() {
     let cluster = shared();
     let ask = |arguments: &[&str]| call(&cluster.scratch, &[&["api", "call"][..], arguments].concat());
     let flags = ask(&["get-flags", "--master", cluster.master()]);

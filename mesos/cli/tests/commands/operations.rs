@@ -1,11 +1,11 @@
-//! Commands that change resources, agents and frameworks.
+//! Tests of the commands that change resources, agents and frameworks.
 
 use serde_json::Value;
 
 use super::call;
 use crate::harness::{Cluster, Framework, command_task, framework_info, get_json};
 
-/// What a command prints that succeeds.
+/// Runs a command, asserts that it succeeds and returns its output.
 #[track_caller]
 fn done(cluster: &Cluster, arguments: &[&str]) -> String {
     let done = call(&cluster.scratch, &[arguments, &["--master", cluster.master()]].concat());
@@ -18,7 +18,7 @@ fn agent_of(cluster: &Cluster) -> String {
 }
 
 #[test]
-fn resources_are_reserved_made_a_volume_and_given_back() {
+fn reservations_and_volumes_are_created_and_released() {
     let cluster = Cluster::local(1);
     let agent = agent_of(&cluster);
     let operate =
@@ -37,7 +37,7 @@ fn resources_are_reserved_made_a_volume_and_given_back() {
 }
 
 #[test]
-fn agent_is_deactivated_drained_reactivated_and_gone() {
+fn agent_is_deactivated_drained_reactivated_and_marked_gone() {
     let cluster = Cluster::separate(1, &[], &[]);
     let agent = agent_of(&cluster);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("drained"));

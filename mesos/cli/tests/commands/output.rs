@@ -1,4 +1,4 @@
-//! Output that is much, or that nobody reads.
+//! Tests of large output and closed output pipes.
 
 use std::fs;
 use std::os::unix::process::CommandExt;
@@ -9,23 +9,23 @@ use crate::harness::{
     Cluster, Finished, Framework, Scratch, command_task, finish, framework_info, mesos, until,
 };
 
-/// The status of a program that ended by SIGPIPE, as the shell has it.
+/// The shell's exit status for a program killed by SIGPIPE.
 const NOBODY_READS: Option<i32> = Some(141);
 
-/// Runs `mesos` with an output that nobody reads.
+/// Runs `mesos` with a closed pipe as its standard output.
 fn unread(scratch: &Scratch, arguments: &[&str]) -> Finished {
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
     let mut command = mesos(scratch);
     command.args(arguments).process_group(0).stdin(Stdio::null()).stdout(writer).stderr(Stdio::piped());
-    let child = command.spawn().expect("the command under test starts");
-    let output = child.wait_with_output().expect("a child can be waited for");
+    let child = command.spawn().expect("failed to start the command under test");
+    let output = child.wait_with_output().expect("failed to wait for the child");
     let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
     Finished { code: output.status.code(), stdout: String::new(), stderr }
 }
 
 #[test]
-fn command_whose_output_nobody_reads_ends_quietly() {
+fn command_exits_quietly_on_a_broken_pipe() {
     let cluster = Cluster::local(1);
     let master = cluster.master();
     let mut framework = Framework::subscribe(master, framework_info("unread"));
@@ -59,7 +59,7 @@ fn command_whose_output_nobody_reads_ends_quietly() {
         let problem = ["error", "panicked"].iter().any(|word| done.stderr.contains(word));
         assert!(!problem, "{arguments:?}: {}", done.stderr);
     }
-    // The parser of these does not look at what becomes of its output.
+    // The argument parser prints these and ignores write errors.
     for arguments in [&["help"][..], &["help", "run"], &["tasks", "--help"]] {
         let done = unread(&cluster.scratch, arguments);
         assert_eq!((done.code, done.stderr.as_str()), (Some(0), ""), "{arguments:?}");
@@ -67,7 +67,7 @@ fn command_whose_output_nobody_reads_ends_quietly() {
 }
 
 #[test]
-fn task_whose_output_nobody_reads_is_killed() {
+fn run_kills_the_task_on_a_broken_pipe() {
     let scratch = Scratch::new();
     let run = unread(&scratch, &["run", "yes"]);
     assert_eq!(run.code, NOBODY_READS, "{}", run.stderr);
@@ -76,13 +76,13 @@ fn task_whose_output_nobody_reads_is_killed() {
 }
 
 #[test]
-fn output_that_cannot_be_written_is_a_failure() {
+fn failure_to_write_output_is_an_error() {
     let scratch = Scratch::new();
     for task in ["echo x", "echo x; sleep 1000", "exit 3; echo x"] {
         let full = fs::OpenOptions::new().write(true).open("/dev/full").expect("/dev/full");
         let mut command = mesos(&scratch);
         command.args(["run", "-q", task]).process_group(0).stdin(Stdio::null()).stdout(full);
-        let done = command.stderr(Stdio::piped()).output().expect("the command under test starts");
+        let done = command.stderr(Stdio::piped()).output().expect("failed to start the command under test");
         let stderr = String::from_utf8_lossy(&done.stderr);
         if task.starts_with("exit") {
             assert_eq!(done.status.code(), Some(3), "{stderr}");
@@ -94,7 +94,7 @@ fn output_that_cannot_be_written_is_a_failure() {
     assert_nothing_is_left(&scratch);
 }
 
-/// What a shell prints that runs the command under test as `$MESOS`.
+/// Runs a shell script with the command under test as `$MESOS` and returns its output.
 fn shell(scratch: &Scratch, script: &str) -> String {
     let mut command = Command::new("bash");
     command.args(["-c", script]).env("MESOS", env!("CARGO_BIN_EXE_mesos"));
@@ -103,9 +103,9 @@ fn shell(scratch: &Scratch, script: &str) -> String {
     done.stdout
 }
 
-/// The file with the output is full twice meanwhile.
+/// The output file fills up twice during this test.
 #[test]
-fn output_of_a_task_that_prints_much_is_complete() {
+fn large_task_output_is_complete() {
     let scratch = Scratch::new();
     let digest = shell(&scratch, "set -o pipefail; $MESOS run -q 'seq 1 27000000' | cksum");
     assert_eq!(digest, shell(&scratch, "seq 1 27000000 | cksum"));
@@ -113,7 +113,7 @@ fn output_of_a_task_that_prints_much_is_complete() {
 }
 
 #[test]
-fn end_of_the_output_is_not_cut_off() {
+fn end_of_the_output_is_not_truncated() {
     let cluster = Cluster::local(1);
     let script = format!("$MESOS run -q --master {} 'seq 1 200000' | tail -1", cluster.master());
     for _ in 0..5 {
@@ -122,7 +122,7 @@ fn end_of_the_output_is_not_cut_off() {
 }
 
 #[test]
-fn long_files_are_printed_from_where_they_are_asked_for() {
+fn cat_and_tail_print_the_requested_part_of_a_long_file() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("long"));
     framework.run(|offer| command_task("long-1", offer, "seq 1 600000 > 'a file'; touch done; sleep 1000"));

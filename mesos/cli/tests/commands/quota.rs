@@ -1,4 +1,4 @@
-//! `mesos quota` and what `mesos explain` tells of it.
+//! Tests of `mesos quota` and of the quota information in `mesos explain`.
 
 use serde_json::Value;
 

@@ -1,4 +1,4 @@
-//! `mesos run`, on a cluster made for it.
+//! Tests of `mesos run`.
 
 use std::fs;
 
@@ -7,7 +7,7 @@ use nix::sys::signal::Signal;
 use super::call;
 use crate::harness::{Cluster, Daemon, Scratch, mesos, mesos_on_a_terminal, processes_of, until};
 
-/// Nothing of a command is left: neither processes nor files.
+/// Asserts that the command left no processes or files behind.
 #[track_caller]
 pub(super) fn assert_nothing_is_left(scratch: &Scratch) {
     let left: Vec<_> =
@@ -20,7 +20,7 @@ pub(super) fn assert_nothing_is_left(scratch: &Scratch) {
 }
 
 #[test]
-fn run_prints_what_the_command_prints() {
+fn run_prints_the_output_of_the_command() {
     let scratch = Scratch::new();
     let run = call(&scratch, &["run", "echo hello from Mesos"]);
     assert_eq!((run.code, run.stdout.as_str()), (Some(0), "hello from Mesos\n"), "{}", run.stderr);
@@ -28,11 +28,11 @@ fn run_prints_what_the_command_prints() {
 }
 
 #[test]
-fn run_keeps_the_two_outputs_apart() {
+fn run_keeps_stdout_and_stderr_separate() {
     let scratch = Scratch::new();
     let run = call(&scratch, &["run", "--quiet", "echo out; echo err >&2"]);
     assert_eq!((run.code, run.stdout.as_str()), (Some(0), "out\n"), "{}", run.stderr);
-    // Nothing but that: what the executor writes is not the command's.
+    // The executor's own output must not appear.
     assert_eq!(run.stderr, "err\n");
     assert_nothing_is_left(&scratch);
 }
@@ -45,7 +45,7 @@ fn flags_may_follow_the_command() {
 }
 
 #[test]
-fn what_a_cluster_of_ones_own_cannot_have_fails_with_the_numbers() {
+fn run_reports_the_amounts_when_its_local_cluster_is_too_small() {
     let scratch = Scratch::new();
     for resources in ["cpus:9999", "foo:1"] {
         let run = call(&scratch, &["run", "--quiet", "--resources", resources, "true"]);
@@ -58,7 +58,7 @@ fn what_a_cluster_of_ones_own_cannot_have_fails_with_the_numbers() {
 }
 
 #[test]
-fn command_that_waits_for_resources_says_what_there_is() {
+fn run_reports_available_resources_while_it_waits() {
     let cluster = Cluster::local(1);
     for quiet in [&["--quiet"][..], &[]] {
         let mut command = mesos(&cluster.scratch);
@@ -66,7 +66,7 @@ fn command_that_waits_for_resources_says_what_there_is() {
         let name = format!("run-{}", quiet.len());
         let mut run = Daemon::spawn(&cluster.scratch, &name, command);
         let said = "has no room for cpus:9999: it has cpus:2; ";
-        until("what there is to be told", || run.log().contains(said).then_some(()));
+        until("the available resources to be reported", || run.log().contains(said).then_some(()));
         run.signal(Signal::SIGINT);
         assert_eq!(run.wait().code(), Some(130), "{}", run.log());
         assert_eq!(run.log().lines().count(), 1, "{}", run.log());
@@ -82,7 +82,7 @@ fn run_exits_with_the_status_of_the_command() {
 }
 
 #[test]
-fn run_of_a_command_that_does_not_exist_fails() {
+fn run_fails_for_a_nonexistent_command() {
     let cluster = Cluster::local(1);
     let shell = call(&cluster.scratch, &["run", "--master", cluster.master(), "no-such-command"]);
     assert_eq!(shell.code, Some(127), "{}", shell.stderr);
@@ -111,11 +111,11 @@ fn variables_and_resources_reach_the_command() {
 }
 
 #[test]
-fn ctrl_c_or_a_closed_terminal_kills_the_command_and_leaves_nothing() {
+fn ctrl_c_or_hangup_kills_the_command_and_cleans_up() {
     for signal in [Signal::SIGINT, Signal::SIGHUP] {
         let scratch = Scratch::new();
         let mut command = mesos_on_a_terminal(&scratch);
-        // The marker is printed by the task itself: then it runs.
+        // The task prints the marker itself, which proves that it is running.
         command.args(["run", "--grace-period", "1secs", "echo started; sleep 1000"]);
         let mut run = Daemon::spawn(&scratch, "run", command);
         run.until_printed("the task to print", |output| output.contains("started\n").then_some(()));
@@ -127,11 +127,11 @@ fn ctrl_c_or_a_closed_terminal_kills_the_command_and_leaves_nothing() {
 }
 
 #[test]
-fn command_that_forks_away_is_ended_too() {
+fn daemonized_child_of_the_command_is_killed() {
     let scratch = Scratch::new();
     let run = call(&scratch, &["run", "setsid sleep 1000 & echo forked"]);
     assert_eq!((run.code, run.stdout.as_str()), (Some(0), "forked\n"), "{}", run.stderr);
-    until("the forked process to end", || processes_of(scratch.path()).is_empty().then_some(()));
+    until("the forked process to exit", || processes_of(scratch.path()).is_empty().then_some(()));
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn uri_is_fetched_into_the_sandbox() {
 }
 
 #[test]
-fn run_as_a_user_who_does_not_exist_fails_with_the_name() {
+fn run_as_a_nonexistent_user_fails_and_names_the_user() {
     let cluster = Cluster::local(1);
     let run =
         call(&cluster.scratch, &["run", "--master", cluster.master(), "--user", "no-such-user", "true"]);

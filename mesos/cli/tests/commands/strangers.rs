@@ -1,4 +1,4 @@
-//! Servers that are no masters, or not as they should be.
+//! Tests against servers that are not masters or that misbehave.
 
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -7,7 +7,7 @@ use std::thread;
 use super::call;
 use crate::harness::{Finished, Scratch};
 
-/// A server that does one thing with each connection, as long as the tests run; gives where it listens.
+/// Starts a server that calls `serve` for each connection until the tests exit, and returns its address.
 fn server(serve: impl Fn(TcpStream, &str) + Send + 'static) -> String {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let address = listener.local_addr().expect("a listener has an address").to_string();
@@ -20,7 +20,7 @@ fn server(serve: impl Fn(TcpStream, &str) + Send + 'static) -> String {
     address
 }
 
-/// A server that answers whatever it is asked.
+/// Starts a server that sends the same response to every request.
 fn answering(answer: &'static str) -> String {
     server(move |mut stream, own| {
         let _ = stream.read(&mut [0; 65536]);
@@ -28,7 +28,7 @@ fn answering(answer: &'static str) -> String {
     })
 }
 
-/// A server that says no more after `answer`, and keeps the connection.
+/// Starts a server that sends `answer` and then stalls with the connection open.
 fn silent(answer: &'static str) -> String {
     server(move |mut stream, _| {
         let _ = stream.read(&mut [0; 65536]);
@@ -46,9 +46,9 @@ fn check(done: &Finished, parts: &[&str]) {
     assert!(!done.stderr.contains('\x1b') && !done.stderr.contains("panicked"), "{}", done.stderr);
 }
 
-/// The error names the flag, the address, and what was found there.
+/// The error names the flag, the address and the cause.
 #[test]
-fn server_that_is_no_master_is_told_from_one() {
+fn server_that_is_not_a_master_is_diagnosed() {
     let scratch = Scratch::new();
     for (address, found) in [
         ("127.0.0.1:1".to_owned(), "cannot reach"),
@@ -73,7 +73,7 @@ fn server_that_is_no_master_is_told_from_one() {
 }
 
 #[test]
-fn run_gives_up_where_no_master_lets_it_in() {
+fn run_times_out_when_it_cannot_subscribe() {
     let scratch = Scratch::new();
     for (address, found) in [
         ("127.0.0.1:1".to_owned(), "Connection refused"),
@@ -87,7 +87,7 @@ fn run_gives_up_where_no_master_lets_it_in() {
 }
 
 #[test]
-fn master_that_does_not_lead_sends_on_to_the_one_that_does() {
+fn commands_follow_a_redirect_to_the_leader() {
     let cluster = crate::harness::shared();
     let leader = cluster.master().to_owned();
     let other = server(move |mut stream, _| {

@@ -1,4 +1,4 @@
-//! Containers of images that skopeo has pushed to real registries.
+//! Tests of containers whose images were pushed to real registries with skopeo.
 
 use mesos_testing::{Access, Registry, TestImage};
 use serde_json::json;
@@ -9,7 +9,7 @@ use crate::harness::{Cluster, finish, get_json, mesos, until};
 const FLAGS: [&str; 2] = ["--image_providers=docker", "--isolation=filesystem/linux,docker/runtime"];
 
 #[test]
-fn images_of_all_registries_run_as_tasks_and_as_standalone_and_nested_containers() {
+fn images_from_each_registry_run_as_tasks_and_as_standalone_and_nested_containers() {
     let Some(image) = TestImage::new() else { return };
     let [plain, guarded, secure] = [(false, false), (false, true), (true, true)]
         .map(|(tls, password)| Registry::start(Access { tls, password }).unwrap());
@@ -49,11 +49,11 @@ fn images_of_all_registries_run_as_tasks_and_as_standalone_and_nested_containers
         3.0
     );
     let is_mounted = || std::fs::read_to_string("/proc/mounts").unwrap().contains(&cluster.scratch.join(""));
-    until("the root file systems to go", || (!is_mounted()).then_some(()));
+    until("the root file systems to be unmounted", || (!is_mounted()).then_some(()));
 }
 
 #[test]
-fn container_of_an_image_outlives_a_killed_agent_and_is_waited_for() {
+fn container_with_an_image_survives_an_agent_crash() {
     let (Some(image), Some(registry)) = (TestImage::new(), Registry::start(Access::default())) else {
         return;
     };

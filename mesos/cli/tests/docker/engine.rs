@@ -1,4 +1,4 @@
-//! A Docker engine for one test.
+//! A private Docker engine for one test.
 
 use std::os::unix::net::UnixStream;
 use std::process::{Command, Output};
@@ -9,10 +9,11 @@ use serde_json::{Value, json};
 
 use crate::harness::{Daemon, Scratch, until};
 
-/// What the engine calls the [`TestImage`].
+/// The [`TestImage`]'s name in the engine.
 pub(super) const IMAGE: &str = "test:1";
 
-/// The thread that starts it moves to a network namespace of its own, so the machine gets no bridge and no rules.
+/// A running `dockerd`. The thread that starts it moves to a new network namespace, so no bridge or firewall
+/// rules are added to the host.
 pub(super) struct Engine {
     pub(super) daemon: Daemon,
     pub(super) image: TestImage,
@@ -21,10 +22,10 @@ pub(super) struct Engine {
 }
 
 impl Engine {
-    /// None where there can be none, which is said.
+    /// Starts the engine, or reports a skip and returns `None` if it cannot run here.
     pub(super) fn start() -> Option<Self> {
         if Command::new("dockerd").arg("--version").output().is_err() {
-            skip("there is no dockerd: Debian has it in docker.io");
+            skip("dockerd is missing; install Debian's 'docker.io'");
             return None;
         }
         let (image, lan, scratch) = (TestImage::new()?, Lan::new(0)?, Scratch::new());
@@ -37,7 +38,7 @@ impl Engine {
         Some(engine)
     }
 
-    /// Its containers go on.
+    /// Restarts the engine. Its containers keep running.
     pub(super) fn restart(&mut self) {
         self.daemon.signal(Signal::SIGTERM);
         self.daemon.wait();
@@ -47,7 +48,7 @@ impl Engine {
 
     fn until_ready(&mut self) {
         until("the engine to listen", || {
-            assert!(self.daemon.is_running(), "the engine ended");
+            assert!(self.daemon.is_running(), "the engine exited");
             UnixStream::connect(self.socket()).ok()
         });
         self.docker("version");
@@ -60,10 +61,10 @@ impl Engine {
     fn try_docker(&self, line: &str) -> Output {
         let mut command = Command::new("timeout");
         command.args(["60", "docker", "--host", &format!("unix://{}", self.socket())]);
-        command.args(line.split_whitespace()).output().expect("a command starts")
+        command.args(line.split_whitespace()).output().expect("failed to run docker")
     }
 
-    /// What Docker's own client prints.
+    /// Runs the Docker CLI and returns its output.
     #[track_caller]
     pub(super) fn docker(&self, line: &str) -> String {
         let output = self.try_docker(line);
@@ -82,8 +83,8 @@ impl Engine {
     }
 }
 
-/// A cgroup hierarchy can outlive its last mount, as after tests of isolators, and then the engine measures nothing. To
-/// mount and unmount it once more lets it go; one that is in use stays.
+/// Releases stale cgroup hierarchies. One can outlive its last mount, for example after isolator tests, and
+/// the engine then reports no statistics. Mounting and unmounting it again releases it, unless it is in use.
 fn release_hierarchies(scratch: &Scratch) {
     let script = r#"for names in $(cut -d: -f2 /proc/self/cgroup); do
         grep -q " cgroup .*,$names[ ,]" /proc/mounts || { mount -t cgroup -o "$names" cgroup "$0" && umount "$0"; }
@@ -114,7 +115,7 @@ impl Drop for Engine {
             let _ = kill(self.daemon.pid(), Signal::SIGCONT);
             let left = self.try_docker("ps --all --quiet").stdout;
             self.try_docker(&format!("rm --force {}", String::from_utf8_lossy(&left)));
-            // What it has started goes with the directory.
+            // Its child processes are killed when the scratch directory is dropped.
             self.daemon.kill();
         }
         let mounts = super::read("/proc/mounts");

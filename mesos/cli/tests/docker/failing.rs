@@ -1,4 +1,4 @@
-//! Agents, executors and engines that die or hang.
+//! Tests in which an agent, executor or engine crashes or hangs.
 
 use std::fs;
 use std::os::unix::net::UnixListener;
@@ -16,7 +16,7 @@ fn pid(number: &Value) -> Pid {
 }
 
 #[test]
-fn tasks_outlive_their_agent_and_nothing_else_of_it_does() {
+fn tasks_survive_an_agent_crash_and_orphans_are_removed() {
     let Some(engine) = Engine::start() else { return };
     let flags = [
         "--executor_reregistration_timeout=5secs",
@@ -47,7 +47,7 @@ fn tasks_outlive_their_agent_and_nothing_else_of_it_does() {
     engine.until_removed("mesos-orphan");
     assert_eq!(engine.inspect("mesos-foreign")["State"]["Running"], true);
 
-    // It would run beside the executor, on the machine itself.
+    // A nested container would run next to the executor, directly on the host.
     let id = json!({ "value": "inner", "parent": stays["container_status"]["container_id"] });
     let nested = json!({ "container_id": id, "command": { "value": "true" } });
     let call = json!({ "type": "LAUNCH_NESTED_CONTAINER", "launch_nested_container": nested });
@@ -59,7 +59,7 @@ fn tasks_outlive_their_agent_and_nothing_else_of_it_does() {
 }
 
 #[test]
-fn task_outlives_a_restart_of_the_engine_and_is_killed_while_that_hangs() {
+fn task_survives_an_engine_restart_and_can_be_killed_while_the_engine_hangs() {
     let Some(mut engine) = Engine::start() else { return };
     let (cluster, mut framework) = cluster(&engine.socket(), &[]);
     let script = format!("{UNTIL_GO}; while sleep 0.05; do echo still; done");
@@ -70,7 +70,7 @@ fn task_outlives_a_restart_of_the_engine_and_is_killed_while_that_hangs() {
     });
     engine.restart();
     fs::write(file(&cluster, &framework, &status, "go"), "").unwrap();
-    until("output to come again", || read(&file(&cluster, &framework, &status, "stdout")).find("still"));
+    until("output to resume", || read(&file(&cluster, &framework, &status, "stdout")).find("still"));
 
     let process = pid(&engine.inspect(&name(&status))["State"]["Pid"]);
     engine.daemon.signal(Signal::SIGSTOP);
@@ -81,7 +81,7 @@ fn task_outlives_a_restart_of_the_engine_and_is_killed_while_that_hangs() {
 }
 
 #[test]
-fn engine_that_never_answers_holds_up_nothing_but_its_own_containers() {
+fn unresponsive_engine_blocks_only_docker_containers() {
     let scratch = Scratch::new();
     let silent = UnixListener::bind(scratch.join("socket")).unwrap();
     let (mut cluster, mut framework) = cluster(&scratch.join("socket"), &["--docker_timeout=200ms"]);
@@ -110,7 +110,7 @@ fn engine_that_never_answers_holds_up_nothing_but_its_own_containers() {
         (get_json(cluster.agent(0), "/containers") == json!([])).then_some(())
     });
 
-    // Where there is no engine at all, the flag is wrong.
+    // With no engine at all, the flag is rejected.
     drop(silent);
     cluster.agent_daemon(0).kill();
     cluster.configure_agent(0, &["--docker_timeout=1mins"]);

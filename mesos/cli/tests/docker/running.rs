@@ -1,4 +1,5 @@
-//! What containers get. An engine takes seconds to start, so several facts are established with each.
+//! Tests of Docker container configuration. An engine takes seconds to start, so each test covers several
+//! scenarios.
 
 use std::fs;
 
@@ -11,7 +12,7 @@ use crate::harness::{Cluster, Executor, Framework, executor_task, get, get_json,
 use crate::rotation;
 
 #[test]
-fn command_tasks_run_as_they_ask() {
+fn command_tasks_run_with_the_requested_configuration() {
     let Some(engine) = Engine::start() else { return };
     let resources = "--resources=cpus:2;mem:2048;disk(web):64;ports:[31000-31000]";
     let flags = [[resources, "--docker_remove_delay=0secs"], rotation::FLAGS].concat();
@@ -66,11 +67,13 @@ fn task_has_its_files_variables_and_user_and_is_removed(
     assert!(stderr.contains("/host: Read-only file system"), "{stderr}");
     assert!(
         !stderr.contains("evil.so"),
-        "the executor is root, and must not get the task's variables: {stderr}"
+        "the executor runs as root and must not inherit the task's variables: {stderr}"
     );
     assert_eq!(read(&cluster.scratch.join("agent-0/volumes/roles/web/v/part/b")), "kept\n");
     let runtime = cluster.scratch.join("runtime-0");
-    until("its mounts to go", || (!read("/proc/mounts").contains(&runtime)).then_some(()));
+    until("the container's mounts to be removed", || {
+        (!read("/proc/mounts").contains(&runtime)).then_some(())
+    });
 }
 
 fn server_is_checked_within_reached_from_outside_and_measured(
@@ -124,7 +127,7 @@ fn check_that_hangs_makes_the_task_unhealthy(framework: &mut Framework) {
     let offer = framework.offer_of(1.0);
     let mut task = task("sick", &offer, "sleep 600");
     task["kill_policy"] = json!({ "grace_period": { "nanoseconds": 0 } });
-    // The second look succeeds if the first one is still there.
+    // The second check succeeds only if the first one is still running.
     let script = "kill -0 $(cat /pid) && exit; echo $$ > /pid; sleep 600";
     task["health_check"] = check(json!({
         "type": "COMMAND",
@@ -140,8 +143,8 @@ fn check_that_hangs_makes_the_task_unhealthy(framework: &mut Framework) {
 fn memory_is_the_reason_if_it_runs_out(engine: &Engine, cluster: &Cluster, framework: &mut Framework) {
     let script = format!("busybox dd if=/dev/zero of=/dev/null bs=500M count=1; {UNTIL_GO}; exit 1");
     let status = framework.run(|offer| task("hog", offer, &script));
-    // The engine can miss it if the container ends at the same moment.
-    until("the engine to notice", || {
+    // The engine can miss the OOM event if the container exits at the same moment.
+    until("the engine to report the OOM event", || {
         engine.docker("events --since 1 --until 0s").contains(" oom ").then_some(())
     });
     fs::write(file(cluster, framework, &status, "go"), "").unwrap();
@@ -150,7 +153,7 @@ fn memory_is_the_reason_if_it_runs_out(engine: &Engine, cluster: &Cluster, frame
 }
 
 #[test]
-fn images_are_pulled_with_logins_and_executors_get_what_their_tasks_bring() {
+fn images_are_pulled_with_credentials_and_executors_are_resized_for_their_tasks() {
     let Some(engine) = Engine::start() else { return };
     let Some(registry) = Registry::start(Access { tls: false, password: true }) else { return };
     registry.push(&engine.image, "private:1", "v2s2");
@@ -207,7 +210,7 @@ fn executor_grows_and_shrinks_and_its_exit_status_is_told(
     };
     assert_eq!(limits(), [512 << 20, 512 << 20, 30_000]);
     executor.update("large", "TASK_FINISHED");
-    until("the limits to go down", || (limits() == [512 << 20, 64 << 20, 20_000]).then_some(()));
+    until("the limits to decrease", || (limits() == [512 << 20, 64 << 20, 20_000]).then_some(()));
     fs::write(file(cluster, framework, &whose, "go"), "").unwrap();
     assert_eq!(framework.next_of("FAILURE")["status"], 4 << 8);
 }

@@ -1,4 +1,4 @@
-//! A browser without a window, driven by the protocol of WebDriver.
+//! A headless browser driven through WebDriver.
 
 use std::path::Path;
 use std::process::Command;
@@ -14,7 +14,8 @@ use super::wait::until;
 const BROWSER: &str = "/usr/bin/chromium";
 const DRIVER: &str = "/usr/bin/chromedriver";
 
-/// What makes it quick, and keeps it from talking to anybody else. Test machines have no sandbox for it.
+/// Flags that speed up Chromium and disable its background traffic. Its sandbox is unavailable on test
+/// machines.
 const ARGUMENTS: [&str; 12] = [
     "--headless",
     "--no-sandbox",
@@ -39,10 +40,10 @@ pub(crate) struct Browser {
 }
 
 impl Browser {
-    /// Starts it; without one, who runs the tests is told that this one is skipped.
+    /// Starts the browser, or reports a skip and returns `None` if it is not installed.
     pub(crate) fn start() -> Option<Self> {
         if !Path::new(BROWSER).exists() || !Path::new(DRIVER).exists() {
-            super::skip("there is no /usr/bin/chromium with its driver");
+            super::skip("/usr/bin/chromium or its driver is missing");
             return None;
         }
         let scratch = Scratch::new();
@@ -73,13 +74,13 @@ impl Browser {
         self.command("POST", "/url", &json!({ "url": url }));
     }
 
-    /// What a script returns.
+    /// Runs a script and returns its result.
     #[track_caller]
     pub(crate) fn run(&self, script: &str) -> Value {
         self.command("POST", "/execute/sync", &json!({ "script": script, "args": [] }))
     }
 
-    /// Waits until a script returns something true.
+    /// Waits until a script returns a truthy value.
     #[track_caller]
     pub(crate) fn until(&self, script: &str) -> Value {
         until(script, || {
@@ -107,7 +108,7 @@ impl Browser {
         );
     }
 
-    /// Shows the page in a window of this size, in light or dark colours.
+    /// Sets the viewport size and the light or dark color scheme.
     #[track_caller]
     pub(crate) fn look(&self, width: u32, height: u32, colours: &str) {
         let chrome = |cmd: &str, params: Value| {
@@ -121,17 +122,17 @@ impl Browser {
         chrome("Emulation.setEmulatedMedia", json!({ "features": [feature] }));
     }
 
-    /// Keeps a picture of what is shown.
+    /// Saves a screenshot.
     #[track_caller]
     pub(crate) fn picture(&self, path: &Path) {
         use base64::Engine as _;
         let picture = self.command("GET", "/screenshot", &Value::Null);
         let picture = base64::engine::general_purpose::STANDARD.decode(picture.as_str().unwrap_or_default());
-        std::fs::write(path, picture.expect("a picture in base64")).expect("a file for the picture");
+        std::fs::write(path, picture.expect("the screenshot is not base64"))
+            .expect("failed to write the screenshot");
     }
 
-    /// What the browser had to complain about since it was asked last: errors of scripts, and what the page was
-    /// forbidden to load.
+    /// Returns the browser errors logged since the last call, such as script errors and blocked loads.
     #[track_caller]
     pub(crate) fn complaints(&self) -> Vec<String> {
         let log = self.command("POST", "/se/log", &json!({ "type": "browser" }));
@@ -142,7 +143,7 @@ impl Browser {
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        // The browser ends with its session; else the scratch directory sees to it.
+        // Deleting the session closes the browser. After a panic, dropping the scratch directory kills it.
         if !std::thread::panicking() {
             self.command("DELETE", "", &Value::Null);
         }
@@ -156,7 +157,7 @@ fn ask(address: &str, method: &str, path: &str, content: &Value) -> Value {
     let head = format!("{method} {path} HTTP/1.1\r\nHost: {address}\r\nContent-Length: {length}\r\n\r\n");
     let mut connection = Connection::open(address);
     connection.send(format!("{head}{body}").as_bytes());
-    let answer = connection.answer().unwrap_or_else(|| panic!("{method} {path} is not answered"));
+    let answer = connection.answer().unwrap_or_else(|| panic!("no response to {method} {path}"));
     assert_eq!(answer.status, 200, "{path} {content}: {}", answer.text());
     answer.json()["value"].clone()
 }

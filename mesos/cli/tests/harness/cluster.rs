@@ -1,4 +1,4 @@
-//! Clusters of the program under test.
+//! Test clusters that run the `mesos` binary.
 
 use std::sync::{Arc, Mutex, Weak};
 
@@ -9,12 +9,12 @@ use super::http::get;
 use super::scratch::Scratch;
 use super::wait::until;
 
-/// What every agent of the tests has, so that nothing depends on the machine.
+/// Fixed agent resources, so that tests do not depend on the machine.
 const RESOURCES: &str = "cpus:2;mem:2048;disk:2048;ports:[31000-32000]";
 
 /// A master with agents, in one process or in several.
 pub(crate) struct Cluster {
-    /// Ended in this order: agents, then the master.
+    /// Declared first so that the agents stop before the master.
     agent_daemons: Vec<Daemon>,
     daemon: Daemon,
     agent_arguments: Vec<Vec<String>>,
@@ -25,7 +25,7 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// A `mesos local`.
+    /// Starts `mesos local`.
     pub(crate) fn local(agents: usize) -> Self {
         let scratch = Scratch::new();
         let arguments = [
@@ -64,7 +64,7 @@ impl Cluster {
         cluster
     }
 
-    /// A `mesos master` and `mesos agent`s, with more flags.
+    /// Starts `mesos master` and `agents` instances of `mesos agent`, with extra flags.
     pub(crate) fn separate(agents: usize, master_flags: &[&str], agent_flags: &[&str]) -> Self {
         let scratch = Scratch::new();
         let master = format!("127.0.0.1:{}", free_port());
@@ -89,7 +89,7 @@ impl Cluster {
         cluster
     }
 
-    /// Starts one more agent, and waits for it no longer.
+    /// Starts another agent without waiting for it to register.
     pub(crate) fn add_agent(&mut self, flags: &[&str]) -> usize {
         let number = self.agents.len();
         let address = format!("127.0.0.1:{}", free_port());
@@ -109,39 +109,39 @@ impl Cluster {
         number
     }
 
-    /// Where the master listens.
+    /// Returns the master's address.
     pub(crate) fn master(&self) -> &str {
         &self.master
     }
 
-    /// Where an agent listens.
+    /// Returns an agent's address.
     pub(crate) fn agent(&self, number: usize) -> &str {
         &self.agents[number]
     }
 
-    /// The process of the master, or of everything.
+    /// Returns the master process, or the `mesos local` process.
     pub(crate) fn daemon(&mut self) -> &mut Daemon {
         &mut self.daemon
     }
 
-    /// The process of an agent.
+    /// Returns an agent's process.
     pub(crate) fn agent_daemon(&mut self, number: usize) -> &mut Daemon {
         &mut self.agent_daemons[number]
     }
 
-    /// Gives an agent other flags for its next start.
+    /// Changes the flags for an agent's next start.
     pub(crate) fn configure_agent(&mut self, number: usize, flags: &[&str]) {
         set_flags(&mut self.agent_arguments[number], flags);
     }
 
-    /// Starts an agent again, which has ended.
+    /// Restarts an agent that has exited.
     pub(crate) fn restart_agent(&mut self, number: usize) {
-        assert!(!self.agent_daemons[number].is_running(), "an agent that runs is not started again");
+        assert!(!self.agent_daemons[number].is_running(), "the agent is still running");
         let name = format!("agent-{number}");
         self.agent_daemons[number] = Daemon::start(&self.scratch, &name, &self.agent_arguments[number]);
     }
 
-    /// Kills the master, if it still runs, and starts it again.
+    /// Kills the master if it is running, then restarts it.
     pub(crate) fn restart_master(&mut self) {
         if self.daemon.is_running() {
             self.daemon.kill();
@@ -150,7 +150,7 @@ impl Cluster {
         self.until_master();
     }
 
-    /// Waits until so many agents are registered and active.
+    /// Waits until `count` agents are registered and active.
     pub(crate) fn until_agents(&self, count: usize) {
         until("the agents to register", || {
             let answer = get(&self.master, "/state");
@@ -159,23 +159,25 @@ impl Cluster {
         });
     }
 
-    /// Waits until an agent has cleaned up after its containers: their mounts would outlast the test.
+    /// Waits until an agent has cleaned up its containers, whose mounts would otherwise outlive the test.
     pub(crate) fn until_no_containers(&self, number: usize) {
         let containers = self.scratch.join(&format!("runtime-{number}/containers"));
-        until("the containers to go", || (std::fs::read_dir(&containers).ok()?.count() == 0).then_some(()));
+        until("the containers to be removed", || {
+            (std::fs::read_dir(&containers).ok()?.count() == 0).then_some(())
+        });
     }
 
     fn until_master(&mut self) {
         until("the master to listen", || {
-            assert!(self.daemon.is_running(), "the master ended: {}", self.daemon.log());
+            assert!(self.daemon.is_running(), "the master exited: {}", self.daemon.log());
             std::net::TcpStream::connect(&self.master).ok()
         });
-        // It answers this once it has read its registry.
+        // This endpoint succeeds once the registry is recovered.
         until("the master to lead", || (get(&self.master, "/weights").status == 200).then_some(()));
     }
 }
 
-/// A flag may be given once: a later one takes the place of an earlier one.
+/// Adds `flags`, replacing earlier flags of the same name because a flag may be given only once.
 fn set_flags(arguments: &mut Vec<String>, flags: &[&str]) {
     for flag in flags {
         let name = flag.split('=').next().unwrap_or(flag);
@@ -189,8 +191,8 @@ fn listen(address: &str) -> [String; 2] {
     [format!("--ip={ip}"), format!("--port={port}")]
 }
 
-/// A cluster of two agents that several tests use at a time, each with a framework of its own. It ends with the last
-/// of them.
+/// Returns a two-agent cluster shared by concurrent tests, each with its own framework. It stops when the
+/// last test releases it.
 pub(crate) fn shared() -> Arc<Cluster> {
     static SHARED: Mutex<Weak<Cluster>> = Mutex::new(Weak::new());
     let mut shared = SHARED.lock().unwrap_or_else(std::sync::PoisonError::into_inner);

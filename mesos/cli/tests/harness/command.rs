@@ -1,4 +1,4 @@
-//! Commands that end by themselves.
+//! Helpers for commands that run to completion.
 
 use std::io::Read;
 use std::os::unix::process::CommandExt;
@@ -8,20 +8,20 @@ use std::thread;
 use super::scratch::Scratch;
 use super::wait::until;
 
-/// The program under test, not yet started: its temporary files go to `scratch`, and no setting of whoever runs the
-/// tests reaches it.
+/// Returns a command for the binary under test. Its temporary files go to `scratch`, and it is isolated from
+/// the user's settings.
 pub(crate) fn mesos(scratch: &Scratch) -> Command {
     command(scratch, env!("CARGO_BIN_EXE_mesos"))
 }
 
-/// Like [`mesos`], for a program that sees when its terminal is closed, though the tests may run under nohup.
+/// Like [`mesos`], but restores the default SIGHUP handling in case the tests run under nohup.
 pub(crate) fn mesos_on_a_terminal(scratch: &Scratch) -> Command {
     let mut command = command(scratch, "env");
     command.args(["--default-signal=HUP", env!("CARGO_BIN_EXE_mesos")]);
     command
 }
 
-/// Like [`mesos`], for a program that has the terminal to itself that it is started on.
+/// Like [`mesos`], but in a new session with its own controlling terminal.
 pub(crate) fn mesos_in_a_session(scratch: &Scratch) -> Command {
     let mut command = command(scratch, "setsid");
     command.args(["--ctty", "--wait", env!("CARGO_BIN_EXE_mesos")]);
@@ -40,39 +40,39 @@ fn command(scratch: &Scratch, program: &str) -> Command {
     command
 }
 
-/// A command that ended.
+/// The result of a finished command.
 #[derive(Debug)]
 pub(crate) struct Finished {
-    /// The exit status, unless a signal ended it.
+    /// The exit code, or `None` if the command was killed by a signal.
     pub(crate) code: Option<i32>,
     pub(crate) stdout: String,
     pub(crate) stderr: String,
 }
 
-/// Runs a command to its end.
+/// Runs a command to completion.
 pub(crate) fn finish(command: &mut Command) -> Finished {
     command.process_group(0).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let child = command.spawn();
-    let mut child = child.unwrap_or_else(|error| panic!("{command:?} does not start: {error}"));
+    let mut child = child.unwrap_or_else(|error| panic!("failed to start {command:?}: {error}"));
     let stdout = read(child.stdout.take().expect("a pipe"));
     let stderr = read(child.stderr.take().expect("a pipe"));
-    let status = until("a command to end", || child.try_wait().expect("a child can be waited for"));
-    let [stdout, stderr] = [stdout, stderr].map(|thread| thread.join().expect("a reader ends"));
+    let status = until("a command to exit", || child.try_wait().expect("failed to wait for the child"));
+    let [stdout, stderr] = [stdout, stderr].map(|thread| thread.join().expect("a reader thread panicked"));
     Finished { code: status.code(), stdout, stderr }
 }
 
 fn read(mut pipe: impl Read + Send + 'static) -> thread::JoinHandle<String> {
     thread::spawn(move || {
         let mut bytes = Vec::new();
-        pipe.read_to_end(&mut bytes).expect("a pipe can be read");
+        pipe.read_to_end(&mut bytes).expect("failed to read from the pipe");
         String::from_utf8_lossy(&bytes).into_owned()
     })
 }
 
-/// Runs curl; none where there is no curl, which is said.
+/// Runs curl, or reports a skip and returns `None` if it is not installed.
 pub(crate) fn curl(arguments: &[&str]) -> Option<Finished> {
     if Command::new("curl").arg("--version").output().is_err() {
-        super::skip("there is no curl");
+        super::skip("curl is missing");
         return None;
     }
     let mut command = Command::new("curl");

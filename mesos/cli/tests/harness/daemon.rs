@@ -1,4 +1,4 @@
-//! A program that runs until it is told to end.
+//! Long-running child processes.
 
 use std::fs::{self, File, OpenOptions};
 use std::os::unix::process::CommandExt;
@@ -12,10 +12,10 @@ use nix::unistd::Pid;
 use super::scratch::Scratch;
 use super::wait::{LOOK_INTERVAL, PATIENCE, until};
 
-/// How long a daemon may take to end when it is told to.
+/// Timeout for a daemon to exit after SIGTERM.
 const END_MAX: Duration = Duration::from_secs(15);
 
-/// A child in a process group of its own, ended when this is dropped.
+/// A child in its own process group, stopped when this is dropped.
 pub(crate) struct Daemon {
     child: Child,
     output: PathBuf,
@@ -24,23 +24,23 @@ pub(crate) struct Daemon {
 }
 
 impl Daemon {
-    /// Starts `mesos` with these arguments; its output and its log go to files called `name` in `scratch`.
+    /// Starts `mesos` with `arguments`. Its output and log go to `<name>.out` and `<name>.log` in `scratch`.
     pub(crate) fn start(scratch: &Scratch, name: &str, arguments: &[String]) -> Self {
         let mut command = super::mesos(scratch);
         command.args(arguments);
         Self::spawn(scratch, name, command)
     }
 
-    /// Starts any command so.
+    /// Like [`Self::start`], for any command.
     pub(crate) fn spawn(scratch: &Scratch, name: &str, mut command: Command) -> Self {
         let output = scratch.path().join(format!("{name}.out"));
         let log = scratch.path().join(format!("{name}.log"));
         let stdout = File::create(&output).expect("a file for the output");
-        // A daemon that is started again goes on in its log.
+        // A restarted daemon appends to its previous log.
         let stderr = OpenOptions::new().create(true).append(true).open(&log).expect("a file for the log");
         command.process_group(0).stdin(Stdio::null()).stdout(stdout).stderr(stderr);
         let child = command.spawn();
-        let child = child.unwrap_or_else(|error| panic!("{command:?} does not start: {error}"));
+        let child = child.unwrap_or_else(|error| panic!("failed to start {command:?}: {error}"));
         Self { child, output, log, ended: false }
     }
 
@@ -48,45 +48,45 @@ impl Daemon {
         Pid::from_raw(i32::try_from(self.child.id()).expect("a process id"))
     }
 
-    /// What it has printed.
+    /// Returns its standard output so far.
     pub(crate) fn output(&self) -> String {
         fs::read_to_string(&self.output).unwrap_or_default()
     }
 
-    /// What it has logged, this time and, under the same name, before.
+    /// Returns its log, including earlier runs under the same name.
     pub(crate) fn log(&self) -> String {
         String::from_utf8_lossy(&fs::read(&self.log).unwrap_or_default()).into_owned()
     }
 
-    /// Whether it still runs.
+    /// Returns whether it is still running.
     pub(crate) fn is_running(&mut self) -> bool {
         self.status().is_none()
     }
 
-    /// Its exit status, once it ended.
+    /// Returns its exit status if it has exited.
     pub(crate) fn status(&mut self) -> Option<ExitStatus> {
-        let status = self.child.try_wait().expect("a child can be waited for");
+        let status = self.child.try_wait().expect("failed to wait for the child");
         self.ended |= status.is_some();
         status
     }
 
-    /// Waits until it ends by itself.
+    /// Waits for it to exit.
     pub(crate) fn wait(&mut self) -> ExitStatus {
-        until("a program to end", || self.status())
+        until("a program to exit", || self.status())
     }
 
     /// Sends it a signal.
     pub(crate) fn signal(&self, signal: Signal) {
-        kill(self.pid(), signal).expect("a child can be signalled");
+        kill(self.pid(), signal).expect("failed to signal the child");
     }
 
-    /// Kills it, and nothing that it started.
+    /// Kills the daemon but not its children.
     pub(crate) fn kill(&mut self) {
         self.signal(Signal::SIGKILL);
         self.wait();
     }
 
-    /// Waits until what it printed gives a value.
+    /// Waits until `found` returns a value for the daemon's output.
     #[track_caller]
     pub(crate) fn until_printed<T>(&mut self, what: &str, mut found: impl FnMut(&str) -> Option<T>) -> T {
         let deadline = Instant::now() + PATIENCE;
@@ -99,10 +99,10 @@ impl Daemon {
             let tell =
                 |why: &str| panic!("waiting for {what}, but {why}; it printed:\n{output}\n{}", self.log());
             if let Some(status) = ended {
-                tell(&format!("it ended, {status}"));
+                tell(&format!("it exited with {status}"));
             }
             if Instant::now() > deadline {
-                tell("nothing comes");
+                tell("timed out");
             }
             std::thread::sleep(LOOK_INTERVAL);
         }

@@ -1,4 +1,4 @@
-//! A stream of events.
+//! A client for event streams.
 
 use std::time::Instant;
 
@@ -7,17 +7,17 @@ use serde_json::Value;
 use super::http::{Answer, Connection, request_bytes};
 use super::wait::PATIENCE;
 
-/// Longer records may come in several chunks.
+/// Records longer than this may span several chunks.
 const CHUNK_BYTES_MAX: usize = 64 << 10;
 
-/// Events in JSON, each of which must be one record, in one chunk unless it is long.
+/// A stream of JSON events. Each must be one record, in a single chunk unless it is long.
 pub(crate) struct Events {
     pub(crate) connection: Connection,
     pub(crate) head: Answer,
 }
 
 impl Events {
-    /// Asks for a stream; the answer when it is none.
+    /// Opens a stream, or returns the response if it is not a stream.
     pub(crate) fn open(
         address: &str,
         path: &str,
@@ -44,22 +44,22 @@ impl Events {
         Self::open(address, "/api/v1", &[], &call).unwrap_or_else(|answer| panic!("{answer:?}"))
     }
 
-    /// The bytes of the next record; none at the end of the stream.
+    /// Returns the next record, or `None` at the end of the stream.
     #[track_caller]
     pub(crate) fn record(&mut self) -> Option<Vec<u8>> {
         let mut record = self.connection.chunk()?;
         let newline =
-            record.iter().position(|byte| *byte == b'\n').expect("a length at the begin of a chunk");
+            record.iter().position(|byte| *byte == b'\n').expect("a length at the start of the chunk");
         let length: usize = std::str::from_utf8(&record[..newline]).unwrap().parse().expect("a length");
         let end = newline + 1 + length;
         while length > CHUNK_BYTES_MAX && record.len() < end {
             record.extend(self.connection.chunk().expect("the rest of a record"));
         }
-        assert_eq!(record.len(), end, "a record ends where a chunk does");
+        assert_eq!(record.len(), end, "a record must end at a chunk boundary");
         Some(record.split_off(newline + 1))
     }
 
-    /// The next event; none at the end of the stream.
+    /// Returns the next event, or `None` at the end of the stream.
     #[track_caller]
     pub(crate) fn next(&mut self) -> Option<Value> {
         let record = self.record()?;
@@ -69,12 +69,12 @@ impl Events {
         )
     }
 
-    /// The next event of a type; the others are dropped.
+    /// Returns the next event of type `kind`, discarding others.
     #[track_caller]
     pub(crate) fn next_of(&mut self, kind: &str) -> Value {
         let deadline = Instant::now() + PATIENCE;
         loop {
-            assert!(Instant::now() < deadline, "waited in vain for {kind}");
+            assert!(Instant::now() < deadline, "timed out waiting for {kind}");
             let event = self.next().unwrap_or_else(|| panic!("the stream ended before {kind}"));
             if event["type"] == kind {
                 return event;

@@ -1,4 +1,4 @@
-//! An executor that is played by the test itself.
+//! A mock executor driven by the test.
 
 use mesos_api::json;
 use mesos_api::v1::TaskStatus;
@@ -8,7 +8,8 @@ use super::events::Events;
 use super::http::{Answer, post_json};
 use super::wait::until;
 
-/// The executor of a framework whose command only waits: who speaks for it is told by the ids alone.
+/// An executor API client. The real executor command only sleeps; the test can act in its place because the
+/// agent identifies an executor by its IDs alone.
 pub(crate) struct Executor {
     agent: String,
     ids: Value,
@@ -16,10 +17,10 @@ pub(crate) struct Executor {
 }
 
 impl Executor {
-    /// A command for an executor that is played here.
+    /// The placeholder command for a mock executor.
     pub(crate) const COMMAND: &str = "exec sleep 1000";
 
-    /// Subscribes, once the agent knows the executor.
+    /// Subscribes, retrying until the agent knows the executor.
     #[track_caller]
     pub(crate) fn subscribe(agent: &str, framework_id: &Value, executor: &str) -> Self {
         let ids = json!({ "framework_id": framework_id, "executor_id": { "value": executor } });
@@ -34,7 +35,7 @@ impl Executor {
         executor
     }
 
-    /// The next event, which must be of a type: its member.
+    /// Returns the payload of the next event, which must be of type `kind`.
     #[track_caller]
     pub(crate) fn next_of(&mut self, kind: &str) -> Value {
         let event = self.events.next().unwrap_or_else(|| panic!("the stream ended before {kind}"));
@@ -42,7 +43,7 @@ impl Executor {
         event[kind.to_lowercase()].clone()
     }
 
-    /// Makes a call; the ids are put in.
+    /// Makes a call, filling in the framework and executor IDs.
     #[track_caller]
     pub(crate) fn call(&self, mut call: Value) -> Answer {
         for (key, value) in self.ids.as_object().expect("ids") {
@@ -51,13 +52,13 @@ impl Executor {
         post_json(&self.agent, "/api/v1/executor", &call)
     }
 
-    /// Sends a new state of a task; gives its uuid in base64.
+    /// Sends a status update and returns its UUID in base64.
     #[track_caller]
     pub(crate) fn update(&self, task: &str, state: &str) -> Value {
         self.update_with(task, state, "")
     }
 
-    /// Sends a new state of a task, with a message; gives its uuid in base64.
+    /// Sends a status update with a message and returns its UUID in base64.
     #[track_caller]
     pub(crate) fn update_with(&self, task: &str, state: &str, message: &str) -> Value {
         let uuid = uuid::Uuid::new_v4().into_bytes().to_vec();

@@ -1,4 +1,4 @@
-//! A framework that shows all that it gets.
+//! A test framework that exposes every event it receives.
 
 use std::collections::VecDeque;
 use std::time::Instant;
@@ -10,7 +10,7 @@ use super::http::{Answer, post_json, request};
 use super::tasks::{launch, offer_cpus, task_id};
 use super::wait::PATIENCE;
 
-/// States after which nothing comes any more.
+/// The terminal task states.
 const TERMINAL: [&str; 9] = [
     "TASK_FINISHED",
     "TASK_FAILED",
@@ -23,20 +23,20 @@ const TERMINAL: [&str; 9] = [
     "TASK_UNKNOWN",
 ];
 
-/// A framework that speaks the v1 API in JSON.
+/// A framework that uses the v1 API with JSON.
 pub(crate) struct Framework {
     pub(crate) address: String,
     pub(crate) info: Value,
     pub(crate) id: Value,
     pub(crate) stream_id: String,
     pub(crate) events: Events,
-    /// Whether updates are acknowledged as they come.
+    /// Whether updates are acknowledged automatically.
     pub(crate) acknowledges: bool,
-    /// Events that came, but that nobody has asked for yet.
+    /// Events that were received but not yet consumed.
     waiting: VecDeque<Value>,
 }
 
-/// Subscribes; gives the stream and the first event.
+/// Subscribes and returns the stream and the SUBSCRIBED payload.
 #[track_caller]
 fn connect(address: &str, info: &Value) -> (Events, Value) {
     let mut call = json!({ "type": "SUBSCRIBE", "subscribe": { "framework_info": info } });
@@ -66,12 +66,12 @@ impl Framework {
         }
     }
 
-    /// The id as text.
+    /// Returns the framework ID as a string.
     pub(crate) fn id(&self) -> &str {
         self.id["value"].as_str().expect("a framework id")
     }
 
-    /// Subscribes again with the same id; the old stream is given back.
+    /// Resubscribes with the same ID and returns the old stream.
     #[track_caller]
     pub(crate) fn fail_over(&mut self) -> Events {
         self.info["id"] = self.id.clone();
@@ -81,7 +81,7 @@ impl Framework {
         std::mem::replace(&mut self.events, events)
     }
 
-    /// Makes a call; the framework id and the stream id are put in.
+    /// Makes a call, filling in the framework ID and stream ID.
     #[track_caller]
     pub(crate) fn try_call(&self, mut call: Value) -> Answer {
         call["framework_id"] = self.id.clone();
@@ -97,7 +97,7 @@ impl Framework {
         assert!(answer.body.is_empty(), "{}", answer.text());
     }
 
-    /// The first event that gives a value; the others wait for whoever asks for them.
+    /// Returns the value from the first event that `found` matches. Other events stay queued.
     #[track_caller]
     pub(crate) fn expect<T>(&mut self, what: &str, mut found: impl FnMut(&Value) -> Option<T>) -> T {
         for at in 0..self.waiting.len() {
@@ -108,10 +108,10 @@ impl Framework {
         }
         let deadline = Instant::now() + PATIENCE;
         loop {
-            // Heartbeats come, if nothing else does.
-            assert!(Instant::now() < deadline, "waited in vain for {what}; {:?} came", self.waiting);
+            // Heartbeats keep the read below from blocking indefinitely.
+            assert!(Instant::now() < deadline, "timed out waiting for {what}; received {:?}", self.waiting);
             let Some(event) = self.events.next() else {
-                panic!("the stream ended before {what}; {:?} came", self.waiting)
+                panic!("the stream ended before {what}; received {:?}", self.waiting)
             };
             if self.acknowledges && event["type"] == "UPDATE" {
                 self.acknowledge(&event["update"]["status"]);
@@ -123,14 +123,14 @@ impl Framework {
         }
     }
 
-    /// The next event of a type: its member.
+    /// Returns the payload of the next event of type `kind`.
     #[track_caller]
     pub(crate) fn next_of(&mut self, kind: &str) -> Value {
         let member = kind.to_lowercase();
         self.expect(kind, |event| (event["type"] == kind).then(|| event[&member].clone()))
     }
 
-    /// The next offer; others that come with it are declined.
+    /// Returns the next offer and declines the others in the same event.
     #[track_caller]
     pub(crate) fn offer(&mut self) -> Value {
         let mut offers = self.next_of("OFFERS")["offers"].as_array().expect("offers").clone();
@@ -139,12 +139,12 @@ impl Framework {
         offer
     }
 
-    /// Whether the master has taken an offer back, as far as events have been read.
+    /// Returns whether the events read so far rescind `offer`.
     pub(crate) fn is_rescinded(&self, offer: &Value) -> bool {
         self.waiting.iter().any(|event| event["rescind"]["offer_id"] == offer["id"])
     }
 
-    /// The next offer with room for some tasks; others are declined.
+    /// Returns the next offer with at least `cpus` CPUs and declines the others.
     #[track_caller]
     pub(crate) fn offer_of(&mut self, cpus: f64) -> Value {
         loop {
@@ -164,7 +164,7 @@ impl Framework {
         }
     }
 
-    /// Accepts an offer for operations; what is left comes back at once.
+    /// Accepts an offer with `operations`. Unused resources are not filtered.
     #[track_caller]
     pub(crate) fn accept(&self, offer: &Value, operations: &[Value]) {
         let accept = json!({
@@ -181,7 +181,7 @@ impl Framework {
         self.accept(offer, &[launch(tasks)]);
     }
 
-    /// Acknowledges an update that needs it.
+    /// Acknowledges an update if it has a UUID.
     #[track_caller]
     pub(crate) fn acknowledge(&self, status: &Value) {
         if status["uuid"].is_string() {
@@ -194,7 +194,7 @@ impl Framework {
         self.call(json!({ "type": "KILL", "kill": { "task_id": task_id(task) } }));
     }
 
-    /// The next update of a task: its status.
+    /// Returns the status from a task's next update.
     #[track_caller]
     pub(crate) fn update_of(&mut self, task: &str) -> Value {
         self.expect(&format!("an update of {task}"), |event| {
@@ -203,20 +203,20 @@ impl Framework {
         })
     }
 
-    /// Updates of a task up to one in a state.
+    /// Returns a task's updates up to and including the first in `state`.
     #[track_caller]
     pub(crate) fn updates_to(&mut self, task: &str, state: &str) -> Vec<Value> {
         let mut statuses = vec![self.update_of(task)];
         while statuses.last().is_some_and(|status| status["state"] != state) {
             let last = &statuses[statuses.len() - 1];
-            assert!(!is_terminal(last), "{task} ended before {state}: {last}");
+            assert!(!is_terminal(last), "{task} terminated before {state}: {last}");
             let next = self.update_of(task);
             statuses.push(next);
         }
         statuses
     }
 
-    /// Updates of a task up to its end.
+    /// Returns a task's updates up to and including the terminal one.
     #[track_caller]
     pub(crate) fn updates_to_end(&mut self, task: &str) -> Vec<Value> {
         let mut statuses = vec![self.update_of(task)];
@@ -227,7 +227,7 @@ impl Framework {
         statuses
     }
 
-    /// Launches a task that does not end by itself, and waits until it runs.
+    /// Launches a long-running task and waits until it is running.
     #[track_caller]
     pub(crate) fn run(&mut self, make: impl FnOnce(&Value) -> Value) -> Value {
         let offer = self.offer_of(0.3);
@@ -237,12 +237,12 @@ impl Framework {
         self.updates_to(&id, "TASK_RUNNING").pop().expect("an update")
     }
 
-    /// Ends the framework.
+    /// Tears down the framework.
     pub(crate) fn teardown(&self) {
         self.call(json!({ "type": "TEARDOWN" }));
     }
 
-    /// What the master's operator API answers to a call without a member.
+    /// Makes an operator API call without parameters and returns the response payload.
     #[track_caller]
     pub(crate) fn ask_master(&self, kind: &str) -> Value {
         let answer = post_json(&self.address, "/api/v1", &json!({ "type": kind }));
@@ -252,7 +252,7 @@ impl Framework {
 }
 
 impl Drop for Framework {
-    /// Takes its tasks with it, unless the master is gone already.
+    /// Tears down the framework and its tasks, unless the master is already gone.
     fn drop(&mut self) {
         if !std::thread::panicking() && std::net::TcpStream::connect(&self.address).is_ok() {
             self.try_call(json!({ "type": "TEARDOWN" }));

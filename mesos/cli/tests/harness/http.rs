@@ -1,4 +1,4 @@
-//! HTTP over plain sockets: what goes over the wire is what a test says.
+//! An HTTP client over raw sockets, so that tests control the exact bytes on the wire.
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -10,11 +10,11 @@ use super::wait::PATIENCE;
 /// A connection to a daemon.
 pub(crate) struct Connection {
     stream: TcpStream,
-    /// What was received, but not yet taken.
+    /// Bytes that were received but not yet consumed.
     received: Vec<u8>,
 }
 
-/// An answer, or the head of one.
+/// An HTTP response, or only its head.
 #[derive(Debug, Clone)]
 pub(crate) struct Answer {
     pub(crate) status: u16,
@@ -23,17 +23,17 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
-    /// A header, by its name in any case.
+    /// Returns a header by its case-insensitive name.
     pub(crate) fn header(&self, name: &str) -> Option<&str> {
         self.headers.iter().find(|(key, _)| key.eq_ignore_ascii_case(name)).map(|(_, value)| value.as_str())
     }
 
-    /// The body as text.
+    /// Returns the body as text.
     pub(crate) fn text(&self) -> String {
         String::from_utf8_lossy(&self.body).into_owned()
     }
 
-    /// The body as JSON.
+    /// Parses the body as JSON.
     #[track_caller]
     pub(crate) fn json(&self) -> Value {
         serde_json::from_slice(&self.body).unwrap_or_else(|error| panic!("{error} in {}", self.text()))
@@ -43,28 +43,29 @@ impl Answer {
 impl Connection {
     /// Connects.
     pub(crate) fn open(address: &str) -> Self {
-        Self::try_open(address).expect("the daemon listens")
+        Self::try_open(address).expect("failed to connect to the daemon")
     }
 
-    /// Connects to a daemon that may have ended.
+    /// Connects to a daemon that may have exited.
     pub(crate) fn try_open(address: &str) -> std::io::Result<Self> {
         let stream = TcpStream::connect(address)?;
-        stream.set_read_timeout(Some(PATIENCE)).expect("a timeout can be set");
-        stream.set_nodelay(true).expect("an option can be set");
+        stream.set_read_timeout(Some(PATIENCE)).expect("failed to set the read timeout");
+        stream.set_nodelay(true).expect("failed to set TCP_NODELAY");
         Ok(Self { stream, received: Vec::new() })
     }
 
-    /// Sends bytes as they are. The other side may have gone: then what it answered counts.
+    /// Sends raw bytes and returns whether that succeeded. A server that closed early may still have
+    /// responded.
     pub(crate) fn send(&mut self, bytes: &[u8]) -> bool {
         self.stream.write_all(bytes).is_ok()
     }
 
-    /// Says that nothing more is to come.
+    /// Shuts down the write half of the connection.
     pub(crate) fn finish(&mut self) {
         let _ = self.stream.shutdown(Shutdown::Write);
     }
 
-    /// Receives a part; false at the end.
+    /// Reads more data. Returns `false` at the end of the stream.
     #[track_caller]
     fn receive(&mut self) -> bool {
         let mut part = [0; 65536];
@@ -75,20 +76,20 @@ impl Connection {
                 true
             }
             Err(error) if error.kind() == ErrorKind::ConnectionReset => false,
-            // The kernel does not repeat a read with a timeout after a signal, such as that of a child's end.
+            // A read with a timeout is not restarted after a signal such as SIGCHLD.
             Err(error) if error.kind() == ErrorKind::Interrupted => self.receive(),
             Err(error) => {
-                panic!("nothing comes, after {:?}: {error}", String::from_utf8_lossy(&self.received))
+                panic!("read failed after {:?}: {error}", String::from_utf8_lossy(&self.received))
             }
         }
     }
 
-    /// Whether nothing comes any more: waits for the end.
+    /// Returns whether the connection closes with no more data, blocking until that is known.
     pub(crate) fn is_over(&mut self) -> bool {
         self.received.is_empty() && !self.receive()
     }
 
-    /// A line without its end; none when the connection ends before.
+    /// Reads a line without its terminator, or returns `None` if the connection closes first.
     #[track_caller]
     fn line(&mut self) -> Option<String> {
         loop {
@@ -103,7 +104,7 @@ impl Connection {
         }
     }
 
-    /// So many bytes; none when the connection ends before.
+    /// Reads `count` bytes, or returns `None` if the connection closes first.
     #[track_caller]
     fn take(&mut self, count: usize) -> Option<Vec<u8>> {
         while self.received.len() < count {
@@ -114,46 +115,45 @@ impl Connection {
         Some(self.received.drain(..count).collect())
     }
 
-    /// So many bytes of a body.
+    /// Reads `count` bytes of a body.
     #[track_caller]
     pub(crate) fn bytes(&mut self, count: usize) -> Vec<u8> {
-        self.take(count).expect("a whole body")
+        self.take(count).expect("the body is truncated")
     }
 
-    /// The head of an answer; none when the connection ends first.
+    /// Reads a response head, or returns `None` if the connection closes first.
     #[track_caller]
     pub(crate) fn head(&mut self) -> Option<Answer> {
         let line = self.line()?;
         let mut parts = line.splitn(3, ' ');
         assert!(
             parts.next().is_some_and(|version| version.starts_with("HTTP/1.")),
-            "{line:?} is no status line"
+            "invalid status line {line:?}"
         );
         let status = parts.next().and_then(|status| status.parse().ok());
-        let status = status.unwrap_or_else(|| panic!("{line:?} is no status line"));
+        let status = status.unwrap_or_else(|| panic!("invalid status line {line:?}"));
         let mut headers = Vec::new();
         loop {
             let line = self.line()?;
             if line.is_empty() {
                 return Some(Answer { status, headers, body: Vec::new() });
             }
-            let (name, value) = line.split_once(':').unwrap_or_else(|| panic!("{line:?} is no header"));
+            let (name, value) = line.split_once(':').unwrap_or_else(|| panic!("invalid header {line:?}"));
             headers.push((name.to_owned(), value.trim().to_owned()));
         }
     }
 
-    /// A chunk of a body; none at its end.
+    /// Reads a body chunk, or returns `None` at the end of the body.
     #[track_caller]
     pub(crate) fn chunk(&mut self) -> Option<Vec<u8>> {
         let line = self.line()?;
-        let size =
-            usize::from_str_radix(&line, 16).unwrap_or_else(|_| panic!("{line:?} is no size of a chunk"));
+        let size = usize::from_str_radix(&line, 16).unwrap_or_else(|_| panic!("invalid chunk size {line:?}"));
         let chunk = self.take(size)?;
         assert_eq!(self.line().as_deref(), Some(""), "after a chunk");
         (size > 0).then_some(chunk)
     }
 
-    /// A chunk of a body; none when the body or the connection ends before.
+    /// Reads a body chunk, or returns `None` if the body or the connection ends first.
     pub(crate) fn try_chunk(&mut self) -> Option<Vec<u8>> {
         let size = usize::from_str_radix(&self.line()?, 16).ok().filter(|size| *size > 0)?;
         let chunk = self.take(size)?;
@@ -161,7 +161,7 @@ impl Connection {
         Some(chunk)
     }
 
-    /// A whole answer; none when the connection ends first.
+    /// Reads a complete response, or returns `None` if the connection closes first.
     #[track_caller]
     pub(crate) fn answer(&mut self) -> Option<Answer> {
         let mut answer = self.head()?;
@@ -170,7 +170,7 @@ impl Connection {
                 answer.body.extend(chunk);
             }
         } else if let Some(length) = answer.header("content-length") {
-            let length = length.parse().unwrap_or_else(|_| panic!("{length:?} is no length"));
+            let length = length.parse().unwrap_or_else(|_| panic!("invalid Content-Length {length:?}"));
             answer.body = self.take(length)?;
         } else {
             while self.receive() {}
@@ -180,7 +180,7 @@ impl Connection {
     }
 }
 
-/// The bytes of a request with a body of known length.
+/// Encodes a request with a Content-Length.
 pub(crate) fn request_bytes(method: &str, path: &str, headers: &[(&str, &str)], body: &[u8]) -> Vec<u8> {
     let mut head = format!("{method} {path} HTTP/1.1\r\nHost: test\r\nContent-Length: {}\r\n", body.len());
     for (name, value) in headers {
@@ -192,7 +192,7 @@ pub(crate) fn request_bytes(method: &str, path: &str, headers: &[(&str, &str)], 
     bytes
 }
 
-/// Makes a request on a connection of its own.
+/// Sends a request on a new connection.
 #[track_caller]
 pub(crate) fn request(
     address: &str,
@@ -203,16 +203,16 @@ pub(crate) fn request(
 ) -> Answer {
     let mut connection = Connection::open(address);
     connection.send(&request_bytes(method, path, headers, body));
-    connection.answer().unwrap_or_else(|| panic!("{method} {path} is not answered"))
+    connection.answer().unwrap_or_else(|| panic!("no response to {method} {path}"))
 }
 
-/// Gets a path.
+/// Sends a GET request.
 #[track_caller]
 pub(crate) fn get(address: &str, path: &str) -> Answer {
     request(address, "GET", path, &[], b"")
 }
 
-/// Gets a path that answers with JSON.
+/// Sends a GET request and parses the response as JSON.
 #[track_caller]
 pub(crate) fn get_json(address: &str, path: &str) -> Value {
     let answer = get(address, path);
@@ -220,13 +220,13 @@ pub(crate) fn get_json(address: &str, path: &str) -> Value {
     answer.json()
 }
 
-/// Posts bytes of a type.
+/// Sends a POST request with the given content type.
 #[track_caller]
 pub(crate) fn post(address: &str, path: &str, content_type: &str, body: &[u8]) -> Answer {
     request(address, "POST", path, &[("Content-Type", content_type)], body)
 }
 
-/// Posts JSON, and wants JSON.
+/// Sends a POST request with a JSON body and accepts JSON.
 #[track_caller]
 pub(crate) fn post_json(address: &str, path: &str, body: &Value) -> Answer {
     let headers = [("Content-Type", "application/json"), ("Accept", "application/json")];

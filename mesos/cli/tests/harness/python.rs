@@ -1,4 +1,4 @@
-//! Clients in Python.
+//! Helpers that run the Python clients.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -9,10 +9,10 @@ use super::command::mesos;
 use super::daemon::Daemon;
 use super::scratch::Scratch;
 
-/// No script takes longer.
+/// Timeout for a script.
 const SCRIPT_MAX: Duration = Duration::from_secs(150);
 
-/// The interpreter that has the clients; without one, who runs the tests is told that this one is skipped.
+/// Returns the interpreter that has the clients installed, or reports a skip and returns `None`.
 pub(crate) fn interpreter() -> Option<PathBuf> {
     let interpreter = std::env::var_os("MESOS_TEST_PYTHON").filter(|path| !path.is_empty());
     if interpreter.is_none() {
@@ -21,20 +21,20 @@ pub(crate) fn interpreter() -> Option<PathBuf> {
     interpreter.map(PathBuf::from)
 }
 
-/// The path of a script of ours.
+/// Returns the path of a test script.
 pub(crate) fn script(name: &str) -> String {
     format!("{}/tests/python/{name}", env!("CARGO_MANIFEST_DIR"))
 }
 
-/// A script, not yet started.
+/// Returns a command that runs a script.
 pub(crate) fn python(scratch: &Scratch, interpreter: &Path, name: &str, arguments: &[&str]) -> Command {
     let mut command = Command::new(interpreter);
-    // No compiled files beside the scripts, and no output that stays in a buffer.
+    // Write no bytecode next to the scripts, and do not buffer output.
     command.args(["-B", "-u", &script(name)]).args(arguments).env("TMPDIR", scratch.temporary());
     command
 }
 
-/// Runs a script to its end; gives the JSON of the last line that it printed.
+/// Runs a script to completion and parses its last output line as JSON.
 #[track_caller]
 pub(crate) fn transcript(
     scratch: &Scratch,
@@ -45,7 +45,7 @@ pub(crate) fn transcript(
     let mut daemon = Daemon::spawn(scratch, name, python(scratch, interpreter, name, arguments));
     let deadline = Instant::now() + SCRIPT_MAX;
     while daemon.is_running() {
-        assert!(Instant::now() < deadline, "{name} does not end; it printed {}", daemon.output());
+        assert!(Instant::now() < deadline, "{name} timed out; it printed {}", daemon.output());
         std::thread::sleep(Duration::from_millis(20));
     }
     let status = daemon.wait();
@@ -55,12 +55,14 @@ pub(crate) fn transcript(
     serde_json::from_str(output.lines().last().unwrap_or_default()).expect("JSON in the last line")
 }
 
-/// The file with the descriptors that the program under test prints.
+/// Writes the protobuf descriptors of the binary under test to a file and returns its path.
 pub(crate) fn descriptors(scratch: &Scratch) -> String {
     static DESCRIPTORS: OnceLock<Vec<u8>> = OnceLock::new();
     let bytes = DESCRIPTORS.get_or_init(|| {
-        let output =
-            mesos(scratch).args(["api", "descriptors"]).output().expect("the command under test starts");
+        let output = mesos(scratch)
+            .args(["api", "descriptors"])
+            .output()
+            .expect("failed to start the command under test");
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
         output.stdout
     });

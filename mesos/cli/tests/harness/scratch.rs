@@ -1,4 +1,4 @@
-//! Directories that are gone after a test, with every process that was started in them.
+//! Temporary directories that are removed after a test, along with the processes started in them.
 
 use std::fs;
 use std::os::unix::ffi::OsStrExt;
@@ -25,22 +25,22 @@ impl Scratch {
         self.dir.path()
     }
 
-    /// A path in the directory, as text.
+    /// Returns a path in the directory, as a string.
     pub(crate) fn join(&self, name: &str) -> String {
         self.dir.path().join(name).display().to_string()
     }
 
-    /// Where what is started here puts temporary files.
+    /// Returns the `TMPDIR` for processes started here.
     pub(crate) fn temporary(&self) -> PathBuf {
         self.dir.path().join("tmp")
     }
 
-    /// A cgroup for what is started here, which goes with this.
+    /// Returns the name of a cgroup for processes started here. It is removed on drop.
     pub(crate) fn cgroups_root(&self) -> String {
-        self.dir.path().file_name().expect("it has a name").to_string_lossy().replace('.', "_")
+        self.dir.path().file_name().expect("the directory has a name").to_string_lossy().replace('.', "_")
     }
 
-    /// Makes a file; gives its path.
+    /// Writes a file and returns its path.
     pub(crate) fn file(&self, name: &str, content: &str) -> String {
         let path = self.join(name);
         fs::write(&path, content).expect("a file in the temporary directory");
@@ -50,14 +50,14 @@ impl Scratch {
 
 impl Drop for Scratch {
     fn drop(&mut self) {
-        // Executors and tasks outlive an agent that was killed. What forks meanwhile is found next time.
+        // Executors and tasks outlive a killed agent. Processes forked during one pass are found in the next.
         for _ in 0..100 {
             let left = processes_of(self.path());
             if left.is_empty() {
                 break;
             }
             for pid in left {
-                // It may have ended by itself.
+                // It may have exited already.
                 let _ = kill(pid, Signal::SIGKILL);
             }
             std::thread::yield_now();
@@ -68,7 +68,7 @@ impl Drop for Scratch {
     }
 }
 
-/// Removes a cgroup with those below it, if it is there and no process is in them.
+/// Removes a cgroup and its descendants, if it exists and contains no processes.
 fn remove_cgroup(path: &Path) {
     for child in fs::read_dir(path).into_iter().flatten().flatten() {
         if child.file_type().is_ok_and(|kind| kind.is_dir()) {
@@ -78,8 +78,7 @@ fn remove_cgroup(path: &Path) {
     let _ = fs::remove_dir(path);
 }
 
-/// The live processes that were started in a directory or with a path in it: their command line, environment or
-/// working directory has it.
+/// Returns the live processes whose command line, environment or working directory contains `directory`.
 pub(crate) fn processes_of(directory: &Path) -> Vec<Pid> {
     let own = Pid::this();
     let entries = fs::read_dir("/proc").expect("/proc");
@@ -98,7 +97,7 @@ fn is_of(pid: Pid, directory: &Path) -> bool {
         || fs::read_link(proc.join("cwd")).is_ok_and(|cwd| has(cwd.as_os_str().as_bytes()))
 }
 
-/// How much memory a process has in RAM.
+/// Returns the resident memory of a process.
 pub(crate) fn resident_bytes(pid: Pid) -> u64 {
     let statm = fs::read_to_string(format!("/proc/{pid}/statm")).expect("a live process");
     let pages: u64 = statm.split(' ').nth(1).and_then(|pages| pages.parse().ok()).expect("a number of pages");

@@ -1,15 +1,15 @@
-//! Frameworks and tasks in the JSON of the v1 API.
+//! Builders for v1 API frameworks and tasks in JSON.
 
 use serde_json::{Value, json};
 
-/// A framework without any capability.
+/// Returns a `FrameworkInfo` without capabilities.
 pub(crate) fn framework_info(name: &str) -> Value {
     let user = nix::unistd::User::from_uid(nix::unistd::geteuid()).ok().flatten();
     let user = user.map_or_else(|| "nobody".to_owned(), |user| user.name);
     json!({ "user": user, "name": name, "failover_timeout": 60.0 })
 }
 
-/// Unreserved cpus and memory in MB.
+/// Returns unreserved CPUs and memory (in MB).
 pub(crate) fn resources(cpus: f64, mem: f64) -> Value {
     json!([
         { "name": "cpus", "type": "SCALAR", "scalar": { "value": cpus } },
@@ -17,12 +17,12 @@ pub(crate) fn resources(cpus: f64, mem: f64) -> Value {
     ])
 }
 
-/// The id of a task, or of another thing, as a message.
+/// Returns an ID message, for a task or any other object.
 pub(crate) fn task_id(id: &str) -> Value {
     json!({ "value": id })
 }
 
-/// A task that runs a shell command.
+/// Returns a task that runs a shell command.
 pub(crate) fn command_task(id: &str, offer: &Value, command: &str) -> Value {
     json!({
         "name": id,
@@ -33,7 +33,7 @@ pub(crate) fn command_task(id: &str, offer: &Value, command: &str) -> Value {
     })
 }
 
-/// A task for an executor of its own.
+/// Returns a task with a custom executor.
 pub(crate) fn executor_task(id: &str, offer: &Value, executor: &str, command: &str) -> Value {
     let executor = json!({
         "executor_id": { "value": executor },
@@ -49,7 +49,7 @@ pub(crate) fn executor_task(id: &str, offer: &Value, executor: &str, command: &s
     })
 }
 
-/// The operation that launches a group of tasks with the default executor.
+/// Returns an operation that launches a task group with the default executor.
 pub(crate) fn launch_group(
     framework_id: &Value,
     executor: &str,
@@ -65,7 +65,7 @@ pub(crate) fn launch_group(
     json!({ "type": "LAUNCH_GROUP", "launch_group": { "executor": executor, "task_group": { "tasks": tasks } } })
 }
 
-/// What the default executor needs.
+/// Returns the resources that the default executor requires.
 pub(crate) fn executor_resources() -> Value {
     let mut all = resources(0.1, 32.0);
     let disk = json!({ "name": "disk", "type": "SCALAR", "scalar": { "value": 32.0 } });
@@ -73,12 +73,12 @@ pub(crate) fn executor_resources() -> Value {
     all
 }
 
-/// The operation that launches tasks.
+/// Returns an operation that launches tasks.
 pub(crate) fn launch(tasks: &[Value]) -> Value {
     json!({ "type": "LAUNCH", "launch": { "task_infos": tasks } })
 }
 
-/// How many cpus an offer has.
+/// Returns the number of CPUs in an offer.
 pub(crate) fn offer_cpus(offer: &Value) -> f64 {
     let resources = offer["resources"].as_array().map(Vec::as_slice).unwrap_or_default();
     let cpus = resources.iter().filter(|resource| resource["name"] == "cpus");

@@ -1,15 +1,15 @@
-//! Waiting for what is to become true.
+//! Polling with a timeout.
 
 use std::thread;
 use std::time::{Duration, Instant};
 
-/// What has not become true after so long never will.
+/// The default timeout for anything that a test waits for.
 pub(crate) const PATIENCE: Duration = Duration::from_secs(60);
 
-/// How often a condition is looked at.
+/// The interval at which conditions are polled.
 pub(crate) const LOOK_INTERVAL: Duration = Duration::from_millis(10);
 
-/// Waits until a condition gives a value.
+/// Polls `condition` until it returns a value.
 #[track_caller]
 pub(crate) fn until<T>(what: &str, mut condition: impl FnMut() -> Option<T>) -> T {
     let deadline = Instant::now() + PATIENCE;
@@ -17,7 +17,7 @@ pub(crate) fn until<T>(what: &str, mut condition: impl FnMut() -> Option<T>) -> 
         if let Some(value) = condition() {
             return value;
         }
-        assert!(Instant::now() < deadline, "waited in vain for {what}");
+        assert!(Instant::now() < deadline, "timed out waiting for {what}");
         thread::sleep(LOOK_INTERVAL);
     }
 }

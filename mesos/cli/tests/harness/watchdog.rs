@@ -1,4 +1,4 @@
-//! What cleans up when the tests are killed.
+//! A watchdog process that cleans up if the test process is killed.
 
 use std::io::Write;
 use std::os::unix::process::CommandExt;
@@ -6,8 +6,8 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::sync::{LazyLock, Mutex, PoisonError};
 
-/// Reads directories until the tests are gone; then ends what was started in those that are still there, as their
-/// owners do when they get to it, and removes them.
+/// Reads directory names until the test process exits. For those that still exist it then does the cleanup
+/// that was missed: it kills the processes started in them and removes them.
 const SCRIPT: &str = r#"
 directories=
 while read -r directory; do directories="$directories $directory"; done
@@ -21,15 +21,15 @@ for directory in $directories; do
 done
 "#;
 
-/// Sees to it that a directory is gone when the tests are.
+/// Registers a directory for removal when the test process exits.
 pub(crate) fn watch(directory: &Path) {
     static WATCHDOG: LazyLock<Mutex<Child>> = LazyLock::new(|| {
         let mut command = Command::new("sh");
         command.args(["-c", SCRIPT]).stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
-        // What interrupts the tests is not to interrupt it.
-        Mutex::new(command.process_group(0).spawn().expect("a shell starts"))
+        // Use a separate process group, so that interrupting the tests does not interrupt the watchdog.
+        Mutex::new(command.process_group(0).spawn().expect("failed to start the watchdog"))
     });
     let mut child = WATCHDOG.lock().unwrap_or_else(PoisonError::into_inner);
     let pipe = child.stdin.as_mut().expect("a pipe");
-    writeln!(pipe, "{}", directory.display()).expect("the watchdog reads");
+    writeln!(pipe, "{}", directory.display()).expect("failed to write to the watchdog");
 }

@@ -1,10 +1,10 @@
-//! The plainest thing that a master writes to its registry.
+//! Role weights, the simplest way to make a master write to its registry.
 
 use serde_json::json;
 
 use super::http::{Connection, get_json, request_bytes};
 
-/// Gives a role a weight. Says whether the master has acknowledged that; it may end instead.
+/// Sets a role's weight and returns whether the master acknowledged it. The master may exit instead.
 pub(crate) fn weigh(master: &str, role: &str) -> bool {
     let weights = json!([{ "role": role, "weight": 2.0 }]).to_string();
     let Ok(mut connection) = Connection::try_open(master) else { return false };
@@ -12,7 +12,7 @@ pub(crate) fn weigh(master: &str, role: &str) -> bool {
     connection.answer().is_some_and(|answer| answer.status == 200)
 }
 
-/// The roles that have a weight, sorted.
+/// Returns the roles that have a weight, sorted.
 #[track_caller]
 pub(crate) fn weighed(master: &str) -> Vec<String> {
     let weights = get_json(master, "/weights");

@@ -1,4 +1,4 @@
-//! Connections that are slow, half closed, or gone.
+//! Tests of slow, half-closed and dropped connections.
 
 use std::net::TcpStream;
 
@@ -7,13 +7,13 @@ use serde_json::json;
 use crate::harness::{Connection, Events, Framework, framework_info, get, request_bytes, shared, until};
 
 #[test]
-fn slow_connections_keep_nobody_from_being_served() {
+fn slow_connections_do_not_block_other_clients() {
     let cluster = shared();
     let body = json!({ "type": "GET_HEALTH" }).to_string();
     let whole = request_bytes("POST", "/api/v1", &[("Content-Type", "application/json")], body.as_bytes());
     let mut slow: Vec<_> = (0..300).map(|_| Connection::open(cluster.master())).collect();
     let mut sent = 0;
-    // A few bytes at a time, from the first of the head to the last but one of the body.
+    // Send everything but the last byte, a few bytes at a time.
     for part in whole[..whole.len() - 1].chunks(16) {
         for connection in &mut slow {
             assert!(connection.send(part));
@@ -28,7 +28,7 @@ fn slow_connections_keep_nobody_from_being_served() {
 }
 
 #[test]
-fn request_on_a_half_closed_connection_is_answered() {
+fn request_on_a_half_closed_connection_gets_a_response() {
     let cluster = shared();
     let body = json!({ "type": "GET_STATE" }).to_string();
     let mut connection = Connection::open(cluster.master());
@@ -45,7 +45,7 @@ fn request_on_a_half_closed_connection_is_answered() {
 }
 
 #[test]
-fn connection_that_ends_within_a_request_is_closed() {
+fn connection_with_a_truncated_request_is_closed() {
     let cluster = shared();
     for part in
         ["", "GET", "GET /state HTTP/1.1\r\nHost:", "POST /api/v1 HTTP/1.1\r\nContent-Length: 10\r\n\r\nabc"]
@@ -59,9 +59,9 @@ fn connection_that_ends_within_a_request_is_closed() {
     assert_eq!(get(cluster.master(), "/health").status, 200);
 }
 
-/// A framework whose connection breaks is disconnected; one without failover timeout is over.
+/// A framework whose connection breaks is disconnected, and is removed if its failover timeout is zero.
 #[test]
-fn framework_that_vanishes_is_over_after_its_failover_timeout() {
+fn disconnected_framework_is_removed_after_its_failover_timeout() {
     let cluster = shared();
     let mut info = framework_info("vanishing");
     info["failover_timeout"] = json!(0.0);
@@ -70,23 +70,23 @@ fn framework_that_vanishes_is_over_after_its_failover_timeout() {
     let id = events.next().expect("an event")["subscribed"]["framework_id"]["value"].clone();
     drop(events);
     let mut witness = Framework::subscribe(cluster.master(), framework_info("witness"));
-    until("the framework to be over", || {
+    until("the framework to complete", || {
         let frameworks = witness.ask_master("GET_FRAMEWORKS");
         let over = frameworks["completed_frameworks"].as_array()?;
         over.iter().any(|row| row["framework_info"]["id"]["value"] == id).then_some(())
     });
-    // What it was offered goes to others.
+    // Its offered resources go to other frameworks.
     witness.offer();
 }
 
 #[test]
-fn connections_that_come_and_go_do_no_harm() {
+fn connection_churn_does_not_affect_the_master() {
     let cluster = shared();
     for round in 0..500 {
-        let mut stream = TcpStream::connect(cluster.master()).expect("the master listens");
+        let mut stream = TcpStream::connect(cluster.master()).expect("failed to connect to the master");
         if round % 2 == 0 {
             use std::io::Write;
-            // Gone before the answer is written.
+            // Disconnect before the response is written.
             let _ = stream.write_all(b"GET /state HTTP/1.1\r\nHost: t\r\n\r\n");
         }
     }

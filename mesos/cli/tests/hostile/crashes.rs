@@ -1,4 +1,4 @@
-//! Executors, agents and masters that are killed.
+//! Tests that kill executors, agents and masters.
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -15,13 +15,13 @@ fn checkpointing(name: &str) -> Value {
     info
 }
 
-/// The process of the executor that an update is of.
+/// Returns the executor PID from a status update.
 fn executor_pid(status: &Value) -> Pid {
     let pid = status["container_status"]["executor_pid"].as_i64().expect("a process id");
     Pid::from_raw(i32::try_from(pid).expect("a process id"))
 }
 
-/// The process of a cluster whose command line has a text in it.
+/// Waits for a process of the cluster whose command line starts with `text`.
 fn process_with(cluster: &Cluster, text: &str) -> Pid {
     let command = |pid: &Pid| std::fs::read(format!("/proc/{pid}/cmdline")).unwrap_or_default();
     let has = |pid: &Pid| String::from_utf8_lossy(&command(pid)).replace('\0', " ").starts_with(text);
@@ -29,33 +29,33 @@ fn process_with(cluster: &Cluster, text: &str) -> Pid {
 }
 
 #[test]
-fn killed_executor_fails_its_task_and_takes_its_processes_along() {
+fn killing_an_executor_fails_its_task_and_kills_its_processes() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("executor"));
     framework.run(|offer| command_task("task", offer, "sleep 1234"));
     let task = process_with(&cluster, "sleep 1234");
-    kill(process_with(&cluster, "mesos-executor "), Signal::SIGKILL).expect("the executor lives");
+    kill(process_with(&cluster, "mesos-executor "), Signal::SIGKILL).expect("failed to kill the executor");
     let last = framework.updates_to_end("task").pop().unwrap();
     let seen = [&last["state"], &last["reason"], &last["source"]];
     assert_eq!(seen, [&json!("TASK_FAILED"), &json!("REASON_EXECUTOR_TERMINATED"), &json!("SOURCE_AGENT")]);
-    until("the process of the task to end", || kill(task, None).err());
+    until("the task's process to exit", || kill(task, None).err());
 
     let offer = framework.offer();
     framework.launch(&offer, &[executor_task("on own", &offer, "own", "exec sleep 4321")]);
-    kill(process_with(&cluster, "sleep 4321"), Signal::SIGKILL).expect("the executor lives");
+    kill(process_with(&cluster, "sleep 4321"), Signal::SIGKILL).expect("failed to kill the executor");
     let last = framework.updates_to_end("on own").pop().unwrap();
     let seen = [&last["state"], &last["reason"], &last["source"]];
     assert_eq!(seen, [&json!("TASK_FAILED"), &json!("REASON_EXECUTOR_TERMINATED"), &json!("SOURCE_AGENT")]);
-    // Of an executor that the framework brought along, the end is told, too.
+    // The exit of a custom executor is also reported to the framework.
     let failure = framework.next_of("FAILURE");
     assert_eq!((&failure["executor_id"]["value"], &failure["status"]), (&json!("own"), &json!(9)));
     framework.run(|offer| command_task("again", offer, "sleep 1000"));
 }
 
-/// What runs goes on running, and what ends meanwhile is told. An update comes again if its acknowledgement was still
-/// on its way.
+/// Running tasks keep running, and tasks that exit during the downtime are reported. An update is resent if
+/// its acknowledgement was still in flight.
 #[test]
-fn killed_agent_comes_back_with_its_tasks_and_updates() {
+fn killed_agent_recovers_its_tasks_and_updates() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let mut framework = Framework::subscribe(cluster.master(), checkpointing("agent"));
     let go = cluster.scratch.join("go");
@@ -64,7 +64,7 @@ fn killed_agent_comes_back_with_its_tasks_and_updates() {
     let second = framework.run(|offer| command_task("ending", offer, &waiting));
     cluster.agent_daemon(0).kill();
     cluster.scratch.file("go", "");
-    until("the task to end while the agent is away", || std::fs::metadata(format!("{go}.seen")).ok());
+    until("the task to exit while the agent is down", || std::fs::metadata(format!("{go}.seen")).ok());
     cluster.restart_agent(0);
     let new =
         framework.updates_to_end("ending").into_iter().filter(|status| status["uuid"] != second["uuid"]);
@@ -72,7 +72,7 @@ fn killed_agent_comes_back_with_its_tasks_and_updates() {
     assert_eq!(new.len(), 1, "{new:?}");
     assert_eq!(new[0]["state"], "TASK_FINISHED");
     assert_eq!(new[0]["agent_id"], first["agent_id"], "the agent kept its id");
-    kill(executor_pid(&first), None).expect("the executor of the other task lives");
+    kill(executor_pid(&first), None).expect("the other task's executor is still running");
     framework.kill("living");
     let new = framework.updates_to_end("living").into_iter().filter(|status| status["uuid"] != first["uuid"]);
     assert_eq!(new.map(|status| status["state"].clone()).collect::<Vec<_>>(), ["TASK_KILLED"]);
@@ -80,9 +80,9 @@ fn killed_agent_comes_back_with_its_tasks_and_updates() {
     assert_eq!(slaves.as_array().map(Vec::len), Some(1), "{slaves}");
 }
 
-/// An update that the framework has not acknowledged is sent again by the agent that comes back, with the same uuid.
+/// A restarted agent resends an unacknowledged update with the same UUID.
 #[test]
-fn unacknowledged_update_survives_the_agent() {
+fn unacknowledged_update_survives_an_agent_restart() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let mut framework = Framework::subscribe(cluster.master(), checkpointing("updates"));
     framework.acknowledges = false;
@@ -105,7 +105,7 @@ fn unacknowledged_update_survives_the_agent() {
 }
 
 #[test]
-fn task_that_is_not_checkpointed_ends_with_its_agent() {
+fn task_without_checkpointing_is_lost_with_its_agent() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("not checkpointed"));
     framework.run(|offer| command_task("task", offer, "sleep 1000"));
@@ -118,7 +118,7 @@ fn task_that_is_not_checkpointed_ends_with_its_agent() {
 }
 
 #[test]
-fn killed_master_comes_back_to_its_agents_and_frameworks() {
+fn restarted_master_regains_its_agents_and_frameworks() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     let mut framework = Framework::subscribe(cluster.master(), checkpointing("master"));
     let id = framework.id().to_owned();
@@ -129,7 +129,7 @@ fn killed_master_comes_back_to_its_agents_and_frameworks() {
     assert_eq!(framework.id(), id);
     framework
         .call(json!({ "type": "RECONCILE", "reconcile": { "tasks": [{ "task_id": task_id("task") }] } }));
-    // The last update may come again, if its acknowledgement went down with the master.
+    // The last update may be resent if its acknowledgement was lost with the master.
     let mut status = framework.update_of("task");
     while status["reason"] != "REASON_RECONCILIATION" {
         assert_eq!(status["state"], "TASK_RUNNING", "{status}");
@@ -140,7 +140,7 @@ fn killed_master_comes_back_to_its_agents_and_frameworks() {
     framework.updates_to("task", "TASK_KILLED");
 }
 
-/// What an operator and agents were told is safe is there after kill -9, each time.
+/// Every write acknowledged to an operator or agent survives repeated `kill -9`.
 #[test]
 fn killed_master_keeps_its_registry() {
     let mut cluster = Cluster::separate(1, &[], &[]);
@@ -168,9 +168,9 @@ fn killed_master_keeps_its_registry() {
     }
 }
 
-/// SIGTERM ends everything that an agent of a cluster of one process runs.
+/// SIGTERM to `mesos local` stops every process that its agents run.
 #[test]
-fn cluster_that_is_told_to_end_leaves_no_process() {
+fn sigterm_to_a_local_cluster_leaves_no_process() {
     let mut cluster = Cluster::local(2);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("left"));
     for id in ["one", "two", "three"] {

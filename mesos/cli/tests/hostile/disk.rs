@@ -1,4 +1,4 @@
-//! A full disk.
+//! Tests with a full disk.
 
 use std::fs;
 use std::path::PathBuf;
@@ -22,8 +22,8 @@ fn fill_files(directory: &std::path::Path, found: &mut Vec<PathBuf>) {
     }
 }
 
-/// A task fills the disk of the agent while another one ends. Once there is room again, its end is told; what was
-/// acknowledged before still holds.
+/// One task fills the agent's disk while another finishes. The terminal update is delivered once space is
+/// freed, and earlier acknowledgements still hold.
 #[test]
 fn nothing_is_lost_while_the_disk_is_full_as_root() {
     let scratch = Scratch::new();
@@ -50,13 +50,13 @@ fn nothing_is_lost_while_the_disk_is_full_as_root() {
     cluster.scratch.file("fill", "");
     until("the disk to be full", || fs::metadata(&full).ok());
 
-    // More than what is left of the last page of the file that the agent keeps.
+    // Larger than the free space in the last page of the agent's checkpoint file.
     let finished = executor.update_with("ending", "TASK_FINISHED", &"x".repeat(16 << 10));
-    until("the agent to notice, or to be done", || {
+    until("the agent to log the error or exit", || {
         let log = cluster.agent_daemon(0).log();
         (log.contains("os error 28") || !cluster.agent_daemon(0).is_running()).then_some(())
     });
-    // A task that is launched meanwhile cannot be: it is told so, and nobody else is harmed.
+    // A task launched now fails with a terminal update, without affecting the others.
     let offer = framework.offer();
     framework.launch(&offer, &[command_task("unlucky", &offer, "true")]);
 
@@ -76,7 +76,7 @@ fn nothing_is_lost_while_the_disk_is_full_as_root() {
 }
 
 #[test]
-fn master_on_a_full_disk_says_so_and_loses_nothing_that_it_acknowledged_as_root() {
+fn master_on_a_full_disk_reports_it_and_keeps_acknowledged_writes_as_root() {
     let scratch = Scratch::new();
     let Some(disk) = SmallDisk::mount(&scratch.path().join("disk"), 4) else { return };
     let work_dir = format!("--work_dir={}", scratch.join("disk/work"));
@@ -84,7 +84,7 @@ fn master_on_a_full_disk_says_so_and_loses_nothing_that_it_acknowledged_as_root(
     let role = |number: usize| format!("{number:0200}");
     assert!(weigh(cluster.master(), &role(0)));
     disk.fill();
-    // The log has taken some room ahead. The master may also end between two writes, when it truncates.
+    // The log preallocates some space. The master may also exit between two writes, during a truncation.
     let refused = (1..1000).find(|number| !weigh(cluster.master(), &role(*number))).expect("a full disk");
     let assert_told = |log: &str| {
         let reason = log.lines().rfind(|line| line.contains("the master cannot go on")).expect("a reason");
@@ -92,7 +92,7 @@ fn master_on_a_full_disk_says_so_and_loses_nothing_that_it_acknowledged_as_root(
     };
     assert_eq!(cluster.daemon().wait().code(), Some(1));
     assert_told(&cluster.daemon().log());
-    // Whatever supervises it starts it again and again.
+    // Simulate a supervisor that keeps restarting it.
     for _ in 0..3 {
         let again = finish(mesos(&scratch).args(["master", "--ip=127.0.0.1", "--port=0", &work_dir]));
         assert_eq!(again.code, Some(1));
@@ -101,7 +101,7 @@ fn master_on_a_full_disk_says_so_and_loses_nothing_that_it_acknowledged_as_root(
 
     disk.free();
     cluster.restart_master();
-    // What was not acknowledged may be there or not, until it is repeated.
+    // An unacknowledged write may or may not have been applied, so repeat it.
     assert!(weigh(cluster.master(), &role(refused)));
     assert_eq!(weighed(cluster.master()), (0..=refused).map(role).collect::<Vec<_>>());
 }

@@ -1,4 +1,4 @@
-//! Ids and offers that cannot be.
+//! Tests of invalid IDs and offers.
 
 use serde_json::{Value, json};
 
@@ -13,9 +13,9 @@ fn assert_invalid(framework: &mut Framework, id: &str) {
     assert!(status["message"].as_str().is_some_and(|text| !text.is_empty()), "{status}");
 }
 
-/// Each is an error of its own; the good task beside them runs.
+/// Each invalid task fails on its own, and the valid task in the same launch runs.
 #[test]
-fn task_ids_that_could_not_be_a_file_are_errors() {
+fn task_ids_that_are_not_valid_file_names_are_rejected() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("ids"));
     let long = "x".repeat(256);
@@ -35,7 +35,7 @@ fn task_ids_that_could_not_be_a_file_are_errors() {
 }
 
 #[test]
-fn executor_ids_that_could_not_be_a_file_are_errors() {
+fn executor_ids_that_are_not_valid_file_names_are_rejected() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("executors"));
     let long = "x".repeat(256);
@@ -48,7 +48,7 @@ fn executor_ids_that_could_not_be_a_file_are_errors() {
 }
 
 #[test]
-fn tasks_that_make_no_sense_are_errors() {
+fn invalid_tasks_are_rejected() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("senseless"));
     let offer = framework.offer();
@@ -77,7 +77,7 @@ fn tasks_that_make_no_sense_are_errors() {
 }
 
 #[test]
-fn id_of_a_live_task_is_not_given_twice() {
+fn duplicate_task_id_is_rejected() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("twice"));
     framework.run(|offer| command_task("task", offer, "sleep 1000"));
@@ -96,7 +96,7 @@ fn id_of_a_live_task_is_not_given_twice() {
 }
 
 #[test]
-fn offers_that_are_not_there_lose_their_tasks() {
+fn tasks_on_invalid_offers_are_lost() {
     let cluster = Cluster::local(2);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("offers"));
     let offers = crate::harness::until("offers of both agents", || {
@@ -122,12 +122,12 @@ fn offers_that_are_not_there_lose_their_tasks() {
         let seen = [&status["state"], &status["reason"]];
         assert_eq!(seen, [&json!("TASK_LOST"), &json!("REASON_INVALID_OFFERS")], "{status}");
     }
-    // The good ones among them went back.
+    // The valid offers among them were released.
     framework.offer();
 }
 
 #[test]
-fn calls_about_what_is_not_there_change_nothing() {
+fn calls_with_unknown_ids_have_no_effect() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("nothing"));
     let status = framework.run(|offer| command_task("task", offer, "sleep 1000"));

@@ -1,4 +1,4 @@
-//! Messages of the old protocol from strangers.
+//! Tests of v0 protocol messages from unknown senders.
 
 use mesos_api::internal;
 use mesos_api::v1::{ExecutorId, FrameworkId, TaskId, TaskState, TaskStatus, scheduler};
@@ -7,10 +7,10 @@ use stout::WireMessage;
 
 use crate::harness::{Cluster, Connection, Framework, command_task, framework_info, get};
 
-/// Who sends them: nobody listens there.
+/// The sender's PID. Nothing listens at this address.
 const STRANGER: &str = "stranger(1)@127.0.0.1:1";
 
-/// Posts a message; its receiver is there.
+/// Posts a message to an existing actor.
 #[track_caller]
 fn send(address: &str, process: &str, name: &str, body: &[u8]) {
     let mut connection = Connection::open(address);
@@ -27,7 +27,7 @@ fn send_message<M: WireMessage>(address: &str, process: &str, message: &M) {
     send(address, process, M::wire_name(), &message.encode_wire());
 }
 
-/// Bytes that differ from run to run of the generator, but not from run to run of the test.
+/// Returns deterministic pseudorandom bytes for `seed`.
 fn noise(seed: u64, length: usize) -> Vec<u8> {
     let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) | 1;
     (0..length)
@@ -41,7 +41,7 @@ fn noise(seed: u64, length: usize) -> Vec<u8> {
 }
 
 #[test]
-fn messages_that_cannot_be_read_do_no_harm() {
+fn malformed_messages_are_ignored() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("noise"));
     framework.run(|offer| command_task("task", offer, "sleep 1000"));
@@ -66,9 +66,10 @@ fn messages_that_cannot_be_read_do_no_harm() {
     assert_eq!(get(cluster.master(), "/state").status, 200);
 }
 
-/// Everything here would end the task, its framework or its agent, if it came from the one who may say so.
+/// Each of these messages would terminate the task, its framework or its agent if it came from the legitimate
+/// sender.
 #[test]
-fn strangers_change_nothing() {
+fn messages_from_unknown_senders_have_no_effect() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("strangers"));
     let status = framework.run(|offer| command_task("task", offer, "sleep 1000"));
@@ -129,7 +130,7 @@ fn strangers_change_nothing() {
         send_message(master, "master", &call);
     }
 
-    // Had anything been believed, an update had come before the answer to this.
+    // If any message had been accepted, its update would arrive before the reconciliation result.
     let reconcile = json!({ "tasks": [{ "task_id": { "value": "task" } }] });
     framework.call(json!({ "type": "RECONCILE", "reconcile": reconcile }));
     let status = framework.update_of("task");

@@ -1,4 +1,4 @@
-//! Calls of which one member is something else than it should be.
+//! Tests of API calls with one field replaced by an unexpected value.
 
 use serde_json::{Value, json};
 
@@ -7,7 +7,7 @@ use crate::harness::{
     request_bytes, resources, task_id,
 };
 
-/// What a member may be instead.
+/// Returns the values to substitute for a field.
 fn replacements() -> Vec<Value> {
     vec![
         Value::Null,
@@ -25,7 +25,7 @@ fn replacements() -> Vec<Value> {
     ]
 }
 
-/// All forms of a call in which one member is replaced.
+/// Returns every variant of `call` with one field replaced.
 fn mutations(call: &Value) -> Vec<Value> {
     let mut paths = Vec::new();
     collect(call, String::new(), &mut paths);
@@ -40,7 +40,7 @@ fn mutations(call: &Value) -> Vec<Value> {
     all
 }
 
-/// The paths of all members below a value.
+/// Collects the JSON pointers of all fields nested in `value`.
 fn collect(value: &Value, path: String, paths: &mut Vec<String>) {
     let members: Vec<(String, &Value)> = match value {
         Value::Object(members) => members.iter().map(|(key, value)| (key.clone(), value)).collect(),
@@ -56,7 +56,7 @@ fn collect(value: &Value, path: String, paths: &mut Vec<String>) {
     }
 }
 
-/// Makes calls; gives how many there were.
+/// Sends every mutation of `calls` and returns the number sent.
 #[track_caller]
 fn make(address: &str, path: &str, stream_id: Option<&str>, calls: &[Value]) -> usize {
     let mut connection = Connection::open(address);
@@ -66,15 +66,15 @@ fn make(address: &str, path: &str, stream_id: Option<&str>, calls: &[Value]) -> 
     for call in calls.iter().flat_map(mutations) {
         count += 1;
         connection.send(&request_bytes("POST", path, &headers, call.to_string().as_bytes()));
-        let head = connection.head().unwrap_or_else(|| panic!("no answer to {call}"));
+        let head = connection.head().unwrap_or_else(|| panic!("no response to {call}"));
         let refused = (400..500).contains(&head.status) || head.status == 501;
         assert!(refused || [200, 202].contains(&head.status), "{call}: {head:?}");
         let length = head.header("content-length").and_then(|length| length.parse().ok());
-        // Who is refused is told why.
+        // A rejection must include a reason.
         assert!(head.status != 400 || length > Some(10), "{call}: {head:?}");
         match length {
             Some(length) => drop(connection.bytes(length)),
-            // A stream: nobody waits for its end.
+            // The response is a stream, so reconnect instead of waiting for its end.
             None => connection = Connection::open(address),
         }
     }
@@ -99,7 +99,7 @@ fn info() -> Value {
 }
 
 #[test]
-fn mutated_calls_of_schedulers_are_answered() {
+fn mutated_scheduler_calls_get_a_response() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("victim"));
     let status = framework.run(|offer| command_task("task", offer, "sleep 1000"));
@@ -145,7 +145,7 @@ fn mutated_calls_of_schedulers_are_answered() {
 }
 
 #[test]
-fn mutated_calls_of_operators_and_executors_are_answered() {
+fn mutated_operator_and_executor_calls_get_a_response() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("victim"));
     let status = framework.run(|offer| command_task("task", offer, "sleep 1000"));
@@ -248,9 +248,9 @@ fn mutated_calls_of_operators_and_executors_are_answered() {
     framework.updates_to("task", "TASK_KILLED");
 }
 
-/// On offers of their own, so that each is looked at in all depth.
+/// Each operation uses a valid offer, so that it goes through full validation.
 #[test]
-fn mutated_operations_are_refused_or_carried_out() {
+fn mutated_operations_are_rejected_or_applied() {
     let cluster =
         Cluster::separate(1, &["--allocation_interval=5ms"], &["--executor_shutdown_grace_period=1secs"]);
     let mut info = framework_info("victim");
@@ -305,7 +305,7 @@ fn mutated_operations_are_refused_or_carried_out() {
         let answer = framework.try_call(json!({ "type": "ACCEPT", "accept": accept }));
         match answer.status {
             202 => {}
-            // The offer was not touched.
+            // The offer is still valid.
             400 => offer = Some(current),
             status => panic!("{operation}: {status} {}", answer.text()),
         }

@@ -1,4 +1,4 @@
-//! Requests that are wrong.
+//! Tests of invalid requests.
 
 use mesos_api::v1::scheduler;
 use mesos_api::{Message, protobuf};
@@ -12,7 +12,7 @@ use crate::harness::{
 const JSON: &str = "application/json";
 const PROTOBUF: &str = "application/x-protobuf";
 
-/// The APIs of a cluster: address, path.
+/// Returns the address and path of each of a cluster's APIs.
 fn apis(cluster: &Cluster) -> [(String, &'static str); 4] {
     let (master, agent) = (cluster.master().to_owned(), cluster.agent(0).to_owned());
     [
@@ -31,7 +31,7 @@ fn assert_serves(cluster: &Cluster) {
 }
 
 #[test]
-fn body_that_cannot_be_read_is_400() {
+fn malformed_body_is_400() {
     let cluster = shared();
     let deep = [b"{\"type\":".repeat(100_000), b"1".to_vec()].concat();
     let lists = b"[".repeat(100_000);
@@ -46,7 +46,7 @@ fn body_that_cannot_be_read_is_400() {
         (JSON, &deep),
         (JSON, &lists),
         (PROTOBUF, b"\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff\xff"),
-        // A member that says to be longer than all that is there.
+        // A field whose declared length exceeds the message.
         (PROTOBUF, b"\x0a\xff\xff\xff\xff\x0f"),
     ];
     for (address, path) in apis(&cluster) {
@@ -61,7 +61,7 @@ fn body_that_cannot_be_read_is_400() {
 }
 
 #[test]
-fn call_without_type_or_of_an_unknown_one_is_400() {
+fn call_with_a_missing_or_unknown_type_is_400() {
     let cluster = shared();
     for (address, path) in apis(&cluster) {
         for body in ["{}", r#"{"type":"NO_SUCH_CALL"}"#, r#"{"framework_id":{"value":"x"}}"#] {
@@ -72,7 +72,7 @@ fn call_without_type_or_of_an_unknown_one_is_400() {
     }
 }
 
-/// The answer names what is missing.
+/// The response names the missing field.
 #[test]
 fn missing_required_field_is_named() {
     let cluster = shared();
@@ -113,12 +113,12 @@ fn missing_required_field_is_named() {
     assert!(answer.text().contains("name"), "{}", answer.text());
 }
 
-/// The bytes of a call, without the required `name` (field 2) of its FrameworkInfo, which is empty.
+/// Encodes a call, then removes the empty required `name` (field 2) from its `FrameworkInfo`.
 fn without_empty_name<M: Message>(call: &M) -> Vec<u8> {
     let bytes = protobuf::encode(call);
     let at = bytes.windows(2).rposition(|pair| pair == [0x12, 0x00]).expect("an empty name");
     let mut bytes = [&bytes[..at], &bytes[at + 2..]].concat();
-    // Whatever it is in is two bytes shorter now: the members around it begin before it.
+    // Shorten each enclosing message by two bytes. Their headers all precede the removed field.
     let mut position = 0;
     while position < at {
         let (tag, length) = (bytes[position], usize::from(bytes[position + 1]));
@@ -133,7 +133,7 @@ fn without_empty_name<M: Message>(call: &M) -> Vec<u8> {
 }
 
 #[test]
-fn wrong_media_types_and_methods_are_told_apart() {
+fn wrong_media_types_and_methods_get_distinct_statuses() {
     let cluster = shared();
     let body = json!({ "type": "GET_HEALTH" }).to_string();
     let body = body.as_bytes();
@@ -172,7 +172,7 @@ fn wrong_media_types_and_methods_are_told_apart() {
 }
 
 #[test]
-fn calls_that_come_too_early_or_on_a_wrong_stream_are_refused() {
+fn calls_before_subscribing_or_on_the_wrong_stream_are_rejected() {
     let cluster = shared();
     let call = json!({ "type": "REVIVE", "framework_id": { "value": "no-such-framework" } });
     assert_eq!(post_json(cluster.master(), "/api/v1/scheduler", &call).status, 400);
@@ -182,15 +182,19 @@ fn calls_that_come_too_early_or_on_a_wrong_stream_are_refused() {
     let headers = [("Content-Type", JSON), ("Mesos-Stream-Id", framework.stream_id.as_str())];
     let body = subscribe.to_string();
     let answer = request(cluster.master(), "POST", "/api/v1/scheduler", &headers, body.as_bytes());
-    assert_eq!(answer.status, 400, "a subscription has no stream yet");
+    assert_eq!(answer.status, 400, "SUBSCRIBE must not carry a stream ID");
     subscribe["framework_id"] = task_id("other");
-    assert_eq!(post_json(cluster.master(), "/api/v1/scheduler", &subscribe).status, 400, "two ids");
+    assert_eq!(
+        post_json(cluster.master(), "/api/v1/scheduler", &subscribe).status,
+        400,
+        "mismatched framework IDs"
+    );
     let old = framework.stream_id.clone();
     drop(framework.fail_over());
     let new = std::mem::replace(&mut framework.stream_id, old);
     assert_eq!(framework.try_call(json!({ "type": "REVIVE" })).status, 400, "the stream was replaced");
     framework.stream_id = new;
-    // Nobody knows these operations.
+    // These operations are unknown to the master.
     for (kind, status) in [("ACKNOWLEDGE_OPERATION_STATUS", 202), ("RECONCILE_OPERATIONS", 200)] {
         let mut call = json!({ "type": kind });
         call[kind.to_lowercase()] = json!({ "agent_id": task_id("a"), "uuid": "AAAAAAAAAAAAAAAAAAAAAA==",
@@ -207,9 +211,9 @@ fn calls_that_come_too_early_or_on_a_wrong_stream_are_refused() {
     assert_eq!(executor("MESSAGE", json!({ "data": "" })), 400);
 }
 
-/// A subscription that is refused for what it says gets an ERROR event, and its stream ends.
+/// A subscription with an invalid `FrameworkInfo` gets an ERROR event, and its stream is closed.
 #[test]
-fn refused_frameworks_are_told_why() {
+fn rejected_frameworks_get_the_reason() {
     let cluster = shared();
     let multi = json!([{ "type": "MULTI_ROLE" }]);
     for (change, part) in [
@@ -238,25 +242,25 @@ fn refused_frameworks_are_told_why() {
 }
 
 #[test]
-fn body_over_the_bound_is_413() {
+fn body_over_the_limit_is_413() {
     let cluster = shared();
     for (address, path) in apis(&cluster) {
         let mut connection = Connection::open(&address);
-        // Only the head comes: who announces so much needs not send it.
+        // Send only the head: the declared length is enough for a rejection.
         let head = format!(
             "POST {path} HTTP/1.1\r\nHost: t\r\nContent-Type: {JSON}\r\nContent-Length: 10000000000\r\n\r\n"
         );
         connection.send(head.as_bytes());
         assert_eq!(connection.answer().map(|answer| answer.status), Some(413), "{path}");
     }
-    // In chunks nothing is announced.
+    // A chunked body declares no length.
     let mut connection = Connection::open(cluster.master());
     let head = format!(
         "POST /api/v1 HTTP/1.1\r\nHost: t\r\nContent-Type: {JSON}\r\nTransfer-Encoding: chunked\r\n\r\n"
     );
     connection.send(head.as_bytes());
     let chunk = [b"1000000\r\n".to_vec(), vec![b' '; 16 << 20], b"\r\n".to_vec()].concat();
-    // What comes after the answer is thrown away, or the connection is closed.
+    // The server discards data sent after its response, or closes the connection.
     (0..6).take_while(|_| connection.send(&chunk)).for_each(drop);
     if let Some(answer) = connection.answer() {
         assert_eq!(answer.status, 413);
@@ -265,7 +269,7 @@ fn body_over_the_bound_is_413() {
 }
 
 #[test]
-fn head_over_the_bound_is_refused() {
+fn head_over_the_limit_is_rejected() {
     let cluster = shared();
     let long = "x".repeat(1 << 20);
     let many: String = (0..10_000).map(|number| format!("X-{number}: y\r\n")).collect();
@@ -283,7 +287,7 @@ fn head_over_the_bound_is_refused() {
 }
 
 #[test]
-fn what_is_no_http_is_not_served() {
+fn malformed_http_is_rejected() {
     let cluster = shared();
     for bytes in [
         &b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03"[..],
@@ -306,7 +310,7 @@ fn what_is_no_http_is_not_served() {
 }
 
 #[test]
-fn operator_calls_on_what_is_not_there_are_refused() {
+fn operator_calls_on_unknown_objects_are_rejected() {
     let cluster = shared();
     let agent = task_id("no-such-agent");
     for (call, status) in [

@@ -1,4 +1,4 @@
-//! Starts of an agent that would cost its tasks.
+//! Tests of agent restarts that could lose tasks.
 
 use std::fs;
 
@@ -6,7 +6,7 @@ use serde_json::json;
 
 use crate::harness::{Cluster, Framework, command_task, framework_info, task_id};
 
-/// A cluster whose agent has a task that survives a restart.
+/// Starts a cluster with a checkpointed task, which survives an agent restart.
 fn running() -> (Cluster, Framework) {
     let flags = ["--hostname=localhost", "--executor_reregistration_timeout=15secs"];
     let cluster = Cluster::separate(1, &[], &flags);
@@ -26,7 +26,7 @@ fn assert_refused(cluster: &mut Cluster, agent: usize, text: &str) {
 }
 
 #[test]
-fn task_outlives_a_second_agent_another_address_and_an_empty_checkpoint() {
+fn task_survives_a_second_agent_an_address_change_and_an_empty_checkpoint() {
     let (mut cluster, mut framework) = running();
     let second = cluster.add_agent(&[&format!("--work_dir={}", cluster.scratch.join("agent-0"))]);
     assert_refused(&mut cluster, second, "another agent runs in");
@@ -45,7 +45,7 @@ fn task_outlives_a_second_agent_another_address_and_an_empty_checkpoint() {
     cluster.restart_agent(0);
     assert_refused(&mut cluster, 0, "framework.info': it is empty");
 
-    // As an agent of Mesos would have left it.
+    // Mimic the state that an Apache Mesos agent leaves behind.
     fs::remove_file(meta.join("slave.ip")).unwrap();
     cluster.restart_agent(0);
     cluster.until_agents(1);
@@ -55,7 +55,7 @@ fn task_outlives_a_second_agent_another_address_and_an_empty_checkpoint() {
 }
 
 #[test]
-fn task_that_a_clean_up_has_ended_is_not_told_as_dropped() {
+fn task_killed_by_recovery_cleanup_is_not_reported_as_dropped() {
     let (mut cluster, mut framework) = running();
     cluster.agent_daemon(0).kill();
     cluster.configure_agent(0, &["--recover=cleanup", "--executor_shutdown_grace_period=100ms"]);

@@ -1,11 +1,11 @@
-//! Files, and the endpoints that existed before the v1 API.
+//! Tests of the file endpoints and the endpoints that predate the v1 API.
 
 use serde_json::{Value, json};
 
 use crate::harness::{Cluster, Framework, command_task, framework_info, get, get_json, until};
 
 fn names(list: &Value, key: &str) -> Vec<String> {
-    let list = list.as_array().unwrap_or_else(|| panic!("{list} is no list"));
+    let list = list.as_array().unwrap_or_else(|| panic!("{list} is not a list"));
     list.iter().filter_map(|row| row[key].as_str()).map(str::to_owned).collect()
 }
 
@@ -65,7 +65,7 @@ fn files_are_read_in_parts_and_listed_with_their_modes() {
 }
 
 #[test]
-fn state_tells_of_frameworks_and_of_their_tasks_that_are_over() {
+fn state_reports_frameworks_and_their_completed_tasks() {
     let cluster = Cluster::local(1);
     let mut info = framework_info("told");
     info["webui_url"] = "http://told:1234/".into();
@@ -83,20 +83,20 @@ fn state_tells_of_frameworks_and_of_their_tasks_that_are_over() {
     };
     let over =
         |row: Value| row["completed_tasks"].as_array().filter(|tasks| !tasks.is_empty()).map(|_| row.clone());
-    let row = until("the task to be over", || find("frameworks").and_then(over));
+    let row = until("the task to complete", || find("frameworks").and_then(over));
     let task = &row["completed_tasks"][0];
     assert_eq!(task["resources"]["ports"], "[31000-31000]");
     assert_eq!(names(&task["statuses"], "state"), ["TASK_STARTING", "TASK_RUNNING", "TASK_FINISHED"]);
     assert_eq!((&row["webui_url"], &row["hostname"]), (&json!("http://told:1234/"), &json!("told")));
     assert_eq!((&row["active"], row["unregistered_time"].as_f64()), (&json!(true), Some(0.0)));
     framework.teardown();
-    let row = until("the framework to be over", || find("completed_frameworks"));
+    let row = until("the framework to complete", || find("completed_frameworks"));
     assert_eq!(row["active"], false);
     assert!(row["unregistered_time"].as_f64().is_some_and(|time| time > 1.5e9), "{row}");
 }
 
 #[test]
-fn tasks_are_listed_in_parts() {
+fn tasks_endpoint_is_paginated() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("listed"));
     for number in 0..4 {
@@ -112,7 +112,7 @@ fn tasks_are_listed_in_parts() {
 }
 
 #[test]
-fn slaves_tell_what_is_reserved_and_where_they_are() {
+fn slaves_endpoint_reports_reservations_and_pids() {
     let cluster = Cluster::separate(1, &[], &["--resources=cpus(dev):1;cpus:1;mem:512;disk:512"]);
     let slaves = get_json(cluster.master(), "/slaves");
     let slave = &slaves["slaves"][0];

@@ -1,4 +1,4 @@
-//! How executors live.
+//! Tests of the executor's environment and lifetime.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::harness::{
 };
 
 #[test]
-fn executor_finds_in_its_environment_what_it_needs() {
+fn executor_environment_has_the_mesos_variables() {
     let cluster = Cluster::local(1);
     for (checkpoint, expected) in [(false, "0"), (true, "1")] {
         let mut info = framework_info("environment");
@@ -45,9 +45,10 @@ fn executor_finds_in_its_environment_what_it_needs() {
     }
 }
 
-/// With checkpointing it waits for the agent to come back; without, it is over when its stream breaks.
+/// With checkpointing, the executor waits for the agent to restart. Without it, the executor exits when its
+/// stream breaks.
 #[test]
-fn broken_stream_ends_an_executor_that_does_not_checkpoint() {
+fn broken_stream_stops_an_executor_without_checkpointing() {
     let mut cluster = Cluster::separate(1, &[], &[]);
     for checkpoint in [false, true] {
         let mut info = framework_info("broken");
@@ -63,20 +64,20 @@ fn broken_stream_ends_an_executor_that_does_not_checkpoint() {
         cluster.agent_daemon(0).kill();
         if checkpoint {
             cluster.restart_agent(0);
-            kill(task, None).expect("the task lives");
+            kill(task, None).expect("the task is still running");
             framework.kill("task");
             framework.updates_to("task", "TASK_KILLED");
         } else {
-            until("the task to end", || kill(task, None).err());
+            until("the task to exit", || kill(task, None).err());
             cluster.restart_agent(0);
         }
         framework.teardown();
     }
 }
 
-/// An executor that subscribes again goes on where it was.
+/// An executor that resubscribes keeps its tasks.
 #[test]
-fn executor_over_http_may_subscribe_again() {
+fn http_executor_can_resubscribe() {
     let cluster = Cluster::local(1);
     for checkpoint in [false, true] {
         let mut info = framework_info("broken");

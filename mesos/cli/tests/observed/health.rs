@@ -1,4 +1,4 @@
-//! Health checks.
+//! Tests of health checks.
 
 use std::io::{Read, Write};
 use std::net::TcpListener;
@@ -9,7 +9,7 @@ use serde_json::json;
 
 use crate::harness::{Cluster, Framework, command_task, framework_info};
 
-/// Answers every request by 200 or 500; gives its port.
+/// Starts a server that responds with 200 or 500 depending on `healthy`, and returns its port.
 fn serve(healthy: Arc<AtomicBool>) -> u16 {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
     let port = listener.local_addr().expect("an address").port();
@@ -17,7 +17,7 @@ fn serve(healthy: Arc<AtomicBool>) -> u16 {
         for mut stream in listener.incoming().flatten() {
             let status = if healthy.load(Ordering::Acquire) { "200 OK" } else { "500 Internal Server Error" };
             let mut request = [0; 4096];
-            // Whoever asks may be gone: it is asked again.
+            // Ignore errors: the checker may have disconnected, and will retry.
             let _ = stream.read(&mut request);
             let _ = stream.write_all(
                 format!("HTTP/1.1 {status}\r\nContent-Length: 0\r\nConnection: close\r\n\r\n").as_bytes(),

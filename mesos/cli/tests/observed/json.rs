@@ -1,13 +1,13 @@
-//! The JSON of the APIs.
+//! Tests of the APIs' JSON encoding.
 
 use serde_json::json;
 
 use crate::harness::{Cluster, Framework, command_task, framework_info, get_json, post_json, shared};
 
-/// A client sends `slave_id` beside `agent_id`, null for what it does not have, and one operation where a list is
-/// expected.
+/// The client sends `slave_id` in addition to `agent_id`, null for absent fields, and a single operation
+/// where a list is expected.
 #[test]
-fn unknown_members_null_and_a_single_element_are_taken() {
+fn unknown_fields_null_and_a_single_element_are_accepted() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("lenient"));
     let offer = framework.offer();
@@ -23,12 +23,12 @@ fn unknown_members_null_and_a_single_element_are_taken() {
 }
 
 #[test]
-fn v1_says_agent_where_state_says_slave() {
+fn v1_uses_agent_where_state_uses_slave() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("dialects"));
     let offer = framework.offer();
     assert!(offer["agent_id"]["value"].is_string() && offer.get("slave_id").is_none(), "{offer}");
-    // The agent's own word, as no executor gets that far.
+    // The fetch fails before an executor starts, so the update comes from the agent.
     let mut task = command_task("unfetched", &offer, "true");
     task["command"]["uris"] = json!([{ "value": "/no/such/file" }]);
     framework.launch(&offer, &[task]);
@@ -51,7 +51,7 @@ fn scalars_are_floats_and_times_are_nanoseconds() {
 }
 
 #[test]
-fn member_that_would_be_empty_is_left_out() {
+fn empty_field_is_omitted() {
     let cluster = shared();
     let answer = post_json(cluster.agent(0), "/api/v1", &json!({ "type": "GET_CONTAINERS" }));
     assert_eq!(answer.text(), r#"{"type":"GET_CONTAINERS"}"#);

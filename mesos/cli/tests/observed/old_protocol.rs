@@ -1,4 +1,4 @@
-//! The old protocol, byte by byte; `clients.rs` has drivers that speak it.
+//! Byte-level tests of the v0 protocol. `clients.rs` tests it with drivers.
 
 use std::io::{Read, Write};
 use std::net::{TcpListener, TcpStream};
@@ -8,7 +8,7 @@ use mesos_api::{internal, json, protobuf};
 
 use crate::harness::{Connection, PATIENCE, framework_info, get, get_json, shared};
 
-/// A process with a port of its own, which messages are sent to.
+/// A fake libprocess peer that receives messages on its own port.
 struct Peer {
     listener: TcpListener,
     pid: String,
@@ -21,10 +21,10 @@ impl Peer {
         Self { listener, pid }
     }
 
-    /// Waits for a connection of the other side, and for a request on it: its lines, and its body.
+    /// Accepts a connection and reads one request. Returns the stream, the head lines and the body.
     fn receive(&self) -> (TcpStream, Vec<String>, Vec<u8>) {
         let (mut stream, _) = self.listener.accept().expect("a connection");
-        stream.set_read_timeout(Some(PATIENCE)).expect("a timeout can be set");
+        stream.set_read_timeout(Some(PATIENCE)).expect("failed to set the read timeout");
         let mut received = Vec::new();
         let end = |received: &[u8]| received.windows(5).position(|part| part == b"0\r\n\r\n");
         while end(&received).is_none() {
@@ -49,9 +49,9 @@ fn register() -> Vec<u8> {
     protobuf::encode(&internal::RegisterFrameworkMessage { framework })
 }
 
-/// Who sends a message gets the answer to it as a message, over a connection of the other side.
+/// The reply to a message is another message, sent on a connection that the replying side opens.
 #[test]
-fn answer_to_a_message_comes_over_a_connection_of_the_other_side() {
+fn reply_to_a_message_arrives_on_a_new_connection() {
     let cluster = shared();
     let leader = get_json(cluster.master(), "/state")["leader"].as_str().expect("a PID").to_owned();
     assert_eq!(leader, format!("master@{}", cluster.master()));
@@ -100,9 +100,9 @@ fn answer_to_a_message_comes_over_a_connection_of_the_other_side() {
     }
 }
 
-/// As long as the process exists, whatever the message is.
+/// The status is 202 for any message as long as the target actor exists.
 #[test]
-fn messages_are_answered_by_202_or_404() {
+fn messages_get_202_or_404() {
     let cluster = shared();
     for (head, status) in [
         ("POST /master/no.such.Message HTTP/1.1\r\nLibprocess-From: a@127.0.0.1:1\r\n\r\n", 202),

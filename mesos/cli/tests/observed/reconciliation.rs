@@ -1,4 +1,4 @@
-//! Reconciliation.
+//! Tests of task reconciliation.
 
 use serde_json::{Value, json};
 
@@ -17,7 +17,7 @@ fn assert_answer(status: &Value, state: &str) {
 }
 
 #[test]
-fn implicit_reconciliation_gives_exactly_the_live_tasks() {
+fn implicit_reconciliation_returns_exactly_the_live_tasks() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("implicit"));
     for id in ["over", "live-1", "live-2"] {
@@ -26,7 +26,7 @@ fn implicit_reconciliation_gives_exactly_the_live_tasks() {
     framework.kill("over");
     framework.updates_to_end("over");
     reconcile(&framework, json!([]));
-    // Its answer comes after those to the call before.
+    // This update arrives after those of the previous call, so it marks their end.
     reconcile(&framework, json!([{ "task_id": task_id("never") }]));
     let mut answers = Vec::new();
     loop {

@@ -1,4 +1,4 @@
-//! Tasks that the master does not launch.
+//! Tests of tasks that the master rejects.
 
 use serde_json::{Value, json};
 
@@ -32,7 +32,7 @@ fn task_that_is_larger_than_its_offer_is_an_error() {
     let status = framework.update_of("large");
     assert_refused(&status, "TASK_ERROR", "REASON_TASK_INVALID");
     assert!(status["message"].as_str().is_some_and(|text| text.contains("1000")), "{status}");
-    // Nothing of the offer was used.
+    // None of the offer's resources were consumed.
     framework.offer_of(2.0);
 }
 

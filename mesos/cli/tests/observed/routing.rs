@@ -1,12 +1,12 @@
-//! Paths, methods and connections.
+//! Tests of HTTP paths, methods and connections.
 
 use serde_json::json;
 
 use crate::harness::{Cluster, Connection, curl, get, get_json, post_json, request, request_bytes, shared};
 
-/// A path that nobody serves reaches whoever serves the longest beginning of it.
+/// A path without a route is handled by the route with the longest matching prefix.
 #[test]
-fn longest_beginning_of_a_path_is_served() {
+fn longest_path_prefix_is_served() {
     let cluster = shared();
     let call = json!({ "type": "GET_HEALTH" });
     for (address, path) in [
@@ -22,7 +22,7 @@ fn longest_beginning_of_a_path_is_served() {
 }
 
 #[test]
-fn frameworks_with_a_slash_at_the_end_is_not_found() {
+fn frameworks_with_a_trailing_slash_is_not_found() {
     let cluster = shared();
     let answer = get(cluster.master(), "/master/frameworks/");
     assert_eq!((answer.status, answer.text().as_str()), (404, ""));
@@ -32,7 +32,7 @@ fn frameworks_with_a_slash_at_the_end_is_not_found() {
 }
 
 #[test]
-fn paths_work_without_the_name_of_the_process_and_with_a_suffix() {
+fn paths_work_without_the_process_id_and_with_a_json_suffix() {
     let cluster = shared();
     for path in ["/state", "/master/state", "/state.json", "/master/state.json", "/master/state?x=y"] {
         assert_eq!(get_json(cluster.master(), path)["activated_slaves"], 2.0, "{path}");
@@ -70,7 +70,7 @@ fn get_of_the_scheduler_api_of_the_leader_is_405() {
 }
 
 #[test]
-fn connection_is_closed_when_that_is_asked_for() {
+fn connection_is_closed_on_request() {
     let cluster = shared();
     let mut connection = Connection::open(cluster.master());
     connection.send(&request_bytes("GET", "/version", &[("Connection", "close")], b""));
@@ -79,10 +79,10 @@ fn connection_is_closed_when_that_is_asked_for() {
 }
 
 #[test]
-fn connection_is_kept_for_more_requests() {
+fn connection_is_kept_alive() {
     let cluster = shared();
     let mut connection = Connection::open(cluster.master());
-    // One after another, and without waiting for answers.
+    // Sequential requests, then pipelined ones.
     for count in [1, 1, 3] {
         let request = request_bytes("GET", "/version", &[], b"");
         connection.send(&request.repeat(count));
@@ -93,7 +93,7 @@ fn connection_is_kept_for_more_requests() {
 }
 
 #[test]
-fn http_1_0_may_keep_the_connection() {
+fn http_1_0_supports_keep_alive() {
     let cluster = shared();
     let mut connection = Connection::open(cluster.master());
     for _ in 0..2 {
@@ -109,7 +109,7 @@ fn http_1_0_may_keep_the_connection() {
 }
 
 #[test]
-fn body_may_come_in_chunks() {
+fn request_body_can_be_chunked() {
     let cluster = shared();
     let mut connection = Connection::open(cluster.master());
     connection.send(b"POST /api/v1 HTTP/1.1\r\nHost: test\r\nContent-Type: application/json\r\n");
@@ -123,7 +123,7 @@ fn body_may_come_in_chunks() {
 }
 
 #[test]
-fn long_answers_are_packed_where_that_is_accepted() {
+fn long_responses_are_compressed_when_gzip_is_accepted() {
     let cluster = shared();
     let answer = request(cluster.master(), "GET", "/state", &[("Accept-Encoding", "gzip")], b"");
     assert_eq!((answer.status, answer.header("content-encoding")), (200, Some("gzip")));
@@ -132,9 +132,9 @@ fn long_answers_are_packed_where_that_is_accepted() {
     assert_eq!(answer.header("content-encoding"), None);
 }
 
-/// It asks for packed answers, announces long bodies by `Expect`, and speaks older forms of HTTP.
+/// curl requests compressed responses, sends `Expect` before long bodies, and can use older HTTP versions.
 #[test]
-fn curl_gets_what_it_asks_for() {
+fn curl_requests_succeed() {
     let cluster = shared();
     let url = |path: &str| format!("http://{}{path}", cluster.master());
     let Some(state) = curl(&["--compressed", &url("/state")]) else { return };
@@ -145,9 +145,9 @@ fn curl_gets_what_it_asks_for() {
     let (data, call_url) = (format!("@{path}"), url("/api/v1"));
     let post = ["--header", "Content-Type: application/json", "--data-binary", &data, &call_url];
     for form in [&[][..], &["--http1.0"], &["--header", "Transfer-Encoding: chunked"]] {
-        let answer = curl(&[form, &post].concat()).expect("there is curl").stdout;
+        let answer = curl(&[form, &post].concat()).expect("curl is installed").stdout;
         assert_eq!(answer, r#"{"type":"GET_HEALTH","get_health":{"healthy":true}}"#, "{form:?}");
     }
-    let head = curl(&["--head", &url("/master/redirect")]).expect("there is curl").stdout;
+    let head = curl(&["--head", &url("/master/redirect")]).expect("curl is installed").stdout;
     assert!(head.starts_with("HTTP/1.1 307 "), "{head}");
 }

@@ -1,4 +1,4 @@
-//! Sessions in containers.
+//! Tests of container sessions.
 
 use serde_json::{Value, json};
 
@@ -7,7 +7,7 @@ use crate::harness::{Connection, post_json, request_bytes, shared};
 const RECORDIO: (&str, &str) = ("Accept", "application/recordio");
 const JSON: (&str, &str) = ("Content-Type", "application/json");
 
-/// Launches a container that a session can be in; gives its id.
+/// Launches a parent container for a session and returns its ID.
 fn parent(agent: &str, name: &str) -> Value {
     let id = json!({ "value": name });
     let launch = json!({ "container_id": id, "command": { "value": "exec sleep 600" } });
@@ -21,7 +21,7 @@ fn end(agent: &str, id: &Value) {
     assert_eq!(post_json(agent, "/api/v1", &call).status, 200);
 }
 
-/// The data of the next record with some, which is one chunk.
+/// Returns the type and data of the next data record. Each record is one chunk.
 fn data(connection: &mut Connection) -> Option<(String, String)> {
     loop {
         let chunk = connection.chunk()?;
@@ -70,7 +70,7 @@ fn session_is_a_stream_of_records_in_both_directions() {
     send(&mut input, stdin(""));
     assert_eq!(data(&mut output), Some(("STDERR".to_owned(), "ZG9uZQo=".to_owned())));
     assert_eq!(data(&mut output), None);
-    // The container has ended: no more input is waited for.
+    // The container has exited, so the agent stops waiting for input.
     assert_eq!(input.answer().expect("an answer").status, 200);
     end(agent, &parent);
 }

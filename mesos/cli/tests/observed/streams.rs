@@ -1,4 +1,4 @@
-//! Event streams.
+//! Tests of event streams.
 
 use std::time::{Duration, Instant};
 
@@ -10,7 +10,7 @@ use crate::harness::{
     Cluster, Connection, Events, Framework, command_task, framework_info, request_bytes, shared,
 };
 
-/// Every event of every stream is read so, that it must be a chunk of its own; here many come at a time.
+/// The harness asserts that every event is its own chunk. This test produces many events at once.
 #[test]
 fn one_record_is_one_chunk() {
     let cluster = Cluster::local(1);
@@ -28,7 +28,7 @@ fn one_record_is_one_chunk() {
 }
 
 #[test]
-fn json_records_hold_no_newline() {
+fn json_records_contain_no_newline() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("a\nname"));
     framework.offer();
@@ -41,7 +41,7 @@ fn json_records_hold_no_newline() {
 }
 
 #[test]
-fn heartbeat_follows_subscribed_at_once() {
+fn heartbeat_immediately_follows_subscribed() {
     let cluster = shared();
     let begin = Instant::now();
     let mut framework = Framework::subscribe(cluster.master(), framework_info("heartbeats"));
@@ -59,7 +59,7 @@ fn heartbeat_follows_subscribed_at_once() {
 }
 
 #[test]
-fn heartbeats_come_every_fifteen_seconds() {
+fn heartbeats_are_sent_every_fifteen_seconds() {
     let cluster = shared();
     let mut operator = Events::operator(cluster.master());
     let mut framework = Framework::subscribe(cluster.master(), framework_info("heartbeats"));
@@ -74,7 +74,7 @@ fn heartbeats_come_every_fifteen_seconds() {
 }
 
 #[test]
-fn stream_is_chunked_and_named_by_a_uuid() {
+fn stream_is_chunked_and_identified_by_a_uuid() {
     let cluster = shared();
     let framework = Framework::subscribe(cluster.master(), framework_info("head"));
     let head = &framework.events.head;
@@ -88,7 +88,7 @@ fn stream_is_chunked_and_named_by_a_uuid() {
 }
 
 #[test]
-fn later_calls_need_the_id_of_their_stream() {
+fn later_calls_require_the_stream_id() {
     let cluster = shared();
     let mut framework = Framework::subscribe(cluster.master(), framework_info("stream id"));
     let revive = json!({ "type": "REVIVE" });
@@ -100,9 +100,9 @@ fn later_calls_need_the_id_of_their_stream() {
     assert_eq!(framework.try_call(revive).status, 202);
 }
 
-/// `X` has a member `x`, and no other but `type`.
+/// An event of type `X` has only the fields `type` and `x`.
 #[test]
-fn heartbeat_has_no_member_and_others_have_their_own() {
+fn heartbeat_has_no_payload_and_other_events_have_one() {
     let cluster = Cluster::local(1);
     let mut operator = Events::operator(cluster.master());
     let mut framework = Framework::subscribe(cluster.master(), framework_info("members"));
@@ -129,7 +129,7 @@ fn heartbeat_has_no_member_and_others_have_their_own() {
 }
 
 #[test]
-fn call_is_answered_by_202_without_a_body() {
+fn call_gets_202_without_a_body() {
     let cluster = shared();
     let framework = Framework::subscribe(cluster.master(), framework_info("202"));
     let answer = framework.try_call(json!({ "type": "SUPPRESS" }));
@@ -139,7 +139,7 @@ fn call_is_answered_by_202_without_a_body() {
 }
 
 #[test]
-fn stream_that_was_replaced_gets_an_error_and_ends() {
+fn replaced_stream_gets_an_error_and_is_closed() {
     let cluster = shared();
     let mut framework = Framework::subscribe(cluster.master(), framework_info("failover"));
     let id = framework.id().to_owned();
@@ -154,7 +154,7 @@ fn stream_that_was_replaced_gets_an_error_and_ends() {
 }
 
 #[test]
-fn stream_is_readable_where_gzip_is_accepted() {
+fn stream_is_readable_when_gzip_is_accepted() {
     let cluster = shared();
     let info = framework_info("gzip");
     let call = json!({ "type": "SUBSCRIBE", "subscribe": { "framework_info": info } });

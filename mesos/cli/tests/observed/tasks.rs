@@ -1,4 +1,4 @@
-//! What becomes of tasks.
+//! Tests of task state transitions.
 
 use serde_json::{Value, json};
 
@@ -12,7 +12,7 @@ fn states(statuses: &[Value]) -> Vec<&str> {
 }
 
 #[test]
-fn command_task_starts_runs_and_ends() {
+fn command_task_starts_runs_and_finishes() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("command"));
     let offer = framework.offer();
@@ -29,7 +29,7 @@ fn command_task_starts_runs_and_ends() {
 }
 
 #[test]
-fn custom_executor_alone_sends_updates_and_the_agent_completes_them() {
+fn custom_executor_sends_all_updates_and_the_agent_fills_in_fields() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("custom"));
     let offer = framework.offer();
@@ -52,7 +52,7 @@ fn custom_executor_alone_sends_updates_and_the_agent_completes_them() {
 }
 
 #[test]
-fn exit_status_is_in_the_message_and_a_reason_only_from_the_default_executor() {
+fn exit_status_is_in_the_message_and_only_the_default_executor_sets_a_reason() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("status"));
     let offer = framework.offer();
@@ -76,9 +76,9 @@ fn exit_status_is_in_the_message_and_a_reason_only_from_the_default_executor() {
     assert_eq!(last["reason"], "REASON_COMMAND_EXECUTOR_FAILED");
 }
 
-/// `python/pymesos_executor.py` does this, too.
+/// `python/pymesos_executor.py` also covers this.
 #[test]
-fn exit_of_an_executor_fails_its_tasks_and_is_told_with_the_wait_status() {
+fn executor_exit_fails_its_tasks_and_is_reported_with_the_wait_status() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("exit"));
     let stop = cluster.scratch.join("stop");
@@ -101,9 +101,9 @@ fn exit_of_an_executor_fails_its_tasks_and_is_told_with_the_wait_status() {
     assert_eq!(failure["status"], 7 << 8);
 }
 
-/// 0.1 cpus and 32 MB, which the master does not know of.
+/// The overhead is 0.1 CPUs and 32 MB, which the master does not account for.
 #[test]
-fn agent_alone_counts_what_a_command_executor_needs() {
+fn only_the_agent_counts_the_command_executor_overhead() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("overhead"));
     framework.run(|offer| command_task("task", offer, "sleep 1000"));

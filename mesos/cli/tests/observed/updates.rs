@@ -1,4 +1,4 @@
-//! Updates on their way.
+//! Tests of status update delivery.
 
 use std::time::Instant;
 
@@ -7,7 +7,7 @@ use serde_json::json;
 use crate::harness::{Cluster, Framework, command_task, framework_info};
 
 #[test]
-fn unacknowledged_update_comes_again_after_ten_seconds_and_the_next_one_waits() {
+fn unacknowledged_update_is_retried_after_ten_seconds_and_blocks_the_next() {
     let cluster = Cluster::local(1);
     let mut framework = Framework::subscribe(cluster.master(), framework_info("silent"));
     framework.acknowledges = false;
@@ -20,7 +20,7 @@ fn unacknowledged_update_comes_again_after_ten_seconds_and_the_next_one_waits() 
     assert_eq!((&first["state"], &second["state"]), (&json!("TASK_STARTING"), &json!("TASK_STARTING")));
     assert_eq!(first["uuid"], second["uuid"]);
     assert!((9.0..15.0).contains(&elapsed.as_secs_f64()), "{elapsed:?}");
-    // A wrong uuid acknowledges nothing.
+    // An acknowledgement with the wrong UUID is ignored.
     let mut wrong = first.clone();
     wrong["uuid"] = json!("AAAAAAAAAAAAAAAAAAAAAA==");
     framework.acknowledge(&wrong);
@@ -32,7 +32,7 @@ fn unacknowledged_update_comes_again_after_ten_seconds_and_the_next_one_waits() 
 }
 
 #[test]
-fn only_frameworks_that_know_task_killing_get_it() {
+fn task_killing_is_sent_only_to_frameworks_with_the_capability() {
     let cluster = Cluster::local(1);
     let mut knowing = framework_info("knowing");
     knowing["capabilities"] = json!([{ "type": "TASK_KILLING_STATE" }]);

@@ -1,11 +1,11 @@
-//! Agents that are cut off.
+//! Tests of partitioned agents.
 
 use serde_json::{Value, json};
 
 use super::site::{Site, until_leads};
 use crate::harness::{Framework, command_task, framework_info, get_json, until};
 
-/// The agents that the registry has as unreachable.
+/// Returns the agents that the registry lists as unreachable.
 fn unreachable(master: &str) -> Vec<Value> {
     let registry = get_json(master, "/registrar(1)/registry");
     let agents = registry["unreachable"]["slaves"].as_array().into_iter().flatten();
@@ -13,7 +13,7 @@ fn unreachable(master: &str) -> Vec<Value> {
 }
 
 #[test]
-fn isolated_agent_is_unreachable_and_comes_back_with_its_tasks_as_root() {
+fn isolated_agent_is_unreachable_and_reregisters_with_its_tasks_as_root() {
     let Some(site) = Site::new(2) else { return };
     let _master =
         site.master(0, &["--quorum=1", "--agent_ping_timeout=1secs", "--max_agent_ping_timeouts=4"]);
@@ -33,7 +33,7 @@ fn isolated_agent_is_unreachable_and_comes_back_with_its_tasks_as_root() {
     }
     assert_eq!(unreachable(&master), [before["agent_id"].clone()]);
     site.scratch.file("go", "");
-    until("a task to end behind the cut", || std::fs::metadata(format!("{go}.seen")).ok());
+    until("a task to exit during the partition", || std::fs::metadata(format!("{go}.seen")).ok());
 
     site.lan.heal(1);
     let back = framework.updates_to("living", "TASK_RUNNING").pop().expect("an update");
@@ -42,5 +42,5 @@ fn isolated_agent_is_unreachable_and_comes_back_with_its_tasks_as_root() {
     framework.updates_to("ending", "TASK_FINISHED");
     framework.kill("living");
     let killed = framework.updates_to("living", "TASK_KILLED").pop().expect("an update");
-    assert_eq!(killed["source"], "SOURCE_EXECUTOR", "it has run until now");
+    assert_eq!(killed["source"], "SOURCE_EXECUTOR", "the task ran until it was killed");
 }

@@ -1,9 +1,10 @@
-//! Leaders that are cut off.
+//! Tests of partitioned leaders.
 
 use super::site::{Site, address, until_leads};
 use crate::harness::{Daemon, Framework, command_task, framework_info, get_json, until, weigh, weighed};
 
-/// Masters on the first three machines, whose replicas all vote. The first one leads.
+/// Starts masters on the first three machines and waits until all their replicas vote. The first is the
+/// leader.
 fn three_masters(site: &Site, flags: &[&str]) -> [Daemon; 3] {
     let masters = [0, 1, 2].map(|machine| site.master(machine, flags));
     for machine in 0..3 {
@@ -22,14 +23,14 @@ fn assert_ends(master: &mut Daemon, words: &[&str]) {
 }
 
 #[test]
-fn isolated_leader_ends_and_the_next_one_has_its_writes_and_its_tasks_as_root() {
+fn isolated_leader_exits_and_its_successor_has_its_writes_and_tasks_as_root() {
     let Some(site) = Site::new(4) else { return };
     let mut masters = three_masters(&site, &["--quorum=2"]);
     let first = until_leads(0);
     let _agent = site.agent(3);
     let mut framework = Framework::subscribe(&first, framework_info("patient"));
     framework.run(|offer| command_task("task", offer, "exec sleep 1000"));
-    // The next leader does not get this write: it has to learn of it from the third master.
+    // The next leader misses this write and must learn it from the third master.
     site.lan.cut(0, 1);
     assert!(weigh(&first, "early"));
 
@@ -47,7 +48,7 @@ fn isolated_leader_ends_and_the_next_one_has_its_writes_and_its_tasks_as_root() 
 }
 
 #[test]
-fn leader_that_reaches_zookeeper_and_no_replica_acknowledges_no_write_as_root() {
+fn leader_that_reaches_zookeeper_but_no_replica_acknowledges_no_write_as_root() {
     let Some(site) = Site::new(3) else { return };
     let mut masters = three_masters(&site, &["--quorum=2", "--registry_store_timeout=6secs"]);
     let first = until_leads(0);
@@ -61,7 +62,8 @@ fn leader_that_reaches_zookeeper_and_no_replica_acknowledges_no_write_as_root() 
     assert!(weigh(&second, "late"));
     assert_eq!(weighed(&second), ["early", "late"]);
 
-    // Its replica has the write that nobody acknowledged, and lacks the later one. That must not show when it leads again.
+    // The old leader's replica has the unacknowledged write and lacks the later one. Neither may be visible
+    // when it is elected again.
     site.lan.heal(0);
     let [_, second, third] = masters;
     let _first = site.master(0, &["--quorum=2"]);

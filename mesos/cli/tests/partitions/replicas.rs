@@ -1,4 +1,4 @@
-//! Replicas of a log that are cut off.
+//! Tests of partitioned log replicas.
 
 use std::ops::RangeInclusive;
 
@@ -11,7 +11,7 @@ const WRITER: usize = 0;
 const VOTER: usize = 1;
 const FOLLOWER: usize = 2;
 
-/// Starts a command of `mesos log` with the replica of a machine.
+/// Starts a `mesos log` command on a machine's replica.
 fn start(site: &Site, machine: usize, command: &[&str]) -> Daemon {
     let (servers, path) = (site.zookeeper.url("").replace("zk://", "--servers="), site.directory(machine));
     site.start(machine, command, &["--quorum=2", "--znode=/log", &servers, "--path", &path])
@@ -25,7 +25,8 @@ fn append(site: &Site, sizes: RangeInclusive<u32>) {
     assert!(writer.wait().success());
 }
 
-/// Waits until a follower has read the entry of a size; it must have read each smaller one before, and nothing else.
+/// Waits until the follower has read the entry of size `last`, and asserts that it read exactly the entries
+/// up to that one, in order.
 #[track_caller]
 fn assert_reads_to(follower: &mut Daemon, last: u32) {
     let line = format!(" append {last}B\n");
@@ -42,12 +43,12 @@ fn isolated_replica_catches_up_and_votes_again_as_root() {
     }
     let mut voter = start(&site, VOTER, &["log", "replica"]);
     let mut follower = start(&site, FOLLOWER, &["log", "replica", "--follow"]);
-    // An entry is read once there is a later one.
+    // An entry is only read once a later one exists.
     append(&site, 1..=100);
     assert_reads_to(&mut follower, 99);
 
     site.lan.isolate(FOLLOWER);
-    // This writer never gets a connection to it, so TCP has nothing to deliver later.
+    // This writer never connects to the follower, so TCP has nothing to retransmit later.
     append(&site, 101..=200);
     assert_reads_to(&mut follower, 99);
     site.lan.heal(FOLLOWER);

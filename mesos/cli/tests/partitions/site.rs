@@ -1,4 +1,4 @@
-//! Machines and their ZooKeeper.
+//! Simulated machines and their ZooKeeper.
 
 use std::net::TcpStream;
 
@@ -6,12 +6,12 @@ use mesos_testing::{Lan, ZooKeeper};
 
 use crate::harness::{Daemon, Scratch, get, until};
 
-/// A busy machine does not lose such a session.
+/// A session timeout long enough for a busy machine.
 const SESSION: &str = "--zk_session_timeout=6secs";
 
 const PORT: u16 = 5050;
 
-/// Machines for one daemon each. ZooKeeper is where the test is.
+/// A network with one machine per daemon. ZooKeeper runs on the test's own machine.
 pub(super) struct Site {
     pub(super) scratch: Scratch,
     pub(super) zookeeper: ZooKeeper,
@@ -19,7 +19,7 @@ pub(super) struct Site {
 }
 
 impl Site {
-    /// None where something is missing for it, which is said.
+    /// Creates the network, or reports a skip and returns `None` if a prerequisite is missing.
     pub(super) fn new(machines: usize) -> Option<Self> {
         let scratch = Scratch::new();
         let lan = Lan::new(machines)?;
@@ -27,19 +27,20 @@ impl Site {
         Some(Self { scratch, zookeeper, lan })
     }
 
-    /// Starts `mesos` on a machine, to listen at its [`address`].
+    /// Starts `mesos` on a machine, listening on its [`address`].
     pub(super) fn start(&self, machine: usize, command: &[&str], flags: &[&str]) -> Daemon {
         let mut arguments: Vec<String> = command.iter().chain(flags).map(|&word| word.to_owned()).collect();
         arguments.extend([format!("--ip={}", Lan::ip(machine)), format!("--port={PORT}")]);
         self.lan.on(machine, || Daemon::start(&self.scratch, &format!("machine-{machine}"), &arguments))
     }
 
-    /// Where a machine keeps things.
+    /// Returns a machine's work directory.
     pub(super) fn directory(&self, machine: usize) -> String {
         self.scratch.join(&format!("work-{machine}"))
     }
 
-    /// Starts a master and waits until it is a candidate: so masters lead in the order of their starts.
+    /// Starts a master and waits until it is a candidate, so that masters are elected in the order they
+    /// start.
     pub(super) fn master(&self, machine: usize, flags: &[&str]) -> Daemon {
         let zk = format!("--zk={}", self.zookeeper.url("/mesos"));
         let work = format!("--work_dir={}", self.directory(machine));
@@ -64,12 +65,12 @@ impl Site {
     }
 }
 
-/// Where the daemon of a machine listens.
+/// Returns the address of a machine's daemon.
 pub(super) fn address(machine: usize) -> String {
     format!("{}:{PORT}", Lan::ip(machine))
 }
 
-/// Waits until the master of a machine leads, and has read the registry. Gives its address.
+/// Waits until a machine's master is the leader and has recovered the registry. Returns its address.
 #[track_caller]
 pub(super) fn until_leads(machine: usize) -> String {
     let address = address(machine);

@@ -1,4 +1,5 @@
-//! Plugin, agent or master is killed before or after a call that changes a volume. The agent's checkpoints lie between these.
+//! Tests that kill the plugin, agent or master before or after a call that changes a volume. The agent's
+//! checkpoints fall between these points.
 
 use std::fs;
 
@@ -21,19 +22,20 @@ enum Victim {
     Master,
 }
 
-/// Who is killed, "before" or "after" which call.
+/// A crash point: the victim, "before" or "after", and the CSI call.
 type Point = (Victim, &'static str, &'static str);
 
-/// The life of a volume, with a crash in some of its three parts.
+/// A volume's life cycle, with a crash in some of its three phases.
 struct Life<'a> {
     storage: Storage,
     points: &'a [Point],
-    /// The ends of operations. They are acknowledged last, so that none of that is lost in a crash.
+    /// Terminal operation updates. They are acknowledged last, so that no acknowledgement is lost in a crash.
     ends: Vec<Value>,
 }
 
 impl Life<'_> {
-    /// Has operations carried out that lead to these calls, and gives the disk of that kind and size that is offered then.
+    /// Applies operations that trigger `calls`, then returns the next offer with a disk of the type and size
+    /// `next`, and that disk.
     fn accept(
         &mut self,
         offer: &Value,
@@ -80,7 +82,7 @@ impl Life<'_> {
         fs::remove_file(stopped).unwrap();
     }
 
-    /// How many volumes the plugin has.
+    /// Returns the number of volumes that the plugin has.
     fn volumes(&self) -> usize {
         fs::read_dir(&self.storage.root).unwrap().flatten().filter(|entry| entry.path().is_dir()).count()
     }
@@ -97,7 +99,7 @@ impl Life<'_> {
         self.accept(&offer, &operations, &CREATING, ("MOUNT", 40.0))
     }
 
-    /// A task that the crash may cost its life, and one that must find what was on the volume before.
+    /// Runs one task that the crash may kill, then one that must find the volume's earlier data.
     fn run_tasks(&mut self, offer: &Value, volume: &Value) -> Value {
         let id = volume["disk"]["source"]["id"].as_str().unwrap();
         self.storage.cluster.scratch.file(&format!("storage/{id}/file"), "hello");
@@ -146,12 +148,12 @@ fn try_lives(lives: &[Vec<Point>]) {
         life.delete(&offer, &disk, &volume);
         leaks += life.volumes();
     }
-    println!("points tried {}, leaks {leaks}, doubles {doubles}", lives.concat().len());
+    println!("crash points {}, leaked volumes {leaks}, duplicate volumes {doubles}", lives.concat().len());
     assert_eq!((leaks, doubles), (0, 0));
 }
 
 #[test]
-fn no_volume_is_lost_or_made_twice_when_each_party_is_killed_once() {
+fn no_volume_is_leaked_or_duplicated_when_each_component_is_killed_once() {
     try_lives(&[vec![
         (Victim::Agent, "after", "CreateVolume"),
         (Victim::Plugin, "after", "NodePublishVolume"),
@@ -161,7 +163,7 @@ fn no_volume_is_lost_or_made_twice_when_each_party_is_killed_once() {
 
 #[test]
 #[ignore = "takes minutes"]
-fn no_volume_is_lost_or_made_twice_whoever_is_killed_at_whichever_call() {
+fn no_volume_is_leaked_or_duplicated_at_any_crash_point() {
     let mut lives = Vec::new();
     for victim in [Victim::Agent, Victim::Master, Victim::Plugin] {
         for (when, at) in

@@ -1,4 +1,4 @@
-//! A provider from outside that goes, and stays away.
+//! Tests of the permanent removal of an external resource provider.
 
 use serde_json::{Value, json};
 
@@ -8,7 +8,7 @@ use crate::harness::{Cluster, Connection, command_task, launch, post_json, reque
 const PATH: &str = "/api/v1/resource_provider";
 const JSON: (&str, &str) = ("Content-Type", "application/json");
 
-/// A provider with a RAW disk of 100 MB and a license, for as long as it is not dropped.
+/// An external provider with a 100 MB RAW disk and a license. It stays connected until dropped.
 struct Outsider {
     agent: String,
     events: Connection,
@@ -26,7 +26,7 @@ fn subscription(id: Option<&Value>) -> Value {
 
 impl Outsider {
     fn subscribe(agent: &str) -> Self {
-        let (events, head) = until("the agent to take providers", || {
+        let (events, head) = until("the agent to accept providers", || {
             let mut events = Connection::open(agent);
             events.send(&request_bytes("POST", PATH, &[JSON], subscription(None).to_string().as_bytes()));
             events.head().filter(|head| head.status == 200).map(|head| (events, head))
@@ -45,7 +45,7 @@ impl Outsider {
         provider
     }
 
-    /// The next event, which must be of this kind.
+    /// Returns the payload of the next event, which must be of type `kind`.
     fn next(&mut self, kind: &str) -> Value {
         let record = String::from_utf8(self.events.chunk().unwrap()).unwrap();
         let event: Value = serde_json::from_str(record.split_once('\n').unwrap().1).unwrap();
@@ -66,14 +66,14 @@ impl Storage {
         self.configure("MARK_RESOURCE_PROVIDER_GONE", json!({ "resource_provider_id": id }))
     }
 
-    /// What the master says of the agent.
+    /// Returns the master's GET_AGENTS response.
     fn agent_at_master(&self) -> String {
         post_json(self.cluster.master(), "/api/v1", &json!({ "type": "GET_AGENTS" })).text()
     }
 }
 
 #[test]
-fn provider_that_is_marked_gone_takes_its_operations_with_it() {
+fn marking_a_provider_gone_terminates_its_operations() {
     for restarts in [false, true] {
         let mut storage = Storage::new();
         let mut provider = Outsider::subscribe(storage.cluster.agent(0));
@@ -83,10 +83,10 @@ fn provider_that_is_marked_gone_takes_its_operations_with_it() {
             json!({ "type": "CREATE_DISK", "create_disk": { "source": raw, "target_type": "MOUNT" } });
         storage.framework.accept(&offer, &[named("disk", create)]);
         provider.next("apply_operation");
-        assert_eq!(storage.mark_gone(&id), 409, "it is connected");
+        assert_eq!(storage.mark_gone(&id), 409, "the provider is connected");
         drop(provider);
         if restarts {
-            // Only the master knows the operation then.
+            // After this restart, only the master knows the operation.
             storage.cluster.agent_daemon(0).kill();
             storage.cluster.restart_agent(0);
             until("the agent to listen", || Connection::try_open(storage.cluster.agent(0)).ok());
@@ -102,7 +102,7 @@ fn provider_that_is_marked_gone_takes_its_operations_with_it() {
         assert_eq!(post_json(storage.cluster.agent(0), PATH, &subscription(Some(&id))).status, 410);
         assert_eq!(storage.mark_gone(&json!({ "value": "nobody" })), 404);
 
-        // The allocator has the disk of the next one, and nothing of the first.
+        // The allocator offers the new provider's disk and nothing from the removed one.
         let _next = Outsider::subscribe(storage.cluster.agent(0));
         let (offer, _) = storage.disk("RAW", 100.0);
         assert!(!offer.to_string().contains(id["value"].as_str().unwrap()), "{offer}");
@@ -110,7 +110,7 @@ fn provider_that_is_marked_gone_takes_its_operations_with_it() {
 }
 
 #[test]
-fn provider_is_not_marked_gone_while_a_task_has_its_resources() {
+fn provider_cannot_be_marked_gone_while_a_task_uses_its_resources() {
     let mut storage = Storage::new();
     let mut provider = Outsider::subscribe(storage.cluster.agent(0));
     let id = provider.id.clone();
@@ -119,14 +119,16 @@ fn provider_is_not_marked_gone_while_a_task_has_its_resources() {
     let mut task = command_task("user", &offer, "sleep 1000");
     task["resources"].as_array_mut().unwrap().extend(license.cloned());
     storage.framework.accept(&offer, &[launch(&[task])]);
-    // For the executor, and for its task.
+    // Resources are published once for the executor and once for its task.
     for _ in 0..2 {
         let uuid = provider.next("publish_resources")["uuid"].clone();
         provider.call("UPDATE_PUBLISH_RESOURCES_STATUS", json!({ "uuid": uuid, "status": "OK" }));
     }
     storage.framework.updates_to("user", "TASK_RUNNING");
     drop(provider);
-    until("the agent to miss the provider", || (!storage.agent_at_master().contains("RAW")).then_some(()));
+    until("the agent to notice the disconnection", || {
+        (!storage.agent_at_master().contains("RAW")).then_some(())
+    });
     assert_eq!(storage.mark_gone(&id), 409);
     storage.framework.kill("user");
     storage.framework.updates_to_end("user");
@@ -134,7 +136,7 @@ fn provider_is_not_marked_gone_while_a_task_has_its_resources() {
 }
 
 #[test]
-fn who_may_not_configure_providers_may_not_mark_one_gone() {
+fn marking_a_provider_gone_requires_permission_to_configure_providers() {
     let rule = json!({ "principals": { "type": "ANY" }, "resource_providers": { "type": "NONE" } });
     let acls = format!("--acls={}", json!({ "modify_resource_provider_configs": [rule] }));
     let storage = Storage::on(Cluster::separate(0, &[], &[]), &[&acls]);

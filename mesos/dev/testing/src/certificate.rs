@@ -4,7 +4,7 @@ use std::path::Path;
 
 use crate::registry::run;
 
-/// Makes a certificate for 127.0.0.1 that vouches for itself, `ca.crt`, and its key, `key.pem`, in a directory.
+/// Creates a self-signed certificate for 127.0.0.1 (`ca.crt`) and its key (`key.pem`) in `directory`.
 ///
 /// # Panics
 ///

@@ -5,15 +5,15 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// A small file system in memory, gone when this is dropped.
+/// A small tmpfs, unmounted on drop.
 #[derive(Debug)]
 pub struct SmallDisk {
     path: PathBuf,
 }
 
 impl SmallDisk {
-    /// Mounts one on a directory, which is made. None where that is not allowed, which is said: it
-    /// takes root.
+    /// Creates the directory `path` and mounts a tmpfs on it. Reports a skip and returns `None` if mounting
+    /// fails, as it does without root.
     pub fn mount(path: &Path, megabytes: u32) -> Option<Self> {
         fs::create_dir_all(path).expect("a directory");
         let size = format!("size={megabytes}m");
@@ -21,11 +21,11 @@ impl SmallDisk {
         if mounted.is_ok_and(|mounted| mounted.status.success()) {
             return Some(Self { path: path.to_owned() });
         }
-        println!("skipped: a tmpfs cannot be mounted here, which takes root");
+        println!("skipped: mounting a tmpfs requires root");
         None
     }
 
-    /// Takes all the room there is.
+    /// Uses up all free space.
     pub fn fill(&self) {
         let mut file = File::create(self.filling()).expect("a file");
         for size in [64 << 10, 1] {
@@ -33,9 +33,9 @@ impl SmallDisk {
         }
     }
 
-    /// Gives it back.
+    /// Frees the space used by [`fill`](Self::fill).
     pub fn free(&self) {
-        fs::remove_file(self.filling()).expect("a full disk");
+        fs::remove_file(self.filling()).expect("the disk was not filled");
     }
 
     fn filling(&self) -> PathBuf {
@@ -45,7 +45,7 @@ impl SmallDisk {
 
 impl Drop for SmallDisk {
     fn drop(&mut self) {
-        // What is open on it may stay open.
+        // Unmount lazily, since files may still be open.
         let _ = Command::new("umount").arg("--lazy").arg(&self.path).output();
     }
 }

@@ -1,4 +1,4 @@
-//! A container whose launch stands still just before its command may run.
+//! Pauses a container launch just before its command would run.
 
 use std::fs::{self, File};
 use std::io::{Read, Write};
@@ -7,24 +7,26 @@ use std::time::Duration;
 
 use crate::LAUNCH;
 
-/// The parent of a container, which waits for its description while its agent has done all that it has to.
+/// A container's parent process, blocked on reading its launch description after the agent has finished its
+/// part of the launch.
 #[derive(Debug)]
 pub struct HeldLaunch {
     description: Vec<u8>,
-    /// Where the parent reads that.
+    /// The pipe from which the parent reads the description.
     pipe: File,
 }
 
 impl HeldLaunch {
-    /// The arguments with which `/bin/sh` is a helper that holds the first container in a runtime directory: it puts a pipe
-    /// in the place of the description, and turns into this program.
+    /// Returns arguments that make `/bin/sh` a launch helper that pauses the first container in
+    /// `runtime_dir`. The shell replaces the description with a named pipe, then executes this program.
     ///
     /// # Panics
     ///
-    /// This program has no path.
+    /// Panics if the path of the current executable is unavailable.
     #[must_use]
     pub fn helper_arguments(runtime_dir: &Path) -> Vec<String> {
-        let program = std::env::current_exe().expect("this program has a path").display().to_string();
+        let program =
+            std::env::current_exe().expect("failed to find the current executable").display().to_string();
         let script = format!(
             "for file in {}/containers/*/launch_info; do mv $file $file.held; mkfifo $file; done; exec \"$0\" \"$@\"",
             runtime_dir.display()
@@ -32,12 +34,12 @@ impl HeldLaunch {
         vec!["-c".into(), script, program, LAUNCH.to_owned()]
     }
 
-    /// Waits until the agent has told the parent to go on. Unless that `arrives`, it is as if the agent had been killed
-    /// before.
+    /// Waits until the agent has signaled the parent to proceed. If `arrives` is false the signal is
+    /// discarded, as if the agent had been killed before sending it.
     ///
     /// # Panics
     ///
-    /// The helper is another one.
+    /// Panics if the helper was not started with [`helper_arguments`](Self::helper_arguments).
     #[must_use]
     pub fn wait(runtime_dir: &Path, arrives: bool) -> Self {
         let (directory, pid) = loop {
@@ -60,10 +62,10 @@ impl HeldLaunch {
             }
             std::io::Result::Ok(Self { description: fs::read(place)?, pipe })
         };
-        hold().expect("the parent waits at the pipe")
+        hold().expect("the parent is not waiting on the pipe")
     }
 
-    /// Lets the parent go on.
+    /// Lets the parent proceed.
     pub fn release(mut self) {
         // It may have been killed.
         let _ = self.pipe.write_all(&self.description);

@@ -1,4 +1,4 @@
-//! Machines on a network that a test can cut.
+//! Simulated machines on a network that a test can partition.
 
 use std::fs::File;
 use std::marker::PhantomData;
@@ -8,13 +8,14 @@ use std::process::Command;
 
 use nix::sched::{CloneFlags, setns, unshare};
 
-/// No network card has this address.
+/// A MAC address that no interface has.
 const NOBODY: &str = "02:00:00:00:00:99";
 
-/// Network namespaces on one bridge, numbered from 0. They have no names, and so end with the last of their processes.
+/// Network namespaces on one bridge, numbered from 0. They are unnamed, so each disappears with its last
+/// process.
 ///
-/// The thread that makes them, and what it starts, is on one more machine, the [hub](Self::hub), until this is dropped.
-/// All methods panic when the kernel refuses what they do.
+/// The creating thread and the processes that it starts run on an extra machine, the [hub](Self::hub), until
+/// this is dropped. All methods panic if the kernel rejects the operation.
 #[derive(Debug)]
 pub struct Lan {
     /// The last one is the hub.
@@ -23,11 +24,11 @@ pub struct Lan {
 }
 
 impl Lan {
-    /// Makes so many machines beside the hub. None without root or iproute2, which is said.
+    /// Creates `count` machines plus the hub. Reports a skip and returns `None` without root or iproute2.
     pub fn new(count: usize) -> Option<Self> {
         let back = WayBack::to_here();
         if Command::new("ip").arg("-V").output().is_err() || unshare(CloneFlags::CLONE_NEWNET).is_err() {
-            crate::skip("network namespaces take root and Debian's package 'iproute2'");
+            crate::skip("network namespaces require root and Debian's 'iproute2'");
             return None;
         }
         let mut machines = vec![here()];
@@ -36,7 +37,7 @@ impl Lan {
             machines.push(here());
         }
         let lan = Self { machines, _back: back };
-        // Without an address of its own, a bridge changes it with its ports.
+        // Fix the bridge's MAC address, which would otherwise change as ports are added.
         ip("link add name eth0 address 02:00:00:00:00:01 type bridge");
         (0..count).for_each(|machine| lan.plug(machine));
         (0..=count).for_each(|machine| lan.bring_up(machine));
@@ -57,36 +58,37 @@ impl Lan {
         });
     }
 
-    /// The machine of the test itself.
+    /// Returns the index of the machine that the test runs on.
     pub fn hub(&self) -> usize {
         self.machines.len() - 1
     }
 
-    /// The address of a machine.
+    /// Returns a machine's IP address.
     pub fn ip(machine: usize) -> Ipv4Addr {
-        Ipv4Addr::new(10, 77, 0, u8::try_from(machine + 1).expect("a small network"))
+        Ipv4Addr::new(10, 77, 0, u8::try_from(machine + 1).expect("too many machines"))
     }
 
-    /// Does something on a machine: the sockets that it opens and the processes that it starts stay there.
+    /// Runs `work` on a machine. Sockets that it opens and processes that it starts remain there.
     pub fn on<T>(&self, machine: usize, work: impl FnOnce() -> T) -> T {
         let _back = WayBack::to_here();
-        setns(&self.machines[machine], CloneFlags::CLONE_NEWNET).expect("a machine can be entered");
+        setns(&self.machines[machine], CloneFlags::CLONE_NEWNET)
+            .expect("failed to enter the network namespace");
         work()
     }
 
-    /// Has all packets between two machines get lost, and nobody be told.
+    /// Silently drops all packets between two machines.
     pub fn cut(&self, one: usize, other: usize) {
         self.on_both(one, other, |peer| {
             format!("neigh replace {peer} lladdr {NOBODY} dev eth0 nud permanent")
         });
     }
 
-    /// Cuts a machine off from all others, the hub too.
+    /// Partitions a machine from all others, including the hub.
     pub fn isolate(&self, machine: usize) {
         self.others(machine).for_each(|other| self.cut(machine, other));
     }
 
-    /// Has a machine reach all others again.
+    /// Restores a machine's connectivity to all others.
     pub fn heal(&self, machine: usize) {
         for other in self.others(machine) {
             self.on_both(machine, other, |peer| format!("neigh flush to {peer} dev eth0 nud permanent"));
@@ -103,11 +105,11 @@ impl Lan {
     }
 }
 
-/// Takes the thread back to its network namespace of before.
+/// A guard that returns the thread to its previous network namespace.
 #[derive(Debug)]
 struct WayBack {
     namespace: File,
-    /// It must not be dropped by another thread.
+    /// Makes the guard `!Send`, since it must be dropped on the same thread.
     _thread: PhantomData<*const ()>,
 }
 
@@ -119,7 +121,7 @@ impl WayBack {
 
 impl Drop for WayBack {
     fn drop(&mut self) {
-        // Who may not do this has never left.
+        // Without permission for this, the thread never left its namespace.
         let _ = setns(&self.namespace, CloneFlags::CLONE_NEWNET);
     }
 }
@@ -129,6 +131,6 @@ fn here() -> File {
 }
 
 fn ip(arguments: &str) {
-    let done = Command::new("ip").args(arguments.split(' ')).output().expect("ip starts");
+    let done = Command::new("ip").args(arguments.split(' ')).output().expect("failed to run ip");
     assert!(done.status.success(), "ip {arguments}: {}", String::from_utf8_lossy(&done.stderr));
 }

@@ -1,8 +1,8 @@
-//! Fixtures that tests of several packages use. Only tests depend on it.
+//! Test fixtures shared by several packages. Only tests depend on this crate.
 //!
-//! A test program that starts containers is their helper as well, which a test harness could not be: a
-//! helper must not have threads. So it brings its own [`main`], with tests that [`tests!`] lists, and
-//! [`Leftovers`] ends what a failed test leaves running.
+//! A test binary that starts containers also acts as their launch helper. The standard test harness cannot do
+//! that, because a helper must be single-threaded. Such a binary therefore uses this crate's [`main`], lists
+//! its tests with [`tests!`], and uses [`Leftovers`] to kill processes that a failed test leaves running.
 //!
 //! ```no_run
 //! # mod inner {
@@ -47,13 +47,13 @@ pub use lan::Lan;
 pub use registry::{Access, Registry, TestImage};
 pub use zookeeper::ZooKeeper;
 
-/// The first argument that makes a test program a helper.
+/// The first argument that runs a test binary as a launch helper.
 pub const LAUNCH: &str = "containerizer-launch";
 
 /// A test and its name.
 pub type Test = (&'static str, fn());
 
-/// Makes a function `tests` that lists functions of a module as tests, named like them.
+/// Defines a function `tests` that returns the given functions as tests, named by their paths.
 #[macro_export]
 macro_rules! tests {
     ($($name:ident),* $(,)?) => {
@@ -63,8 +63,7 @@ macro_rules! tests {
     };
 }
 
-/// The `main` of a test program: it is the helper of a container if it is called as one, and runs the
-/// tests otherwise.
+/// The entry point of a test binary. Runs `helper` if invoked as a launch helper, and the tests otherwise.
 pub fn main(helper: impl FnOnce(Vec<OsString>) -> ExitCode, tests: impl FnOnce() -> Vec<Test>) -> ExitCode {
     let mut arguments = std::env::args_os().skip(1);
     if arguments.next().is_some_and(|first| first == LAUNCH) {
@@ -79,11 +78,11 @@ pub fn main(helper: impl FnOnce(Vec<OsString>) -> ExitCode, tests: impl FnOnce()
     libtest_mimic::run(&Arguments::from_args(), trials.collect()).exit_code()
 }
 
-/// Says that a test is skipped, and why.
+/// Reports that a test is skipped, and why.
 ///
 /// # Panics
 ///
-/// Panics where none may be: `MESOS_TEST_SKIP_FORBIDDEN` is 1.
+/// Panics if `MESOS_TEST_SKIP_FORBIDDEN` is 1.
 #[track_caller]
 pub fn skip(why: &str) {
     let forbidden = std::env::var_os("MESOS_TEST_SKIP_FORBIDDEN").is_some_and(|value| value == "1");
@@ -91,8 +90,7 @@ pub fn skip(why: &str) {
     println!("skipped: {why}");
 }
 
-/// A port of the loopback address that nobody listens on, and that is given out once. It lies below those that the
-/// system takes for connections.
+/// Returns an unused loopback port, never the same one twice. It is below the ephemeral port range.
 pub fn free_port() -> u16 {
     static NEXT: AtomicU16 = AtomicU16::new(0);
     let first = 10_000 + (std::process::id() % 150) as u16 * 100;
@@ -104,14 +102,14 @@ pub fn free_port() -> u16 {
     }
 }
 
-/// Processes other than this one that have a text in their command line or their environment.
+/// Returns the other processes whose command line or environment contains `text`.
 ///
 /// # Panics
 ///
 /// Panics when the processes cannot be listed.
 pub fn processes_with(text: &str) -> Vec<u32> {
     let mut found = Vec::new();
-    for process in stout::proc::snapshot().expect("processes can be listed") {
+    for process in stout::proc::snapshot().expect("failed to list processes") {
         let file = |name: &str| std::fs::read(format!("/proc/{}/{name}", process.pid)).unwrap_or_default();
         let holds = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).contains(text);
         if process.pid != std::process::id() && (holds(file("cmdline")) || holds(file("environ"))) {
@@ -121,15 +119,15 @@ pub fn processes_with(text: &str) -> Vec<u32> {
     found
 }
 
-/// Ends, when it is dropped, all processes that have a text in their command line or environment, such
-/// as the directory of a test.
+/// A guard that, on drop, kills every process whose command line or environment contains a string, such as a
+/// test's directory.
 #[derive(Debug)]
 pub struct Leftovers(pub String);
 
 impl Drop for Leftovers {
     fn drop(&mut self) {
         for pid in processes_with(&self.0) {
-            // It may have ended meanwhile.
+            // It may have exited already.
             let _ = kill(Pid::from_raw(pid as i32), Signal::SIGKILL);
         }
     }
@@ -143,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn process_that_is_left_is_found_by_its_environment_and_ended() {
+    fn leftover_process_is_found_by_its_environment_and_killed() {
         let text = format!("leftovers-of-{}", std::process::id());
         let mut child = Command::new("sleep").arg("600").env("MARK", &text).spawn().unwrap();
         let leftovers = Leftovers(text);

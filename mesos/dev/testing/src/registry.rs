@@ -1,4 +1,4 @@
-//! A real registry of container images, and images for it.
+//! A real container image registry, and test images.
 
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader};
@@ -12,69 +12,70 @@ use tempfile::TempDir;
 
 use crate::make_certificate;
 
-/// What is needed beside the registry, and the packages of Debian that have it.
+/// The required programs, named like their Debian packages.
 const PROGRAMS: [&str; 4] = ["docker-registry", "skopeo", "umoci", "busybox"];
 
-/// How long the registry may take to serve.
+/// Timeout for the registry to start serving.
 const START_MAX: Duration = Duration::from_secs(60);
 
-/// Starts a program, and kills it when our end of the pipe is closed: also when the tests are killed.
+/// A wrapper script that starts a program and kills it when standard input closes, which also happens if the
+/// tests are killed.
 const KEEPER: &str = r#""$@" >registry.log 2>&1 & echo $!; read -r _; kill -9 $!; wait"#;
 
-/// Whom a registry with a password lets in: `mesos`, with the password `secret`.
+/// The htpasswd file for the user `mesos` with the password `secret`.
 const PASSWORDS: &str = "mesos:$2y$04$5dadP.akpP08npO6h8nvuOcdyzzDpP2qFs0Ce3TmPdlvmhBX/GXgW\n";
 
-/// How one speaks to a registry.
+/// A registry's transport and authentication settings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Access {
-    /// By HTTPS, with a certificate that only [`Registry::ca_file`] vouches for.
+    /// Whether to use HTTPS, with the self-signed certificate [`Registry::ca_file`].
     pub tls: bool,
-    /// As the user `mesos` with the password `secret`.
+    /// Whether to require the user `mesos` with the password `secret`.
     pub password: bool,
 }
 
-/// A registry on a free port of the loopback address, ended when this is dropped.
+/// A registry on a free loopback port, stopped on drop.
 #[derive(Debug)]
 pub struct Registry {
     port: u16,
     access: Access,
     keeper: Child,
-    /// Open for as long as the registry is to run.
+    /// Closing this stops the registry.
     pipe: Option<ChildStdin>,
     directory: TempDir,
 }
 
 pub(crate) fn run(program: &str, arguments: &[&str], directory: &Path) {
     let output = Command::new(program).args(arguments).current_dir(directory).output();
-    let output = output.unwrap_or_else(|error| panic!("{program} cannot be started: {error}"));
+    let output = output.unwrap_or_else(|error| panic!("failed to start {program}: {error}"));
     let said = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{program} {arguments:?}: {said}");
 }
 
-/// Whether everything is there to make images; if not, that is said.
+/// Returns whether the prerequisites for building images are met, and reports a skip if not.
 fn is_installed() -> bool {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let found =
         |program: &&str| std::env::split_paths(&path).any(|directory| directory.join(program).exists());
     if !nix::unistd::geteuid().is_root() {
-        crate::skip("images are made by root");
+        crate::skip("building images requires root");
         return false;
     }
     let missing: Vec<_> = PROGRAMS.iter().filter(|program| !found(program)).collect();
     if !missing.is_empty() {
         crate::skip(&format!(
-            "{missing:?} are missing: Debian has packages of these names, and busybox-static"
+            "{missing:?} are missing; install the Debian packages of these names, and busybox-static"
         ));
     }
     missing.is_empty()
 }
 
 impl Registry {
-    /// Starts a registry. None where it is not installed, which is said.
+    /// Starts a registry, or reports a skip and returns `None` if it is not installed.
     ///
     /// # Panics
     ///
-    /// Panics when it does not serve in time.
+    /// Panics if it does not start serving in time.
     pub fn start(access: Access) -> Option<Self> {
         if !is_installed() {
             return None;
@@ -106,32 +107,32 @@ impl Registry {
             .stdout(Stdio::piped())
             .stderr(File::create(own.join("keeper.log")).expect("a file"))
             .spawn()
-            .expect("a shell starts");
+            .expect("failed to start the shell");
         let output = keeper.stdout.take().expect("a pipe");
-        BufReader::new(output).read_line(&mut String::new()).expect("the shell tells the process id");
+        BufReader::new(output).read_line(&mut String::new()).expect("failed to read the process ID");
         let deadline = Instant::now() + START_MAX;
         while TcpStream::connect(("127.0.0.1", port)).is_err() {
-            assert!(Instant::now() < deadline, "the registry does not serve");
+            assert!(Instant::now() < deadline, "timed out waiting for the registry to start");
             std::thread::sleep(Duration::from_millis(10));
         }
         Some(Self { port, access, pipe: keeper.stdin.take(), keeper, directory })
     }
 
-    /// `127.0.0.1:PORT`.
+    /// Returns the registry's address, `127.0.0.1:PORT`.
     pub fn host(&self) -> String {
         format!("127.0.0.1:{}", self.port)
     }
 
-    /// The certificate that vouches for the registry, if it has one.
+    /// Returns the path of the registry's certificate, which exists only with TLS.
     pub fn ca_file(&self) -> PathBuf {
         self.directory.path().join("ca.crt")
     }
 
-    /// Puts an image into the registry as `name`, in a format that skopeo knows: `oci`, `v2s2`, `v2s1`.
+    /// Pushes an image as `name`, in a skopeo format: `oci`, `v2s2` or `v2s1`.
     ///
     /// # Panics
     ///
-    /// Panics when the registry refuses it.
+    /// Panics if the push fails.
     pub fn push(&self, image: &TestImage, name: &str, format: &str) {
         let target = format!("docker://{}/{name}", self.host());
         let certificates = format!("--dest-cert-dir={}", self.directory.path().display());
@@ -147,12 +148,12 @@ impl Registry {
 impl Drop for Registry {
     fn drop(&mut self) {
         self.pipe = None;
-        // The shell cannot be waited for only if somebody else has done that.
+        // This fails only if the shell was already reaped.
         let _ = self.keeper.wait();
     }
 }
 
-/// An image of two layers, with a shell and a few commands, made by `umoci`.
+/// A two-layer image with a shell and a few commands, built with `umoci`.
 ///
 /// The first layer has `/gone`, which the second one removes, and `/etc/os-release` with `ID=mesos-test`; the second
 /// one adds `/second`. The image runs `/bin/echo hello` in `/tmp`, and has `GREETING=hi` in its environment.
@@ -163,11 +164,11 @@ pub struct TestImage {
 }
 
 impl TestImage {
-    /// Makes the image. None where the tools for it are not installed, which is said.
+    /// Builds the image, or reports a skip and returns `None` if the tools are not installed.
     ///
     /// # Panics
     ///
-    /// Panics when one of them fails.
+    /// Panics if a tool fails.
     pub fn new() -> Option<Self> {
         if !is_installed() {
             return None;
@@ -190,18 +191,18 @@ impl TestImage {
         fs::write(root.join("etc/os-release"), "ID=mesos-test\n").expect("a file");
         fs::write(root.join("gone"), "x").expect("a file");
         umoci("repack --refresh-bundle --image oci:test bundle");
-        fs::remove_file(root.join("gone")).expect("it is there");
+        fs::remove_file(root.join("gone")).expect("failed to remove the file");
         fs::write(root.join("second"), "two\n").expect("a file");
         umoci("repack --image oci:test bundle");
         umoci(
             "config --image oci:test --config.entrypoint /bin/echo --config.cmd hello --config.env GREETING=hi \
              --config.workingdir /tmp",
         );
-        fs::remove_dir_all(own.join("bundle")).expect("it is there");
+        fs::remove_dir_all(own.join("bundle")).expect("failed to remove the bundle");
         Some(Self { directory, source: "oci:oci:test".to_owned() })
     }
 
-    /// Puts another layer on the image, with what is in a directory at `path`.
+    /// Adds a layer that places the contents of `directory` at `path`.
     ///
     /// # Panics
     ///
@@ -211,7 +212,7 @@ impl TestImage {
         let (directory, moved) = (directory.display().to_string(), format!("s,^\\.,.{path},"));
         run("tar", &["-cf", "layer.tar", "-C", &directory, "--transform", &moved, "."], own);
         run("umoci", &["raw", "add-layer", "--image", "oci:test", "layer.tar"], own);
-        fs::remove_file(own.join("layer.tar")).expect("it is there");
+        fs::remove_file(own.join("layer.tar")).expect("failed to remove the layer archive");
     }
 
     /// Writes the image to a file, as `docker save` does.
@@ -220,14 +221,14 @@ impl TestImage {
     ///
     /// Panics when it cannot be written.
     pub fn save(&self, path: &Path, name: &str) {
-        // skopeo takes a colon in the name of the file for the end of it.
+        // skopeo treats a colon as the end of the file name, so save under a fixed name first.
         let own = self.directory.path();
         run("skopeo", &["copy", "-q", &self.source, &format!("docker-archive:saved.tar:{name}")], own);
-        fs::copy(own.join("saved.tar"), path).expect("there is room for a copy");
-        fs::remove_file(own.join("saved.tar")).expect("it is there");
+        fs::copy(own.join("saved.tar"), path).expect("failed to copy the archive");
+        fs::remove_file(own.join("saved.tar")).expect("failed to remove the archive");
     }
 
-    /// A directory in the layout of OCI, in which the image has the tag `test`.
+    /// Returns the OCI layout directory, in which the image has the tag `test`.
     pub fn layout(&self) -> PathBuf {
         self.directory.path().join("oci")
     }

@@ -1,7 +1,8 @@
-//! Messages of the old protocol, written and read by the tables of Mesos 1.5.0 alone.
+//! An encoder and decoder for v0 protocol messages, driven only by the Mesos 1.5.0 field tables.
 //!
-//! Nothing here knows our `.proto` files or types, so a test that speaks by it is a stranger to both. A message is JSON with
-//! the names of the tables, which say `agent` outside of `mesos.internal`; each byte of `bytes` is one character.
+//! It does not use this project's `.proto` files or types, so tests that use it check them independently.
+//! Messages are represented as JSON with the tables' field names, which use `agent` outside `mesos.internal`.
+//! Each byte of a `bytes` field is one character.
 
 use std::sync::LazyLock;
 
@@ -39,11 +40,11 @@ fn named(scope: &str, name: &str) -> &'static Row {
     rows(scope).find(|row| row.name == name).unwrap_or_else(|| panic!("{scope} has no {name}"))
 }
 
-/// The bytes of a message, such as `mesos.internal.RunTaskMessage`. What is null is left out.
+/// Encodes a message of a type such as `mesos.internal.RunTaskMessage`. Null fields are omitted.
 ///
 /// # Panics
 ///
-/// Panics at a name that the tables do not have.
+/// Panics if a name is not in the tables.
 pub fn encode(message: &str, value: &Value) -> Vec<u8> {
     let mut bytes = Vec::new();
     for (name, value) in value.as_object().expect("a message is an object") {
@@ -67,11 +68,11 @@ pub fn encode(message: &str, value: &Value) -> Vec<u8> {
     bytes
 }
 
-/// What Mesos reads in the bytes of a message: fields and values that it does not know are passed over.
+/// Decodes a message as Mesos would, skipping unknown fields and enum values.
 ///
 /// # Panics
 ///
-/// Panics where Mesos would drop the message, as when a required field is missing.
+/// Panics if Mesos would drop the message, for example because a required field is missing.
 pub fn decode(message: &str, mut bytes: &[u8]) -> Value {
     let mut decoded = json!({});
     while !bytes.is_empty() {
@@ -120,7 +121,7 @@ fn varint(mut number: u64) -> Vec<u8> {
 }
 
 fn take_varint(bytes: &mut &[u8]) -> u64 {
-    let last = bytes.iter().position(|byte| *byte < 0x80).expect("a number that ends");
+    let last = bytes.iter().position(|byte| *byte < 0x80).expect("truncated varint");
     let (number, rest) = bytes.split_at(last + 1);
     *bytes = rest;
     number.iter().rev().fold(0, |high, byte| (high << 7) | u64::from(byte & 0x7f))

@@ -1,4 +1,4 @@
-//! A real ZooKeeper.
+//! A real ZooKeeper ensemble.
 
 use std::fs::{self, File};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -12,21 +12,21 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use tempfile::TempDir;
 
-/// Where Debian's package has it.
+/// The class path of Debian's package.
 const CLASSES: [&str; 2] = ["/usr/share/java/zookeeper.jar", "/usr/share/java/slf4j-simple.jar"];
 
-/// How long the servers may take to serve.
+/// Timeout for the servers to start serving.
 const START_MAX: Duration = Duration::from_secs(90);
 
-/// How long a server may take to say how it is.
+/// Timeout for a server to respond to a status request.
 const ANSWER_MAX: Duration = Duration::from_secs(3);
 
-/// Starts a program, tells its process id, and kills it when our end of the pipe is closed: also when the tests are
-/// killed.
+/// A wrapper script that starts a program, prints its PID and kills it when standard input closes, which also
+/// happens if the tests are killed.
 const KEEPER: &str = r#""$@" >server.log 2>&1 & echo $!; read -r _; kill -9 $!; wait"#;
 
-/// Servers of ZooKeeper on free ports of the loopback address, ended when this is dropped. Their ticks last half a
-/// second, so that sessions of one second are possible.
+/// ZooKeeper servers on free loopback ports, stopped on drop. The tick is half a second, which allows
+/// one-second sessions.
 #[derive(Debug)]
 pub struct ZooKeeper {
     servers: Vec<Server>,
@@ -39,28 +39,29 @@ struct Server {
     address: SocketAddrV4,
     pid: Pid,
     keeper: Child,
-    /// Open for as long as the server is to run.
+    /// Closing this stops the server.
     pipe: Option<ChildStdin>,
 }
 
 impl ZooKeeper {
-    /// Starts so many servers that work together. None where ZooKeeper is not installed, which is said.
+    /// Starts an ensemble of `count` servers, or reports a skip and returns `None` if ZooKeeper is not
+    /// installed.
     ///
     /// # Panics
     ///
-    /// Panics when they do not serve in time.
+    /// Panics if the servers do not start serving in time.
     pub fn start(count: usize) -> Option<Self> {
         Self::start_at(Ipv4Addr::LOCALHOST, count)
     }
 
-    /// Like [`start`](Self::start), for clients at another address of this machine.
+    /// Like [`start`](Self::start), but accepts clients on another local address.
     ///
     /// # Panics
     ///
-    /// Panics when they do not serve in time.
+    /// Panics if the servers do not start serving in time.
     pub fn start_at(ip: Ipv4Addr, count: usize) -> Option<Self> {
         if CLASSES.iter().any(|path| !Path::new(path).exists()) {
-            crate::skip("there is no ZooKeeper: it is Debian's package 'zookeeper'");
+            crate::skip("ZooKeeper is missing; install Debian's 'zookeeper'");
             return None;
         }
         let directory =
@@ -72,7 +73,8 @@ impl ZooKeeper {
         Some(ensemble)
     }
 
-    /// Three servers that several tests use at a time, each below a path of its own. They end with the last of them.
+    /// Returns a three-server ensemble shared by concurrent tests, each under its own path. It stops when the
+    /// last test releases it.
     pub fn shared() -> Option<Arc<Self>> {
         static SHARED: Mutex<Weak<ZooKeeper>> = Mutex::new(Weak::new());
         let mut shared = SHARED.lock().unwrap_or_else(PoisonError::into_inner);
@@ -84,33 +86,34 @@ impl ZooKeeper {
         Some(started)
     }
 
-    /// `zk://127.0.0.1:PORT,127.0.0.1:PORT/path`.
+    /// Returns a URL of the form `zk://127.0.0.1:PORT,127.0.0.1:PORT/path`.
     pub fn url(&self, path: &str) -> String {
         let servers: Vec<_> = self.servers.iter().map(|server| server.address.to_string()).collect();
         format!("zk://{}{path}", servers.join(","))
     }
 
-    /// Kills the server that leads the others, so that every client loses its connection, and waits until they serve again.
+    /// Kills the ensemble's leader, which disconnects every client, and waits until the other servers are
+    /// serving again.
     ///
     /// # Panics
     ///
-    /// Panics when none leads, or the others do not serve in time.
+    /// Panics if there is no leader, or if the others do not recover in time.
     pub fn kill_leader(&mut self) {
         let leader = |servers: &[Server]| servers.iter().position(|server| server.says("Mode: leader"));
-        drop(self.servers.remove(leader(&self.servers).expect("a server that leads")));
+        drop(self.servers.remove(leader(&self.servers).expect("the ensemble has no leader")));
         let deadline = Instant::now() + START_MAX;
         while leader(&self.servers).is_none() {
-            assert!(Instant::now() < deadline, "the other servers of ZooKeeper elect no leader");
+            assert!(Instant::now() < deadline, "timed out waiting for ZooKeeper to elect a new leader");
             std::thread::sleep(Duration::from_millis(20));
         }
         self.servers.iter().for_each(Server::until_serving);
     }
 
-    /// Sends a signal to all servers, such as the one that stops them.
+    /// Sends a signal, such as SIGSTOP, to all servers.
     ///
     /// # Panics
     ///
-    /// Panics when one has ended.
+    /// Panics if a server has exited.
     pub fn signal(&self, signal: Signal) {
         self.servers.iter().for_each(|server| kill(server.pid, signal).expect("a running server"));
     }
@@ -143,10 +146,10 @@ impl Server {
             .stdout(Stdio::piped())
             .stderr(File::create(own.join("keeper.log")).expect("a file"))
             .spawn()
-            .expect("a shell starts");
+            .expect("failed to start the shell");
         let mut pid = String::new();
         let output = keeper.stdout.take().expect("a pipe");
-        BufReader::new(output).read_line(&mut pid).expect("the shell tells the process id");
+        BufReader::new(output).read_line(&mut pid).expect("failed to read the process ID");
         let pid = Pid::from_raw(pid.trim().parse().expect("a process id"));
         Self { address: SocketAddrV4::new(ip, port), pid, pipe: keeper.stdin.take(), keeper }
     }
@@ -154,7 +157,11 @@ impl Server {
     fn until_serving(&self) {
         let deadline = Instant::now() + START_MAX;
         while !self.says("Mode: ") {
-            assert!(Instant::now() < deadline, "the ZooKeeper at {} does not serve", self.address);
+            assert!(
+                Instant::now() < deadline,
+                "timed out waiting for ZooKeeper at {} to start serving",
+                self.address
+            );
             std::thread::sleep(Duration::from_millis(20));
         }
     }
@@ -162,7 +169,7 @@ impl Server {
     fn says(&self, text: &str) -> bool {
         let ask = || {
             let mut stream = TcpStream::connect(self.address)?;
-            // A server that is starting may take the question and never answer it.
+            // A server that is starting may accept the request and never respond.
             stream.set_read_timeout(Some(ANSWER_MAX))?;
             stream.write_all(b"srvr")?;
             stream.shutdown(Shutdown::Write)?;
@@ -176,7 +183,7 @@ impl Server {
 impl Drop for Server {
     fn drop(&mut self) {
         self.pipe = None;
-        // The shell cannot be waited for only if somebody else has done that.
+        // This fails only if the shell was already reaped.
         let _ = self.keeper.wait();
     }
 }

@@ -1,4 +1,4 @@
-//! What must hold once all faults are mended.
+//! Invariants that must hold once all faults are repaired.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -16,11 +16,11 @@ fn ensure(holds: bool, otherwise: &str) -> Result<(), String> {
     if holds { Ok(()) } else { Err(otherwise.to_owned()) }
 }
 
-/// What the master knows that leads, once it has read the registry.
+/// Returns the leading master's state, once it has recovered the registry.
 pub(crate) fn leading(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snapshot>, String> {
-    let leader = cluster.leader(sim).ok_or("no master leads")?;
+    let leader = cluster.leader(sim).ok_or("there is no leader")?;
     let answer = cluster.running.lock().masters[&leader].master.snapshot();
-    let state = now(sim, answer).ok_or("the leader has ended")?;
+    let state = now(sim, answer).ok_or("the leader has terminated")?;
     ensure(
         !state.agents.is_empty() || !state.recovered_agents.is_empty(),
         "the leader has no agent in its registry",
@@ -28,7 +28,7 @@ pub(crate) fn leading(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Sna
     Ok(state)
 }
 
-/// The same, once everybody is back.
+/// Like [`leading`], but also requires every machine to be up and every agent and scheduler to be connected.
 pub(crate) fn whole(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snapshot>, String> {
     ensure(cluster.all().into_iter().all(|id| sim.is_up(id)), "a machine is down")?;
     let state = leading(sim, cluster)?;
@@ -36,7 +36,7 @@ pub(crate) fn whole(sim: &mut Simulation, cluster: &Cluster) -> Result<Arc<Snaps
     ensure(connected == cluster.agents.len(), &format!("{connected} agents are connected"))?;
     let ledger = cluster.ledger.lock();
     let active = ledger.frameworks.values().filter(|id| state.framework(id).is_some_and(|it| it.is_active()));
-    ensure(active.count() == cluster.schedulers.len(), "a scheduler is not back")?;
+    ensure(active.count() == cluster.schedulers.len(), "a scheduler has not reregistered")?;
     Ok(state)
 }
 
@@ -45,37 +45,47 @@ fn workloads(sim: &mut Simulation, cluster: &Cluster) -> Vec<Workload> {
     answers.into_iter().filter_map(|answer| now(sim, answer)).collect()
 }
 
-/// That the allocator counts what the master counts, and nothing beyond.
+/// Asserts that the allocator's total and allocated resources equal the master's.
 pub(crate) fn books(sim: &mut Simulation, cluster: &Cluster) {
-    let state = leading(sim, cluster).expect("a master leads");
-    let leader = cluster.leader(sim).expect("a master leads");
-    let allocator = cluster.running.lock().masters[&leader].allocator.lock().clone().expect("it has begun");
+    let state = leading(sim, cluster).expect("there is no leader");
+    let leader = cluster.leader(sim).expect("there is no leader");
+    let allocator = cluster.running.lock().masters[&leader]
+        .allocator
+        .lock()
+        .clone()
+        .expect("the allocator has not started");
     let answer = allocator.read(|allocation| (allocation.total().clone(), allocation.allocated().clone()));
-    let (total, allocated) = now(sim, answer).expect("the allocator answers");
+    let (total, allocated) = now(sim, answer).expect("the allocator did not reply");
     let sum = |all: Resources| all.scalars().quantities();
     let agents = || state.agents.values();
-    assert_eq!(total, sum(agents().map(|agent| agent.total.clone()).sum()), "in total");
+    assert_eq!(total, sum(agents().map(|agent| agent.total.clone()).sum()), "total resources");
     let taken = agents().map(|agent| &agent.allocated() + &agent.offered);
-    assert_eq!(allocated, sum(taken.sum()), "offered or in use");
+    assert_eq!(allocated, sum(taken.sum()), "offered or used resources");
 }
 
-/// The tasks that somebody takes for alive.
+/// The tasks that a component considers live.
 type Tasks<'a> = BTreeMap<&'a str, TaskState>;
 
-/// Whether these are the tasks that really run.
+/// Checks that a component's view of the tasks matches those that are actually running.
 fn same(who: &str, told: &Tasks<'_>, real: &Tasks<'_>) -> Result<(), String> {
     match told.keys().chain(real.keys()).find(|task| told.get(*task) != real.get(*task)) {
-        Some(task) => {
-            Err(format!("{task} is {:?} for {who}, and really {:?}", told.get(task), real.get(task)))
-        }
+        Some(task) => Err(format!(
+            "{task} is {:?} according to {who}, but actually {:?}",
+            told.get(task),
+            real.get(task)
+        )),
         None => Ok(()),
     }
 }
 
-/// Whether each task has ended or runs for good, and schedulers, master and agents know which.
+/// Checks that every task has terminated or is a long-running service, and that the schedulers, master and
+/// agents agree.
 pub(crate) fn tasks(sim: &mut Simulation, cluster: &Cluster) -> Result<(), String> {
     let running: Vec<_> = cluster.machines.iter().flat_map(|machine| machine.tasks()).collect();
-    ensure(running.iter().all(|task| cluster.ledger.lock().tasks[task].service), "a task does not end")?;
+    ensure(
+        running.iter().all(|task| cluster.ledger.lock().tasks[task].service),
+        "a finite task is still running",
+    )?;
     let real: Tasks<'_> = running.iter().map(|task| (task.as_str(), TaskState::TaskRunning)).collect();
     let state = whole(sim, cluster)?;
     {

@@ -1,4 +1,4 @@
-//! The machines of a cluster, and what runs on them.
+//! The machines of a simulated cluster and the components that run on them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -28,27 +28,27 @@ use crate::ledger::SharedLedger;
 use crate::registry::{Audited, Seeded, SharedAudit};
 use crate::scheduler::{Scheduler, Wish};
 
-/// What each agent has, beside its CPUs.
+/// Each agent's resources other than CPUs.
 const RESOURCES: &str = "mem:1024;disk:1024;ports:[31000-31099]";
 
-/// No master waits longer for an agent, and no agent for a ping.
+/// Upper limit on how long a master waits for an agent, or an agent for a ping.
 pub(crate) const PATIENCE_MAX: Duration = Duration::from_secs(45);
 
-/// How large a cluster is.
+/// The size and workload of a cluster.
 #[derive(Clone, Debug)]
 pub(crate) struct Shape {
-    /// Each has a replica of the log beside it.
+    /// Number of masters, each with a log replica.
     pub(crate) masters: usize,
-    /// Machines that have nothing but a replica.
+    /// Number of machines that run only a log replica.
     pub(crate) replicas: usize,
-    /// How many of them have to agree; more than half, unless a test wants to see what happens.
+    /// The log's quorum: a majority, unless a test misconfigures it on purpose.
     pub(crate) quorum: usize,
     pub(crate) agents: usize,
     pub(crate) schedulers: Vec<Wish>,
     pub(crate) quotas: Vec<QuotaConfig>,
 }
 
-/// So many CPUs for a role.
+/// Returns a CPU quota for a role.
 pub(crate) fn quota(role: &str, guarantee: Option<f64>, limit: Option<f64>) -> QuotaConfig {
     let cpus = |value: f64| Amount { name: "cpus".to_owned(), value };
     QuotaConfig {
@@ -59,17 +59,17 @@ pub(crate) fn quota(role: &str, guarantee: Option<f64>, limit: Option<f64>) -> Q
     }
 }
 
-/// The master of one life of a machine, with the allocator that it started.
+/// The master from one boot of a machine, and the allocator that it started.
 pub(crate) struct RunningMaster {
     pub(crate) master: Master,
     pub(crate) registrar: Registrar,
-    /// What it knew when it was looked at last.
+    /// The master's state at the last check.
     pub(crate) seen: Option<Arc<Snapshot>>,
-    /// There once the master has begun.
+    /// Set once the master has started its allocator.
     pub(crate) allocator: Arc<Mutex<Option<HierarchicalAllocator>>>,
 }
 
-/// Who runs now, by machine. What runs is put here by the machines themselves.
+/// The running components, by machine. Each machine adds its own when it boots.
 #[derive(Default)]
 pub(crate) struct Running {
     pub(crate) masters: BTreeMap<NodeId, RunningMaster>,
@@ -79,7 +79,7 @@ pub(crate) struct Running {
 pub(crate) struct Cluster {
     pub(crate) zookeeper: NodeId,
     pub(crate) ensemble: Pid<Ensemble>,
-    /// Where executors live.
+    /// The node on which executors run.
     pub(crate) containers: NodeId,
     pub(crate) masters: Vec<NodeId>,
     pub(crate) replicas: Vec<NodeId>,
@@ -90,21 +90,21 @@ pub(crate) struct Cluster {
     pub(crate) ledger: SharedLedger,
     pub(crate) audit: SharedAudit,
     pub(crate) shape: Shape,
-    /// When machines that are down start again.
+    /// The restart time of each machine that is down.
     pub(crate) returns: Mutex<BTreeMap<NodeId, Duration>>,
     pub(crate) broken_disks: Mutex<BTreeSet<NodeId>>,
-    /// What agents write.
+    /// Holds the agents' work and runtime directories.
     directory: TempDir,
 }
 
 impl Cluster {
-    /// Adds all machines. Those that crash have yet to start.
+    /// Adds all machines to the simulation. Those that can crash are not started yet.
     pub(crate) fn new(sim: &mut Simulation, shape: Shape) -> Self {
         let zookeeper = sim.node("zookeeper", |_boot| {});
-        let node = sim.get(zookeeper).expect("it has started").clone();
-        let ensemble = node.spawn_as(ENSEMBLE, Ensemble::default()).expect("nobody else is there");
+        let node = sim.get(zookeeper).expect("the node has not started").clone();
+        let ensemble = node.spawn_as(ENSEMBLE, Ensemble::default()).expect("the actor ID is in use");
         let containers = sim.node("containers", |_boot| {});
-        let place = sim.get(containers).expect("it has started").clone();
+        let place = sim.get(containers).expect("the node has not started").clone();
         let ledger = SharedLedger::default();
         let machines: Vec<_> =
             (0..shape.agents).map(|_| Machine::new(place.clone(), Arc::clone(&ledger))).collect();
@@ -131,7 +131,7 @@ impl Cluster {
         cluster
     }
 
-    /// All machines that crash.
+    /// Returns all machines that can crash.
     pub(crate) fn all(&self) -> Vec<NodeId> {
         [&self.masters, &self.replicas, &self.agents, &self.schedulers]
             .into_iter()
@@ -140,7 +140,7 @@ impl Cluster {
             .collect()
     }
 
-    /// The machines that have a replica of the log.
+    /// Returns the machines that have a log replica.
     pub(crate) fn loggers(&self) -> Vec<NodeId> {
         [&self.masters[..], &self.replicas].concat()
     }
@@ -151,7 +151,7 @@ impl Cluster {
         let group: Arc<Mutex<Vec<Upid>>> = Arc::default();
         let mut registry = Registry::new();
         let quotas = self.shape.quotas.iter().map(RoleQuota::from_config).collect();
-        registry.apply(Operation::UpdateQuotas(quotas)).expect("quotas always fit");
+        registry.apply(Operation::UpdateQuotas(quotas)).expect("failed to apply the quotas");
         let initial = Bytes::from(registry.encode());
         let zookeeper = sim.address(self.zookeeper);
         let flags = master_flags(sim);
@@ -160,7 +160,7 @@ impl Cluster {
             let (running, audit, initial) =
                 (Arc::clone(&self.running), Arc::clone(&self.audit), initial.clone());
             let group = Arc::clone(&group);
-            // It is known once the machine is there.
+            // The ID is known only after the machine is added.
             let id = Arc::new(Mutex::new(None));
             let own = Arc::clone(&id);
             let added = sim.add(&format!("master-{number}"), move |boot| {
@@ -178,7 +178,7 @@ impl Cluster {
                     registrar,
                     Election::start(&boot.node, zookeeper, MASTER_SESSION, boot.seed),
                 );
-                running.lock().masters.insert(own.lock().expect("the machine is there"), started);
+                running.lock().masters.insert(own.lock().expect("the machine was added"), started);
             });
             *id.lock() = Some(added);
             self.masters.push(added);
@@ -224,11 +224,11 @@ impl Cluster {
                     ..AgentFlags::default()
                 };
                 let (node, running) = (boot.node.clone(), Arc::clone(&running));
-                let id = own.lock().expect("the machine is there");
+                let id = own.lock().expect("the machine was added");
                 running.lock().agents.remove(&id);
                 let started = boot.node.run(async move {
                     let agent = Agent::start(&node, flags, parts).await;
-                    let agent = agent.unwrap_or_else(|error| panic!("an agent does not start: {error}"));
+                    let agent = agent.unwrap_or_else(|error| panic!("failed to start an agent: {error}"));
                     running.lock().agents.insert(id, agent);
                 });
                 drop(started);
@@ -245,9 +245,9 @@ impl Cluster {
             self.schedulers.push(sim.add(wish.role, move |boot| {
                 let election = Election::start(&boot.node, zookeeper, OTHER_SESSION, boot.seed);
                 let scheduler = Scheduler::new(wish, election, Arc::clone(&ledger), boot.seed, boot.restarts);
-                // Drivers have another name each time.
+                // Like a real driver, use a new ID after each restart.
                 let name = format!("scheduler-{}", boot.restarts);
-                boot.node.spawn_as(&name, scheduler).expect("nobody else is there");
+                boot.node.spawn_as(&name, scheduler).expect("the actor ID is in use");
             }));
         }
     }
@@ -261,7 +261,8 @@ fn start_log(boot: &Boot, group: &[Upid], quorum: usize) -> Log {
     Log::start(&boot.node, Location::Disk(Arc::new(boot.disk.clone())), network, options)
 }
 
-/// Times so short that agents are given up while a fault lasts, and forgotten if the date jumps.
+/// Returns flags with timeouts short enough that agents are marked unreachable during a fault, and garbage
+/// collected if the date jumps.
 fn master_flags(sim: &mut Simulation) -> Flags {
     Flags {
         max_agent_ping_timeouts: sim.draw(2..4) as u32,
@@ -272,7 +273,8 @@ fn master_flags(sim: &mut Simulation) -> Flags {
 }
 
 fn start_master(boot: &Boot, flags: Flags, registrar: Registrar, election: Election) -> RunningMaster {
-    let components = Components::new(&boot.node, &flags, Verbosity::default()).expect("nobody else is there");
+    let components = Components::new(&boot.node, &flags, Verbosity::default())
+        .expect("failed to create the master's components");
     let allocator: Arc<Mutex<Option<HierarchicalAllocator>>> = Arc::default();
     let slot = Arc::clone(&allocator);
     let (contender, detector) = (Arc::new(election.clone()), Arc::new(election));
@@ -288,11 +290,11 @@ fn start_master(boot: &Boot, flags: Flags, registrar: Registrar, election: Elect
         seed: boot.seed,
         ..components
     };
-    let master = Master::start_with(&boot.node, flags, components).expect("nobody else is there");
+    let master = Master::start_with(&boot.node, flags, components).expect("failed to start the master");
     RunningMaster { master, registrar, seen: None, allocator }
 }
 
-/// In memory, where the system has such a place: agents sync a great many small files.
+/// Creates a directory, in memory if possible because agents sync many small files.
 fn directory() -> TempDir {
     tempfile::tempdir_in("/dev/shm").or_else(|_| tempfile::tempdir()).expect("a directory")
 }

@@ -1,4 +1,4 @@
-//! Containers of a model: what runs in them lives on another node than the agent, and does not end with it.
+//! Model containers. Their executors run on a different node than the agent, so they survive its crashes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -16,12 +16,12 @@ use parking_lot::Mutex;
 use crate::executor::Executor;
 use crate::ledger::SharedLedger;
 
-/// How many CPUs a machine has. Each task needs one.
+/// CPUs per machine. Each task needs one.
 pub(crate) const CPUS: usize = 2;
 
-/// The containers of one agent, over all of its lives.
+/// The containers of one agent, which persist across its restarts.
 pub(crate) struct Machine {
-    /// Where executors run.
+    /// The node on which executors run.
     place: Node,
     ledger: SharedLedger,
     containers: Mutex<BTreeMap<String, Container>>,
@@ -34,7 +34,7 @@ enum Container {
         waiters: Vec<Promise<Option<Termination>>>,
         task: Option<String>,
     },
-    /// Told to the first who asks.
+    /// The termination, kept until the first waiter takes it.
     Ended(Termination),
 }
 
@@ -45,7 +45,7 @@ impl Machine {
 
     fn start(self: &Arc<Self>, id: &str, config: &ContainerConfig) -> bool {
         let containers = &mut *self.containers.lock();
-        // It may have been destroyed meanwhile.
+        // It may have been destroyed in the meantime.
         if !matches!(containers.get(id), Some(Container::Launching)) {
             return false;
         }
@@ -56,7 +56,7 @@ impl Machine {
         true
     }
 
-    /// The task of a container begins or ends. What was offered twice shows here.
+    /// Records that a container's task started or terminated. Detects resources that were offered twice.
     pub(crate) fn set_task(&self, id: &str, now: Option<String>) {
         let containers = &mut *self.containers.lock();
         if let Some(Container::Running { task, .. }) = containers.get_mut(id) {
@@ -64,10 +64,10 @@ impl Machine {
         }
         let busy = containers.values().filter(|one| matches!(one, Container::Running { task: Some(_), .. }));
         let busy = busy.count();
-        assert!(busy <= CPUS, "{busy} tasks run on a machine that has room for {CPUS}");
+        assert!(busy <= CPUS, "{busy} tasks are running on a machine with {CPUS} CPUs");
     }
 
-    /// The command of a container has ended.
+    /// Records that a container's command exited.
     pub(crate) fn ended(&self, id: &str, termination: Termination) {
         let container = self.containers.lock().remove(id);
         let Some(Container::Running { waiters, .. }) = container else { return };
@@ -92,7 +92,7 @@ impl Machine {
         }
     }
 
-    /// Ends all containers, as a machine does that goes down.
+    /// Kills all containers, as when the machine goes down.
     pub(crate) fn kill_all(&self) {
         let all: Vec<String> = self.containers.lock().keys().cloned().collect();
         for id in all {
@@ -102,7 +102,7 @@ impl Machine {
         }
     }
 
-    /// The tasks that really run.
+    /// Returns the tasks that are actually running.
     pub(crate) fn tasks(&self) -> Vec<String> {
         let task = |container: &Container| match container {
             Container::Running { task, .. } => task.clone(),
@@ -111,13 +111,13 @@ impl Machine {
         self.containers.lock().values().filter_map(task).collect()
     }
 
-    /// How many containers there are.
+    /// Returns the number of containers.
     pub(crate) fn count(&self) -> usize {
         self.containers.lock().len()
     }
 }
 
-/// The containerizer of one life of an agent.
+/// The containerizer of one run of an agent.
 pub(crate) struct ModelContainerizer {
     pub(crate) node: Node,
     pub(crate) machine: Arc<Machine>,
@@ -128,7 +128,7 @@ fn unknown<T: Send + 'static>(id: &ContainerId) -> Future<T> {
 }
 
 fn not_modelled<T: Send + 'static>() -> Future<T> {
-    Future::failed("the model has nothing of the kind")
+    Future::failed("not implemented in the model")
 }
 
 impl Containerizer for ModelContainerizer {
@@ -153,7 +153,7 @@ impl Containerizer for ModelContainerizer {
             }
         }
         for id in wanted {
-            let message = Some("nothing is left of the container".to_owned());
+            let message = Some("the container no longer exists".to_owned());
             containers
                 .entry(id)
                 .or_insert(Container::Ended(Termination { message, ..Termination::default() }));
@@ -164,13 +164,13 @@ impl Containerizer for ModelContainerizer {
     fn launch(&self, id: &ContainerId, config: ContainerConfig) -> Future<Launched> {
         let id = id.value.clone();
         if self.machine.containers.lock().insert(id.clone(), Container::Launching).is_some() {
-            return Future::failed(format!("{id} is launched a second time"));
+            return Future::failed(format!("{id} was launched twice"));
         }
         let machine = Arc::clone(&self.machine);
         let pid_file: Option<PathBuf> = config.pid_checkpoint.clone();
         let written = self.node.run_blocking(move || {
             if let Some(path) = pid_file {
-                stout::fs::create_dir_durable(path.parent().expect("it is in a directory"))?;
+                stout::fs::create_dir_durable(path.parent().expect("the path has a parent"))?;
                 stout::fs::write_atomic(&path, b"1")?;
             }
             std::io::Result::Ok(())
@@ -178,7 +178,7 @@ impl Containerizer for ModelContainerizer {
         written.and_then(move |written| match written {
             Err(error) => Future::failed(error.to_string()),
             Ok(()) if machine.start(&id, &config) => Future::ready(Launched::New),
-            Ok(()) => Future::failed(format!("{id} was destroyed while it was launched")),
+            Ok(()) => Future::failed(format!("{id} was destroyed during launch")),
         })
     }
 

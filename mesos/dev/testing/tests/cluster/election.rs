@@ -1,5 +1,5 @@
-//! A model of a ZooKeeper in which masters settle who leads: sessions that end when nothing is heard, and the oldest
-//! candidate as the leader.
+//! A model of ZooKeeper leader election. Sessions expire without heartbeats, and the oldest candidate is the
+//! leader.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
@@ -11,36 +11,36 @@ use mesos_api::protobuf;
 use mesos_api::v1::MasterInfo;
 use mesos_coordination::{Candidacy, Detected, Leader, MasterContender, MasterDetector, Tell, TellCandidacy};
 
-/// The session of a master of which nothing is heard for so long is over.
+/// Session timeout for masters.
 pub(crate) const MASTER_SESSION: Duration = Duration::from_secs(10);
-/// That of the others, for whose end nobody waits.
+/// Session timeout for other clients, whose expiry nothing waits for.
 pub(crate) const OTHER_SESSION: Duration = Duration::from_secs(30);
 const EXPIRY_INTERVAL: Duration = Duration::from_secs(2);
 
-/// Where the model runs.
+/// The actor ID of the model.
 pub(crate) const ENSEMBLE: &str = "zookeeper";
 
 const HELLO: &str = "Hello";
 const STATE: &str = "State";
 const EXPIRED: &str = "Expired";
 
-/// A `MasterInfo`, which the servers keep without reading it.
+/// An encoded `MasterInfo`, which is opaque to the servers.
 type Candidate = Bytes;
 
 fn read(candidate: &Candidate) -> Leader {
-    let info = protobuf::decode(candidate).expect("it is as it was written");
-    Leader::new(info).expect("masters say where they are")
+    let info = protobuf::decode(candidate).expect("invalid MasterInfo");
+    Leader::new(info).expect("the MasterInfo has no address")
 }
 
-/// What is said either way.
+/// The message sent in both directions.
 #[derive(Clone, Default)]
 struct Word {
     session: u64,
-    /// When the client said the last thing that was heard, on its own clock.
+    /// The send time, on the client's clock, of the latest heartbeat received.
     said: u64,
-    /// Counts the leaders, so that what is late is noticed.
+    /// Incremented on each leader change, to detect stale messages.
     version: u64,
-    /// The client as a candidate, or the leader.
+    /// The client's candidacy in a heartbeat, or the leader in a reply.
     master: Option<Candidate>,
 }
 
@@ -58,7 +58,7 @@ impl Word {
     }
 }
 
-/// The servers, as one.
+/// The whole ensemble, modeled as one actor.
 #[derive(Default)]
 pub(crate) struct Ensemble {
     sessions: BTreeMap<u64, Session>,
@@ -72,7 +72,7 @@ struct Session {
     client: Upid,
     heard: Time,
     said: u64,
-    /// With its number: the oldest one leads.
+    /// The candidate and its sequence number. The lowest number is the leader.
     candidate: Option<(u64, Candidate)>,
 }
 
@@ -116,12 +116,12 @@ impl Ensemble {
         });
     }
 
-    /// The master that leads.
+    /// Returns the leading master.
     pub(crate) fn leader(&self) -> Option<Upid> {
         self.leader.as_ref().map(|leader| read(leader).pid)
     }
 
-    /// Ends the sessions of a machine at once, as after a long pause of it.
+    /// Expires a machine's sessions immediately, as after a long pause.
     pub(crate) fn expire(&mut self, cx: &Context<Self>, client: SocketAddr) {
         self.end(cx, |session| session.client.address() == client);
     }
@@ -153,12 +153,12 @@ impl Ensemble {
     }
 }
 
-/// A client, with one session after the other.
+/// A client, which opens a new session whenever it loses one.
 struct Client {
     ensemble: Upid,
     timeout: Duration,
     session: u64,
-    /// When it said what was answered last.
+    /// The send time of the latest acknowledged heartbeat.
     answered: Option<u64>,
     version: u64,
     leader: Option<Candidate>,
@@ -202,10 +202,10 @@ impl Client {
         if self.answered.is_none_or(|answered| answered < word.said) {
             self.answered = Some(word.said);
             let silent = Duration::from_nanos(nanos(cx.now()).saturating_sub(word.said));
-            // It gives up before others can know, if its clock is good.
+            // With an accurate clock, the client gives up before the ensemble expires the session.
             cx.delay((self.timeout * 9 / 10).saturating_sub(silent), move |client, cx| {
                 if client.answered == Some(word.said) {
-                    client.lose(cx, word.session, "ZooKeeper does not answer");
+                    client.lose(cx, word.session, "ZooKeeper did not respond");
                 }
             });
         }
@@ -214,14 +214,14 @@ impl Client {
         {
             tell(Candidacy::Entered);
         }
-        // The answer to an older question may come later.
+        // The reply to an older heartbeat may arrive late.
         if word.version >= self.version {
             self.version = word.version;
             self.follow(word.master);
         }
     }
 
-    /// Begins another session: nobody knows what has become of this one.
+    /// Starts a new session, since the state of this one is unknown.
     fn lose(&mut self, cx: &mut Context<Self>, session: u64, reason: &str) {
         if session != self.session {
             return;
@@ -250,12 +250,12 @@ impl Client {
     }
 }
 
-/// A machine's way to the model: for masters that contend, and for all who look for the leader.
+/// A machine's client of the model, used both to contend for leadership and to detect the leader.
 #[derive(Clone)]
 pub(crate) struct Election(Pid<Client>);
 
 impl Election {
-    /// The seed makes its sessions differ from all others.
+    /// Starts a client. `seed` makes its session IDs unique.
     pub(crate) fn start(node: &Node, ensemble: SocketAddr, timeout: Duration, seed: u64) -> Self {
         Self(node.spawn(Client {
             ensemble: Upid::new(ENSEMBLE, ensemble),
@@ -289,7 +289,7 @@ impl MasterContender for Election {
         });
     }
 
-    /// Others lead once the session has ended.
+    /// Another master is elected once the session expires.
     fn withdraw(&self) -> Future<()> {
         self.0.terminate();
         self.0.wait()

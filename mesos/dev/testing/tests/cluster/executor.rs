@@ -1,4 +1,4 @@
-//! An executor of the old protocol, in a container of the model. It does what the driver of Mesos does.
+//! A v0 protocol executor that runs in a model container and behaves like Mesos' executor driver.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -16,16 +16,16 @@ use mesos_containerizer::Termination;
 use crate::containers::Machine;
 use crate::ledger::SharedLedger;
 
-/// How long one waits for its agent to come back.
+/// How long an executor waits for its agent to recover.
 const RECOVERY_TIMEOUT: Duration = Duration::from_secs(15 * 60);
 
-/// How long one that has nothing left to do stays.
+/// How long an idle executor waits before exiting.
 const IDLE_MAX: Duration = Duration::from_secs(1);
 
-/// What a task does, which its scheduler writes into its data.
+/// A task's behavior, which its scheduler encodes in the task's data.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Plan {
-    /// It runs for so many seconds; for ever, if none.
+    /// The run time in seconds, or `None` to run until killed.
     pub(crate) seconds: Option<u8>,
     pub(crate) fails: bool,
 }
@@ -40,7 +40,7 @@ impl Plan {
             Some([seconds, fails]) => {
                 Self { seconds: Some(*seconds).filter(|seconds| *seconds != u8::MAX), fails: *fails == 1 }
             }
-            other => panic!("{} does not say what it does: {other:?}", task.task_id),
+            other => panic!("{} has no valid plan in its data: {other:?}", task.task_id),
         }
     }
 }
@@ -56,11 +56,11 @@ pub(crate) struct Executor {
     checkpoint: bool,
     connected: bool,
     running: BTreeSet<String>,
-    /// Tasks of which the agent has taken on no update yet.
+    /// Tasks for which the agent has not acknowledged any update.
     tasks: BTreeMap<String, TaskInfo>,
-    /// What the agent has not taken on.
+    /// Updates that the agent has not acknowledged.
     updates: Vec<StatusUpdate>,
-    /// For the ids of updates.
+    /// Counter for update UUIDs.
     count: u64,
 }
 
@@ -133,14 +133,14 @@ impl Executor {
         cx.send(&self.agent, &StatusUpdateMessage { update, pid: Some(cx.upid().to_string()) });
     }
 
-    /// The container has a random UUID for its id, and counts.
+    /// Returns an update UUID made from the container's random ID and the counter.
     fn uuid(&self) -> Vec<u8> {
         let digits: Vec<u8> = self.container.bytes().filter(u8::is_ascii_hexdigit).take(16).collect();
         let container = u64::from_str_radix(&String::from_utf8_lossy(&digits), 16).expect("a UUID");
         [container.to_be_bytes(), self.count.to_be_bytes()].concat()
     }
 
-    /// The agent has taken on an update.
+    /// Handles the agent's acknowledgement of an update.
     fn accepted(&mut self, cx: &mut Context<Self>, task: &str, uuid: &[u8]) {
         self.ledger.lock().accept(task, uuid);
         self.updates.retain(|update| update.uuid.as_deref() != Some(uuid));

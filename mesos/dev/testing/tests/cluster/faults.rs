@@ -1,4 +1,4 @@
-//! What goes wrong, drawn from the seed.
+//! Fault injection, randomized by the seed.
 
 use std::time::Duration;
 
@@ -7,31 +7,31 @@ use libprocess_test::{Conditions, DiskLoss, NodeId, Simulation, Skew};
 use crate::cluster::Cluster;
 use crate::operator::Operator;
 
-/// How long each fault is left alone at most.
+/// Maximum pause between faults.
 const PAUSE_MAX: Duration = Duration::from_secs(15);
 
-/// About as long as a write of the registry takes.
+/// Approximate duration of a registry write.
 const WRITE_TIME: Duration = Duration::from_millis(20);
 
-/// How far the date may be wrong once it has jumped: further than anything is kept for its age.
+/// Maximum clock error after a date jump. It exceeds every retention period.
 const JUMP_MAX: Duration = Duration::from_hours(60 * 24);
 
-/// What goes wrong at a machine.
+/// A function that injects a fault at a machine.
 type Fault = fn(&mut Simulation, &Cluster, NodeId);
 
-/// Which machines a fault may hit.
+/// The machines that a fault can target.
 #[derive(Clone, Copy)]
 enum Victim {
     Any,
     Agent,
     Scheduler,
-    /// Any master, if none leads.
+    /// The leader, or any master if there is none.
     Leader,
-    /// One that has a replica of the log.
+    /// A machine with a log replica.
     Logger,
 }
 
-/// Each is as likely as the others.
+/// The possible faults, each equally likely.
 const FAULTS: &[(Victim, Fault)] = &[
     (Victim::Any, crash),
     (Victim::Agent, crash_with_containers),
@@ -59,7 +59,7 @@ const FAULTS: &[(Victim, Fault)] = &[
     (Victim::Any, |sim, cluster, _| mend(sim, cluster)),
 ];
 
-/// What holds from the beginning: clocks that differ, disks that lose this or that, a bad network.
+/// Sets up the initial conditions: clock skew, disk loss behavior and possibly a lossy network.
 pub(crate) fn prepare(sim: &mut Simulation, cluster: &Cluster) {
     for id in cluster.all() {
         skew(sim, id, Duration::from_secs(10));
@@ -73,7 +73,7 @@ pub(crate) fn prepare(sim: &mut Simulation, cluster: &Cluster) {
     }
 }
 
-/// Has so many things go wrong, one after the other, and mends what is left of them.
+/// Injects `count` faults in sequence, then repairs those still in effect.
 pub(crate) fn inflict(sim: &mut Simulation, cluster: &Cluster, operator: &mut Operator, count: u32) {
     let pause = |sim: &mut Simulation, longest| {
         let pause = sim.draw_duration(Duration::ZERO..longest);
@@ -81,13 +81,13 @@ pub(crate) fn inflict(sim: &mut Simulation, cluster: &Cluster, operator: &mut Op
     };
     for _ in 0..count {
         pause(sim, PAUSE_MAX);
-        let (victim, fault) = sim.pick(FAULTS).expect("there are faults");
+        let (victim, fault) = sim.pick(FAULTS).expect("FAULTS is not empty");
         let id = victim.draw(sim, cluster);
         if cluster.loggers().contains(&id) {
             operator.write(sim, cluster);
             pause(sim, WRITE_TIME);
             fault(sim, cluster, id);
-            // By then another master may lead, or be about to.
+            // By now another master may be the leader, or about to be elected.
             pause(sim, 10 * WRITE_TIME);
             operator.write(sim, cluster);
         } else {
@@ -117,34 +117,34 @@ fn crash(sim: &mut Simulation, _: &Cluster, id: NodeId) {
 
 fn crash_with_containers(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
     sim.crash(id);
-    let number = cluster.agents.iter().position(|agent| *agent == id).expect("it is an agent");
+    let number = cluster.agents.iter().position(|agent| *agent == id).expect("the machine is an agent");
     cluster.machines[number].kill_all();
 }
 
-/// Such as between a write and its sync.
+/// Crashes a machine during disk activity, such as between a write and its sync.
 fn crash_while_writing(sim: &mut Simulation, _: &Cluster, id: NodeId) {
     let changes = sim.draw(0..6);
     sim.crash_at_change(id, changes);
 }
 
-/// All replicas lose at once what they have not synced.
+/// Crashes all replicas at once, so that they all lose their unsynced data.
 fn cut_power(sim: &mut Simulation, cluster: &Cluster) {
     cluster.loggers().into_iter().for_each(|id| sim.crash(id));
 }
 
-/// Cuts a machine off. An agent still reaches its containers.
+/// Partitions a machine from the network. An agent can still reach its containers.
 fn isolate(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
     sim.isolate(id);
     sim.heal_between(id, cluster.containers);
 }
 
 fn cut_one_way(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
-    let kind = sim.pick(&[Victim::Agent, Victim::Scheduler, Victim::Logger]).expect("there are three");
+    let kind = sim.pick(&[Victim::Agent, Victim::Scheduler, Victim::Logger]).expect("the list is not empty");
     let other = kind.draw(sim, cluster);
     if sim.chance(0.5) { sim.cut(id, other) } else { sim.cut(other, id) }
 }
 
-/// Two parts that both reach ZooKeeper, and not each other.
+/// Splits the cluster into two groups that can reach ZooKeeper but not each other.
 fn split(sim: &mut Simulation, cluster: &Cluster) {
     let (some, others): (Vec<_>, Vec<_>) = cluster.all().into_iter().partition(|_| sim.chance(0.3));
     sim.split(&some, &others);
@@ -164,29 +164,30 @@ fn break_disk(sim: &mut Simulation, cluster: &Cluster, id: NodeId) {
     cluster.broken_disks.lock().insert(id);
 }
 
-/// Has a clock be wrong by up to so much, either way.
+/// Offsets a machine's clock by up to `most` in either direction.
 fn skew(sim: &mut Simulation, id: NodeId, most: Duration) {
     let ahead_nanos = sim.draw_duration(Duration::ZERO..2 * most).as_nanos() as i64 - most.as_nanos() as i64;
-    // Most clocks are good. Some are as bad as those of machines that stand still now and then.
+    // Most clocks drift little. Some drift as much as those of machines that pause occasionally.
     let worst = if sim.chance(0.1) { 100_000 } else { 100 };
     let drift_ppm = sim.draw(0..2 * worst) as i32 - worst as i32;
     sim.set_skew(id, Skew { ahead_nanos, drift_ppm });
 }
 
-/// The date jumps forwards or backwards. A program reads it only when it starts, so it starts again.
+/// Makes the date jump forward or backward, and restarts the machine because programs read the date only at
+/// startup.
 fn set_date(sim: &mut Simulation, _: &Cluster, id: NodeId) {
     skew(sim, id, JUMP_MAX);
     sim.restart(id);
 }
 
-/// The clock that timers follow can only jump forwards.
+/// Advances the monotonic clock that drives timers, which can only jump forward.
 fn leap(sim: &mut Simulation, _: &Cluster, id: NodeId) {
     let most = if sim.chance(0.5) { Duration::from_secs(10) } else { Duration::from_hours(1) };
     let by = sim.draw_duration(Duration::ZERO..most);
     sim.leap(id, by);
 }
 
-/// Makes everything good again, but for clocks. Whoever mends a disk starts its machine anew.
+/// Repairs all faults except clock errors. A machine whose disk was failing is restarted.
 fn mend(sim: &mut Simulation, cluster: &Cluster) {
     sim.heal();
     for id in std::mem::take(&mut *cluster.broken_disks.lock()) {

@@ -1,12 +1,13 @@
-//! A cluster in one thread, from one seed: masters that elect a leader, replicas of their log, agents and schedulers, on
-//! machines that crash, a network that breaks, clocks that differ and disks that forget.
+//! A deterministic, single-threaded simulation of a cluster, driven by one seed. Masters with leader
+//! election, log replicas, agents and schedulers run under machine crashes, network partitions, clock skew
+//! and disk data loss.
 //!
-//! Master, agent, log, registrar and allocator are the real ones. Models are: ZooKeeper (`election`), containers and
-//! what runs in them (`containers`, `executor`), and schedulers (`scheduler`), which speak the old protocol, as the
-//! simulated network carries messages and no HTTP. The agents' own files are real and survive each crash whole, as when
-//! a program is killed; those of the log lose what was not synced.
+//! The master, agent, log, registrar and allocator are the real implementations. ZooKeeper (`election`),
+//! containers and executors (`containers`, `executor`) and schedulers (`scheduler`) are models. They use the
+//! v0 protocol, because the simulated network carries messages but not HTTP. The agents' files are real and
+//! survive each crash intact, as when a process is killed; the log's files lose unsynced data.
 //!
-//! A seed that fails says how to run it again. It goes into `seeds.txt` with the reason, and stays there.
+//! A failing seed prints how to rerun it. Add it to `seeds.txt` with the reason, and keep it there.
 
 mod checks;
 mod cluster;
@@ -31,7 +32,7 @@ use cluster::{Cluster, PATIENCE_MAX, Shape, quota};
 use operator::Operator;
 use scheduler::Wish;
 
-/// One in a role of its own.
+/// Returns the demand of a scheduler with its own role.
 fn wish(role: &'static str, tasks: usize) -> Wish {
     Wish { role, tasks, services: 0.1, partition_aware: true }
 }
@@ -58,12 +59,13 @@ fn large() -> Shape {
             wish("guaranteed", 24),
             Wish { partition_aware: false, ..wish("others", 100) },
         ],
-        // Fair shares would be more than the one, and less than the other.
+        // A fair share would exceed the limit of the first role and fall short of the guarantee of the
+        // second.
         quotas: vec![quota("limited", None, Some(6.0)), quota("guaranteed", Some(20.0), None)],
     }
 }
 
-/// Starts a cluster, has things go wrong, and looks at what is left.
+/// Starts a cluster, injects faults and checks the invariants afterward.
 fn survive(sim: &mut Simulation, shape: Shape, faults: u32) {
     let cluster = Cluster::new(sim, shape);
     faults::prepare(sim, &cluster);
@@ -74,24 +76,25 @@ fn survive(sim: &mut Simulation, shape: Shape, faults: u32) {
     operator.check(&read_registry(sim, &cluster));
 }
 
-/// Everybody comes back, the work is finished, and so it stays.
+/// Waits for all components to recover and the work to finish, then checks that the state is stable.
 fn settle(sim: &mut Simulation, cluster: &Cluster) {
-    sim.note("all is mended");
+    sim.note("all faults repaired");
     cluster.run_until(sim, |sim, cluster| quotas::met(&cluster.shape.quotas, &*checks::whole(sim, cluster)?));
     checks::books(sim, cluster);
-    sim.note("nothing more is launched");
+    sim.note("launches stopped");
     cluster.ledger.lock().closed = true;
     cluster.run_until(sim, checks::tasks);
-    sim.note("all is done");
+    sim.note("all work finished");
     let told = cluster.ledger.lock().told;
-    // Longer than any timer that a fault may have left behind, also on a slow clock.
+    // Wait longer than any timer that a fault may have left behind, even on a slow clock.
     cluster.run_for(sim, PATIENCE_MAX * 4 / 3);
-    assert_eq!(cluster.ledger.lock().told, told, "updates came again that were acknowledged");
+    assert_eq!(cluster.ledger.lock().told, told, "acknowledged updates were redelivered");
     assert_eq!(checks::tasks(sim, cluster), Ok(()));
     checks::books(sim, cluster);
 }
 
-/// What a master finds after the power has failed. Agents and schedulers are gone, and cannot remind it of anything.
+/// Returns the state that a master recovers after a power failure. Agents and schedulers stay down, so it
+/// comes from the registry alone.
 fn read_registry(sim: &mut Simulation, cluster: &Cluster) -> Arc<Snapshot> {
     for id in cluster.all() {
         sim.crash(id);
@@ -119,16 +122,16 @@ fn small_cluster_survives_a_crash_of_its_master() {
 }
 
 #[test]
-fn cluster_survives_what_200_seeds_draw() {
+fn cluster_survives_the_faults_of_200_seeds() {
     sweep(0..200, |sim| survive(sim, large(), 12));
 }
 
 #[test]
-fn cluster_survives_what_it_once_did_not() {
+fn cluster_survives_the_regression_seeds() {
     sweep(stored(), |sim| survive(sim, large(), 12));
 }
 
-/// The seeds of `seeds.txt`.
+/// Returns the seeds in `seeds.txt`.
 fn stored() -> impl Iterator<Item = u64> {
     let lines = include_str!("seeds.txt").lines().filter(|line| !line.starts_with('#'));
     lines.filter_map(|line| line.split_whitespace().next()).map(|seed| seed.parse().expect("a seed"))
@@ -136,20 +139,21 @@ fn stored() -> impl Iterator<Item = u64> {
 
 #[test]
 #[ignore = "long: cargo test --release -p mesos-testing --test cluster -- --ignored --nocapture"]
-fn cluster_survives_what_10_000_seeds_draw() {
+fn cluster_survives_the_faults_of_10_000_seeds() {
     sweep(10_000..20_000, |sim| survive(sim, large(), 12));
 }
 
-/// That the fault would be seen, if there was one: each master is content with its own replica.
+/// Verifies that the checks can detect data loss: with a quorum of one, each master relies on its own
+/// replica.
 #[test]
-fn log_without_a_majority_is_found_to_lose_the_registry() {
+fn simulation_detects_registry_loss_without_a_majority_quorum() {
     let shape = || Shape { masters: 3, ..small() };
-    let found = find(0..100, |sim| survive(sim, shape(), 12)).expect("a registry that gets lost");
+    let found = find(0..100, |sim| survive(sim, shape(), 12)).expect("no seed lost the registry");
     assert!(found.message().contains("registry"), "{found}");
 }
 
 #[test]
-fn same_seed_takes_the_same_course() {
+fn same_seed_produces_the_same_trace() {
     let course = || {
         let mut sim = Simulation::new(1);
         survive(&mut sim, small(), 5);

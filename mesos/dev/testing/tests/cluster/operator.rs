@@ -1,4 +1,5 @@
-//! Somebody who keeps changing the registry, which a cluster by itself seldom does: so faults meet writes.
+//! An operator that keeps changing the registry, so that faults coincide with writes. A cluster rarely writes
+//! to it on its own.
 
 use futures::FutureExt;
 use libprocess::Future;
@@ -9,14 +10,14 @@ use mesos_registry::{Operation, OperationError};
 
 use crate::cluster::Cluster;
 
-/// Gives weights to roles that nobody uses, to another one each time.
+/// Sets the weight of a new, unused role on each write.
 #[derive(Default)]
 pub(crate) struct Operator {
     answers: Vec<(String, Future<Result<bool, OperationError>>)>,
 }
 
 impl Operator {
-    /// Asks every master: also one that leads no more, and does not know it yet.
+    /// Writes through every running master, including one that does not yet know that it was deposed.
     pub(crate) fn write(&mut self, sim: &Simulation, cluster: &Cluster) {
         for (_, running) in cluster.running.lock().masters.iter().filter(|(id, _)| sim.is_up(**id)) {
             let role = format!("role-{}", self.answers.len());
@@ -25,7 +26,7 @@ impl Operator {
         }
     }
 
-    /// That a master who has read the registry since knows of all that was acknowledged.
+    /// Asserts that `state`, recovered from the registry afterward, contains every acknowledged write.
     pub(crate) fn check(self, state: &Snapshot) {
         for (role, answer) in self.answers {
             let acknowledged = matches!(answer.now_or_never(), Some(Ok(Ok(_))));

@@ -1,7 +1,7 @@
-//! Keeps watch over quotas, also while things go wrong.
+//! Quota invariants, which are also checked during faults.
 //!
-//! Agents that come back bring tasks of which the master did not know, and none is ended for a quota. So roles may have
-//! too much; but they are never given more then.
+//! Reregistering agents bring tasks that the master did not know about, and tasks are never killed to enforce
+//! a quota. A role can therefore exceed its quota, but must not be allocated more while it does.
 
 use std::collections::BTreeSet;
 
@@ -12,13 +12,14 @@ use mesos_cluster::Snapshot;
 
 use crate::containers::CPUS;
 
-/// So many CPUs some roles may have together.
+/// A limit on the combined CPUs of a set of roles.
 struct Bound<'a> {
     roles: BTreeSet<&'a str>,
     cpus: f64,
 }
 
-/// The limits, and what the guarantees leave to all who have none.
+/// Returns the quota limits, plus a limit on the roles without a guarantee: the capacity that the guarantees
+/// leave.
 fn bounds<'a>(quotas: &'a [QuotaConfig], state: &'a Snapshot, agents: usize) -> Vec<Bound<'a>> {
     let mut rest =
         Bound { roles: state.roles.keys().map(String::as_str).collect(), cpus: (agents * CPUS) as f64 };
@@ -36,7 +37,7 @@ fn bounds<'a>(quotas: &'a [QuotaConfig], state: &'a Snapshot, agents: usize) -> 
     bounds
 }
 
-/// The CPUs that roles use or are offered, on the agents that count.
+/// Returns the CPUs used by or offered to `roles`, on the agents for which `counts` is true.
 fn held(state: &Snapshot, roles: &BTreeSet<&str>, counts: impl Fn(&AgentId) -> bool) -> f64 {
     let frameworks =
         state.frameworks.values().filter(|it| it.roles.iter().any(|role| roles.contains(&**role)));
@@ -50,14 +51,14 @@ fn admitted(state: &Snapshot, agent: &AgentId) -> Option<Time> {
     state.agent(agent).map(|agent| agent.registered_time)
 }
 
-/// That a master has given nothing against a quota between two moments.
+/// Asserts that a master allocated nothing in violation of a quota between two snapshots.
 pub(crate) fn check(quotas: &[QuotaConfig], before: &Snapshot, now: &Snapshot) {
     let stayed = |agent: &AgentId| admitted(before, agent) == admitted(now, agent);
     for Bound { roles, cpus } in bounds(quotas, now, now.agents.len()) {
         if held(now, &roles, |_| true) <= cpus {
             continue;
         }
-        // What was given may have been counted against an agent that has left since.
+        // The allocation may have relied on the capacity of an agent that has since left.
         let left = before.agents.keys().filter(|agent| !stayed(agent)).count();
         let (had, has) = (held(before, &roles, |_| true), held(now, &roles, stayed));
         assert!(
@@ -67,14 +68,14 @@ pub(crate) fn check(quotas: &[QuotaConfig], before: &Snapshot, now: &Snapshot) {
     }
 }
 
-/// Whether each role has what it is guaranteed, and none more than its limit.
+/// Checks that every role has its guarantee and is within its limit.
 pub(crate) fn met(quotas: &[QuotaConfig], state: &Snapshot) -> Result<(), String> {
     for quota in quotas {
         let has = held(state, &[quota.role.as_str()].into(), |_| true);
         if quota.guarantees.iter().any(|least| has < least.value)
             || quota.limits.iter().any(|most| has > most.value)
         {
-            return Err(format!("{} has {has} CPUs, against its quota", quota.role));
+            return Err(format!("{} has {has} CPUs, which violates its quota", quota.role));
         }
     }
     Ok(())

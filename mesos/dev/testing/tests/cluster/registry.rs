@@ -1,5 +1,5 @@
-//! Keeps watch over the registry: nothing that a master was told is stored may get lost, and no two masters may go
-//! on from the same contents.
+//! Registry invariants: no acknowledged write may be lost, and no two masters may both build on the same
+//! contents.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -10,12 +10,12 @@ use mesos_registrar::{Storage, Stored};
 use mesos_state::{Variable, Version};
 use parking_lot::Mutex;
 
-/// All that masters have tried to store. What they store is numbered, and says so to whoever fetches it.
+/// The history of all attempted writes. Each write is numbered, and the number is stored with its contents.
 #[derive(Default)]
 pub(crate) struct Audit {
-    /// What each one was made from; 0 is the empty registry.
+    /// The parent of each write; 0 is the empty registry.
     parents: BTreeMap<u64, u64>,
-    /// The newest one that a master was told is stored.
+    /// The latest acknowledged write.
     stored: u64,
     count: u64,
 }
@@ -23,7 +23,7 @@ pub(crate) struct Audit {
 pub(crate) type SharedAudit = Arc<Mutex<Audit>>;
 
 impl Audit {
-    /// Whether one was made from the other, or from what was made from it.
+    /// Returns whether write `number` is `from` or a descendant of it.
     fn descends(&self, mut number: u64, from: u64) -> bool {
         while number > from {
             number = self.parents[&number];
@@ -35,28 +35,28 @@ impl Audit {
         if self.descends(number, self.stored) {
             self.stored = number;
         } else {
-            // It took long to hear of it.
+            // The acknowledgement of an older write arrived late.
             assert!(
                 self.descends(self.stored, number),
-                "two masters wrote the registry: {number} does not know of {}",
+                "two masters wrote the registry: {number} does not descend from {}",
                 self.stored
             );
         }
     }
 
-    /// How many writes have succeeded for certain.
+    /// Returns the number of the latest acknowledged write.
     pub(crate) fn stored(&self) -> u64 {
         self.stored
     }
 }
 
-/// The storage of one life of a master.
+/// The audited storage of one run of a master.
 pub(crate) struct Audited<S> {
     storage: S,
     audit: SharedAudit,
-    /// What is there before anybody has stored anything.
+    /// The contents before the first write.
     initial: Bytes,
-    /// What this master fetched or stored last.
+    /// The number of the write that this master last fetched or stored.
     known: Arc<Mutex<u64>>,
 }
 
@@ -79,7 +79,7 @@ impl<S: Storage> Storage for Audited<S> {
             };
             assert!(
                 audit.lock().descends(number, safe),
-                "a master finds contents {number} of the registry, without {safe}, which was stored"
+                "a master fetched registry write {number}, which lacks the acknowledged write {safe}"
             );
             *known.lock() = number;
             if number == 0 { initial } else { contents }
@@ -105,7 +105,7 @@ impl<S: Storage> Storage for Audited<S> {
     }
 }
 
-/// Variables whose versions come from a seed.
+/// A storage wrapper that derives variable versions from a seed.
 pub(crate) struct Seeded<S> {
     pub(crate) storage: S,
     pub(crate) seed: Mutex<u128>,

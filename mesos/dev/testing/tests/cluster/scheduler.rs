@@ -1,5 +1,5 @@
-//! A scheduler of the old protocol. It launches tasks, now and then kills one, asks what has become of them, and is
-//! exact about what it is told.
+//! A v0 protocol scheduler. It launches tasks, occasionally kills one, reconciles their state and checks
+//! every update that it receives.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -26,23 +26,23 @@ use crate::ledger::{Entry, SharedLedger};
 const REGISTRATION_INTERVAL: Duration = Duration::from_secs(2);
 const RECONCILIATION_INTERVAL: Duration = Duration::from_secs(30);
 
-/// How long what it may need later is not offered again.
+/// The filter duration for resources that the scheduler may need later.
 const REFUSE_SECONDS: f64 = 3.0;
 
-/// What each task uses.
+/// Resources per task.
 const TASK: &str = "cpus:1;mem:64";
 
 /// Longer than any run.
 const FOR_EVER_SECONDS: f64 = 604_800.0;
 
-/// What a scheduler wants.
+/// A scheduler's demand.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Wish {
-    /// Its name, and its role.
+    /// The scheduler's name and role.
     pub(crate) role: &'static str,
-    /// So many tasks at a time.
+    /// Number of concurrent tasks.
     pub(crate) tasks: usize,
-    /// So likely one runs until it is killed.
+    /// The probability that a task runs until it is killed.
     pub(crate) services: f64,
     pub(crate) partition_aware: bool,
 }
@@ -52,14 +52,14 @@ pub(crate) struct Scheduler {
     election: Election,
     ledger: SharedLedger,
     draws: Xoshiro256PlusPlus,
-    /// What each task uses.
+    /// Resources per task.
     needed: Resources,
-    /// Distinguishes its tasks from those of its earlier lives.
+    /// The restart count, which keeps task IDs unique across restarts.
     life: u32,
     launched: u32,
     leader: Option<Leader>,
     registered: bool,
-    /// Whether the master has heard of this life.
+    /// Whether the scheduler has registered since its last restart.
     known: bool,
 }
 
@@ -71,7 +71,7 @@ impl Scheduler {
             election,
             ledger,
             draws,
-            needed: Resources::parse(TASK, "*").expect("good resources"),
+            needed: Resources::parse(TASK, "*").expect("invalid resource string"),
             life,
             launched: 0,
             leader: None,
@@ -94,7 +94,7 @@ impl Scheduler {
         self.register(cx);
     }
 
-    /// Says who it is, which is said again until the master answers.
+    /// Sends a registration, which is retried until the master replies.
     fn register(&mut self, cx: &mut Context<Self>) {
         let Some(leader) = self.leader.as_ref().filter(|_| !self.registered) else { return };
         cx.link(&leader.pid);
@@ -129,7 +129,7 @@ impl Scheduler {
         }
         (self.registered, self.known) = (true, true);
         let before = self.ledger.lock().frameworks.insert(self.wish.role.to_owned(), id.clone());
-        assert!(before.is_none_or(|before| before == id), "{} has another id now", self.wish.role);
+        assert!(before.is_none_or(|before| before == id), "the framework ID of {} changed", self.wish.role);
         self.reconcile(cx);
     }
 
@@ -138,10 +138,10 @@ impl Scheduler {
             return;
         }
         for offer in message.offers {
-            let mut left = Resources::from_protos(offer.resources).expect("good resources");
+            let mut left = Resources::from_protos(offer.resources).expect("invalid offered resources");
             left.unallocate();
             let tasks = self.tasks_for(&offer.agent_id, &mut left);
-            // What is refused is offered again as soon as it is more.
+            // Declined resources are offered again as soon as they grow.
             let of_use = left.contains(&self.needed) && !self.ledger.lock().closed;
             let refuse_seconds = if of_use { REFUSE_SECONDS } else { FOR_EVER_SECONDS };
             let answer = LaunchTasksMessage {
@@ -154,7 +154,7 @@ impl Scheduler {
         }
     }
 
-    /// As many tasks as are wanted and fit.
+    /// Returns as many tasks as are needed and fit into `left`.
     fn tasks_for(&mut self, agent: &AgentId, left: &mut Resources) -> Vec<TaskInfo> {
         let needed = self.needed.clone();
         let ledger = Arc::clone(&self.ledger);
@@ -187,7 +187,7 @@ impl Scheduler {
     }
 
     fn updated(&mut self, cx: &mut Context<Self>, from: &Upid, message: StatusUpdateMessage) {
-        // One that leads no more cannot pass an acknowledgement on; the next one tells the same again.
+        // A deposed master cannot forward the acknowledgement. The next leader will resend the update.
         if !self.is_leader(from) {
             return;
         }
@@ -200,7 +200,7 @@ impl Scheduler {
         }
     }
 
-    /// Asks for the state of all tasks that may be alive.
+    /// Requests the state of all tasks that may be live.
     fn reconcile(&mut self, cx: &mut Context<Self>) {
         let (Some(leader), Some(framework_id)) = (&self.leader, self.id()) else { return };
         let status = |(task, entry): (&String, &Entry)| TaskStatus {
@@ -210,7 +210,7 @@ impl Scheduler {
             ..TaskStatus::default()
         };
         let statuses: Vec<_> = self.ledger.lock().open(self.wish.role).map(status).collect();
-        // To name none would ask for all.
+        // An empty list would request implicit reconciliation.
         if !statuses.is_empty() {
             cx.send(&leader.pid, &ReconcileTasksMessage { framework_id, statuses, framework: None });
         }
@@ -249,13 +249,14 @@ impl Process for Scheduler {
         cx.install(|scheduler, cx, from, message| scheduler.updated(cx, from, message));
         cx.install(|scheduler: &mut Self, cx, from, message: FrameworkErrorMessage| {
             let role = scheduler.wish.role;
-            assert_eq!(message.message, "Framework disconnected", "{from} refuses {role}");
-            // Only the master's side of their connection broke. A driver ends, and the framework starts another one.
+            assert_eq!(message.message, "Framework disconnected", "{from} rejected {role}");
+            // Only the master's side of the connection broke. A real driver would exit, and the framework
+            // would start a new one.
             scheduler.exited(cx, from);
         });
         let scheduler = cx.pid();
         self.election.watch(Box::new(move |detected| {
-            let leader = detected.expect("a model that does not fail");
+            let leader = detected.expect("the election model never fails");
             scheduler.tell(move |scheduler, cx| scheduler.follow(cx, leader));
         }));
         cx.delay(REGISTRATION_INTERVAL, Self::keep_registering);
@@ -265,7 +266,7 @@ impl Process for Scheduler {
     fn exited(&mut self, cx: &mut Context<Self>, pid: &Upid) {
         if self.is_leader(pid) {
             self.registered = false;
-            // Not at once: it may be down.
+            // Delay the retry, since the master may be down.
             cx.delay(REGISTRATION_INTERVAL / 2, Self::register);
         }
     }

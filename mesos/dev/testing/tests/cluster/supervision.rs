@@ -1,4 +1,4 @@
-//! Time passes in a cluster: what has ended is started again, and the masters are watched.
+//! Advances simulated time, restarting machines that are down and checking the masters.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -10,29 +10,29 @@ use libprocess_test::{NodeId, Simulation};
 use crate::cluster::Cluster;
 use crate::quotas;
 
-/// How often a supervisor looks: as often as resources are allocated.
+/// The supervision interval, equal to the allocation interval.
 const SUPERVISION_INTERVAL: Duration = Duration::from_secs(1);
 
-/// How long a machine that has crashed may take to be up again.
+/// Maximum downtime of a crashed machine.
 const DOWN_MAX: Duration = Duration::from_secs(20);
 
-/// How long a cluster in which nothing goes wrong may take to get anywhere.
+/// Timeout for a fault-free cluster to reach an expected state.
 const WAIT_MAX: Duration = Duration::from_secs(180);
 
-/// An answer, which takes no time; none from a process that has ended.
+/// Resolves a reply without advancing time. Returns `None` if the actor has terminated.
 pub(crate) fn now<T>(sim: &mut Simulation, answer: Future<T>) -> Option<T> {
     sim.settle();
     answer.now_or_never()?.ok()
 }
 
 impl Cluster {
-    /// The master that ZooKeeper takes for the leader.
+    /// Returns the leader according to ZooKeeper.
     pub(crate) fn leader(&self, sim: &mut Simulation) -> Option<NodeId> {
         let leader = now(sim, self.ensemble.ask(|ensemble, _cx| ensemble.leader()))??;
         self.masters.iter().copied().find(|id| sim.address(*id) == leader.address())
     }
 
-    /// Lets time pass until there is something; fails with the reason why not, if that takes too long.
+    /// Advances time until `look` succeeds. Panics with its last error on timeout.
     pub(crate) fn run_until<T>(
         &self,
         sim: &mut Simulation,
@@ -48,7 +48,7 @@ impl Cluster {
         }
     }
 
-    /// Lets time pass, and starts again what has crashed or ended, as a supervisor would.
+    /// Advances time and, like a supervisor, restarts machines that crashed or exited.
     pub(crate) fn run_for(&self, sim: &mut Simulation, duration: Duration) {
         let end = sim.elapsed() + duration;
         while sim.elapsed() < end {
@@ -60,7 +60,7 @@ impl Cluster {
 
     fn supervise(&self, sim: &mut Simulation) {
         for (id, reason) in self.ended(sim) {
-            sim.note(&format!("master {} has ended: {reason}", id.index()));
+            sim.note(&format!("master {} exited: {reason}", id.index()));
             sim.crash(id);
         }
         for id in self.all() {
@@ -83,12 +83,12 @@ impl Cluster {
         }
     }
 
-    /// Masters that have ended by themselves, and why. Agents never do.
+    /// Returns the masters that exited on their own, with the reasons. Asserts that no agent did.
     fn ended(&self, sim: &Simulation) -> Vec<(NodeId, String)> {
         let running = &mut *self.running.lock();
         for (id, agent) in running.agents.iter().filter(|(id, _)| sim.is_up(**id)) {
             let finished = agent.finished().now_or_never();
-            assert!(finished.is_none(), "agent {} has ended: {finished:?}", id.index());
+            assert!(finished.is_none(), "agent {} exited: {finished:?}", id.index());
         }
         let masters = running.masters.iter_mut().filter(|(id, _)| sim.is_up(**id));
         let ended = masters.filter_map(|(id, running)| {
@@ -98,7 +98,7 @@ impl Cluster {
         ended.collect()
     }
 
-    /// Holds what each master has done since the last look against the quotas.
+    /// Checks each master's allocations since the previous check against the quotas.
     fn watch_masters(&self, sim: &mut Simulation) {
         let answers: Vec<_> = self.running.lock().masters.values().map(|it| it.master.snapshot()).collect();
         sim.settle();
